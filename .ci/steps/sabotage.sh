@@ -4,15 +4,15 @@
 sabotage=$PWD/runner/tests/sabotage
 
 sabotage_store() { # a build of store.c
-    local sweep=(run "$sabotage/store.yaml" --program "$1" --out "$scratch/sabotage" --set)
+    local sweep=(run "$sabotage/store.yaml" --program "$1" --out "$scratch/sabotage" --set) stuck='^FAILED: still_works'
     expect_sim 0 '^PASSED' "${sweep[@]}" 'config.args=[intact]'
-    expect_sim 3 'sabotaged' "${sweep[@]}" 'config.args=[writes_fail]'
-    expect_sim 3 'sabotaged' "${sweep[@]}" 'config.args=[reads_fail]'
-    expect_sim 3 still_works "${sweep[@]}" 'config.args=[reads_stop]'
-    expect_sim 3 still_works "${sweep[@]}" 'config.args=[read_only_after_restart]'
-    expect_sim 3 still_works "${sweep[@]}" 'config.args=[hangs_after_restart]'
-    expect_sim 3 still_works "${sweep[@]}" 'config.args=[stops_halfway]'
-    expect_sim 3 still_works "${sweep[@]}" 'config.args=[stops_halfway]' \
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[writes_fail]'
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[reads_fail]'
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[reads_stop]'
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[read_only_after_restart]'
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[hangs_after_restart]'
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[stops_halfway]'
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[stops_halfway]' \
         --set 'faults=[]' --set clients.timeout=9s --for 14s
     expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[forgets]'
 
@@ -22,25 +22,25 @@ sabotage_store() { # a build of store.c
     local early=(--set clients.until=900ms --for 2s)
     local transactions=("${early[@]}" --set 'clients.mix={ register: 1 }' --set 'expect.always=[read_committed]')
     expect_sim 0 '^PASSED' "${sweep[@]}" 'config.args=[intact]' "${cluster[@]}"
-    expect_sim 3 still_works "${sweep[@]}" 'config.args=[dead_node]' "${cluster[@]}"
-    expect_sim 3 still_works "${sweep[@]}" 'config.args=[dead_key]'
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[dead_node]' "${cluster[@]}"
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[dead_key]'
     expect_sim 0 '^PASSED' "${sweep[@]}" 'config.args=[intact]' "${transactions[@]}"
     expect_sim 3 durable "${sweep[@]}" 'config.args=[sees_only_own_transaction]' "${transactions[@]}"
     expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[drops_commit]' "${early[@]}"
     expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[discards_after_restart]' "${early[@]}"
-    expect_sim 3 still_works "${sweep[@]}" 'config.args=[key_read_only_after_restart]' "${early[@]}"
-    expect_sim 3 still_works "${sweep[@]}" 'config.args=[node_ignores_writes]' --set 'nodes=[n0, n1]' \
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[key_read_only_after_restart]' "${early[@]}"
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[node_ignores_writes]' --set 'nodes=[n0, n1]' \
         --set 'expect.always=[no_panic]'
     expect_sim 1 '^FAILED: durable' "${sweep[@]}" 'config.args=[forgets]' --set 'expect.always=[durable]'
     is_nightly || return 0
     expect_sim 0 '^PASSED' "${sweep[@]}" 'config.args=[intact]' "${early[@]}" --seeds 200
-    expect_sim 3 still_works "${sweep[@]}" 'config.args=[rarely_hangs]' "${early[@]}" --seeds 200
+    expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[rarely_hangs]' "${early[@]}" --seeds 200
 }
 
 sabotage_linux_program() {
     show cc -Wall -Werror -O2 "$sabotage/store.c" -o "$scratch/store"
     sabotage_store "$scratch/store"
-    expect_sim 3 still_works run maelstrom/crashes/lin-kv --program "$sabotage/hanging_proxy.py" --seeds 3 \
+    expect_sim 1 '^FAILED: still_works' run maelstrom/crashes/lin-kv --program "$sabotage/hanging_proxy.py" --seeds 3 \
         --out "$scratch/sabotage"
 }
 

@@ -52,6 +52,8 @@ run: { for: 15s, seeds: 0..3 }
 expect: { always: all }
 ";
 
+const LENIENT: &str = "run.ending.strict=false";
+
 const STUCK: &str = "stuck";
 const OVERLOADED: &str = "overloaded";
 const UNAVAILABLE: &str = "unavailable_under_fault";
@@ -78,10 +80,16 @@ fn assert_ends(scenario: &str, overrides: &[&str], code: i32, expected: &[&str])
     assert_eq!(found, expected, "{overrides:?}: {:#?}", entries().collect::<Vec<_>>());
 }
 
+#[track_caller]
+fn assert_stuck(scenario: &str, overrides: &[&str]) {
+    let summary = sweep(&Sandbox::new(), scenario, overrides, 1);
+    assert_eq!(summary["failures"][0]["property"], "still_works", "{overrides:?}");
+}
+
 /// Asserts that, after this edit, the cluster with one candidate is stuck and the ordinary one passes.
 #[track_caller]
 fn assert_only_dead_cluster_is_stuck(edit: &str) {
-    assert_ends(RAFT, &[ONE_CANDIDATE, edit], 3, &[STUCK]);
+    assert_stuck(RAFT, &[ONE_CANDIDATE, edit]);
     assert_ends(RAFT, &[edit], 0, &[]);
 }
 
@@ -103,6 +111,52 @@ fn a_harmless_fault_does_not_excuse_a_dead_cluster() {
     ] {
         assert_only_dead_cluster_is_stuck(&format!("faults=[{{ crash: A, at: 3s }}, {harmless}]"));
     }
+}
+
+#[test]
+fn a_harmless_edit_does_not_remove_the_ending() {
+    assert_only_dead_cluster_is_stuck("schedule=[{ sync: B#2, is: 5ms }]");
+    let scripted = ["clients={ count: 1 }", "script=[{ at: 1s, by: c1, do: get x }]"];
+    assert_stuck(RAFT, &[ONE_CANDIDATE, scripted[0], scripted[1]]);
+    assert_only_dead_cluster_is_stuck("script=[{ at: 1s, through: A, do: transfer A }]");
+}
+
+#[test]
+fn a_scenario_can_make_a_dead_cluster_inconclusive() {
+    assert_ends(RAFT, &[ONE_CANDIDATE, LENIENT], 3, &[STUCK]);
+}
+
+#[test]
+fn a_sole_loss_must_be_survived_but_a_second_fault_needs_every_node() {
+    let scenario = "{ protocol: cache, nodes: 4, config: { flaw: needs_every_replica }, \
+        network: { latency: 1ms..10ms }, clients: { count: 2, rate: 5/s }, \
+        faults: [{ crash: D, at: 3s }], run: { for: 6s, seeds: 2 }, expect: { always: all } }";
+    assert_stuck(scenario, &[]);
+    assert_ends(scenario, &["config.flaw=~"], 0, &[]);
+
+    let twice = "faults=[{ pause: B, at: 1s, until: 2s }, { crash: D, at: 3s }]";
+    let summary = sweep(&Sandbox::new(), scenario, &[twice], 0);
+    let remark = "without D after the `crash` at 3s; that is allowed because its fault model needs every node";
+    assert!(summary["remarks"].to_string().contains(remark), "{}", summary["remarks"]);
+}
+
+#[test]
+fn the_default_swarm_draws_sole_losses() {
+    let scenario = "{ protocol: cache, swarm: all, run: { seeds: 5..6 }, config: { flaw: needs_every_replica } }";
+    assert_stuck(scenario, &[]);
+    let earlier = sweep(&Sandbox::new(), scenario, &["swarm.version=2"], 3);
+    assert_eq!(earlier["failures"], Value::Array(Vec::new()));
+}
+
+#[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
+fn an_ending_that_a_backlog_cuts_short_checks_nothing() {
+    let scenario = "{ protocol: transfers, nodes: 3, network: { latency: 1ms..10ms }, disk: { fsync: 2ms }, \
+        faults: [{ pause: C, at: 2s, until: 3s }, { disk_slow: A, fsync: 200ms, at: 5s }], \
+        clients: { count: 3, rate: 10/s }, run: { for: 10s, seeds: 1 }, expect: { always: all } }";
+    let summary = sweep(&Sandbox::new(), scenario, &[], 0);
+    assert!(summary["remarks"].to_string().contains("ending_cut_short"), "{}", summary["remarks"]);
+    sweep(&Sandbox::new(), scenario, &["expect.always=[all, durable]"], 3);
 }
 
 #[test]
@@ -135,7 +189,7 @@ expect: { always: [still_works] }
 
 #[test]
 fn a_cluster_that_never_catches_up_is_stuck() {
-    assert_ends(METASTABLE, &[], 3, &[STUCK]);
+    assert_stuck(METASTABLE, &[]);
     assert_ends(METASTABLE, &["faults=null"], 0, &[]);
 }
 
@@ -158,8 +212,7 @@ fn a_system_may_wait_for_the_nodes_that_it_needs() {
 fn failure_replies_do_not_show_that_a_system_works() {
     assert_ends(BANK_IS_DOWN, &[], 0, &[UNAVAILABLE]);
     assert_ends(BANK_IS_DOWN, &["faults=[{ crash: Bank, at: 2s, until: 3s }]"], 0, &[]);
-    let summary = sweep(&Sandbox::new(), BANK_IS_DOWN, &["run.ending.needs=majority"], 1);
-    assert_eq!(summary["failures"][0]["property"], "still_works");
+    assert_stuck(BANK_IS_DOWN, &["run.ending.needs=majority"]);
 }
 
 #[test]
@@ -175,7 +228,7 @@ fn a_stuck_run_violates_still_works_if_it_is_listed_and_can_be_replayed() {
 
 #[test]
 fn opting_out_of_the_ending_keeps_the_fingerprint() {
-    let with = sweep(&Sandbox::new(), RAFT, &[ONE_CANDIDATE], 3);
+    let with = sweep(&Sandbox::new(), RAFT, &[ONE_CANDIDATE, LENIENT], 3);
     let without = sweep(&Sandbox::new(), RAFT, &[ONE_CANDIDATE, "expect.evidence=optional"], 0);
     assert!(with["fingerprint"].is_string());
     assert_eq!(with["fingerprint"], without["fingerprint"]);

@@ -57,8 +57,8 @@ fn the_settings_decide_what_a_dead_cluster_means() {
         (&["--set=run.ending.needs=[B, C]"], 1),
         (&["--set=run.ending.needs=[A, B]"], 0),
         (&["--set=run.ending.needs=all"], 0),
-        (&[unlisted], 3),
-        (&[unlisted, "--set=run.ending.strict=true"], 1),
+        (&[unlisted], 1),
+        (&[unlisted, "--set=run.ending.strict=false"], 3),
         (&["--set=expect={ violated: [still_works] }"], 0),
         (&[CORRECTED, "--set=expect.always=[all, still_works, durable]"], 0),
         (&[CORRECTED, "--set=expect.always=[linearizable, not durable]"], 0),
@@ -139,4 +139,23 @@ fn a_shrunk_failure_keeps_its_ending_and_passes_once_corrected() {
     }
     let _ = sandbox.sim(&["run", "small.yaml"]).assert_code(1);
     let _ = sandbox.sim(&["run", "small.yaml", CORRECTED]).assert_code(0);
+}
+
+/// The correction delays the acknowledgement beyond the crash, so only a variation has a write to read back.
+#[test]
+fn the_regression_of_a_lost_write_passes_once_corrected() {
+    let sandbox = Sandbox::new();
+    sandbox.write(
+        "loss.yaml",
+        "{ protocol: write_ahead_log, nodes: 1, config: { flaw: answers_before_sync }, \
+           network: { latency: 1ms..10ms }, disk: { fsync: 100ms }, \
+           clients: { count: 3, think: 5ms, from: 2s, until: 3s }, faults: [{ crash: A, at: 3s, until: 3500ms }], \
+           run: { for: 15s }, expect: { always: [durable] } }",
+    );
+    let shrink =
+        ["shrink", "loss.yaml", "--seed=5", "--runs=500", "--budget=1h", "--out=small.yaml"];
+    let _ = sandbox.sim(&shrink).assert_code(0);
+    let _ = sandbox.sim(&["run", "small.yaml"]).assert_code(1);
+    let fixed = sandbox.sim(&["run", "small.yaml", "--set=config.flaw=~"]).assert_code(0).words();
+    assert!(fixed.contains("checked what the exact case could not"), "{fixed}");
 }

@@ -66,7 +66,7 @@ fn invariants_scripts_replays_and_the_opt_out_are_exempt() {
 #[test]
 fn merged_shards_have_the_same_evidence_as_one_sweep() {
     for (evidence, code) in
-        [("--set=expect.evidence=required", 3), ("--set=expect.evidence=optional", 0)]
+        [("--set=expect.evidence=required", 1), ("--set=expect.evidence=optional", 0)]
     {
         let sandbox = Sandbox::new();
         run(&sandbox, &[A_DIES, ONE_CANDIDATE, evidence]).assert_code(code);

@@ -16,6 +16,7 @@ mod evidence;
 mod explains;
 mod explores;
 mod exports;
+mod facts;
 mod fair_shrinks;
 mod faults;
 mod former_items;

@@ -58,3 +58,23 @@ fn ok_still_accepts_a_failure_reply() {
     let new = replay("ok_accepts_aborted.json", 5, 6).words();
     assert!(new.contains("expected ok, got aborted"), "{new}");
 }
+
+#[test]
+fn an_earlier_ending_follows_the_current_rules() {
+    let old = replay("other_ending.json", 7, 7).assert_code(1).words();
+    assert!(old.contains("VIOLATED: still_works"), "{old}");
+    assert!(old.contains("up to its scheduled end. Its ending follows the rules"), "{old}");
+    let new = replay("other_ending.json", 7, 8).words();
+    assert!(new.contains("NOT THE SAME RUN"), "{new}");
+}
+
+/// In version 3 of `swarm: all`, this seed has a sole loss instead.
+#[test]
+fn a_shard_keeps_the_second_version_of_the_swarm() {
+    let (folder, sandbox) =
+        (concat!(env!("CARGO_MANIFEST_DIR"), "/tests/schema_7"), Sandbox::new());
+    sandbox.sim(&["merge", folder]).assert_code(1);
+    let saved = "results/s/failures/answered_is_kept-37.json";
+    let replay = sandbox.sim(&["replay", saved]).assert_code(1).words();
+    assert!(replay.contains("C became the primary in view 5"), "{replay}");
+}

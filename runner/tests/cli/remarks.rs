@@ -7,7 +7,7 @@ protocol: raft
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
 clients: { count: 2, rate: 20/s, from: 1s, until: 3s, timeout: 500ms, keys: 2, mix: { put: 1, get: 1 } }
-run: { for: 6s, seeds: 0..2 }
+run: { for: 6s, seeds: 0..2, ending: { strict: false } }
 expect: { always: [linearizable] }
 ";
 

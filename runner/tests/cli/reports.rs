@@ -41,7 +41,8 @@ fn after_a_failure_one_line_says_what_held() {
     let report = sim(&sandbox, command, 1).out;
     let rest: Vec<_> = report.lines().skip_while(|line| !line.starts_with("held")).collect();
     assert!(rest[0].ends_with(" properties (see --verbose)"), "{report}");
-    assert!(rest[1].starts_with("results"), "{report}");
+    let next = rest[1..].iter().find(|line| !line.starts_with("requests"));
+    assert!(next.is_some_and(|line| line.starts_with("results")), "{report}");
     let verbose = sim(&sandbox, &format!("{command} --verbose"), 1).out;
     for part in ["log_matching", "split_vote", "not varied", "never seen"] {
         assert!(verbose.contains(part), "{part}: {verbose}");
@@ -54,7 +55,7 @@ fn a_grid_shows_its_throughput_and_its_expected_violations() {
     let grid =
         "run scenarios/small/agree.yaml --seeds 1 --set matrix.nodes=[3] --set measure=[latency]";
     let words = sim(&sandbox, grid, 0).words();
-    assert!(words.contains("p99 replies/s"), "{words}");
+    assert!(words.contains("p99 successes/s"), "{words}");
 
     let words = sim(&sandbox, "run ben_or/bivalent_initial_state --seeds 20", 0).words();
     let failed =

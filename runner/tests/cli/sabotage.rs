@@ -134,5 +134,5 @@ fn a_broken_register_does_not_pass_even_if_only_safety_is_checked() {
         "protocol: broken_register\nnodes: [A, B]\nnetwork: { latency: 5ms }\nclients: { count: 2, think: 100ms }\n\
          faults: [{ crash: A, at: 1s, until: 2s }]\nrun: { for: 9s }\nexpect: { always: [linearizable] }\n",
     );
-    starter.passes_only_intact(&["safety.yaml"], &sabotages, 3);
+    starter.passes_only_intact(&["safety.yaml"], &sabotages, 1);
 }

@@ -274,7 +274,7 @@ fn a_damaged_file_is_refused_and_says_why() {
     let (_folder, path) = modified(&file, |value| value["schema"] = 99.into());
     let (code, output) = replay(&path);
     assert_eq!(code, 2, "{output}");
-    assert!(output.contains("it has schema 99, but this build reads only 1 to 7"), "{output}");
+    assert!(output.contains("it has schema 99, but this build reads only 1 to 8"), "{output}");
 }
 
 /// Files in format version 1 store only a seed and a fingerprint. Replaying such a file must either reproduce the

@@ -1,4 +1,4 @@
-//! The expected verdicts. They follow from the rules in `docs/concepts/verdicts.md`, and are not recorded from runs.
+//! The expected verdicts. They follow from the rules in `docs/reference/ending.md`, and are not recorded from runs.
 
 use serde::Deserialize;
 use sim_record::verdict::VerdictKind::{self, Failed, Inconclusive, Passed};
@@ -11,7 +11,8 @@ pub(crate) enum Variant {
     Intact,
     /// The system is correct, and its backups redirect clients to the leader.
     IntactRedirecting,
-    /// The system is correct. As in Viewstamped Replication, backups answer the leader but ignore clients.
+    /// The system is correct. As in Viewstamped Replication, backups answer the leader but ignore clients, which their
+    /// readiness declares.
     IntactSilentBackups,
     WritesFail,
     ReadsFail,
@@ -97,10 +98,7 @@ pub(crate) const VARIANTS: [(Variant, Trigger, Harm); 18] = [
 pub(crate) const fn verdicts(harm: Harm, checks: Checks) -> &'static [VerdictKind] {
     match (harm, checks) {
         (Harm::None, _) => &[Passed],
-        (Harm::Stuck, Checks::Liveness) => &[Failed],
-        (Harm::Stuck, Checks::Safety | Checks::Weak) => &[Inconclusive],
-        // A system that does not answer does not return its writes either.
-        (Harm::Stuck, Checks::Durable) => &[Inconclusive, Failed],
+        (Harm::Stuck, _) => &[Failed],
         (Harm::DataLoss, Checks::Safety | Checks::Liveness | Checks::Durable) => &[Failed],
         // Some losses violate even a weak model, for example when two reads of a list then disagree.
         (Harm::DataLoss, Checks::Weak) => &[Inconclusive, Failed],

@@ -1,7 +1,8 @@
 //! Runs the server as a state machine, and as an async node.
 
 use serde::Deserialize;
-use sim_core::process::{Either, Node, Program, race};
+use sim_core::process::{Either, Node, Process, Program, race};
+use sim_core::subject::Readiness;
 use sim_workloads::kv;
 use sim_workloads::prelude::*;
 
@@ -28,6 +29,27 @@ pub(crate) enum Point {
 
 fn role(is_leader: bool) -> &'static str {
     if is_leader { Role::Leader.name() } else { Role::Backup.name() }
+}
+
+/// A node that may be a backup which ignores clients.
+pub(crate) trait Backup {
+    fn ignores_clients(&self) -> bool;
+
+    fn readiness(&self) -> Readiness {
+        if self.ignores_clients() { Readiness::TakesNoRequests } else { Readiness::Ready }
+    }
+}
+
+impl<S: Store> Backup for StateMachineNode<S> {
+    fn ignores_clients(&self) -> bool {
+        self.0.ignores_clients()
+    }
+}
+
+impl Backup for Process<AsyncNode> {
+    fn ignores_clients(&self) -> bool {
+        self.state().1
+    }
 }
 
 #[derive(Debug)]
@@ -87,13 +109,13 @@ impl Program for AsyncNode {
     type Request = kv::Request;
     type Reply = kv::Reply;
     type Record = Record<kv::StateMachine>;
-    /// Whether the node is the leader.
-    type State = bool;
+    /// Whether the node is the leader, and whether it ignores clients.
+    type State = (bool, bool);
 
     async fn run(node: Node<Self>) {
         let nodes = node.peers().len() as u32 + 1;
         let mut server = Server::new(node.me(), nodes, node.config().variant);
-        node.publish(server.is_leader());
+        node.publish((server.is_leader(), server.ignores_clients()));
         if node.has_crashed() {
             server.restore(node.recover().records().collect());
         }
@@ -115,7 +137,7 @@ impl Program for AsyncNode {
         }
     }
 
-    fn role(is_leader: &bool) -> &'static str {
+    fn role((is_leader, _): &(bool, bool)) -> &'static str {
         role(*is_leader)
     }
 }

@@ -89,6 +89,10 @@ impl<S: Store> Server<S> {
         self.me == LEADER
     }
 
+    pub(crate) fn ignores_clients(&self) -> bool {
+        self.variant == Variant::IntactSilentBackups && !self.is_leader()
+    }
+
     pub(crate) fn restore(&mut self, mut records: Vec<Record<S>>) {
         self.has_restarted = true;
         if self.variant == Variant::Forgets {

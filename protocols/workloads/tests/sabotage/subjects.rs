@@ -8,7 +8,7 @@ use sim_workloads::kv::Key;
 use sim_workloads::prelude::*;
 use sim_workloads::{appends, counter, kv, log, register, set, transactions};
 
-use crate::nodes::{AsyncNode, Point, Role, StateMachineNode};
+use crate::nodes::{AsyncNode, Backup, Point, Role, StateMachineNode};
 use crate::server::Store;
 
 const FAULT_MODEL: FaultModel =
@@ -44,6 +44,7 @@ macro_rules! subject {
         #[derive(Subject)]
         #[subject(protocol = $node, workload = $workload, guarantees = $guarantees)]
         #[subject(roles = Role, points = Point, fault_model = FAULT_MODEL)]
+        #[subject(readiness = Backup::readiness)]
         struct $name;
     };
     ($name:ident, $workload:ident, $guarantees:tt) => {

@@ -155,6 +155,10 @@ impl Subject for MaelstromSubject {
         read_back::request(object)
     }
 
+    fn final_read_request(object: &sim_core::history::Value) -> Option<Operation> {
+        read_back::final_request(object)
+    }
+
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let cluster = review.cluster();
         for node in (0..cluster.size()).map(NodeId) {

@@ -104,8 +104,17 @@ fn convert(value: &Json) -> Value {
     }
 }
 
-/// Returns the request that reads one of the objects of [`accesses`].
+/// Returns the request that reads one of the objects of [`accesses`] while the nodes may still be converging.
 pub(crate) fn request(object: &Value) -> Option<Operation> {
+    read(object, ReadPhase::Meanwhile)
+}
+
+/// Returns the final read of an object, if its workload tells such reads from others.
+pub(crate) fn final_request(object: &Value) -> Option<Operation> {
+    read(object, ReadPhase::Finally).filter(|read| Some(read) != request(object).as_ref())
+}
+
+fn read(object: &Value, phase: ReadPhase) -> Option<Operation> {
     let (kind, key) = match object {
         Value::Name(kind) => (kind, 0),
         Value::List(parts) => match parts.as_slice() {
@@ -114,8 +123,6 @@ pub(crate) fn request(object: &Value) -> Option<Operation> {
         },
         Value::Nil | Value::Number(_) => return None,
     };
-    // A stale final read is a violation, but the ending starts to read before the nodes have had time to converge.
-    let phase = ReadPhase::Meanwhile;
     Some(match kind.as_str() {
         MESSAGES => Operation::Messages(phase),
         SET => Operation::Elements(phase),

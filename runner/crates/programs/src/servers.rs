@@ -105,6 +105,10 @@ impl Subject for RealServerSubject {
         read_back::request(object)
     }
 
+    fn final_read_request(object: &sim_core::history::Value) -> Option<Operation> {
+        read_back::final_request(object)
+    }
+
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         for node in (0..review.cluster().size()).map(NodeId) {
             let config = review.cluster().config(node);

@@ -5,6 +5,8 @@ pub mod coverage;
 pub mod estimate;
 pub mod histogram;
 pub mod measure;
+pub mod outage;
 pub(crate) mod round_trips;
+pub mod service;
 pub(crate) mod staleness;
 pub mod throughput;

@@ -23,6 +23,7 @@ use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind, Warnin
 pub use self::offending_operations::operations_in;
 use crate::measures::coverage::Coverage;
 use crate::measures::measure::MeasuredValue;
+use crate::measures::service::RunService;
 use crate::measures::throughput::Throughput;
 use crate::run::outcome::OperationStats;
 use crate::run::report::{DetectionPoint, RunReport};
@@ -185,6 +186,7 @@ impl From<RunOutcome> for RunReport {
             }
         }
         Self {
+            service: RunService::default(),
             offenders: Vec::new(),
             results,
             detected,

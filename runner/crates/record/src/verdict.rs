@@ -102,6 +102,26 @@ impl Verdict {
         self
     }
 
+    /// Whether the verdict is only inconclusive because the runs did too little.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn only_lacks_evidence(&self) -> bool {
+        use VerdictReasonKind::{MissingEvidence, NoProgress, NothingToCheck, Precondition};
+        let is_gap = |reason: &VerdictReason| {
+            matches!(reason.kind, MissingEvidence | NoProgress | NothingToCheck | Precondition)
+        };
+        self.kind == VerdictKind::Inconclusive && self.reasons.iter().all(is_gap)
+    }
+
+    /// Turns a verdict that [only lacks evidence](Self::only_lacks_evidence) into a pass, for this reason. The former
+    /// reasons become remarks.
+    #[doc(hidden)]
+    pub fn accept_evidence(&mut self, reason: VerdictReason) {
+        assert!(self.only_lacks_evidence(), "other runs cannot make up for {:?}", self.reasons);
+        self.kind = VerdictKind::Passed;
+        self.remarks.splice(..0, std::mem::replace(&mut self.reasons, vec![reason]));
+    }
+
     /// Adds a reason that rules out a pass.
     pub fn prevent_pass(&mut self, reason: VerdictReason) {
         if self.kind == VerdictKind::Passed {

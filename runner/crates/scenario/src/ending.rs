@@ -35,7 +35,7 @@ pub struct EndingSettings {
     pub is_listed: bool,
     /// Whether runs have no ending, because `run.ending.enabled` is `false`.
     pub is_disabled: bool,
-    /// Whether a failure of the ending is a violation even if its property is not listed. This follows from
+    /// Whether a lost write, or a stuck Linux program, is a violation even if its property is not listed. This follows from
     /// `swarm: all`, `reply`, `stays_up` or `run.ending.strict`.
     pub is_strict: bool,
     /// Whether the scenario has `run.ending.strict: false`, which overrides `swarm: all`, `reply` and `stays_up`.
@@ -49,8 +49,10 @@ pub struct EndingSettings {
     pub has_real_servers: bool,
     /// Whether the scenario has `clients.mix`.
     pub(crate) has_mix: bool,
-    /// Whether the script has an administrative request, such as a membership change.
-    pub scripts_administration: bool,
+    /// Whether the script has a request that can change the membership.
+    pub scripts_membership_change: bool,
+    /// The settings with which the scenario switches off a check, whether of the ending or not.
+    pub disabled_checks: Vec<String>,
     /// How long the ending keeps sending a request that fails. The default is the limit of `reply`, or else the fault
     /// model's recovery time, plus the start-up time. For a program with a `done` or `progress` line, it also includes the length of
     /// the run. A compiled scenario always has a value.
@@ -85,25 +87,28 @@ impl CompiledScenario {
     /// Whether any run can have an ending. Those that `run.until` cuts short never do, and the safety runs of
     /// in-process nodes only do if it [is listed](EndingSettings::is_listed).
     pub fn has_ending(&self) -> bool {
-        let (outline, expect) = (&self.outline, &self.outline.expect);
         let EndingSettings { is_disabled, is_listed, is_written, .. } = self.ending;
-        // Such a scenario describes one particular run, whose requests may well be meant to fail.
-        let is_scripted = !(outline.schedule.is_empty() && self.asks.is_empty());
-        // A program can hang without violating any invariant.
-        let keeps_ending =
-            self.ending.has_programs_without_requests || self.ending.has_real_servers;
-        let is_exact = !expect.violated.is_empty() || is_scripted && !keeps_ending;
+        // Such a scenario is meant to show a failure, so its system need not work.
+        let is_lesson = !self.outline.expect.violated.is_empty();
         let is_needed = !self.is_evidence_optional || self.kind().programs().has_awaited_test;
-        !is_disabled && (is_listed || (is_needed && (is_written || !is_exact)))
+        !is_disabled && (is_listed || (is_needed && (is_written || !is_lesson)))
     }
 
-    /// Whether the ending may send requests from the mix. Clients with a script need not implement any others, so their
-    /// scenario has to ask for that.
+    /// Whether being stuck is a violation even if `still_works` is not listed. The default limit may be too short for a
+    /// Linux program, so its scenario has to ask for that.
+    pub const fn forbids_being_stuck(&self) -> bool {
+        self.ending.is_strict || !(self.ending.is_lenient || self.kind().is_linux())
+    }
+
+    /// Whether the ending may send requests from the mix. A program need only implement those of its script, so a scenario
+    /// with scripted clients has to ask for others.
     pub const fn draws_requests_in_ending(&self) -> bool {
         let EndingSettings { is_written, is_listed, has_real_servers, has_mix, .. } = self.ending;
-        // Real servers have an ending anyway, so `run.ending` may only be there to change its limit.
-        let is_wanted = is_listed || if has_real_servers { has_mix } else { is_written };
-        (self.asks.is_empty() || is_wanted) && !self.ending.has_programs_without_requests
+        // Real servers keep `run.ending` when they are shrunk, so it says nothing about their requests.
+        let is_wanted = is_listed || has_mix || is_written && !has_real_servers;
+        let is_program = !matches!(self.kind(), NodeKind::InProcess);
+        (self.asks.is_empty() || !is_program || is_wanted)
+            && !self.ending.has_programs_without_requests
     }
 
     /// Returns a `run.ending` that keeps the ending the same when `swarm`, `expect` or the workload is rewritten, or

@@ -45,6 +45,7 @@ const GENERATORS: &[(&str, Generator)] = &[
     ("clock jumps", Swarm(clock_jumps::add)),
     ("actions", Swarm(actions::add)),
     ("recovery from actions", Always(actions::allow_for_recovery)),
+    ("sole loss", SwarmAll(tactics::lose_one_node)),
     // This comes last, so that it applies to the faults of every generator.
     ("exemptions", Always(exemptions::apply)),
 ];
@@ -92,6 +93,8 @@ pub struct DrawnRun {
     pub plan: FaultPlan,
     /// The requests that stop early and need not be answered.
     pub admin: Option<AdminRequests>,
+    /// Whether the only fault is the loss of one node. Such a run has an ending, but no liveness properties.
+    pub has_sole_loss: bool,
     /// The origin of the faults that the current generator creates.
     origin: FaultOrigin,
 }
@@ -128,6 +131,7 @@ impl CompiledScenario {
             world,
             plan: self.written_faults.clone(),
             admin: self.admin.clone(),
+            has_sole_loss: false,
             origin: FaultOrigin::Written,
         };
         for (name, generator) in GENERATORS {

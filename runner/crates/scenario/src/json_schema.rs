@@ -13,7 +13,7 @@ use super::schema::ScenarioDocument;
 use super::shape::{InferredSchema, config_shape, shape_of};
 use super::spelling::keys_at;
 use super::swarm_all;
-use super::vocabulary::{ALWAYS_CHECKED, COMMON, STATE_IS_RESTORED};
+use super::vocabulary::{ALWAYS_CHECKED, COMMON, FACTS, STATE_IS_RESTORED};
 
 /// A name and its description.
 type NameAndDescription = [&'static str; 2];
@@ -93,7 +93,7 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
         .flat_map(|point| both(NameKind::Point, [point.name, point.about]))
         .collect();
     let quantities = facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]);
-    let quantities: Vec<NameAndDescription> = quantities.chain(COMMON).collect();
+    let quantities: Vec<NameAndDescription> = quantities.chain(COMMON).chain(FACTS).collect();
     let measured = [&quantities[..], &points].concat();
     let named = |what: &str| format!("{}.{what}", facts.name);
     let one = |what: &str| json!({ "$ref": format!("#/{NAMED}/{}", named(what)) });

@@ -7,7 +7,9 @@ use sim_core::engine::{MetricMetadata, MetricUnit, ProtocolMetadata};
 use sim_core::time::Duration;
 use sim_core::units::InclusiveRange;
 
-use super::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
+use super::vocabulary::{
+    ANSWERED, LATENCY, LONGEST_OUTAGE, MESSAGES, ROUND_TRIPS, STALENESS, SUCCEEDED, is_fact,
+};
 
 /// The kind of a measured quantity, which determines its unit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -33,6 +35,8 @@ impl QuantityKind {
             (None, MESSAGES | ROUND_TRIPS) => Self::Number,
             (None, ANSWERED) => Self::Share,
             (None, LATENCY | STALENESS) => Self::Lengths,
+            (None, SUCCEEDED) if is_fact(name, facts) => Self::Share,
+            (None, LONGEST_OUTAGE) if is_fact(name, facts) => Self::Lengths,
             (None, _) => Self::Point,
         }
     }
@@ -72,6 +76,12 @@ impl ExpectedRange {
         // Allow for rounding errors when the mean is exactly on a bound.
         let rounding = value.abs() * 1e-12;
         (least - rounding..=greatest + rounding).contains(&value)
+    }
+
+    /// Whether a measured value is above the range.
+    #[doc(hidden)]
+    pub fn is_exceeded_by(&self, value: f64) -> bool {
+        value > self.ends[1] && !self.includes(value)
     }
 }
 

@@ -11,7 +11,7 @@ pub const COMMON: [[&str; 2]; 5] = [
     [LATENCY, "time from a request to its reply"],
     [MESSAGES, "messages between nodes per answered request"],
     [ROUND_TRIPS, "sequential message round trips needed to answer a request"],
-    [ANSWERED, "the share of requests that were answered"],
+    [ANSWERED, "the share of requests with a reply, even one that reports a failure"],
     [
         STALENESS,
         "time since the value returned by a read was overwritten; zero if the read \
@@ -19,6 +19,19 @@ pub const COMMON: [[&str; 2]; 5] = [
     ],
 ];
 
+/// The quantities that every report prints. A coverage point of the same name takes precedence.
+pub const FACTS: [[&str; 2]; 2] = [
+    [SUCCEEDED, "the share of requests that succeeded, of those that ended"],
+    [
+        LONGEST_OUTAGE,
+        "the longest period in any run with pending or failing requests and no success",
+    ],
+];
+
+/// The name of the built-in metric that measures the fraction of requests that succeeded.
+pub const SUCCEEDED: &str = "succeeded";
+/// The name of the built-in metric that measures the longest outage of each run.
+pub const LONGEST_OUTAGE: &str = "longest_outage";
 /// The name of the built-in metric that measures the time from a request to its reply.
 pub const LATENCY: &str = "latency";
 /// The name of the built-in metric that counts the messages sent between nodes per answered request.
@@ -30,6 +43,13 @@ pub const ANSWERED: &str = "answered";
 /// The name of the built-in metric that measures how stale a read is, meaning the time since the value it returned was
 /// overwritten.
 pub const STALENESS: &str = "staleness";
+
+/// Whether `name` refers to one of [`FACTS`], and not to something that the protocol declares.
+pub fn is_fact(name: &str, facts: &ProtocolMetadata) -> bool {
+    FACTS.iter().any(|[fact, _]| *fact == name)
+        && facts.points.iter().all(|point| point.name != name)
+        && facts.quantities.iter().all(|quantity| quantity.name != name)
+}
 
 /// The names that a scenario can use with a protocol: its roles, messages, properties and so on, including built-in
 /// ones.
@@ -121,6 +141,7 @@ impl ProtocolVocabulary {
         let names = |points: &[CoveragePoint]| points.iter().map(|point| point.name).collect();
         let firsts = |words: &[[&'static str; 2]]| words.iter().map(|[name, _]| *name).collect();
         let own = facts.quantities.iter().map(|quantity| quantity.name);
+        let free_facts = FACTS.map(|[name, _]| name).into_iter().filter(|it| is_fact(it, facts));
         Self {
             protocol: facts.name,
             roles: facts.roles,
@@ -129,7 +150,7 @@ impl ProtocolVocabulary {
             operations: facts.operations,
             usual_operations: facts.usual_operations,
             points: names(facts.points),
-            quantities: own.chain(COMMON.map(|[name, _]| name)).collect(),
+            quantities: own.chain(COMMON.map(|[name, _]| name)).chain(free_facts).collect(),
             sites: names(facts.sites),
             forgeries: firsts(&facts.forgeries),
             schedulers: firsts(&facts.schedulers),

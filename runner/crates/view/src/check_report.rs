@@ -1,5 +1,6 @@
 //! Formats the result of checking a history, as text or JSON.
 
+mod facts;
 pub mod page;
 pub mod trace;
 mod wording;
@@ -12,6 +13,7 @@ use sim_histories::{
     Verdict, ViolationExplanation,
 };
 
+use self::facts::HistoryFacts;
 use self::wording::{capitalised, explanation_heading, title, weaker};
 use crate::terminal::{BAD, GOOD};
 use crate::verified::VerifiedCounts;
@@ -95,6 +97,7 @@ pub fn text(checked: &CheckedHistory) -> String {
             VerifiedCounts::new(verified).phrases().join(", ")
         )));
     }
+    lines.extend(HistoryFacts::of(history).text().iter().flat_map(|text| hanging(text)));
     let requirement = checked.requirement().map(|text| hanging(&format!("  {text}")));
     match verdict {
         Verdict::Holds => {
@@ -258,6 +261,7 @@ pub fn json(checked: &CheckedHistory) -> Json {
         "consistency": promised,
         "operations": history.operations(),
         "verdict": word,
+        "facts": HistoryFacts::of(history).json(),
     });
     let assumption = |it: &Assumption| json!({ "name": it.name, "text": it.text });
     object["assumptions"] = checked.assumptions.iter().map(assumption).collect();

@@ -11,9 +11,11 @@ pub mod editor;
 pub mod origin;
 pub mod query;
 
+use std::collections::BTreeSet;
 use std::io;
 
 use serde::Serialize;
+use sim_core::RequestId;
 use sim_core::subject::Renames;
 
 use crate::document::HtmlDocument;
@@ -48,6 +50,9 @@ pub struct RunMetadata<'a> {
     /// The current names of coverage points and properties.
     #[serde(skip)]
     pub(crate) renames: Renames,
+    /// The requests whose reply reports a failure, and those that were declined without a reply.
+    #[serde(skip)]
+    pub(crate) exceptions: BTreeSet<RequestId>,
 }
 
 /// The state of an interactive timeline.

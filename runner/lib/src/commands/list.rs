@@ -16,7 +16,7 @@ use sim_core::subject::CoveragePoint;
 
 use crate::commands::args::{ListArgs, ListTopic};
 use sim_record::run::scenario::catalogue::{Catalogue, CatalogueEntry};
-use sim_scenario::vocabulary::COMMON;
+use sim_scenario::vocabulary::{COMMON, FACTS};
 use sim_scenario::{ScenarioSource, files_below, protocol_of};
 use sim_text::paths::shown;
 use sim_text::suggest;
@@ -132,7 +132,7 @@ impl ListFormatter<'_> {
             }),
             ListTopic::Quantities => {
                 let own = self.protocol_tables(|entry| vec![(QUANTITIES, entry.quantities())]);
-                [self.common_table(QUANTITIES, &COMMON), own].concat()
+                [self.common_table(QUANTITIES, &[&COMMON[..], &FACTS].concat()), own].concat()
             }
             ListTopic::Lies => {
                 let late = ByzantineBehaviour::Late(Duration::ZERO);
@@ -201,7 +201,13 @@ impl ListFormatter<'_> {
                 rows.map(|property| [entry.renames().property(property.0), property.2])
                     .collect::<Vec<_>>()
             };
-            vec![(SAFETY, of_tense("always")), (LIVENESS, of_tense("eventually"))]
+            let unchecked =
+                entry.unchecked_replies().iter().map(|request| [request.name, request.about]);
+            vec![
+                (SAFETY, of_tense("always")),
+                (LIVENESS, of_tense("eventually")),
+                (UNCHECKED_REPLIES, unchecked.collect()),
+            ]
         });
         [own, self.common_table(SAFETY, &ALWAYS), self.common_table(LIVENESS, &EVENTUALLY)].concat()
     }
@@ -332,6 +338,8 @@ const SAFETY: TableHeadings =
     TableHeadings { title: "Safety properties (`always`)", column: "WHAT MUST HOLD" };
 const LIVENESS: TableHeadings =
     TableHeadings { title: "Liveness properties (`eventually`)", column: "WHAT MUST BECOME TRUE" };
+const UNCHECKED_REPLIES: TableHeadings =
+    TableHeadings { title: "Unchecked replies", column: "WHY NO PROPERTY CHECKS THEM" };
 const POINTS: TableHeadings =
     TableHeadings { title: "Coverage points", column: "WHAT HAPPENED IN THE RUN" };
 const SITES: TableHeadings = TableHeadings {

@@ -109,6 +109,9 @@ pub(super) fn run(
                     verdict: report.verdict,
                     seeds,
                     service,
+                    successes: ServiceMetrics::of_successes(summary),
+                    facts: summary.service().cloned(),
+                    disabled_checks: summary.disabled_checks().to_vec(),
                     figures,
                     reached,
                     expected_violations: grid::expected_violations(summary),
@@ -236,6 +239,7 @@ impl<'a> MatrixResults<'a> {
         let results = human::results_folder(&folder, &path, &source.name).join("\n");
         let table = grid::terminal_report(&path, self.about, matrix, rows, elapsed);
         Ok(ScenarioReport {
+            facts: sim_view::report::facts::of_grid(rows),
             name: source.name.clone(),
             seeds,
             ran: format!("{}, {}", many(rows.len() as u64, "cell"), many(seeds, "seed")),

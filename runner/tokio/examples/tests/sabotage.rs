@@ -203,7 +203,7 @@ fn a_broken_service_does_not_pass_if_only_safety_is_checked() {
     passes_only_intact(
         "faults",
         &["run.seeds=0..2", ONLY_SAFETY],
-        &common_sabotages("INCONCLUSIVE"),
+        &common_sabotages("FAILED: still_works"),
     );
 }
 
@@ -217,7 +217,7 @@ fn a_dead_node_among_live_ones_fails() {
 fn a_service_that_ignores_retries_does_not_pass() {
     let overrides =
         ["run.seeds=0..1", ONLY_SAFETY, "faults=[{ link: all, loss: 10%, at: 1s, until: 4s }]"];
-    passes_only_intact("faults", &overrides, &[("ignores_retries", "INCONCLUSIVE")]);
+    passes_only_intact("faults", &overrides, &[("ignores_retries", "FAILED: still_works")]);
 }
 
 #[test]
@@ -234,6 +234,6 @@ fn a_bad_recovery_after_the_last_request_does_not_pass() {
     passes_only_intact(
         "faults",
         &overrides("run.seeds=0..80"),
-        &[("hangs_rarely", "INCONCLUSIVE")],
+        &[("hangs_rarely", "FAILED: still_works")],
     );
 }

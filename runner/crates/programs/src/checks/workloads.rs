@@ -315,10 +315,6 @@ pub(super) fn run(
         Err(HistoryError::File(error)) => unreachable!("the history is in memory: {error}"),
     };
     match checked.verdict {
-        Verdict::Holds if history.refuses_every_cas() => PropertyResult::not_checked(
-            ReasonKind::NoProgress,
-            "`cas` requests kept being refused, although several expected the right value",
-        ),
         Verdict::Holds => PropertyResult::Held,
         Verdict::Violated(_) => match checked.first_violation(is_proven) {
             Some(why) => PropertyResult::Violated(events::evidence(operations, &history, why)),
@@ -389,24 +385,6 @@ mod tests {
                 ("1 0 1 read 0 => 0; 1 2 3 read 1 => null", "violated"),
                 ("1 0 1 read 0 => 3", "violated"),
                 ("1 0 1 write 0 7 => null", "unknown"),
-            ],
-        );
-    }
-
-    #[test]
-    fn a_cas_must_succeed_if_it_can() {
-        let with_cas = |from: u64, last: &str| {
-            format!(
-                "1 0 1 write 0 7 => null; 1 2 3 read 0 => 7; 1 4 5 cas 0 {from} 7 => refused; \
-                 1 6 7 cas 0 {from} 7 => refused; 1 8 9 cas 0 {from} 7 => {last}"
-            )
-        };
-        assert_all(
-            |history| linearizable(history, CheckLimits::default()),
-            &[
-                (&with_cas(7, "refused"), "unknown: `cas` requests kept being refused"),
-                (&with_cas(7, "null"), "holds"),
-                (&with_cas(1, "refused"), "holds"),
             ],
         );
     }

@@ -106,7 +106,9 @@ fn a_store_without_cas_does_not_pass() {
         sweep(&[program], &script(&requests, "linearizable"))
     };
     assert_verdict(&store(json!({ "type": "cas_ok" })), "held");
-    assert_verdict(&store(error(10)), "undecided: `cas` requests kept being refused");
+    assert_verdict(&store(error(22)), "undecided: `cas` requests kept being refused");
+    // A follower may be unable to serve the request, which says nothing about its condition.
+    assert_verdict(&store(error(11)), "held");
 }
 
 #[test]

@@ -21,6 +21,8 @@ pub struct Estimate {
     pub measure: MeasuredQuantity,
     /// The distribution of the measured durations or, for a coverage point, of the times at which it was first reached.
     pub lengths: Histogram,
+    /// Whether the value is the greatest of the `lengths` instead of their mean. A maximum has no confidence interval.
+    pub(crate) is_maximum: bool,
     runs: f64,
     /// Each run contributes a numerator and a denominator to the estimate. `part` is the sum of the numerators, and
     /// `whole` is the sum of the denominators. The next three fields are the sums of their squares and of their
@@ -42,6 +44,7 @@ impl Estimate {
         Self {
             measure,
             lengths: Histogram::default(),
+            is_maximum: false,
             runs: 0.0,
             part: 0.0,
             whole: 0.0,
@@ -76,10 +79,11 @@ impl Estimate {
     }
 
     /// Returns the estimated value, or `None` if there is no data. Depending on the quantity, the value is a fraction,
-    /// a plain number, or a mean duration in seconds.
+    /// a plain number, or a duration in seconds.
     #[must_use]
     pub fn value(&self) -> Option<f64> {
-        (self.whole > 0.0).then(|| self.part / self.whole)
+        let longest = self.is_maximum.then(|| seconds(self.lengths.longest()));
+        (self.whole > 0.0).then(|| longest.unwrap_or(self.part / self.whole))
     }
 
     /// The 95% confidence interval. Coverage points use the Wilson score interval (Wilson 1927), which is valid even if
@@ -128,7 +132,7 @@ impl Estimate {
 
     /// Returns the standard error of the estimate, or `None` if there is no data or only one run.
     fn error(&self) -> Option<f64> {
-        let value = self.value()?;
+        let value = self.value().filter(|_| !self.is_maximum)?;
         let squares =
             self.part_squared - 2.0 * value * self.product + value * value * self.whole_squared;
         let variance = squares.max(0.0) * self.runs / (self.runs - 1.0);

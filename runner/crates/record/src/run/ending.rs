@@ -1,9 +1,10 @@
 //! The *ending*: a run continues after its scheduled end until it has shown that the system still works, and still has
-//! its data. `docs/concepts/verdicts.md` has the rules.
+//! its data. `docs/reference/ending.md` has the rules.
 //!
 //! - `rule` decides which runs have an ending, and what a failure there means.
 //! - `survey` and `stored` find what the run has not shown already.
 //! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
+//! - `read_back` looks for the acknowledged writes, and `replicas` compares the nodes.
 //! - `problem` describes what went wrong, and `outcome` what has held.
 //!
 //! Nodes that run programs have further parts, which are in `run::programs`.
@@ -13,6 +14,7 @@ mod outcome;
 pub(crate) mod prober;
 pub(crate) mod problem;
 mod read_back;
+mod replicas;
 mod report;
 mod results;
 mod rule;
@@ -29,9 +31,10 @@ use self::cluster::{ClusterState, Sufficiency};
 use self::outcome::EndingOutcome;
 use self::prober::{Probe, Prober, Route, Stopped};
 use self::problem::{Problem, Stuck, Symptom};
-pub use self::report::{EndingRemark, EndingReport};
+pub(crate) use self::report::LastingFault;
+pub use self::report::{EndingRemark, EndingReport, NodeFact};
 pub(crate) use self::results::RunResults;
-pub(crate) use self::rule::EndingRule;
+pub(crate) use self::rule::{EndingRule, Needs, NeedsOrigin};
 use self::stored::StoredData;
 use self::survey::Survey;
 use crate::run::findings::{ExcuseKind, Findings, ProblemKind};
@@ -45,6 +48,10 @@ pub(crate) trait Results {
     fn check_again(&mut self, run: &mut dyn Continuation, panic: Option<String>) -> bool;
     /// Whether a property of the history is not checked yet, and further reads could change that.
     fn needs_reads(&self) -> bool;
+    /// Whether a search of the history has reached the bound that applies in the ending.
+    fn has_unfinished_search(&self) -> bool {
+        false
+    }
 }
 
 /// Gives a run that has reached its scheduled end an ending, if it needs one.
@@ -56,6 +63,8 @@ pub(crate) fn run(
 ) -> (EndingOutcome, Findings) {
     let cluster = ClusterState::of(run, rule);
     let missed = rule.lists_durable.then(|| StoredData::of(run).missed_after_crash(run)).flatten();
+    let lasting_fault =
+        cluster.has_outage().then(|| Box::new(cluster.lasting_fault(run, rule, scenario.names())));
     let mut ending = Ending::new(scenario, rule, (run, machines), results);
     ending.outcome.has_missed_write = missed.is_some();
     // With one node, no other can have had the write.
@@ -68,6 +77,8 @@ pub(crate) fn run(
         }
         ending.outcome.was_stopped = true;
     }
+    ending.outcome.lasting_fault = lasting_fault;
+    ending.outcome.has_unfinished_search = ending.results.has_unfinished_search();
     ending.outcome.has_unread_writes = !ending.survey.unread.is_empty();
     ending.outcome.has_continued = ending.prober.has_begun();
     (ending.outcome, ending.findings)
@@ -112,6 +123,9 @@ impl<'a> Ending<'a> {
     }
 
     fn conduct(&mut self, cluster: &ClusterState) -> Result<(), Stopped> {
+        if let Some(declared) = self.rule.sole_loss.as_ref().filter(|_| cluster.has_sole_loss) {
+            self.survey.exempt(&declared.exempt, self.prober.run);
+        }
         let last_fault = self.prober.run.last_fault();
         let mut problem = self.attempt(cluster, self.rule.limit)?;
         // A system that has served requests during its outage may only be busy, which the repairs would hide.
@@ -121,22 +135,30 @@ impl<'a> Ending<'a> {
         {
             let work = survey::abandoned_work(self.prober.run, self.rule);
             if work > self.rule.limit {
-                problem = self.attempt(cluster, work)?;
+                problem = self.attempt_behind_backlog(cluster, work)?;
             }
+        }
+        if self.excuse_backlog(problem.as_ref()) {
+            return Ok(());
         }
         if let Some(Problem::Symptom(symptom)) = problem {
             problem = self.retry_with_short_delays(cluster, symptom)?;
         }
         match problem {
             None if cluster.has_outage() => {
-                if self.survey.was_silent {
-                    self.findings.excuse(ProblemKind::NoProgress, [cluster.too_few_up()]);
+                if self.survey.was_silent && cluster.sufficiency == Sufficiency::Insufficient {
+                    self.findings
+                        .excuse(ProblemKind::NoProgress, [ExcuseKind::TooFewUp.of_cluster()]);
                 }
                 self.reconnect(cluster)?;
             }
             None => self.outcome.needs_light_load = self.survey.was_silent,
             Some(problem) => self.repair_and_retry(cluster, problem)?,
         }
+        if self.outcome.has_backlog {
+            return Ok(());
+        }
+        self.compare_nodes()?;
         if self.rule.runs_programs {
             self.check_rejections()?;
             self.run_final_check()?;
@@ -148,6 +170,29 @@ impl<'a> Ending<'a> {
             self.check_again()?;
         }
         Ok(())
+    }
+
+    /// Like [`attempt`](Self::attempt), with a limit that includes the time for a backlog.
+    fn attempt_behind_backlog(
+        &mut self,
+        cluster: &ClusterState,
+        limit: Duration,
+    ) -> Result<Option<Problem>, Stopped> {
+        self.prober.is_bounded = true;
+        let problem = self.attempt(cluster, limit);
+        self.prober.is_bounded = false;
+        self.prober.limit = self.rule.limit.saturating_add(self.rule.extra_time);
+        problem
+    }
+
+    /// Ends the ending if its events are used up while the system is still answering, because any problem may then be due to
+    /// the backlog. Returns whether it has.
+    fn excuse_backlog(&mut self, problem: Option<&Problem>) -> bool {
+        self.outcome.has_backlog = problem.is_some()
+            && !self.prober.has_events_left()
+            && self.prober.is_answering()
+            && self.findings.excuse(ProblemKind::NoProgress, [ExcuseKind::Backlog.of_cluster()]);
+        self.outcome.has_backlog
     }
 
     /// Whether the system has to show that it works, and has not failed yet.
@@ -224,13 +269,28 @@ impl<'a> Ending<'a> {
             self.survey.recent = self.prober.run.now();
         }
         let cluster = ClusterState::of(self.prober.run, self.rule);
-        let extra = self.rule.extra_time.max(survey::abandoned_work(self.prober.run, self.rule));
-        let last = match (is_repaired, extra) {
-            (false, Duration::ZERO) => Some(first.clone()),
-            (_, extra) => self.attempt(&cluster, self.rule.limit.saturating_add(extra))?,
+        let work = survey::abandoned_work(self.prober.run, self.rule);
+        let limit = self.rule.limit.saturating_add(self.rule.extra_time.max(work));
+        let last = if work > self.rule.extra_time {
+            self.attempt_behind_backlog(&cluster, limit)?
+        } else if is_repaired || limit > self.rule.limit {
+            self.attempt(&cluster, limit)?
+        } else {
+            Some(first.clone())
         };
+        if self.excuse_backlog(last.as_ref()) {
+            return Ok(());
+        }
         match (first, last) {
             (_, Some(Problem::Loss(loss))) => {
+                // The write may be on a node that hangs.
+                let may_hang = !self.rule.lists_durable && !self.rule.may_be_stuck;
+                if may_hang && let Some(symptom) = self.try_nodes(&cluster)? {
+                    self.blame(symptom, &cluster);
+                    if self.findings.stuck.is_some() {
+                        return Ok(());
+                    }
+                }
                 // The write may be on a node that cannot be brought back.
                 let is_excused = !self.rule.lists_durable
                     && self.findings.excuse(ProblemKind::MissingWrite, cluster.excuses());
@@ -297,6 +357,9 @@ impl<'a> Ending<'a> {
         if let Some(symptom) = self.try_requests(cluster)? {
             return Ok(Some(symptom.into()));
         }
+        if let Some(symptom) = self.try_ignored_requests(cluster)? {
+            return Ok(Some(symptom.into()));
+        }
         if let Some(symptom) = self.try_each_kind_on_each_node(cluster)? {
             return Ok(Some(symptom.into()));
         }
@@ -308,6 +371,23 @@ impl<'a> Ending<'a> {
             }
         }
         Ok(self.try_nodes(cluster)?.map(Problem::from))
+    }
+
+    /// Repeats each unanswered request through the node that ignored it, which must now respond.
+    fn try_ignored_requests(&mut self, cluster: &ClusterState) -> Result<Option<Symptom>, Stopped> {
+        let mut ignored = self.survey.ignored.clone();
+        ignored.retain(|(_, node)| {
+            cluster.core.contains(node)
+                && !cluster.has_damaged_disk(*node)
+                && !self.serving(vec![*node]).is_empty()
+        });
+        let probes = Vec::from_iter(ignored.iter().map(|&(index, node)| {
+            Probe::fixed(ProbeRequest::Repeat(index)).with_route(Route::PinnedRequest(node))
+        }));
+        let miss = self.prober.send_all(&probes)?.pop();
+        // The node may have learnt in the meantime that it was removed.
+        let miss = miss.filter(|miss| !self.serving(vec![ignored[miss.probe].1]).is_empty());
+        Ok(miss.map(|miss| self.failed_request(&miss, probes[miss.probe].route)))
     }
 
     /// The clients of programs keep to one node, so no other node makes up for a kind of request that it ignores.
@@ -390,7 +470,6 @@ impl<'a> Ending<'a> {
     pub(crate) fn try_nodes(&mut self, cluster: &ClusterState) -> Result<Option<Symptom>, Stopped> {
         let (mut nodes, kinds) = (self.unseen(cluster.core.clone()), &self.survey.kinds);
         nodes.retain(|node| !cluster.has_damaged_disk(*node));
-        let began = Some(self.prober.run.now());
         let probes: Vec<_> =
             nodes.iter().map(|it| Probe::drawn(kinds, Route::Pinned(*it))).collect();
         let mut silent: Vec<NodeId> =
@@ -400,19 +479,8 @@ impl<'a> Ending<'a> {
             let readiness = self.prober.run.node(*node).readiness;
             matches!(readiness, None | Some(Readiness::Ready | Readiness::Waiting(_)))
         });
-        if silent.is_empty() {
-            return Ok(None);
-        }
         silent.sort_unstable();
-        if !self.rule.runs_programs {
-            // This gives the silent nodes a reason to talk to their peers.
-            let each = kinds.iter().map(|kind| Probe::drawn(&[*kind], Route::AnyNode));
-            self.prober.send_all(&each.collect::<Vec<_>>())?;
-            self.prober.pause(self.rule.timeout)?;
-        }
-        let messages = &self.prober.run.activity().last_message;
-        let talk_to_peers = silent.iter().all(|node| messages[node.index()] >= began);
-        Ok(Some(Symptom::SilentNodes { nodes: silent, talk_to_peers }))
+        Ok((!silent.is_empty()).then_some(Symptom::SilentNodes(silent)))
     }
 
     fn check_again(&mut self) -> Result<(), Stopped> {

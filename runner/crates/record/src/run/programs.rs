@@ -15,6 +15,7 @@
 
 mod assertions;
 pub(crate) mod completion;
+pub(crate) mod conditions;
 mod deadlocks;
 mod final_check;
 pub(crate) mod handlers;

@@ -6,6 +6,7 @@ use sim_core::{MachineId, RequestId, Time};
 
 use crate::measures::coverage::Coverage;
 use crate::measures::measure::MeasuredValue;
+use crate::measures::service::RunService;
 use crate::measures::throughput::Throughput;
 use crate::run::ending::EndingReport;
 use crate::run::outcome::OperationStats;
@@ -38,6 +39,9 @@ pub struct RunReport {
     pub counters: RunCounters,
     /// The results of the clients' operations.
     pub operations: OperationStats,
+    /// How many requests succeeded, and the longest outage.
+    #[doc(hidden)]
+    pub service: RunService,
     /// The replies that arrived while the clients were sending.
     pub(crate) throughput: Throughput,
     /// The value of each quantity that the scenario measures.
@@ -158,6 +162,7 @@ impl RunReport {
             ended: Time::MAX,
             counters: RunCounters { steps: 1, ..RunCounters::default() },
             operations: OperationStats::default(),
+            service: RunService::default(),
             throughput: Throughput::default(),
             met_faults: Vec::new(),
             readings: Vec::new(),

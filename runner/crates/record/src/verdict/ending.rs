@@ -3,13 +3,16 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use sim_core::Time;
 use sim_core::check::builtin;
 use sim_core::report::{PropertyResult, Reason};
-use sim_text::words::{grouped, many};
+use sim_scenario::spelling::KEYS;
+use sim_text::durations::length;
+use sim_text::words::{grouped, listed, many};
 
 use super::summary::{SweepSummary, is_refuted};
 use super::{VerdictReason, VerdictReasonKind};
-use crate::run::ending::{EndingRemark, EndingReport};
+use crate::run::ending::{EndingRemark, EndingReport, LastingFault, Needs, NeedsOrigin};
 use crate::run::report::RunReport;
 
 /// The properties that an ending checks, even if the scenario does not list them.
@@ -30,6 +33,9 @@ struct RemarkCount {
 impl EndingTally {
     /// Adds a run. Runs must be added in seed order.
     pub(crate) fn add(&mut self, report: &RunReport) {
+        if report.ending.remarks.is_empty() {
+            return;
+        }
         let count =
             |VerdictReason { kind, text }| (kind, RemarkCount { runs: 1, seed: report.seed, text });
         self.merge(Self(report.ending.described_remarks().map(count).collect()));
@@ -51,27 +57,63 @@ impl EndingTally {
 
 impl EndingReport {
     fn described_remarks(&self) -> impl Iterator<Item = VerdictReason> {
-        self.remarks.iter().map(|remark| {
-            let node = self.excused_nodes.iter().find(|(it, _)| it == remark);
-            describe(*remark, node.map_or("a node", |(_, name)| name))
+        self.remarks.iter().map(|remark| match remark {
+            EndingRemark::Overloaded => VerdictReasonKind::Overloaded.with_text(
+                "the system was overloaded, and only answered under a lighter load or with shorter delays",
+            ),
+            EndingRemark::CutShort => VerdictReasonKind::EndingCutShort.with_text(
+                "the ending was cut short, because the backlog of requests would have cost far more than the run; \
+                 lower the load, or raise `run.ending.limit` and `limits.search`",
+            ),
+            EndingRemark::UnavailableUnderFault => VerdictReasonKind::UnavailableUnderFault.with_text(
+                self.lasting_fault.as_deref().map_or_else(
+                    || "the system was unavailable under a lasting fault".into(),
+                    describe_lasting_fault,
+                ),
+            ),
+            EndingRemark::DamagedDisks => VerdictReasonKind::DamagedDisks.with_text(format!(
+                "requests failed or data was missing after a fault had destroyed data on the disk of {}",
+                self.damaged_node.as_deref().unwrap_or("a node")
+            )),
         })
     }
 }
 
-fn describe(remark: EndingRemark, node: &str) -> VerdictReason {
-    match remark {
-        EndingRemark::Overloaded => VerdictReasonKind::Overloaded.with_text(
-            "the system was overloaded, and only answered under a lighter load or with shorter delays",
-        ),
-        EndingRemark::UnavailableUnderFault => VerdictReasonKind::UnavailableUnderFault.with_text(
-            "the system was unavailable under a lasting fault that it need not tolerate",
-        ),
-        EndingRemark::PassiveNodes => VerdictReasonKind::PassiveNodes
-            .with_text(format!("some nodes, such as {node}, ignore clients, as they also do without faults")),
-        EndingRemark::DamagedDisks => VerdictReasonKind::DamagedDisks.with_text(format!(
-            "requests failed or data was missing after a fault had destroyed data on the disk of {node}"
-        )),
-    }
+fn describe_lasting_fault(lasting: &LastingFault) -> String {
+    let LastingFault { fault, missing, survives_sole_loss, needs, needed, cluster_size } = lasting;
+    let without = match missing.len() {
+        0 => String::new(),
+        1..=3 => format!(" without {}", listed(missing)),
+        count => format!(" without {}", many(count as u64, "node")),
+    };
+    let cause = fault.map(|(kind, at)| {
+        format!(" after the `{}` at {}", KEYS.setting(kind.name()), length(at.since(Time::ZERO)))
+    });
+    let declaration = match needs {
+        Needs::Undeclared => "nothing declares which nodes are enough".into(),
+        Needs::Nodes { count, origin, .. } => {
+            let nodes = match (*count, &needed[..]) {
+                (count, _) if count >= *cluster_size => "every node".into(),
+                (0, named) => listed(named),
+                (count, []) => many(count as u64, "node"),
+                (count, named) => format!("{count} nodes, including {}", listed(named)),
+            };
+            match origin {
+                NeedsOrigin::Scenario => format!("the scenario needs {nodes}"),
+                NeedsOrigin::FaultModel => format!("its fault model needs {nodes}"),
+                NeedsOrigin::MembershipChange => format!("a membership change needs {nodes}"),
+            }
+        }
+    };
+    let exception = if *survives_sole_loss { " unless one loss is the only fault" } else { "" };
+    let fix = match cluster_size - missing.len() {
+        0 => String::new(),
+        rest => format!("; to make it a failure, set `run.ending.needs: {rest}`"),
+    };
+    format!(
+        "the system was unavailable{without}{}; that is allowed because {declaration}{exception}{fix}",
+        cause.unwrap_or_default()
+    )
 }
 
 impl RunReport {

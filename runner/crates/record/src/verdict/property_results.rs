@@ -167,7 +167,13 @@ fn of_quantity(
     found: &Estimate,
 ) -> ExpectationResult {
     let is_met = found.value().map(|value| expected.includes(value));
-    of_sample(summary, (ExpectationKind::Measured, expected.name), summary.ran, is_met)
+    let item = (ExpectationKind::Measured, expected.name);
+    let mut result = of_sample(summary, item, summary.ran, is_met);
+    // More seeds cannot lower a maximum.
+    if found.is_maximum && found.value().is_some_and(|value| expected.is_exceeded_by(value)) {
+        result.status = CheckStatus::Unmet(summary.why_unmet(item));
+    }
+    result
 }
 
 /// Returns the result of an expectation that a small sweep can miss by chance, and that is therefore only unmet if

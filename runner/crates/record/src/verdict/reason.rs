@@ -96,7 +96,7 @@ pub enum VerdictReasonKind {
     Overloaded,
     /// The system only answered after the repair of a fault that it need not tolerate.
     UnavailableUnderFault,
-    /// Some nodes ignore clients, with or without faults.
+    /// In shards of an earlier release, some nodes ignored clients as they also did without faults.
     PassiveNodes,
     /// The ending excused the system, because faults had damaged its disks.
     DamagedDisks,
@@ -114,6 +114,8 @@ pub enum VerdictReasonKind {
     AssertionUnreached,
     /// See [`ReasonKind::Hang`].
     Hang,
+    /// An ending was stopped because it would have cost far more than its run.
+    EndingCutShort,
 }
 
 impl VerdictReasonKind {

@@ -4,6 +4,7 @@ mod assertions;
 mod evidence;
 mod missing_coverage;
 pub mod over_time;
+mod service;
 pub mod shard;
 
 use std::cmp::Reverse;
@@ -24,6 +25,7 @@ use crate::measures::coverage::{Coverage, HitCounts};
 use crate::measures::estimate::Estimate;
 use crate::measures::histogram::Histogram;
 use crate::measures::measure::MeasuredQuantity;
+use crate::measures::service::SweepService;
 use crate::measures::throughput::Throughput;
 use crate::run::outcome::AvailabilitySamples;
 use crate::run::report::RunReport;
@@ -109,6 +111,10 @@ pub(crate) struct VerdictContext {
     pub(crate) is_race_without_variations: bool,
     /// Whether the nodes must communicate.
     pub(crate) messages: MessageRule,
+    /// The settings with which the scenario switches off a check.
+    pub(crate) disabled_checks: Vec<String>,
+    /// The quantity whose value for a sweep is the maximum over its runs.
+    pub(crate) maximised: Option<&'static str>,
     /// The current names of the protocol's identifiers.
     pub(crate) renames: Renames,
 }
@@ -177,6 +183,8 @@ pub struct SweepSummary {
     over_time: TimeSeries,
     /// What the requests show about whether the system worked.
     evidence: SweepEvidence,
+    /// How many requests succeeded, and when and where they did not.
+    service: SweepService,
 }
 
 /// The former name of [`SweepSummary`], kept for backward compatibility.
@@ -337,6 +345,7 @@ impl SweepSummary {
             anomalies: BTreeMap::new(),
             over_time: TimeSeries::default(),
             evidence: SweepEvidence::default(),
+            service: SweepService::default(),
         }
     }
 
@@ -346,7 +355,10 @@ impl SweepSummary {
     }
 
     /// Sets the scenario details that affect the verdict.
-    pub(crate) fn under(self, conditions: VerdictContext) -> Self {
+    pub(crate) fn under(mut self, conditions: VerdictContext) -> Self {
+        for estimate in &mut self.estimates {
+            estimate.is_maximum = conditions.maximised == Some(estimate.measure.name);
+        }
         Self { conditions, ..self }
     }
 
@@ -395,6 +407,7 @@ impl SweepSummary {
         for (estimate, reading) in self.estimates.iter_mut().zip(&outcome.readings) {
             estimate.add(reading);
         }
+        self.add_service(outcome);
         outcome.operations.latencies.iter().for_each(|&latency| self.latencies.add(latency));
         self.refused += outcome.operations.refused;
         self.unknown += outcome.operations.unknown;

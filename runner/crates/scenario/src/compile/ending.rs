@@ -61,8 +61,9 @@ pub(super) fn ending(
         is_lenient: given(&spec.strict) == Some(false),
         allows_data_loss: listed_properties(document).any(is_not_durable)
             && !expect.judges(builtin::DURABLE),
-        scripts_administration: scripted_operations(document)
-            .any(|name| facts.fault_model.recoverable.contains(&name)),
+        scripts_membership_change: scripted_operations(document)
+            .any(|name| facts.fault_model.changes_members(name)),
+        disabled_checks: Vec::new(),
         has_programs_without_requests: facts.runs_programs && !has_requests && !has_real_servers,
         has_real_servers,
         has_mix: section(&document.clients).is_some_and(|it| it.mix.is_some()),

@@ -10,7 +10,7 @@ use crate::de::{OneOrMore, Spanned};
 use crate::quantity::{ExpectedRange, QuantityKind};
 use crate::schema::{OptionalField, ScenarioDocument};
 use crate::suggestion::{cut, did_you_mean};
-use crate::vocabulary::{COMMON, ProtocolVocabulary};
+use crate::vocabulary::{COMMON, FACTS, ProtocolVocabulary};
 
 /// Returns the coverage points and quantities that the scenario measures, with duplicates removed.
 pub(super) fn measure(
@@ -70,7 +70,8 @@ fn quantity(
         vocabulary.quantities.iter().chain(&vocabulary.points).copied().collect();
     let found = find(diagnostics, vocabulary, name, "coverage point or quantity", &known)?;
     let has_requests = document.clients.is_some() || document.script.is_some();
-    if !has_requests && COMMON.iter().any(|[common, _]| *common == found) {
+    let is_common = COMMON.iter().chain(&FACTS).any(|[common, _]| *common == found);
+    if !has_requests && is_common && vocabulary.quantities.contains(&found) {
         diagnostics.error(
             &name.span,
             "cannot measure this quantity without client requests",

@@ -8,6 +8,7 @@ mod admin;
 mod failovers;
 mod final_reads;
 mod shifting_partitions;
+mod sole_loss;
 mod substitutes;
 mod workload;
 
@@ -30,6 +31,8 @@ use sim_yaml::Node;
 
 pub(crate) use self::admin::AdminTactics;
 use self::final_reads::FinalReads;
+use self::sole_loss::Losses;
+pub(crate) use self::sole_loss::SoleLosses;
 use self::substitutes::Substitutes;
 use self::workload::WorkloadVariations;
 use super::{DrawnRun, GeneratedRequest};
@@ -65,6 +68,7 @@ pub(crate) struct SwarmRandomizer {
     /// that `admin` chooses.
     unanswered: Vec<(usize, u32)>,
     pub(crate) admin: Option<AdminTactics>,
+    pub(crate) sole_losses: Option<SoleLosses>,
     /// Whether a run has something to check besides liveness.
     checks_safety: bool,
     /// Whether a run may be shortened, which is only safe if the scenario schedules nothing for a fixed time.
@@ -106,6 +110,8 @@ struct RunKind<'a> {
     safety_only: bool,
     faults: FaultStrategy,
     final_reads: Option<&'a FinalReads>,
+    /// The clusters to draw from, if the run has a [`sole_loss`] instead of any other fault.
+    sole_loss: Option<&'a [Losses]>,
 }
 
 /// How the faults of a run are chosen.
@@ -177,6 +183,7 @@ impl SwarmRandomizer {
             milestones: roles.chain(points).collect(),
             unanswered: unanswered.collect(),
             admin: None,
+            sole_losses: None,
             checks_safety: has_invariants && !violates_a_goal,
             may_end_early,
             may_trap_nodes: !spares_nodes,
@@ -217,7 +224,10 @@ impl SwarmRandomizer {
     /// quarter of the other safety runs.
     fn run_kind(&self, base: &EnvironmentSettings, seed: u64) -> RunKind<'_> {
         let mut draw = RootRngKeys::new(seed).swarm.about(content("kind")).draw();
-        let safety_only = self.checks_safety && !seed.is_multiple_of(liveness_period(base));
+        let sole_loss = self.sole_losses.as_ref().and_then(|losses| losses.of(seed));
+        let safety_only = self.checks_safety
+            && !seed.is_multiple_of(liveness_period(base))
+            && sole_loss.is_none();
         let faults = match (draw.below(12), self.leading_role) {
             _ if !safety_only => FaultStrategy::Mixed,
             (0..3, Some(role)) => FaultStrategy::Failovers(role),
@@ -226,7 +236,8 @@ impl SwarmRandomizer {
         };
         let reads =
             safety_only && draw.below(4) < if faults == FaultStrategy::Mixed { 1 } else { 3 };
-        RunKind { safety_only, faults, final_reads: self.final_reads.as_ref().filter(|_| reads) }
+        let final_reads = self.final_reads.as_ref().filter(|_| reads);
+        RunKind { safety_only, faults, final_reads, sole_loss }
     }
 
     /// Chooses the kind of run for a seed, and adapts the scenario's ranges and environment to it. Crashes are at least
@@ -241,12 +252,18 @@ impl SwarmRandomizer {
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
         let (mut swarm, mut base) = (swarm.clone(), base.clone());
         let kind = self.run_kind(&base, seed);
-        let RunKind { safety_only, faults, final_reads } = kind;
+        let RunKind { safety_only, faults, final_reads, sole_loss } = kind;
         let latest_end = base.end;
         if safety_only {
             self.drop_liveness(faults, &mut swarm, &mut base, &mut about("length"));
         }
-        let admin_operations = self.administer(seed, safety_only, &mut base, &mut about("admin"));
+        let admin_operations = match self.sole_losses.as_ref().zip(sole_loss) {
+            Some((losses, clusters)) => {
+                losses.restrict(clusters, &mut swarm, &mut base);
+                Vec::new()
+            }
+            None => self.administer(seed, safety_only, &mut base, &mut about("admin")),
+        };
         // The ending requires progress even if the requests of a written mix never stop.
         let keeps_every_node = !admin_operations.is_empty()
             || !safety_only && self.admin.as_ref().is_some_and(|it| it.is_in(&base.clients.mix));
@@ -511,6 +528,12 @@ pub(super) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
             trap.rest = trap.rest.max(randomizer.startup);
         }
         world.traps.push(trap);
+    }
+}
+
+pub(super) fn lose_one_node(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if let Some(clusters) = tactics.kind.sole_loss {
+        sole_loss::replace_faults(run, clusters, &mut tactics.stream("sole loss"));
     }
 }
 

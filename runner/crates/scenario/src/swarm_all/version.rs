@@ -10,18 +10,20 @@ use super::at;
 pub(crate) enum PresetVersion {
     /// The preset of the releases whose saved failures have a schema up to 5.
     V1,
-    /// The default.
+    /// The preset of the release whose saved failures have schema 7.
     V2,
+    /// The default.
+    V3,
 }
 
 impl PresetVersion {
     /// Each version, as a scenario writes it.
-    pub(crate) const ALL: [(&str, Self); 2] = [("1", Self::V1), ("2", Self::V2)];
+    pub(crate) const ALL: [(&str, Self); 3] = [("1", Self::V1), ("2", Self::V2), ("3", Self::V3)];
 
     /// Returns the version that a scenario selects. An invalid one is reported when the `swarm` section is compiled.
     pub(crate) fn of(written: &Node) -> Self {
         let text = at(written, &["swarm", "version"]).and_then(Node::text);
         let known = Self::ALL.into_iter().find(|(name, _)| text == Some(name));
-        known.map_or(Self::V2, |(_, version)| version)
+        known.map_or(Self::V3, |(_, version)| version)
     }
 }

@@ -3,7 +3,9 @@
 use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
 
-use sim_record::verdict::VerdictReasonKind::{Budget, Interrupted, Nondeterministic, Variations};
+use sim_record::verdict::VerdictReasonKind::{
+    Budget, Interrupted, NoViolation, Nondeterministic, Variations,
+};
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::ScenarioErrors;
@@ -55,14 +57,23 @@ impl Sweep<'_> {
         // An edit that keeps the bug can make the exact case inconclusive, for example by removing a pinned message.
         let is_open = matches!(verdict.kind(), VerdictKind::Passed | VerdictKind::Inconclusive);
         let Some(settings) = settings.filter(|_| is_open) else { return Ok(conclusion) };
-        let sweep = RegressionSweep::new(self.catalogue, (self.source, self.scenario), &settings)?;
+        let mut sweep =
+            RegressionSweep::new(self.catalogue, (self.source, self.scenario), &settings)?;
+        // A correction can move an acknowledgement beyond a fixed fault, so that the exact case has nothing to check.
+        sweep.seeks_evidence =
+            self.scenario.regression().is_some() && verdict.only_lacks_evidence();
         match sweep.run(self.settings.jobs, budget, self.settings.stop)? {
             RegressionResult::Violated(variation) => {
                 return Ok(self.conclude_variation(variation, detail, on_wait));
             }
             RegressionResult::Undecided(why) => verdict.prevent_pass(Variations.with_text(why)),
-            RegressionResult::Held(0) => {}
-            RegressionResult::Held(count) => {
+            RegressionResult::Held { count: 0, .. } => {}
+            RegressionResult::Held { count, evidence } => {
+                if let Some(number) = evidence {
+                    verdict.accept_evidence(NoViolation.with_text(format!(
+                        "no violation; variation {number} checked what the exact case could not"
+                    )));
+                }
                 let text = format!("no violation in {} of this regression", counted(count));
                 verdict.add_remarks([Variations.with_text(text)]);
             }

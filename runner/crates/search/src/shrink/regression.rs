@@ -1,7 +1,7 @@
 //! Runs the [variations](super::variation) of a saved regression.
 //!
-//! A variation may well miss its faults or end without an answer, so it needs no evidence. The scenario's own seed has
-//! to show that the system works, except in a crash test, where any variation can. Like any other run, however, a
+//! A variation may well miss its faults or end without an answer, so it needs no evidence. It is enough that
+//! the scenario's own seed or some variation shows that the system works. Like any other run, however, a
 //! variation prevents a pass if it is stuck, loses data or cannot be simulated. If an assertion of an SDK had failed, some run
 //! must also reach that assertion. If the variations replace the exact faults with triggers, each kind of fault must
 //! occur in some variation.
@@ -32,6 +32,8 @@ pub struct RegressionSweep<'a> {
     numbers: Range<u32>,
     /// Whether the scenario is a crash test that relies on its variations.
     needs_evidence: bool,
+    /// Whether to look for a variation that would pass on its own.
+    pub(crate) seeks_evidence: bool,
     is_race: bool,
     assertion: Option<String>,
     /// The kinds of faults that some variation must inject.
@@ -56,8 +58,13 @@ pub enum RegressionResult {
     Violated(Variation),
     /// No variation violated a property, but the result is inconclusive. Contains the reason.
     Undecided(String),
-    /// All variations ran. Contains their number.
-    Held(u32),
+    /// All variations ran.
+    Held {
+        /// Their number.
+        count: u32,
+        /// The first that has checked every property on its own, if the caller asked for one.
+        evidence: Option<u32>,
+    },
     /// The budget or a signal stopped the sweep after this many variations.
     Stopped(u32),
 }
@@ -92,6 +99,7 @@ impl<'a> RegressionSweep<'a> {
             variations,
             numbers,
             needs_evidence,
+            seeks_evidence: false,
             is_race: scenario.is_shrunk_race(),
             assertion,
             required_faults,
@@ -146,6 +154,7 @@ impl<'a> RegressionSweep<'a> {
         let (mut undecided, mut why_unchecked, mut has_evidence) =
             (None, None, !self.needs_evidence);
         let (mut has_reached_assertion, mut missing_faults) = (false, self.required_faults.clone());
+        let mut evidence = None;
         for first in self.numbers.clone().step_by(BATCH) {
             let numbers: Vec<u32> = (first..self.numbers.end).take(BATCH).collect();
             let task = |index: usize| deadline.run(|| self.outcome(numbers[index]));
@@ -155,6 +164,7 @@ impl<'a> RegressionSweep<'a> {
                 let Some((outcome, reached)) = result.transpose()? else {
                     return Ok(RegressionResult::Stopped(number - self.numbers.start));
                 };
+                evidence = evidence.or(reached.is_conclusive.then_some(number));
                 has_reached_assertion |= reached.assertion;
                 missing_faults.retain(|kind| !reached.faults.contains(kind));
                 match outcome {
@@ -178,7 +188,8 @@ impl<'a> RegressionSweep<'a> {
             undecided = self.unreached_assertion()?;
         }
         let count = self.numbers.end - self.numbers.start;
-        Ok(undecided.map_or(RegressionResult::Held(count), RegressionResult::Undecided))
+        Ok(undecided
+            .map_or(RegressionResult::Held { count, evidence }, RegressionResult::Undecided))
     }
 
     /// Called if no variation has reached the required assertion. Unless the exact case reaches it, returns the reason
@@ -229,7 +240,8 @@ impl<'a> RegressionSweep<'a> {
         };
         let mut faults = self.required_faults.clone();
         faults.retain(|kind| report.counters.faults[*kind as usize] > 0);
-        Ok((outcome, Reached { assertion: self.reaches_assertion(&report), faults }))
+        let is_conclusive = self.seeks_evidence && scenario.doubts(&report).is_empty();
+        Ok((outcome, Reached { assertion: self.reaches_assertion(&report), faults, is_conclusive }))
     }
 }
 
@@ -237,6 +249,8 @@ impl<'a> RegressionSweep<'a> {
 struct Reached {
     assertion: bool,
     faults: Vec<FaultCategory>,
+    /// Whether it has checked every property.
+    is_conclusive: bool,
 }
 
 /// The result of one variation.

@@ -197,7 +197,7 @@ class Painter {
       const x = this.x.get(operation.place);
       const top = view.y(operation.from), bottom = this.endOf(operation.until);
       if (x === undefined || !this.sees(top, bottom)) continue;
-      const hue = operation.blamed ? this.colour.bad : operation.ok ? this.colour.good : this.colour.soft;
+      const hue = operation.blamed ? this.colour.bad : operation.succeeded ? this.colour.good : this.colour.soft;
       context.fillStyle = `color-mix(in srgb, ${hue} 22%, transparent)`;
       context.strokeStyle = hue;
       context.lineWidth = operation.blamed ? 2 : 1;

@@ -44,7 +44,7 @@ function requestTracks(overview) {
     const effects = run.effects[from], sent = effects.findIndex((kind, index) => index % 2 === 0 && kind === SENT);
     const node = sent < 0 ? "" : page.words.place(run.message.to[effects[sent + 1]]) + ": ";
     const hue = blamed ? "bad" : OUTCOMES[outcome].hue;
-    return { start, end, hue, text: `${node}${asked} → ${outcome === "answered" ? told : OUTCOMES[outcome].text}` };
+    return { start, end, hue, text: `${node}${asked} → ${outcome === "answered" || outcome === "failed" ? told : OUTCOMES[outcome].text}` };
   });
   const title = service.hasSteadyLoad ? "Requests involved in the violation" : "Requests, each with the first node that it was sent to";
   return labelledTracks(overview, title + (labels.length < chosen.length ? ` (${labels.length} of ${chosen.length})` : ""), labels);

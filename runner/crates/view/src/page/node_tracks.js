@@ -52,7 +52,7 @@ class NodeTracks {
   heading() {
     const { service, page } = this.overview;
     const title = service.faults.length ? "Roles and faults of each node" : "Role of each node (no faults)";
-    const heading = trackHeading(title, service.outages.length ? [["▨", "bad", "outage: requests wait, and none is answered"]] : []);
+    const heading = trackHeading(title, service.outages.length ? [["▨", "bad", "outage: requests wait, and none succeeds"]] : []);
     const interruptions = [["down", "down"], ["pause", "paused"]].filter(([kind]) => service.faults.some((fault) => fault.kind === kind));
     const roles = [...page.painter.hueOfRole.keys(), ...interruptions.map(([, role]) => role)];
     heading.append(...roles.map((role) => make("span", {}, make("i", this.roleStyle(role, "")), " " + role)));

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use sim_core::RequestId;
 use sim_core::check::builtin;
 
 use super::RunMetadata;
@@ -53,6 +54,7 @@ impl<'a> RunOrigin<'a> {
             excerpt: excerpt.clone(),
             play: None,
             renames: scenario.renames(),
+            exceptions: exceptions(scenario, run),
         }
     }
 }
@@ -86,4 +88,15 @@ pub fn property_description(
         .chain([sim_scenario::vocabulary::STATE_IS_RESTORED])
         .find(|[name, _]| *name == property);
     about.map(|(_, _, about)| about).or_else(|| built_in.map(|[_, about]| about))
+}
+
+/// Returns the requests for which having a reply and succeeding differ. A released trace cannot record that, so this repeats
+/// the run, which costs far less than recording it. Programs are not repeated, because none of their replies is a failure.
+fn exceptions(scenario: &dyn PreparedScenario, run: &RunTrace) -> BTreeSet<RequestId> {
+    if scenario.runs_programs() || run.operations.is_empty() {
+        return BTreeSet::new();
+    }
+    let report = scenario.worker().report(run.outcome.seed);
+    let is_same = report.fingerprint == run.outcome.fingerprint;
+    report.service.exceptions.into_iter().filter(|_| is_same).collect()
 }

@@ -5,7 +5,8 @@
 
 /** The marker of each outcome in the latency chart, and the name of its colour. */
 const OUTCOMES = /** @type {const} */ ({
-  answered: { symbol: "●", hue: "past", text: "answered" },
+  answered: { symbol: "●", hue: "past", text: "succeeded" },
+  failed: { symbol: "▲", hue: "bad", text: "failed" },
   refused: { symbol: "▲", hue: "future", text: "refused" },
   unknown: { symbol: "✕", hue: "bad", text: "timed out" },
   open: { symbol: "○", hue: "soft", text: "still waiting at the end" },
@@ -100,7 +101,7 @@ class Overview {
 
   throughputChart() {
     const { answered, requests, byReply } = this.service;
-    const replies = byReply.size ? [...byReply].map(([reply, group]) => ({ text: `“${reply}”`, group })) : [{ text: "replies", group: answered }];
+    const replies = byReply.size ? [...byReply].map(([reply, group]) => ({ text: `“${reply}”`, group })) : [{ text: "successes", group: answered }];
     /** @type {[string, string, string][]} */
     const legend = replies.map(({ text }, rank) => [rank ? "┅" : "━", ["past", "future", "ink"][rank], text]);
     this.rateChart("Throughput per second", [...replies.map(({ group }) => group.map(({ end }) => end)), requests.map(({ start }) => start)], [...legend, ["┅", "soft", "requests sent"]]);
@@ -272,7 +273,7 @@ function drawMarker(context, outcome, x, y, size) {
       context.moveTo(x - 1.3 * size, y - 1.3 * size * way);
       context.lineTo(x + 1.3 * size, y + 1.3 * size * way);
     }
-  } else if (outcome === "refused") {
+  } else if (outcome === "refused" || outcome === "failed") {
     context.moveTo(x, y - 1.5 * size);
     context.lineTo(x + 1.4 * size, y + size);
     context.lineTo(x - 1.4 * size, y + size);

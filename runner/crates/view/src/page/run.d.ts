@@ -25,7 +25,7 @@ interface Run {
   explanation: object | null;
   twins: number[];
   places: { name: string; client: boolean }[];
-  operations: { from: number; until: number | null; ok: boolean; blamed: boolean; asked: string; told: string | null }[];
+  operations: { from: number; until: number | null; ok: boolean; succeeded: boolean; blamed: boolean; asked: string; told: string | null }[];
   texts: string[];
   is_whole: boolean;
   bands: Band[];

@@ -4,7 +4,7 @@
 // The service that clients received during a run: their requests, the outages, and the faults around each outage.
 
 /**
- * @typedef {{ start: number, end: number, reply: string, outcome: "answered" | "refused" | "unknown" | "open" }} ClientRequest
+ * @typedef {{ start: number, end: number, reply: string, outcome: "answered" | "failed" | "refused" | "unknown" | "open" }} ClientRequest
  * @typedef {{ start: number, end: number }} Period
  * @typedef {Period & { text: string, kind: string, event: number, nodes: number[] }} FaultPeriod
  */
@@ -19,11 +19,11 @@ class Service {
   constructor(run) {
     this.run = run;
     /** The requests, sorted by start time. @type {ClientRequest[]} */
-    this.requests = run.operations.map(({ from, until, ok, told }) => ({
+    this.requests = run.operations.map(({ from, until, succeeded, ok, told }) => ({
       start: run.time[from],
       end: until === null ? run.until : run.time[until],
       reply: told ?? "",
-      outcome: ok ? "answered" : until === null ? "open" : told === "refused" ? "refused" : "unknown",
+      outcome: succeeded ? "answered" : ok ? "failed" : until === null ? "open" : told === "refused" ? "refused" : "unknown",
     }));
     this.answered = this.requests.filter(({ outcome }) => outcome === "answered");
     this.latencies = Float64Array.from(this.answered, ({ start, end }) => end - start).sort();
@@ -36,16 +36,16 @@ class Service {
     this.byReply = this.groupByReply();
   }
 
-  /** Groups the answered requests if there are only two or three different replies, such as `committed` and `aborted`. */
+  /** Groups the requests with a reply if there are only two or three different replies, such as `committed` and `aborted`. */
   groupByReply() {
     /** @type {Map<string, ClientRequest[]>} */
     const groups = new Map();
-    for (const request of this.answered) entryOf(groups, request.reply, () => []).push(request);
+    for (const request of this.requests.filter(({ outcome }) => outcome === "answered" || outcome === "failed")) entryOf(groups, request.reply, () => []).push(request);
     if (groups.size < 2 || groups.size > 3 || [...groups.keys()].some((reply) => reply.length > 24)) groups.clear();
     return groups;
   }
 
-  /** The latency of answered requests at the given quantile. @param {number} share @returns {number | undefined} */
+  /** The latency of successful requests at the given quantile. @param {number} share @returns {number | undefined} */
   latency(share) {
     return this.latencies[Math.ceil(this.latencies.length * share) - 1];
   }

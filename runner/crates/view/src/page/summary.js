@@ -45,8 +45,8 @@ class Summary {
   /** The headline of a run that has neither a violation nor an outage to lead with. */
   headline() {
     const { load, hasSteadyLoad } = this.service, [point] = this.points;
-    const failed = load.filter(({ outcome }) => outcome === "unknown" || outcome === "refused");
-    const outcomes = [...new Set(failed.map(({ outcome }) => (outcome === "unknown" ? "timed out" : failed.length > 1 ? "were refused" : "was refused")))];
+    const failed = load.filter(({ outcome }) => outcome !== "answered" && outcome !== "open");
+    const outcomes = [...new Set(failed.map(({ outcome }) => (outcome === "unknown" ? "timed out" : outcome === "failed" ? "failed" : failed.length > 1 ? "were refused" : "was refused")))];
     if (failed.length && !hasSteadyLoad) return `${failed.length} of ${counted(load.length, "request")} ${outcomes.join(" or ")}`;
     if (point?.events.length) return `${point.about ? capitalised(point.about) : point.name + " was reached"} (${counted(point.events.length, "time")})`;
     return "No property was violated";
@@ -56,7 +56,7 @@ class Summary {
   outages(leads) {
     const { outages, hasSteadyLoad, answered } = this.service;
     if (!outages.length) {
-      const text = answered.length ? "Clients kept receiving replies." : "No request was answered.";
+      const text = answered.length ? "Requests kept succeeding." : "No request succeeded.";
       return hasSteadyLoad && this.run.violation === null ? [make("p", { className: "shorter" }, text)] : [];
     }
     const longest = outages.slice(0, leads ? MOST_OUTAGES_TOLD : 1).filter((outage) => lengthOf(outage) > lengthOf(outages[0]) / 10);
@@ -79,12 +79,12 @@ class Summary {
     if (began.length) why.push("It began with ", ...faultNames(began), ...(inForce.length && isLongest ? [", during ", ...faultNames(inForce)] : []), ". ");
     else if (ended.length) why.push("It began at the end of ", ...faultNames(ended), ". ");
     else if (inForce.length) why.push("It began during ", ...faultNames(inForce), ". ");
-    else if (!this.service.answered.some((request) => request.end <= start)) why.push("The cluster had not answered any request yet. ");
+    else if (!this.service.answered.some((request) => request.end <= start)) why.push("No request had succeeded yet. ");
     else why.push(this.run.message.end.includes(END.lost) ? "No fault was in force, but this network loses messages. " : "No fault was in force. ");
     if (repaired.length && isLongest && !isFinal) why.push(`Service resumed ${rough(end - repaired[0].end)} after `, ...(repaired.length > 1 ? ["these faults"] : faultNames(repaired)), " ended. ");
     const look = button("See the cluster", () => this.page.open("cluster", (start + end) / 2), { className: "link" });
-    if (!isLongest || !leads) return make("p", { className: "shorter" }, `${isLongest ? "No request was answered" : "Also"} ${when}. `, ...why, look);
-    return make("div", {}, make("h2", {}, "No request was answered " + when), make("p", {}, ...why, look));
+    if (!isLongest || !leads) return make("p", { className: "shorter" }, `${isLongest ? "No request succeeded" : "Also"} ${when}. `, ...why, look);
+    return make("div", {}, make("h2", {}, "No request succeeded " + when), make("p", {}, ...why, look));
   }
 
   /** Names the nodes that forged messages, and quotes the first message that replaced an honest one. */
@@ -109,7 +109,7 @@ class Summary {
     const [p50, p99] = [service.latency(0.5), service.latency(0.99)];
     /** @type {[string, string][]} */
     const figures = [...service.byReply].map(([reply, { length }]) => [percent(length, ended), `returned “${reply}”`]);
-    if (ended && !figures.length) figures.push([percent(service.answered.length, ended), `of ${counted(ended, "request")} answered`]);
+    if (ended && !figures.length) figures.push([percent(service.answered.length, ended), `of ${counted(ended, "request")} succeeded`]);
     if (p50 !== undefined && p99 !== undefined) figures.push([rough(p50), "p50"], [rough(p99), "p99"]);
     return figures;
   }

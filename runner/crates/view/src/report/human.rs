@@ -15,13 +15,13 @@ mod script;
 use anstyle::Style;
 
 use self::activity::{exercised, unapplied_decisions};
-use self::coverage::{coverage, untested};
+use self::coverage::{coverage, unchecked_replies, untested};
 pub(super) use self::failures::{causes, example};
 use self::failures::{difference, failures, undecided};
 use self::layout::Layout;
 use self::properties::{measured, properties};
 pub use self::results::results_folder;
-use crate::report::{ExecutionDetails, SweepReport};
+use crate::report::{ExecutionDetails, SweepReport, facts};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
 use sim_record::run::process::stopwatch::{pace, speed_up};
 use sim_record::verdict::lines::ListLength;
@@ -59,8 +59,8 @@ pub fn summary(
         let body = [
             properties(report, layout),
             assertions::assertions(summary, layout),
-            measured(summary),
-            [activity, untested(report, layout)].concat(),
+            [facts::lines(summary), measured(summary)].concat(),
+            [activity, unchecked_replies(report), untested(report, layout)].concat(),
             sweep_details(report, session, layout),
         ];
         match layout.is_verbose {

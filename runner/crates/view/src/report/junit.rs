@@ -20,7 +20,11 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     let words = || suite.reports.iter().map(|report| report.verdict.kind());
     let cases: String = suite.reports.iter().map(case).collect();
     let remarks = remark_entries(suite.verdict().remarks(), ListLength::Bounded);
-    let remarks = escaped(&remarks.join("\n"));
+    let facts = suite
+        .reports
+        .iter()
+        .flat_map(|report| report.facts.iter().map(move |line| format!("{}: {line}", report.name)));
+    let remarks = escaped(&remarks.into_iter().chain(facts).collect::<Vec<_>>().join("\n"));
     format!(
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
          <testsuites>\n\

@@ -31,10 +31,13 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
         text += &format!("See the log for {more} more.\n\n");
     }
     text.push_str("<details><summary>All scenarios</summary>\n\n");
-    text.push_str("| verdict | scenario | seeds | time |\n|---|---|---|---|\n");
-    for ScenarioReport { path, verdict, ran, elapsed, .. } in suite.reports {
+    text.push_str("| verdict | scenario | seeds | time | facts |\n|---|---|---|---|---|\n");
+    for ScenarioReport { path, verdict, ran, elapsed, facts, .. } in suite.reports {
         let (path, verdict) = (code(path).replace('|', "\\|"), verdict.kind().name());
-        text += &format!("| {verdict} | {path} | {ran} | {} |\n", spent(*elapsed));
+        let facts: Vec<_> =
+            facts.iter().map(|fact| code(&fact.to_string()).replace('|', "\\|")).collect();
+        let (time, facts) = (spent(*elapsed), facts.join("<br>"));
+        text += &format!("| {verdict} | {path} | {ran} | {time} | {facts} |\n");
     }
     text + "\n</details>\n\n"
 }

@@ -38,6 +38,7 @@ pub fn report(
         "exit_code": exit_code,
     });
     ScenarioReport {
+        facts: Vec::new(),
         path: path.into(),
         name: path.into(),
         seeds: 0,

@@ -41,6 +41,8 @@ pub struct ScenarioReport {
     pub summary: String,
     /// A short terminal report with only the violations and the verdict.
     pub brief: String,
+    /// The lines that say how the system did.
+    pub facts: Vec<super::facts::Fact>,
     /// The JSON report, with a trailing newline.
     pub json: String,
     /// The expectations that were not met.
@@ -76,6 +78,7 @@ impl ScenarioReport {
             elapsed: session.elapsed,
             summary: human::summary(&report, session, options.is_verbose),
             brief: human::brief(&report, session),
+            facts: super::facts::of_sweep(summary),
             json: json + "\n",
             broken: broken(&report, session, written),
             details: Some(SweepStatistics::of(&report, session, options)),

@@ -2,6 +2,8 @@
 
 use sim_core::Duration;
 
+use sim_record::measures::histogram::Histogram;
+use sim_record::measures::throughput::Throughput;
 use sim_record::run::outcome::AvailabilitySamples;
 use sim_record::verdict::summary::SweepSummary;
 use sim_text::durations::rough;
@@ -31,17 +33,32 @@ pub struct ServiceMetrics {
 }
 
 impl ServiceMetrics {
-    /// Extracts the totals from a summary.
+    /// Counts every reply, even one that reports a failure. The released keys of JSON and CSV have this meaning.
     pub fn of(summary: &SweepSummary) -> Self {
-        let asked = &summary.latencies;
+        Self::new(summary, &summary.latencies, summary.served, summary.throughput)
+    }
+
+    /// Counts only the requests that succeeded.
+    pub fn of_successes(summary: &SweepSummary) -> Self {
+        let successes = summary.successes();
+        Self::new(summary, &successes.latencies, successes.served, successes.throughput)
+    }
+
+    fn new(
+        summary: &SweepSummary,
+        asked: &Histogram,
+        served: AvailabilitySamples,
+        throughput: Throughput,
+    ) -> Self {
+        let all = summary.latencies.count() + summary.refused + summary.unknown;
         Self {
             sent: summary.totals.sent,
             answered: asked.count(),
-            unanswered: summary.refused + summary.unknown,
-            served: summary.served,
+            unanswered: all.saturating_sub(asked.count()),
+            served,
             simulated_ns: summary.simulated_ns,
-            sending_ns: summary.throughput.sending_ns,
-            answered_while_sending: summary.throughput.replies,
+            sending_ns: throughput.sending_ns,
+            answered_while_sending: throughput.replies,
             p50_latency: asked.permille(500),
             p99_latency: asked.permille(990),
         }
@@ -49,7 +66,7 @@ impl ServiceMetrics {
 
     /// The column headings for terminal tables.
     pub(crate) const HEADINGS: [&'static str; 5] =
-        ["msgs/reply", "p50", "p99", "replies/s", "available"];
+        ["msgs/success", "p50", "p99", "successes/s", "available"];
 
     /// The column names for the metrics in CSV output.
     pub(crate) const NAMES: [&'static str; 5] =

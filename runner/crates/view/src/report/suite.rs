@@ -88,6 +88,7 @@ pub(super) fn of_one(report: &ScenarioReport, among: &SuiteReport<'_>) -> String
             let fits = 14 + path.chars().count() + 2 + ran.chars().count() <= WIDTH;
             let gap = if fits { " ".into() } else { format!("\n{:14}", "") };
             let line = format!("{style}{word:12}{style:#}  {path}:{gap}{ran}\n");
+            let line = report.facts.iter().fold(line, |text, it| text + &it.indented() + "\n");
             // `Unmet` and `Inconclusive` alone do not say what went wrong.
             let notes = match report.verdict.kind() {
                 VerdictKind::Unmet | VerdictKind::Inconclusive => vec![report.verdict.headline()],

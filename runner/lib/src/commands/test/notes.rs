@@ -9,6 +9,7 @@ use sim_record::verdict::lines::ListLength;
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_text::words::{WIDTH, many, wrapped};
+use sim_view::report::facts;
 use sim_view::terminal::{ColorMode, print_error};
 
 const REAL_CLOCK: &str = "note: `Instant::now()` reads the real clock, so timeouts that rely on it \
@@ -21,7 +22,7 @@ pub(super) fn print(lines: &[String]) {
     }
 }
 
-/// Describes the remarks and the gaps of a sweep that passed. Any other sweep has its remarks in its report.
+/// Describes the facts, the remarks and the gaps of a sweep that passed. Any other sweep has its remarks in its report.
 pub(super) fn of_sweep(
     test: &str,
     scenario: &dyn PreparedScenario,
@@ -37,12 +38,14 @@ pub(super) fn of_sweep(
     } else {
         notes.extend(unlisted_liveness(summary));
     }
-    if notes.is_empty() || verdict.kind() != VerdictKind::Passed {
+    let facts = facts::lines(summary);
+    if notes.is_empty() && facts.is_empty() || verdict.kind() != VerdictKind::Passed {
         return Vec::new();
     }
     let lines = notes.iter().flat_map(|note| wrapped(note, WIDTH - 2));
+    let lines = lines.map(|line| format!("  {line}"));
     let heading = format!("{test} passed {}", many(summary.ran, "seed"));
-    [heading].into_iter().chain(lines.map(|line| format!("  {line}"))).collect()
+    [heading].into_iter().chain(facts).chain(lines).collect()
 }
 
 /// Names the protocol's own liveness properties if the scenario checks none. Only a swarm does so by default.

@@ -4,9 +4,12 @@ use sim_core::chance::Probability;
 use sim_core::engine::{Continuation, EndingStep, NodeView, Simulator};
 use sim_core::fault::{DiskFault, Fault, FaultKind, FaultTargets};
 use sim_core::subject::Readiness;
+use sim_core::trap::TriggeredAction;
 use sim_core::{MachineId, NodeId, ProcessStatus, Time};
 use sim_probe::machine::RunLink;
+use sim_text::names::NodeNames;
 
+use super::report::LastingFault;
 use super::rule::{EndingRule, Needs};
 use crate::run::findings::{Excuse, ExcuseKind};
 use crate::verdict::summary::over_time::is_ended_by;
@@ -29,6 +32,8 @@ pub(crate) struct ClusterState {
     /// The best group of working nodes that can all reach each other.
     pub(crate) core: Vec<NodeId>,
     pub(crate) sufficiency: Sufficiency,
+    /// Whether the core is only enough because the run has had no other fault than the loss of one node.
+    pub(crate) has_sole_loss: bool,
 }
 
 impl ClusterState {
@@ -41,6 +46,7 @@ impl ClusterState {
             has_cut_links: active_faults(run).any(|(_, fault)| cuts_links(&fault.kind)),
             core: Vec::new(),
             sufficiency: Sufficiency::Insufficient,
+            has_sole_loss: false,
         };
         let working: Vec<NodeId> =
             ids.filter(|node| is_working(&state.nodes[node.index()])).collect();
@@ -55,7 +61,53 @@ impl ClusterState {
         if let Some(best) = rated.max_by_key(|(sufficiency, group)| (*sufficiency, group.len())) {
             (state.sufficiency, state.core) = best;
         }
+        if state.sufficiency != Sufficiency::Sufficient && state.is_sole_loss(run, rule) {
+            (state.sufficiency, state.has_sole_loss) = (Sufficiency::Sufficient, true);
+        }
         state
+    }
+
+    /// Whether the only fault of the run has taken away one node, whose loss the system is declared to survive.
+    fn is_sole_loss(&self, run: &dyn Continuation, rule: &EndingRule) -> bool {
+        let Some((declared, lost)) = rule.sole_loss.as_ref().zip(self.missing().next()) else {
+            return false;
+        };
+        let is_lost =
+            matches!(self.nodes[lost.index()].status, ProcessStatus::Down | ProcessStatus::Paused)
+                || self.core.iter().all(|node| !run.delivers(*node, lost))
+                || self.core.iter().all(|node| !run.delivers(lost, *node));
+        is_lost
+            && self.core.len() + 1 == self.nodes.len()
+            && declared.nodes.contains(&lost)
+            && only_fault(run).is_some_and(|fault| fault.at >= declared.from)
+    }
+
+    /// Describes the outage, for the remark that it has excused a problem.
+    pub(super) fn lasting_fault(
+        &self,
+        run: &dyn Continuation,
+        rule: &EndingRule,
+        names: &NodeNames,
+    ) -> LastingFault {
+        let missing = Vec::from_iter(self.missing());
+        let active = active_faults(run).map(|(_, fault)| fault);
+        let fault = active.filter(|fault| !is_degradation(&fault.kind)).max_by_key(|fault| {
+            let is_target = |node: &NodeId| fault.kind.seats().contains(&MachineId(node.0));
+            (missing.first().is_some_and(is_target), cuts_links(&fault.kind), fault.at)
+        });
+        let needed = match &rule.needs {
+            Needs::Nodes { named, .. } => named.iter().map(|node| names.node(*node)).collect(),
+            Needs::Undeclared => Vec::new(),
+        };
+        LastingFault {
+            fault: fault.map(|fault| (fault.kind.family(), fault.at)),
+            missing: missing.iter().map(|node| names.node(*node)).collect(),
+            survives_sole_loss: (rule.sole_loss.as_ref())
+                .is_some_and(|it| matches!(missing[..], [node] if it.nodes.contains(&node))),
+            needs: rule.needs.clone(),
+            needed,
+            cluster_size: self.nodes.len(),
+        }
     }
 
     fn sufficiency_of(&self, group: &[NodeId], rule: &EndingRule) -> Sufficiency {
@@ -69,7 +121,7 @@ impl ClusterState {
         let members: Vec<NodeId> = intact().filter(is_member).copied().collect();
         match &rule.needs {
             _ if members.len() < rule.quorum.max(1) => Sufficiency::Insufficient,
-            Needs::Nodes { count, named }
+            Needs::Nodes { count, named, .. }
                 if members.len() >= *count && named.iter().all(|node| members.contains(node)) =>
             {
                 Sufficiency::Sufficient
@@ -107,21 +159,15 @@ impl ClusterState {
             damaged().next().map(|node| ExcuseKind::DamagedDisk.of(node)),
             halted.map(|node| ExcuseKind::HaltedOnDamage.of(node)),
             damaged().next().filter(|_| are_too_few).map(|node| ExcuseKind::TooFewIntact.of(node)),
-            self.has_outage()
-                .then(|| Excuse { kind: ExcuseKind::Outage, node: self.first_missing() }),
-            are_too_few.then(|| self.too_few_up()),
+            self.has_outage().then(|| ExcuseKind::Outage.of_cluster()),
+            are_too_few.then(|| ExcuseKind::TooFewUp.of_cluster()),
         ];
         excuses.into_iter().flatten().collect()
     }
 
-    /// Returns the excuse for requests that have failed during this outage.
-    pub(crate) fn too_few_up(&self) -> Excuse {
-        Excuse { kind: ExcuseKind::TooFewUp, node: self.first_missing() }
-    }
-
-    fn first_missing(&self) -> Option<NodeId> {
-        let mut nodes = (0..).map(NodeId).take(self.nodes.len());
-        nodes.find(|node| self.core.binary_search(node).is_err())
+    fn missing(&self) -> impl Iterator<Item = NodeId> {
+        let nodes = (0..).map(NodeId).take(self.nodes.len());
+        nodes.filter(|node| self.core.binary_search(node).is_err())
     }
 
     pub(crate) fn has_damaged_disk(&self, node: NodeId) -> bool {
@@ -132,10 +178,14 @@ impl ClusterState {
         self.damaged.contains(&true)
     }
 
+    /// Whether the process of some node is down.
+    pub(crate) fn has_crashed_node(&self) -> bool {
+        self.nodes.iter().any(|node| node.status == ProcessStatus::Down)
+    }
+
     /// Whether a node is down in a run that has not restarted any.
     pub(crate) fn needs_first_restart(&self) -> bool {
-        self.nodes.iter().all(|node| node.restarts == 0)
-            && self.nodes.iter().any(|node| node.status == ProcessStatus::Down)
+        self.nodes.iter().all(|node| node.restarts == 0) && self.has_crashed_node()
     }
 
     /// Returns the steps that end the crashes, pauses and outages.
@@ -168,6 +218,15 @@ pub(crate) fn stopped_clock(run: &dyn Continuation) -> Option<NodeId> {
 pub(crate) fn first_fault(run: &dyn Simulator) -> Option<Time> {
     let faults = run.world().faults.iter().filter(|it| !matches!(it.kind, FaultKind::Start { .. }));
     faults.map(|fault| fault.at).min().filter(|time| *time <= run.now())
+}
+
+/// Returns the fault of a run that has had exactly one. A lost message counts as a fault too.
+fn only_fault(run: &dyn Continuation) -> Option<&Fault> {
+    let (world, counters) = (run.world(), run.counters());
+    let mut faults = world.faults.iter().filter(|fault| fault.at <= run.now());
+    let has_unlisted = counters.lost + counters.cut_steps > 0
+        || world.traps.iter().any(|trap| matches!(trap.blow, TriggeredAction::Tamper(_)));
+    faults.next().filter(|_| !has_unlisted && faults.next().is_none())
 }
 
 fn is_working(node: &NodeView) -> bool {

@@ -5,13 +5,16 @@ use sim_core::engine::Continuation;
 use sim_core::fault::Fault;
 use sim_core::report::{PropertyResult, ReasonKind};
 
-use super::EndingRule;
 use super::problem::{Stuck, Symptom};
+use super::report::{LastingFault, NodeFact};
 use super::survey::Survey;
+use super::{EndingRemark, EndingRule};
 use crate::run::controls::baseline;
 use crate::run::findings::{ExcuseKind, Findings, ProblemKind};
 use crate::run::report::RunReport;
 use crate::run::scenario::runnable::RunnableScenario;
+
+const CUT_SHORT: &str = "the ending was cut short by a backlog of requests; lower the load";
 
 /// How far an ending has got.
 #[derive(Default)]
@@ -27,6 +30,15 @@ pub(crate) struct EndingOutcome {
     pub(super) has_missed_write: bool,
     /// Whether even the last attempt failed.
     pub(super) never_worked: bool,
+    /// Whether the ending stopped waiting for a system that was still working off its backlog.
+    pub(super) has_backlog: bool,
+    /// Whether a search of the history reached the ending's bound.
+    pub(super) has_unfinished_search: bool,
+    /// Whether a write has been read back, which shows that the system works even if it has no workload.
+    pub(super) has_read_back: bool,
+    pub(super) stopped: Option<NodeFact>,
+    pub(super) behind: Option<NodeFact>,
+    pub(super) lasting_fault: Option<Box<LastingFault>>,
     has_writes: bool,
     has_requests: bool,
     /// If the workload was silent, the faults that a control run keeps.
@@ -54,6 +66,12 @@ impl EndingOutcome {
         findings: &mut Findings,
     ) {
         report.ending.began = self.has_continued.then_some(rule.end);
+        report.ending.stopped.clone_from(&self.stopped);
+        report.ending.behind.clone_from(&self.behind);
+        report.ending.lasting_fault.clone_from(&self.lasting_fault);
+        if self.has_unfinished_search {
+            report.ending.add_remark(EndingRemark::CutShort);
+        }
         if self.was_stopped {
             report.ending.has_failed = !report.has_passed();
             return;
@@ -67,7 +85,7 @@ impl EndingOutcome {
         }
     }
 
-    /// Uses control runs to tell a bug from a design.
+    /// Uses a control run to tell a bug from a design.
     fn compare_with_baseline(
         &self,
         scenario: &RunnableScenario,
@@ -84,18 +102,12 @@ impl EndingOutcome {
                 findings.excuse(ProblemKind::NoProgress, [ExcuseKind::Overload.of_cluster()]);
             }
         }
-        if let Some(Stuck { symptom: Symptom::SilentNodes { nodes, talk_to_peers: true }, .. }) =
-            &findings.stuck
-            && !rule.runs_programs
-            && nodes.len() <= baseline::passive_nodes(scenario, rule)
-            && findings.excuse(ProblemKind::NoProgress, [ExcuseKind::PassiveNodes.of(nodes[0])])
-        {
-            findings.stuck = None;
-        }
     }
 
     fn durable(&self) -> PropertyResult {
-        let (kind, why) = if self.has_unreadable_writes {
+        let (kind, why) = if self.has_backlog || self.has_unfinished_search {
+            (ReasonKind::NothingToCheck, CUT_SHORT)
+        } else if self.has_unreadable_writes {
             (
                 ReasonKind::Precondition,
                 "the workload has no request that reads back its writes; add one to `clients.mix`",
@@ -121,12 +133,14 @@ impl EndingOutcome {
     fn still_works(&self, rule: &EndingRule, findings: &Findings) -> PropertyResult {
         let (kind, why) = if findings.loss.is_some() {
             (ReasonKind::EndedEarly, "the run ended earlier")
+        } else if self.has_backlog {
+            (ReasonKind::NothingToCheck, CUT_SHORT)
         } else if self.never_worked {
             (
                 ReasonKind::NothingToCheck,
                 "the system could not be brought into a state in which it has to work",
             )
-        } else if !self.has_requests && !rule.runs_programs {
+        } else if !self.has_requests && !self.has_read_back && !rule.runs_programs {
             (ReasonKind::NothingToCheck, "the scenario has no `clients`")
         } else {
             return PropertyResult::Held;

@@ -1,10 +1,11 @@
 //! Advances a run during its ending, and sends each probe until it succeeds or its time is up.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::client::ErrorReply;
 use sim_core::engine::{Continuation, EndingStep, OperationView, ProbeRequest};
 use sim_core::events::EndingPhase;
+use sim_core::history::Outcome;
 use sim_core::id::ClientId;
 use sim_core::rng::RngKey;
 use sim_core::{Duration, NodeId, Time};
@@ -28,6 +29,10 @@ const TICKS: u64 = 128;
 /// The ending waits for queues to empty for at most this many times their length. A system's own heartbeats can be
 /// enough to overload it.
 pub(crate) const BACKLOGS: u64 = 32;
+
+/// Beyond its limit, an ending waits for a backlog for this many times the events of its run, but at least for the second
+/// number of events.
+const BACKLOG_EVENTS: (u64, u64) = (3, 50_000);
 
 /// How much longer than a successful request a rejection may take.
 const REJECTION_MARGIN: Duration = Duration::from_millis(200);
@@ -124,6 +129,11 @@ pub(crate) struct Prober<'a> {
     pub(crate) limit: Duration,
     /// Whether the history has replies that its checkers should see.
     pub(crate) has_unchecked_replies: bool,
+    /// Whether `limit` has been extended for a backlog. The extension lapses once the run has reached `last_event`.
+    pub(super) is_bounded: bool,
+    last_event: u64,
+    /// How long a request is pursued without that extension.
+    usual_patience: Duration,
     timeout: Duration,
     cutoff: Time,
     delay: Option<Duration>,
@@ -133,11 +143,19 @@ pub(crate) struct Prober<'a> {
     clients: BTreeMap<(NodeId, bool, Duration), Vec<ClientId>>,
     /// The clients that may still hold something, each with the number of closing tasks that it may try.
     closing: BTreeMap<ClientId, u32>,
+    /// Those of them that may be idle. An overload leaves thousands of busy ones, which must not be polled after every reply.
+    unpolled: BTreeSet<ClientId>,
+    /// The number of completions whose clients have been polled.
+    polled_completions: usize,
 }
 
 impl<'a> Prober<'a> {
     pub(crate) fn new(run: &'a mut dyn Continuation, rule: &EndingRule) -> Self {
+        let (events, (factor, least)) = (run.counters().events, BACKLOG_EVENTS);
         Self {
+            is_bounded: false,
+            usual_patience: rule.limit.saturating_add(rule.extra_time).saturating_add(rule.timeout),
+            last_event: events.saturating_add(events.saturating_mul(factor).max(least)),
             run,
             nodes: Vec::new(),
             limit: rule.limit,
@@ -149,6 +167,8 @@ impl<'a> Prober<'a> {
             phase: None,
             clients: BTreeMap::new(),
             closing: BTreeMap::new(),
+            unpolled: BTreeSet::new(),
+            polled_completions: 0,
         }
     }
 
@@ -167,8 +187,7 @@ impl<'a> Prober<'a> {
         steps.extend(degradations.map(|(index, _)| EndingStep::EndFault(index)));
         steps.extend(self.delay.map(EndingStep::SetDelays));
         self.take_steps(steps)?;
-        self.closing =
-            (0..self.run.client_count()).map(|it| (ClientId(it), CLOSING_TASKS)).collect();
+        self.dismiss((0..self.run.client_count()).map(ClientId));
         self.close_clients();
         let deadline = self.run.now().saturating_add(self.timeout);
         while !self.closing.is_empty() && self.run.now() < deadline {
@@ -177,10 +196,20 @@ impl<'a> Prober<'a> {
         // The load is not light until the workload's queues are gone, and the messages that those cause in turn.
         let backlog = self.backlog().as_nanos().saturating_mul(BACKLOGS);
         let deadline = self.run.now().saturating_add(Duration::from_nanos(backlog));
-        while self.has_backlog() && self.run.now() < deadline {
-            self.pause(self.backlog().min(deadline.since(self.run.now())))?;
+        while self.has_backlog() && self.run.now() < deadline && self.has_events_left() {
+            self.pause(self.backlog().min(self.timeout).min(deadline.since(self.run.now())))?;
         }
         Ok(())
+    }
+
+    pub(super) fn has_events_left(&self) -> bool {
+        self.run.counters().events < self.last_event
+    }
+
+    /// Whether the system has recently replied to a request of the workload, even to one that had timed out.
+    pub(super) fn is_answering(&self) -> bool {
+        let last = self.run.activity().last_backlog_reply;
+        last.is_some_and(|last| self.run.now().since(last) <= self.usual_patience)
     }
 
     fn backlog(&self) -> Duration {
@@ -254,13 +283,27 @@ impl<'a> Prober<'a> {
         Ok(())
     }
 
+    /// Lets these clients release what they hold, as soon as they are idle.
+    fn dismiss(&mut self, clients: impl IntoIterator<Item = ClientId>) {
+        for client in clients {
+            self.closing.insert(client, CLOSING_TASKS);
+            self.unpolled.insert(client);
+        }
+    }
+
     fn close_clients(&mut self) {
-        self.closing.retain(|&client, tasks| {
-            self.run.is_busy(client) || {
+        let completed = &self.run.activity().completed[self.polled_completions..];
+        self.polled_completions += completed.len();
+        self.unpolled.extend(completed.iter().map(|index| self.run.operation(*index).id.client));
+        while let Some(client) = self.unpolled.pop_first() {
+            let Some(tasks) = self.closing.get_mut(&client) else { continue };
+            if !self.run.is_busy(client) {
                 *tasks -= 1;
-                *tasks > 0 && self.run.send(client, &ProbeRequest::Closing)
+                if *tasks == 0 || !self.run.send(client, &ProbeRequest::Closing) {
+                    self.closing.remove(&client);
+                }
             }
-        });
+        }
     }
 
     pub(crate) fn pause(&mut self, length: Duration) -> Result<(), Stopped> {
@@ -343,9 +386,15 @@ impl<'a> Prober<'a> {
                 }
             }
             let Some(next) = pursuits.iter().map(|it| it.wakes).min() else { return Ok(misses) };
-            self.advance(next)?;
+            // The events are only counted between steps.
+            let step = self.is_bounded.then(|| self.run.now().saturating_add(self.timeout));
+            self.advance(next.min(step.unwrap_or(next)))?;
             pursuits.retain_mut(|it| !self.is_satisfied(it, probes[it.probe].route, accept));
-            let is_over = |it: &mut Pursuit| it.attempt.is_none() && it.last_attempts == 0;
+            let is_exhausted = self.is_bounded && !self.has_events_left();
+            let is_over = |it: &mut Pursuit| {
+                is_exhausted && self.run.now().since(it.began) >= self.usual_patience
+                    || it.attempt.is_none() && it.last_attempts == 0
+            };
             for Pursuit { probe, attempts, began, operation, .. } in
                 pursuits.extract_if(.., is_over)
             {
@@ -358,7 +407,7 @@ impl<'a> Prober<'a> {
             }
             if misses.iter().any(|miss| !matches!(probes[miss.probe].route, Route::Pinned(_))) {
                 let clients = pursuits.iter().filter_map(|it| Some(it.attempt?.client));
-                self.closing.extend(clients.map(|client| (client, CLOSING_TASKS)));
+                self.dismiss(clients);
                 return Ok(misses);
             }
         }
@@ -467,7 +516,7 @@ impl<'a> Prober<'a> {
         if is_satisfied || operation.is_some() || run.now() >= pursuit.wakes {
             (pursuit.attempt, pursuit.operation) = (None, operation.or(pursuit.operation));
             pursuit.wakes = run.now().saturating_add(self.backoff(pursuit, route));
-            self.closing.insert(client, CLOSING_TASKS);
+            self.dismiss([client]);
             self.close_clients();
         }
         is_satisfied
@@ -481,7 +530,7 @@ impl<'a> Prober<'a> {
                 let limit = self.slowest_success().saturating_add(REJECTION_MARGIN);
                 ended.time.since(operation.invoked.time) < limit
             }
-            (error, _) => operation.is_answered() || error.is_some(),
+            (error, _) => !matches!(operation.outcome, Outcome::Unknown) || error.is_some(),
         }
     }
 

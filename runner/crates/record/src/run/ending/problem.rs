@@ -37,10 +37,7 @@ pub(crate) enum Symptom {
         id: Option<RequestId>,
         description: String,
     },
-    SilentNodes {
-        nodes: Vec<NodeId>,
-        talk_to_peers: bool,
-    },
+    SilentNodes(Vec<NodeId>),
     /// The system serves its workload without faults, but only a light load after them.
     Metastable,
 }
@@ -70,7 +67,7 @@ impl Stuck {
                 request = *id;
                 description.clone()
             }
-            Symptom::SilentNodes { nodes, .. } => {
+            Symptom::SilentNodes(nodes) => {
                 format!("{} did not respond to any request (`run.ending.ignore` lists nodes that need not)", node_list(nodes, names))
             }
             Symptom::Metastable => "the system did not recover from its faults until the load stopped, although it serves that load without them".to_owned(),

@@ -29,7 +29,11 @@ impl Ending<'_> {
         if probes.is_empty() {
             return Ok(None);
         }
-        // A checker only takes a read as final if the nodes have had time to converge.
+        let run = &*self.prober.run;
+        let has_final_reads = self.rule.reads_each_node
+            && (self.survey.unread.iter())
+                .any(|it| run.preview(&ProbeRequest::FinalRead(it.object.clone())).is_some());
+        // Any other read only counts as final if the nodes have had time to converge.
         for pause in [Duration::ZERO, self.prober.limit] {
             self.prober.pause(pause)?;
             let problem = self.read_each(&probes)?;
@@ -39,11 +43,12 @@ impl Ending<'_> {
             if self.results.needs_reads() || self.has_unassessed_reads() {
                 self.check_again()?;
             }
-            if !self.results.needs_reads() {
+            if has_final_reads || !self.results.needs_reads() {
                 break;
             }
         }
         self.survey.unread.clear();
+        self.outcome.has_read_back = true;
         Ok(None)
     }
 
@@ -96,25 +101,32 @@ impl Ending<'_> {
 
     /// Returns a read of each unread object, and forgets the objects that no request reads.
     fn find_reads(&mut self) -> Vec<Probe> {
-        let (run, kinds) = (&*self.prober.run, &self.survey.kinds);
-        let (mut probes, mut sampled) = (Vec::new(), None);
-        self.survey.unread.retain(|Unread { object, reader, .. }| {
-            let declared = Some(ProbeRequest::Read(object.clone()));
-            let repeated = || {
-                reader.map(ProbeRequest::Repeat).filter(|it| objects_read(run, it).contains(object))
-            };
-            let drawn =
-                || sampled.get_or_insert_with(|| sample_reads(run, kinds)).get(object).cloned();
-            let read =
-                declared.filter(|it| run.preview(it).is_some()).or_else(repeated).or_else(drawn);
-            self.outcome.has_unreadable_writes |= read.is_none();
-            read.map(|read| probes.push(Probe::fixed(read))).is_some()
-        });
-        probes
+        let count = self.survey.unread.len();
+        let reads = requests_for(&mut self.survey.unread, self.prober.run, &self.survey.kinds);
+        self.outcome.has_unreadable_writes |= reads.len() < count;
+        reads.into_iter().map(Probe::fixed).collect()
     }
 }
 
-fn value_read(accesses: Vec<DataAccess>, object: &Value) -> Option<Value> {
+/// Returns a read of each of the `objects`, and removes those that no request reads.
+pub(super) fn requests_for(
+    objects: &mut Vec<Unread>,
+    run: &dyn Continuation,
+    kinds: &[usize],
+) -> Vec<ProbeRequest> {
+    let (mut reads, mut sampled) = (Vec::new(), None);
+    objects.retain(|Unread { object, reader, .. }| {
+        let declared = Some(ProbeRequest::Read(object.clone()));
+        let repeated =
+            || reader.map(ProbeRequest::Repeat).filter(|it| objects_read(run, it).contains(object));
+        let drawn = || sampled.get_or_insert_with(|| sample_reads(run, kinds)).get(object).cloned();
+        let read = declared.filter(|it| run.preview(it).is_some()).or_else(repeated).or_else(drawn);
+        read.map(|read| reads.push(read)).is_some()
+    });
+    reads
+}
+
+pub(super) fn value_read(accesses: Vec<DataAccess>, object: &Value) -> Option<Value> {
     accesses.into_iter().find_map(|access| match access.effect {
         DataEffect::Reads(found) if access.object == *object => found,
         _ => None,

@@ -3,7 +3,10 @@
 use serde::{Deserialize, Serialize};
 use sim_core::Time;
 use sim_core::engine::Continuation;
+use sim_core::fault::FaultCategory;
 use sim_core::subject::DataAccess;
+
+use super::rule::Needs;
 
 /// Describes the ending of one run.
 #[non_exhaustive]
@@ -15,16 +18,46 @@ pub struct EndingReport {
     pub has_failed: bool,
     /// What the ending excused.
     pub remarks: Vec<EndingRemark>,
-    /// The name of the node that a remark is about, unless it concerns the whole cluster.
-    pub(crate) excused_nodes: Vec<(EndingRemark, String)>,
+    /// The nodes that served requests earlier, but only fail them now.
+    pub stopped: Option<NodeFact>,
+    /// The nodes whose reads did not become current.
+    pub behind: Option<NodeFact>,
+    /// The first node whose damaged disk has excused a problem.
+    pub(crate) damaged_node: Option<String>,
+    /// The fault that has excused a problem by leaving too few nodes.
+    pub(crate) lasting_fault: Option<Box<LastingFault>>,
+}
+
+/// Something that the ending has observed about some nodes, but that violates no property.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct NodeFact {
+    /// Their names.
+    pub nodes: Vec<String>,
+    /// The time since which the first of them has served nothing, or has missed a write.
+    pub since_ns: u64,
+}
+
+/// A fault that was still active at the scheduled end, and the declaration that makes the remaining nodes too few.
+#[derive(Clone, Debug)]
+pub(crate) struct LastingFault {
+    /// Its kind and its beginning, unless the links were cut by the settings of the network.
+    pub(crate) fault: Option<(FaultCategory, Time)>,
+    /// The nodes that are down or cut off.
+    pub(crate) missing: Vec<String>,
+    /// Whether the fault model would have survived the loss of one of them, as the only fault.
+    pub(crate) survives_sole_loss: bool,
+    pub(crate) needs: Needs,
+    /// The names of the nodes in `needs`.
+    pub(crate) needed: Vec<String>,
+    pub(crate) cluster_size: usize,
 }
 
 impl EndingReport {
     /// Adds a remark, unless it has already been made.
-    pub(crate) fn add_remark(&mut self, remark: EndingRemark, node: Option<String>) {
+    pub(crate) fn add_remark(&mut self, remark: EndingRemark) {
         if !self.remarks.contains(&remark) {
             self.remarks.push(remark);
-            self.excused_nodes.extend(node.map(|node| (remark, node)));
         }
     }
 
@@ -52,8 +85,8 @@ pub enum EndingRemark {
     Overloaded,
     /// Requests failed during a lasting fault that the system need not tolerate.
     UnavailableUnderFault,
-    /// Some nodes ignore clients, as they also do in a new cluster without faults.
-    PassiveNodes,
+    /// The ending reached its bound while the system was still answering, or while the history was being searched.
+    CutShort,
     /// Requests failed, or data was missing, after faults had destroyed data on disks.
     DamagedDisks,
 }

@@ -15,9 +15,18 @@ use crate::run::seed::checks::{CheckedRun, PropertyChecks};
 pub(crate) struct RunResults<'a> {
     pub(crate) checks: &'a PropertyChecks<'a>,
     pub(crate) checked: &'a mut CheckedRun,
+    has_unfinished_search: bool,
 }
 
-impl RunResults<'_> {
+/// A search that has already reached a result at the scheduled end may visit this many configurations for each key, and
+/// the second number more for each operation. The requests that an overload has left open can make it take hours.
+const SEARCH_STEPS: (u64, u64) = (20_000, 20);
+
+impl<'a> RunResults<'a> {
+    pub(crate) const fn new(checks: &'a PropertyChecks<'a>, checked: &'a mut CheckedRun) -> Self {
+        Self { checks, checked, has_unfinished_search: false }
+    }
+
     /// Gives the run its ending, if it has a `rule` for one and has reached its scheduled end without a violation.
     pub(crate) fn conclude(
         mut self,
@@ -59,6 +68,11 @@ impl RunResults<'_> {
         })
     }
 
+    fn has_unchecked_history(&self) -> bool {
+        let mut history = self.checks.of_history.iter();
+        history.any(|property| self.covers_ending(property) && self.lacks_requests(property))
+    }
+
     /// Whether the requests of the ending count for a property. Time limits only apply to the scenario's own.
     fn covers_ending(&self, property: &str) -> bool {
         self.checks.of_history.contains(&property) && property != builtin::ANSWERED_WITHIN
@@ -68,7 +82,10 @@ impl RunResults<'_> {
 impl Results for RunResults<'_> {
     fn check_again(&mut self, run: &mut dyn Continuation, panic: Option<String>) -> bool {
         let has_reply = (0..run.operation_count()).any(|index| run.operation(index).is_answered());
-        let later = self.checks.check(run, panic, has_reply);
+        let (least, each) = SEARCH_STEPS;
+        let steps =
+            (!self.has_unchecked_history()).then(|| least + each * run.operation_count() as u64);
+        let later = self.checks.check_within(run, panic, has_reply, steps);
         for (property, verified) in later.verified {
             self.checked.verified.retain(|(known, _)| *known != property);
             self.checked.verified.push((property, verified));
@@ -80,6 +97,9 @@ impl Results for RunResults<'_> {
                 _ if property == builtin::ANSWERED_WITHIN => {}
                 PropertyResult::Violated(_) => failure = Some((property, result)),
                 _ if stopped_by == Some(property) => failure = Some((property, result)),
+                PropertyResult::NotChecked(reason) if reason.kind == ReasonKind::CheckerBudget => {
+                    self.has_unfinished_search = true;
+                }
                 PropertyResult::Held
                     if (self.covers_ending(property) || property == builtin::ASSERTIONS)
                         && self.lacks_requests(property) =>
@@ -95,9 +115,12 @@ impl Results for RunResults<'_> {
         false
     }
 
+    fn has_unfinished_search(&self) -> bool {
+        self.has_unfinished_search
+    }
+
     fn needs_reads(&self) -> bool {
-        let mut history = self.checks.of_history.iter();
-        history.any(|property| self.covers_ending(property) && self.lacks_requests(property))
+        self.has_unchecked_history()
             || self.checked.verified.iter().any(|(_, it)| it.writes > 0 && !it.has_data())
     }
 }

@@ -2,7 +2,9 @@
 
 use sim_core::check::builtin;
 use sim_core::engine::{PropertyKind, RunPlan};
-use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance, RequiredNodes};
+use sim_core::subject::{
+    ConfigDiagnosticKind, FaultClass, FaultModel, PermanentCrashTolerance, RequiredNodes,
+};
 use sim_core::{Duration, NodeId, Time};
 use sim_scenario::ending::NeededNodes;
 
@@ -35,12 +37,17 @@ pub(crate) struct EndingRule {
     pub(crate) kinds: Vec<usize>,
     pub(crate) ignored: Vec<NodeId>,
     pub(crate) needs: Needs,
+    /// The losses that the system survives although `needs` says otherwise.
+    pub(crate) sole_loss: Option<SoleLoss>,
+    nodes: u32,
     /// With fewer nodes than this, no request has to succeed.
     pub(crate) quorum: usize,
     pub(crate) tolerates_restarts: bool,
     pub(crate) runs_programs: bool,
     pub(crate) checks_history: bool,
     pub(crate) reads_back: bool,
+    /// Whether the data is read through every node that serves reads.
+    pub(crate) reads_each_node: bool,
     /// Whether a write can never replace one that began after it was acknowledged. Under "last writer wins", it can.
     pub(crate) orders_by_real_time: bool,
     pub(crate) lists_durable: bool,
@@ -51,13 +58,32 @@ pub(crate) struct EndingRule {
     pub(crate) is_strict: bool,
 }
 
+/// The nodes whose loss is survived as the only fault of a run.
+pub(crate) struct SoleLoss {
+    pub(crate) nodes: Vec<NodeId>,
+    /// The earliest time of such a loss.
+    pub(crate) from: Time,
+    /// The kinds of requests that need not succeed after it.
+    pub(crate) exempt: Vec<usize>,
+}
+
+/// Where the [`Needs`] of a run come from.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum NeedsOrigin {
+    Scenario,
+    FaultModel,
+    MembershipChange,
+}
+
 /// The nodes that are declared to be enough for every request.
+#[derive(Clone, Debug)]
 pub(crate) enum Needs {
     Undeclared,
     /// At least `count` nodes, including all of `named`.
     Nodes {
         count: usize,
         named: Vec<NodeId>,
+        origin: NeedsOrigin,
     },
 }
 
@@ -100,27 +126,42 @@ impl EndingRule {
             || is_own(builtin::DURABLE);
         let generates =
             plan.world.clients.count > 0 && scenario.scenario.draws_requests_in_ending();
-        // A fault model only guarantees recovery from administrative requests if every node returns. After a membership
-        // change, a majority of the nodes need not be a majority of the members.
-        let all = sends_administrative_requests(scenario, plan).then_some(NeededNodes::All);
+        // After a membership change, a majority of the nodes need not be a majority of the members.
+        let (needs, origin) = match settings.needs.as_ref() {
+            Some(written) => (Some(written), NeedsOrigin::Scenario),
+            None if may_change_members(scenario, plan) => {
+                (Some(&NeededNodes::All), NeedsOrigin::MembershipChange)
+            }
+            None => (None, NeedsOrigin::FaultModel),
+        };
+        let delay = workable_delay(plan, &model);
+        let keeps_data = is_wanted && generates && !may_lose_data;
+        let reads_back = lists_durable || keeps_data && checks_history;
         Some(Box::new(Self {
             seed: plan.seed,
             end: plan.world.end,
             cutoff,
             limit,
             extra_time: if slowest > limit { slowest } else { Duration::ZERO },
-            delay: workable_delay(plan, &model),
+            delay,
             fallback_delay: (facts.runs_programs && has_long_delays(plan))
                 .then_some(FALLBACK_DELAY),
             timeout: plan.world.clients.timeout.max(model.timeout_or_default()),
             kinds: if generates { required_kinds(scenario, plan, &model) } else { Vec::new() },
             ignored: settings.ignore.clone(),
-            needs: Needs::of(settings.needs.as_ref().or(all.as_ref()), &model, plan.world.nodes),
+            needs: Needs::of(needs, origin, &model, plan.world.nodes),
+            // With such delays, the system may have been changing roles all along.
+            sole_loss: (needs.is_none() && delay.is_none())
+                .then(|| SoleLoss::of(scenario, plan, &model))
+                .flatten(),
+            nodes: plan.world.nodes,
             quorum: if settings.needs.is_some() { 0 } else { scenario.terms.quorum(&plan.cluster) },
             tolerates_restarts: model.tolerates(FaultClass::Restarts),
             runs_programs: facts.runs_programs,
             checks_history,
-            reads_back: lists_durable || is_wanted && checks_history && generates && !may_lose_data,
+            reads_back,
+            // A program need not implement reads unless its history is checked.
+            reads_each_node: keeps_data && (reads_back || !facts.runs_programs),
             orders_by_real_time: lists_durable || plan.world.nodes == 1,
             lists_durable,
             lists_still_works,
@@ -128,14 +169,32 @@ impl EndingRule {
             is_strict: settings.is_strict,
         }))
     }
+
+    /// Whether the cluster is too small for a correct protocol to make progress.
+    pub(crate) fn lacks_role(&self, scenario: &RunnableScenario) -> bool {
+        let cluster = scenario.scenario.configs_of(self.seed).cluster(self.nodes);
+        let remarks = scenario.terms.review(&cluster);
+        remarks.iter().any(|it| matches!(it.finding, ConfigDiagnosticKind::MissingRole { .. }))
+    }
 }
 
-fn sends_administrative_requests(scenario: &RunnableScenario, plan: &RunPlan) -> bool {
+impl SoleLoss {
+    fn of(scenario: &RunnableScenario, plan: &RunPlan, model: &FaultModel) -> Option<Self> {
+        let nodes = (0..plan.world.nodes).map(NodeId).filter(|node| model.can_lose(*node));
+        let nodes = Some(Vec::from_iter(nodes)).filter(|nodes| !nodes.is_empty())?;
+        let operations = scenario.facts.operations.iter().enumerate();
+        let exempt = operations.filter(|(_, name)| model.needing_every_node.contains(name));
+        let exempt = exempt.map(|(kind, _)| kind).collect();
+        Some(Self { nodes, from: Time::ZERO + model.settled_after(), exempt })
+    }
+}
+
+fn may_change_members(scenario: &RunnableScenario, plan: &RunPlan) -> bool {
     let (facts, clients) = (&scenario.facts, &plan.world.clients);
     let mut mix = facts.operations.iter().zip(&clients.mix);
-    scenario.scenario.ending.scripts_administration
+    scenario.scenario.ending.scripts_membership_change
         || clients.count > 0
-            && mix.any(|(name, weight)| *weight > 0 && facts.fault_model.recoverable.contains(name))
+            && mix.any(|(name, weight)| *weight > 0 && facts.fault_model.changes_members(name))
 }
 
 /// If a round trip with a sync at each end can exceed the protocol's shortest timeout, returns a delay that is well below
@@ -165,9 +224,14 @@ fn required_kinds(scenario: &RunnableScenario, plan: &RunPlan, model: &FaultMode
 }
 
 impl Needs {
-    fn of(written: Option<&NeededNodes>, model: &FaultModel, nodes: u32) -> Self {
-        let any = |count: u32| Self::Nodes { count: count as usize, named: Vec::new() };
-        let named = |named: Vec<NodeId>| Self::Nodes { count: 0, named };
+    fn of(
+        written: Option<&NeededNodes>,
+        origin: NeedsOrigin,
+        model: &FaultModel,
+        nodes: u32,
+    ) -> Self {
+        let any = |count: u32| Self::Nodes { count: count as usize, named: Vec::new(), origin };
+        let named = |named: Vec<NodeId>| Self::Nodes { count: 0, named, origin };
         let majority = nodes / 2 + 1;
         match (written, model.required, model.deaths) {
             (Some(NeededNodes::Majority), ..)
@@ -180,7 +244,11 @@ impl Needs {
                 named(nodes.iter().copied().map(NodeId).collect())
             }
             (None, None, PermanentCrashTolerance::OneAfter(first)) if nodes >= first + 2 => {
-                Self::Nodes { count: nodes as usize - 1, named: (0..first).map(NodeId).collect() }
+                Self::Nodes {
+                    count: nodes as usize - 1,
+                    named: (0..first).map(NodeId).collect(),
+                    origin,
+                }
             }
             (None, None, _) if !model.declares_deaths => Self::Undeclared,
             _ => any(nodes),

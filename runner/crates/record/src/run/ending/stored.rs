@@ -43,6 +43,7 @@ struct Write {
 }
 
 /// An object that has to be read back.
+#[derive(Clone)]
 pub(crate) struct Unread {
     pub(super) object: Value,
     pub(super) reader: Option<usize>,
@@ -50,6 +51,7 @@ pub(crate) struct Unread {
 }
 
 /// What a read has yet to return.
+#[derive(Clone)]
 pub(super) enum Contents {
     /// The value of the operation `write`, or of one that could have replaced it.
     Register {
@@ -88,6 +90,15 @@ impl Contents {
                 let sum = if *found == Value::Nil { 0 } else { found.to_string().parse().ok()? };
                 (!allowed.contains(&sum)).then_some(*write)
             }
+            Self::Unknown => None,
+        }
+    }
+
+    /// Returns the last operation whose write a read must show, if one is known.
+    pub(super) fn last_write(&self) -> Option<usize> {
+        match self {
+            Self::Register { write, .. } | Self::Sum { write, .. } => Some(*write),
+            Self::Elements(missing) => missing.values().max().copied(),
             Self::Unknown => None,
         }
     }

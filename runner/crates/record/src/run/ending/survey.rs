@@ -6,11 +6,12 @@ use sim_core::engine::{Continuation, OperationView, ProbeRequest, Simulator};
 use sim_core::history::Outcome;
 use sim_core::subject::{DataAccess, DataEffect};
 use sim_core::world::RequestPacing;
-use sim_core::{Duration, Time};
+use sim_core::{Duration, NodeId, Time};
 
 use super::prober::BACKLOGS;
 use super::rule::EndingRule;
 use super::stored::{Contents, StoredData, Unread, crash_times};
+use crate::measures::service::RequestClass;
 
 /// Only the last of this many parts of a run counts as evidence that the system *still* works. The value only affects how
 /// often the ending sends requests of its own.
@@ -21,6 +22,9 @@ const REPEATS_WITHOUT_KEYS: usize = 8;
 
 /// How many of the keys that were last written before a crash are written again.
 const REWRITES: usize = 16;
+
+/// How many of the last unanswered requests are repeated through the nodes that ignored them.
+const REPEATS_BY_NODE: usize = 16;
 
 /// On a network that loses messages, fewer consecutive failures than this can be bad luck.
 const FAILURES_BEYOND_CHANCE: usize = 10;
@@ -38,6 +42,8 @@ pub(crate) struct Survey {
     pub(crate) unproven_kinds: Vec<usize>,
     /// The operations that failed, or that wrote before the last crash, and that no later one has made up for.
     pub(crate) repeats: Vec<usize>,
+    /// The operations that a node has left unanswered, although it has had no later one for the same object.
+    pub(crate) ignored: Vec<(usize, NodeId)>,
     pub(crate) unread: Vec<Unread>,
     /// Whether the start of the history was skipped, so that a register may allow more values than `unread` lists.
     pub(crate) is_partial: bool,
@@ -59,6 +65,7 @@ impl Survey {
             kinds: rule.kinds.clone(),
             unproven_kinds: unproven_kinds(run, rule, recent),
             repeats: failed_final_reads(run, rule),
+            ignored: Vec::new(),
             unread: Vec::new(),
             is_partial: false,
             has_writes: false,
@@ -78,6 +85,16 @@ impl Survey {
             }
         }
         survey
+    }
+
+    /// Stops requiring these kinds of requests to succeed.
+    pub(crate) fn exempt(&mut self, kinds: &[usize], run: &dyn Continuation) {
+        let is_kept =
+            |index: usize| run.operation(index).kind.is_none_or(|it| !kinds.contains(&it));
+        self.kinds.retain(|kind| !kinds.contains(kind));
+        self.unproven_kinds.retain(|kind| !kinds.contains(kind));
+        self.repeats.retain(|index| is_kept(*index));
+        self.ignored.retain(|(index, _)| is_kept(*index));
     }
 
     /// Makes the objects that were written from the operation `first` on the unread ones.
@@ -101,7 +118,7 @@ impl Survey {
     /// Goes through the history backwards, so that the first request it meets for each object is the last one sent.
     fn scan_objects(&mut self, run: &dyn Continuation, rule: &EndingRule) -> StoredData {
         let (mut stored, mut requested) = (StoredData::default(), BTreeSet::new());
-        let mut without_keys = 0;
+        let (mut without_keys, mut handled) = (0, BTreeSet::new());
         let last_crash = crash_times(run).pop_last().unwrap_or(Time::ZERO);
         for index in (0..run.operation_count()).rev() {
             let operation = run.operation(index);
@@ -113,6 +130,14 @@ impl Survey {
                 let mut is_last = false;
                 for access in &accesses {
                     is_last |= requested.insert((operation.kind, access.object.clone()));
+                }
+                let object = accesses.first().map(|access| access.object.clone());
+                if let Some(node) = operation.node
+                    && handled.insert((node, operation.kind, object))
+                    && matches!(RequestClass::of(&operation), None | Some(RequestClass::Unanswered))
+                    && self.ignored.len() < REPEATS_BY_NODE
+                {
+                    self.ignored.push((index, node));
                 }
                 if !operation.is_success() {
                     without_keys += usize::from(accesses.is_empty());
@@ -154,7 +179,9 @@ fn is_in_progress(operation: &OperationView<'_>, recent: Time) -> bool {
     operation.ended.is_none() && operation.invoked.time >= recent
 }
 
-fn newest_first(run: &dyn Continuation) -> impl Iterator<Item = (usize, OperationView<'_>)> {
+pub(super) fn newest_first(
+    run: &dyn Continuation,
+) -> impl Iterator<Item = (usize, OperationView<'_>)> {
     (0..run.operation_count()).rev().map(|index| (index, run.operation(index)))
 }
 

@@ -7,7 +7,9 @@
 //! 3. Requests that are sent at a fixed rate no longer wait for a busy client.
 //! 4. Changes the behaviour of two Maelstrom operations.
 //! 5. Retrying clients try every node.
-//! 6. In a script, `expect: ok` rejects a reply that reports a failure. `swarm: all` has version 2.
+//! 6. In a script, `expect: ok` rejects a reply that reports a failure.
+//! 7. `swarm: all` and the simulated kernel have their second versions.
+//! 8. `swarm: all` has version 3, and the ending works node by node.
 
 use std::fs;
 use std::path::Path;
@@ -23,7 +25,7 @@ use sim_scenario::ScenarioSource;
 use sim_text::paths::shown;
 
 /// The version of the file format.
-pub const SCHEMA: u32 = 7;
+pub const SCHEMA: u32 = 8;
 
 /// The on-disk format of a saved failure.
 #[derive(Serialize, Deserialize)]
@@ -80,6 +82,8 @@ pub struct SavedFailure {
     pub run: Option<(ScenarioSource, Recording)>,
     /// The hashes of the host files that the run read, if recorded.
     pub image: FileHashes,
+    /// Whether the run's ending followed the rules of an earlier release.
+    pub has_earlier_ending: bool,
 }
 
 /// Whether the path has the file extension of a saved failure.
@@ -114,9 +118,10 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
                 build: file.build.to_string(),
                 run: None,
                 image: FileHashes::default(),
+                has_earlier_ending: true,
             })
         }
-        Some(Some(schema @ 2..=7)) => {
+        Some(Some(schema @ 2..=8)) => {
             let file: SavedFailureFile = serde_json::from_value(value)?;
             let source = |lines: &[String]| {
                 migrated(ScenarioSource::new(path, format!("{}\n", lines.join("\n"))), schema)
@@ -131,6 +136,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
                 build: file.build.to_string(),
                 run: Some((plan, file.recording)),
                 image: file.image,
+                has_earlier_ending: schema < 8,
             })
         }
         Some(Some(schema)) => {
@@ -164,6 +170,9 @@ pub(crate) fn migrated(mut source: ScenarioSource, schema: u64) -> ScenarioSourc
     }
     if schema < 7 {
         source = source.with_first_swarm_version().with_first_kernel();
+    }
+    if schema < 8 {
+        source = source.with_swarm_version(2);
     }
     source
 }
@@ -217,13 +226,14 @@ mod tests {
 
     #[test]
     fn swarms_of_earlier_schemas_keep_their_version() {
-        let is_pinned = |text: &str, schema| {
-            migrated(ScenarioSource::new("x.json", text), schema).has(&["swarm", "version"])
-        };
+        let text = |text: &str, schema| migrated(ScenarioSource::new("x.json", text), schema).text;
         for preset in ["swarm: all\n", "swarm:\n  extends: all\n"] {
-            assert!(is_pinned(preset, 6) && !is_pinned(preset, 7), "{preset}");
+            assert!(text(preset, 6).contains("version: 1"), "{preset}");
+            assert!(text(preset, 7).contains("version: 2"), "{preset}");
+            assert_eq!(text(preset, 8), preset);
         }
-        assert!(!is_pinned("swarm: { enable_chance: 50% }\n", 5));
+        assert!(text("swarm: { extends: all, version: 1 }\n", 7).contains("version: 1"));
+        assert!(!text("swarm: { enable_chance: 50% }\n", 5).contains("version"));
     }
 
     #[test]
@@ -231,7 +241,7 @@ mod tests {
         assert!(refused("protocol: raft").starts_with("it is not JSON"));
         assert_eq!(refused("{}"), "it has no `schema`");
         assert_eq!(refused(r#"{ "schema": "x" }"#), "its `schema` is not a number");
-        let newer = "it has schema 99, but this build reads only 1 to 7: use a newer build";
+        let newer = "it has schema 99, but this build reads only 1 to 8: use a newer build";
         assert_eq!(refused(r#"{ "schema": 99 }"#), newer);
         let summary = refused(r#"{ "schema": 1, "properties": [] }"#);
         assert!(summary.contains("failures/"), "{summary}");

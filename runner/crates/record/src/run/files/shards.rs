@@ -24,8 +24,9 @@ use sim_text::paths::shown;
 use sim_text::words::hex;
 
 /// The version of the file format. Schema 1 had no checksum, schema 2 ran its scenario with other defaults, the runs
-/// of schema 3 had no ending, and those of schema 4 used the first versions of `swarm: all` and of the kernel.
-const SCHEMA: u32 = 5;
+/// of schema 3 had no ending, and those of schema 4 used the first versions of `swarm: all` and of the kernel. Schema 5 used
+/// the second version of `swarm: all`, and recorded no outages.
+const SCHEMA: u32 = 6;
 
 /// The size in bytes of each binary value in the file, including the trailing checksum.
 const WORD: u64 = size_of::<u64>() as u64;
@@ -194,11 +195,12 @@ impl ShardHeader {
             text: text.clone(),
             overrides: scenario.overrides.clone(),
         };
-        // The last builds that wrote shards of schemas 2 to 4 wrote saved failures of schemas 4 to 6.
+        // The last builds that wrote shards of schemas 2 to 5 wrote saved failures of schemas 4 to 7.
         match self.schema {
             ..=2 => crate::run::files::saved_failure::migrated(source, 4),
             3 => crate::run::files::saved_failure::migrated(source, 5),
             4 => crate::run::files::saved_failure::migrated(source, 6),
+            5 => crate::run::files::saved_failure::migrated(source, 7),
             _ => source,
         }
     }

@@ -23,14 +23,14 @@ pub(crate) enum ExcuseKind {
     HaltedOnDamage,
     /// The node's disk is damaged, and the intact nodes that work are not known to be enough.
     TooFewIntact,
-    /// The node is down or cut off.
+    /// A node is down or cut off.
     Outage,
-    /// The node is down or cut off, and the others are not enough.
+    /// A node is down or cut off, and the others are not enough.
     TooFewUp,
     /// The system works under a lighter load, or with shorter delays.
     Overload,
-    /// As many nodes ignore clients in a control run without faults.
-    PassiveNodes,
+    /// The system is still working off its backlog when the ending reaches its bound.
+    Backlog,
     /// The node keeps repeating a call that the simulated kernel declines.
     DeclinedCall,
     /// A service has started a real thread, which can wake its tasks.
@@ -69,7 +69,7 @@ impl ExcuseKind {
     /// Returns the problems that this excuses, and its effect.
     pub(super) const fn rule(self) -> (&'static [ProblemKind], Effect) {
         use Effect::{Remark, WithdrawsResult, WithdrawsRun};
-        use EndingRemark::{DamagedDisks, Overloaded, PassiveNodes, UnavailableUnderFault};
+        use EndingRemark::{CutShort, DamagedDisks, Overloaded, UnavailableUnderFault};
         use ProblemKind::{ForeignWake, MissingWrite, NoProgress, Unfinished, Violation};
         match self {
             Self::DamagedDisk => (&[MissingWrite], Remark(DamagedDisks)),
@@ -78,7 +78,7 @@ impl ExcuseKind {
             Self::Outage => (&[MissingWrite], Remark(UnavailableUnderFault)),
             Self::TooFewUp => (&[NoProgress], Remark(UnavailableUnderFault)),
             Self::Overload => (&[NoProgress], Remark(Overloaded)),
-            Self::PassiveNodes => (&[NoProgress], Remark(PassiveNodes)),
+            Self::Backlog => (&[NoProgress], Remark(CutShort)),
             Self::DeclinedCall => (&[NoProgress, Unfinished], WithdrawsResult),
             Self::RealThread => (&[ForeignWake], WithdrawsRun),
             Self::Escape => (&[NoProgress, ForeignWake, Violation], WithdrawsRun),
@@ -146,7 +146,7 @@ mod tests {
         Outage,
         TooFewUp,
         Overload,
-        PassiveNodes,
+        Backlog,
         DeclinedCall,
         RealThread,
         Escape,

@@ -5,8 +5,8 @@ use sim_core::report::{Evidence, PropertyResult, ReasonKind, Warning};
 
 use super::Findings;
 use super::excuses::{Effect, Excuse};
-use crate::run::ending::EndingRule;
 use crate::run::ending::problem::Stuck;
+use crate::run::ending::{EndingRemark, EndingRule};
 use crate::run::report::RunReport;
 use crate::run::scenario::runnable::RunnableScenario;
 
@@ -21,7 +21,10 @@ pub(crate) fn weigh(
     // 1. A problem that the ending has excused only leaves a remark.
     for Excuse { kind, node } in &findings.accepted {
         if let (_, Effect::Remark(remark)) = kind.rule() {
-            report.ending.add_remark(remark, node.map(|it| scenario.names().node(it)));
+            report.ending.add_remark(remark);
+            if remark == EndingRemark::DamagedDisks && report.ending.damaged_node.is_none() {
+                report.ending.damaged_node = node.map(|it| scenario.names().node(it));
+            }
         }
     }
 
@@ -88,7 +91,11 @@ fn does_not_work(stuck: &Stuck, rule: &EndingRule, scenario: &RunnableScenario) 
     let evidence = stuck.evidence(scenario.names());
     let advice = if !stuck.is_declared {
         "add `ending: { needs: majority }` to `run` if these nodes should be enough, or else `ending: { needs: all }`"
-    } else if !rule.lists_still_works && !rule.is_strict {
+    } else if rule.lists_still_works || rule.is_strict {
+        return evidence.into();
+    } else if rule.lacks_role(scenario) {
+        "the cluster is too small to have each of the protocol's roles, so add nodes"
+    } else if !scenario.scenario.forbids_being_stuck() {
         "list `still_works` under `expect.always` to make this a failure, or raise `run.ending.limit`"
     } else {
         return evidence.into();

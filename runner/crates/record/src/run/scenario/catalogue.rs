@@ -237,6 +237,10 @@ pub trait CatalogueEntry: Send + Sync {
     fn unjudged(&self) -> &'static [CoveragePoint] {
         &[]
     }
+    /// Returns those of the [`unjudged`](Self::unjudged) request types whose replies the client does not check either.
+    fn unchecked_replies(&self) -> &'static [CoveragePoint] {
+        self.unjudged()
+    }
     /// The names of the client operations.
     fn operations(&self) -> &'static [&'static str];
     /// A checker for traces from other implementations, if the protocol has one.
@@ -341,6 +345,10 @@ impl CatalogueEntry for RegisteredProtocol {
 
     fn unjudged(&self) -> &'static [CoveragePoint] {
         self.facts.unjudged
+    }
+
+    fn unchecked_replies(&self) -> &'static [CoveragePoint] {
+        self.facts.unchecked_replies
     }
 
     fn operations(&self) -> &'static [&'static str] {

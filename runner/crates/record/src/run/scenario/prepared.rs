@@ -67,6 +67,11 @@ pub trait PreparedScenario: Send + Sync {
     fn ending_section(&self) -> Option<sim_yaml::Node> {
         None
     }
+    /// The kinds of requests whose replies no property checks. There are none if the scenario sends no requests.
+    #[doc(hidden)]
+    fn unchecked_replies(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
     /// Whether the operation with this name may change the cluster itself.
     #[doc(hidden)]
     fn is_special_operation(&self, name: &str) -> bool {

@@ -32,6 +32,7 @@ use crate::run::scenario::variation::RunVariation;
 use crate::run::seed::seed_runner::SeedRunner;
 use crate::trace::named_environment::EnvironmentWithNames;
 use crate::verdict::summary::VerdictContext;
+use sim_scenario::vocabulary::{LONGEST_OUTAGE, is_fact};
 use sim_scenario::{CompiledScenario, ScenarioSettings};
 use sim_text::names::NodeNames;
 
@@ -158,7 +159,7 @@ impl RunnableScenario {
             let within = expect.within(property.name);
             let is_demanded = match property.tense {
                 PropertyKind::EachStep => expect.judges(property.name),
-                PropertyKind::Eventually => within.is_some(),
+                PropertyKind::Eventually => within.is_some() && !drawn.has_sole_loss,
                 PropertyKind::History => false,
             };
             if is_demanded {
@@ -166,7 +167,8 @@ impl RunnableScenario {
             }
         }
         plan.admin = drawn.admin;
-        let must_serve = !sim_scenario::may_stop_serving(plan.admin.as_ref(), &self.facts);
+        let must_serve = !drawn.has_sole_loss
+            && !sim_scenario::may_stop_serving(plan.admin.as_ref(), &self.facts);
         plan.reply_within = expect.within(builtin::REPLY).filter(|_| must_serve);
         plan.restore_check.clone_from(&self.scenario.restore_check);
         plan.traffic.clone_from(&self.scenario.traffic);
@@ -268,6 +270,8 @@ impl RunnableScenario {
             requires_assertions: !self.scenario.is_evidence_optional,
             is_race_without_variations: self.scenario.is_shrunk_race && !self.relies_on_variations,
             messages: self.message_rule(),
+            disabled_checks: self.scenario.ending.disabled_checks.clone(),
+            maximised: is_fact(LONGEST_OUTAGE, &self.facts).then_some(LONGEST_OUTAGE),
             renames: self.facts.renames,
         }
     }

@@ -12,6 +12,7 @@ use sim_scenario::required_point;
 use crate::released::text_results;
 use crate::run::process::own_source::OwnSource;
 use crate::run::process::{panics, watch};
+use crate::run::programs::conditions::declines_every_cas;
 use crate::run::scenario::runnable::RunnableScenario;
 use crate::run::seed::{reply_deadline, restore_check};
 use crate::verdict::evidence::verified_by_data_flow;
@@ -24,6 +25,9 @@ use crate::verdict::evidence::verified_by_data_flow;
 )]
 static REPLACEMENT: std::sync::LazyLock<Option<String>> =
     std::sync::LazyLock::new(|| std::env::var("SIM_TEST_MESSAGE").ok());
+
+/// The property of programs that is about registers.
+const LINEARIZABLE: &str = "linearizable";
 
 /// Checks the properties of a scenario.
 pub(crate) struct PropertyChecks<'a> {
@@ -81,6 +85,17 @@ impl<'a> PropertyChecks<'a> {
         panic: Option<String>,
         has_reply: bool,
     ) -> CheckedRun {
+        self.check_within(simulation, panic, has_reply, None)
+    }
+
+    /// Like [`check`](Self::check), but gives a search of the history this many `steps`, unless the scenario sets its own limit.
+    pub(crate) fn check_within(
+        &self,
+        simulation: &mut dyn Simulator,
+        panic: Option<String>,
+        has_reply: bool,
+        steps: Option<u64>,
+    ) -> CheckedRun {
         let mut run = CheckedRun::default();
         for property in self.held_during_run(simulation) {
             let reached = &simulation.counters().reached;
@@ -114,7 +129,7 @@ impl<'a> PropertyChecks<'a> {
             // An expected violation must not hide an unexpected one in the history.
             if is_expected {
                 let mut history = CheckedRun::default();
-                self.check_history(simulation, has_reply, &mut history);
+                self.check_history(simulation, (has_reply, steps), &mut history);
                 if let Some((other, result @ PropertyResult::Violated(_))) = history.results.pop()
                     && !self.expects_violation_of(other)
                 {
@@ -127,7 +142,7 @@ impl<'a> PropertyChecks<'a> {
                 let result = PropertyResult::not_checked(ReasonKind::Precondition, why);
                 run.set(property, self.interpret(result, &Origin::default()));
             }
-            self.check_history(simulation, has_reply, &mut run);
+            self.check_history(simulation, (has_reply, steps), &mut run);
         }
         for property in
             self.invariants.iter().chain(&self.of_history).copied().chain(self.liveness())
@@ -180,12 +195,17 @@ impl<'a> PropertyChecks<'a> {
     }
 
     /// Checks the properties of the history, up to the first that is violated.
-    fn check_history(&self, simulation: &mut dyn Simulator, has_reply: bool, run: &mut CheckedRun) {
+    fn check_history(
+        &self,
+        simulation: &mut dyn Simulator,
+        (has_reply, steps): (bool, Option<u64>),
+        run: &mut CheckedRun,
+    ) {
         let mut derived = None;
         for &property in &self.of_history {
             let (evaluated, panic) = watch::check(simulation, |simulation, should_continue| {
                 let mut limits = CheckLimits::default();
-                limits.configurations = self.scenario.scenario.search_limit;
+                limits.configurations = self.scenario.scenario.search_limit.or(steps);
                 limits.should_continue = should_continue;
                 let evaluate = AssertUnwindSafe(|| match self.scenario.scenario.answered_within {
                     Some(within) if property == builtin::ANSWERED_WITHIN => {
@@ -202,6 +222,16 @@ impl<'a> PropertyChecks<'a> {
                     ReasonKind::NothingToCheck,
                     "no request was answered",
                 ),
+                Ok(PropertyResult::Held)
+                    if self.scenario.facts.runs_programs
+                        && property == LINEARIZABLE
+                        && declines_every_cas(simulation) =>
+                {
+                    PropertyResult::not_checked(
+                        ReasonKind::NoProgress,
+                        "`cas` requests kept being refused, although several expected the right value",
+                    )
+                }
                 Ok(result) => result,
                 Err(panic) => {
                     let message = panics::payload_message(&*panic);

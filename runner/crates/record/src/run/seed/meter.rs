@@ -3,14 +3,18 @@
 use sim_core::engine::{MetricMetadata, MetricValue, ProtocolMetadata, Simulator};
 
 use crate::measures::measure::MeasuredValue;
+use crate::measures::service::RunService;
 use crate::measures::staleness::staleness;
 use crate::run::outcome::OperationStats;
-use sim_scenario::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
+use sim_scenario::vocabulary::{
+    ANSWERED, LATENCY, LONGEST_OUTAGE, MESSAGES, ROUND_TRIPS, STALENESS, SUCCEEDED, is_fact,
+};
 
 /// The measurements of a finished run that are collected outside the engine.
 pub(crate) struct RunMeasurements<'a> {
     /// The results of the clients' operations.
     pub(crate) asked: &'a OperationStats,
+    pub(crate) service: &'a RunService,
     /// The mean number of round trips, as a `(numerator, denominator)` pair. Only meaningful if the scenario measures
     /// round trips.
     pub(crate) round_trips: (u64, u64),
@@ -23,6 +27,8 @@ pub(crate) enum QuantitySource {
     Messages,
     RoundTrips,
     Answered,
+    Succeeded,
+    LongestOutage,
     Staleness,
     Own(MetricMetadata),
 }
@@ -37,6 +43,8 @@ impl QuantitySource {
             (None, ROUND_TRIPS) => Self::RoundTrips,
             (None, ANSWERED) => Self::Answered,
             (None, STALENESS) => Self::Staleness,
+            (None, SUCCEEDED) if is_fact(name, facts) => Self::Succeeded,
+            (None, LONGEST_OUTAGE) if is_fact(name, facts) => Self::LongestOutage,
             (None, point) => Self::Point(point),
         }
     }
@@ -55,6 +63,14 @@ impl QuantitySource {
             Self::Messages => MeasuredValue::Ratio(run.counters().sent, latencies.len() as u64),
             Self::RoundTrips => MeasuredValue::Ratio(known.round_trips.0, known.round_trips.1),
             Self::Answered => MeasuredValue::Ratio(latencies.len() as u64, known.asked.count()),
+            Self::Succeeded => {
+                let requests = known.service.requests;
+                MeasuredValue::Ratio(requests.succeeded, requests.total())
+            }
+            Self::LongestOutage => {
+                let outage = (known.asked.count() > 0).then(|| known.service.outage.length());
+                MeasuredValue::Lengths(Vec::from_iter(outage))
+            }
             Self::Staleness => MeasuredValue::Lengths(staleness(run)),
             Self::Own(quantity) => match run.quantity(quantity.name) {
                 Some(MetricValue::Share(part, whole)) => MeasuredValue::Ratio(part, whole),

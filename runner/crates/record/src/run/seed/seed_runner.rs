@@ -233,7 +233,7 @@ impl<'a> SeedRunner<'a> {
             let report = self.statistics.measure(simulation, seed);
             let has_reply = !report.operations.latencies.is_empty();
             let mut checked = self.checks.check(simulation, place, has_reply);
-            let results = RunResults { checks: &self.checks, checked: &mut checked };
+            let results = RunResults::new(&self.checks, &mut checked);
             machines.order(|orders| orders.stage = Stage::Ending);
             let run = simulation.continuation();
             let ending = run

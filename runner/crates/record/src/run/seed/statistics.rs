@@ -3,12 +3,14 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use sim_core::engine::Simulator;
+use sim_core::engine::{OperationView, Simulator};
 use sim_core::events::Observer;
 use sim_core::history::Outcome as OperationOutcome;
 
 use crate::measures::availability::AvailabilityMeter;
+use crate::measures::outage::OutageMeter;
 use crate::measures::round_trips::RoundTripRecorder;
+use crate::measures::service::{RequestClass, RunService};
 use crate::measures::throughput::{Throughput, ThroughputMeter};
 use crate::run::ending::EndingReport;
 use crate::run::outcome::OperationStats;
@@ -47,9 +49,9 @@ impl<'a> Statistics<'a> {
 
     /// Returns a report that has the statistics of a run, but no results yet.
     pub(crate) fn measure(&self, simulation: &dyn Simulator, seed: u64) -> RunReport {
-        let (operations, throughput) = operations(simulation);
+        let (operations, throughput, service) = operations(simulation);
         let round_trips = self.round_trips.borrow().round_trips();
-        let known = RunMeasurements { asked: &operations, round_trips };
+        let known = RunMeasurements { asked: &operations, service: &service, round_trips };
         let (time, event) = (simulation.now(), simulation.counters().events);
         RunReport {
             seed,
@@ -58,6 +60,7 @@ impl<'a> Statistics<'a> {
             counters: simulation.counters().clone(),
             readings: self.meters.iter().map(|meter| meter.read(simulation, &known)).collect(),
             operations,
+            service,
             throughput,
             met_faults: fault_windows::met(&self.fault_windows, simulation),
             evidence: SweepEvidence::of_run(simulation, self.scenario.facts.operations),
@@ -74,25 +77,65 @@ impl<'a> Statistics<'a> {
     }
 }
 
-/// Collects statistics about the results of the clients' operations, visiting the operations in the order in which they
-/// were requested.
-fn operations(simulation: &dyn Simulator) -> (OperationStats, Throughput) {
-    let mut operations = OperationStats::default();
-    let mut availability = AvailabilityMeter::default();
-    let mut throughput = ThroughputMeter::new(&simulation.world().clients, simulation.now());
+/// Collects statistics about the clients' operations, visiting them in the order in which they were requested.
+fn operations(simulation: &dyn Simulator) -> (OperationStats, Throughput, RunService) {
+    let (mut replies, mut service) = (Meters::new(simulation), RunService::default());
+    let (mut outage, end) = (OutageMeter::default(), simulation.now());
     simulation.operations(&mut |operation| {
-        let ended = operation.ended.map(|ended| ended.time);
-        availability.add(operation.invoked.time, ended, operation.is_answered());
-        throughput.add(operation.invoked.time, ended, operation.is_answered());
-        match (&operation.outcome, ended) {
-            (OperationOutcome::Ok(_), Some(ended)) => {
-                operations.latencies.push(ended.since(operation.arrived))
-            }
-            (OperationOutcome::Refused, _) => operations.refused += 1,
-            _ => operations.unknown += 1,
+        let has_reply = matches!(operation.outcome, OperationOutcome::Ok(_));
+        replies.add(operation, operation.is_answered(), has_reply);
+        let ended = operation.ended.map_or(end, |it| it.time);
+        outage.add(operation.invoked.time, ended, operation.is_success());
+        let Some(class) = RequestClass::of(operation) else {
+            service.requests.pending += 1;
+            return;
+        };
+        service.requests.add(class);
+        if has_reply != operation.is_success() {
+            service.exceptions.push(operation.id);
         }
     });
-    let load_end = simulation.world().clients.until;
-    operations.served = availability.finish(&operations.latencies, load_end, simulation.now());
-    (operations, throughput.finish())
+    service.outage = outage.finish();
+    if !service.exceptions.is_empty() {
+        let mut successes = Meters::new(simulation);
+        simulation.operations(&mut |it| successes.add(it, it.is_success(), it.is_success()));
+        service.successes = Some(Box::new(successes.finish(simulation)));
+    }
+    let (operations, throughput) = replies.finish(simulation);
+    (operations, throughput, service)
+}
+
+/// Measures the latency, availability and throughput of one run.
+struct Meters {
+    operations: OperationStats,
+    availability: AvailabilityMeter,
+    throughput: ThroughputMeter,
+}
+
+impl Meters {
+    fn new(simulation: &dyn Simulator) -> Self {
+        Self {
+            operations: OperationStats::default(),
+            availability: AvailabilityMeter::default(),
+            throughput: ThroughputMeter::new(&simulation.world().clients, simulation.now()),
+        }
+    }
+
+    #[inline(always)]
+    fn add(&mut self, operation: &OperationView<'_>, is_served: bool, has_latency: bool) {
+        let ended = operation.ended.map(|ended| ended.time);
+        self.availability.add(operation.invoked.time, ended, is_served);
+        self.throughput.add(operation.invoked.time, ended, is_served);
+        match (&operation.outcome, ended.filter(|_| has_latency)) {
+            (_, Some(ended)) => self.operations.latencies.push(ended.since(operation.arrived)),
+            (OperationOutcome::Refused, None) => self.operations.refused += 1,
+            (_, None) => self.operations.unknown += 1,
+        }
+    }
+
+    fn finish(mut self, simulation: &dyn Simulator) -> (OperationStats, Throughput) {
+        let (latencies, load_end) = (&self.operations.latencies, simulation.world().clients.until);
+        self.operations.served = self.availability.finish(latencies, load_end, simulation.now());
+        (self.operations, self.throughput.finish())
+    }
 }

@@ -103,9 +103,6 @@ fn violated(
 fn summary(text_trace: &TextTrace<'_>, report: &RunReport) -> String {
     let lasting = durations::length(report.ended.since(Time::ZERO));
     let events = many(report.counters.events, "event");
-    let operations = &report.operations;
-    let answered = operations.latencies.len() as u64;
-    let all = answered + operations.refused + operations.unknown;
     // An action reaches the coverage point of its own name when it has taken effect.
     let is_action =
         |point: &str| text_trace.environment.actions.iter().any(|it| it.effect.name() == point);
@@ -114,9 +111,16 @@ fn summary(text_trace: &TextTrace<'_>, report: &RunReport) -> String {
         0 => String::new(),
         faults => format!(", {}", many(faults, "fault")),
     };
-    let clients = match all {
+    let (requests, outage) = (report.service.requests, report.service.outage);
+    let clients = match report.operations.count() {
         0 => String::new(),
-        all => format!("; {} of {} answered", grouped(answered), many(all, "operation")),
+        _ => format!(
+            "; {} of {} succeeded; longest outage {} from {}",
+            grouped(requests.succeeded),
+            many(requests.total(), "request"),
+            durations::rough(outage.length()),
+            durations::rough(outage.start().since(Time::ZERO))
+        ),
     };
     format!("{lasting}, {events}{faults}{clients}")
 }

@@ -9,10 +9,10 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 use sim_core::engine::Simulator;
 use sim_core::fault::{Fault, FaultCategory, FaultKind, FaultTargets};
-use sim_core::history::Outcome;
 use sim_core::{Duration, Time};
 
 use crate::measures::histogram::{bucket, upper_end};
+use crate::measures::service::RequestClass;
 
 /// The maximum number of intervals.
 const MAX_INTERVALS: u64 = 160;
@@ -29,8 +29,8 @@ const JOINED_BUCKETS: usize = 4;
 #[derive(Clone, Debug)]
 pub struct RunTimeSeries {
     ended: Time,
-    /// The arrival time and outcome of each request. A successful outcome holds the latency.
-    requests: Vec<(Time, Outcome<Duration>)>,
+    /// The arrival time of each request, its class and its latency.
+    requests: Vec<(Time, RequestClass, Duration)>,
     /// The periods during which each kind of fault was active. Periods of the same kind do not overlap.
     faults: Vec<(FaultCategory, Range<Time>)>,
 }
@@ -49,13 +49,13 @@ pub struct TimeSeries {
 pub struct IntervalTotals {
     /// The simulated time spent in this interval, summed over all runs, in nanoseconds.
     pub simulated_ns: u128,
-    /// The number of requests from this interval that were refused.
+    /// The number of requests from this interval that failed.
     pub refused: u64,
-    /// The number of requests from this interval that timed out.
+    /// The number of requests from this interval that were not answered.
     pub unknown: u64,
     /// For each kind of fault, the portion of `simulated_ns` during which such a fault was active.
     pub faulty_ns: BTreeMap<String, u128>,
-    /// A latency histogram of the requests that arrived during this interval and were answered.
+    /// A latency histogram of the requests that arrived during this interval and succeeded.
     latencies: BTreeMap<u16, u64>,
 }
 
@@ -66,12 +66,8 @@ impl RunTimeSeries {
         run.operations(&mut |operation| {
             // Skip pending requests, which would otherwise look like an outage at the end of every run.
             let Some(ended) = operation.ended.filter(|it| it.time < end) else { return };
-            let outcome = match operation.outcome {
-                Outcome::Ok(_) => Outcome::Ok(ended.time.since(operation.arrived)),
-                Outcome::Refused => Outcome::Refused,
-                Outcome::Unknown => Outcome::Unknown,
-            };
-            requests.push((operation.arrived, outcome));
+            let (arrived, latency) = (operation.arrived, ended.time.since(operation.arrived));
+            requests.extend(RequestClass::of(operation).map(|class| (arrived, class, latency)));
         });
         Self { ended: end, requests, faults: periods(&run.world().faults, end) }
     }
@@ -151,15 +147,15 @@ impl TimeSeries {
                 *interval.faulty_ns.entry(family.name().into()).or_default() += nanos;
             });
         }
-        for (arrived, outcome) in &run.requests {
+        for (arrived, class, latency) in &run.requests {
             let interval = &mut self.intervals[(arrived.as_nanos().min(last) / width) as usize];
-            match outcome {
-                Outcome::Ok(latency) => {
+            match class {
+                RequestClass::Succeeded => {
                     let bucket = bucket(latency.as_nanos()) / JOINED_BUCKETS;
                     *interval.latencies.entry(bucket as u16).or_default() += 1;
                 }
-                Outcome::Refused => interval.refused += 1,
-                Outcome::Unknown => interval.unknown += 1,
+                RequestClass::Failed => interval.refused += 1,
+                RequestClass::Unanswered => interval.unknown += 1,
             }
         }
     }
@@ -203,13 +199,13 @@ impl TimeSeries {
 }
 
 impl IntervalTotals {
-    /// The number of requests from this interval that were answered.
+    /// The number of requests from this interval that succeeded.
     pub fn answered(&self) -> u64 {
         self.latencies.values().sum()
     }
 
     /// Returns the latency at a quantile given in thousandths, such as 990 for the 99th percentile. The result may be
-    /// up to 12.5% too high. Returns `None` if no request was answered.
+    /// up to 12.5% too high. Returns `None` if no request succeeded.
     pub fn permille(&self, permille: u64) -> Option<Duration> {
         let rank = (self.answered() * permille).div_ceil(1_000).max(1);
         let mut below = 0;
@@ -252,12 +248,9 @@ mod tests {
         let scale = draw.below(21);
         let end = draw.below(1 << scale);
         let request = |_| {
-            let outcome = match draw.below(3) {
-                0 => Outcome::Ok(Duration::from_nanos(draw.below(1 << 30))),
-                1 => Outcome::Refused,
-                _ => Outcome::Unknown,
-            };
-            (at(draw.below(end + 1)), outcome)
+            let classes = [RequestClass::Succeeded, RequestClass::Failed, RequestClass::Unanswered];
+            let class = classes[draw.below(3) as usize];
+            (at(draw.below(end + 1)), class, Duration::from_nanos(draw.below(1 << 30)))
         };
         let requests = (0..20).map(request).collect();
         RunTimeSeries {
@@ -292,8 +285,11 @@ mod tests {
 
     #[test]
     fn requests_count_where_they_arrive_and_faults_where_they_last() {
-        let answered = |millis| (at(5_010), Outcome::Ok(Duration::from_millis(millis)));
-        let requests = (1..=100).map(answered).chain([(at(20_000), Outcome::Refused)]).collect();
+        let answered = |millis| (at(5_010), RequestClass::Succeeded, Duration::from_millis(millis));
+        let requests = (1..=100)
+            .map(answered)
+            .chain([(at(20_000), RequestClass::Failed, Duration::ZERO)])
+            .collect();
         let faults = vec![(FaultCategory::Crash, at(5_100)..at(8_000))];
         let mut sum = TimeSeries::default();
         sum.add(&RunTimeSeries { ended: at(20_000), requests, faults });

@@ -18,6 +18,7 @@ use super::over_time::TimeSeries;
 use super::{Failure, FailureGroup, SweepSummary, add_to_group};
 use crate::measures::coverage::{Coverage, HitCounts};
 use crate::measures::histogram::Histogram;
+use crate::measures::service::{Successes, SweepService};
 use crate::measures::throughput::Throughput;
 use crate::released::{warning_from_text, warning_keys};
 use crate::run::files::file_parts::StoredViolation;
@@ -68,6 +69,8 @@ pub struct ShardSummary {
     met_faults: Vec<bool>,
     #[serde(default)]
     throughput: Throughput,
+    #[serde(default)]
+    service: SweepService,
     #[serde(skip)]
     older_runs: u64,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -200,6 +203,7 @@ impl ShardSummary {
             unchecked: summary.unchecked.clone(),
             endings: summary.endings.clone(),
             met_faults: summary.met_faults.clone(),
+            service: summary.service.clone(),
             older_runs: summary.older_runs,
             undecided_kinds: summary
                 .undecided_kinds
@@ -256,6 +260,10 @@ impl ShardSummary {
         for (estimate, lengths) in summary.estimates.iter_mut().zip(&self.lengths) {
             estimate.lengths.merge(lengths);
         }
+        let (latencies, served, throughput) =
+            (self.latencies.clone(), self.served, self.throughput);
+        let replies = (summary.replies(), Successes { latencies, served, throughput });
+        summary.service.merge(self.service, replies);
         summary.latencies.merge(&self.latencies);
         summary.refused += self.refused;
         summary.unknown += self.unknown;
@@ -513,6 +521,11 @@ mod tests {
             taken: vec![draw.below(2) == 0, false],
             ..RunReport::example(&[property], result.map(|result| (property, result)))
         };
+        report.service.requests.failed = draw.below(3);
+        report.service.successes = (seed % 90 == 70).then(Box::default);
+        let mut outage = crate::measures::outage::OutageMeter::default();
+        outage.add(Time::ZERO, Time::from_nanos(draw.below(40)), false);
+        report.service.outage = outage.finish();
         report.ending.remarks.extend((seed % 7 == 3).then_some(EndingRemark::Overloaded));
         report
     }

@@ -5,13 +5,14 @@
 
 /** Adds the charts to an element that is already in the document. @param {HTMLElement} parent @param {Series} series */
 function drawOverTime(parent, series) {
-  const { width, answered, unanswered, faults } = series;
+  const { width, succeeded, failed, faults } = series;
   /** @type {[number, number]} */
-  const times = [0, width * answered.length];
+  const times = [0, width * succeeded.length];
   // A step ends at the next point, so the last value is repeated at the end of the axis.
   const closed = (/** @type {(number | null)[]} */ values) => [...values, values[values.length - 1]];
-  const starts = closed(answered).map((_, index) => index * width);
-  const shares = answered.map((count, index) => (count + unanswered[index] ? (100 * count) / (count + unanswered[index]) : null));
+  const starts = closed(succeeded).map((_, index) => index * width);
+  const totals = endedRequests(series);
+  const sharesOf = (/** @type {number[]} */ counts) => counts.map((count, index) => (totals[index] ? (100 * count) / totals[index] : null));
   const latencies = [...series.p50, ...series.p99].filter((nanos) => nanos !== null);
   const range = durationRange(latencies);
   const clamped = (/** @type {(number | null)[]} */ values) => closed(values).map((nanos) => (nanos === null ? null : Math.max(nanos, range[0])));
@@ -30,13 +31,15 @@ function drawOverTime(parent, series) {
     if (Object.keys(faults).length) {
       parent.append(trackHeading("Share of the runs in which a fault is in force"), ...Object.entries(faults).map(faultTrack));
     }
-    if (shares.some((share) => share !== null)) {
-      const share = steps("good", { label: "answered", fill: colour("good") + "26", value: (_, value) => (value === null ? "–" : percent(value, 100)) });
-      add("Success rate: requests that were answered, by when they arrived", { height: 150, values: [0, 100], unit: "percent", data: [starts, closed(shares)], series: [share] });
+    if (totals.some((count) => count > 0)) {
+      /** @type {uPlot.Series.Value} */
+      const share = (_, value) => (value === null ? "–" : percent(value, 100));
+      const lines = [steps("good", { label: "succeeded", fill: colour("good") + "26", value: share }), steps("bad", { label: "failed (dashed)", value: share, dash: [5, 3] })];
+      add("Success rate, by when the requests arrived", { height: 150, values: [0, 100], unit: "percent", data: [starts, closed(sharesOf(succeeded)), closed(sharesOf(failed))], series: lines });
     }
     if (latencies.length) {
       const lines = [steps("past", { label: "p50 (solid)", value: duration }), steps("future", { label: "p99 (dashed)", value: duration, dash: [5, 3] })];
-      add("Latency of the answered requests", { height: 170, values: range, unit: "duration", data: [starts, clamped(series.p50), clamped(series.p99)], series: lines });
+      add("Latency of the requests that succeeded", { height: 170, values: range, unit: "duration", data: [starts, clamped(series.p50), clamped(series.p99)], series: lines });
     }
   });
 }
@@ -49,13 +52,20 @@ function faultTrack([name, thousandths]) {
     make("span", { "aria-hidden": true }, make("b", {}, name), label.slice(name.length)));
 }
 
+/** The number of requests from each interval that ended. @param {Series} series */
+function endedRequests({ succeeded, failed, unanswered }) {
+  return succeeded.map((count, index) => count + failed[index] + unanswered[index]);
+}
+
 /** Describes the interval with the lowest success rate. @param {Series} series */
-function worstInterval({ width, answered, unanswered }) {
-  if (!unanswered.some((count) => count > 0)) return answered.some((count) => count > 0) ? "Every request that ended was answered." : "No request ended.";
-  const shares = answered.map((count, index) => (unanswered[index] ? count / (count + unanswered[index]) : 1));
+function worstInterval(series) {
+  const { width, succeeded } = series, totals = endedRequests(series);
+  if (totals.every((count) => count === 0)) return "No request ended.";
+  const shares = succeeded.map((count, index) => (totals[index] ? count / totals[index] : 1));
+  if (shares.every((share) => share === 1)) return "Every request that ended succeeded.";
   const first = shares.indexOf(Math.min(...shares));
   let last = first;
   while (shares[last + 1] === shares[first]) last++;
   const period = `from ${rough(first * width)} to ${rough((last + 1) * width)}`;
-  return `The success rate was lowest for the requests that arrived ${period}: ${percent(shares[first], 1)} of them were answered.`;
+  return `The success rate was lowest for the requests that arrived ${period}: ${percent(shares[first], 1)} of them succeeded.`;
 }

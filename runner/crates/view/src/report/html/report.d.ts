@@ -48,9 +48,9 @@ interface Details {
   about: string;
   overrides: string[];
   runs: number;
-  answered: number;
-  refused: number;
-  unknown: number;
+  facts: string[];
+  share: string | null;
+  requests: number;
   p50: number | null;
   p99: number | null;
   violations: Violated[];
@@ -112,7 +112,8 @@ interface Property {
 
 interface Series {
   width: number;
-  answered: number[];
+  succeeded: number[];
+  failed: number[];
   unanswered: number[];
   p50: (number | null)[];
   p99: (number | null)[];

@@ -85,6 +85,7 @@ function showSweep(parent, { ran, elapsed }, details) {
     hint([`Protocol ${details.protocol}, ${ran} in ${elapsed}`, ...details.overrides].join(" · ")),
     make("p", { className: "about" }, details.about),
     tiles(headlineFigures(details)),
+    ...(details.facts.length ? [make("pre", { className: "text" }, details.facts.join("\n"))] : []),
     ...(details.violations.length ? [section("Violations by cause", ...details.violations.map(violated))] : []),
     section("Over simulated time, across all seeds", ...(overTime
       ? [make("p", {}, worstInterval(overTime)), charts, hint("A run ends at its first violation. Faults that a role or an event triggers have no fixed time. They are only counted below.")]
@@ -104,15 +105,14 @@ function showSweep(parent, { ran, elapsed }, details) {
 }
 
 /** @param {Details} details */
-function headlineFigures({ runs, violations, faults, answered, refused, unknown, p50, p99 }) {
-  const requests = answered + refused + unknown;
+function headlineFigures({ runs, violations, faults, share, requests, p50, p99 }) {
   /** @type {[string, string][]} */
   const figures = [
     [grouped(runs), runs === 1 ? "run" : "runs"],
     [grouped(violations.reduce((sum, it) => sum + it.runs, 0)), "with a violation"],
     [grouped(faults.reduce((sum, [, count]) => sum + count, 0)), "faults injected"],
   ];
-  if (requests) figures.push([percent(answered, requests), `of ${counted(requests, "request")} answered`]);
+  if (share !== null) figures.push([share, `of ${counted(requests, "request")} succeeded`]);
   if (p50 !== null && p99 !== null) figures.push([rough(p50), "p50"], [rough(p99), "p99"]);
   return figures;
 }

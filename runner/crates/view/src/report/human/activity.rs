@@ -29,21 +29,24 @@ pub(super) fn exercised(summary: &SweepSummary) -> Vec<String> {
     lines.extend(paragraph("faults", &faults));
     lines.extend(traffic(totals, &kinds));
     if summary.expectations.has_clients {
-        let ok = summary.latencies.count();
-        let requests = [
-            ("answered", ok),
-            ("refused", summary.refused),
-            ("with unknown outcome", summary.unknown),
-        ];
-        lines.extend(paragraph("requests", &breakdown("in total", &requests)));
+        if let Some(counts) = summary.service().map(|service| service.requests) {
+            let outcomes = [
+                ("succeeded", counts.succeeded),
+                ("failed", counts.failed),
+                ("unanswered", counts.unanswered),
+                ("still pending", counts.pending),
+            ];
+            lines.extend(paragraph("outcomes", &breakdown("in total", &outcomes)));
+        }
         lines.extend(failed_requests(summary));
         if let Some(waited) = summary.reached.get(builtin::CLIENT_BUSY) {
             let waited = format!("{} had to wait for a busy client", many(waited.times, "request"));
             lines.extend(paragraph("", &[waited]));
         }
-        let [median, p99] = [500, 990].map(|permille| summary.latencies.permille(permille));
+        let latencies = summary.successes().latencies;
+        let [median, p99] = [500, 990].map(|permille| latencies.permille(permille));
         if let (Some(median), Some(p99)) = (median, p99) {
-            let longest = rough(summary.latencies.longest());
+            let longest = rough(latencies.longest());
             let (median, p99) = (rough(median), rough(p99));
             lines.push(format!("{:INDENT$}p50 {median}, p99 {p99}, max {longest}", "latency"));
         }

@@ -1,6 +1,6 @@
 //! Decides how much the terminal report shows, so that a failure fits on one screen.
 //!
-//! No layout omits an override, the remarks, a pinned key, a measurement, or the name of a property that was not checked.
+//! No layout omits an override, the facts, the remarks, a pinned key, a measurement, or the name of a property that was not checked.
 //! A report with many of those is longer than a screen.
 
 use anstream::adapter::strip_str;

@@ -101,6 +101,11 @@ impl PreparedScenario for RunnableScenario {
         self.scenario.ending_section()
     }
 
+    fn unchecked_replies(&self) -> Vec<&'static str> {
+        let requests = self.facts.unchecked_replies.iter().filter(|_| self.clients() > 0);
+        requests.map(|request| request.name).collect()
+    }
+
     fn regression(&self) -> Option<&RegressionSettings> {
         self.scenario.regression.as_ref()
     }

@@ -1,0 +1,223 @@
+//! The facts that every report prints: how many requests succeeded, and when and where they did not.
+
+use serde::{Deserialize, Serialize};
+use sim_core::RequestId;
+use sim_core::client::ErrorReply;
+use sim_core::engine::OperationView;
+use sim_core::history::Outcome;
+
+use super::histogram::Histogram;
+use super::outage::Outage;
+use super::throughput::Throughput;
+use crate::run::ending::NodeFact;
+use crate::run::outcome::{AvailabilitySamples, OperationStats};
+use crate::run::report::RunReport;
+
+/// How a request ended. Every rate, latency and colour in a report derives from this.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RequestClass {
+    /// It returned a result, or its condition was declined.
+    Succeeded,
+    /// It was refused, or its reply reports a failure.
+    Failed,
+    /// Its client got no answer.
+    Unanswered,
+}
+
+impl RequestClass {
+    /// Returns `None` if the request is still pending.
+    #[inline]
+    pub(crate) fn of(operation: &OperationView<'_>) -> Option<Self> {
+        operation.ended?;
+        Some(match (&operation.outcome, operation.error) {
+            _ if operation.is_success() => Self::Succeeded,
+            (_, Some(ErrorReply::Unreachable(_))) | (Outcome::Unknown, None) => Self::Unanswered,
+            _ => Self::Failed,
+        })
+    }
+}
+
+/// The number of requests of each [class](RequestClass).
+#[non_exhaustive]
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ClassCounts {
+    /// The requests that succeeded.
+    pub succeeded: u64,
+    /// The requests that failed.
+    pub failed: u64,
+    /// The requests that were not answered.
+    pub unanswered: u64,
+    /// The requests that had not ended with their run, and so have no class.
+    pub pending: u64,
+}
+
+impl ClassCounts {
+    /// Counts a request.
+    #[inline]
+    pub const fn add(&mut self, class: RequestClass) {
+        match class {
+            RequestClass::Succeeded => self.succeeded += 1,
+            RequestClass::Failed => self.failed += 1,
+            RequestClass::Unanswered => self.unanswered += 1,
+        }
+    }
+
+    /// The number of requests that ended.
+    pub const fn total(self) -> u64 {
+        self.succeeded + self.failed + self.unanswered
+    }
+
+    /// Formats the share of successes, if any request ended. It is only 0% or 100% if it is exactly that.
+    pub fn share(self) -> Option<String> {
+        let permille = (u128::from(self.succeeded) * 1_000).checked_div(self.total().into())?;
+        Some(match permille {
+            0 if self.succeeded > 0 => "<0.1%".into(),
+            0 | 1_000 => format!("{}%", permille / 10),
+            _ => format!("{}.{}%", permille / 10, permille % 10),
+        })
+    }
+
+    /// Returns the number of pending requests if they are more than 5 % of those that ended. Any run under load ends with a few.
+    pub fn backlog(self) -> Option<u64> {
+        Some(self.pending).filter(|pending| *pending > self.total() / 20)
+    }
+
+    const fn merge(&mut self, other: Self) {
+        self.succeeded += other.succeeded;
+        self.failed += other.failed;
+        self.unanswered += other.unanswered;
+        self.pending += other.pending;
+    }
+}
+
+/// The service that the clients of one run received.
+#[non_exhaustive]
+#[derive(Clone, Default, Debug)]
+pub struct RunService {
+    /// How its requests ended.
+    pub requests: ClassCounts,
+    /// Its longest outage.
+    pub outage: Outage,
+    /// The requests whose reply reports a failure, and those that were declined without a reply.
+    pub exceptions: Vec<RequestId>,
+    /// The measurements of the successes. Without `exceptions`, they are those of the replies.
+    pub(crate) successes: Option<Box<(OperationStats, Throughput)>>,
+}
+
+/// The measurements of the successful requests of many runs.
+#[non_exhaustive]
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
+pub struct Successes {
+    /// Their latencies.
+    pub latencies: Histogram,
+    /// The share of the time with a pending request in which requests succeeded.
+    pub served: AvailabilitySamples,
+    /// Those that ended while the clients were sending.
+    pub throughput: Throughput,
+}
+
+impl Successes {
+    fn add(&mut self, operations: &OperationStats, throughput: Throughput) {
+        operations.latencies.iter().for_each(|latency| self.latencies.add(*latency));
+        self.served.of += operations.served.of;
+        self.served.tenths += operations.served.tenths;
+        self.throughput.merge(throughput);
+    }
+
+    fn merge(&mut self, other: &Self) {
+        self.latencies.merge(&other.latencies);
+        self.served.of += other.served.of;
+        self.served.tenths += other.served.tenths;
+        self.throughput.merge(other.throughput);
+    }
+}
+
+/// A fact about nodes, with the lowest seed that has it.
+#[non_exhaustive]
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct NodeSighting {
+    /// The number of runs with such a fact.
+    pub runs: u64,
+    /// The lowest of their seeds.
+    pub seed: u64,
+    /// The fact in that run.
+    pub fact: NodeFact,
+}
+
+/// The service that the clients of a sweep received. Shard files store this.
+#[non_exhaustive]
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
+pub struct SweepService {
+    /// The number of runs that this covers. Shards of earlier releases did not record it.
+    pub runs: u64,
+    /// How the requests ended.
+    pub requests: ClassCounts,
+    /// The longest outage, and the lowest seed that has one so long.
+    pub outage: Option<(Outage, u64)>,
+    /// The nodes that stopped serving.
+    pub stopped: Option<NodeSighting>,
+    /// The nodes whose reads did not become current.
+    pub behind: Option<NodeSighting>,
+    /// This is `None` while the successes are the replies, which saves most sweeps from measuring twice.
+    pub(crate) successes: Option<Successes>,
+}
+
+impl SweepService {
+    /// Adds a run. Runs must be added in seed order. `replies` returns the measurements of the earlier runs' replies.
+    pub(crate) fn add(&mut self, report: &RunReport, replies: impl FnOnce() -> Successes) {
+        let RunService { requests, outage, successes, .. } = &report.service;
+        self.runs += 1;
+        self.requests.merge(*requests);
+        self.add_outage(Some((*outage, report.seed)).filter(|_| !outage.length().is_zero()));
+        let sighting =
+            |fact: &NodeFact| NodeSighting { runs: 1, seed: report.seed, fact: fact.clone() };
+        add_sighting(&mut self.stopped, report.ending.stopped.as_ref().map(sighting));
+        add_sighting(&mut self.behind, report.ending.behind.as_ref().map(sighting));
+        match (successes, &mut self.successes) {
+            (Some(own), totals) => totals.get_or_insert_with(replies).add(&own.0, own.1),
+            (None, Some(totals)) => totals.add(&report.operations, report.throughput),
+            (None, None) => {}
+        }
+    }
+
+    /// Adds the runs of later seeds. `replies` has the measurements of the replies so far, and of those in `later`.
+    pub(crate) fn merge(&mut self, later: Self, replies: (Successes, Successes)) {
+        self.runs += later.runs;
+        self.requests.merge(later.requests);
+        self.add_outage(later.outage);
+        add_sighting(&mut self.stopped, later.stopped);
+        add_sighting(&mut self.behind, later.behind);
+        if self.successes.is_some() || later.successes.is_some() {
+            self.successes.get_or_insert(replies.0).merge(&later.successes.unwrap_or(replies.1));
+        }
+    }
+
+    fn add_outage(&mut self, later: Option<(Outage, u64)>) {
+        let length = |outage: Option<(Outage, u64)>| outage.map(|(it, _)| it.length());
+        if length(later) > length(self.outage) {
+            self.outage = later;
+        }
+    }
+}
+
+fn add_sighting(known: &mut Option<NodeSighting>, later: Option<NodeSighting>) {
+    match (known.as_mut(), later) {
+        (Some(known), Some(later)) => known.runs += later.runs,
+        (None, later) => *known = later,
+        (Some(_), None) => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rounding_hides_neither_a_failure_nor_a_success() {
+        let share =
+            |succeeded, failed| ClassCounts { succeeded, failed, ..ClassCounts::default() }.share();
+        assert_eq!(share(0, 0), None);
+        let shares = [share(0, 5), share(1, 99_999), share(19, 81), share(99_999, 1), share(5, 0)];
+        assert_eq!(shares.map(Option::unwrap), ["0%", "<0.1%", "19.0%", "99.9%", "100%"]);
+    }
+}

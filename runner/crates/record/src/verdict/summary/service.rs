@@ -1,0 +1,37 @@
+//! Gives reports the [facts](crate::measures::service) of a sweep.
+
+use super::SweepSummary;
+use crate::measures::service::{Successes, SweepService};
+use crate::run::report::RunReport;
+
+impl SweepSummary {
+    /// Returns the facts about the requests, or `None` if shards of an earlier release did not record them.
+    #[doc(hidden)]
+    pub fn service(&self) -> Option<&SweepService> {
+        Some(&self.service).filter(|service| service.runs == self.ran)
+    }
+
+    /// Returns the measurements of the requests that succeeded. In shards of an earlier release, any reply counts.
+    #[doc(hidden)]
+    pub fn successes(&self) -> Successes {
+        self.service.successes.clone().unwrap_or_else(|| self.replies())
+    }
+
+    /// Returns the settings with which the scenario switches off a check.
+    #[doc(hidden)]
+    pub fn disabled_checks(&self) -> &[String] {
+        &self.conditions.disabled_checks
+    }
+
+    pub(super) fn replies(&self) -> Successes {
+        let latencies = self.latencies.clone();
+        Successes { latencies, served: self.served, throughput: self.throughput }
+    }
+
+    /// Adds a run, whose replies must not have been added yet.
+    pub(super) fn add_service(&mut self, report: &RunReport) {
+        let Self { service, latencies, served, throughput, .. } = self;
+        let (served, throughput) = (*served, *throughput);
+        service.add(report, || Successes { latencies: latencies.clone(), served, throughput });
+    }
+}

@@ -1,0 +1,31 @@
+//! Lists the checks that a scenario switches off, so that every report can name them.
+
+use sim_core::subject::Renames;
+use sim_yaml::{Node, Value};
+
+use super::diagnostics::{given, section};
+use super::expect::listed_properties;
+use crate::schema::ScenarioDocument;
+use crate::swarm_all::at;
+
+/// Returns the settings of the `written` scenario that switch off a check, as the user would look for them.
+pub(super) fn checks(written: &Node, document: &ScenarioDocument, renames: Renames) -> Vec<String> {
+    let ending = section(&document.run).and_then(|run| section(&run.ending));
+    let is_optional = |key| at(written, &["expect", key]).and_then(Node::text) == Some("optional");
+    let limits = at(written, &["expect", "eventually"]);
+    let settings = [
+        ("run.ending.enabled: false", ending.is_some_and(|it| given(&it.enabled) == Some(false))),
+        ("run.ending.strict: false", ending.is_some_and(|it| given(&it.strict) == Some(false))),
+        ("run.ending.ignore", ending.is_some_and(|it| it.ignore.is_some())),
+        ("expect.evidence: optional", is_optional("evidence")),
+        ("expect.eventually: ~", limits.is_some_and(|it| it.value == Value::Null)),
+    ];
+    let settings = settings.into_iter().filter(|(_, is_set)| *is_set).map(|(name, _)| name);
+    let excluded = listed_properties(document).filter_map(|entry| entry.strip_prefix("not "));
+    let excluded = excluded.map(|name| format!("not {}", renames.property(name)));
+    let removed = limits.into_iter().flat_map(Node::entries);
+    let removed = removed.filter(|(_, limit)| limit.value == Value::Null);
+    let removed =
+        removed.filter_map(|(name, _)| Some(format!("{}: ~", renames.property(name.text()?))));
+    settings.map(String::from).chain(excluded).chain(removed).collect()
+}

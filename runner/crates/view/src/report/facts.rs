@@ -1,0 +1,192 @@
+//! Describes how a system did, whatever the verdict, in at most three lines.
+
+use std::fmt;
+
+use serde::Serialize;
+use sim_core::{Duration, Time};
+use sim_record::measures::service::{ClassCounts, NodeSighting, SweepService};
+use sim_record::verdict::summary::SweepSummary;
+use sim_text::durations::rough;
+use sim_text::words::{WIDTH, grouped, listed, many};
+
+use super::grid::MatrixRow;
+
+/// The width of a label.
+const INDENT: usize = 12;
+/// The width of the text beside it.
+const ROOM: usize = WIDTH - INDENT;
+
+/// One line of the facts.
+#[derive(Clone, Debug)]
+pub struct Fact {
+    label: &'static str,
+    text: String,
+}
+
+impl Fact {
+    /// Formats the line for use below a heading. It is no wider for that.
+    pub(super) fn indented(&self) -> String {
+        format!("  {:width$}{}", self.label, self.text, width = INDENT - 2)
+    }
+}
+
+impl fmt::Display for Fact {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:INDENT$}{}", self.label, self.text)
+    }
+}
+
+/// Returns the lines for a terminal.
+pub fn lines(summary: &SweepSummary) -> Vec<String> {
+    of_sweep(summary).iter().map(Fact::to_string).collect()
+}
+
+pub(super) fn of_sweep(summary: &SweepSummary) -> Vec<Fact> {
+    let service = summary.service();
+    present([
+        ("requests", service.and_then(requests)),
+        ("nodes", service.and_then(nodes)),
+        ("disabled", disabled(summary.disabled_checks())),
+    ])
+}
+
+/// Returns the facts of a grid, for the reports that do not have its tables. They are those of the cell with the longest outage.
+pub fn of_grid(rows: &[MatrixRow<'_>]) -> Vec<Fact> {
+    let cells = rows.iter().rev().filter_map(|row| Some((row, row.facts.as_ref()?)));
+    let cells = cells.filter(|(_, service)| service.outage.is_some());
+    let worst = cells.max_by_key(|(_, service)| service.outage.map(|(it, _)| it.length()));
+    let mut facts = present([
+        ("cell", worst.map(|(row, _)| row.cell.labels.join(", "))),
+        ("requests", worst.and_then(|(_, service)| requests(service))),
+    ]);
+    facts.extend(disabled_in_grid(rows));
+    facts
+}
+
+/// Names the checks that any cell switches off.
+pub(super) fn disabled_in_grid(rows: &[MatrixRow<'_>]) -> Option<Fact> {
+    let mut checks = Vec::from_iter(rows.iter().flat_map(|row| row.disabled_checks.clone()));
+    checks.sort_unstable();
+    checks.dedup();
+    present([("disabled", disabled(&checks))]).pop()
+}
+
+fn present(facts: impl IntoIterator<Item = (&'static str, Option<String>)>) -> Vec<Fact> {
+    facts.into_iter().filter_map(|(label, text)| Some(Fact { label, text: text? })).collect()
+}
+
+/// Returns the first of the `texts` that fits beside a label, or else the last one.
+fn fitting(texts: impl IntoIterator<Item = String>) -> Option<String> {
+    let texts = Vec::from_iter(texts);
+    let fitting = texts.iter().find(|text| text.chars().count() <= ROOM).cloned();
+    fitting.or_else(|| texts.last().cloned())
+}
+
+fn requests(service: &SweepService) -> Option<String> {
+    let counts = service.requests;
+    let share = counts.share().or_else(|| counts.backlog().map(|_| "0".into()))?;
+    let total = format!(" of {}", grouped(counts.total()));
+    let pending = counts.backlog().map(|count| format!(", {} pending", grouped(count)));
+    let pending = pending.unwrap_or_default();
+    let describe = |total: &str, name: &str| {
+        let outage = service.outage.map(|(outage, seed)| {
+            let start = rough(outage.start().since(Time::ZERO));
+            format!("; {name} {} at {start}, seed {seed}", rough(outage.length()))
+        });
+        format!("{share}{total} succeeded{pending}{}", outage.unwrap_or_default())
+    };
+    fitting([
+        describe(&total, "longest outage"),
+        describe("", "longest outage"),
+        describe("", "outage"),
+    ])
+}
+
+fn nodes(service: &SweepService) -> Option<String> {
+    let sightings = [(&service.stopped, "stopped serving"), (&service.behind, "fell behind")];
+    let describe = |has_details: bool| {
+        let described = sightings.iter().filter_map(|(sighting, verb)| {
+            let NodeSighting { runs, seed, fact, .. } = sighting.as_ref()?;
+            let names = match &fact.nodes[..] {
+                [first, rest @ ..] if rest.len() > 2 => format!("{first} and {} more", rest.len()),
+                names => listed(names),
+            };
+            let (since, runs) = (rough(Duration::from_nanos(fact.since_ns)), many(*runs, "run"));
+            Some(match has_details {
+                true => format!("{names} {verb} at {since}, seed {seed} ({runs})"),
+                false => format!("{names} {verb}, seed {seed}"),
+            })
+        });
+        described.collect::<Vec<_>>().join("; ")
+    };
+    fitting([describe(true), describe(false)]).filter(|text| !text.is_empty())
+}
+
+fn disabled(checks: &[String]) -> Option<String> {
+    fitting((1..=checks.len()).rev().map(|shown| match checks.len() - shown {
+        0 => checks.join(", "),
+        more => format!("{} and {more} more", checks[..shown].join(", ")),
+    }))
+}
+
+/// The facts in a JSON report.
+#[derive(Serialize)]
+pub(super) struct JsonFacts {
+    /// This is absent if shards of an earlier release did not record it.
+    #[serde(flatten)]
+    requests: Option<ClassCounts>,
+    longest_outage: Option<JsonOutage>,
+    stopped_serving: Option<JsonNodes>,
+    stayed_behind: Option<JsonNodes>,
+    disabled: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct JsonOutage {
+    seed: String,
+    start_ns: u64,
+    length_ns: u64,
+}
+
+#[derive(Serialize)]
+struct JsonNodes {
+    runs: u64,
+    seed: String,
+    nodes: Vec<String>,
+    since_ns: u64,
+}
+
+impl JsonFacts {
+    pub(super) fn new(service: Option<&SweepService>, disabled: &[String]) -> Self {
+        let nodes = |NodeSighting { runs, seed, fact, .. }: &NodeSighting| JsonNodes {
+            runs: *runs,
+            seed: seed.to_string(),
+            nodes: fact.nodes.clone(),
+            since_ns: fact.since_ns,
+        };
+        Self {
+            requests: service.map(|it| it.requests),
+            longest_outage: service.and_then(|it| it.outage).map(|(outage, seed)| JsonOutage {
+                seed: seed.to_string(),
+                start_ns: outage.start().as_nanos(),
+                length_ns: outage.length().as_nanos(),
+            }),
+            stopped_serving: service.and_then(|it| it.stopped.as_ref()).map(nodes),
+            stayed_behind: service.and_then(|it| it.behind.as_ref()).map(nodes),
+            disabled: disabled.to_vec(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn many_disabled_checks_still_take_one_line() {
+        let checks = Vec::from_iter((0..9).map(|number| format!("not property_{number}")));
+        assert_eq!(disabled(&[]), None);
+        assert_eq!(disabled(&checks[..2]).unwrap(), "not property_0, not property_1");
+        assert!(disabled(&checks).unwrap().ends_with("not property_2 and 6 more"));
+    }
+}
