@@ -21,7 +21,7 @@ fn the_overview_explains_outages_and_links_to_them() {
     let mut browser = Chromium::open(&page.file, 1280, 800);
     assert_eq!(browser.view(), "Overview");
     let outages = browser.text("document.querySelector('.outages').innerText");
-    for part in ["No request was answered for 3.", ", from 5", " to 8."] {
+    for part in ["No request succeeded for 3.", ", from 5", " to 8."] {
         assert!(outages.contains(part), "{part}: {outages}");
     }
     assert!(outages.contains("It began with crash B, during partition A,B | C."), "{outages}");
@@ -75,7 +75,7 @@ fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
     // This scenario runs for twelve seconds, but its clients stop sending requests after five.
     let page = HtmlPage::of(&["gossip/rumours", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
-    assert_eq!(browser.texts(".outages"), json!(["Clients kept receiving replies."]));
+    assert_eq!(browser.texts(".outages"), json!(["Requests kept succeeding."]));
     assert_eq!(browser.texts(".track-name"), json!(["J", "+99"]));
     // The ending writes new values, which have no time to spread.
     browser.eval("page.open('cluster', page.run.loadEnd - 1)");

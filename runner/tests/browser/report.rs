@@ -79,9 +79,10 @@ fn a_grid_has_its_plots_its_table_and_its_failures() {
     browser.go(&page.file);
     browser
         .wait_until("[...document.images].filter((image) => image.naturalWidth > 0).length === 2");
-    assert_eq!(browser.texts("h2"), json!(["Cells that did not pass", "latency"]));
-    assert_eq!(browser.texts(".grid-table td:first-child"), json!(["</text><u>&", "flawed"]));
-    assert_eq!(browser.texts(".grid-table .bad"), json!(["FAILED"]));
+    assert_eq!(browser.texts("h2"), json!(["Cells that did not pass", "latency", "Requests"]));
+    let cells = ["</text><u>&", "flawed"];
+    assert_eq!(browser.texts(".grid-table td:first-child"), json!(cells.repeat(2)));
+    assert_eq!(browser.texts(".grid-table .bad"), json!(["FAILED", "FAILED"]));
     assert_eq!(browser.number("document.documentElement.scrollWidth"), 390.0);
     assert_eq!(browser.errors(), [""; 0]);
 }

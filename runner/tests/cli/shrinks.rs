@@ -355,7 +355,7 @@ fn a_failure_without_the_flaw_is_another_failure() {
 }
 
 /// An erasure-coded store with two different bugs. Node A combines shards from two versions of a value, while B and C
-/// return values that have not reached a write quorum.
+/// return values that have not reached a write quorum. An ending would report the first bug as a lost write too.
 const TWO_BUGS: &str = "\
 protocol: erasure_code
 nodes:
@@ -364,7 +364,7 @@ nodes:
   - { name: C, config: { flaw: returns_unfinished } }
 network: { latency: 1ms..30ms, loss: 20% }
 clients: { count: 3, rate: 100/s, keys: 1, timeout: 200ms, mix: { put: 1, get: 3 } }
-run: { for: 400ms, seeds: 0..30 }
+run: { for: 400ms, seeds: 0..30, ending: { enabled: false } }
 expect: { always: [linearizable] }
 ";
 

@@ -39,12 +39,15 @@ impl Verdict {
         }
     }
 
-    /// The entries above the verdict line: the remarks, and then any reasons that are too long for that line.
+    /// The entries above the verdict line: the remarks, any reasons that are too long for that line, and a suggested fix.
     #[must_use]
     pub fn list(&self, length: ListLength) -> Vec<String> {
         let reason = |reason: &VerdictReason| format!("reason: {}", reason.text);
         let mut list = remark_entries(&self.remarks, length);
         list.extend(entries(self.listed_reasons(), length, "more reason", reason));
+        // The later reasons often follow from the first.
+        let first = self.reasons.first().filter(|_| self.kind == VerdictKind::Inconclusive);
+        list.extend(first.and_then(|it| it.kind.suggested_fix()).map(|fix| format!("help: {fix}")));
         list
     }
 
@@ -121,7 +124,7 @@ fn entries(
 
 #[cfg(test)]
 mod tests {
-    use super::VerdictReasonKind::{Limit, NoViolation, Overloaded, Stuck};
+    use super::VerdictReasonKind::{Limit, NoProgress, NoViolation, Overloaded, Stuck};
     use super::*;
 
     #[test]
@@ -135,6 +138,14 @@ mod tests {
         let rest = "(16 more remarks: see `run --verbose` or the JSON report)";
         assert_eq!(lines[lines.len() - 3..], ["note: busy", rest, "PASSED: fine"]);
         assert_eq!(verdict.list(ListLength::Complete).len(), 21);
+    }
+
+    #[test]
+    fn the_first_reason_decides_the_suggested_fix() {
+        let (idle, stuck) = (NoProgress.with_text("idle"), Stuck.with_text("stuck"));
+        let list = |reasons| Verdict::inconclusive(reasons).list(ListLength::Bounded);
+        assert!(list(vec![idle.clone(), stuck.clone()])[0].starts_with("help: replay a seed"));
+        assert!(list(vec![stuck, idle]).is_empty());
     }
 
     #[test]

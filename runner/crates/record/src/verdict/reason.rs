@@ -125,6 +125,23 @@ impl VerdictReasonKind {
         matches!(self, Self::Stuck | Self::DataLoss)
     }
 
+    /// Suggests what to do about an inconclusive result. The reasons of the other kinds have a suggestion of their own.
+    pub(crate) const fn suggested_fix(self) -> Option<&'static str> {
+        Some(match self {
+            Self::NothingToCheck => {
+                "add the requests or events that a property is about, or list only the others under `expect`"
+            }
+            Self::NoProgress => "replay a seed to see why the system makes no progress",
+            Self::NotApplied => {
+                "change the time or the trigger, so that it occurs before the run ends"
+            }
+            Self::PredictionContradicted => {
+                "check whether the scenario meets the assumptions of the prediction"
+            }
+            _ => return None,
+        })
+    }
+
     /// Creates a reason of this kind.
     #[must_use]
     pub fn with_text(self, text: impl Into<String>) -> VerdictReason {
