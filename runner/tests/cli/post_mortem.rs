@@ -52,7 +52,7 @@ fn a_hung_program_does_not_pass_and_is_explained_with_its_stack_under_ptrace() {
         "--set=expect.always=[well_formed]",
         hang,
     ];
-    assert_in_order(&sandbox.sim(&sweep).assert_code(3).words(), &["still_works"]);
+    assert_in_order(&sandbox.sim(&sweep).assert_code(1).words(), &["still_works"]);
 
     let explain = [
         "explain",

@@ -164,7 +164,7 @@ impl<'a> RegressionSweep<'a> {
                 let Some((outcome, reached)) = result.transpose()? else {
                     return Ok(RegressionResult::Stopped(number - self.numbers.start));
                 };
-                evidence = evidence.or(reached.is_conclusive.then_some(number));
+                evidence = evidence.or_else(|| reached.is_conclusive.then_some(number));
                 has_reached_assertion |= reached.assertion;
                 missing_faults.retain(|kind| !reached.faults.contains(kind));
                 match outcome {
