@@ -114,10 +114,6 @@ const UNJUDGED: &[CoveragePoint] = &[
     point("get", "a client that sends no causal context may receive any earlier values"),
     point("put", "the reply lists the values on one replica, which may be missing any other write"),
     point(
-        "put seen",
-        "the reply lists the values on one replica, which may be missing any other write",
-    ),
-    point(
         "delete",
         "the reply lists the values on one replica, which may be missing any other write",
     ),

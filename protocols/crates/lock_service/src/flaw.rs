@@ -23,8 +23,8 @@ pub enum Flaw {
     #[flaw(trigger = "locks_taken_over", scenario = "lock_service/partition")]
     TokensRestart,
     /// A retried request acquires the lock a second time, so a single release does not free it.
-    #[breaks(counted, first_come_first_served)]
-    #[flaw(trigger = "held_twice", scenario = "lock_service/lossy")]
+    #[breaks(counted, first_come_first_served, leases_last)]
+    #[flaw(trigger = "held_twice", scenario = "lock_service/swarm")]
     CountsRetries,
     /// A client that has given up stays in the queue and is later granted the lock.
     #[breaks(wanted, counted)]
