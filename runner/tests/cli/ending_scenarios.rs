@@ -159,3 +159,23 @@ fn the_regression_of_a_lost_write_passes_once_corrected() {
     let fixed = sandbox.sim(&["run", "small.yaml", "--set=config.flaw=~"]).assert_code(0).words();
     assert!(fixed.contains("checked what the exact case could not"), "{fixed}");
 }
+
+/// Once corrected, the leader must not answer while its follower is cut off, and it crashes before that ends.
+#[test]
+fn a_regression_passes_if_the_corrected_system_only_answers_without_its_faults() {
+    let sandbox = Sandbox::new();
+    sandbox.write(
+        "small.yaml",
+        "{ protocol: replicated_log, nodes: [A, B, C, D], config: { flaw: commits_without_full_isr }, \
+           network: { latency: 1ms }, script: [{ at: 0s, through: B, do: produce 1 }], \
+           faults: [{ cut: B -> D, at: 0s }, { crash: 'B,C', at: 50ms }], \
+           run: { for: 2300ms, seeds: 1, ending: { enabled: false } }, \
+           expect: { always: [acknowledged_records_durable] }, regression: { variations: 5, vary: [schedule] } }",
+    );
+    let _ = sandbox.sim(&["run", "small.yaml"]).assert_code(1);
+    let fixed = ["run", "small.yaml", "--set=config.flaw=~"];
+    let report = sandbox.sim(&fixed).assert_code(0).words();
+    assert!(report.contains("a run without faults checked what"), "{report}");
+    // With this latency, the system answers nothing even then.
+    let _ = sandbox.sim(&[&fixed[..], &["--set=network.latency=5s"]].concat()).assert_code(3);
+}

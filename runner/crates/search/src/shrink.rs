@@ -80,7 +80,9 @@ use self::signature::{FailureFingerprint, MatchStrictness};
 pub use self::control::{ReferenceImplementation, ReferenceRunResult};
 pub use self::header::{FailureOrigin, ScenarioHeader};
 pub(crate) use self::pauses::without_pauses;
-pub use self::regression::{RegressionResult, RegressionSweep, Variation, obstacle};
+pub use self::regression::{
+    EvidenceSource, RegressionResult, RegressionSweep, Variation, obstacle,
+};
 pub use self::regression_plan::RegressionPlan;
 pub use self::size::CounterexampleSize;
 

@@ -14,7 +14,7 @@ use sim_text::words::many;
 
 use super::{Conclusion, Sweep};
 use crate::budget::TimeBudget;
-use crate::shrink::{RegressionResult, RegressionSweep, Variation};
+use crate::shrink::{EvidenceSource, RegressionResult, RegressionSweep, Variation};
 use crate::sweep::{SummaryDetail, SweepEvent, SweepSettings};
 
 /// Which variations follow a scenario's own seeds.
@@ -69,9 +69,13 @@ impl Sweep<'_> {
             RegressionResult::Undecided(why) => verdict.prevent_pass(Variations.with_text(why)),
             RegressionResult::Held { count: 0, .. } => {}
             RegressionResult::Held { count, evidence } => {
-                if let Some(number) = evidence {
+                if let Some(source) = evidence {
+                    let source = match source {
+                        EvidenceSource::Variation(number) => format!("variation {number}"),
+                        EvidenceSource::WithoutFaults => "a run without faults".into(),
+                    };
                     verdict.accept_evidence(NoViolation.with_text(format!(
-                        "no violation; variation {number} checked what the exact case could not"
+                        "no violation; {source} checked what the exact case could not"
                     )));
                 }
                 let text = format!("no violation in {} of this regression", counted(count));

@@ -1,7 +1,7 @@
 //! Runs the [variations](super::variation) of a saved regression.
 //!
 //! A variation may well miss its faults or end without an answer, so it needs no evidence. It is enough that
-//! the scenario's own seed or some variation shows that the system works. Like any other run, however, a
+//! the scenario's own seed, some variation or a run without faults shows that the system works. Like any other run, however, a
 //! variation prevents a pass if it is stuck, loses data or cannot be simulated. If an assertion of an SDK had failed, some run
 //! must also reach that assertion. If the variations replace the exact faults with triggers, each kind of fault must
 //! occur in some variation.
@@ -62,11 +62,21 @@ pub enum RegressionResult {
     Held {
         /// Their number.
         count: u32,
-        /// The first that has checked every property on its own, if the caller asked for one.
-        evidence: Option<u32>,
+        /// A run that has checked every property on its own, if the caller asked for one.
+        evidence: Option<EvidenceSource>,
     },
     /// The budget or a signal stopped the sweep after this many variations.
     Stopped(u32),
+}
+
+/// A run that shows that the system works, although the exact case does not.
+#[non_exhaustive]
+#[derive(Clone, Copy, Debug)]
+pub enum EvidenceSource {
+    /// The variation with this number.
+    Variation(u32),
+    /// The scenario without its faults.
+    WithoutFaults,
 }
 
 impl<'a> RegressionSweep<'a> {
@@ -164,7 +174,8 @@ impl<'a> RegressionSweep<'a> {
                 let Some((outcome, reached)) = result.transpose()? else {
                     return Ok(RegressionResult::Stopped(number - self.numbers.start));
                 };
-                evidence = evidence.or_else(|| reached.is_conclusive.then_some(number));
+                evidence = evidence
+                    .or_else(|| reached.is_conclusive.then_some(EvidenceSource::Variation(number)));
                 has_reached_assertion |= reached.assertion;
                 missing_faults.retain(|kind| !reached.faults.contains(kind));
                 match outcome {
@@ -187,9 +198,22 @@ impl<'a> RegressionSweep<'a> {
         if undecided.is_none() && !has_reached_assertion {
             undecided = self.unreached_assertion()?;
         }
+        if self.seeks_evidence && evidence.is_none() && self.works_without_faults() {
+            evidence = Some(EvidenceSource::WithoutFaults);
+        }
         let count = self.numbers.end - self.numbers.start;
         Ok(undecided
             .map_or(RegressionResult::Held { count, evidence }, RegressionResult::Undecided))
+    }
+
+    /// A corrected system may rightly answer nothing under the faults of any variation.
+    fn works_without_faults(&self) -> bool {
+        let unpinned = &self.variations.unpinned;
+        let draft = unpinned.with("faults", None).with("schedule", None);
+        draft.prepare(self.catalogue).is_some_and(|scenario| {
+            let report = scenario.worker().report(draft.seed);
+            report.has_passed() && scenario.doubts(&report).is_empty()
+        })
     }
 
     /// Called if no variation has reached the required assertion. Unless the exact case reaches it, returns the reason
