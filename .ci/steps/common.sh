@@ -122,10 +122,10 @@ shard() {
 }
 
 # The protocols for the long checks. The sample has Raft, each protocol whose scenarios changed, and each that depends
-# on a crate that changed, which means all of them after a change to the engine. A change to the layers that compile and
-# run scenarios adds every fourth protocol, because the ledger compares the behaviour of all.
+# on a protocol's crate that changed. A change to the engine or to the layers that compile and run scenarios adds every
+# fourth protocol, because the ledger compares the behaviour of all.
 protocols() {
-    if is_nightly || has_changed '^(sim-core/(checkers/|derive/)?src|protocols/src)/'; then
+    if is_nightly; then
         ls protocols/crates
         echo maelstrom
         return
@@ -133,7 +133,8 @@ protocols() {
     local name
     {
         echo raft
-        ! has_changed '^runner/crates/(scenario|record)/src/' || printf '%s\n' protocols/crates/* | sed -n 's|.*/||; p; n; n; n'
+        ! has_changed '^(sim-core/(checkers/|derive/)?|protocols/|runner/crates/(scenario|record)/)src/' ||
+            printf '%s\n' protocols/crates/* | sed -n 's|.*/||; p; n; n; n'
         ! has_changed '^runner/crates/programs/' || echo maelstrom
         for name in $(changed_files | sed -n 's|^scenarios/\([^/]*\)/.*\.yaml$|\1|p' | sort -u); do
             [ ! -d "scenarios/$name" ] || echo "$name"

@@ -140,6 +140,11 @@ step_linux() {
         skip "musl and Ruby: they cannot be installed"
         left_out=(--skip musl)
     fi
+    # These tests repeat most of their runs, and take as long as the rest of the step.
+    if ! is_nightly; then
+        echo "control runs and hung servers" >>"$scratch/deferred"
+        left_out+=(--skip control_runs:: --skip hung_servers::)
+    fi
     with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored "${left_out[@]}"
     sabotage_linux_program
     SIM=$sim with_oldest_rust cargo test --workspace --test cli under_ptrace -- --ignored --show-output | tee "$scratch/ptrace.log"
