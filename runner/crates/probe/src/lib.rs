@@ -15,6 +15,7 @@ pub mod assertions;
 pub mod machine;
 pub mod programs;
 pub mod progress;
+pub mod server;
 pub mod stalls;
 pub mod test_kind;
 mod threads;

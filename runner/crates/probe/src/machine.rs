@@ -15,6 +15,7 @@ use sim_core::{Duration, Time};
 
 use crate::assertions::RunAssertions;
 use crate::programs::{Interruption, Program, RunningMachine};
+use crate::server::ServerStatus;
 use crate::stalls::RunStalls;
 
 /// How often a machine that takes part in the later stages looks at [`Orders::stage`].
@@ -114,6 +115,8 @@ pub struct MachineReport {
     pub boot: Option<Weak<dyn RunningMachine>>,
     /// The program that must finish or show progress, once it has taken a step.
     pub program: Option<Program>,
+    /// Whether the server is ready, and since when.
+    pub server: ServerStatus,
     /// The forced ends of the programs, in order.
     pub interruptions: Vec<Interruption>,
     /// When the actions began, unless the node has `control_runs: none`.

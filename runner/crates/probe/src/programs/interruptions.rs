@@ -53,6 +53,7 @@ impl MachineReport {
         if let Some(program) = self.program.as_mut().filter(|it| it.state.is_running()) {
             program.last_running = now;
         }
+        self.server.finish_event(now, self.boot.as_ref().is_some_and(|it| it.strong_count() > 0));
     }
 
     /// Whether an interrupted test had gone without progress for longer than it ever did otherwise.

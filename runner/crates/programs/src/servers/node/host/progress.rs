@@ -126,6 +126,7 @@ impl Host {
     /// Tells the run what the last step has shown.
     pub(in crate::servers::node) fn publish_progress(&mut self) {
         self.publish_work();
+        self.link.report().server.state = self.server_state();
         let has_progressed = std::mem::take(&mut self.progress.is_progress_new);
         let Some(role) = self.role() else { return };
         let (state, has_timer) = (self.state(role), self.deadline().is_some());

@@ -1,12 +1,23 @@
 //! Says whether a machine is ready, and otherwise what it is waiting for.
 
 use sim_core::subject::Readiness;
+use sim_probe::server::ServerState;
 
 use super::{CrashTestPhase, Host, ServerPhase};
 
 impl Host {
     pub(in crate::servers::node) const fn is_ready(&self) -> bool {
         matches!(self.phase, ServerPhase::Ready(_)) || self.service.is_periodic
+    }
+
+    pub(super) fn server_state(&self) -> ServerState {
+        match self.phase {
+            _ if self.is_stopped_by_action() => ServerState::Stopped,
+            _ if !self.is_ready() => ServerState::Starting,
+            ServerPhase::Ready(None) if self.plan.server.is_none() => ServerState::Absent,
+            ServerPhase::Ready(None) => ServerState::Completed,
+            _ => ServerState::Ready,
+        }
     }
 
     /// A script beside the server and a workload without a `done` line may run forever, so neither is waited for here.
