@@ -79,6 +79,7 @@ check_etcd() {
     passes_twice
     sabotage_server n0,n1
     released_starter_passes etcd
+    expect_sim 0 '^leader n. +kill +passed +[0-9.]+% +[12]\.[0-9]+s ' run swarm.yaml --set faults=each
     expect_sim 0 '^PASSED' run members.yaml
     violates linearizable swarm.yaml --set config.env.READS=serializable
     # Otherwise, the first failure is a member that cannot restart.
@@ -90,6 +91,7 @@ check_postgres() {
     passes_twice
     sabotage_server n0
     released_starter_passes postgres
+    expect_sim 0 '^leader n0 +kill +passed +[0-9.]+% +4\.[0-9]+s ' run swarm.yaml --set faults=each
     violates linearizable swarm.yaml --set config.vars.synchronous_commit=off
 }
 

@@ -86,3 +86,19 @@ fn a_grid_has_its_plots_its_table_and_its_failures() {
     assert_eq!(browser.number("document.documentElement.scrollWidth"), 390.0);
     assert_eq!(browser.errors(), [""; 0]);
 }
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn a_table_of_faults_has_a_bar_for_each_outage() {
+    let page = HtmlPage::of_sweep(&["partition", "--seeds=2", "--set=faults=each"]);
+    let browser = &mut Chromium::open(&page.file, 1280, 800);
+    assert_eq!(browser.texts("h2"), json!(["One fault at a time"]));
+    let mut width =
+        |row| browser.number(&format!("document.querySelectorAll('.outage')[{row}].offsetWidth"));
+    let [no_fault, leader_killed, all_down] = [0, 6, 11].map(&mut width);
+    assert!(
+        no_fault < leader_killed && leader_killed < all_down,
+        "{no_fault} {leader_killed} {all_down}"
+    );
+    assert_eq!(browser.errors(), [""; 0]);
+}

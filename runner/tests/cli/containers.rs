@@ -297,3 +297,27 @@ fn a_service_that_hangs_after_an_assertion_does_not_pass_under_ptrace() {
         );
     }
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_table_of_faults_tells_a_kill_from_a_power_cut_under_ptrace() {
+    let sandbox = &project(
+        "command: [sh, -c, 'trap exit TERM; rm -f /tmp/up; sleep 1.5; touch /tmp/up; sleep 999 & wait'], \
+         tmpfs: /tmp, healthcheck: { test: [CMD, ls, /tmp/up], interval: 1s }",
+    );
+    let (each, check) = ("faults.each=1s", script("finally_read", "cat /etc/note"));
+    let unsynced = script("first_write", "touch /etc/note");
+    let overrides = [each, &check, &unsynced];
+    expect(
+        sandbox,
+        &overrides,
+        1,
+        "kill passed 2.00s power cut FAILED 2.00s pause passed 0s restart passed 2.00s",
+    );
+
+    let synced = script("first_write", "touch /etc/note; sync");
+    let other = script("finally_other", "ls");
+    expect(sandbox, &[each, &check, &synced], 0, "PASSED");
+    // A run has only one final command, and a row has only one run.
+    expect(sandbox, &[each, &check, &synced, &other], 3, "no row reached");
+}

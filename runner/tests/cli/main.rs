@@ -18,6 +18,7 @@ mod explores;
 mod exports;
 mod facts;
 mod fair_shrinks;
+mod fault_tables;
 mod faults;
 mod former_items;
 mod former_names;

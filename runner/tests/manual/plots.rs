@@ -81,6 +81,8 @@ fn draw(catalogue: &Catalogue, source: &ScenarioSource, table: &Path) -> Vec<Plo
         let quantities = scenario.expectations().measures;
         let no_runs = scenario.summary(0..1, 0);
         rows.push(MatrixRow {
+            assertions: Vec::new(),
+            file: None,
             cell,
             verdict: no_runs.conclusion(),
             seeds: 0,

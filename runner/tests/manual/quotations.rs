@@ -54,7 +54,7 @@ fn the_two_commands_are_those_that_are_checked() {
 #[test]
 fn the_commands_print_the_lines_below_them() {
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let shown = block("README.md", "console", "$ sim run raft/");
+    let shown = block("README.md", "console", "$ sim run raft/lost_vote");
     let lines: Vec<&str> = shown.lines().collect();
     for pair in lines.chunks(2).filter(|pair| !pair[0].starts_with("$ sim shrink")) {
         let arguments = pair[0].strip_prefix("$ sim ").expect("a command");

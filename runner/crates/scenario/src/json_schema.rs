@@ -9,6 +9,7 @@ use sim_core::check::builtin;
 use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 use sim_core::subject::{NameKind, Renames};
 
+use super::each::EACH;
 use super::schema::ScenarioDocument;
 use super::shape::{InferredSchema, config_shape, shape_of};
 use super::spelling::keys_at;
@@ -43,6 +44,12 @@ pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item 
     // Allow null for every key under `swarm`, because a scenario can set a key to null (`~`) to remove a default
     // inherited from `extends: all`.
     schema["properties"]["swarm"] = json!({ "anyOf": [everything, or_null(swarm)] });
+    let each = one_of(&[[EACH, "a table of single faults"]]);
+    let length = json!({ "type": "string", "description": "how long each fault lasts" });
+    let each_with_length =
+        json!({ "type": "object", "properties": { EACH: length }, "additionalProperties": false });
+    let list = schema["properties"]["faults"].take();
+    schema["properties"]["faults"] = json!({ "anyOf": [list, each, each_with_length] });
     let (mut all, mut definitions) = (Vec::new(), Map::new());
     for mut part in parts {
         if let Some(Value::Object(own)) = part.as_object_mut().and_then(|part| part.remove(NAMED)) {

@@ -21,6 +21,7 @@ mod corrected;
 mod counterexample;
 mod de;
 mod declared;
+pub mod each;
 mod empty_keys;
 pub mod ending;
 mod error;

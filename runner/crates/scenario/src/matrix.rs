@@ -65,6 +65,11 @@ impl Matrix {
 }
 
 impl MatrixCell {
+    /// Creates a cell whose scenario does not come from overrides.
+    pub(crate) const fn labelled(labels: Vec<String>) -> Self {
+        Self { labels, overrides: Vec::new(), places: Vec::new() }
+    }
+
     fn scenario(
         &self,
         written: &ScenarioSource,

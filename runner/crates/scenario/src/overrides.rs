@@ -4,6 +4,7 @@
 use sim_core::subject::Renames;
 use sim_yaml::{Node, Value};
 
+use super::each::EACH;
 use super::error::ScenarioDiagnostic;
 use super::splice::{self, follow, plain, quoted};
 use super::swarm_all::{ALL, EXTENDS};
@@ -66,6 +67,9 @@ pub(super) fn apply_for(
         && tree.get("swarm").and_then(Node::text) == Some(ALL)
     {
         return apply(&apply(text, &format!("swarm={{ {EXTENDS}: {ALL} }}"))?, given);
+    }
+    if keys == ["faults", EACH] && tree.get("faults").is_some_and(|it| it.entries().is_empty()) {
+        return apply(text, &format!("faults={{ {EACH}: {written} }}"));
     }
     let keys = spelling::as_written(&keys, &tree, renames);
     let splice = splice::set(text, &tree, &keys, &written).map_err(OverrideError::Override)?;

@@ -68,6 +68,10 @@ pub(crate) struct Preset {
     pub(crate) recovery: Duration,
     /// Whether the cluster is too small for a correct protocol to make progress.
     pub(crate) lacks_role: bool,
+    /// Whether the scenario lists all of its properties itself.
+    pub(crate) lists_properties: bool,
+    /// The liveness properties whose time limits allow for the requests of the calm phase.
+    pub(crate) allow_for_load: Vec<&'static str>,
     /// The keys that the preset would vary if the scenario did not set them.
     pub(crate) pinned: Vec<String>,
     /// The warnings for the verdict.
@@ -161,6 +165,8 @@ impl Preset {
             model,
             recovery,
             lacks_role,
+            lists_properties: properties.is_explicit,
+            allow_for_load: [properties.liveness, properties.undone_by_requests].concat(),
             pinned,
             warnings,
             closes_the_loop,

@@ -42,8 +42,10 @@ pub struct Sweep<'a> {
     /// The seeds, and how to run them.
     pub settings: SweepSettings<'a>,
     observer: Option<&'a dyn SweepObserver>,
-    /// The number of seeds that the caller asks to run twice. The first seed runs twice in any case.
+    /// The number of seeds that the caller asks to run twice. By default, only the first one does.
     pub verified_seeds: Option<u64>,
+    /// Whether only failures are repeated by default, because a similar sweep has shown that it is deterministic.
+    pub trusts_determinism: bool,
     /// The number of failures of each property that the caller will save.
     pub saved_failures: usize,
     /// Whether the following seeds of a swarm run too, if the only seed is not enough for a verdict.
@@ -102,6 +104,7 @@ impl<'a> Sweep<'a> {
             settings,
             observer: None,
             verified_seeds: None,
+            trusts_determinism: false,
             saved_failures: 1,
             may_add_seeds: false,
             variations: VariationPolicy::Written,
@@ -129,7 +132,8 @@ impl<'a> Sweep<'a> {
         };
         let mut settings = SweepSettings { seeds: self.settings.seeds.clone(), ..self.settings };
         settings.notes.coverage |= log_patterns::need_coverage(self.scenario);
-        let (repeated, mut fingerprints) = (self.verified_seeds.unwrap_or(0).max(1), Vec::new());
+        let repeated = self.verified_seeds.unwrap_or(0).max((!self.trusts_determinism).into());
+        let mut fingerprints = Vec::new();
         let reruns = Reruns::new(repeated, self.saved_failures);
         let (mut summary, unfinished) =
             within(budget, &reruns, self.scenario, &settings, detail, |summary, event| {

@@ -9,6 +9,7 @@ pub mod conclusion;
 pub mod determinism;
 pub mod explain;
 pub mod explore;
+pub mod fault_table;
 pub mod fuzz_checks;
 pub mod progress;
 pub mod shrink;

@@ -2,6 +2,7 @@
 
 pub mod facts;
 mod fault_counts;
+pub mod fault_table;
 pub mod figures;
 pub mod format;
 mod github;

@@ -13,14 +13,16 @@ use crate::commands::args::RunArgs;
 use crate::commands::results::{self, ResultsFolder, SaveThrottle};
 use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::run::scenario::prepared::PreparedScenario;
-use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::SweepSummary;
+use sim_record::verdict::{Verdict, VerdictKind};
+use sim_scenario::each::FaultTable;
 use sim_scenario::{Matrix, ScenarioSource};
 use sim_search::conclusion::Conclusion;
 use sim_search::progress::{TaskProgress, so_far};
 use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent, describe_slow_seeds};
 use sim_text::paths;
 use sim_text::words::many;
+use sim_view::report::fault_table::{self, FaultTableView};
 use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::{self, MatrixRow};
 use sim_view::report::html::GridDetails;
@@ -29,22 +31,25 @@ use sim_view::report::scenario_report::{self, ScenarioReport, UnmetExpectation};
 use sim_view::report::service::ServiceMetrics;
 use sim_view::report::{ExecutionDetails, SweepReport, human};
 
-/// Returns an error if the command line has options that cannot be used with a `matrix` scenario.
-pub(super) fn check(args: &RunArgs) -> anyhow::Result<()> {
+/// Returns an error if the command line has options that cannot be used with a grid. The scenario has `what`, under `key`.
+pub(super) fn check(args: &RunArgs, what: &str, key: &str) -> anyhow::Result<()> {
     if args.coverage || args.shard.is_some() {
         anyhow::bail!(
-            "--coverage and --shard cannot be used with a scenario that has a `matrix`: \
-             remove it with --set matrix=null"
+            "--coverage and --shard cannot be used with a scenario that has {what}: \
+             remove it with --set {key}=null"
         );
     }
     Ok(())
 }
 
-/// Runs the seeds of every matrix cell, one cell after another, and reports the combined result.
+/// Runs the seeds of every matrix cell, one cell after another, and reports the combined result. `faults` is set if the cells
+/// are the rows of `faults: each`. `clock` has been running since the work on the scenario began.
 pub(super) fn run(
     task: &ScenarioJob<'_>,
     matrix: &Matrix,
     cells: &[(ScenarioSource, Box<dyn PreparedScenario>)],
+    faults: Option<&FaultTable>,
+    clock: Stopwatch,
 ) -> anyhow::Result<()> {
     let ScenarioJob {
         args,
@@ -53,15 +58,23 @@ pub(super) fn run(
         invocation,
         ..
     } = *task;
-    let clock = Stopwatch::start();
-    let path = paths::shown(&source.path);
-    let mut progress = TaskProgress::new("cell", cells.len() as u64, args.quiet);
+    let mut progress = TaskProgress::new(noun(faults), cells.len() as u64, args.quiet);
     let name = &source.name;
     let (rows, cell_reports, broken) = (Vec::new(), Vec::new(), Vec::new());
     let mut tables = SaveThrottle::default();
     let about_all = cells.first().map_or("", |(_, scenario)| scenario.about());
-    let mut grid =
-        MatrixResults { args, source, about: about_all, matrix, rows, cell_reports, broken, clock };
+    let mut grid = MatrixResults {
+        args,
+        source,
+        about: about_all,
+        matrix,
+        faults,
+        has_stopped: false,
+        rows,
+        cell_reports,
+        broken,
+        clock,
+    };
     let folders = matrix
         .cells
         .iter()
@@ -72,8 +85,10 @@ pub(super) fn run(
     results::clear_previous_matrix(&out, source, &folders, args.prune)?;
     results::withdraw_pass(&out);
     for (place, (cell, (source, scenario))) in matrix.cells.iter().zip(cells).enumerate() {
-        let scenario = scenario.as_ref();
-        let sweep = plan(task.catalogue, args, (source, scenario), stop);
+        let (scenario, path) = (scenario.as_ref(), paths::shown(&source.path));
+        let mut sweep = plan(task.catalogue, args, (source, scenario), stop);
+        // A row may have a single seed, so repeating that would double the cost of the table.
+        sweep.trusts_determinism = faults.is_some() && place > 0;
         let budget = task.budget.share(cells.len() - place);
         let began = clock.elapsed();
         let labels = cell.labels.join(", ");
@@ -103,6 +118,7 @@ pub(super) fn run(
             let reached = requested.map(|point| (*point, seeds(point))).collect();
             let (seeds, service) = (summary.ran, ServiceMetrics::of(summary));
             let figures = summary.estimates.iter().map(EstimateReport::of).collect();
+            let required = summary.required_assertions().filter(|_| faults.is_some());
             anyhow::Ok((
                 MatrixRow {
                     cell,
@@ -115,6 +131,8 @@ pub(super) fn run(
                     figures,
                     reached,
                     expected_violations: grid::expected_violations(summary),
+                    assertions: required.map(|(name, is_met)| (name.into(), is_met)).collect(),
+                    file: faults.map(|_| paths::anywhere(&source.path)),
                     renames: summary.renames(),
                 },
                 cell_reports,
@@ -146,12 +164,19 @@ pub(super) fn run(
             grid.place()?;
         }
         progress.seen(&labels);
-        if grid.rows.last().is_some_and(|row| row.verdict.kind() == VerdictKind::Interrupted) {
+        let kind = grid.rows[place].verdict.kind();
+        grid.has_stopped =
+            faults.is_some() && kind == VerdictKind::Failed && (place == 0 || args.fail_fast);
+        if grid.has_stopped || kind == VerdictKind::Interrupted {
             break;
         }
     }
     progress.over();
     task.reports.add(grid.report()?)
+}
+
+const fn noun(faults: Option<&FaultTable>) -> &'static str {
+    if faults.is_some() { "row" } else { "cell" }
 }
 
 /// Formats the progress message for the current matrix cell: its labels, its finished seeds, and any slow seeds.
@@ -169,14 +194,14 @@ struct CellReport {
 }
 
 /// Joins the reports. Of the cells that violate the same properties, only the first is shown, unless `is_verbose`.
-fn distinct_reports(reports: &[CellReport], is_verbose: bool) -> String {
+fn distinct_reports(reports: &[CellReport], noun: &str, is_verbose: bool) -> String {
     let mut seen = BTreeSet::new();
     let (shown, omitted): (Vec<_>, Vec<_>) = reports.iter().partition(|&report| {
         is_verbose || report.violated.as_ref().is_none_or(|it| seen.insert(it))
     });
     let mut text: String = shown.iter().map(|report| format!("{}\n", report.text)).collect();
     if !omitted.is_empty() {
-        let cells = many(omitted.len() as u64, "more cell");
+        let cells = many(omitted.len() as u64, &format!("more {noun}"));
         text += &format!("The same properties were violated in {cells} (see --verbose).\n\n");
     }
     text
@@ -189,6 +214,9 @@ struct MatrixResults<'a> {
     /// The description of the scenario.
     about: &'a str,
     matrix: &'a Matrix,
+    faults: Option<&'a FaultTable>,
+    /// Whether a failure has made the remaining rows of `faults` unnecessary.
+    has_stopped: bool,
     rows: Vec<MatrixRow<'a>>,
     /// The reports for cells that did not pass.
     cell_reports: Vec<CellReport>,
@@ -214,11 +242,22 @@ impl<'a> MatrixResults<'a> {
         self.cell_reports.extend(cell_reports);
     }
 
+    fn verdict(&self) -> Verdict {
+        match self.faults {
+            Some(table) => fault_table::verdict(table, &self.rows, self.has_stopped),
+            None => grid::verdict(self.matrix, &self.rows),
+        }
+    }
+
     /// Writes the results of the cells that have run so far as CSV, JSON and SVG charts. Returns the output folder,
     /// the JSON text and the charts.
     fn place(&self) -> anyhow::Result<(PathBuf, String, Vec<Plot>)> {
         let Self { args, source, matrix, rows, .. } = self;
-        let (csv, json) = (grid::csv(matrix, rows)?, grid::json(source, matrix, rows)?);
+        let csv = match self.faults {
+            Some(table) => fault_table::csv(table, rows)?,
+            None => grid::csv(matrix, rows)?,
+        };
+        let json = grid::json(source, matrix, rows, &self.verdict())?;
         let mut files = vec![("matrix.csv".into(), csv), (results::MATRIX.into(), json.clone())];
         let plots = plot::plots(matrix, rows)?;
         files.extend(plots.iter().map(Plot::file));
@@ -230,26 +269,35 @@ impl<'a> MatrixResults<'a> {
     fn report(&self) -> anyhow::Result<ScenarioReport> {
         let (folder, json, plots) = self.place()?;
         let Self { source, matrix, rows, cell_reports, broken, clock, .. } = self;
-        let verdict = grid::verdict(matrix, rows);
+        let (verdict, noun) = (self.verdict(), noun(self.faults));
         let path = paths::shown(&source.path);
         let last_lines = human::verdict(&verdict, self.args.verbose).join("\n");
-        let cell_reports = distinct_reports(cell_reports, self.args.verbose);
+        let cell_reports = distinct_reports(cell_reports, noun, self.args.verbose);
         let elapsed = clock.elapsed();
         let seeds = rows.iter().map(|row| row.seeds).sum();
         let results = human::results_folder(&folder, &path, &source.name).join("\n");
-        let table = grid::terminal_report(&path, self.about, matrix, rows, elapsed);
+        let (table, details) = match self.faults {
+            Some(table) => (
+                fault_table::terminal_report(&path, table, rows, elapsed),
+                GridDetails::of_faults(FaultTableView::new(table, rows), &cell_reports),
+            ),
+            None => (
+                grid::terminal_report(&path, self.about, matrix, rows, elapsed),
+                GridDetails::new(self.about, matrix, rows, plots, &cell_reports),
+            ),
+        };
         Ok(ScenarioReport {
             facts: sim_view::report::facts::of_grid(rows),
             name: source.name.clone(),
             seeds,
-            ran: format!("{}, {}", many(rows.len() as u64, "cell"), many(seeds, "seed")),
+            ran: format!("{}, {}", many(rows.len() as u64, noun), many(seeds, "seed")),
             elapsed,
             summary: format!("{table}\n{cell_reports}{results}\n\n{last_lines}\n"),
             brief: format!("{cell_reports}{last_lines}\n"),
             json,
             broken: broken.clone(),
             details: None,
-            grid: Some(GridDetails::new(self.about, matrix, rows, plots, &cell_reports)),
+            grid: Some(details),
             verdict,
             path,
         })

@@ -7,6 +7,7 @@ mod drawing;
 mod explain;
 mod explore;
 mod failing;
+mod fault_table;
 pub(crate) mod learn;
 mod list;
 mod matrix;

@@ -28,7 +28,7 @@ use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::Failure;
 use sim_scenario::ScenarioSource;
 use sim_text::files::ensure_folder_writable;
-use sim_text::{inputs, outputs, stamps};
+use sim_text::{inputs, outputs, paths, stamps};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::json::JsonSweepReport;
 use sim_view::report::{SavedResults, SweepReport, grid, plot};
@@ -185,7 +185,18 @@ pub(crate) fn write_matrix_files(
     Ok(folder)
 }
 
-/// Removes the charts that the previous run of a matrix wrote, and the summaries of its cells other than `cells`. Saved
+/// Writes the scenario of a row of `faults: each` beside the folder of that row, and returns its path.
+pub(crate) fn write_row_scenario(row: &ResultsFolder, text: &str) -> anyhow::Result<PathBuf> {
+    let path = row_scenario(&row.claim()?);
+    outputs::write(&path, ORIGIN, text)?;
+    Ok(path)
+}
+
+fn row_scenario(folder: &Path) -> PathBuf {
+    paths::with_suffix(folder, ".yaml")
+}
+
+/// Removes the charts that the previous run of a matrix wrote, and the files of its cells other than `cells`. Saved
 /// failures are kept unless `prune` is set.
 pub(crate) fn clear_previous_matrix(
     results: &ResultsFolder,
@@ -205,11 +216,15 @@ pub(crate) fn clear_previous_matrix(
         }
         let labels: Vec<String> =
             serde_json::from_value(cell["values"].clone()).unwrap_or_default();
+        let is_saved = cell["scenario"].is_string();
         let cell = grid::folder(&source.name, place, &labels);
         if !cells.contains(&cell) {
             let folder = results.cell(&cell).find();
             FailureStore::lock(&folder, results)?.finish(prune, &source.overrides)?;
             remove(folder.join(SUMMARY))?;
+            if is_saved {
+                remove(row_scenario(&folder))?;
+            }
             stamps::remove_folder_if_empty(&folder);
         }
     }

@@ -9,9 +9,10 @@ use sim_core::subject::Flaw;
 
 use super::planned::{self, PlannedScenario, SweepPlan};
 use super::reports::ReportWriter;
-use super::{exit_code, matrix, shard, threads};
+use super::{exit_code, fault_table, matrix, shard, threads};
 use crate::commands::args::{RunArgs, SeedSelection};
 use crate::commands::results::{self, ResultsFolder, SaveThrottle};
+use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::run::process::{panics, signals};
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
@@ -38,8 +39,10 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
     // Check the options and output folders before running anything, so that a long sweep cannot fail at the very end
     // and lose its results.
     for PlannedScenario { source, work, .. } in &scenarios {
-        if matches!(work, SweepPlan::Grid(..)) {
-            matrix::check(args)?;
+        match work {
+            SweepPlan::Sweep(_) => {}
+            SweepPlan::Grid(..) => matrix::check(args, "a `matrix`", "matrix")?,
+            SweepPlan::EachFault(_) => matrix::check(args, "`faults: each`", "faults")?,
         }
         results::ensure_writable(&ResultsFolder::new(&args.out, source))?;
     }
@@ -70,7 +73,10 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
         };
         match &planned.work {
             SweepPlan::Sweep(scenario) => sweep(&task, scenario.as_ref())?,
-            SweepPlan::Grid(grid, cells) => matrix::run(&task, grid, cells)?,
+            SweepPlan::Grid(grid, cells) => {
+                matrix::run(&task, grid, cells, None, Stopwatch::start())?
+            }
+            SweepPlan::EachFault(plan) => fault_table::run(&task, plan)?,
         }
         if reports.should_stop(args.fail_fast) {
             break;

@@ -1,10 +1,10 @@
 //! The facts that every report prints: how many requests succeeded, and when and where they did not.
 
 use serde::{Deserialize, Serialize};
-use sim_core::RequestId;
 use sim_core::client::ErrorReply;
 use sim_core::engine::OperationView;
 use sim_core::history::Outcome;
+use sim_core::{Duration, RequestId};
 
 use super::histogram::Histogram;
 use super::outage::Outage;
@@ -90,6 +90,15 @@ impl ClassCounts {
     }
 }
 
+/// How long a system took to serve again after its last fault. A greater value is worse.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Recovery {
+    /// It served again after this time.
+    After(Duration),
+    /// It had not served again when its run ended, this long after the fault.
+    NotWithin(Duration),
+}
+
 /// The service that the clients of one run received.
 #[non_exhaustive]
 #[derive(Clone, Default, Debug)]
@@ -98,6 +107,8 @@ pub struct RunService {
     pub requests: ClassCounts,
     /// Its longest outage.
     pub outage: Outage,
+    /// Its recovery, which only the rows of `faults: each` measure.
+    pub recovery: Option<Recovery>,
     /// The requests whose reply reports a failure, and those that were declined without a reply.
     pub exceptions: Vec<RequestId>,
     /// The measurements of the successes. Without `exceptions`, they are those of the replies.
@@ -154,6 +165,9 @@ pub struct SweepService {
     pub requests: ClassCounts,
     /// The longest outage, and the lowest seed that has one so long.
     pub outage: Option<(Outage, u64)>,
+    /// The worst [recovery](RunService::recovery). A table is never divided into shards, so they do not store it.
+    #[serde(skip)]
+    pub recovery: Option<Recovery>,
     /// The nodes that stopped serving.
     pub stopped: Option<NodeSighting>,
     /// The nodes whose reads did not become current.
@@ -165,8 +179,9 @@ pub struct SweepService {
 impl SweepService {
     /// Adds a run. Runs must be added in seed order. `replies` returns the measurements of the earlier runs' replies.
     pub(crate) fn add(&mut self, report: &RunReport, replies: impl FnOnce() -> Successes) {
-        let RunService { requests, outage, successes, .. } = &report.service;
+        let RunService { requests, outage, recovery, successes, .. } = &report.service;
         self.runs += 1;
+        self.recovery = self.recovery.max(*recovery);
         self.requests.merge(*requests);
         self.add_outage(Some((*outage, report.seed)).filter(|_| !outage.length().is_zero()));
         let sighting =

@@ -6,6 +6,7 @@ pub mod explicit_choices;
 pub(crate) mod exploration;
 pub(crate) mod fault_windows;
 pub mod prepared;
+mod rehearsal;
 pub(crate) mod runnable;
 pub mod usage;
 pub mod variation;

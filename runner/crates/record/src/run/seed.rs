@@ -6,6 +6,7 @@ pub mod history;
 pub mod inspection;
 pub(crate) mod meter;
 pub mod offenders;
+mod recovery;
 pub(crate) mod reply_deadline;
 pub(crate) mod restore_check;
 pub(crate) mod seed_runner;

@@ -23,8 +23,8 @@ pub(super) fn review(
         usage.point_patterns.into_iter().filter(|point| !summary.reached.contains_key(point));
     let points = points.map(|point| format!("the pattern `points.{point}` matched no log line"));
     let warnings: Vec<String> = roles.chain(points).collect();
-    // A run that ends in a violation may simply not have got far enough.
-    if summary.ran > summary.broken_runs() {
+    // A run that ends in a violation may simply not have got far enough, and a single fault need not cause every event.
+    if summary.ran > summary.broken_runs() && !scenario.is_table_row() {
         summary.add_setting_warnings(warnings);
     }
     summary.coverage.take_if(|_| !keeps_coverage);

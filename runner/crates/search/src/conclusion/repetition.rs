@@ -90,6 +90,9 @@ impl Sweep<'_> {
         fingerprints: &[u64],
         on_event: &mut dyn FnMut(&SweepSummary, SweepEvent<'_>),
     ) -> Repetition {
+        if fingerprints.is_empty() {
+            return Repetition::Identical { seeds: 0 };
+        }
         let settings = SweepSettings {
             seeds: first..first + fingerprints.len() as u64,
             jobs: self.settings.jobs.min(fingerprints.len()),

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 use sim_core::{Duration, Time};
-use sim_record::measures::service::{ClassCounts, NodeSighting, SweepService};
+use sim_record::measures::service::{ClassCounts, NodeSighting, Recovery, SweepService};
 use sim_record::verdict::summary::SweepSummary;
 use sim_text::durations::rough;
 use sim_text::words::{WIDTH, grouped, listed, many};
@@ -136,6 +136,8 @@ pub(super) struct JsonFacts {
     #[serde(flatten)]
     requests: Option<ClassCounts>,
     longest_outage: Option<JsonOutage>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    recovery: Option<JsonRecovery>,
     stopped_serving: Option<JsonNodes>,
     stayed_behind: Option<JsonNodes>,
     disabled: Vec<String>,
@@ -146,6 +148,12 @@ struct JsonOutage {
     seed: String,
     start_ns: u64,
     length_ns: u64,
+}
+
+#[derive(Serialize)]
+struct JsonRecovery {
+    length_ns: u64,
+    has_ended: bool,
 }
 
 #[derive(Serialize)]
@@ -170,6 +178,11 @@ impl JsonFacts {
                 seed: seed.to_string(),
                 start_ns: outage.start().as_nanos(),
                 length_ns: outage.length().as_nanos(),
+            }),
+            recovery: service.and_then(|it| it.recovery).map(|recovery| {
+                let (Recovery::After(length) | Recovery::NotWithin(length)) = recovery;
+                let has_ended = matches!(recovery, Recovery::After(_));
+                JsonRecovery { length_ns: length.as_nanos(), has_ended }
             }),
             stopped_serving: service.and_then(|it| it.stopped.as_ref()).map(nodes),
             stayed_behind: service.and_then(|it| it.behind.as_ref()).map(nodes),

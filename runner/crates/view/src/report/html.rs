@@ -21,7 +21,8 @@ pub use details::SweepStatistics;
 pub use grid::GridDetails;
 
 const STYLES: [&str; 1] = [include_str!("html/report.css")];
-const SCRIPTS: [&str; 4] = [
+const SCRIPTS: [&str; 5] = [
+    include_str!("html/fault_table.js"),
     include_str!("html/over_time.js"),
     include_str!("html/operations.js"),
     include_str!("html/report.js"),

@@ -38,7 +38,8 @@ swarm: all
         shown(&scenario)
     )?;
     writeln!(out, "  cd {}", quoted(&shown(folder)))?;
-    writeln!(out, "  sim run {SCENARIO} --seeds 5")?;
+    writeln!(out, "  sim run {SCENARIO} --set faults=each    # one fault at a time")?;
+    writeln!(out, "  sim run {SCENARIO} --seeds 5            # many random faults")?;
     writeln!(out, "\nIf an image is missing, it prints the command that saves it.")?;
     out.flush()?;
     Ok(0)

@@ -5,6 +5,7 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anyhow::{Context as _, ensure};
+use sim_scenario::ScenarioSource;
 use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_view::invocation::quoted;
@@ -42,8 +43,17 @@ pub(super) fn new(
     let mut out = BufferedStdout::new(color);
     writeln!(out, "Created the starter `{server}`. Try it:\n")?;
     writeln!(out, "  cd {}", quoted(&shown(folder)))?;
-    writeln!(out, "  sim run swarm.yaml --seeds 5")?;
+    if starters.get(&format!("{server}/swarm.yaml")).is_some_and(|text| has_workload(text)) {
+        writeln!(out, "  sim run swarm.yaml --set faults=each    # one fault at a time")?;
+    }
+    writeln!(out, "  sim run swarm.yaml --seeds 5            # many random faults")?;
     writeln!(out, "\nThe first lines of swarm.yaml say how to make the test fail.")?;
     out.flush()?;
     Ok(0)
+}
+
+/// Whether a scenario has the clients or test commands that `faults: each` needs.
+fn has_workload(text: &str) -> bool {
+    let scenario = ScenarioSource::new("swarm.yaml", text);
+    scenario.has(&["clients", "mix"]) || scenario.has(&["config", "tests"])
 }

@@ -3,13 +3,14 @@
 use std::io;
 use std::ops::Range;
 
-use sim_core::Duration;
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::report::{PropertyResult, ReasonKind};
 use sim_core::schedule::ScheduledDecision;
 use sim_core::subject::{FaultModel, Renames};
-use sim_scenario::ConfigUsage;
+use sim_core::{Duration, Time};
+use sim_scenario::each::{EachFault, Rehearsal, RowTemplate};
 use sim_scenario::regression::RegressionSettings;
+use sim_scenario::{ConfigUsage, ScenarioErrors};
 
 use crate::run::files::recording::{Recording, ReplayResult};
 use crate::run::report::RunReport;
@@ -92,6 +93,27 @@ pub trait PreparedScenario: Send + Sync {
     /// a pass.
     #[doc(hidden)]
     fn rely_on_variations(&mut self) {}
+    /// Returns what the rows of `faults: each` have in common, if this is [their base](EachFault::base). Only a compiled
+    /// scenario can be that.
+    #[doc(hidden)]
+    fn row_template(&self, _: &EachFault<'_>) -> Option<Result<RowTemplate, ScenarioErrors>> {
+        None
+    }
+    /// Makes this a row of `faults: each`. Its runs then measure their recovery, and their facts leave out the requests
+    /// before `serving`. The caller must check that some row has reached each
+    /// [required assertion](SweepSummary::required_assertions).
+    #[doc(hidden)]
+    fn use_as_table_row(&mut self, _serving: Time) {}
+    /// Whether this is [a row](Self::use_as_table_row) of `faults: each`.
+    #[doc(hidden)]
+    fn is_table_row(&self) -> bool {
+        false
+    }
+    /// Runs a seed without checking it, and observes its nodes during `period`.
+    #[doc(hidden)]
+    fn rehearse(&self, _seed: u64, _period: Range<Time>) -> Option<Rehearsal> {
+        None
+    }
     /// The fault model of the written cluster.
     #[doc(hidden)]
     fn configured_fault_model(&self) -> FaultModel {

@@ -10,6 +10,7 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
 
+use sim_core::Time;
 use sim_core::check::builtin;
 use sim_core::client::ScriptPosition;
 use sim_core::engine::{
@@ -44,6 +45,8 @@ pub(crate) struct RunnableScenario {
     pub(crate) seeds_hash_maps: bool,
     /// Whether the command will also run variations of this scenario.
     pub(crate) relies_on_variations: bool,
+    /// If this is a row of `faults: each`, the time at which its start-up is over.
+    pub(crate) row_start: Option<Time>,
     /// Set if programs run on an earlier revision of the kernel.
     pub(super) kernel_control: Option<Box<KernelControl>>,
     /// The scripted operations of each client.
@@ -65,6 +68,7 @@ impl RunnableScenario {
             facts,
             seeds_hash_maps: false,
             relies_on_variations: false,
+            row_start: None,
             kernel_control: None,
             listed,
         }
@@ -268,6 +272,7 @@ impl RunnableScenario {
             is_schedule_optional: self.scenario.is_schedule_optional,
             evidence: self.evidence_rule(),
             requires_assertions: !self.scenario.is_evidence_optional,
+            is_table_row: self.row_start.is_some(),
             is_race_without_variations: self.scenario.is_shrunk_race && !self.relies_on_variations,
             messages: self.message_rule(),
             disabled_checks: self.scenario.ending.disabled_checks.clone(),

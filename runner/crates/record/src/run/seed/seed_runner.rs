@@ -26,6 +26,7 @@ use crate::run::scenario::runnable::RunnableScenario;
 use crate::run::scenario::variation::RunVariation;
 use crate::run::seed::chained::chained;
 use crate::run::seed::checks::{CheckedRun, PropertyChecks};
+use crate::run::seed::recovery;
 use crate::run::seed::signature::{CausalStepRecorder, FailureGroupKey};
 use crate::run::seed::statistics::Statistics;
 use crate::verdict::summary::over_time::RunTimeSeries;
@@ -230,7 +231,10 @@ impl<'a> SeedRunner<'a> {
             if is_enough() {
                 return;
             }
-            let report = self.statistics.measure(simulation, seed);
+            let mut report = self.statistics.measure(simulation, seed);
+            if runs.row_start.is_some() {
+                report.service.recovery = recovery::measure(simulation, &machines);
+            }
             let has_reply = !report.operations.latencies.is_empty();
             let mut checked = self.checks.check(simulation, place, has_reply);
             let results = RunResults::new(&self.checks, &mut checked);

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use sim_core::Time;
 use sim_core::engine::{OperationView, Simulator};
 use sim_core::events::Observer;
 use sim_core::history::Outcome as OperationOutcome;
@@ -49,7 +50,7 @@ impl<'a> Statistics<'a> {
 
     /// Returns a report that has the statistics of a run, but no results yet.
     pub(crate) fn measure(&self, simulation: &dyn Simulator, seed: u64) -> RunReport {
-        let (operations, throughput, service) = operations(simulation);
+        let (operations, throughput, service) = operations(simulation, self.scenario.row_start);
         let round_trips = self.round_trips.borrow().round_trips();
         let known = RunMeasurements { asked: &operations, service: &service, round_trips };
         let (time, event) = (simulation.now(), simulation.counters().events);
@@ -77,13 +78,22 @@ impl<'a> Statistics<'a> {
     }
 }
 
-/// Collects statistics about the clients' operations, visiting them in the order in which they were requested.
-fn operations(simulation: &dyn Simulator) -> (OperationStats, Throughput, RunService) {
+/// Collects statistics about the clients' operations, visiting them in the order in which they were requested. The facts
+/// of a table's row only cover its workload from `row_start` on.
+fn operations(
+    simulation: &dyn Simulator,
+    row_start: Option<Time>,
+) -> (OperationStats, Throughput, RunService) {
     let (mut replies, mut service) = (Meters::new(simulation), RunService::default());
     let (mut outage, end) = (OutageMeter::default(), simulation.now());
     simulation.operations(&mut |operation| {
         let has_reply = matches!(operation.outcome, OperationOutcome::Ok(_));
         replies.add(operation, operation.is_answered(), has_reply);
+        if row_start
+            .is_some_and(|it| operation.invoked.time < it || operation.script_line.is_some())
+        {
+            return;
+        }
         let ended = operation.ended.map_or(end, |it| it.time);
         outage.add(operation.invoked.time, ended, operation.is_success());
         let Some(class) = RequestClass::of(operation) else {

@@ -22,9 +22,21 @@ impl SweepSummary {
         tallies.map(|tally| (tally.status(self.unchecked.has_faulty_runs()), tally))
     }
 
+    /// The message of each `always` assertion and test command that must be reached, and whether some run did that.
+    #[doc(hidden)]
+    pub fn required_assertions(&self) -> impl Iterator<Item = (&str, bool)> {
+        let is_required = |tally: &AssertionTally| {
+            self.conditions.requires_assertions
+                && tally.kind == AssertionKind::Always
+                && !tally.is_optional
+        };
+        let required = self.assertions().filter(move |(_, tally)| is_required(tally));
+        required.map(|(status, tally)| (tally.message.as_str(), status != Unreached))
+    }
+
     /// Adds the assertions that lack evidence to a checklist. A sweep that found a violation needs no evidence.
     pub(crate) fn record_assertions(&self, checklist: &mut Checklist) {
-        if self.broken_runs() > 0 {
+        if self.broken_runs() > 0 || self.conditions.is_table_row {
             return;
         }
         let with_status =

@@ -3,6 +3,7 @@
 use anstream::adapter::strip_str;
 use serde::Serialize;
 
+use crate::report::fault_table::FaultTableView;
 use crate::report::grid::{MatrixRow, Table, rounding_note, tables};
 use crate::report::plot::Plot;
 use sim_scenario::Matrix;
@@ -14,6 +15,8 @@ pub struct GridDetails {
     failures: String,
     sections: Vec<Section>,
     note: Option<&'static str>,
+    /// The table of `faults: each`, which replaces the sections.
+    faults: Option<FaultTableView>,
 }
 
 /// A table, and the plots of the same quantity.
@@ -38,7 +41,17 @@ impl GridDetails {
             plots: plots.extract_if(.., |plot| Some(plot.measure) == table.measure).collect(),
             table,
         });
-        let failures = strip_str(failures.trim_end()).to_string();
-        Self { about: about.into(), failures, sections: sections.collect(), note }
+        let failures = plain(failures);
+        Self { about: about.into(), failures, sections: sections.collect(), note, faults: None }
     }
+
+    /// Like [`new`](Self::new), for the table of `faults: each`.
+    pub fn of_faults(table: FaultTableView, failures: &str) -> Self {
+        let (failures, faults) = (plain(failures), Some(table));
+        Self { about: String::new(), failures, sections: Vec::new(), note: None, faults }
+    }
+}
+
+fn plain(report: &str) -> String {
+    strip_str(report.trim_end()).to_string()
 }

@@ -27,6 +27,28 @@ interface Grid {
   failures: string;
   sections: { table: GridTable; plots: GridPlot[] }[];
   note: string | null;
+  faults: FaultTable | null;
+}
+
+interface FaultTable {
+  caption: string;
+  has_clients: boolean;
+  skipped: string[];
+  rows: FaultRow[];
+}
+
+interface FaultRow {
+  node: string;
+  fault: string;
+  verdict: string;
+  succeeded: string | null;
+  outage: ShownTime | null;
+  recovery: ShownTime | null;
+}
+
+interface ShownTime {
+  text: string;
+  length_ns: number;
 }
 
 interface GridTable {

@@ -5,7 +5,6 @@ use std::io;
 use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 
-use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::decide::SharedDecider;
 use sim_core::engine::{PropertyKind, Simulator};
@@ -13,6 +12,7 @@ use sim_core::explore::{Counterexample, Exploration};
 use sim_core::process::host::TASK_DELAY;
 use sim_core::schedule::ScheduledDecision;
 use sim_core::subject::{FaultModel, Renames};
+use sim_core::{Duration, Time};
 
 use crate::run::files::fingerprints::FingerprintRecorder;
 use crate::run::files::recording::{CompactEventLog, Recording, ReplayResult};
@@ -21,6 +21,7 @@ use crate::run::report::RunReport;
 use crate::run::scenario::explicit_choices::{ChoiceRecorder, ExplicitChoices, GeneratedOperation};
 use crate::run::scenario::exploration::exploration;
 use crate::run::scenario::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
+use crate::run::scenario::rehearsal;
 use crate::run::scenario::runnable::RunnableScenario;
 use crate::run::scenario::variation::{DecisionRecorder, RandomDecision, RunVariation};
 use crate::run::seed::chained::chained;
@@ -36,9 +37,10 @@ use crate::trace::state::StateHistory;
 use crate::trace::text_trace::{TextTrace, build_header};
 use crate::trace::text_trace_options::{LogLayout, TextTraceOptions};
 use crate::verdict::summary::{Expectations, SweepSummary};
+use sim_scenario::each::{EachFault, Rehearsal, RowTemplate};
 use sim_scenario::regression::RegressionSettings;
 use sim_scenario::vocabulary::ProtocolVocabulary;
-use sim_scenario::{ConfigUsage, schedule_entry};
+use sim_scenario::{ConfigUsage, ScenarioErrors, schedule_entry};
 
 impl PreparedScenario for RunnableScenario {
     fn about(&self) -> &str {
@@ -116,6 +118,22 @@ impl PreparedScenario for RunnableScenario {
 
     fn rely_on_variations(&mut self) {
         self.relies_on_variations = self.regression().is_some_and(|it| it.variations > 0);
+    }
+
+    fn row_template(&self, each: &EachFault<'_>) -> Option<Result<RowTemplate, ScenarioErrors>> {
+        Some(RowTemplate::new(each, &self.scenario, &self.facts))
+    }
+
+    fn use_as_table_row(&mut self, serving: Time) {
+        self.row_start = Some(serving);
+    }
+
+    fn is_table_row(&self) -> bool {
+        self.row_start.is_some()
+    }
+
+    fn rehearse(&self, seed: u64, period: Range<Time>) -> Option<Rehearsal> {
+        Some(rehearsal::rehearse(self, seed, period))
     }
 
     fn configured_fault_model(&self) -> FaultModel {

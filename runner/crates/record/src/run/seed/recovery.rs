@@ -1,0 +1,41 @@
+//! Measures the time from the end of a run's last fault until its service resumed.
+
+use sim_core::Time;
+use sim_core::engine::Simulator;
+
+use crate::measures::service::Recovery;
+use crate::run::programs::Machines;
+
+/// With clients, the service resumes with the first success. Otherwise, it resumes when all servers are ready. Returns `None`
+/// if the run had no fault, or stopped before that was over.
+pub(super) fn measure(run: &dyn Simulator, machines: &Machines) -> Option<Recovery> {
+    let restarts = machines.reports().filter_map(|(_, report)| report.server.restarted);
+    let calm = restarts.fold(run.world().last_fault(), Time::max);
+    if calm == Time::ZERO || run.now() <= calm {
+        return None;
+    }
+    let resumed = match run.world().clients.count {
+        0 => all_ready(machines),
+        _ => first_success(run, calm),
+    };
+    Some(match resumed {
+        Some(time) => Recovery::After(time.max(calm).since(calm)),
+        None => Recovery::NotWithin(run.now().since(calm)),
+    })
+}
+
+fn all_ready(machines: &Machines) -> Option<Time> {
+    let mut booted = machines.reports().filter(|(_, report)| report.boot.is_some());
+    booted.try_fold(Time::ZERO, |latest, (_, report)| Some(latest.max(report.server.ready_since?)))
+}
+
+fn first_success(run: &dyn Simulator, from: Time) -> Option<Time> {
+    let mut first = Time::MAX;
+    run.operations(&mut |operation| {
+        if let Some(ended) = operation.ended.filter(|it| it.time >= from && operation.is_success())
+        {
+            first = first.min(ended.time);
+        }
+    });
+    (first < Time::MAX).then_some(first)
+}

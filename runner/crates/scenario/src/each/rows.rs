@@ -1,0 +1,263 @@
+//! Chooses the rows of a table: which node gets which fault, and when.
+
+use sim_core::id::NodeId;
+use sim_core::subject::FaultClass;
+use sim_core::time::{Duration, Time};
+use sim_text::words::listed;
+use sim_yaml::{map, scalar};
+
+use super::template::{Injection, RowTemplate, System, time};
+use crate::matrix::{Matrix, MatrixCell};
+
+/// The action that restarts a Linux program by its stop signal.
+const RESTART_ACTION: &str = "graceful_restart";
+/// How long that program may take to shut down. `docker compose restart` waits as long by default.
+const GRACE: Duration = Duration::from_secs(10);
+
+/// The label of the rows that are not about a single node.
+const ALL_NODES: &str = "all";
+
+/// What a run without a fault has shown about a period of time.
+#[derive(Clone, Default, Debug)]
+pub struct Rehearsal {
+    /// The time by which each node had served each kind of request that it served at all.
+    pub serving: Time,
+    /// Each node, in order.
+    pub nodes: Vec<ObservedNode>,
+}
+
+/// One node in a [`Rehearsal`].
+#[derive(Clone, Copy, Debug)]
+pub struct ObservedNode {
+    /// A moment at which it was working on a request, or else the start of the period.
+    pub busy_at: Time,
+    /// Its role at that moment.
+    pub role: &'static str,
+    /// What was running on it.
+    pub presence: NodePresence,
+}
+
+/// What is running on a node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NodePresence {
+    /// The node has not started, or its program has finished for good.
+    Nothing,
+    /// A process that cannot receive a signal.
+    Process,
+    /// A Linux program.
+    Server,
+}
+
+/// The rows into which `faults: each` expands.
+pub struct FaultTable {
+    /// The node and the fault of each row. The first row has no fault.
+    pub matrix: Matrix,
+    /// The scenario of each row.
+    pub scenarios: Vec<String>,
+    /// When the start-up is over. The facts of a row only cover the requests from then on.
+    pub serving: Time,
+    /// How long each fault lasts.
+    pub length: Duration,
+    /// Whether clients send requests.
+    pub has_clients: bool,
+    /// The faults and nodes that have no rows, each with the reason.
+    pub skipped: Vec<String>,
+    /// The settings that have no effect, and the properties that are left out.
+    pub remarks: Vec<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum SingleFault {
+    Kill,
+    PowerCut,
+    Pause,
+    Isolation,
+    HeldMessages,
+    Restart,
+}
+
+impl SingleFault {
+    const ALL: [Self; 6] = [
+        Self::Kill,
+        Self::PowerCut,
+        Self::Pause,
+        Self::Isolation,
+        Self::HeldMessages,
+        Self::Restart,
+    ];
+
+    const fn label(self) -> &'static str {
+        match self {
+            Self::Kill => "kill",
+            Self::PowerCut => "power cut",
+            Self::Pause => "pause",
+            Self::Isolation => "isolation",
+            Self::HeldMessages => "held messages",
+            Self::Restart => "restart",
+        }
+    }
+
+    const fn class(self) -> FaultClass {
+        match self {
+            Self::Kill | Self::PowerCut | Self::Restart => FaultClass::Restarts,
+            Self::Pause => FaultClass::Pauses,
+            Self::Isolation => FaultClass::Partitions,
+            Self::HeldMessages => FaultClass::LongDelays,
+        }
+    }
+
+    /// Whether the fault can have an effect of its own on the target.
+    fn applies(self, system: &System, target: &Target) -> bool {
+        let has_peers = system.names.len() > 1;
+        match self {
+            // Without a disk, a kill is the same as a power cut.
+            Self::Kill => system.has_disk,
+            Self::PowerCut | Self::Pause => true,
+            Self::Isolation => has_peers,
+            Self::HeldMessages => has_peers || !system.clients.is_empty(),
+            Self::Restart => target.presence == NodePresence::Server,
+        }
+    }
+}
+
+/// The nodes that a row's fault hits.
+struct Target {
+    label: String,
+    /// A role, or the names of nodes.
+    operand: String,
+    /// The other nodes.
+    others: Vec<String>,
+    presence: NodePresence,
+    at: Time,
+}
+
+impl RowTemplate {
+    /// Builds the table. `rehearsal` must be that of the [first row](Self::first_row) for the same `serving`.
+    #[must_use]
+    pub fn table(&self, serving: Time, rehearsal: &Rehearsal) -> FaultTable {
+        let system = &self.system;
+        let nodes = (0..).map(NodeId).zip(rehearsal.nodes.iter().copied());
+        let (present, absent): (Vec<_>, Vec<_>) =
+            nodes.partition(|(_, it)| it.presence != NodePresence::Nothing);
+        let (spared, eligible): (Vec<_>, Vec<_>) =
+            present.into_iter().partition(|(node, _)| system.spared.contains(node));
+        let targets = system.targets(&eligible);
+        let (allowed, mut forbidden): (Vec<_>, Vec<_>) =
+            SingleFault::ALL.into_iter().partition(|fault| system.model.tolerates(fault.class()));
+        forbidden.retain(|fault| targets.iter().any(|target| fault.applies(system, target)));
+
+        let mut rows = vec![([ALL_NODES.into(), "no fault".into()], self.first_row(serving).0)];
+        for target in &targets {
+            let faults = allowed.iter().filter(|fault| fault.applies(system, target));
+            rows.extend(faults.map(|fault| self.row(target, *fault)));
+        }
+        let mut skipped = Vec::new();
+        let mut skip = |what: Vec<String>, why: &str| {
+            skipped.extend((!what.is_empty()).then(|| format!("{} ({why})", listed(&what))));
+        };
+        skip(forbidden.iter().map(|it| it.label().into()).collect(), "outside the fault model");
+        skip(system.names_of(&spared), "spared from faults");
+        skip(system.names_of(&absent), "not running");
+        if eligible.len() > 1 && allowed.contains(&SingleFault::PowerCut) {
+            if system.has_crash_limit {
+                skip(vec!["the power cut of all nodes".into()], "beyond the limit of `down`");
+            } else {
+                rows.push(self.row(&system.all(&eligible), SingleFault::PowerCut));
+            }
+        }
+
+        let (labels, scenarios): (Vec<_>, Vec<_>) = rows.into_iter().unzip();
+        let cells = labels.into_iter().map(|labels| MatrixCell::labelled(labels.into()));
+        FaultTable {
+            matrix: Matrix { axes: vec!["node".into(), "fault".into()], cells: cells.collect() },
+            scenarios,
+            serving,
+            length: self.length,
+            has_clients: self.has_clients(),
+            skipped,
+            remarks: self.remarks.clone(),
+        }
+    }
+
+    /// Returns the labels and the scenario of a row.
+    fn row(&self, target: &Target, fault: SingleFault) -> ([String; 2], String) {
+        let Target { label, operand, others, at, .. } = target;
+        let until = *at + self.length;
+        let entry = |key, operand: &str| {
+            let entry = map([(key, scalar(operand)), ("at", time(*at)), ("until", time(until))]);
+            (Injection::Fault(entry), until)
+        };
+        let (injection, calm) = match fault {
+            SingleFault::Kill => entry("kill", operand),
+            SingleFault::PowerCut => entry("crash", operand),
+            SingleFault::Pause => entry("pause", operand),
+            SingleFault::Isolation => entry("isolate", operand),
+            SingleFault::HeldMessages => {
+                let receivers = [&others[..], &self.system.clients].concat().join(",");
+                entry("clog", &format!("{operand} -> {receivers}"))
+            }
+            SingleFault::Restart => {
+                let [down, grace] = [self.length, GRACE].map(|it| scalar(it.to_string()));
+                let line = [
+                    ("at", time(*at)),
+                    ("through", scalar(operand)),
+                    ("do", scalar(RESTART_ACTION)),
+                ];
+                let definition = map([("restart", down), ("grace", grace)]);
+                let action =
+                    Injection::Action { name: RESTART_ACTION, definition, line: map(line) };
+                (action, until + GRACE)
+            }
+        };
+        let about = format!("The row \"{label}, {}\" of `faults: each`.", fault.label());
+        ([label.clone(), fault.label().into()], self.write(&about, Some(injection), calm))
+    }
+}
+
+impl System {
+    /// Returns one target for each role of the nodes that are interchangeable, and one for each other node.
+    fn targets(&self, eligible: &[(NodeId, ObservedNode)]) -> Vec<Target> {
+        // A fault that names a role could hit any node. An action cannot name a role at all.
+        let targets_roles =
+            self.special.is_empty() && self.spared.is_empty() && !self.kind.is_linux();
+        let (mut targets, mut covered) = (Vec::new(), Vec::new());
+        for &(node, ObservedNode { busy_at: at, role, presence }) in eligible {
+            let has_role = self.roles.contains(&role);
+            if has_role && !self.special.contains(&node) {
+                if covered.contains(&role) {
+                    continue;
+                }
+                covered.push(role);
+            }
+            let name = self.names.node(node);
+            targets.push(if has_role && targets_roles {
+                let others = Vec::from_iter((self.names.len() > 1).then(|| "rest".into()));
+                Target { label: role.into(), operand: role.into(), others, presence, at }
+            } else {
+                let label = if has_role { format!("{role} {name}") } else { name.clone() };
+                let others = self.names.iter().filter(|other| *other != name).map(String::from);
+                Target { label, others: others.collect(), operand: name, presence, at }
+            });
+        }
+        // The order must not depend on which node has won an election.
+        if targets_roles {
+            targets.sort_by_key(|target| self.roles.iter().position(|it| *it == target.operand));
+        }
+        targets
+    }
+
+    fn all(&self, eligible: &[(NodeId, ObservedNode)]) -> Target {
+        let moments = eligible.iter().map(|(_, node)| node.busy_at);
+        Target {
+            label: ALL_NODES.into(),
+            operand: self.names_of(eligible).join(","),
+            others: Vec::new(),
+            presence: NodePresence::Process,
+            at: moments.max().expect("there are several nodes"),
+        }
+    }
+
+    fn names_of(&self, nodes: &[(NodeId, ObservedNode)]) -> Vec<String> {
+        nodes.iter().map(|(node, _)| self.names.node(*node)).collect()
+    }
+}

@@ -1,0 +1,276 @@
+//! Writes the scenario of a row.
+//!
+//! ```text
+//! | start-up | warm-up | fault | recovery            |  |
+//!            ^ `serving`       ^ `calm`              ^ the clients stop
+//! ```
+
+use std::ops::Range;
+
+use sim_core::check::builtin;
+use sim_core::engine::ProtocolMetadata;
+use sim_core::id::{Endpoint, MachineId, NodeId};
+use sim_core::subject::{FaultModel, Renames};
+use sim_core::time::{Duration, Time};
+use sim_text::names::NodeNames;
+use sim_yaml::{Node, document, list, map, scalar};
+
+use super::EachFault;
+use crate::error::ScenarioErrors;
+use crate::splice::follow;
+use crate::swarm_all::{AdminSource, Preset, percent, requested};
+use crate::{CompiledScenario, NodeKind, explicit, spelling};
+
+/// The times for test commands, whose timeouts and requests `sim` cannot see. Their run begins when the services are ready.
+const WARM_UP_OF_TESTS: Duration = Duration::from_secs(1);
+const FAULT_OF_TESTS: Duration = Duration::from_secs(10);
+const RECOVERY_OF_TESTS: Duration = Duration::from_secs(10);
+/// How long the rehearsal waits for a test command to reach a node. By default, one starts at least once a second.
+const WAIT_FOR_TESTS: Duration = Duration::from_secs(3);
+
+/// The number of seeds of a row, unless the nodes are Linux programs. Those take seconds for each run, and get one seed.
+const SEEDS: u64 = 20;
+
+/// What all rows of a table have in common.
+pub struct RowTemplate {
+    /// The scenario, without faults and times.
+    tree: Node,
+    renames: Renames,
+    pub(super) system: System,
+    /// How long each fault lasts.
+    pub(super) length: Duration,
+    /// The clients' timeout, unless the workload consists of test commands alone.
+    timeout: Option<Duration>,
+    /// The time that the start-up may take.
+    startup_limit: Duration,
+    /// How long the clients continue after the fault.
+    load: Duration,
+    /// How long the run continues after the fault.
+    tail: Duration,
+    /// The settings that have no effect, and the properties that are left out.
+    pub(super) remarks: Vec<String>,
+}
+
+/// What determines the faults that a system gets.
+pub(super) struct System {
+    pub(super) names: NodeNames,
+    /// The names of the clients.
+    pub(super) clients: Vec<String>,
+    pub(super) model: FaultModel,
+    pub(super) kind: NodeKind,
+    pub(super) has_disk: bool,
+    /// Whether only some nodes may be down at once.
+    pub(super) has_crash_limit: bool,
+    pub(super) spared: Vec<NodeId>,
+    /// The nodes that have settings of their own, and so resemble no other.
+    pub(super) special: Vec<NodeId>,
+    /// The roles that tell nodes apart, and that a fault can target.
+    pub(super) roles: Vec<&'static str>,
+}
+
+/// The fault of a row, as it is written in a scenario.
+pub(super) enum Injection {
+    /// An entry of `faults`.
+    Fault(Node),
+    /// An entry of `config.actions`, and the line of the script that runs it.
+    Action { name: &'static str, definition: Node, line: Node },
+}
+
+impl RowTemplate {
+    /// Creates the template from the compiled [base](EachFault::base).
+    ///
+    /// # Errors
+    /// Fails if nothing in the scenario could notice a fault.
+    pub fn new(
+        each: &EachFault<'_>,
+        scenario: &CompiledScenario,
+        facts: &ProtocolMetadata,
+    ) -> Result<Self, ScenarioErrors> {
+        let preset = scenario.preset.as_ref().expect("the base has `swarm: all`");
+        let (outline, programs) = (&scenario.outline, scenario.kind().programs());
+        let (world, clients) = (&outline.world, &outline.world.clients);
+        let has_tests = programs.has_scheduled_tests || programs.has_awaited_test;
+        let timeout = (clients.count > 0).then_some(clients.timeout);
+        let load = timeout.map_or(RECOVERY_OF_TESTS, |_| clients.until.since(world.chaos));
+        let usual_length = match timeout {
+            _ if has_tests => FAULT_OF_TESTS.max(percent(timeout.unwrap_or_default(), 200)),
+            Some(timeout) => percent(timeout, 200),
+            None => {
+                return Err(each.error(
+                    "`faults: each` needs clients or test commands, which show what a fault does",
+                    "add `clients` or `config.tests`, or use `swarm: all` instead",
+                ));
+            }
+        };
+        let usual_length = usual_length.min(preset.model.longest_chaos);
+        // A limit that counts from the last fault was written for other clients, which may have stopped long before that.
+        let mut tree = shared_tree(each, scenario, facts, preset);
+        let is_written =
+            |name: &str| name != builtin::REPLY && !preset.allow_for_load.contains(&name);
+        explicit::lengthen_limits(&mut tree, load, is_written);
+        let limits = || outline.expect.eventually.iter().map(|(name, _)| *name);
+        let tail = match world.end.since(world.chaos) {
+            calm if limits().any(is_written) => calm.saturating_add(load),
+            calm if limits().any(|name| name != builtin::REPLY) => calm,
+            _ => load.saturating_add(timeout.unwrap_or_default()),
+        };
+        // A scenario that lists its properties, and has not asked for any defaults, misses none.
+        let wants_defaults = requested(&each.written.tree).is_some() || !preset.lists_properties;
+        let warnings = preset.warnings.iter().filter(|_| wants_defaults).cloned();
+        Ok(Self {
+            tree,
+            renames: facts.renames,
+            system: System::new(scenario, facts, preset),
+            length: each.length.unwrap_or(usual_length),
+            timeout,
+            startup_limit: preset
+                .recovery
+                .saturating_add(scenario.ending.startup.unwrap_or_default()),
+            load,
+            tail,
+            remarks: each.remark_on_ignored_keys().into_iter().chain(warnings).collect(),
+        })
+    }
+
+    /// Whether clients send requests, so that the start-up and the outages can be measured.
+    #[must_use]
+    pub const fn has_clients(&self) -> bool {
+        self.timeout.is_some()
+    }
+
+    /// Returns a scenario without a fault, and the time by which its start-up must be over.
+    #[must_use]
+    pub fn startup_scenario(&self) -> (String, Time) {
+        let limit = Time::ZERO + self.startup_limit;
+        (self.write("", None, limit), limit)
+    }
+
+    /// Returns the scenario of the first row, and the period in which the faults of the other rows may begin. `serving`
+    /// is the time at which the start-up is over.
+    #[must_use]
+    pub fn first_row(&self, serving: Time) -> (String, Range<Time>) {
+        // The ending compares each node with what it did before the fault, so a single success is not enough.
+        let earliest = serving + self.timeout.unwrap_or(WARM_UP_OF_TESTS);
+        let latest = earliest + self.timeout.unwrap_or(WAIT_FOR_TESTS);
+        let about = "The row of `faults: each` that has no fault.";
+        (self.write(about, None, earliest + self.length), earliest..latest)
+    }
+
+    /// Writes a scenario whose system must recover from `calm` on.
+    pub(super) fn write(&self, about: &str, injection: Option<Injection>, calm: Time) -> String {
+        let calm = Time::ZERO + Duration::from_millis(calm.as_nanos().div_ceil(1_000_000));
+        let mut tree = self.tree.clone();
+        tree.set("about", Some(scalar(about)));
+        if self.has_clients() {
+            set(&mut tree, &["clients", "until"], time(calm + self.load));
+            if follow(&tree, &["clients", "admin", "until"]).is_some() {
+                set(&mut tree, &["clients", "admin", "until"], time(calm));
+            }
+        }
+        set(&mut tree, &["run", "for"], time(calm + self.tail));
+        match injection {
+            Some(Injection::Fault(fault)) => tree.set("faults", Some(list(vec![fault]))),
+            Some(Injection::Action { name, definition, line }) => {
+                set(&mut tree, &["config", "actions", name], definition);
+                tree.set("script", Some(list(vec![line])));
+            }
+            // Without a fault, the limits count from time 0.
+            None => explicit::lengthen_limits(&mut tree, calm.since(Time::ZERO), |_| true),
+        }
+        spelling::to_current(&mut tree, self.renames);
+        let mut entries = tree.entries().to_vec();
+        entries.sort_by_key(|(key, _)| explicit::key_order(key));
+        document(&entries)
+    }
+}
+
+impl System {
+    fn new(scenario: &CompiledScenario, facts: &ProtocolMetadata, preset: &Preset) -> Self {
+        let (world, names) = (&scenario.outline.world, &scenario.outline.names);
+        let network = &world.network;
+        let is_special = |node: &NodeId| {
+            let machine = MachineId(node.0);
+            let is_end = |end| end == Endpoint::Seat(machine);
+            scenario.configs.own.iter().any(|(owner, _)| owner == node)
+                || world.clocks.fixed.contains_key(&machine)
+                || network.regions.of.get(node.index()).is_some_and(Option::is_some)
+                || network.overrides.keys().any(|(from, to)| is_end(*from) || is_end(*to))
+        };
+        // The first role of a program is the one that it has if it reports none.
+        let roles = facts.roles.iter().copied().skip(facts.runs_programs.into());
+        let is_shadowed = |role: &str| {
+            names.find(role).is_some() || follow(&preset.tree, &["groups", role]).is_some()
+        };
+        Self {
+            names: names.clone(),
+            clients: (1..=world.clients.count).map(|number| format!("c{number}")).collect(),
+            model: preset.model,
+            kind: scenario.kind(),
+            has_disk: facts.has_disk,
+            has_crash_limit: scenario.crash_limit.is_some(),
+            spared: scenario.spared.iter().map(|machine| NodeId(machine.0)).collect(),
+            special: (0..world.nodes).map(NodeId).filter(is_special).collect(),
+            roles: roles.filter(|role| !is_shadowed(role)).collect(),
+        }
+    }
+}
+
+/// Returns the base without its swarm, and with the defaults of that written out.
+fn shared_tree(
+    each: &EachFault<'_>,
+    scenario: &CompiledScenario,
+    facts: &ProtocolMetadata,
+    preset: &Preset,
+) -> Node {
+    let (mut tree, world) = (preset.tree.clone(), &scenario.outline.world);
+    tree.set("swarm", None);
+    if tree.get("nodes").is_none() {
+        tree.set("nodes", Some(scalar(world.nodes.to_string())));
+    }
+    set(&mut tree, &["disk", "fsync"], explicit::delay(world.disk.fsync));
+    if scenario.seeded_resume {
+        tree.set("resume", Some(scalar("seeded")));
+    }
+
+    let is_linux = scenario.kind().is_linux();
+    let seeds = scalar(if is_linux { 1 } else { SEEDS }.to_string());
+    let ending = scenario.ending_section().or_else(|| follow(&tree, &["run", "ending"]).cloned());
+    let run = [("for", Some(scalar(""))), ("seeds", Some(seeds)), ("ending", ending)];
+    tree.set("run", Some(map(run.into_iter().filter_map(|(key, value)| Some((key, value?))))));
+
+    if facts.runs_programs {
+        // For programs, the model's config switches on random pauses of threads, which are faults too.
+        let is_written = |key| follow(&each.written.tree, &["config", key]).is_some();
+        for (key, _) in preset.model.config.iter().filter(|(key, _)| !is_written(key)) {
+            super::remove(&mut tree, &["config", key]);
+        }
+    }
+    if is_linux {
+        // The first row is the control run of all others.
+        set(&mut tree, &["config", "control_runs"], scalar("none"));
+    }
+    if preset.admin == AdminSource::WrittenMix {
+        let operations = list(preset.model.recoverable.iter().copied().map(scalar).collect());
+        let admin = map([("operations", operations), ("until", scalar(""))]);
+        set(&mut tree, &["clients", "admin"], admin);
+    }
+    tree
+}
+
+/// Sets the value at `path`, and creates the maps on the way.
+fn set(tree: &mut Node, path: &[&str], value: Node) {
+    let [key, rest @ ..] = path else { return *tree = value };
+    let mut child =
+        tree.get(key).filter(|it| !it.entries().is_empty()).cloned().unwrap_or_else(|| map([]));
+    set(&mut child, rest, value);
+    tree.set(key, Some(child));
+}
+
+/// Writes a time exactly, and in milliseconds if it is not a round number.
+pub(super) fn time(time: Time) -> Node {
+    let (millis, nanos) = (time.as_nanos() / 1_000_000, time.as_nanos() % 1_000_000);
+    scalar(match nanos {
+        0 => time.since(Time::ZERO).to_string(),
+        _ => format!("{millis}.{}ms", format!("{nanos:06}").trim_end_matches('0')),
+    })
+}

@@ -1,0 +1,78 @@
+//! Expands `faults: each`. Two rehearsals without faults measure when the system is serving, and when each node is busy.
+
+use std::ops::{ControlFlow, Range};
+
+use sim_core::Time;
+use sim_record::run::process::watch;
+use sim_record::run::scenario::catalogue::Catalogue;
+use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_scenario::each::{EachFault, FaultTable, RowTemplate};
+use sim_scenario::{ScenarioErrors, ScenarioSource};
+
+/// The number of seeds whose start-up is measured. A slower start in another seed shows as an outage.
+const MEASURED_SEEDS: usize = 20;
+
+/// A valid scenario with `faults: each`, which has not run yet.
+pub struct TablePlan {
+    template: RowTemplate,
+    /// The scenario that measures the start-up, and when that must be over.
+    startup: (Box<dyn PreparedScenario>, Time),
+}
+
+impl TablePlan {
+    /// Returns `None` if the scenario does not have `faults: each`.
+    ///
+    /// # Errors
+    /// Returns all errors in the scenario.
+    pub fn of(
+        catalogue: &Catalogue,
+        source: &ScenarioSource,
+    ) -> Result<Option<Self>, ScenarioErrors> {
+        let Some(each) = EachFault::of(source)? else { return Ok(None) };
+        let template = catalogue.prepare_parsed(&each.base())?.row_template(&each);
+        let template = template.expect("a catalogue compiles its scenarios")?;
+        let (text, limit) = template.startup_scenario();
+        Ok(Some(Self { startup: (prepare(catalogue, source, text)?, limit), template }))
+    }
+
+    /// A scenario that has the same seeds as every row.
+    #[must_use]
+    pub fn sample(&self) -> &dyn PreparedScenario {
+        &*self.startup.0
+    }
+
+    /// Runs the rehearsals, and returns the rows. `on_progress` is called as they run. If it breaks, the table has only the
+    /// row without a fault, and so cannot pass.
+    ///
+    /// # Errors
+    /// Fails if the first row is not a valid scenario.
+    pub fn expand(
+        &self,
+        catalogue: &Catalogue,
+        source: &ScenarioSource,
+        seeds: Range<u64>,
+        on_progress: impl Fn() -> ControlFlow<()> + Clone + 'static,
+    ) -> Result<FaultTable, ScenarioErrors> {
+        let rehearse = |scenario: &dyn PreparedScenario, seed, period| {
+            let on_progress = on_progress.clone();
+            let run = || scenario.rehearse(seed, period);
+            watch::watched_adaptively(move |_| on_progress(), run).flatten().unwrap_or_default()
+        };
+        let (scenario, limit) = &self.startup;
+        let measured = seeds.clone().take(MEASURED_SEEDS).filter(|_| self.template.has_clients());
+        let times = measured.map(|seed| rehearse(&**scenario, seed, Time::ZERO..*limit).serving);
+        let serving = times.max().unwrap_or(Time::ZERO);
+
+        let (text, period) = self.template.first_row(serving);
+        let rehearsal = rehearse(&*prepare(catalogue, source, text)?, seeds.start, period);
+        Ok(self.template.table(serving, &rehearsal))
+    }
+}
+
+fn prepare(
+    catalogue: &Catalogue,
+    source: &ScenarioSource,
+    text: String,
+) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+    catalogue.prepare(&ScenarioSource::new(&source.path, text))
+}

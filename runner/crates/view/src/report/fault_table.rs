@@ -1,0 +1,213 @@
+//! Formats the results of `faults: each`: one line for each fault, with its verdict, its outage and its recovery.
+
+use std::collections::BTreeMap;
+
+use serde::Serialize;
+use sim_core::Duration;
+use sim_record::measures::service::Recovery;
+use sim_record::verdict::VerdictReasonKind::{AssertionUnreached, Combined, Precondition};
+use sim_record::verdict::{Verdict, VerdictKind};
+use sim_scenario::each::FaultTable;
+use sim_text::durations::{rough, spent};
+use sim_text::paths;
+use sim_text::table::{Cell, aligned};
+use sim_text::words::{clipped, listed, many};
+
+use super::grid::{self, MatrixRow};
+use super::{facts, human};
+
+/// The greatest width of a node's label with which the table fits the terminal.
+const NODE_WIDTH: usize = 21;
+const UNKNOWN: &str = "–";
+
+/// Combines the verdicts of the rows. `has_stopped` says that a failure made the remaining rows unnecessary.
+pub fn verdict(table: &FaultTable, rows: &[MatrixRow<'_>], has_stopped: bool) -> Verdict {
+    let is_complete = rows.len() == table.matrix.cells.len();
+    let mut verdict = grid::combined(&table.matrix, rows, "row", has_stopped || is_complete);
+    if fails_without_faults(rows) {
+        let text = "the test fails without faults, so no fault was tried";
+        verdict.add_reasons([Combined.with_text(text)]);
+    } else if is_complete && verdict.kind() == VerdictKind::Passed {
+        if rows.len() == 1 {
+            let text = "every fault was skipped; to try one anyway, list it under `faults`";
+            verdict.prevent_pass(Precondition.with_text(text));
+        }
+        if let Some(text) = unreached_assertions(rows) {
+            verdict.prevent_pass(AssertionUnreached.with_text(text));
+        }
+    }
+    verdict.with_warnings(&table.remarks)
+}
+
+/// Whether the first row, which has no fault, has failed.
+fn fails_without_faults(rows: &[MatrixRow<'_>]) -> bool {
+    rows.first().is_some_and(|row| row.verdict.kind() == VerdictKind::Failed)
+}
+
+fn unreached_assertions(rows: &[MatrixRow<'_>]) -> Option<String> {
+    let mut reached = BTreeMap::<&str, bool>::new();
+    for (message, is_reached) in rows.iter().flat_map(|row| &row.assertions) {
+        *reached.entry(message).or_default() |= is_reached;
+    }
+    let missing = reached.into_iter().filter(|(_, is_reached)| !is_reached);
+    let names = Vec::from_iter(missing.map(|(message, _)| format!("{:?}", clipped(message, 60))));
+    let (shown, more) = names.split_at(names.len().min(3));
+    let more = (!more.is_empty()).then(|| format!("{} more", more.len()));
+    (!names.is_empty()).then(|| {
+        format!(
+            "no row reached {}; run more seeds with --seeds, or accept this with `config.optional_assertions`",
+            listed(&Vec::from_iter(shown.iter().cloned().chain(more)))
+        )
+    })
+}
+
+/// The table, as the terminal and the HTML report show it. Keep this in sync with `html/report.d.ts`.
+#[derive(Serialize)]
+pub struct FaultTableView {
+    /// Says how long the faults last, and what the times mean.
+    caption: String,
+    has_clients: bool,
+    skipped: Vec<String>,
+    rows: Vec<RowView>,
+}
+
+#[derive(Serialize)]
+struct RowView {
+    node: String,
+    fault: String,
+    verdict: &'static str,
+    #[serde(skip)]
+    kind: VerdictKind,
+    succeeded: Option<String>,
+    outage: Option<ShownTime>,
+    recovery: Option<ShownTime>,
+}
+
+#[derive(Serialize)]
+struct ShownTime {
+    text: String,
+    length_ns: u64,
+}
+
+impl ShownTime {
+    fn new(prefix: &str, length: Duration) -> Self {
+        let text = if length.is_zero() { "0s".into() } else { rough(length) };
+        Self { text: format!("{prefix}{text}"), length_ns: length.as_nanos() }
+    }
+}
+
+impl RowView {
+    fn new(row: &MatrixRow<'_>) -> Self {
+        let [node, fault] = &row.cell.labels[..] else { unreachable!("a table has two axes") };
+        let requests = row.facts.as_ref();
+        let outage = requests.and_then(|facts| facts.outage);
+        Self {
+            node: node.clone(),
+            fault: fault.clone(),
+            verdict: row.verdict.kind().name(),
+            kind: row.verdict.kind(),
+            succeeded: requests.and_then(|facts| facts.requests.share()),
+            outage: outage.map(|(outage, _)| ShownTime::new("", outage.length())),
+            recovery: recovery(row).map(|recovery| match recovery {
+                Recovery::After(length) => ShownTime::new("", length),
+                Recovery::NotWithin(length) => ShownTime::new(">", length),
+            }),
+        }
+    }
+
+    fn cells(&self, has_clients: bool, above: Option<&Self>) -> Vec<Cell> {
+        let is_repeated = above.is_some_and(|above| above.node == self.node);
+        let node = if is_repeated { String::new() } else { clipped(&self.node, NODE_WIDTH) };
+        let verdict = match human::word(self.kind) {
+            _ if self.kind == VerdictKind::Passed => Cell::from(self.verdict),
+            (word, style) => Cell::styled(word, style),
+        };
+        let [outage, recovery] =
+            [&self.outage, &self.recovery].map(|time| Some(time.as_ref()?.text.as_str()));
+        let figures = [self.succeeded.as_deref(), outage, recovery];
+        let figures = figures.into_iter().skip(if has_clients { 0 } else { 2 });
+        let figures = figures.map(|figure| Cell::from(figure.unwrap_or(UNKNOWN)));
+        [node.into(), self.fault.as_str().into(), verdict].into_iter().chain(figures).collect()
+    }
+}
+
+impl FaultTableView {
+    /// Collects what is shown of the rows that have run.
+    pub fn new(table: &FaultTable, rows: &[MatrixRow<'_>]) -> Self {
+        let mut caption = format!("Each fault lasts {}.", table.length);
+        if !table.has_clients {
+            caption += " The recovery ends when all services are ready.";
+        }
+        if rows.iter().any(|row| row.seeds > 1) {
+            caption += " Each time is the longest of all seeds.";
+        }
+        Self {
+            caption,
+            has_clients: table.has_clients,
+            skipped: table.skipped.clone(),
+            rows: rows.iter().map(RowView::new).collect(),
+        }
+    }
+}
+
+/// Formats the heading and the table for the terminal.
+pub fn terminal_report(
+    path: &str,
+    table: &FaultTable,
+    rows: &[MatrixRow<'_>],
+    elapsed: Duration,
+) -> String {
+    let view = FaultTableView::new(table, rows);
+    let seeds = rows.iter().map(|row| row.seeds).sum();
+    let (count, seeds) = (many(rows.len() as u64, "row"), many(seeds, "seed"));
+    let mut lines =
+        vec![format!("{}: {count}, {seeds} in {}", paths::visible(path), spent(elapsed))];
+    lines.push(String::new());
+    lines.extend(human::about(&view.caption));
+
+    let figures: &[&str] =
+        if view.has_clients { &["succeeded", "outage", "recovery"] } else { &["recovery"] };
+    let headings = ["node", "fault", "verdict"].iter().chain(figures);
+    let mut cells = vec![Vec::from_iter(headings.map(|heading| Cell::from(*heading)))];
+    let above = std::iter::once(None).chain(view.rows.iter().map(Some));
+    cells
+        .extend(view.rows.iter().zip(above).map(|(row, above)| row.cells(view.has_clients, above)));
+    lines.extend(aligned(&cells));
+
+    let mut notes = human::labelled("skipped", &view.skipped.join("; "));
+    notes.extend(facts::disabled_in_grid(rows).map(|fact| fact.to_string()));
+    lines.extend((!notes.is_empty()).then(String::new));
+    lines.iter().chain(&notes).map(|line| format!("{line}\n")).collect()
+}
+
+/// Formats the table as CSV. A recovery that did not end is left empty.
+pub fn csv(table: &FaultTable, rows: &[MatrixRow<'_>]) -> anyhow::Result<String> {
+    let mut file = csv::Writer::from_writer(Vec::new());
+    let counts = ["succeeded", "failed", "unanswered"];
+    let headings =
+        [&["node", "fault", "verdict", "seeds"][..], &counts, &["outage_ns", "recovery_ns"]];
+    file.write_record(headings.concat())?;
+    for row in rows {
+        let requests = row.facts.as_ref().filter(|_| table.has_clients);
+        let counts = requests.map(|facts| facts.requests);
+        let numbers = [
+            Some(row.seeds),
+            counts.map(|counts| counts.succeeded),
+            counts.map(|counts| counts.failed),
+            counts.map(|counts| counts.unanswered),
+            requests.and_then(|facts| Some(facts.outage?.0.length().as_nanos())),
+            match recovery(row) {
+                Some(Recovery::After(length)) => Some(length.as_nanos()),
+                Some(Recovery::NotWithin(_)) | None => None,
+            },
+        ];
+        let numbers = numbers.map(|number| number.map(|it| it.to_string()).unwrap_or_default());
+        let words = row.cell.labels.iter().cloned().chain([row.verdict.kind().name().into()]);
+        file.write_record(words.chain(numbers))?;
+    }
+    Ok(String::from_utf8(file.into_inner()?)?)
+}
+
+fn recovery(row: &MatrixRow<'_>) -> Option<Recovery> {
+    row.facts.as_ref()?.recovery
+}

@@ -1,0 +1,168 @@
+//! Tests `faults: each` with nodes that run in process. `containers.rs` tests it with Linux programs.
+
+use serde_json::Value;
+
+use super::sandbox::{CommandOutput, Sandbox};
+
+const RAFT: &str = "protocol: raft\nfaults: each\n";
+
+fn run(sandbox: &Sandbox, scenario: &str, flags: &[&str]) -> CommandOutput {
+    sandbox.write("s.yaml", scenario);
+    sandbox.sim(&[&["run", "s.yaml", "--seeds=2"], flags].concat())
+}
+
+fn rows(sandbox: &Sandbox) -> Vec<Value> {
+    sandbox.json("results/s/matrix.json")["cells"].as_array().expect("a list").clone()
+}
+
+fn label(row: &Value) -> String {
+    [0, 1].map(|axis| row["values"][axis].as_str().expect("a label")).join(", ")
+}
+
+fn labels(sandbox: &Sandbox) -> Vec<String> {
+    rows(sandbox).iter().map(label).collect()
+}
+
+/// Returns the length of a row's `longest_outage` or `recovery`.
+fn millis(sandbox: &Sandbox, wanted: &str, fact: &str) -> u64 {
+    let row = rows(sandbox).into_iter().find(|row| label(row) == wanted).expect("the row exists");
+    row["facts"][fact]["length_ns"].as_u64().expect("a time") / 1_000_000
+}
+
+#[test]
+fn raft_is_out_for_an_election_if_it_loses_its_leader() {
+    let sandbox = &Sandbox::new();
+    let output = run(sandbox, RAFT, &["--set=config.election_timeout=300ms..400ms"]).assert_code(0);
+    assert!(output.out.lines().all(|line| line.chars().count() <= 80), "{}", output.out);
+
+    let faults = ["kill", "power cut", "pause", "isolation", "held messages"];
+    let each = ["follower", "leader"].map(|role| faults.map(|fault| format!("{role}, {fault}")));
+    let expected = [vec!["all, no fault".into()], each.concat(), vec!["all, power cut".into()]];
+    assert_eq!(labels(sandbox), expected.concat());
+
+    let outage = |row| millis(sandbox, row, "longest_outage");
+    assert!(outage("all, no fault") < 100, "the first election is not an outage");
+    assert!(outage("follower, power cut") < 100);
+    assert!((300..1_200).contains(&outage("leader, power cut")));
+    assert!(millis(sandbox, "leader, power cut", "recovery") < 100);
+    assert!((4_300..5_200).contains(&outage("all, power cut")));
+    assert!((300..1_200).contains(&millis(sandbox, "all, power cut", "recovery")));
+}
+
+#[test]
+fn one_key_sets_the_length_of_the_faults() {
+    let sandbox = &Sandbox::new();
+    run(sandbox, RAFT, &["--set=faults.each=700ms"]).assert_code(0);
+    assert!((700..1_700).contains(&millis(sandbox, "all, power cut", "longest_outage")));
+}
+
+#[test]
+fn a_failing_row_is_an_ordinary_scenario() {
+    let sandbox = &Sandbox::new();
+    let scenario =
+        "protocol: two_phase_commit\nfaults: each\nexpect: { always: all, answered_within: 1s }\n";
+    let output = run(sandbox, scenario, &["--fail-fast"]).assert_code(1);
+    assert_eq!(labels(sandbox), ["all, no fault", "coordinator, kill"]);
+    let file = "results/s/002-coordinator-kill.yaml";
+    assert!(output.words().contains(&format!("replay {file} --seed 0")), "{}", output.out);
+    assert_eq!(rows(sandbox)[1]["scenario"], file);
+    assert!(sandbox.read(file).contains("faults:\n  - kill: coordinator\n"));
+    sandbox.sim(&["replay", file, "--seed=0"]).assert_code(1);
+    sandbox.sim(&["run", file, "--seeds=2", "--set=faults=~"]).assert_code(0);
+    let saved = "results/s/002-coordinator-kill/failures/answered_within-0.json";
+    sandbox.sim(&["replay", saved]).assert_code(1);
+}
+
+#[test]
+fn a_test_that_fails_without_faults_gets_none() {
+    let sandbox = &Sandbox::new();
+    let output = run(sandbox, RAFT, &["--set=expect.answered_within=1ms"]).assert_code(1);
+    assert!(output.words().contains("the test fails without faults"), "{}", output.out);
+    assert_eq!(labels(sandbox), ["all, no fault"]);
+}
+
+#[test]
+fn nodes_that_differ_have_rows_of_their_own() {
+    let sandbox = &Sandbox::new();
+    let nodes = "--set=nodes=[{ name: A, no_random_faults: true }, { name: B, config: { fanout: 1 } }, C, D]";
+    let output = run(sandbox, "protocol: gossip\nfaults: each\n", &[nodes]).assert_code(0);
+    let mut paused = labels(sandbox);
+    paused.retain(|label| label.ends_with("pause"));
+    assert_eq!(paused, ["node B, pause", "node C, pause"]);
+    assert!(output.words().contains("skipped A (spared from faults)"), "{}", output.out);
+    assert!(sandbox.read("results/s/012-all-power-cut.yaml").contains("crash: B,C,D\n"));
+
+    run(sandbox, "protocol: gossip\nfaults: each\n", &[]).assert_code(0);
+    assert!(!sandbox.at("results/s/012-all-power-cut.yaml").exists(), "that row is gone");
+}
+
+#[test]
+fn faults_outside_the_model_are_skipped_and_cannot_make_a_pass() {
+    let sandbox = &Sandbox::new();
+    let output = run(sandbox, "protocol: ben_or\nfaults: each\n", &[]).assert_code(0);
+    assert!(output.words().contains("isolation (outside the fault model)"), "{}", output.out);
+    let output = run(sandbox, "protocol: byzantine_generals\nfaults: each\n", &[]).assert_code(3);
+    assert!(output.words().contains("every fault was skipped"), "{}", output.out);
+}
+
+#[test]
+fn it_replaces_the_faults_of_any_scenario_and_names_what_it_ignores() {
+    let sandbox = &Sandbox::new();
+    let scenario = "
+protocol: gossip
+nodes: 3
+clients: { count: 2, think: 100ms, until: 1s }
+script: [{ at: 2s, through: A, do: get x, expect: not_ok }]
+faults: [{ crash: 'A,B,C', at: 1500ms, until: 4s }]
+run: { for: 9s }
+expect: { always: all, eventually: { replicas_converge: 3s } }
+";
+    let text = run(sandbox, scenario, &["--set=faults=each"]).assert_code(0).words();
+    assert!(text.contains("warning: `faults: each` ignores `script` PASSED"), "{text}");
+    let text = run(sandbox, scenario, &["--set=faults=each", "--for=1s"]).assert_code(0).words();
+    assert!(text.contains("ignores `script` and `run.for`"), "{text}");
+}
+
+#[test]
+fn a_run_of_minutes_has_valid_times() {
+    let flags = ["--set=faults.each=3min", "--set=clients.think=1s..2s"];
+    run(&Sandbox::new(), "protocol: write_ahead_log\n", &flags).assert_code(0);
+}
+
+#[test]
+fn mistakes_are_refused_where_they_are() {
+    let sandbox = &Sandbox::new();
+    for (scenario, error) in [
+        ("protocol: raft\nfaults: { each: 5 }\n", "s.yaml:2:17: expected the length of a fault"),
+        (
+            "protocol: raft\nfaults: { each: 1s, at: 2s }\n",
+            "s.yaml:2:21: `each` allows no other key",
+        ),
+        (
+            "protocol: raft\nfaults: each\nclients: { cuont: 3 }\n",
+            "s.yaml:3:12: unknown key `cuont`",
+        ),
+        ("protocol: raft\nfaults: [each]\n", "s.yaml:2:9: a list is not allowed here"),
+        ("protocol: swim\nfaults: each\n", "s.yaml:2:9: `faults: each` needs clients"),
+        ("protocol: raft\nswarm: all\nmatrix: { faults: [each] }\n", "stands for many scenarios"),
+    ] {
+        let output = run(sandbox, scenario, &[]).assert_code(2);
+        assert!(output.err.contains(error), "{}", output.err);
+    }
+    let output = run(sandbox, RAFT, &["--shard=1/2"]).assert_code(2);
+    assert!(output.err.contains("`faults: each`"), "{}", output.err);
+    let output = sandbox.sim(&["replay", "s.yaml", "--seed=0"]).assert_code(2);
+    assert!(output.err.contains("stands for many scenarios"), "{}", output.err);
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_protocol_with_clients_survives_each_fault() {
+    let sandbox = &Sandbox::new();
+    let protocols = sim_protocols::engines().into_iter().map(|engine| engine.facts());
+    for facts in protocols.filter(|it| !it.operations.is_empty() && !it.runs_programs) {
+        // Its model has no fault that a table tries.
+        let code = if facts.name == "byzantine_generals" { 3 } else { 0 };
+        run(sandbox, &format!("protocol: {}\nfaults: each\n", facts.name), &[]).assert_code(code);
+    }
+}
