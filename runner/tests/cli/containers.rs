@@ -320,4 +320,5 @@ fn a_table_of_faults_tells_a_kill_from_a_power_cut_under_ptrace() {
     expect(sandbox, &[each, &check, &synced], 0, "PASSED");
     // A run has only one final command, and a row has only one run.
     expect(sandbox, &[each, &check, &synced, &other], 3, "no row reached");
+    expect(sandbox, &[each, "config.test={ on: db, run: sleep 2 }"], 3, "skipped db (spared");
 }

@@ -124,6 +124,21 @@ expect: { always: all, eventually: { replicas_converge: 3s } }
 }
 
 #[test]
+fn a_check_that_is_switched_off_is_named() {
+    let output = run(&Sandbox::new(), RAFT, &["--set=expect.eventually=~"]).assert_code(0);
+    assert!(output.words().contains("disabled expect.eventually: ~"), "{}", output.out);
+}
+
+#[test]
+fn a_table_with_too_many_rows_is_refused() {
+    let nodes =
+        Vec::from_iter((0..200).map(|it| format!("{{ name: n{it}, config: {{ fanout: 1 }} }}")));
+    let scenario = format!("protocol: gossip\nfaults: each\nnodes: [{}]\n", nodes.join(", "));
+    let output = run(&Sandbox::new(), &scenario, &[]).assert_code(2);
+    assert!(output.err.contains("s.yaml:2:9: this table would have more than"), "{}", output.err);
+}
+
+#[test]
 fn a_run_of_minutes_has_valid_times() {
     let flags = ["--set=faults.each=3min", "--set=clients.think=1s..2s"];
     run(&Sandbox::new(), "protocol: write_ahead_log\n", &flags).assert_code(0);

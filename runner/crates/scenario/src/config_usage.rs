@@ -21,6 +21,8 @@ pub struct ConfigUsage {
     pub role_patterns: BTreeSet<&'static str>,
     /// The coverage points that have a log pattern.
     pub point_patterns: BTreeSet<&'static str>,
+    /// The nodes that run `config.test`, which checks nothing if it is killed.
+    pub(crate) test_nodes: BTreeSet<NodeId>,
     /// For each config key that holds variables, the variables that each node uses.
     variables: BTreeMap<&'static str, BTreeSet<(NodeId, String)>>,
 }
@@ -33,6 +35,8 @@ impl ConfigUsage {
             }
             ConfigDiagnosticKind::Machine(programs) => {
                 self.kind = NodeKind::Linux(self.kind.programs().with(*programs));
+                let has_plain_test = programs.has_awaited_test && !programs.has_scheduled_tests;
+                self.test_nodes.extend(has_plain_test.then_some(remark.node));
             }
             ConfigDiagnosticKind::LogPatterns { roles, points } => {
                 self.role_patterns.extend(roles);

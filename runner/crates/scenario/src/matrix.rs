@@ -175,7 +175,7 @@ fn together(name: &Node, keys: &Node, problems: &mut Vec<ScenarioDiagnostic>) ->
     }
 }
 
-const MAX_CELLS: usize = 1_000;
+pub(crate) const MAX_CELLS: usize = 1_000;
 const EXAMPLE: &str = "list a key and its values, as in matrix: { network.loss: [0%, 5%, 10%] }";
 
 #[cfg(test)]

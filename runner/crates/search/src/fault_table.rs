@@ -45,7 +45,7 @@ impl TablePlan {
     /// row without a fault, and so cannot pass.
     ///
     /// # Errors
-    /// Fails if the first row is not a valid scenario.
+    /// Fails if the table would be too large, or its runs too long.
     pub fn expand(
         &self,
         catalogue: &Catalogue,
@@ -65,7 +65,7 @@ impl TablePlan {
 
         let (text, period) = self.template.first_row(serving);
         let rehearsal = rehearse(&*prepare(catalogue, source, text)?, seeds.start, period);
-        Ok(self.template.table(serving, &rehearsal))
+        self.template.table(serving, &rehearsal)
     }
 }
 

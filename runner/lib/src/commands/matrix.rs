@@ -127,7 +127,9 @@ pub(super) fn run(
                     service,
                     successes: ServiceMetrics::of_successes(summary),
                     facts: summary.service().cloned(),
-                    disabled_checks: summary.disabled_checks().to_vec(),
+                    disabled_checks: faults
+                        .map_or_else(|| summary.disabled_checks(), |it| &it.disabled_checks)
+                        .to_vec(),
                     figures,
                     reached,
                     expected_violations: grid::expected_violations(summary),

@@ -7,7 +7,8 @@ use sim_text::words::listed;
 use sim_yaml::{map, scalar};
 
 use super::template::{Injection, RowTemplate, System, time};
-use crate::matrix::{Matrix, MatrixCell};
+use crate::error::ScenarioErrors;
+use crate::matrix::{MAX_CELLS, Matrix, MatrixCell};
 
 /// The action that restarts a Linux program by its stop signal.
 const RESTART_ACTION: &str = "graceful_restart";
@@ -64,6 +65,8 @@ pub struct FaultTable {
     pub skipped: Vec<String>,
     /// The settings that have no effect, and the properties that are left out.
     pub remarks: Vec<String>,
+    /// The settings with which the scenario switches off a check. A row simply lacks some of those checks.
+    pub disabled_checks: Vec<String>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -125,16 +128,21 @@ struct Target {
     label: String,
     /// A role, or the names of nodes.
     operand: String,
-    /// The other nodes.
-    others: Vec<String>,
+    is_role: bool,
     presence: NodePresence,
     at: Time,
 }
 
 impl RowTemplate {
     /// Builds the table. `rehearsal` must be that of the [first row](Self::first_row) for the same `serving`.
-    #[must_use]
-    pub fn table(&self, serving: Time, rehearsal: &Rehearsal) -> FaultTable {
+    ///
+    /// # Errors
+    /// Fails if there would be more rows than a grid can have.
+    pub fn table(
+        &self,
+        serving: Time,
+        rehearsal: &Rehearsal,
+    ) -> Result<FaultTable, ScenarioErrors> {
         let system = &self.system;
         let nodes = (0..).map(NodeId).zip(rehearsal.nodes.iter().copied());
         let (present, absent): (Vec<_>, Vec<_>) =
@@ -147,10 +155,13 @@ impl RowTemplate {
         forbidden.retain(|fault| targets.iter().any(|target| fault.applies(system, target)));
 
         let mut rows = vec![([ALL_NODES.into(), "no fault".into()], self.first_row(serving).0)];
-        for target in &targets {
-            let faults = allowed.iter().filter(|fault| fault.applies(system, target));
-            rows.extend(faults.map(|fault| self.row(target, *fault)));
+        let pairs = targets.iter().flat_map(|target| allowed.iter().map(move |it| (target, *it)));
+        let pairs = Vec::from_iter(pairs.filter(|(target, fault)| fault.applies(system, target)));
+        // The first and the last row are not about a single node.
+        if pairs.len() + 2 > MAX_CELLS {
+            return Err(self.too_large.clone());
         }
+        rows.extend(pairs.into_iter().map(|(target, fault)| self.row(target, fault)));
         let mut skipped = Vec::new();
         let mut skip = |what: Vec<String>, why: &str| {
             skipped.extend((!what.is_empty()).then(|| format!("{} ({why})", listed(&what))));
@@ -168,7 +179,7 @@ impl RowTemplate {
 
         let (labels, scenarios): (Vec<_>, Vec<_>) = rows.into_iter().unzip();
         let cells = labels.into_iter().map(|labels| MatrixCell::labelled(labels.into()));
-        FaultTable {
+        Ok(FaultTable {
             matrix: Matrix { axes: vec!["node".into(), "fault".into()], cells: cells.collect() },
             scenarios,
             serving,
@@ -176,12 +187,13 @@ impl RowTemplate {
             has_clients: self.has_clients(),
             skipped,
             remarks: self.remarks.clone(),
-        }
+            disabled_checks: self.disabled_checks.clone(),
+        })
     }
 
     /// Returns the labels and the scenario of a row.
     fn row(&self, target: &Target, fault: SingleFault) -> ([String; 2], String) {
-        let Target { label, operand, others, at, .. } = target;
+        let Target { label, operand, at, .. } = target;
         let until = *at + self.length;
         let entry = |key, operand: &str| {
             let entry = map([(key, scalar(operand)), ("at", time(*at)), ("until", time(until))]);
@@ -193,8 +205,7 @@ impl RowTemplate {
             SingleFault::Pause => entry("pause", operand),
             SingleFault::Isolation => entry("isolate", operand),
             SingleFault::HeldMessages => {
-                let receivers = [&others[..], &self.system.clients].concat().join(",");
-                entry("clog", &format!("{operand} -> {receivers}"))
+                entry("clog", &format!("{operand} -> {}", self.system.receivers(target)))
             }
             SingleFault::Restart => {
                 let [down, grace] = [self.length, GRACE].map(|it| scalar(it.to_string()));
@@ -230,14 +241,13 @@ impl System {
                 covered.push(role);
             }
             let name = self.names.node(node);
-            targets.push(if has_role && targets_roles {
-                let others = Vec::from_iter((self.names.len() > 1).then(|| "rest".into()));
-                Target { label: role.into(), operand: role.into(), others, presence, at }
-            } else {
-                let label = if has_role { format!("{role} {name}") } else { name.clone() };
-                let others = self.names.iter().filter(|other| *other != name).map(String::from);
-                Target { label, others: others.collect(), operand: name, presence, at }
-            });
+            let is_role = has_role && targets_roles;
+            let (label, operand) = match has_role {
+                true if is_role => (role.into(), role.into()),
+                true => (format!("{role} {name}"), name),
+                false => (name.clone(), name),
+            };
+            targets.push(Target { label, operand, is_role, presence, at });
         }
         // The order must not depend on which node has won an election.
         if targets_roles {
@@ -251,10 +261,19 @@ impl System {
         Target {
             label: ALL_NODES.into(),
             operand: self.names_of(eligible).join(","),
-            others: Vec::new(),
+            is_role: false,
             presence: NodePresence::Process,
             at: moments.max().expect("there are several nodes"),
         }
+    }
+
+    /// Lists the other nodes and the clients, as the end of a link.
+    fn receivers(&self, target: &Target) -> String {
+        let others: Vec<&str> = match target.is_role {
+            true => Vec::from_iter((self.names.len() > 1).then_some("rest")),
+            false => self.names.iter().filter(|name| *name != target.operand).collect(),
+        };
+        Vec::from_iter(others.into_iter().chain(self.clients.iter().map(String::as_str))).join(",")
     }
 
     fn names_of(&self, nodes: &[(NodeId, ObservedNode)]) -> Vec<String> {

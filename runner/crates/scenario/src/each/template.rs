@@ -1,8 +1,8 @@
 //! Writes the scenario of a row.
 //!
 //! ```text
-//! | start-up | warm-up | fault | recovery            |  |
-//!            ^ `serving`       ^ `calm`              ^ the clients stop
+//! | start-up | warm-up | fault | recovery | the replicas settle |
+//!            ^ `serving`       ^ `calm`   ^ the clients stop
 //! ```
 
 use std::ops::Range;
@@ -49,6 +49,9 @@ pub struct RowTemplate {
     tail: Duration,
     /// The settings that have no effect, and the properties that are left out.
     pub(super) remarks: Vec<String>,
+    pub(super) disabled_checks: Vec<String>,
+    /// The error for a table with too many rows.
+    pub(super) too_large: ScenarioErrors,
 }
 
 /// What determines the faults that a system gets.
@@ -129,6 +132,11 @@ impl RowTemplate {
             load,
             tail,
             remarks: each.remark_on_ignored_keys().into_iter().chain(warnings).collect(),
+            disabled_checks: scenario.ending.disabled_checks.clone(),
+            too_large: each.error(
+                "this table would have more than 1,000 rows",
+                "use fewer nodes, or report their roles, so that nodes with the same role share their rows",
+            ),
         })
     }
 
@@ -201,6 +209,7 @@ impl System {
         let is_shadowed = |role: &str| {
             names.find(role).is_some() || follow(&preset.tree, &["groups", role]).is_some()
         };
+        let spared = scenario.spared.iter().map(|machine| NodeId(machine.0));
         Self {
             names: names.clone(),
             clients: (1..=world.clients.count).map(|number| format!("c{number}")).collect(),
@@ -208,7 +217,7 @@ impl System {
             kind: scenario.kind(),
             has_disk: facts.has_disk,
             has_crash_limit: scenario.crash_limit.is_some(),
-            spared: scenario.spared.iter().map(|machine| NodeId(machine.0)).collect(),
+            spared: spared.chain(scenario.config_usage.test_nodes.iter().copied()).collect(),
             special: (0..world.nodes).map(NodeId).filter(is_special).collect(),
             roles: roles.filter(|role| !is_shadowed(role)).collect(),
         }
