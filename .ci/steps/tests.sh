@@ -76,7 +76,7 @@ step_diagnosis() {
 step_manual() {
     needs_release_build
     SIM=$sim with_oldest_rust cargo test --workspace --test manual -- --ignored --skip tutorial::
-    is_due "the controls of the worked examples" '^(docs/course/|scenarios/|runner/tests/scenarios/controls)' || return 0
+    is_nightly || { echo "the controls of the worked examples" >>"$scratch/deferred"; return; }
     SIM=$sim with_oldest_rust cargo test --workspace --test scenarios controls:: -- --ignored
 }
 
