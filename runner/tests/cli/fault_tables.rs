@@ -176,7 +176,7 @@ fn every_protocol_with_clients_survives_each_fault() {
     let sandbox = &Sandbox::new();
     let protocols = sim_protocols::engines().into_iter().map(|engine| engine.facts());
     for facts in protocols.filter(|it| !it.operations.is_empty() && !it.runs_programs) {
-        // Its model has no fault that a table tries.
+        // The fault model of this protocol rules out every fault of the table.
         let code = if facts.name == "byzantine_generals" { 3 } else { 0 };
         run(sandbox, &format!("protocol: {}\nfaults: each\n", facts.name), &[]).assert_code(code);
     }

@@ -6,14 +6,14 @@ use sim_core::Time;
 #[non_exhaustive]
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 pub enum ServerState {
-    /// It does not accept requests yet, or has failed.
+    /// The server does not accept requests yet, or has failed.
     #[default]
     Starting,
-    /// It accepts requests.
+    /// The server accepts requests.
     Ready,
-    /// An action is shutting it down, or keeps it down.
+    /// An action is shutting the server down, or keeps it down.
     Stopped,
-    /// It has finished, and will not run again.
+    /// The server has finished, and will not run again.
     Completed,
     /// The machine is ready, but only has other programs, such as a client.
     Absent,

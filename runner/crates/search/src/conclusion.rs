@@ -44,7 +44,7 @@ pub struct Sweep<'a> {
     observer: Option<&'a dyn SweepObserver>,
     /// The number of seeds that the caller asks to run twice. By default, only the first one does.
     pub verified_seeds: Option<u64>,
-    /// Whether only failures are repeated by default, because a similar sweep has shown that it is deterministic.
+    /// Whether to skip the second run of the first seed, because a similar sweep was deterministic. Failures still run twice.
     pub trusts_determinism: bool,
     /// The number of failures of each property that the caller will save.
     pub saved_failures: usize,

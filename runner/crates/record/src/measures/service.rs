@@ -93,9 +93,9 @@ impl ClassCounts {
 /// How long a system took to serve again after its last fault. A greater value is worse.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Recovery {
-    /// It served again after this time.
+    /// The service resumed after this time.
     After(Duration),
-    /// It had not served again when its run ended, this long after the fault.
+    /// The service had not resumed when the run ended, this long after the fault.
     NotWithin(Duration),
 }
 
@@ -107,7 +107,7 @@ pub struct RunService {
     pub requests: ClassCounts,
     /// Its longest outage.
     pub outage: Outage,
-    /// Its recovery, which only the rows of `faults: each` measure.
+    /// The time until the service resumed. Only the rows of `faults: each` measure this.
     pub recovery: Option<Recovery>,
     /// The requests whose reply reports a failure, and those that were declined without a reply.
     pub exceptions: Vec<RequestId>,

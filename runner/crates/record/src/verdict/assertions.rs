@@ -3,6 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 use sim_probe::assertions::{AssertionKind, AssertionOutcome, RunAssertions};
+use sim_text::words::{clipped, grouped, listed};
 
 /// The runs of one assertion. Shard files and JSON reports store this.
 #[non_exhaustive]
@@ -75,6 +76,20 @@ impl AssertionTally {
         self.held_in_installation |= other.held_in_installation;
         self.violated += other.violated;
     }
+}
+
+/// Quotes the messages of the first few assertions, and counts the others.
+#[must_use]
+pub fn list_messages(messages: &[&str]) -> String {
+    const MAX_NAMES: usize = 3;
+    const MAX_LENGTH: usize = 60;
+    let (named, others) = messages.split_at(messages.len().min(MAX_NAMES));
+    let mut names: Vec<_> =
+        named.iter().map(|message| format!("{:?}", clipped(message, MAX_LENGTH))).collect();
+    if !others.is_empty() {
+        names.push(format!("{} more", grouped(others.len() as u64)));
+    }
+    listed(&names)
 }
 
 /// The tallies of one or more runs, ordered by message and kind.

@@ -30,11 +30,11 @@ pub struct Rehearsal {
 /// One node in a [`Rehearsal`].
 #[derive(Clone, Copy, Debug)]
 pub struct ObservedNode {
-    /// A moment at which it was working on a request, or else the start of the period.
+    /// A moment at which the node was working on a request, or else the start of the period.
     pub busy_at: Time,
-    /// Its role at that moment.
+    /// The node's role at that moment.
     pub role: &'static str,
-    /// What was running on it.
+    /// What was running on the node.
     pub presence: NodePresence,
 }
 

@@ -6,12 +6,13 @@ use serde::Serialize;
 use sim_core::Duration;
 use sim_record::measures::service::Recovery;
 use sim_record::verdict::VerdictReasonKind::{AssertionUnreached, Combined, Precondition};
+use sim_record::verdict::assertions::list_messages;
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::each::FaultTable;
 use sim_text::durations::{rough, spent};
 use sim_text::paths;
 use sim_text::table::{Cell, aligned};
-use sim_text::words::{clipped, listed, many};
+use sim_text::words::{clipped, many};
 
 use super::grid::{self, MatrixRow};
 use super::{facts, human};
@@ -50,13 +51,11 @@ fn unreached_assertions(rows: &[MatrixRow<'_>]) -> Option<String> {
         *reached.entry(message).or_default() |= is_reached;
     }
     let missing = reached.into_iter().filter(|(_, is_reached)| !is_reached);
-    let names = Vec::from_iter(missing.map(|(message, _)| format!("{:?}", clipped(message, 60))));
-    let (shown, more) = names.split_at(names.len().min(3));
-    let more = (!more.is_empty()).then(|| format!("{} more", more.len()));
+    let names = Vec::from_iter(missing.map(|(message, _)| message));
     (!names.is_empty()).then(|| {
         format!(
             "no row reached {}; run more seeds with --seeds, or accept this with `config.optional_assertions`",
-            listed(&Vec::from_iter(shown.iter().cloned().chain(more)))
+            list_messages(&names)
         )
     })
 }

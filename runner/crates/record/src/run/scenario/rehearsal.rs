@@ -19,7 +19,7 @@ use crate::run::programs::Machines;
 /// The packets that a program sees. The kernel sends the others by itself.
 const PAYLOADS: [&str; 2] = ["Data", "Datagram"];
 
-/// Runs a seed until the end of `period`. The run is not checked, because its row runs later.
+/// Runs a seed until the end of `period`. No property is checked, because the first row of the table does that.
 pub(super) fn rehearse(runs: &RunnableScenario, seed: u64, period: Range<Time>) -> Rehearsal {
     let _seed_guard = panics::enter_seed(seed);
     let mut plan = runs.plan(seed);

@@ -1,14 +1,14 @@
 //! Applies the rules of evidence to each assertion of the programs.
 
 use sim_probe::assertions::AssertionKind;
-use sim_text::words::{clipped, grouped, listed, many};
+use sim_text::words::many;
 
 use super::SweepSummary;
 use crate::verdict::VerdictReasonKind::{AssertionUnreached, NotCheckedUnderFaults};
 use crate::verdict::assertions::AssertionStatus::{
     self, HeldInInstallation, HeldWithoutFaults, Unreached,
 };
-use crate::verdict::assertions::AssertionTally;
+use crate::verdict::assertions::{AssertionTally, list_messages};
 use crate::verdict::checklist::Checklist;
 
 const ADVICE: &str =
@@ -65,18 +65,11 @@ impl SweepSummary {
 
 /// Counts the assertions and names the first few, unless there are none.
 fn describe(tallies: &[&AssertionTally], noun: &str, what: &str) -> Option<String> {
-    const MAX_NAMES: usize = 3;
-    const MAX_LENGTH: usize = 60;
     let were = match tallies.len() {
         0 => return None,
         1 => "was",
         _ => "were",
     };
-    let (named, others) = tallies.split_at(tallies.len().min(MAX_NAMES));
-    let mut names: Vec<_> =
-        named.iter().map(|tally| format!("{:?}", clipped(&tally.message, MAX_LENGTH))).collect();
-    if !others.is_empty() {
-        names.push(format!("{} more", grouped(others.len() as u64)));
-    }
-    Some(format!("{} {were} {what}: {}", many(tallies.len() as u64, noun), listed(&names)))
+    let names = list_messages(&Vec::from_iter(tallies.iter().map(|it| it.message.as_str())));
+    Some(format!("{} {were} {what}: {names}", many(tallies.len() as u64, noun)))
 }
