@@ -63,6 +63,17 @@ impl StatusLine {
         }
     }
 
+    /// Prints a line that stays, above the status line.
+    pub fn announce(&self, text: &str) {
+        // Ignore write errors, because progress output is optional.
+        let print = || drop(writeln!(io::stderr(), "{text}"));
+        match &self.bar {
+            Some(bar) => bar.suspend(print),
+            None if self.is_quiet => {}
+            None => print(),
+        }
+    }
+
     /// Clears the status line, and returns the elapsed time.
     pub fn over(&self) -> Duration {
         if let Some(bar) = &self.bar {
@@ -128,6 +139,11 @@ impl SweepProgress {
         }
     }
 
+    /// Prints a line that stays, above the progress bar.
+    pub fn announce(&self, text: &str) {
+        self.line.announce(text);
+    }
+
     /// Clears the progress bar, and returns the elapsed time.
     pub fn over(&self) -> Duration {
         self.line.over()
@@ -162,6 +178,11 @@ impl TaskProgress {
         if self.line.due().is_some() {
             self.show(&what());
         }
+    }
+
+    /// Prints a line that stays, above the progress bar.
+    pub fn announce(&self, text: &str) {
+        self.line.announce(text);
     }
 
     fn show(&self, about: &str) {

@@ -10,7 +10,7 @@ use sim_core::Duration;
 use super::planned::PlannedScenario;
 use super::run::{ScenarioJob, plan, stopped_by_budget};
 use crate::commands::args::RunArgs;
-use crate::commands::results::{self, ResultsFolder, SaveThrottle};
+use crate::commands::results::{self, FirstFailures, ResultsFolder, SaveThrottle};
 use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::summary::SweepSummary;
@@ -93,14 +93,20 @@ pub(super) fn run(
         let began = clock.elapsed();
         let labels = cell.labels.join(", ");
         let folder = &folders[place];
+        let first = FirstFailures::new(args.max_failures, scenario.runs_natively());
         let ended = |conclusion: &Conclusion| {
             let Conclusion { summary, unfinished, .. } = conclusion;
             let mut report = SweepReport {
                 name: folder,
                 ..SweepReport::new(&path, source, scenario, conclusion)
             };
-            let results =
-                results::write(&out.cell(folder), &report, args.max_failures, args.prune)?;
+            let results = results::write(
+                &out.cell(folder),
+                &report,
+                args.max_failures,
+                args.prune,
+                first.provisional_files(),
+            )?;
             report.verdict.add_remarks(unfinished.stopped().as_deref().map(stopped_by_budget));
             let word = report.verdict.kind();
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
@@ -141,26 +147,35 @@ pub(super) fn run(
                 broken,
             ))
         };
-        let mut show_progress = |summary: &SweepSummary, event: SweepEvent<'_>| match event {
-            SweepEvent::Counted(_) => progress.is_at(|| about(&labels, summary, &[])),
-            SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
-            SweepEvent::Overdue(seeds) => {
-                progress.over();
-                let ended = ended(&Conclusion::abandoned(summary, seeds)).map(|it| grid.add(it));
-                task.report_and_exit(ended.and_then(|()| grid.report()));
+        let mut throttle = SaveThrottle::default();
+        let mut on_event = |summary: &SweepSummary, event: SweepEvent<'_>| {
+            let report = || SweepReport {
+                name: folder,
+                ..SweepReport::interim(&path, source, scenario, summary)
+            };
+            if first.are_due(summary) {
+                progress
+                    .announce(&format!("{labels}: {}", first.save(&out.cell(folder), &report())));
+            } else if matches!(event, SweepEvent::Counted(_)) && throttle.is_due() {
+                results::write_interim(&out.cell(folder), &report());
+            }
+            match event {
+                SweepEvent::Counted(_) => progress.is_at(|| about(&labels, summary, &[])),
+                SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
+                SweepEvent::Overdue(seeds) => {
+                    progress.over();
+                    let ended =
+                        ended(&Conclusion::abandoned(summary, seeds)).map(|it| grid.add(it));
+                    task.report_and_exit(ended.and_then(|()| grid.report()));
+                }
             }
         };
-        let mut throttle = SaveThrottle::default();
         let result = sweep.run(budget, SummaryDetail::Totals, |summary, event| {
-            if matches!(event, SweepEvent::Counted(_)) && throttle.is_due() {
-                let report = SweepReport::interim(&path, source, scenario, summary);
-                results::write_interim(&out.cell(folder), &SweepReport { name: folder, ..report });
-            }
-            show_progress(summary, event);
+            on_event(summary, event);
             ControlFlow::Continue(())
         });
         let summary = result.summary().clone();
-        let conclusion = sweep.conclude(result, |_, event| show_progress(&summary, event))?;
+        let conclusion = sweep.conclude(result, |_, event| on_event(&summary, event))?;
         grid.add(ended(&conclusion)?);
         if tables.is_due() {
             grid.place()?;

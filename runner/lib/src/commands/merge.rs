@@ -2,6 +2,7 @@
 //! had run on one machine.
 
 use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::collections::btree_map::Entry;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
@@ -105,7 +106,8 @@ pub(super) fn merge(
         check_failures(report.prepared, &report, sweep.max_failures)?;
     }
     drop(ends);
-    let results = results::write(&folder, &report, sweep.max_failures, args.prune)?;
+    let results =
+        results::write(&folder, &report, sweep.max_failures, args.prune, BTreeSet::new())?;
     let session = ExecutionDetails { elapsed, jobs, invocation: &invocation, results };
     let seeds = human::seeds_of(report.summary);
     let options = reports.options(catalogue, report.summary);

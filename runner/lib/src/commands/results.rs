@@ -5,8 +5,10 @@
 //! file is still accurate if the process is killed.
 
 mod failures;
+mod first_failures;
 mod folder;
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -16,6 +18,7 @@ use sim_core::Duration;
 
 use self::failures::FailureStore;
 pub(crate) use self::failures::ensure_not_archived;
+pub(crate) use self::first_failures::FirstFailures;
 pub(crate) use self::folder::ResultsFolder;
 use self::folder::sanitise_name;
 use sim_record::run::files::file_hashes::FileHashes;
@@ -114,19 +117,21 @@ fn write_summary(folder: &Path, report: &SweepReport<'_>) -> anyhow::Result<()> 
     outputs::write(&folder.join(SUMMARY), ORIGIN, &json(&JsonSweepReport::new(report))?)
 }
 
-/// Writes a sweep's summary and its failing runs. If no seed ran, writes nothing and returns `None`.
+/// Writes a sweep's summary and its failing runs. If no seed ran, writes nothing and returns `None`. The `provisional` files
+/// of [`FirstFailures`] are replaced or removed.
 pub(crate) fn write(
     results: &ResultsFolder,
     report: &SweepReport<'_>,
     max_failures: usize,
     prune: bool,
+    provisional: BTreeSet<PathBuf>,
 ) -> anyhow::Result<Option<SavedResults>> {
     if report.summary.ran == 0 {
         return Ok(None);
     }
     let _writes = signals::begin_writing_results();
     let folder = results.claim()?;
-    let mut failures = FailureStore::lock(&folder, results)?;
+    let mut failures = FailureStore::lock(&folder, results)?.replacing(provisional);
     let to_keep = |property: &str| report.summary.to_keep(property, max_failures);
     if report.summary.failures.keys().any(|property| !to_keep(property).is_empty()) {
         // Replace the old summary first, so that the folder never contains new failures together with a stale summary.
@@ -137,7 +142,7 @@ pub(crate) fn write(
             // Recording is slow, so failing seeds are rerun here instead of being recorded during the sweep.
             let (run, read) = inputs::collect(|| report.prepared.record(report.text, failure.seed));
             let file = saved_failure_file(report, property, failure, run, FileHashes::of(&read));
-            failures.save(&format!("{property}-{}.json", failure.seed), &json(&file)?)?;
+            failures.save(&failure_name(property, failure), &json(&file)?)?;
         }
     }
     // Do not prune after Ctrl-C, which may mean that the user has changed their mind.
@@ -145,6 +150,10 @@ pub(crate) fn write(
     let saved = failures.finish(prune, report.overrides)?;
     write_summary(&folder, report)?;
     Ok(Some(saved))
+}
+
+fn failure_name(property: &str, failure: &Failure) -> String {
+    format!("{property}-{}.json", failure.seed)
 }
 
 /// Builds the contents of a saved failure.

@@ -11,7 +11,7 @@ use super::planned::{self, PlannedScenario, SweepPlan};
 use super::reports::ReportWriter;
 use super::{exit_code, fault_table, matrix, shard, threads};
 use crate::commands::args::{RunArgs, SeedSelection};
-use crate::commands::results::{self, ResultsFolder, SaveThrottle};
+use crate::commands::results::{self, FirstFailures, ResultsFolder, SaveThrottle};
 use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::run::process::{panics, signals};
 use sim_record::run::scenario::catalogue::Catalogue;
@@ -119,7 +119,12 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
     let seeds = sweep.settings.seeds.end - sweep.settings.seeds.start;
     let mut progress = SweepProgress::new(what, seeds, args.quiet, budget);
     let mut throttle = SaveThrottle::default();
+    let first = &FirstFailures::new(args.max_failures, scenario.runs_natively());
     let result = sweep.run(budget, reports.detail(), |summary, event| {
+        if first.are_due(summary) {
+            let report = SweepReport::interim(&path, source, scenario, summary);
+            progress.announce(&first.save(&ResultsFolder::new(&args.out, source), &report));
+        }
         progress.update(summary, &event);
         match event {
             SweepEvent::Counted(_) if throttle.is_due() => {
@@ -128,7 +133,12 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
             }
             SweepEvent::Overdue(overdue) => {
                 let conclusion = Conclusion::abandoned(summary, overdue);
-                task.report_and_exit(save_results(task, &sweep, &conclusion, progress.over()));
+                task.report_and_exit(save_results(
+                    task,
+                    (&sweep, first),
+                    &conclusion,
+                    progress.over(),
+                ));
             }
             SweepEvent::Counted(_) | SweepEvent::Waits(_) => {}
         }
@@ -143,11 +153,11 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
         if let SweepEvent::Overdue(overdue) = event {
             progress.over();
             let conclusion = Conclusion::abandoned(&summary, overdue);
-            task.report_and_exit(save_results(task, &sweep, &conclusion, elapsed));
+            task.report_and_exit(save_results(task, (&sweep, first), &conclusion, elapsed));
         }
     });
     progress.over();
-    reports.add(save_results(task, &sweep, &conclusion?, elapsed)?)
+    reports.add(save_results(task, (&sweep, first), &conclusion?, elapsed)?)
 }
 
 /// Configures the panic handler so that, if the simulator itself panics, it prints a command that replays the seed that
@@ -160,7 +170,7 @@ pub(super) fn install_panic_hint(invocation: &CommandPrefix, source: &ScenarioSo
 /// Writes the result files of a sweep, and returns its report.
 fn save_results(
     task: &ScenarioJob<'_>,
-    sweep: &Sweep<'_>,
+    (sweep, first): (&Sweep<'_>, &FirstFailures),
     conclusion: &Conclusion,
     elapsed: Duration,
 ) -> anyhow::Result<ScenarioReport> {
@@ -177,7 +187,8 @@ fn save_results(
     if summary.ran == 0 && unfinished.stopped().is_some() {
         results::withdraw_pass(&folder);
     }
-    let results = results::write(&folder, &report, args.max_failures, args.prune);
+    let results =
+        results::write(&folder, &report, args.max_failures, args.prune, first.provisional_files());
     let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
     // Add the note about stopped seeds only after the result files have been written. This keeps the files
     // identical to what running just the completed seeds without `--budget` would produce.

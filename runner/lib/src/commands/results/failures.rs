@@ -26,6 +26,8 @@ pub(super) struct FailureStore<'a> {
     results: &'a ResultsFolder,
     /// The files that this sweep has saved.
     saved: BTreeSet<PathBuf>,
+    /// The files that it saved while it was still running, which need not be kept.
+    provisional: BTreeSet<PathBuf>,
     _lock: File,
 }
 
@@ -34,13 +36,23 @@ impl<'a> FailureStore<'a> {
     pub(super) fn lock(folder: &Path, results: &'a ResultsFolder) -> anyhow::Result<Self> {
         let lock = files::lock_folder(folder)
             .with_context(|| format!("cannot write results to {}", folder.display()))?;
-        Ok(Self { folder: folder.into(), results, saved: BTreeSet::new(), _lock: lock })
+        let (saved, provisional) = (BTreeSet::new(), BTreeSet::new());
+        Ok(Self { folder: folder.into(), results, saved, provisional, _lock: lock })
+    }
+
+    pub(super) fn replacing(self, provisional: BTreeSet<PathBuf>) -> Self {
+        Self { provisional, ..self }
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.folder.join(SavedResults::FAILURES).join(name)
     }
 
     /// Saves a failure of this sweep.
     pub(super) fn save(&mut self, name: &str, text: &str) -> anyhow::Result<()> {
-        let file = self.folder.join(SavedResults::FAILURES).join(name);
-        if is_failure(&file) && !fs::read(&file).is_ok_and(|old| old == text.as_bytes()) {
+        let file = self.path(name);
+        let is_same = || fs::read(&file).is_ok_and(|old| old == text.as_bytes());
+        if is_failure(&file) && !self.provisional.contains(&file) && !is_same() {
             self.archive(&file)?;
         }
         outputs::write(&file, &self.results.failure_origin(), text)?;
@@ -54,7 +66,10 @@ impl<'a> FailureStore<'a> {
         let [latest, earlier] = [SavedResults::FAILURES, SavedResults::EARLIER_FAILURES]
             .map(|name| self.folder.join(name));
         for file in failures_in(&latest)?.difference(&self.saved) {
-            self.archive(file)?;
+            match self.provisional.contains(file) {
+                true => outputs::remove(file, &self.results.failure_origin())?,
+                false => self.archive(file)?,
+            }
         }
         if prune {
             self.prune(&earlier, overrides)?;

@@ -63,6 +63,14 @@ pub struct ReplayResult {
 pub use self::ReplayResult as Retraced;
 
 impl Recording {
+    /// Returns the recording of a run that has not been recorded yet. A replay then takes every decision from the seed.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn empty() -> Self {
+        let (decisions, trail) = (RecordedDecisions::default(), CompactEventLog::default());
+        Self { is_complete: false, decisions, trail }
+    }
+
     /// Compares the events of a replay with the recorded events, and returns the first difference, if any.
     ///
     /// # Errors

@@ -83,6 +83,12 @@ impl SimulationWorker for SeedRunner<'_> {
         if let Some(coverage) = &coverage {
             observers.push(Box::new(Rc::clone(coverage)));
         }
+        // Repeating a run of Linux programs would delay the news of its failure by far more than recording it costs.
+        let causes = (self.notes.signatures && self.runs.scenario.kind().is_linux())
+            .then(|| self.causal_step_recorder());
+        if let Some(causes) = &causes {
+            observers.push(Box::new(Rc::clone(causes)));
+        }
         observers.extend(self.statistics.observer());
         let simulation = self.begin(seed);
         if !observers.is_empty() {
@@ -91,7 +97,7 @@ impl SimulationWorker for SeedRunner<'_> {
         let mut outcome = self.finish(seed);
         outcome.coverage = coverage.map(|coverage| coverage.borrow_mut().coverage());
         if self.notes.signatures && outcome.violated().is_some() {
-            outcome.signature = Some(self.signature(seed, outcome.detected.machine));
+            outcome.signature = Some(self.signature(seed, outcome.detected.machine, causes));
         }
         outcome
     }
@@ -294,8 +300,14 @@ impl<'a> SeedRunner<'a> {
         Some(report)
     }
 
-    /// Computes the key that is used to group the most recent run's failure with similar failures.
-    fn signature(&mut self, seed: u64, machine: Option<MachineId>) -> FailureGroupKey {
+    /// Computes the key that is used to group the most recent run's failure with similar failures. This repeats the run,
+    /// unless it was `recorded`.
+    fn signature(
+        &mut self,
+        seed: u64,
+        machine: Option<MachineId>,
+        recorded: Option<Rc<RefCell<CausalStepRecorder>>>,
+    ) -> FailureGroupKey {
         if let Some(place) = self.place.take() {
             return FailureGroupKey::Panic(place);
         }
@@ -305,11 +317,17 @@ impl<'a> SeedRunner<'a> {
             let seats = seats.map(|seat| (simulation.status(seat), simulation.role(seat)));
             return FailureGroupKey::of_the_end(seats);
         }
-        let recorder = Rc::new(RefCell::new(CausalStepRecorder::new(self.runs.facts.messages)));
-        let simulation = self.begin(seed);
-        simulation.follow(Box::new(Rc::clone(&recorder)));
-        self.finish(seed);
+        let recorder = recorded.unwrap_or_else(|| {
+            let recorder = self.causal_step_recorder();
+            self.begin(seed).follow(Box::new(Rc::clone(&recorder)));
+            self.finish(seed);
+            recorder
+        });
         recorder.borrow().signature()
+    }
+
+    fn causal_step_recorder(&self) -> Rc<RefCell<CausalStepRecorder>> {
+        Rc::new(RefCell::new(CausalStepRecorder::new(self.runs.facts.messages)))
     }
 }
 
