@@ -16,14 +16,12 @@ config:
   roles: { leader: became leader, follower: became follower, candidate: became candidate }
   points: { elected: became leader }
   client: client.py
-clients: { count: 3, think: 20ms..300ms, keys: 3, mix: { read: 50%, overwrite: 50% } }
+clients: { keys: 3, mix: { read: 50%, overwrite: 50% } }
 swarm:
   extends: all
-  # It can take several elections, of 1 to 2 seconds each, to get a leader.
-  startup: 6s
   # Servers assume that a disk writes each sector atomically.
   disk: { torn_write: ~ }
-run: { chaos: 14s, calm: 12s, seeds: 0..20 }
+run: { chaos: 8s, calm: 12s, seeds: 0..20 }
 expect:
   always: [well_formed, linearizable, durable, stays_up]
   # After the last fault, the servers have this long to recover.

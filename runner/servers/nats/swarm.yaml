@@ -25,14 +25,13 @@ config:
   ready: Server is ready
   points: { elected: new stream leader }
   client: client.py
-clients: { count: 3, think: 100ms..1s, until: 42s, mix: { generate: 100% } }
+clients: { count: 3, mix: { generate: 100% } }
 swarm:
   extends: all
   # An election takes 4 to 9 seconds.
-  startup: 12s
   # Servers assume that a disk writes each sector atomically.
   disk: { torn_write: ~ }
-run: { chaos: 24s, calm: 20s, seeds: 0..20 }
+run: { chaos: 12s, calm: 20s, seeds: 0..20 }
 expect:
   always: [well_formed, unique_ids, stays_up]
   # After the last fault, the servers have this long to recover.

@@ -31,12 +31,12 @@ config:
   roles: { leader: ready to accept connections, follower: entering standby mode }
   points: { recovered: redo done, snapshot: checkpoint complete }
   client: client.py
-clients: { count: 3, think: 20ms..300ms, keys: 3, mix: { read: 50%, overwrite: 50% } }
+clients: { keys: 3, mix: { read: 50%, overwrite: 50% } }
 swarm:
   extends: all
   # Servers assume that a disk writes each sector atomically.
   disk: { torn_write: ~ }
-run: { calm: 9s, seeds: 0..20 }
+run: { chaos: 7s, calm: 9s, seeds: 0..20 }
 expect:
   always: [well_formed, linearizable, durable, stays_up]
   # After the last fault, the servers have this long to recover.

@@ -13,12 +13,12 @@ config:
   ready: Ready to accept connections
   points: { snapshot: Background RDB transfer started }
   client: client.py
-clients: { count: 3, think: 20ms..300ms, keys: 3, mix: { read: 50%, overwrite: 50% } }
+clients: { keys: 3, mix: { read: 50%, overwrite: 50% } }
 swarm:
   extends: all
   # Servers assume that a disk writes each sector atomically.
   disk: { torn_write: ~ }
-run: { calm: 8s, seeds: 0..20 }
+run: { chaos: 7s, calm: 8s, seeds: 0..20 }
 expect:
   always: [well_formed, linearizable, durable, stays_up]
   # After the last fault, the servers have this long to recover.

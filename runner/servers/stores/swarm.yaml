@@ -13,7 +13,7 @@ config:
   command: workload.py {{ store }} n1
   ready: ^ready
   forbid: [^WRONG]
-  control_runs: suspected     # the workload logs each failure at once
+  control_runs: suspected     # one in each seed, because the workload logs each failure at once
   points:
     syncing: ~
     opening: ^opening

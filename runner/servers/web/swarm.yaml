@@ -9,10 +9,9 @@ config:
   env: { IDEMPOTENT: "yes" }
   operations: [buy]
   points: { retried: ~ }
-clients: { count: 2, think: 100ms..500ms, timeout: 4s, mix: { buy: 100% } }
+clients: { count: 2, timeout: 4s, mix: { buy: 100% } }
 swarm:
   extends: all
-  startup: 1s
   disk: { torn_write: ~ }
-run: { chaos: 6s, calm: 6s, seeds: 0..20 }
+run: { chaos: 5s, calm: 6s, seeds: 0..20 }
 expect: { always: [assertions, stays_up], eventually: { reply: 4s }, sometimes: [retried] }

@@ -25,6 +25,7 @@ mod former_names;
 #[cfg(unix)]
 mod interactive;
 mod learns;
+mod linux_swarms;
 mod lists;
 mod measures;
 mod migrations;

@@ -144,12 +144,6 @@ impl Guest {
         self.sockets.network.has_accepted() || self.sockets.has_udp_port()
     }
 
-    /// Returns whether a server has not read a request, or has not noticed that a client has left.
-    #[must_use]
-    pub fn has_neglected_connection(&self) -> bool {
-        self.sockets.network.has_neglected_connection()
-    }
-
     /// Returns whether a server has neither answered nor cancelled a request whose client has left.
     #[must_use]
     pub fn has_abandoned_request(&self) -> bool {

@@ -1,13 +1,11 @@
 //! How far the programs that get no requests have got, so that the ending of a run can wait for them.
 
 mod interruptions;
-mod silences;
 
 use sim_core::id::ClientId;
 use sim_core::{Duration, NodeId, RequestId, Time};
 
-pub use self::interruptions::{Interruption, Suspicion};
-pub use self::silences::Silences;
+pub use self::interruptions::Interruption;
 use crate::machine::MachineReport;
 
 /// The ending waits for a sleep of up to this length. A longer one counts as lasting forever.
@@ -119,8 +117,6 @@ pub struct Program {
     pub steps: u64,
     /// The number of the latest step in which the program showed progress, or 0.
     pub last_progress: u64,
-    /// The periods in which it showed none.
-    pub silences: Silences,
     /// The time of the latest scheduled event after which it was still running.
     pub last_running: Time,
 }
@@ -153,7 +149,6 @@ impl MachineReport {
             is_starting: true,
             steps: 0,
             last_progress: 0,
-            silences: Silences::default(),
             last_running: Time::ZERO,
         });
         program.role = role;

@@ -188,6 +188,7 @@ impl From<RunOutcome> for RunReport {
         Self {
             service: RunService::default(),
             offenders: Vec::new(),
+            failed_control_run: None,
             results,
             detected,
             evidence: SweepEvidence::default(),

@@ -8,6 +8,7 @@ pub mod evidence;
 pub mod lines;
 pub mod property_results;
 mod reason;
+mod run_kinds;
 pub mod summary;
 mod sweep_verdict;
 pub mod tally;

@@ -1,5 +1,7 @@
 //! The settings for the *ending*, in which a run shows that the system still works and still has its data.
 
+use std::collections::BTreeSet;
+
 use sim_core::check::builtin;
 use sim_core::{Duration, NodeId};
 use sim_yaml::{Node, document, list, map, scalar};
@@ -61,6 +63,9 @@ pub struct EndingSettings {
     pub startup: Option<Duration>,
     /// The nodes that are enough to serve requests, if the scenario overrides the fault model.
     pub needs: Option<NeededNodes>,
+    /// Each node that got requests in a measured start-up, with each kind that all of those nodes served. No role can
+    /// explain why such a node rejects such a request.
+    pub baseline: BTreeSet<(NodeId, usize)>,
     /// The nodes that need not respond.
     pub ignore: Vec<NodeId>,
 }

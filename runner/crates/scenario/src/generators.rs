@@ -5,6 +5,7 @@ mod adjustments;
 pub(crate) mod clock_jumps;
 mod exemptions;
 mod kills;
+pub(crate) mod run_kinds;
 pub(crate) mod tactics;
 
 use std::cell::OnceCell;
@@ -46,8 +47,10 @@ const GENERATORS: &[(&str, Generator)] = &[
     ("actions", Swarm(actions::add)),
     ("recovery from actions", Always(actions::allow_for_recovery)),
     ("sole loss", SwarmAll(tactics::lose_one_node)),
-    // This comes last, so that it applies to the faults of every generator.
+    // No later generator adds a fault, so this applies to all of them.
     ("exemptions", Always(exemptions::apply)),
+    ("calm run", SwarmAll(tactics::calm_down)),
+    ("busy run", SwarmAll(tactics::fit_busy_run)),
 ];
 
 /// A step that adds to a run or adjusts it. The variant says which scenarios have the step.

@@ -17,6 +17,7 @@ mod common_mistakes;
 mod compile;
 mod config_usage;
 mod config_variations;
+mod control_run;
 mod corrected;
 mod counterexample;
 mod de;
@@ -49,6 +50,7 @@ mod shape;
 mod source;
 pub mod spelling;
 mod splice;
+mod startup;
 mod suggestion;
 mod swarm_all;
 mod unvaried;
@@ -99,6 +101,7 @@ pub use self::error::ScenarioDiagnostic;
 pub use self::error::ScenarioErrors;
 pub use self::explicit::{explicit, fault_entries, key_order};
 use self::generators::GeneratorSettings;
+pub use self::generators::run_kinds::{RunKinds, SeedPattern};
 use self::generators::tactics::SwarmRandomizer;
 pub use self::generators::{DrawnRun, may_stop_serving};
 pub use self::kernel_revision::{move_to_latest_kernel, with_latest_kernel};
@@ -115,6 +118,8 @@ pub use self::source::ScenarioSource;
 #[doc(hidden)]
 pub use self::source::Source;
 pub use self::source::files_below;
+pub use self::startup::MeasuredStartup;
+use self::startup::PendingStartup;
 pub use self::suggestion::SuggestedFix;
 use self::suggestion::{choose, did_you_mean, set_at, write};
 use self::swarm_all::Preset;
@@ -202,6 +207,7 @@ pub struct CompiledScenario {
     pub(crate) generators: GeneratorSettings,
     /// The defaults of `swarm: all`, if the scenario uses it.
     pub(crate) preset: Option<Preset>,
+    pub(crate) pending_startup: Option<PendingStartup>,
 }
 
 /// The parts of a scenario that do not depend on the protocol's types.
@@ -399,6 +405,12 @@ impl CompiledScenario {
     /// Whether only some seeds check liveness, as under `swarm: all`.
     pub const fn samples_liveness(&self) -> bool {
         self.generators.tactics.is_some()
+    }
+
+    /// Returns which seeds have each kind of run.
+    pub fn run_kinds(&self) -> RunKinds {
+        let tactics = self.generators.tactics.as_ref();
+        tactics.map_or_else(RunKinds::default, |it| it.run_kinds(&self.outline.world))
     }
 
     /// Whether `swarm: all` sends administrative requests before it checks liveness, to a cluster that they can change. One

@@ -1,13 +1,14 @@
 //! Turns a sweep into a verdict. `sim run`, grids, `sim merge`, `sim learn`, `Test` and `assert_passes` all get theirs
 //! from [`Sweep::conclude`], so a pass means the same in each of them.
 
+mod control_runs;
 mod further_seeds;
 mod log_patterns;
 mod open_ended;
 mod repetition;
 mod variations;
 
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 use std::sync::atomic::Ordering;
 
 use sim_record::run::scenario::catalogue::Catalogue;
@@ -25,7 +26,6 @@ pub use self::repetition::{DeterminismResult, NondeterministicSeed};
 pub use self::variations::VariationPolicy;
 use crate::budget::TimeBudget;
 use crate::progress::so_far;
-use crate::shrink::Variation;
 use crate::sweep::{
     Reruns, SeedProgress, SummaryDetail, SweepEvent, SweepSettings, describe_slow_seeds, within,
 };
@@ -85,8 +85,19 @@ pub struct Conclusion {
     pub unfinished: UnfinishedSeeds,
     /// The result of repeating seeds, if the caller asked for it or two runs differ.
     pub determinism: Option<DeterminismResult>,
-    /// The variation that has failed although the scenario's own seeds did not. The other fields then describe its run.
-    pub variation: Option<Variation>,
+    /// The scenario that has failed although the swept one did not. The other fields then describe its run.
+    pub derived: Option<DerivedScenario>,
+}
+
+/// A variation of a regression, or a control run.
+#[non_exhaustive]
+pub struct DerivedScenario {
+    /// Its text, under the path of the swept scenario, and the overrides that turn that into this one.
+    pub source: ScenarioSource,
+    /// The compiled scenario.
+    pub scenario: Box<dyn PreparedScenario>,
+    /// The number of the variation, if it is one.
+    pub variation: Option<u32>,
 }
 
 impl<'a> Sweep<'a> {
@@ -152,7 +163,7 @@ impl<'a> Sweep<'a> {
         SweepResult { summary, unfinished, fingerprints, further_seeds, limits: (budget, detail) }
     }
 
-    /// Decides the verdict. This runs some seeds again, and then the variations. `on_repetition` receives the progress of
+    /// Decides the verdict. This runs some seeds again, and then any variations or control run. `on_repetition` receives the progress of
     /// the repeated runs.
     ///
     /// # Errors
@@ -164,7 +175,35 @@ impl<'a> Sweep<'a> {
     ) -> Result<Conclusion, ScenarioErrors> {
         let limits = result.limits;
         let conclusion = self.conclude_seeds(result, &mut on_repetition);
-        self.with_variations(conclusion, limits, &mut on_repetition)
+        let conclusion = self.with_variations(conclusion, limits, &mut on_repetition)?;
+        Ok(self.with_control_run(conclusion, limits.1, &mut on_repetition))
+    }
+
+    /// Sweeps a derived scenario, so that its failure can be reported and saved like any other.
+    fn conclude_derived(
+        &self,
+        derived: DerivedScenario,
+        seeds: Range<u64>,
+        detail: SummaryDetail,
+        on_wait: &mut dyn FnMut(&SweepSummary, SweepEvent<'_>),
+    ) -> Conclusion {
+        let sweep = Sweep {
+            source: &derived.source,
+            scenario: &*derived.scenario,
+            settings: SweepSettings { seeds, ..self.settings },
+            ..*self
+        };
+        let mut on_event = |summary: &SweepSummary, event: SweepEvent<'_>| {
+            if !matches!(event, SweepEvent::Counted(_)) {
+                on_wait(summary, event);
+            }
+        };
+        let result = sweep.run(TimeBudget::new(None), detail, |summary, event| {
+            on_event(summary, event);
+            ControlFlow::Continue(())
+        });
+        let conclusion = sweep.conclude_seeds(result, &mut on_event);
+        Conclusion { derived: Some(derived), ..conclusion }
     }
 
     /// Decides what the sweep's own seeds show.
@@ -191,7 +230,7 @@ impl<'a> Sweep<'a> {
         let verdict = verdict.with_warnings(summary.warnings());
         let is_reported = self.verified_seeds.is_some() || difference.is_some();
         let determinism = is_reported.then_some(DeterminismResult { seeds, difference });
-        Conclusion { verdict, summary, unfinished, determinism, variation: None }
+        Conclusion { verdict, summary, unfinished, determinism, derived: None }
     }
 
     /// Runs the sweep and decides its verdict, without reporting any progress.
@@ -247,7 +286,7 @@ impl Conclusion {
             verdict.add_reasons([Interrupted.with_text(format!("still running: {seeds}"))]);
         }
         let unfinished = UnfinishedSeeds::default();
-        Self { verdict, summary: summary.clone(), unfinished, determinism: None, variation: None }
+        Self { verdict, summary: summary.clone(), unfinished, determinism: None, derived: None }
     }
 
     /// Returns the scenario that this describes, given the one that was swept.
@@ -256,7 +295,7 @@ impl Conclusion {
         &'a self,
         swept: (&'a ScenarioSource, &'a dyn PreparedScenario),
     ) -> (&'a ScenarioSource, &'a dyn PreparedScenario) {
-        self.variation.as_ref().map_or(swept, |it| (&it.source, &*it.scenario))
+        self.derived.as_ref().map_or(swept, |it| (&it.source, &*it.scenario))
     }
 
     /// The seed whose two runs differ, if there is one.

@@ -69,7 +69,7 @@ fn failure_of(
     };
     let conclusion =
         Sweep::new(catalogue, (source, scenario), plan).run_and_conclude(TimeBudget::new(None))?;
-    let Conclusion { verdict, summary, variation, .. } = &conclusion;
+    let Conclusion { verdict, summary, derived, .. } = &conclusion;
     let (_, scenario) = conclusion.scenario((source, scenario));
     if verdict.kind() == VerdictKind::Passed {
         return Ok(None);
@@ -95,6 +95,7 @@ fn failure_of(
         told.expect("writing to memory cannot fail");
         report = format!("{report}\n\n{}", String::from_utf8_lossy(&story));
     }
-    let prefix = variation.as_ref().map(|it| format!("with regression.only={}: ", it.number));
+    let prefix = derived.as_ref().and_then(|it| it.variation);
+    let prefix = prefix.map(|number| format!("with regression.only={number}: "));
     Ok(Some(prefix.unwrap_or_default() + &report))
 }

@@ -177,11 +177,6 @@ impl Connection {
         self.is_closed && (self.is_broken || is_sent)
     }
 
-    /// Returns whether the program has yet to react to the peer's data, or to its departure.
-    pub(super) const fn awaits_program(&self) -> bool {
-        self.can_read() && !self.is_closed
-    }
-
     pub(super) const fn forget_reply(&mut self) {
         self.incoming.is_unanswered = true;
     }

@@ -80,12 +80,6 @@ impl NetworkStack {
         !self.listeners.get(listener).ready.is_empty()
     }
 
-    /// Whether a connection to a listener has unread data, or is still open although its client has left.
-    #[must_use]
-    pub fn has_neglected_connection(&self) -> bool {
-        self.incoming_connections().any(Connection::awaits_program)
-    }
-
     /// Whether a client has sent data to a listener and left, and the server has neither replied nor closed the connection.
     #[must_use]
     pub fn has_abandoned_request(&self) -> bool {

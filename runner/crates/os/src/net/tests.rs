@@ -51,29 +51,6 @@ fn an_event_announces_each_operation_that_no_longer_waits() {
 }
 
 #[test]
-fn a_connection_is_neglected_until_its_server_reacts() {
-    let mut nodes = pair();
-    let server = SocketAddr::new(nodes[1].lookup("a").unwrap(), 80);
-    let listener = nodes[0].listen(server, 1).unwrap();
-    let client = nodes[1].connect(0, nodes[1].route(server).unwrap()).unwrap();
-    let neglected = |nodes: &mut [NetworkStack; 2]| {
-        exchange(nodes);
-        nodes.each_ref().map(NetworkStack::has_neglected_connection)
-    };
-    assert_eq!(neglected(&mut nodes), [false, false]);
-    nodes[1].write(client, b"?").unwrap();
-    assert_eq!(neglected(&mut nodes), [true, false]);
-    let accepted = nodes[0].accept(listener).unwrap();
-    nodes[0].read(accepted, 1, |_| {}).unwrap();
-    nodes[0].write(accepted, b"!").unwrap();
-    assert_eq!(neglected(&mut nodes), [false, false]);
-    nodes[1].close(client);
-    assert_eq!(neglected(&mut nodes), [true, false]);
-    nodes[0].close(accepted);
-    assert_eq!(neglected(&mut nodes), [false, false]);
-}
-
-#[test]
 fn a_connection_without_an_answer_times_out_as_on_linux() {
     let [mut node, _] = pair();
     let stream = node.connect(0, node.route(([10, 0, 0, 2], 80).into()).unwrap()).unwrap();

@@ -254,7 +254,7 @@ pub(super) enum StopSignal {
 #[serde(rename_all = "snake_case")]
 pub(super) enum ControlRuns {
     All,
-    /// Every interruption that follows a sign of a hang or a failure, and a sample of the others.
+    /// One in each seed, unless the scenario is a swarm with calm runs and a workload.
     Suspected,
     None,
 }

@@ -62,10 +62,9 @@ fn a_key_chooses_the_interruptions() {
     expect(PROGRAM, &waits_for_crash, &suspected, "passed", "");
     let fails_later = "sleep 0.7; echo 1; sleep 0.5; exit 1";
     for (choice, seeds, verdict) in [
-        ("suspected", "1..2", "passed"),
-        ("suspected", "8..9", "inconclusive"),
+        ("suspected", "1..2", "inconclusive"),
         ("~", "1..2", "inconclusive"),
-        ("none", "8..9", "passed"),
+        ("none", "1..2", "passed"),
     ] {
         let overrides = [&*format!("config.control_runs={choice}"), &format!("run.seeds={seeds}")];
         expect(CRASH_TEST, fails_later, &overrides, verdict, "");
@@ -307,7 +306,7 @@ fn a_crash_does_not_hide_a_hang_after_the_done_line() {
 #[test]
 #[ignore = "needs ptrace"]
 fn a_crash_does_not_hide_a_later_assertion() {
-    let sdk = ["config.forbid=[]", "config.antithesis=true", CRASH, "run.for=6s", "run.seeds=1..2"];
+    let sdk = ["config.forbid=[]", "config.antithesis=true", CRASH, "run.for=6s"];
     let rounds = format!("while sleep 1; do {ASSERT}; done");
     for (condition, verdict) in [("true}}", "passed"), ("false}}", "inconclusive")] {
         let script =

@@ -6,9 +6,6 @@ use crate::completion::{PROGRAM, SHRUNK, TWO_NODES, expect, source};
 use crate::control_runs::{ACTION, CRASH, KILL, RESTART};
 use crate::sweep_source;
 
-/// With clients, only suspected interruptions get a control run in this seed.
-const UNSAMPLED: &str = "run.seeds=1..2";
-
 pub(crate) const CLIENT: &str =
     concat!("config.client=", env!("CARGO_MANIFEST_DIR"), "/tests/nodes/agreeing_client.sh");
 
@@ -50,9 +47,9 @@ fn server_that_once(count: u32, command: &str) -> String {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn failed_requests_make_an_interruption_suspected() {
+fn no_kind_of_interruption_hides_a_hang() {
     for fault in [&[KILL][..], &[CRASH], &[ACTION, RESTART], &[KILL, "clients.timeout=4s"]] {
-        let overrides = [CLIENTS, fault, &[UNSAMPLED]].concat();
+        let overrides = [CLIENTS, fault].concat();
         expect(PROGRAM, &server_that_once(4, "sleep 2"), &overrides, "passed", "");
         expect(
             PROGRAM,
@@ -66,7 +63,7 @@ fn failed_requests_make_an_interruption_suspected() {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_sample_finds_what_no_request_has_shown() {
+fn a_control_run_finds_what_no_request_has_shown() {
     let overrides = [
         CLIENTS,
         &[
@@ -92,10 +89,23 @@ fn a_sample_finds_what_no_request_has_shown() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn consecutive_seeds_examine_the_interruptions_in_turn() {
+    let faults =
+        "faults=[{ kill: n0, at: 100ms, until: 200ms }, { kill: n0, at: 3500ms, until: 4s }]";
+    for (seeds, verdict) in [("0..1", "passed"), ("1..2", "inconclusive"), ("2..4", "inconclusive")]
+    {
+        let seeds = format!("run.seeds={seeds}");
+        let overrides = [CLIENTS, &[faults, &seeds]].concat();
+        expect(PROGRAM, &server_that_once(4, "sleep 9d"), &overrides, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn a_control_run_has_the_final_test_command() {
     let tests =
         "config.tests={ eventually_ping: { on: n0, run: timeout 5 sh -c 'echo >/tmp/requests' } }";
-    let overrides = [tests, "config.ready=up", "run.for=5s", KILL, UNSAMPLED];
+    let overrides = [tests, "config.ready=up", "run.for=5s", KILL];
     for (delay, verdict, text) in
         [("3", "passed", ""), ("9d", "inconclusive", "eventually_ping on n0 failed")]
     {
@@ -111,7 +121,7 @@ fn an_outage_of_another_node_does_not_excuse_a_hang() {
     for outage in ["pause: n1, until: 4s", "leave: n1"] {
         let faults =
             format!("faults=[{{ {outage}, at: 100ms }}, {{ kill: n0, at: 2500ms, until: 3s }}]");
-        let overrides = [CLIENTS, &[nodes, &faults, UNSAMPLED]].concat();
+        let overrides = [CLIENTS, &[nodes, &faults]].concat();
         expect(PROGRAM, &server_that_once(4, "sleep 2"), &overrides, "passed", "");
         expect(
             PROGRAM,
@@ -125,7 +135,7 @@ fn an_outage_of_another_node_does_not_excuse_a_hang() {
 
 #[test]
 #[ignore = "needs ptrace and perl"]
-fn a_waiting_connection_makes_a_crash_of_a_swarm_suspected() {
+fn a_swarm_without_calm_runs_has_control_runs() {
     let overrides = [
         "config.tests={ eventually_ping: { on: n0, run: timeout 5 bash -c 'cat </dev/tcp/127.0.0.1/80' } }",
         "config.ready=up",
@@ -489,8 +499,7 @@ fn a_client_may_wait_on_a_connection_that_a_crash_has_cut() {
 fn a_node_that_is_restarted_for_a_slow_handler_must_work() {
     let client = concurrent_client("bash -c 'exec 3<>/dev/tcp/127.0.0.1/80; echo >&3; read <&3'");
     let outage = ["faults=[{ crash: n1, at: 1s }]", "run.ending.needs=[n0]", "run.for=4s"];
-    let settings =
-        [&[CLIENT, &client, PING, READY, LOAD, UNSAMPLED][..], &TWO_NODES, &outage].concat();
+    let settings = [&[CLIENT, &client, PING, READY, LOAD][..], &TWO_NODES, &outage].concat();
     for (on_restart, verdict, text) in [
         ("true", "passed", ""),
         ("sleep 9d", "inconclusive", "n1 has not logged"),

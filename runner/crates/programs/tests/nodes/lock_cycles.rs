@@ -23,12 +23,7 @@ fn a_cycle_among_the_owners_of_glibc_locks_is_a_failure() {
     let cycles = ["cycle", "recursive", "processes", "join", "reader", "writer"];
     expect_modes(program, &cycles, &[], "failed", "still_works");
     expect_modes(program, &["exits", "executes"], &["config.done=round"], "failed", "still_works");
-    // This seed has no sample of control runs.
-    let crash = &[
-        "faults=[{ kill: n0, at: 1s, until: 1100ms }]",
-        "config.control_runs=suspected",
-        "run.seeds=1..2",
-    ];
+    let crash = &["faults=[{ kill: n0, at: 1s, until: 1100ms }]", "config.control_runs=suspected"];
     expect_modes(program, &["ordered"], crash, "passed", "");
     expect_modes(program, &["cycle"], crash, "inconclusive", "wait for each other");
 }

@@ -5,7 +5,7 @@
 //! |---|---|---|
 //! | `baseline` | no faults | Is the system overloaded, or does a node ignore clients, by design? |
 //! | `stalls` | no deadlines | Is a node waiting for a call that the kernel declines? |
-//! | `interruptions` | no faults from a crash on | Has that crash hidden a hang or a failure? `suspects` chooses the crashes. |
+//! | `interruptions` | no faults from a crash on | Has that crash hidden a hang or a failure? |
 //! | `script` | an unanswered request is repeated | Had the server hung? |
 //! | `kernel` | the latest kernel | Does a pass depend on an earlier revision? |
 
@@ -15,7 +15,6 @@ mod interruptions;
 pub(crate) mod kernel;
 mod script;
 mod stalls;
-mod suspects;
 
 use sim_core::engine::Simulator;
 
@@ -61,7 +60,7 @@ impl FinishedRun<'_> {
             return;
         }
         let doubt = rule.and_then(|rule| {
-            interruptions::examine(self, rule, &preview.ending, &mut report.warnings)
+            interruptions::examine(self, rule, &preview.ending, report)
                 .or_else(|| script::examine(self, rule))
         });
         match (doubt, kernel) {

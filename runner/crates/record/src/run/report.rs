@@ -56,6 +56,8 @@ pub struct RunReport {
     /// The requests that show the violation, if the nodes are programs.
     #[doc(hidden)]
     pub offenders: Vec<Offender>,
+    /// If a control run has cast doubt on this run, the last instant that the two have in common.
+    pub(crate) failed_control_run: Option<Time>,
     pub(crate) detected: DetectionPoint,
     /// What the requests show about whether the system worked.
     pub(crate) evidence: SweepEvidence,
@@ -168,6 +170,7 @@ impl RunReport {
             readings: Vec::new(),
             taken: Vec::new(),
             offenders: Vec::new(),
+            failed_control_run: None,
             ending: EndingReport::default(),
             detected: DetectionPoint { time: Time::ZERO, event: 1, machine: None },
             evidence: SweepEvidence::default(),

@@ -8,5 +8,6 @@ pub(crate) mod fault_windows;
 pub mod prepared;
 mod rehearsal;
 pub(crate) mod runnable;
+mod startup;
 pub mod usage;
 pub mod variation;

@@ -116,6 +116,10 @@ pub enum VerdictReasonKind {
     Hang,
     /// An ending was stopped because it would have cost far more than its run.
     EndingCutShort,
+    /// None of the seeds that ran has one of the swarm's kinds of runs.
+    MissingKindOfRun,
+    /// The violation is that of a control run.
+    ControlRun,
 }
 
 impl VerdictReasonKind {

@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::ops::Range;
 
+use sim_core::Time;
 use sim_core::check::Violation;
 use sim_core::counters::RunCounters;
 use sim_core::fault::FaultCategory;
@@ -36,6 +37,7 @@ use crate::verdict::ending::EndingTally;
 use crate::verdict::evidence::{EvidenceRule, MessageRule, SweepEvidence};
 use crate::verdict::unchecked::UncheckedTally;
 use sim_scenario::CoverageThreshold;
+use sim_scenario::RunKinds;
 use sim_scenario::quantity::ExpectedRange;
 use sim_scenario::vocabulary::ProtocolVocabulary;
 
@@ -98,6 +100,8 @@ pub(crate) struct VerdictContext {
     pub(crate) may_end_early: bool,
     /// Whether only some seeds check liveness.
     pub(crate) samples_liveness: bool,
+    /// Which seeds have each kind of run.
+    pub(crate) run_kinds: RunKinds,
     /// Whether the swarm sends the administrative requests that some liveness properties are about.
     pub(crate) tests_administration: bool,
     /// Whether a sweep can pass even if a scheduled decision is never applied, or a conditional fault is never
@@ -179,6 +183,9 @@ pub struct SweepSummary {
     pub(crate) older_runs: u64,
     /// For each property in `undecided`, the kind of reason that its lowest seed gave.
     pub(crate) undecided_kinds: BTreeMap<&'static str, VerdictReasonKind>,
+    /// The lowest seed on which a control run has cast doubt, and the last instant that the two runs have in common.
+    #[doc(hidden)]
+    pub failed_control_run: Option<(u64, Time)>,
     /// For each property of the client history, its violations grouped by the kind of anomaly.
     anomalies: BTreeMap<&'static str, BTreeMap<String, FailureGroup>>,
     /// Time series of requests and faults, for the runs that recorded them.
@@ -344,6 +351,7 @@ impl SweepSummary {
             met_faults: Vec::new(),
             older_runs: 0,
             undecided_kinds: BTreeMap::new(),
+            failed_control_run: None,
             anomalies: BTreeMap::new(),
             over_time: TimeSeries::default(),
             evidence: SweepEvidence::default(),
@@ -433,6 +441,8 @@ impl SweepSummary {
     /// Records the property that makes a run inconclusive, and each other one for which the system is to blame.
     fn add_undecided(&mut self, outcome: &RunReport) {
         let Some(deciding) = outcome.undecided() else { return };
+        let control_run = outcome.failed_control_run.map(|end| (outcome.seed, end));
+        self.failed_control_run = self.failed_control_run.or(control_run);
         let others = outcome.system_failures().filter(|(property, _)| *property != deciding.0);
         for (property, reason) in others.chain([deciding]) {
             self.undecided_kinds.entry(property).or_insert_with(|| reason.kind.into());

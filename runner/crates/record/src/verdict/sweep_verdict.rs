@@ -45,6 +45,7 @@ impl SweepSummary {
         verdict.add_remarks(self.remark_on_older_shards());
         if verdict.kind != VerdictKind::Failed {
             verdict.add_remarks(self.endings.remarks());
+            verdict.add_remarks(self.remarks_on_missing_runs());
         }
         verdict
     }
@@ -297,9 +298,8 @@ impl SweepSummary {
                     && self.ran < SEEDS_FOR_LIVENESS
                     && self.broken_runs() < self.ran =>
             {
-                LivenessNotSampled.with_text(format!(
-                    "{name} was never checked: `swarm: all` checks it on only some seeds; run at least {SEEDS_FOR_LIVENESS} seeds"
-                ))
+                let why = self.why_liveness_was_not_sampled();
+                LivenessNotSampled.with_text(format!("{name} was never checked: {why}"))
             }
             ExpectationKind::Eventually if self.broken_runs() < self.ran => {
                 let within = self.time_limit(property).unwrap_or(Duration::ZERO);

@@ -227,11 +227,7 @@ impl SweepSummary {
         }
         let is_sampled = self.conditions.samples_liveness
             && (self.time_limit(property).is_some() || ending::PROPERTIES.contains(&property));
-        (is_sampled && self.ran < SEEDS_FOR_LIVENESS).then(|| {
-            format!(
-                "`swarm: all` checks it on only some seeds; run at least {SEEDS_FOR_LIVENESS} seeds"
-            )
-        })
+        (is_sampled && self.ran < SEEDS_FOR_LIVENESS).then(|| self.why_liveness_was_not_sampled())
     }
 }
 

@@ -1,5 +1,7 @@
 //! Compiles `run.ending`, and what other sections imply for the ending.
 
+use std::collections::BTreeSet;
+
 use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::engine::ProtocolMetadata;
@@ -69,6 +71,7 @@ pub(super) fn ending(
         has_mix: section(&document.clients).is_some_and(|it| it.mix.is_some()),
         limit: Some(limit.unwrap_or(default_limit).min(MAX_DURATION)),
         startup,
+        baseline: BTreeSet::new(),
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),
         ignore: spec.ignore.iter().flat_map(|at| ignored(diagnostics, topology, at)).collect(),
     }

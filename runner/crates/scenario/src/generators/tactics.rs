@@ -5,8 +5,10 @@
 //! faults, and if faults are triggered by protocol steps. These choices are made independently for each seed.
 
 mod admin;
+mod calm_runs;
 mod failovers;
 mod final_reads;
+mod load;
 mod shifting_partitions;
 mod sole_loss;
 mod substitutes;
@@ -31,10 +33,12 @@ use sim_yaml::Node;
 
 pub(crate) use self::admin::AdminTactics;
 use self::final_reads::FinalReads;
+use self::load::Load;
 use self::sole_loss::Losses;
 pub(crate) use self::sole_loss::SoleLosses;
 use self::substitutes::Substitutes;
 use self::workload::WorkloadVariations;
+use super::run_kinds::{RunKinds, SeedPattern};
 use super::{DrawnRun, GeneratedRequest};
 use crate::ScenarioSettings;
 use crate::swarm_all::{at, percent, weight};
@@ -56,6 +60,8 @@ pub(crate) struct SwarmRandomizer {
     latency: Duration,
     /// The time that a node needs to start.
     startup: Duration,
+    /// When the faults begin, if the start-up has been measured.
+    measured_start: Option<Duration>,
     deaths: PermanentCrashTolerance,
     /// The number of message types.
     messages: usize,
@@ -85,6 +91,13 @@ pub(crate) struct SwarmRandomizer {
     /// The role that [`failovers`] disrupt, or `None` if there are no such runs.
     leading_role: Option<&'static str>,
     final_reads: Option<FinalReads>,
+    has_calm_runs: bool,
+    /// Is set if the nodes are Linux programs whose clients have no written pace.
+    load: Option<Load>,
+    /// Whether the clients of a busy run could not disturb anything else that the scenario or the swarm schedules.
+    may_be_busy: bool,
+    /// The measured latency, which determines the length of a busy run.
+    latency_of_requests: Option<Duration>,
 }
 
 /// The choices of one seed that precede its faults.
@@ -112,6 +125,8 @@ struct RunKind<'a> {
     final_reads: Option<&'a FinalReads>,
     /// The clusters to draw from, if the run has a [`sole_loss`] instead of any other fault.
     sole_loss: Option<&'a [Losses]>,
+    is_calm: bool,
+    is_busy: bool,
 }
 
 /// How the faults of a run are chosen.
@@ -177,6 +192,11 @@ impl SwarmRandomizer {
             substitutes,
             latency: model.latency,
             startup,
+            measured_start: None,
+            has_calm_runs: false,
+            load: None,
+            may_be_busy: false,
+            latency_of_requests: None,
             deaths: model.deaths,
             messages: facts.messages.len(),
             all_messages: facts.messages.len() + facts.embedded_messages.len(),
@@ -191,6 +211,42 @@ impl SwarmRandomizer {
                 && lacks(&["clients", "until"])
                 && lacks(&["clients", "from"]),
         }
+    }
+
+    /// Adds the kinds of runs that only Linux programs get.
+    pub(crate) fn adapt_to_linux(&mut self, written: &Node, has_clients: bool, has_actions: bool) {
+        self.has_calm_runs = true;
+        self.load = Load::new(written).filter(|_| has_clients);
+        self.may_be_busy = self.load.as_ref().is_some_and(Load::allows_busy_runs)
+            && self.checks_safety
+            && self.may_end_early
+            && !has_actions;
+    }
+
+    /// Applies the measurement of the start-up.
+    pub(crate) const fn begin_faults_at(&mut self, start: Duration, latency: Duration) {
+        (self.measured_start, self.latency_of_requests) = (Some(start), Some(latency));
+    }
+
+    /// Spaces out the crashes for nodes that need this long to start.
+    pub(crate) const fn allow_for_restarts_of(&mut self, length: Duration) {
+        self.startup = length;
+    }
+
+    pub(crate) fn run_kinds(&self, base: &EnvironmentSettings) -> RunKinds {
+        let has_busy_runs = self.may_be_busy && self.latency_of_requests.is_some();
+        RunKinds {
+            liveness: self.checks_safety.then(|| SeedPattern::multiples_of(liveness_period(base))),
+            calm: self.has_calm_runs.then_some(SeedPattern::CALM),
+            busy: has_busy_runs.then_some(SeedPattern::BUSY),
+        }
+    }
+
+    /// Returns when the faults begin, in a run whose chaos phase ends at `chaos`. A declared start-up is a part of that phase,
+    /// of which it takes at most three quarters.
+    fn first_fault(&self, chaos: Time) -> Time {
+        let declared = || self.startup.min(percent(chaos.since(Time::ZERO), 75));
+        Time::ZERO + self.measured_start.unwrap_or_else(declared)
     }
 
     /// Whether some runs send this operation even though it is not in the scenario's `clients.mix`.
@@ -225,11 +281,13 @@ impl SwarmRandomizer {
     fn run_kind(&self, base: &EnvironmentSettings, seed: u64) -> RunKind<'_> {
         let mut draw = RootRngKeys::new(seed).swarm.about(content("kind")).draw();
         let sole_loss = self.sole_losses.as_ref().and_then(|losses| losses.of(seed));
-        let safety_only = self.checks_safety
-            && !seed.is_multiple_of(liveness_period(base))
-            && sole_loss.is_none();
+        let RunKinds { liveness, calm, busy } = self.run_kinds(base);
+        let has_seed = |kind: Option<SeedPattern>| kind.is_some_and(|it| it.has(seed));
+        let safety_only = self.checks_safety && !has_seed(liveness) && sole_loss.is_none();
+        let is_calm = has_seed(calm) && sole_loss.is_none();
+        let is_busy = has_seed(busy) && is_calm && safety_only;
         let faults = match (draw.below(12), self.leading_role) {
-            _ if !safety_only => FaultStrategy::Mixed,
+            _ if !safety_only || is_calm => FaultStrategy::Mixed,
             (0..3, Some(role)) => FaultStrategy::Failovers(role),
             (8.., _) if self.may_shift_partitions => FaultStrategy::ShiftingPartitions,
             _ => FaultStrategy::Mixed,
@@ -237,7 +295,7 @@ impl SwarmRandomizer {
         let reads =
             safety_only && draw.below(4) < if faults == FaultStrategy::Mixed { 1 } else { 3 };
         let final_reads = self.final_reads.as_ref().filter(|_| reads);
-        RunKind { safety_only, faults, final_reads, sole_loss }
+        RunKind { safety_only, faults, final_reads, sole_loss, is_calm, is_busy }
     }
 
     /// Chooses the kind of run for a seed, and adapts the scenario's ranges and environment to it. Crashes are at least
@@ -252,7 +310,7 @@ impl SwarmRandomizer {
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
         let (mut swarm, mut base) = (swarm.clone(), base.clone());
         let kind = self.run_kind(&base, seed);
-        let RunKind { safety_only, faults, final_reads, sole_loss } = kind;
+        let RunKind { safety_only, faults, final_reads, sole_loss, is_calm, is_busy } = kind;
         let latest_end = base.end;
         if safety_only {
             self.drop_liveness(faults, &mut swarm, &mut base, &mut about("length"));
@@ -279,7 +337,17 @@ impl SwarmRandomizer {
         } else if safety_only {
             self.workload.reweigh(&mut base.clients.mix, &mut about("weights"));
         }
-        set_pace(&mut swarm, &mut about("pace"));
+        if is_calm {
+            // Few faults must be long ones, and a loss forever would be one more.
+            swarm.remains = Probability::NEVER;
+        } else {
+            set_pace(&mut swarm, &mut about("pace"));
+        }
+        match &self.load {
+            Some(load) if is_busy => load.speed_up(&mut swarm, &mut base.clients, base.nodes),
+            Some(_) => Load::slow_down(&mut swarm, &mut base.clients),
+            None => {}
+        }
         if let Some(OutageSettings { every, .. }) = &mut swarm.crash {
             *every = (every.0.max(percent(self.startup, 20)), every.1.max(self.startup));
         }
@@ -332,7 +400,7 @@ impl SwarmRandomizer {
         swarm.remains = Probability::NEVER;
         if self.may_end_early {
             let whole = swarm.chaos.since(Time::ZERO);
-            let startup = self.startup.min(whole);
+            let startup = self.measured_start.unwrap_or(self.startup).min(whole);
             // In longer runs of a healthy cluster, later writes hide as much damage as the additional faults cause.
             let longest = if faults == FaultStrategy::Mixed { 100 } else { 50 };
             let length = pick(&LENGTHS, draw).min(longest);
@@ -502,14 +570,13 @@ pub(super) fn stop_admin_requests(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 /// Otherwise, a node that is slow to start might never serve a request, and the run could not expose bugs that lose
 /// data.
 ///
-/// The delay is at most three quarters of the chaos phase. A triggered fault waits for a whole startup time before it
-/// strikes again.
+/// A triggered fault waits for a whole startup time before it strikes again.
 pub(super) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
     let (randomizer, world) = (tactics.randomizer, &mut run.world);
-    if randomizer.startup.is_zero() {
+    if randomizer.startup.is_zero() && randomizer.measured_start.is_none() {
         return;
     }
-    let started = Time::ZERO + randomizer.startup.min(percent(world.chaos.since(Time::ZERO), 75));
+    let started = randomizer.first_fault(world.chaos);
     run.plan.entries.retain_mut(|fault| {
         let is_byzantine =
             matches!(fault.effect, FaultEffect::Basic { kind: FaultKind::Corrupt { .. }, .. });
@@ -534,6 +601,21 @@ pub(super) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 pub(super) fn lose_one_node(tactics: &Tactics<'_>, run: &mut DrawnRun) {
     if let Some(clusters) = tactics.kind.sole_loss {
         sole_loss::replace_faults(run, clusters, &mut tactics.stream("sole loss"));
+    }
+}
+
+pub(super) fn calm_down(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if tactics.kind.is_calm {
+        let start = tactics.randomizer.first_fault(tactics.swarm.chaos);
+        calm_runs::keep_few_faults(run, start, &mut tactics.stream("calm run"));
+        run.world.traps.truncate(tactics.base.traps.len());
+    }
+}
+
+pub(super) fn fit_busy_run(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    let randomizer = tactics.randomizer;
+    if let Some(latency) = randomizer.latency_of_requests.filter(|_| tactics.kind.is_busy) {
+        load::fit_to_requests(run, randomizer.first_fault(run.world.chaos), latency);
     }
 }
 

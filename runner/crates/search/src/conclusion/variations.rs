@@ -1,6 +1,5 @@
 //! Adds the variations of a regression to its verdict.
 
-use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
 
 use sim_record::verdict::VerdictReasonKind::{
@@ -12,10 +11,10 @@ use sim_scenario::ScenarioErrors;
 use sim_scenario::regression::RegressionSettings;
 use sim_text::words::many;
 
-use super::{Conclusion, Sweep};
+use super::{Conclusion, DerivedScenario, Sweep};
 use crate::budget::TimeBudget;
 use crate::shrink::{EvidenceSource, RegressionResult, RegressionSweep, Variation};
-use crate::sweep::{SummaryDetail, SweepEvent, SweepSettings};
+use crate::sweep::{SummaryDetail, SweepEvent};
 
 /// Which variations follow a scenario's own seeds.
 #[non_exhaustive]
@@ -97,38 +96,21 @@ impl Sweep<'_> {
         Ok(conclusion)
     }
 
-    /// Sweeps the seed of a failing variation, so that it can be reported and saved like any other failure.
     fn conclude_variation(
         &self,
-        mut variation: Variation,
+        Variation { number, mut source, scenario, .. }: Variation,
         detail: SummaryDetail,
         on_wait: &mut dyn FnMut(&SweepSummary, SweepEvent<'_>),
     ) -> Conclusion {
-        let number = variation.number;
-        variation
-            .source
-            .overrides
-            .extend(self.scenario.regression().map(|_| format!("regression.only={number}")));
-        let sweep = Sweep {
-            source: &variation.source,
-            scenario: &*variation.scenario,
-            settings: SweepSettings { seeds: variation.scenario.seeds(), ..self.settings },
-            ..*self
-        };
-        let mut on_event = |summary: &SweepSummary, event: SweepEvent<'_>| {
-            if !matches!(event, SweepEvent::Counted(_)) {
-                on_wait(summary, event);
-            }
-        };
-        let result = sweep.run(TimeBudget::new(None), detail, |summary, event| {
-            on_event(summary, event);
-            ControlFlow::Continue(())
-        });
-        let mut conclusion = sweep.conclude_seeds(result, &mut on_event);
+        let selection = self.scenario.regression().map(|_| format!("regression.only={number}"));
+        source.overrides.extend(selection);
+        let seeds = scenario.seeds();
+        let derived = DerivedScenario { source, scenario, variation: Some(number) };
+        let mut conclusion = self.conclude_derived(derived, seeds, detail, on_wait);
         if conclusion.verdict.kind() == VerdictKind::Passed {
             let text = format!("two runs of variation {number} differ");
             conclusion.verdict.prevent_pass(Nondeterministic.with_text(text));
         }
-        Conclusion { variation: Some(variation), ..conclusion }
+        conclusion
     }
 }

@@ -7,8 +7,7 @@ use std::path::{Path, PathBuf};
 use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_scenario::{ScenarioSource, files_below};
 use sim_search::budget::TimeBudget;
-use sim_search::conclusion::{Sweep, VariationPolicy};
-use sim_search::shrink::Variation;
+use sim_search::conclusion::{DerivedScenario, Sweep, VariationPolicy};
 use sim_text::outputs;
 
 use super::session::{FailingSeed, TestResult, TestSession, require_pass};
@@ -62,7 +61,7 @@ impl TestSession<'_> {
 
     pub(super) fn diagnose_variation(
         &self,
-        variation: &Variation,
+        variation: &DerivedScenario,
         failure: FailingSeed,
     ) -> TestError {
         let mut error = self.diagnose_saved(&variation.source, &*variation.scenario, failure);

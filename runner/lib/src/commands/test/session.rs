@@ -9,9 +9,8 @@ use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::{
-    Conclusion, NondeterministicSeed, Sweep, SweepLength, VariationPolicy,
+    Conclusion, DerivedScenario, NondeterministicSeed, Sweep, SweepLength, VariationPolicy,
 };
-use sim_search::shrink::Variation;
 use sim_search::sweep::SweepSettings;
 use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
@@ -37,7 +36,7 @@ pub(super) struct TestSession<'a> {
 pub(super) enum TestResult {
     Violated(FailingSeed),
     /// The scenario's own seeds do not fail, but this variation does.
-    VariationViolated(Box<Variation>, FailingSeed),
+    VariationViolated(Box<DerivedScenario>, FailingSeed),
     Finished {
         verdict: Verdict,
         notes: Vec<String>,
@@ -182,7 +181,7 @@ impl TestSession<'_> {
         if let Some(difference) = conclusion.difference() {
             return Err(nondeterminism(difference.clone()));
         }
-        let Conclusion { verdict, summary, unfinished, variation, .. } = conclusion;
+        let Conclusion { verdict, summary, unfinished, derived, .. } = conclusion;
         let counted = summary.failures.keys().filter_map(|&it| Some((summary.shown(it)?.seed, it)));
         let failures = counted.chain(unfinished.uncounted());
         Ok(match failures.filter(|(_, property)| !summary.is_lesson(property)).min() {
@@ -190,7 +189,7 @@ impl TestSession<'_> {
                 notes::print_warnings_of_failure(&summary);
                 let property = summary.renames().property(property);
                 let failure = FailingSeed { seed, property };
-                match variation {
+                match derived {
                     Some(variation) => TestResult::VariationViolated(Box::new(variation), failure),
                     None => TestResult::Violated(failure),
                 }

@@ -14,7 +14,7 @@ use crate::run::scenario::runnable::RunnableScenario;
 
 impl RunnableScenario {
     /// Begins a run, and lets `work` drive it. It has no deadlines or expected replies, and nothing of it appears in a trace.
-    pub(super) fn hidden_session<T>(
+    pub(crate) fn hidden_session<T>(
         &self,
         mut plan: RunPlan,
         work: impl FnOnce(&mut dyn Continuation, &Machines) -> T,

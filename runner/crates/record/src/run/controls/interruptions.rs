@@ -8,10 +8,10 @@ use sim_core::engine::Continuation;
 use sim_core::report::{ReasonKind, Warning};
 use sim_core::{Duration, NodeId, ProcessStatus, Time};
 use sim_probe::machine::Stage;
-use sim_probe::programs::{Interruption, Program, Role, State, Suspicion};
+use sim_probe::programs::{Interruption, Program, Role, State};
 
+use super::FinishedRun;
 use super::hidden::{self, just_before};
-use super::{FinishedRun, suspects};
 use crate::run::ending::cluster::{ClusterState, Sufficiency, stopped_clock};
 use crate::run::ending::prober::Stopped;
 use crate::run::ending::problem::Problem;
@@ -20,6 +20,7 @@ use crate::run::ending::{Ending, EndingRemark, EndingReport, EndingRule};
 use crate::run::findings::{Doubt, DoubtKind, ProblemKind};
 use crate::run::programs::completion::{Awaited, is_endless};
 use crate::run::programs::{Machines, reports};
+use crate::run::report::RunReport;
 use crate::run::scenario::runnable::RunnableScenario;
 
 /// Each control run can take as long as its run, so a greater number deserves a warning.
@@ -29,26 +30,54 @@ const MANY_CONTROL_RUNS: usize = 20;
 /// events, or until its next line.
 const WORKLOAD_EVENTS: u64 = 256;
 
-/// Describes the first control run that does not pass. `ending` is that of the original run.
+/// Describes the first control run that does not pass, and notes it in `report`. `ending` is that of the original run.
 pub(super) fn examine(
     run: &FinishedRun<'_>,
     rule: &EndingRule,
     ending: &EndingReport,
-    warnings: &mut Vec<Warning>,
+    report: &mut RunReport,
 ) -> Option<Doubt> {
-    let FinishedRun { scenario, simulation, machines: original, .. } = *run;
-    let chosen = suspects::choose(simulation, original, rule, scenario.outline().swarm.is_some());
+    let FinishedRun { scenario, machines: original, .. } = *run;
+    let chosen = choose(scenario, original, rule);
     if chosen.len() > MANY_CONTROL_RUNS {
         let text = format!(
             "a run needed more than {MANY_CONTROL_RUNS} control runs, which is slow; prefer more seeds to longer runs, or see \
              `config.control_runs`"
         );
-        warnings.push(Warning::new("control runs", text));
+        report.warnings.push(Warning::new("control runs", text));
     }
     let was_available = !ending.remarks.contains(&EndingRemark::UnavailableUnderFault);
     chosen.iter().find_map(|interruptions| {
-        ControlRun { scenario, rule, original, was_available, interruptions }.execute()
+        let control = ControlRun { scenario, rule, original, was_available, interruptions };
+        let doubt = control.execute()?;
+        report.failed_control_run = Some(just_before(control.time()));
+        Some(doubt)
     })
+}
+
+/// Returns the interruptions for each control run, in order. Those of one instant share a run.
+///
+/// Examining all of them takes time that is quadratic in the length of the run. Unless a node needs that, consecutive seeds
+/// take turns. The calm runs of a swarm make even that unnecessary, because a workload shows what their faults have broken.
+fn choose(
+    scenario: &RunnableScenario,
+    machines: &Machines,
+    rule: &EndingRule,
+) -> Vec<Vec<Interruption>> {
+    let programs = scenario.scenario.kind().programs();
+    let has_workload =
+        programs.has_client || programs.has_scheduled_tests || programs.has_awaited_test;
+    let takes_turns = !has_workload || scenario.scenario.run_kinds().calm.is_none();
+    let mut all = machines.interruptions();
+    // An ignored node may hang, but must not fail.
+    all.retain(|it| it.needs_control_run || takes_turns && !rule.ignored.contains(&it.node));
+    let instants = Vec::from_iter(all.chunk_by(|first, second| first.time == second.time));
+    let turn = rule.seed.checked_rem(instants.len() as u64);
+    let chosen = (0..).zip(instants).map(|(index, instant)| {
+        let is_chosen = |it: &&Interruption| it.needs_control_run || turn == Some(index);
+        Vec::from_iter(instant.iter().filter(is_chosen).copied())
+    });
+    chosen.filter(|it| !it.is_empty()).collect()
 }
 
 /// A run without the interruptions of one instant.
@@ -94,10 +123,8 @@ impl ControlRun<'_> {
         ending.machines.order(|orders| orders.stage = Stage::Ending);
         // However late a program has started, it gets as long as in a run without faults.
         let limit = self.rule.end.since(Time::ZERO).saturating_add(ending.prober.patience());
-        if self.interruptions.iter().any(|it| it.suspicion == Suspicion::UnreportedFailure) {
-            // A program that makes no progress at all is reported below, after a longer wait.
-            ending.await_uptime()?;
-        }
+        // A program that makes no progress at all is reported below, after a longer wait.
+        ending.await_uptime()?;
         let awaited = self.awaited(ending);
         self.send_requests(ending, limit)?;
         ending.run_final_check()?;
@@ -229,11 +256,10 @@ fn is_test(node: NodeId, machines: &Machines) -> bool {
 
 /// Whether the program may still report a failure, `events` after the time of its interruption.
 fn may_still_report(interruption: &Interruption, machines: &Machines, events: u64) -> bool {
-    interruption.suspicion == Suspicion::UnreportedFailure
-        && machines.program(interruption.node).is_none_or(|it| match it.role {
-            // The control run waits for its last line anyway.
-            Role::LogsDone => false,
-            Role::Workload if events >= WORKLOAD_EVENTS => false,
-            _ => it.state.is_running(),
-        })
+    machines.program(interruption.node).is_none_or(|it| match it.role {
+        // The control run waits for its last line anyway.
+        Role::LogsDone => false,
+        Role::Workload if events >= WORKLOAD_EVENTS => false,
+        _ => it.state.is_running(),
+    })
 }

@@ -1,7 +1,8 @@
 //! Finds a server that has begun to reject requests which its peers still serve.
 //!
 //! A rejection alone shows nothing, because a replica rejects writes, and so does a former primary. But if two nodes have served
-//! a kind of request at the same time, and no fault can have promoted either, that kind does not depend on a role.
+//! a kind of request at the same time, and no fault can have promoted either, that kind does not depend on a role. Nor does
+//! one that every node has served in the measured start-up of a swarm, which also covers a seed whose own start-up is slower.
 
 use std::collections::BTreeMap;
 
@@ -14,6 +15,7 @@ use crate::run::ending::prober::{Probe, Route, Stopped};
 use crate::run::ending::survey::is_required;
 use crate::run::ending::{Ending, EndingRule};
 use crate::run::findings::DoubtKind;
+use crate::run::scenario::runnable::RunnableScenario;
 
 /// A node is examined if one of this many of its latest requests of a kind has failed. As many earlier ones are then repeated,
 /// because the failures may depend on the key.
@@ -22,6 +24,8 @@ const WINDOW: usize = 12;
 /// How one node has handled one kind of request.
 #[derive(Default)]
 struct Service {
+    /// Whether every node has served this kind in the measured start-up.
+    is_in_baseline: bool,
     /// The indexes of its first consecutive successes.
     first_successes: Vec<usize>,
     /// Whether it returned an error before them.
@@ -31,9 +35,10 @@ struct Service {
 }
 
 impl Service {
-    fn overlaps(&self, other: &Self) -> bool {
-        let (own, other) = (&self.first_successes, &other.first_successes);
-        own.first().max(other.first()) < own.last().min(other.last())
+    fn is_peer_of(&self, other: &Self) -> bool {
+        let (own, others) = (&self.first_successes, &other.first_successes);
+        self.is_in_baseline && other.is_in_baseline
+            || own.first().max(others.first()) < own.last().min(others.last())
     }
 }
 
@@ -41,8 +46,10 @@ impl Service {
 fn services(
     run: &dyn Continuation,
     rule: &EndingRule,
-    is_swarm: bool,
+    scenario: &RunnableScenario,
 ) -> Vec<BTreeMap<NodeId, Service>> {
+    let (is_swarm, baseline) =
+        (scenario.outline().swarm.is_some(), &scenario.scenario.ending.baseline);
     let (world, first_fault) = (run.world(), first_fault(run).unwrap_or(Time::MAX));
     let mut kinds = BTreeMap::<_, BTreeMap<NodeId, Service>>::new();
     for (index, request) in (0..run.operation_count()).map(|it| (it, run.operation(it))) {
@@ -51,12 +58,21 @@ fn services(
         let Some(ended) = request.ended.filter(|_| is_of_workload) else { continue };
         let node = home_node(request.id.client, world.nodes);
         let service = kinds.entry(request.kind).or_default().entry(node).or_default();
+        service.is_in_baseline = request.kind.is_some_and(|kind| baseline.contains(&(node, kind)));
         // Among the many seeds of a swarm, some promote a replica before it has had a request to reject.
-        let may_be_promoted = ended.time >= first_fault && (is_swarm || service.has_early_error);
+        let may_be_promoted = !service.is_in_baseline
+            && ended.time >= first_fault
+            && (is_swarm || service.has_early_error);
+        if request.is_success() && service.is_in_baseline && service.first_successes.is_empty() {
+            // Its failures so far belong to the start-up.
+            service.since_failure = None;
+        }
         match (request.is_success(), &mut service.since_failure) {
             (true, Some(count)) => *count += 1,
             (true, None) if !may_be_promoted => service.first_successes.push(index),
-            (false, count) if !service.first_successes.is_empty() => *count = Some(0),
+            (false, count) if service.is_in_baseline || !service.first_successes.is_empty() => {
+                *count = Some(0);
+            }
             (false, _) => service.has_early_error |= request.error.is_some(),
             (true, None) => {}
         }
@@ -74,19 +90,21 @@ impl Ending<'_> {
             return Ok(());
         }
         let serving = self.serving(cluster.core);
-        for mut services in
-            services(self.prober.run, self.rule, self.scenario.outline().swarm.is_some())
-        {
+        for mut services in services(self.prober.run, self.rule, self.scenario) {
             services.retain(|node, _| serving.contains(node));
             for (node, service) in &services {
                 let peers =
-                    services.iter().filter(|(peer, it)| *peer != node && it.overlaps(service));
+                    services.iter().filter(|(peer, it)| *peer != node && it.is_peer_of(service));
                 let peers = Vec::from_iter(peers.map(|(peer, _)| *peer));
+                // A node that has had no success of its own is given those of a peer.
+                let mut successes =
+                    [node].into_iter().chain(&peers).map(|it| &services[it].first_successes);
                 let has_failed = service.since_failure.is_some_and(|count| count < WINDOW);
                 if has_failed
                     && !peers.is_empty()
                     && self.findings.doubts.is_empty()
-                    && let Some(text) = self.find_rejection(*node, service, &peers)?
+                    && let Some(earlier) = successes.find(|it| !it.is_empty())
+                    && let Some(text) = self.find_rejection(*node, earlier, &peers)?
                 {
                     self.findings.doubt(DoubtKind::Failure, text);
                 }
@@ -95,17 +113,17 @@ impl Ending<'_> {
         Ok(())
     }
 
-    /// Describes a request that `node` has served before, and that now only one of its `peers` serves.
+    /// Describes a request that `node` has served before, and that now only one of its `peers` serves. `earlier` are the
+    /// operations to repeat.
     fn find_rejection(
         &mut self,
         node: NodeId,
-        service: &Service,
+        earlier: &[usize],
         peers: &[NodeId],
     ) -> Result<Option<String>, Stopped> {
         let repeat = |index: usize, node: NodeId| {
             Probe::fixed(ProbeRequest::Repeat(index)).with_route(Route::PinnedSuccess(node))
         };
-        let earlier = &service.first_successes;
         let probes = Vec::from_iter(earlier.iter().take(WINDOW).map(|it| repeat(*it, node)));
         let Some(miss) = self.prober.send_all(&probes)?.pop() else { return Ok(None) };
         for &peer in peers {

@@ -11,6 +11,7 @@ use sim_histories::{Model, Specification};
 use crate::run::controls::kernel::KernelControl;
 use crate::run::scenario::prepared::PreparedScenario;
 use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::scenario::startup;
 use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, ScenarioSource};
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
@@ -284,6 +285,11 @@ impl RegisteredProtocol {
         let scenario = sim_scenario::compile(parsed, &self.facts, &mut *terms)?;
         let mut runnable = RunnableScenario::new(scenario, terms, self.facts.clone());
         runnable.seeds_hash_maps = self.seeds_hash_maps;
+        if runnable.scenario.needs_startup()
+            && let Some(measured) = startup::measure(&runnable)
+        {
+            runnable.scenario.allow_for_startup(measured);
+        }
         if self.facts.runs_programs
             && let Some(source) = parsed.source_if_kernel_is_earlier()
         {

@@ -1,11 +1,9 @@
 //! Watches a run without faults, to find out when its system is serving and when each node is busy.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
-use sim_core::engine::Simulator;
 use sim_core::events::{Effect, Event, Input, Message, Observer};
 use sim_core::process::host::PACKET_KINDS;
 use sim_core::{Duration, MachineId, NodeId, ProcessStatus, Time};
@@ -13,6 +11,7 @@ use sim_probe::server::ServerState;
 use sim_scenario::each::{NodePresence, ObservedNode, Rehearsal};
 
 use super::runnable::RunnableScenario;
+use super::startup;
 use crate::run::process::panics;
 use crate::run::programs::Machines;
 
@@ -46,17 +45,7 @@ pub(super) fn rehearse(runs: &RunnableScenario, seed: u64, period: Range<Time>) 
         },
     };
     let nodes = (0..).zip(&watcher.borrow().nodes).map(observed).collect();
-    Rehearsal { serving: serving(&*run), nodes }
-}
-
-fn serving(run: &dyn Simulator) -> Time {
-    let mut first_successes = BTreeMap::new();
-    run.operations(&mut |operation| {
-        if let Some(ended) = operation.ended.filter(|_| operation.is_success()) {
-            first_successes.entry((operation.node, operation.kind)).or_insert(ended.time);
-        }
-    });
-    first_successes.into_values().max().unwrap_or(Time::ZERO)
+    Rehearsal { serving: startup::serving(&*run).unwrap_or(Time::ZERO), nodes }
 }
 
 /// Finds the first input of each node while a request is in progress, and what that node sends next.

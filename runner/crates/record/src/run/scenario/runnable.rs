@@ -268,6 +268,7 @@ impl RunnableScenario {
             required_actions: self.scenario.required_actions.iter().copied().collect(),
             may_end_early: !world.until.is_empty(),
             samples_liveness: self.scenario.samples_liveness(),
+            run_kinds: self.scenario.run_kinds(),
             tests_administration: self.scenario.tests_administration(),
             is_schedule_optional: self.scenario.is_schedule_optional,
             evidence: self.evidence_rule(),

@@ -70,6 +70,7 @@ impl<'a> Statistics<'a> {
             warnings: Vec::new(),
             taken: Vec::new(),
             offenders: Vec::new(),
+            failed_control_run: None,
             ending: EndingReport::default(),
             culprit: None,
             signature: None,

@@ -75,6 +75,9 @@ pub struct ShardSummary {
     older_runs: u64,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     undecided_kinds: BTreeMap<InternedName, VerdictReasonKind>,
+    /// A seed, and a time in nanoseconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    failed_control_run: Option<(u64, u64)>,
 }
 
 /// The results of one run that a shard file stores individually, because they must be accumulated in seed order.
@@ -205,6 +208,9 @@ impl ShardSummary {
             met_faults: summary.met_faults.clone(),
             service: summary.service.clone(),
             older_runs: summary.older_runs,
+            failed_control_run: summary
+                .failed_control_run
+                .map(|(seed, end)| (seed, end.as_nanos())),
             undecided_kinds: summary
                 .undecided_kinds
                 .iter()
@@ -286,6 +292,8 @@ impl ShardSummary {
         summary.endings.merge(self.endings);
         summary.add_met_faults(&self.met_faults);
         summary.older_runs += self.older_runs;
+        let control_run = self.failed_control_run.map(|(seed, end)| (seed, Time::from_nanos(end)));
+        summary.failed_control_run = summary.failed_control_run.or(control_run);
         for (InternedName(property), (count, lowest)) in self.undecided {
             // Shards of earlier releases have only the text of a reason.
             let kind = self.undecided_kinds.get(&InternedName(property)).copied();

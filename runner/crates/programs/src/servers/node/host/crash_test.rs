@@ -142,14 +142,6 @@ impl Host {
         }
     }
 
-    /// Whether the workload, a recovery from a crash or the check is in progress.
-    pub(super) fn is_crash_test_running(&mut self) -> bool {
-        match self.crash_test {
-            CrashTestPhase::Waiting => self.notes(|notes| notes.printed.is_some()),
-            phase => phase.job().is_some(),
-        }
-    }
-
     pub(super) fn awaits_done_line_of_workload(&self) -> bool {
         self.crash_test.workload().is_some()
             && self.plan.crash_test.as_ref().is_some_and(|test| test.done.is_some())

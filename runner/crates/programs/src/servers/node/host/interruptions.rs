@@ -1,9 +1,8 @@
-//! Tells the run when a crash, a kill or an action ends the programs, and whether that may hide a failure.
+//! Tells the run when a crash, a kill or an action ends the programs.
 
 use sim_core::NodeId;
 use sim_os::Rule;
 use sim_os::net::Packet;
-use sim_probe::programs::Suspicion;
 
 use super::Host;
 use crate::servers::config::ControlRuns;
@@ -24,31 +23,19 @@ impl Host {
         }
         let jobs = [self.phase.job(), self.actions.stopping_server(), self.crash_test.job()];
         let has_programs = jobs.iter().any(Option::is_some) || !self.plan.tests.is_empty();
-        let suspicion = if has_programs && self.suspects_every_interruption() {
-            Suspicion::UnreportedFailure
-        } else if self.looks_hung() {
-            Suspicion::Hang
-        } else {
-            Suspicion::None
-        };
-        self.link.report().interrupt(self.plan.node(), suspicion);
-    }
-
-    fn looks_hung(&self) -> bool {
-        // Computing takes no time, so a working server rarely leaves a connection waiting, unless it is syncing.
-        self.pending_syncs == 0 && self.guest.has_neglected_connection()
-            || self.guest.find_lock_cycle().is_some()
+        let needs_control_run = has_programs && self.examines_every_interruption();
+        self.link.report().interrupt(self.plan.node(), needs_control_run);
     }
 
     /// A program may give up after an error of its disk, so the first error can hide a failure just as a crash can.
     pub(super) fn note_first_disk_error(&self) {
-        if self.suspects_every_interruption() && !self.is_installing {
-            self.link.report().interrupt(self.plan.node(), Suspicion::UnreportedFailure);
+        if self.examines_every_interruption() && !self.is_installing {
+            self.link.report().interrupt(self.plan.node(), true);
         }
     }
 
     /// A program that tests itself may only report a failure later. Clients and test commands look at the system from outside.
-    pub(super) fn suspects_every_interruption(&self) -> bool {
+    pub(super) fn examines_every_interruption(&self) -> bool {
         let (plan, cluster) = (&self.plan, &self.plan.cluster);
         let by_default = (cluster.checks_logs || !cluster.is_project)
             && !(cluster.has_client || cluster.has_test_commands)

@@ -3,7 +3,7 @@
 use sim_linux::{JobExit, JobId, Termination};
 use sim_os::Rule;
 use sim_probe::machine::{Idleness, Stage};
-use sim_probe::programs::{LONGEST_SLEEP, Program, Role, State};
+use sim_probe::programs::{LONGEST_SLEEP, Role, State};
 
 use super::{CrashTestPhase, Host};
 
@@ -141,7 +141,10 @@ impl Host {
         if role == Role::LogsProgress {
             program.log = self.server_log.to_string();
         }
-        self.record_silence(program, has_progressed);
+        let is_new = !std::mem::replace(&mut self.progress.is_published, true);
+        if is_new || self.progress.was_paused {
+            program.started = self.now - self.head_start;
+        }
     }
 
     fn counts_progress(&self, role: Role, state: &State) -> bool {
@@ -150,35 +153,8 @@ impl Host {
             // A workload cannot have the key `progress`, so its further output counts instead.
             (Role::LogsDone, State::Lingering) => has_pattern || self.plan.crash_test.is_some(),
             // A control run must reach the `done` line of a program that may only report its failures then.
-            (Role::LogsDone, _) => has_pattern && !self.suspects_every_interruption(),
+            (Role::LogsDone, _) => has_pattern && !self.examines_every_interruption(),
             _ => true,
-        }
-    }
-
-    fn record_silence(&mut self, program: &mut Program, has_progressed: bool) {
-        let is_crash_test = self.plan.crash_test.is_some();
-        let is_running =
-            if is_crash_test { self.is_crash_test_running() } else { self.phase.job().is_some() };
-        let (silences, now) = (&mut program.silences, self.now);
-        let is_new = !std::mem::replace(&mut self.progress.is_published, true);
-        if is_new {
-            silences.discard();
-        }
-        if is_new || self.progress.was_paused {
-            program.started = now - self.head_start;
-        }
-        if has_progressed {
-            silences.end(now);
-        }
-        match program.state {
-            State::Unfinished | State::Lingering if is_running => {
-                let wakes = if self.pending_syncs > 0 { Some(now) } else { self.guest.deadline() };
-                // Without progress to compare with, even the shortest silence may be the start of a hang.
-                let has_usual_pause = program.role != Role::LogsDone || program.last_progress > 0;
-                silences.extend(now, wakes.filter(|_| has_usual_pause));
-            }
-            // How long one start takes to finish says nothing about another, which may find other files.
-            _ => silences.discard(),
         }
     }
 

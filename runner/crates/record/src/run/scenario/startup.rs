@@ -1,0 +1,100 @@
+//! Measures when a system that has no faults is serving its clients.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim_core::chance::DelayDistribution;
+use sim_core::engine::Simulator;
+use sim_core::{Duration, NodeId, Time};
+use sim_scenario::MeasuredStartup;
+
+use super::runnable::RunnableScenario;
+use crate::run::process::{panics, watch};
+
+/// The same seed serves every sweep, so that a run does not depend on the other seeds of its sweep.
+const SEED: u64 = 0;
+
+/// How long the first success may take. The installation of a cluster has a similar limit.
+const LONGEST_WAIT: Duration = Duration::from_secs(60);
+
+/// How often the requests are examined.
+const INTERVAL: Duration = Duration::from_millis(100);
+
+/// Runs a swarm without its faults, on the slowest disk that it can draw. Returns `None` if no request succeeds.
+///
+/// The start-up is over when each node with a client has served each kind of request. A replica may never accept a write, so the others
+/// only get the limit of the ending to follow the first.
+pub(super) fn measure(runs: &RunnableScenario) -> Option<MeasuredStartup> {
+    let _seed_guard = panics::enter_seed(SEED);
+    let patience = runs.scenario.ending.limit.expect("a compiled scenario has a limit");
+    let mut plan = runs.plan(SEED);
+    let world = &mut plan.world;
+    if let Some((_, slowest)) = runs.outline().swarm.as_ref().and_then(|swarm| swarm.fsync) {
+        world.disk.fsync = DelayDistribution::Fixed(slowest);
+    }
+    world.end = world.clients.from.saturating_add(LONGEST_WAIT).saturating_add(patience);
+    world.clients.until = world.end;
+    world.faults.clear();
+    world.traps.clear();
+    world.until.clear();
+    let kinds = world.clients.mix.iter().filter(|weight| **weight > 0).count();
+    let expected = kinds * world.clients.count.min(world.nodes) as usize;
+    plan.faults = None;
+    plan.script.clear();
+    plan.expectations.clear();
+    runs.hidden_session(plan, |run, _| {
+        let mut examined = Time::ZERO;
+        while watch::step(run).0 {
+            if run.now() < examined + INTERVAL {
+                continue;
+            }
+            examined = run.now();
+            watch::report_progress(run);
+            let times = first_successes(run);
+            let end = match (times.values().min(), times.values().max()) {
+                (_, Some(last)) if times.len() >= expected => *last + MeasuredStartup::WARM_UP,
+                (Some(first), _) => first.saturating_add(patience),
+                (None, _) => Time::MAX,
+            };
+            if examined >= end {
+                break;
+            }
+        }
+        let serving = serving(run)?;
+        Some(MeasuredStartup::new(serving, quick_latency(run), baseline(run)))
+    })
+}
+
+/// Returns the time by which each node had served each kind of request that it has served at all.
+pub(super) fn serving(run: &dyn Simulator) -> Option<Time> {
+    first_successes(run).into_values().max()
+}
+
+fn first_successes(run: &dyn Simulator) -> BTreeMap<(Option<NodeId>, Option<usize>), Time> {
+    let mut times = BTreeMap::new();
+    run.operations(&mut |operation| {
+        if let Some(ended) = operation.ended.filter(|_| operation.is_success()) {
+            times.entry((operation.node, operation.kind)).or_insert(ended.time);
+        }
+    });
+    times
+}
+
+fn baseline(run: &dyn Simulator) -> BTreeSet<(NodeId, usize)> {
+    let (served, mut nodes) = (first_successes(run), BTreeSet::new());
+    run.operations(&mut |operation| nodes.extend(operation.node));
+    let is_common = |kind| nodes.iter().all(|node| served.contains_key(&(Some(*node), Some(kind))));
+    let pairs = served.keys().filter_map(|(node, kind)| node.zip(*kind));
+    pairs.filter(|(_, kind)| is_common(*kind)).collect()
+}
+
+/// Returns the lower quartile of the successes' latencies. Those that wait for the slowest disk would make a busy run with a
+/// faster one too long.
+fn quick_latency(run: &dyn Simulator) -> Duration {
+    let mut latencies = Vec::new();
+    run.operations(&mut |operation| {
+        let ended = operation.ended.filter(|_| operation.is_success());
+        latencies.extend(ended.map(|it| it.time.since(operation.invoked.time)));
+    });
+    latencies.sort_unstable();
+    latencies[latencies.len() / 4]
+}

@@ -1,0 +1,171 @@
+//! Tests the calm runs, busy runs and measured start-up of Linux programs, and how their failures are saved.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use sim_yaml::Node;
+
+use super::sandbox::Sandbox;
+
+/// Rejects requests for `ELECTION` seconds after its first start, and forever after a restart if `REJOINS` is `no`.
+const CLIENT: &str = r#"#!/bin/bash
+[ -e served ] && is_restarted=yes
+while read -r request; do
+    [[ $request =~ \"src\":\"([a-z0-9]+) ]] && from=${BASH_REMATCH[1]}
+    [[ $request =~ \"type\":\"([a-z]+) ]] && kind=${BASH_REMATCH[1]}
+    [[ $request =~ \"msg_id\":([0-9]+) ]] && id=${BASH_REMATCH[1]}
+    reply='"type":"'$kind'_ok"'
+    if [ "$kind" = ping ]; then
+        [ -e served ] || { : >served; sync; }
+        [ -z "$FIFO" ] || echo >"$FIFO"
+        if [ "$is_restarted$REJOINS" = yesno ] || [[ -z $is_restarted && $SECONDS -lt $ELECTION ]]; then
+            reply='"type":"error","code":14'
+        fi
+    fi
+    echo '{"dest":"'$from'","body":{'$reply',"in_reply_to":'$id'}}'
+done
+"#;
+
+const SWARM: &str = "
+protocol: linux
+nodes: [n0, n1]
+config:
+  client: client.sh
+  operations: [ping]
+  env: { ELECTION: 0, REJOINS: yes }
+  pauses: false
+clients: { mix: { ping: 1 } }
+swarm: all
+expect: { always: [stays_up], eventually: ~ }
+";
+
+/// The server hangs after its fourth request, and the kill cures that.
+const HIDDEN_HANG: &str = "
+protocol: linux
+nodes: [n0]
+config:
+  command: >-
+    sh -c 'mkfifo /tmp/requests; echo up; n=0; while :; do read -r line </tmp/requests;
+    if [ $((n += 1)) = 4 ] && mkdir once; then sync; echo busy; sleep $HANG; fi; done'
+  ready: up
+  client: client.sh
+  env: { FIFO: /tmp/requests, HANG: 9d }
+  operations: [ping]
+  points: { busy: busy }
+clients: { count: 1, think: 500ms, timeout: 1s, mix: { ping: 1 } }
+faults: [{ kill: n0, when: { reached: busy, after: 100ms }, lasting: 1s }]
+run: { for: 5s, seeds: 1..3 }
+expect: { always: [stays_up] }
+";
+
+fn with_scenario(text: &str) -> Sandbox {
+    let sandbox = Sandbox::new();
+    sandbox.write("a.yaml", text);
+    sandbox.write("client.sh", CLIENT);
+    sandbox.shell("chmod +x client.sh").assert_code(0);
+    sandbox
+}
+
+/// Returns the scenario that lists what a seed draws.
+fn drawn(sandbox: &Sandbox, seed: u64, setting: &str) -> Node {
+    let flags =
+        ["replay", "a.yaml", "--as-scenario", "--seed", &seed.to_string(), "--set", setting];
+    sim_yaml::read(&sandbox.sim(&flags).out).unwrap()
+}
+
+fn faults(scenario: &Node) -> &[Node] {
+    scenario.get("faults").map_or(&[], Node::items)
+}
+
+fn seconds(node: &Node, key: &str) -> f64 {
+    let time: sim_core::Duration = node.get(key).unwrap().text().unwrap().parse().unwrap();
+    time.as_nanos() as f64 / 1e9
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn odd_seeds_are_calm_and_faults_wait_for_the_election_under_ptrace() {
+    let sandbox = &with_scenario(SWARM);
+    let mut counts = Vec::new();
+    for seed in 0..8 {
+        let scenario = drawn(sandbox, seed, "config.env.ELECTION=6");
+        for fault in faults(&scenario) {
+            let start =
+                fault.get("when").map_or_else(|| seconds(fault, "at"), |it| seconds(it, "from"));
+            assert!(start > 6.0, "seed {seed} has a fault at {start} s");
+        }
+        counts.push(faults(&scenario).len());
+    }
+    assert!(counts.iter().skip(1).step_by(2).all(|count| *count <= 2), "{counts:?}");
+    assert!(counts.iter().step_by(2).all(|count| *count > 2), "{counts:?}");
+    assert!(faults(&drawn(sandbox, 1, "swarm.version=2")).len() > 2);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_busy_run_has_many_requests_and_can_be_written_as_a_scenario_under_ptrace() {
+    let sandbox = &with_scenario(SWARM);
+    let summary_of = |scenario: &str, seeds: &str| {
+        sandbox.sim(&["run", scenario, "--seeds", seeds]).assert_code(0);
+        sandbox.json(&format!("results/{}/summary.json", &scenario[..1]))
+    };
+    let (calm, busy) = (summary_of("a.yaml", "1..2"), summary_of("a.yaml", "3..4"));
+    assert!(calm["remarks"].to_string().contains("many requests; the next is seed 3"), "{calm}");
+    let written = sandbox.sim(&["replay", "a.yaml", "--seed", "3", "--as-scenario"]).out;
+    assert!(written.contains("count: 9"), "{written}");
+    sandbox.write("b.yaml", &written);
+    assert_eq!(summary_of("b.yaml", "3..4")["fingerprint"], busy["fingerprint"]);
+    let requests = |summary: &serde_json::Value| summary["facts"]["succeeded"].as_u64().unwrap();
+    assert!(requests(&busy) > 400 && requests(&calm) < 200, "{busy} {calm}");
+
+    let pinned = drawn(sandbox, 3, "clients.think=100ms");
+    assert_eq!(pinned.get("clients").unwrap().get("think").unwrap().text(), Some("100ms"));
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_slow_election_does_not_hide_a_node_that_never_rejoins_under_ptrace() {
+    let sandbox = &with_scenario(SWARM);
+    let run = ["run", "a.yaml", "--seeds", "1..3", "--set", "config.env.ELECTION=6", "--set"];
+    let restarts = "swarm.faults.crash.target=[any]";
+    let sweep = |rejoins| sandbox.sim(&[&run[..], &[restarts, "--set", rejoins]].concat());
+    sweep("config.env.REJOINS=yes").assert_code(0);
+    let output = sweep("config.env.REJOINS=no");
+    assert!(matches!(output.code, Some(1 | 3)), "{}", output.out);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_violation_of_a_control_run_is_saved_and_replays_under_ptrace() {
+    let sandbox = &with_scenario(HIDDEN_HANG);
+    sandbox.sim(&["run", "a.yaml", "--set", "config.env.HANG=1"]).assert_code(0);
+    let report = sandbox.sim(&["run", "a.yaml"]).assert_code(1).words();
+    assert!(report.contains("this is a control run: seed 1 without its faults"), "{report}");
+    let replay = sandbox.sim(&["replay", "results/a/failures/still_works-1.json"]).assert_code(1);
+    assert!(replay.out.contains("VIOLATED: still_works"), "{}", replay.out);
+
+    for shard in ["1/2", "2/2"] {
+        sandbox.sim(&["run", "a.yaml", "--shard", shard, "--out", "shards"]);
+    }
+    sandbox.sim(&["merge", "shards"]).assert_code(1);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_failure_is_saved_before_its_sweep_ends_under_ptrace() {
+    let sandbox = &with_scenario(HIDDEN_HANG);
+    let file = "results/a/failures/still_works-1.json";
+    let run = "\"$SIM\" run a.yaml --set faults=~ --jobs 1 --seeds";
+    let killed = format!(
+        "{run} 100000 2>log & until grep -q json log; do sleep 0.1; done; kill -KILL $!; cat log"
+    );
+    let announced = sandbox.shell(&killed).out;
+    assert!(
+        announced.contains(&format!("seed 1 has violated still_works\n  {file}")),
+        "{announced}"
+    );
+    sandbox.sim(&["replay", file]).assert_code(1);
+
+    sandbox.shell(&format!("rm -r results; {run} 2; {run} 2")).assert_code(1);
+    assert!(sandbox.read(file).contains("\"is_complete\": true"));
+    sandbox.shell("test ! -e results/a/earlier-failures").assert_code(0);
+}
