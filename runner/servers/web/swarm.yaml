@@ -12,6 +12,7 @@ config:
 clients: { count: 2, timeout: 4s, mix: { buy: 100% } }
 swarm:
   extends: all
+  startup: 1s
   disk: { torn_write: ~ }
 run: { chaos: 5s, calm: 6s, seeds: 0..20 }
 expect: { always: [assertions, stays_up], eventually: { reply: 4s }, sometimes: [retried] }
