@@ -4,14 +4,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use crate::item::Item;
-use crate::source::{Position, read_text};
-use crate::{Diagnostic, Project, Service};
+use crate::source::{Decoding, Position, read_text};
+use crate::{Diagnostic, Project};
 
 #[derive(Default)]
 pub(crate) struct Context {
     pub(crate) variables: BTreeMap<String, String>,
     /// The files that `extends` has named, so that each is parsed once.
     pub(crate) documents: BTreeMap<PathBuf, Item>,
+    /// The absolute path of the project's folder, and the path by which the project was named.
+    pub(crate) folder: (PathBuf, PathBuf),
+    /// The problems after which reading could continue.
+    pub(crate) refusals: Vec<Diagnostic>,
+    refused_variables: BTreeSet<String>,
     used_variables: BTreeSet<String>,
     files: Vec<PathBuf>,
     /// The first warning of each kind, and the number of occurrences.
@@ -32,6 +37,25 @@ impl Context {
         Ok(self.variables.get(name).cloned())
     }
 
+    /// Records why the project cannot run. Reading continues, so that the user learns all reasons at once.
+    pub(crate) fn refuse(&mut self, refusal: Diagnostic) {
+        if self.refusals.len() < MAX_REFUSALS && !self.refusals.contains(&refusal) {
+            self.refusals.push(refusal);
+        }
+    }
+
+    /// Like [`refuse`](Self::refuse), but only once for each variable.
+    pub(crate) fn refuse_variable(&mut self, name: &str, refusal: Diagnostic) {
+        if self.refused_variables.insert(name.into()) {
+            self.refuse(refusal);
+        }
+    }
+
+    /// Returns the value, or else records the error as a refusal.
+    pub(crate) fn or_refuse<T>(&mut self, result: Result<T, Diagnostic>) -> Option<T> {
+        result.map_err(|refusal| self.refuse(refusal)).ok()
+    }
+
     /// Counts text towards a limit, because variables that refer to each other can grow exponentially.
     pub(crate) fn charge(&mut self, bytes: usize, at: &Position) -> Result<(), Diagnostic> {
         self.expanded_bytes += bytes;
@@ -45,8 +69,13 @@ impl Context {
     }
 
     /// Reads the file that is named at `at`, and returns its start.
-    pub(crate) fn open(&mut self, path: &Path, at: &Position) -> Result<Position, Diagnostic> {
-        let text = read_text(path).map_err(|error| {
+    pub(crate) fn open(
+        &mut self,
+        path: &Path,
+        at: &Position,
+        decoding: Decoding,
+    ) -> Result<Position, Diagnostic> {
+        let text = read_text(path, decoding).map_err(|error| {
             at.diagnostic(
                 format!("cannot read `{}`: {error}", path.display()),
                 "check that the path names the right text file",
@@ -61,10 +90,16 @@ impl Context {
 
     /// Returns the path on the host that `path` names.
     pub(crate) fn host_path(&mut self, path: &str, at: &Position) -> Result<PathBuf, Diagnostic> {
+        // A saved failure lists the files that it has read, and must replay in another checkout.
+        if let Ok(rest) = Path::new(path).strip_prefix(&self.folder.0) {
+            return Ok(self.folder.1.components().chain(rest.components()).collect());
+        }
         let Some(rest) = path.strip_prefix('~') else { return Ok(at.resolve(path)) };
-        let home = self.variable("HOME", at)?.ok_or_else(|| {
-            at.diagnostic("`~` needs the variable `HOME`, which is not set", SET_VARIABLE)
-        })?;
+        let home = self.variable("HOME", at)?.unwrap_or_else(|| {
+            let what = "`~` needs the variable `HOME`, which is not set";
+            self.refuse_variable("HOME", at.diagnostic(what, SET_VARIABLE));
+            "~".into()
+        });
         Ok(at.resolve(&format!("{home}/{rest}")))
     }
 
@@ -78,7 +113,8 @@ impl Context {
         }
     }
 
-    pub(crate) fn into_project(self, services: Vec<Service>) -> Project {
+    /// Adds what has accumulated to a project.
+    pub(crate) fn complete(self, project: Project) -> Project {
         let mut warnings = Vec::new();
         for (mut warning, count) in self.warnings {
             if count > 1 {
@@ -86,10 +122,11 @@ impl Context {
             }
             warnings.push(warning);
         }
-        Project { services, warnings, used_variables: self.used_variables, files: self.files }
+        Project { warnings, used_variables: self.used_variables, files: self.files, ..project }
     }
 }
 
 pub(crate) const SET_VARIABLE: &str =
     "set it in the scenario's `config.vars`, or in `.env` beside the compose file";
+const MAX_REFUSALS: usize = 50;
 const MAX_EXPANDED_BYTES: usize = 16 << 20;

@@ -1,19 +1,24 @@
-//! A service's keys, together with those that it inherits through `extends`.
+//! A service's keys, together with those that it inherits through `extends` and those of override files.
 
 use crate::context::Context;
 use crate::item::{Item, parse_yaml};
-use crate::source::{Position, real_path};
+use crate::source::{Decoding, Position, real_path};
 use crate::{Diagnostic, keys};
 
 pub(crate) struct Definition {
     pub(crate) name: String,
     pub(crate) at: Position,
-    /// The most distant base comes first, and the service itself last.
+    /// The most distant base comes first, and the entry of the last override file last.
     pub(crate) layers: Vec<Item>,
 }
 
 impl Definition {
-    pub(crate) fn new(cx: &mut Context, root: &Item, service: &Item) -> Result<Self, Diagnostic> {
+    /// Combines the entries that all compose files have for a service. `service` is any one of them.
+    pub(crate) fn new(
+        cx: &mut Context,
+        documents: &[Item],
+        service: &Item,
+    ) -> Result<Self, Diagnostic> {
         let name = service.key.to_string();
         if name.is_empty() || !name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c))
         {
@@ -22,26 +27,11 @@ impl Definition {
                 "use only letters, digits, `.`, `_` and `-`",
             ));
         }
-        keys::SERVICE.check_spelling(service)?;
-        let mut layers = vec![service.clone()];
-        let mut document = root.clone();
-        while let Some(extends) = layers[0].get("extends") {
-            if layers.len() > MAX_LAYERS {
-                let what = format!("`extends` has a cycle or more than {MAX_LAYERS} levels");
-                return Err(extends
-                    .at
-                    .diagnostic(what, "move the common keys into one base service"));
+        let mut layers = Vec::new();
+        for root in documents {
+            if let Some(entry) = root.get("services").and_then(|it| it.entry(&name)) {
+                layers.extend(with_bases(cx, root, entry)?);
             }
-            let mut base = extends;
-            if extends.is_map() {
-                keys::EXTENDS.check(cx, extends)?;
-                base = extends.require("service")?;
-            }
-            if let Some(file) = extends.get("file") {
-                document = load(cx, file)?;
-            }
-            let base = document.declaration("services", base.text()?, &base.at)?;
-            layers.insert(0, base.clone());
         }
         Ok(Self { name, at: service.at.clone(), layers })
     }
@@ -87,13 +77,37 @@ impl Definition {
     }
 }
 
+/// Returns the services that an entry extends, followed by that entry.
+fn with_bases(cx: &mut Context, root: &Item, service: &Item) -> Result<Vec<Item>, Diagnostic> {
+    keys::SERVICE.check_spelling(service)?;
+    let mut layers = vec![service.clone()];
+    let mut document = root.clone();
+    while let Some(extends) = layers[0].get("extends") {
+        if layers.len() > MAX_LAYERS {
+            let what = format!("`extends` has a cycle or more than {MAX_LAYERS} levels");
+            return Err(extends.at.diagnostic(what, "move the common keys into one base service"));
+        }
+        let mut base = extends;
+        if extends.is_map() {
+            keys::EXTENDS.check(cx, extends)?;
+            base = extends.require("service")?;
+        }
+        if let Some(file) = extends.get("file") {
+            document = load(cx, file)?;
+        }
+        let base = document.declaration("services", base.text()?, &base.at)?;
+        layers.insert(0, base.clone());
+    }
+    Ok(layers)
+}
+
 fn load(cx: &mut Context, file: &Item) -> Result<Item, Diagnostic> {
     let path = cx.host_path(file.text()?, &file.at)?;
     let real = real_path(&path);
     if let Some(document) = cx.documents.get(&real) {
         return Ok(document.clone());
     }
-    let start = cx.open(&path, &file.at)?;
+    let start = cx.open(&path, &file.at, Decoding::Strict)?;
     let document = Item::new(cx, "".into(), &parse_yaml(&start)?, start)?;
     cx.documents.insert(real, document.clone());
     Ok(document)

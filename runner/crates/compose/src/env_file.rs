@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::Diagnostic;
 use crate::context::Context;
 use crate::interpolation::interpolate;
-use crate::source::Position;
+use crate::source::{INVALID, Position};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Format {
@@ -53,6 +53,10 @@ pub(crate) fn parse(
             })?;
             (interpolate(cx, &template, &at, &[explicit, values])?, after)
         };
+        if value.contains(INVALID) {
+            let what = format!("the value of `{name}` is not UTF-8");
+            return Err(at.diagnostic(what, "save the file in that encoding"));
+        }
         values.insert(name.into(), value);
         rest = after;
     }

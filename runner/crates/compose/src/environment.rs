@@ -6,6 +6,7 @@ use crate::context::Context;
 use crate::definition::Definition;
 use crate::env_file::{self, Format};
 use crate::item::Item;
+use crate::source::Decoding;
 use crate::{Diagnostic, keys};
 
 pub(crate) fn read(
@@ -36,8 +37,10 @@ pub(crate) fn read(
             Some(_) => return Err(item.expected("`format: raw`, or no format")),
         };
         if item.get("required").map_or(Ok(true), Item::boolean)? || path.exists() {
-            let file = cx.open(&path, &item.at)?;
-            env_file::parse(cx, &file, format, &explicit, &mut values)?;
+            let file = cx.open(&path, &item.at, Decoding::MarkInvalid);
+            if let Some(file) = cx.or_refuse(file) {
+                env_file::parse(cx, &file, format, &explicit, &mut values)?;
+            }
         }
     }
     // A name without a value also overrides the files.

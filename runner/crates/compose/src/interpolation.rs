@@ -79,7 +79,8 @@ impl Expansion<'_> {
                 let separator = if reason.is_empty() { "" } else { ": " };
                 let what =
                     format!("the required variable `{name}` has no value{separator}{reason}");
-                Err(self.at.diagnostic(what, SET_VARIABLE))
+                self.cx.refuse_variable(name, self.at.diagnostic(what, SET_VARIABLE));
+                Ok(String::new())
             }
             _ => Err(self.invalid()),
         }

@@ -85,6 +85,18 @@ impl Item {
         Ok(Self { key, at, content })
     }
 
+    /// Adds the entries of a later file. Maps are merged, and any other value but null replaces the earlier one.
+    pub(crate) fn merged(&self, later: &Self) -> Self {
+        let (Content::Map(earlier), Content::Map(entries)) = (&self.content, &later.content) else {
+            return if later.is_null() { self } else { later }.clone();
+        };
+        let merge =
+            |it: &Self| later.entry(&it.key).map_or_else(|| it.clone(), |new| it.merged(new));
+        let added = entries.iter().filter(|it| self.entry(&it.key).is_none()).cloned();
+        let content = Content::Map(earlier.iter().map(merge).chain(added).collect());
+        Self { content, ..self.clone() }
+    }
+
     pub(crate) fn is_null(&self) -> bool {
         matches!(self.content, Content::Null)
     }

@@ -42,7 +42,6 @@ impl Keys {
 
 fn consequence(key: &str) -> (&'static str, &'static str) {
     match key {
-        "ports" => ("are not published", "connect from another service, to the container's port"),
         "build" => ("is not run", "build the image first, with `docker compose build`"),
         "pre_start" | "post_start" | "pre_stop" => {
             ("is not run", "move its commands into the entrypoint or a one-off service")
@@ -63,16 +62,16 @@ pub(crate) const SERVICE: Keys = Keys {
     prefix: "",
     read: "command configs container_name depends_on deploy device_cgroup_rules devices \
            entrypoint env_file environment expose extends extra_hosts gpus healthcheck hostname \
-           image init links networks privileged profiles provider read_only restart scale \
-           secrets tmpfs use_api_socket user volumes volumes_from working_dir",
+           image init links networks ports privileged profiles provider read_only restart scale \
+           secrets stop_signal tmpfs use_api_socket user volumes volumes_from working_dir",
     ignored: "annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent \
               cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares \
               cpus cpuset credential_spec develop dns dns_opt dns_search domainname \
               external_links group_add ipc isolation label_file labels logging mac_address \
               mem_limit mem_reservation mem_swappiness memswap_limit models network_mode \
-              oom_kill_disable oom_score_adj pid pids_limit platform ports post_start pre_start \
+              oom_kill_disable oom_score_adj pid pids_limit platform post_start pre_start \
               pre_stop pull_policy pull_refresh_after runtime security_opt shm_size stdin_open \
-              stop_grace_period stop_signal storage_opt sysctls tty ulimits userns_mode uts",
+              stop_grace_period storage_opt sysctls tty ulimits userns_mode uts",
 };
 pub(crate) const EXTENDS: Keys = Keys { prefix: "extends.", read: "file service", ignored: "" };
 pub(crate) const ENV_FILE: Keys =
@@ -121,7 +120,7 @@ pub(crate) const MOUNT_OPTIONS: [(&str, Keys); 3] = [
             ignored: "create_host_path propagation recursive selinux",
         },
     ),
-    ("volume", Keys { prefix: "volumes.volume.", read: "subpath", ignored: "labels nocopy" }),
+    ("volume", Keys { prefix: "volumes.volume.", read: "nocopy subpath", ignored: "labels" }),
     ("tmpfs", Keys { prefix: "volumes.tmpfs.", read: "", ignored: "mode size" }),
 ];
 pub(crate) const CONFIG: Keys = Keys {

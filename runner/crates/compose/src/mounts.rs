@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use crate::context::{Context, SET_VARIABLE};
 use crate::definition::Definition;
 use crate::item::Item;
-use crate::sharing::{Claim, Storage};
 use crate::source::real_path;
-use crate::{Diagnostic, keys, refusals};
+use crate::volumes::{Claim, Storage};
+use crate::{Diagnostic, VolumePart, keys, refusals};
 
 /// A file or folder that is mounted in a container.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -19,6 +19,8 @@ pub struct Mount {
     pub source: MountSource,
     /// Whether the service is forbidden to write it.
     pub is_read_only: bool,
+    /// The storage that it shows, if it is a volume or a bind mount.
+    pub part: Option<VolumePart>,
 }
 
 /// The contents of a mount.
@@ -42,7 +44,8 @@ pub(crate) fn read(
     let mut reader = Reader { cx, root, service: &definition.name };
     let mut claims = Vec::new();
     for item in definition.items("volumes")? {
-        claims.extend(if item.is_map() { reader.long(item)? } else { Some(reader.short(item)?) });
+        let claim = if item.is_map() { reader.long(item) } else { reader.short(item).map(Some) };
+        claims.extend(reader.cx.or_refuse(claim).flatten());
     }
     for item in definition.items("tmpfs")? {
         let text = item.text()?;
@@ -51,7 +54,8 @@ pub(crate) fn read(
     }
     for (section, folder) in [("configs", ""), ("secrets", "/run/secrets")] {
         for item in definition.items(section)? {
-            claims.push(reader.config_or_secret(item, folder)?);
+            let claim = reader.config_or_secret(item, folder);
+            claims.extend(reader.cx.or_refuse(claim));
         }
     }
     Ok(claims)
@@ -121,6 +125,7 @@ impl Reader<'_> {
         for option in options.split(',').filter(|option| !option.is_empty()) {
             match option.split('=').next().unwrap_or_default() {
                 "ro" | "rw" => is_read_only = option == "ro",
+                "nocopy" => {}
                 name => self.cx.warn(
                     &item.at,
                     format!("the mount option `{name}` is ignored"),
@@ -158,9 +163,15 @@ impl Reader<'_> {
         if Path::new(source) == Path::new("/dev/null") {
             return Ok(MountSource::Text(String::new()));
         }
-        refusals::check_bind(Path::new(source), &item.at)?;
-        refusals::check_bind(&real_path(&path), &item.at)?;
-        Ok(MountSource::Bind(path))
+        let checked = refusals::check_bind(Path::new(source), &item.at)
+            .and_then(|()| refusals::check_bind(&real_path(&path), &item.at));
+        Ok(match checked {
+            Ok(()) => MountSource::Bind(path),
+            Err(refusal) => {
+                self.cx.refuse(refusal);
+                MountSource::Memory
+            }
+        })
     }
 
     fn config_or_secret(&mut self, item: &Item, folder: &str) -> Result<Claim, Diagnostic> {
@@ -220,7 +231,7 @@ fn claim(
         MountSource::Volume | MountSource::Text(_) | MountSource::Memory => None,
     };
     Ok(Claim {
-        mount: Mount { target: normalised, source, is_read_only },
+        mount: Mount { target: normalised, source, is_read_only, part: None },
         storage,
         item: item.clone(),
     })

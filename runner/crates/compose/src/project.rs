@@ -9,15 +9,21 @@ use crate::context::Context;
 use crate::definition::Definition;
 use crate::env_file::{self, Format};
 use crate::item::{Item, parse_yaml};
-use crate::source::{Position, real_path};
-use crate::{Diagnostic, Service, dependencies, keys, network, refusals, sharing};
+use crate::source::{Decoding, Position, real_path};
+use crate::{Diagnostic, Service, Volume, dependencies, keys, network, refusals, volumes};
 
 /// The services of a compose file.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Project {
+    /// The name with which Compose begins those of its containers and of the images that it builds.
+    pub name: String,
     /// The services that the selected profiles enable, in the order of the file.
     pub services: Vec<Service>,
+    /// The indices of the services. Each follows those that it depends on.
+    pub start_order: Vec<usize>,
+    /// The storage behind the services' volumes and bind mounts.
+    pub volumes: Vec<Volume>,
     /// One warning for each kind of key that is not simulated, and for each variable that is not set.
     pub warnings: Vec<Diagnostic>,
     /// The variables that were looked up, whether or not they were set.
@@ -26,8 +32,18 @@ pub struct Project {
     pub files: Vec<PathBuf>,
 }
 
+/// All that can be said about a project, whether or not it can be simulated.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Inspection {
+    /// The project, unless a problem has kept it from being read. It only describes the files correctly if there is no refusal.
+    pub project: Option<Project>,
+    /// Why the project is invalid or cannot be simulated.
+    pub refusals: Vec<Diagnostic>,
+}
+
 impl Project {
-    /// Reads a compose file.
+    /// Reads a compose file, and the [override file](Self::usual_override) that Compose would add to it.
     ///
     /// Variables come from `variables`, then from `.env` beside the file, never from the process's environment.
     /// `COMPOSE_PROFILES` among them selects profiles.
@@ -36,38 +52,89 @@ impl Project {
     ///
     /// Returns the first reason why the project is invalid or cannot be simulated.
     pub fn read(file: &Path, variables: &BTreeMap<String, String>) -> Result<Self, Diagnostic> {
-        let mut context = Context::default();
-        let cx = &mut context;
-        cx.variables.clone_from(variables);
-        let start = cx.open(file, &Position::start(file, ""))?;
-        let node = parse_yaml(&start)?;
-        read_dot_env(cx, &start)?;
-        let name = project_name(cx, &node, &start)?;
-        cx.variables.insert(PROJECT_NAME.into(), name.clone());
-        let root = Item::new(cx, "".into(), &node, start)?;
-        refusals::check_project(file, &root)?;
-        check_sections(cx, &root)?;
-
-        let definitions = enabled_services(cx, &root)?;
-        let mut services = Vec::new();
-        for definition in &definitions {
-            services.push(Service::read(cx, &root, &name, definition)?);
+        let Inspection { project, refusals } =
+            Self::inspect(file, Self::usual_override(file).as_slice(), variables);
+        match refusals.into_iter().next() {
+            Some(refusal) => Err(refusal),
+            None => Ok(project.expect("only a refusal keeps a project from being read")),
         }
-        network::check_duplicates(&definitions, &services)?;
-        let order = dependencies::resolve(cx, &root, &definitions, &mut services)?;
-        sharing::assign_mounts(cx, &root, &definitions, &order, &mut services)?;
-        Ok(context.into_project(services))
     }
+
+    /// Returns the file that Compose merges into one with a default name, such as `compose.override.yaml`, if that exists.
+    #[must_use]
+    pub fn usual_override(file: &Path) -> Option<PathBuf> {
+        DEFAULT_NAMES.iter().find(|name| file.ends_with(name))?;
+        let names = DEFAULT_NAMES.map(|name| name.replace('.', ".override."));
+        names.iter().map(|name| file.with_file_name(name)).find(|path| path.is_file())
+    }
+
+    /// Reads a compose file and its override files as `docker compose -f FILE -f OVERRIDE` does, and lists every refusal.
+    #[must_use]
+    pub fn inspect(
+        file: &Path,
+        overrides: &[PathBuf],
+        variables: &BTreeMap<String, String>,
+    ) -> Inspection {
+        let mut cx = Context::default();
+        cx.variables.clone_from(variables);
+        let project = read_project(&mut cx, file, overrides);
+        let project = cx.or_refuse(project).flatten();
+        let refusals = std::mem::take(&mut cx.refusals);
+        Inspection { project: project.map(|it| cx.complete(it)), refusals }
+    }
+}
+
+/// Returns `None` if a required variable is missing, because its empty value would cause further errors.
+fn read_project(
+    cx: &mut Context,
+    file: &Path,
+    overrides: &[PathBuf],
+) -> Result<Option<Project>, Diagnostic> {
+    let start = cx.open(file, &Position::start(file, ""), Decoding::Strict)?;
+    let mut files = vec![(parse_yaml(&start)?, start.clone())];
+    for file in overrides {
+        let position =
+            cx.open(file, &Position::start(file, ""), Decoding::Strict)?.relative_to(&start);
+        files.push((parse_yaml(&position)?, position));
+    }
+    cx.folder = (real_path(&start.resolve(".")), start.resolve("."));
+    let folder = cx.folder.0.display().to_string();
+    cx.variables.entry("PWD".into()).or_insert(folder);
+    read_dot_env(cx, &start)?;
+    let name = project_name(cx, &files)?;
+    cx.variables.insert(PROJECT_NAME.into(), name.clone());
+    let documents = files.into_iter().map(|(node, at)| Item::new(cx, "".into(), &node, at));
+    let documents = documents.collect::<Result<Vec<_>, _>>()?;
+    if !cx.refusals.is_empty() {
+        return Ok(None);
+    }
+    for document in &documents {
+        refusals::check_document(cx, document)?;
+        check_sections(cx, document)?;
+    }
+    let root = documents[1..].iter().fold(documents[0].clone(), |root, it| root.merged(it));
+
+    let definitions = enabled_services(cx, &root, &documents)?;
+    let mut services = Vec::new();
+    for definition in &definitions {
+        let service = Service::read(cx, &root, &name, definition);
+        let placeholder = || Service { name: definition.name.clone(), ..Service::default() };
+        services.push(cx.or_refuse(service).unwrap_or_else(placeholder));
+    }
+    network::check_duplicates(&definitions, &services)?;
+    let start_order = dependencies::resolve(cx, &root, &definitions, &mut services)?;
+    let volumes = volumes::assign_mounts(cx, &root, &definitions, &start_order, &mut services)?;
+    Ok(Some(Project { name, services, start_order, volumes, ..Project::default() }))
 }
 
 fn read_dot_env(cx: &mut Context, start: &Position) -> Result<(), Diagnostic> {
     let path = start.resolve(".env");
     if path.exists() && !path.is_dir() {
-        let file = cx.open(&path, start)?;
+        let file = cx.open(&path, start, Decoding::MarkInvalid)?;
         let mut values = BTreeMap::new();
         env_file::parse(cx, &file, Format::Interpolated, &BTreeMap::new(), &mut values)?;
         if values.contains_key("COMPOSE_FILE") {
-            cx.warn(&file, "`COMPOSE_FILE` is ignored", refusals::FLATTEN);
+            cx.warn(&file, "`COMPOSE_FILE` is ignored", "list its files under `config.compose`");
         }
         values.append(&mut cx.variables);
         cx.variables = values;
@@ -75,16 +142,16 @@ fn read_dot_env(cx: &mut Context, start: &Position) -> Result<(), Diagnostic> {
     Ok(())
 }
 
-fn project_name(cx: &mut Context, root: &Node, start: &Position) -> Result<String, Diagnostic> {
-    let mut name = cx.variable(PROJECT_NAME, start)?.unwrap_or_default();
+fn project_name(cx: &mut Context, files: &[(Node, Position)]) -> Result<String, Diagnostic> {
+    let mut name = cx.variable(PROJECT_NAME, &files[0].1)?.unwrap_or_default();
     if name.is_empty()
-        && let Some(node) = root.get("name")
+        && let Some((node, start)) =
+            files.iter().rev().find_map(|(root, at)| Some((root.get("name")?, at)))
     {
         name = Item::new(cx, "name".into(), node, start.at(node.span.start))?.text()?.into();
     }
     if name.is_empty() {
-        let folder = real_path(&start.resolve("."));
-        name = folder.file_name().unwrap_or_default().to_string_lossy().into();
+        name = cx.folder.0.file_name().unwrap_or_default().to_string_lossy().into();
     }
     name.retain(|c| c.is_ascii_alphanumeric() || "_-".contains(c));
     Ok(name.trim_start_matches(['_', '-']).to_ascii_lowercase())
@@ -110,11 +177,15 @@ fn check_sections(cx: &mut Context, root: &Item) -> Result<(), Diagnostic> {
     Ok(())
 }
 
-fn enabled_services(cx: &mut Context, root: &Item) -> Result<Vec<Definition>, Diagnostic> {
+fn enabled_services(
+    cx: &mut Context,
+    root: &Item,
+    documents: &[Item],
+) -> Result<Vec<Definition>, Diagnostic> {
     let profiles = cx.variable("COMPOSE_PROFILES", &root.at)?.unwrap_or_default();
     let mut definitions = Vec::new();
     for service in root.get("services").map_or(Ok(&[][..]), Item::entries)? {
-        let definition = Definition::new(cx, root, service)?;
+        let definition = Definition::new(cx, documents, service)?;
         if definition.is_enabled(&profiles)? {
             definitions.push(definition);
         }
@@ -127,3 +198,5 @@ fn enabled_services(cx: &mut Context, root: &Item) -> Result<Vec<Definition>, Di
 }
 
 const PROJECT_NAME: &str = "COMPOSE_PROJECT_NAME";
+const DEFAULT_NAMES: [&str; 4] =
+    ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];

@@ -3,73 +3,62 @@
 use std::path::Path;
 
 use crate::Diagnostic;
+use crate::context::Context;
 use crate::definition::Definition;
 use crate::item::Item;
 use crate::source::Position;
 
-pub(crate) fn check_project(file: &Path, root: &Item) -> Result<(), Diagnostic> {
+pub(crate) fn check_document(cx: &mut Context, root: &Item) -> Result<(), Diagnostic> {
     if let Some(include) = root.get("include")
         && !include.items()?.is_empty()
     {
-        return Err(include.at.diagnostic("`include` is not supported", FLATTEN));
-    }
-    if DEFAULT_NAMES.iter().any(|name| file.ends_with(name)) {
-        for name in DEFAULT_NAMES.map(|name| name.replace('.', ".override.")) {
-            if file.with_file_name(&name).is_file() {
-                let what =
-                    format!("Compose would merge `{name}` into this file, but it is not read");
-                return Err(root.at.diagnostic(what, FLATTEN));
-            }
-        }
+        cx.refuse(include.at.diagnostic("`include` is not supported", FLATTEN));
     }
     Ok(())
 }
 
-pub(crate) fn check_service(definition: &Definition) -> Result<(), Diagnostic> {
+pub(crate) fn check_service(cx: &mut Context, definition: &Definition) -> Result<(), Diagnostic> {
     for path in ["scale", "deploy.replicas"] {
         if let Some(item) = definition.get(path)
             && item.number()? != 1
         {
             let fix =
                 "write one service for each replica, or use `profiles` to leave a service out";
-            return Err(item.at.diagnostic(format!("`{path}` must be 1"), fix));
+            cx.refuse(item.at.diagnostic(format!("`{path}` must be 1"), fix));
         }
     }
     if let Some(item) = definition.get("provider") {
-        return Err(unsupported(&item.at, "a service from a `provider`"));
+        cx.refuse(unsupported(&item.at, "a service from a `provider`"));
     }
     for key in ["privileged", "use_api_socket"] {
         if let Some(item) = definition.get(key)
             && item.boolean()?
         {
-            return Err(unsupported(&item.at, &format!("`{key}`")));
+            cx.refuse(unsupported(&item.at, &format!("`{key}`")));
         }
     }
     for path in ["devices", "device_cgroup_rules", "gpus", "deploy.resources.reservations.devices"]
     {
         if let Some(item) = definition.items(path)?.first() {
-            return Err(unsupported(&item.at, &format!("`{path}`")));
+            cx.refuse(unsupported(&item.at, &format!("`{path}`")));
         }
     }
     for key in ["network_mode", "pid", "ipc"] {
         let Some(item) = definition.get(key) else { continue };
         let mode = item.text()?;
         if mode == "host" || mode.starts_with("service:") || mode.starts_with("container:") {
-            return Err(unsupported(
-                &item.at,
-                &format!("sharing a namespace with `{key}: {mode}`"),
-            ));
+            cx.refuse(unsupported(&item.at, &format!("sharing a namespace with `{key}: {mode}`")));
         }
     }
     for item in definition.items("volumes_from")? {
         if item.text()?.starts_with("container:") {
-            return Err(unsupported(&item.at, "sharing the volumes of an outside container"));
+            cx.refuse(unsupported(&item.at, "sharing the volumes of an outside container"));
         }
     }
     for item in definition.items("cap_add")? {
         let name = item.text()?.to_ascii_uppercase();
         if !IGNORED_CAPABILITIES.split(' ').any(|known| known == name.trim_start_matches("CAP_")) {
-            return Err(unsupported(&item.at, &format!("the capability `{name}`")));
+            cx.refuse(unsupported(&item.at, &format!("the capability `{name}`")));
         }
     }
     Ok(())
@@ -98,8 +87,6 @@ fn unsupported(at: &Position, feature: &str) -> Diagnostic {
 
 pub(crate) const FLATTEN: &str =
     "write a single file with `docker compose config > merged.yaml`, and use that";
-const DEFAULT_NAMES: [&str; 4] =
-    ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
 const ENGINE_SOCKETS: [&str; 5] =
     ["docker.sock", "docker.sock.raw", "docker_engine", "podman.sock", "containerd.sock"];
 /// Docker's default capabilities, and those that servers request for tuning or debugging.

@@ -8,7 +8,7 @@ use crate::definition::Definition;
 use crate::item::Item;
 use crate::{
     Condition, Diagnostic, HealthCheck, Mount, RestartPolicy, command, environment, keys, network,
-    refusals,
+    ports, refusals,
 };
 
 /// A container to run.
@@ -43,6 +43,12 @@ pub struct Service {
     pub is_read_only: bool,
     /// Whether it lists a port in `ports` or `expose`.
     pub has_ports: bool,
+    /// Its TCP port for each port of the host that it publishes.
+    pub published_ports: BTreeMap<u16, u16>,
+    /// Replaces the signal with which the image asks to be stopped.
+    pub stop_signal: Option<String>,
+    /// Whether Compose builds its image.
+    pub is_built: bool,
     /// Changes to the image's health check.
     pub health_check: Option<HealthCheck>,
     /// The services that it waits for. All of them are in the project, and there is no cycle.
@@ -63,9 +69,10 @@ impl Service {
     ) -> Result<Self, Diagnostic> {
         definition.layers.iter().try_for_each(|layer| keys::SERVICE.check(cx, layer))?;
         definition.all("deploy").try_for_each(|deploy| keys::DEPLOY.check(cx, deploy))?;
-        refusals::check_service(definition)?;
+        refusals::check_service(cx, definition)?;
         let name = definition.name.clone();
         let built = definition.get("build").map(|_| format!("{project}-{name}"));
+        let is_built = built.is_some();
         let image = definition.text("image")?.or(built).ok_or_else(|| {
             definition.at.diagnostic(format!("`{name}` has no image"), "set `image` or `build`")
         })?;
@@ -81,6 +88,9 @@ impl Service {
             has_init: definition.flag("init")?,
             is_read_only: definition.flag("read_only")?,
             has_ports: definition.items("ports")?.len() + definition.items("expose")?.len() > 0,
+            published_ports: ports::read(cx, definition)?,
+            stop_signal: definition.text("stop_signal")?,
+            is_built,
             health_check: HealthCheck::read(cx, definition)?,
             restart: RestartPolicy::read(cx, definition)?,
             ..Self::default()

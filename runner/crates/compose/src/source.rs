@@ -11,13 +11,20 @@ use crate::Diagnostic;
 #[derive(Clone)]
 pub(crate) struct Position {
     file: Rc<Path>,
+    /// The file beside which relative paths start.
+    base: Rc<Path>,
     text: Rc<str>,
     offset: usize,
 }
 
 impl Position {
     pub(crate) fn start(file: &Path, text: &str) -> Self {
-        Self { file: file.into(), text: text.into(), offset: 0 }
+        Self { file: file.into(), base: file.into(), text: text.into(), offset: 0 }
+    }
+
+    /// Makes relative paths start in the folder of another file.
+    pub(crate) fn relative_to(self, other: &Self) -> Self {
+        Self { base: other.base.clone(), ..self }
     }
 
     pub(crate) fn at(&self, offset: usize) -> Self {
@@ -30,7 +37,7 @@ impl Position {
 
     /// Joins `path` to the folder of this file.
     pub(crate) fn resolve(&self, path: &str) -> PathBuf {
-        let joined = self.file.parent().map_or_else(|| path.into(), |folder| folder.join(path));
+        let joined = self.base.parent().map_or_else(|| path.into(), |folder| folder.join(path));
         let path: PathBuf = joined.components().filter(|part| *part != Component::CurDir).collect();
         if path.as_os_str().is_empty() { ".".into() } else { path }
     }
@@ -44,8 +51,19 @@ impl Position {
     }
 }
 
+/// What to do about bytes that are not UTF-8.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Decoding {
+    Strict,
+    /// Replace them with [`INVALID`]. They do no harm in a comment.
+    MarkInvalid,
+}
+
+/// No file may contain this character itself.
+pub(crate) const INVALID: char = '\0';
+
 /// Reads UTF-8 or UTF-16, removes a byte order mark, and normalises line endings.
-pub(crate) fn read_text(path: &Path) -> io::Result<String> {
+pub(crate) fn read_text(path: &Path, decoding: Decoding) -> io::Result<String> {
     // Opening a named pipe could block forever.
     if !path.metadata()?.is_file() {
         return Err(io::Error::other("it is not a regular file"));
@@ -58,11 +76,11 @@ pub(crate) fn read_text(path: &Path) -> io::Result<String> {
     let text = match bytes[..] {
         [0xff, 0xfe, ..] | [_, 0, ..] => decode_utf16(&bytes, u16::from_le_bytes),
         [0xfe, 0xff, ..] | [0, ..] => decode_utf16(&bytes, u16::from_be_bytes),
+        _ if bytes.contains(&0) => None,
+        _ if decoding == Decoding::MarkInvalid => Some(mark_invalid(&bytes)),
         _ => String::from_utf8(bytes).ok(),
     };
-    let text = text
-        .filter(|text| !text.contains('\0'))
-        .ok_or_else(|| io::Error::other("it is not text in UTF-8 or UTF-16"))?;
+    let text = text.ok_or_else(|| io::Error::other("it is not text in UTF-8 or UTF-16"))?;
     Ok(text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n"))
 }
 
@@ -82,9 +100,19 @@ pub(crate) fn real_path(path: &Path) -> PathBuf {
     real
 }
 
+fn mark_invalid(bytes: &[u8]) -> String {
+    let mut text = String::new();
+    for chunk in bytes.utf8_chunks() {
+        text += chunk.valid();
+        text.extend(chunk.invalid().first().map(|_| INVALID));
+    }
+    text
+}
+
 fn decode_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<String> {
     let (pairs, []) = bytes.as_chunks() else { return None };
-    char::decode_utf16(pairs.iter().copied().map(unit)).collect::<Result<_, _>>().ok()
+    let characters = char::decode_utf16(pairs.iter().copied().map(unit));
+    characters.map(|it| it.ok().filter(|it| *it != INVALID)).collect()
 }
 
 const MAX_FILE_BYTES: usize = 1 << 20;

@@ -78,13 +78,14 @@ fn mounts_are_normalised_and_sorted() {
 
 #[test]
 fn warnings_have_a_position_and_a_count_in_each_encoding() {
-    let service = "{image: i, ports: [80], volumes: ['./file:/f']}";
-    let text = format!("\u{feff}services:\r\n  a: {service}\r\n  b: {service}\r\n");
+    let service = "{image: i, labels: [a], volumes: ['./a:/a', './a/b:/b']}";
+    let other = service.replace("./a", "./c");
+    let text = format!("\u{feff}services:\r\n  a: {service}\r\n  b: {other}\r\n");
     let utf16 = |bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect::<Vec<_>>();
     for bytes in [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes), text.clone().into_bytes()] {
-        let warnings = read(bytes, &[("file", "")]).unwrap().warnings;
-        assert!(warnings[0].what.ends_with(":2:17: `ports` are not published (2 times)"));
-        assert!(warnings[1].what.ends_with("each gets its own copy"));
+        let warnings = read(bytes, &[]).unwrap().warnings;
+        assert!(warnings[0].what.ends_with(":2:17: `labels` is ignored (2 times)"));
+        assert!(warnings[1].what.ends_with("gets separate copies (2 times)"));
     }
 }
 
@@ -101,8 +102,6 @@ fn refusals_name_the_problem() {
         ("user: !reset null", "docker compose config"),
         ("env_file: absent", "cannot read"),
         ("networks: {default: {ipv4_address: 10.0.0.2}}", "both have the address"),
-        ("volumes: ['v:/v']", "share the volume `v`, which `a` can write"),
-        ("volumes: ['./x/../shared/inner:/v']", "share the bind mount"),
         ("volumes: ['./docker.sock:/s:ro']", "socket"),
         ("cap_add: [cap_net_admin]", "capability"),
         ("pid: 'service:b'", "namespace"),
@@ -111,9 +110,80 @@ fn refusals_name_the_problem() {
         let error = read(project(keys), &[]).unwrap_err();
         assert!(error.what.contains(expected) || error.fix.contains(expected), "{error:?}");
     }
-    for result in [read("include: [a]", &[]), read(project(""), &[("compose.override.yml", "")])] {
-        assert!(result.unwrap_err().fix.contains("docker compose config"));
+    assert!(read("include: [a]", &[]).unwrap_err().fix.contains("docker compose config"));
+}
+
+#[test]
+fn all_refusals_are_listed() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("compose.yaml");
+    let inspect = |keys: &str| {
+        fs::write(&file, project(keys)).unwrap();
+        Project::inspect(&file, &[], &[].into())
+    };
+    let inspection = inspect("privileged: true, pid: host, env_file: no, volumes: ['/sys:/s']");
+    assert_eq!(inspection.refusals.len(), 4, "{:?}", inspection.refusals);
+    assert_eq!(inspection.project.unwrap().services[0].image, "i");
+    assert_eq!(inspect("user: '${A:?}${B:?}${A:?}', volumes: ['${A:?}:/a']").refusals.len(), 2);
+}
+
+#[test]
+fn storage_is_shared_if_another_service_can_write_it() {
+    for (mount, is_shared, path) in [
+        ("v:/v", true, ""),
+        ("v:/v:ro", false, ""),
+        ("./x/../shared/inner:/v", true, "/inner"),
+        ("${PWD}/shared/a/b:/v", true, "/a/b"),
+        ("./shared-not:/v", false, ""),
+    ] {
+        let project = read(project(&format!("volumes: ['{mount}']")), &[]).unwrap();
+        let part = project.services[0].mounts[0].part.clone().unwrap();
+        assert_eq!(
+            (project.volumes[part.index].is_shared, &*part.path),
+            (is_shared, path),
+            "{mount}"
+        );
+        assert_eq!(part.copies_image, mount.starts_with('v'));
     }
+    let part = service("volumes: ['v:/v:ro,nocopy']").mounts.remove(0).part.unwrap();
+    assert!(!part.copies_image);
+}
+
+#[test]
+fn published_ports_have_several_forms() {
+    let ports = "ports: [80, '81:1', '[::1]:82-83:2-3/tcp', '84-89:4', '85:5/udp', {published: 86, target: 6}]";
+    assert_eq!(
+        service(ports).published_ports,
+        [(81, 1), (82, 2), (83, 3), (84, 4), (86, 6)].into()
+    );
+}
+
+#[test]
+fn an_override_file_is_merged() {
+    let text = "
+services:
+  a: {user: b, environment: {B: 2}, volumes: ['w:/v']}
+  c: {image: j}
+volumes: {w: null}";
+    let base = project("user: a, environment: {A: 1}, volumes: ['v:/v']");
+    let project = read(base, &[("compose.override.yml", text)]).unwrap();
+    let [a, _, c] = &project.services[..] else { panic!("three services") };
+    assert_eq!((&*a.image, a.user.as_deref(), a.environment.len()), ("i", Some("b"), 2));
+    assert_eq!(project.volumes[a.mounts[0].part.as_ref().unwrap().index].name, "w");
+    assert_eq!(c.image, "j");
+}
+
+#[test]
+fn only_the_comments_of_an_env_file_may_have_another_encoding() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("compose.yaml");
+    fs::write(&file, "services: {a: {image: i, env_file: .env}}").unwrap();
+    let read = |bytes: &[u8]| {
+        fs::write(folder.path().join(".env"), bytes).unwrap();
+        Project::read(&file, &[].into())
+    };
+    assert_eq!(read(b"# caf\xe9\nA=1 # \xe9\n").unwrap().services[0].environment["A"], "1");
+    assert!(read(b"A=caf\xe9\n").unwrap_err().what.ends_with("the value of `A` is not UTF-8"));
 }
 
 #[test]

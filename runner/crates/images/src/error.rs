@@ -14,11 +14,14 @@ pub struct ImageError {
     pub what: String,
     /// What the user can do.
     pub fix: String,
+    /// Whether no image has the name that was looked up.
+    #[serde(default)]
+    pub is_missing: bool,
 }
 
 impl ImageError {
     pub(crate) fn new(what: impl Display, fix: impl Display) -> Self {
-        Self { what: what.to_string(), fix: fix.to_string() }
+        Self { what: what.to_string(), fix: fix.to_string(), is_missing: false }
     }
 
     pub(crate) fn damaged(what: impl Display) -> Self {

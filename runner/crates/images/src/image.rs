@@ -50,8 +50,9 @@ impl Image {
         if let Some(image) = opened.get(&request) {
             return Ok(Arc::clone(image));
         }
-        let image = Self::load(&request).map_err(|ImageError { what, fix }| {
-            ImageError::new(format!("cannot use the image `{reference}`: {what}"), fix)
+        let image = Self::load(&request).map_err(|error| ImageError {
+            what: format!("cannot use the image `{reference}`: {}", error.what),
+            ..error
         })?;
         Ok(Arc::clone(opened.entry(request).or_insert_with(|| Arc::new(image))))
     }
