@@ -146,7 +146,10 @@ pub(crate) fn refusal(tree: &Node) -> Option<ScenarioDiagnostic> {
     }
     let faults = tree.get("faults")?;
     let word = if let [only] = faults.items() { only } else { faults };
-    suggest::closest(word.text()?, [EACH])?;
+    let text = word.text()?;
+    if !["all", "every"].contains(&text) {
+        suggest::closest(text, [EACH])?;
+    }
     let what = "`faults` must be a list of faults, or the word `each`";
     Some(ScenarioDiagnostic::at(faults.span.clone(), what).help(write(EACH)))
 }

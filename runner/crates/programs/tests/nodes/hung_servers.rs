@@ -121,7 +121,8 @@ fn an_outage_of_another_node_does_not_excuse_a_hang() {
     for outage in ["pause: n1, until: 4s", "leave: n1"] {
         let faults =
             format!("faults=[{{ {outage}, at: 100ms }}, {{ kill: n0, at: 2500ms, until: 3s }}]");
-        let overrides = [CLIENTS, &[nodes, &faults]].concat();
+        // Each seed has a control run for one of the two faults.
+        let overrides = [CLIENTS, &[nodes, &faults, "run.seeds=0..2"]].concat();
         expect(PROGRAM, &server_that_once(4, "sleep 2"), &overrides, "passed", "");
         expect(
             PROGRAM,

@@ -6,6 +6,7 @@
 mod excuses;
 mod weighing;
 
+use sim_core::Time;
 use sim_core::check::builtin::STILL_WORKS;
 use sim_core::report::{Evidence, FailureKind, ReasonKind, Warning};
 
@@ -21,6 +22,8 @@ pub(crate) struct Findings {
     /// Proves that an acknowledged write is lost.
     pub(crate) loss: Option<Evidence>,
     pub(crate) doubts: Vec<Doubt>,
+    /// When the ending first stopped waiting for the nodes to be ready, and whether they then were.
+    pub(crate) readiness: Option<(Time, bool)>,
     /// Describes a line that may or may not be forbidden.
     pub(crate) ambiguous_line: Option<String>,
     /// Describes a call that bypassed the simulation, and so may have hidden a violation.

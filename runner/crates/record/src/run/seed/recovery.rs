@@ -5,6 +5,7 @@ use sim_core::engine::Simulator;
 
 use crate::measures::service::Recovery;
 use crate::run::programs::Machines;
+use crate::run::report::RunReport;
 
 /// With clients, the service resumes with the first success. Otherwise, it resumes when all servers are ready. Returns `None`
 /// if the run had no fault, or stopped before that was over.
@@ -22,6 +23,18 @@ pub(super) fn measure(run: &dyn Simulator, machines: &Machines) -> Option<Recove
         Some(time) => Recovery::After(time.max(calm).since(calm)),
         None => Recovery::NotWithin(run.now().since(calm)),
     })
+}
+
+/// Adds the time for which the ending has waited, if the servers were not ready before that. See
+/// [`Findings::readiness`](crate::run::findings::Findings::readiness).
+pub(super) fn continue_into_ending(report: &mut RunReport, readiness: Option<(Time, bool)>) {
+    if let (Some(Recovery::NotWithin(length)), Some((time, is_ready))) =
+        (report.service.recovery, readiness)
+    {
+        let length = length.saturating_add(time.max(report.ended).since(report.ended));
+        report.service.recovery =
+            Some(if is_ready { Recovery::After(length) } else { Recovery::NotWithin(length) });
+    }
 }
 
 fn all_ready(machines: &Machines) -> Option<Time> {

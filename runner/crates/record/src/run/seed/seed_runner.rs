@@ -268,6 +268,9 @@ impl<'a> SeedRunner<'a> {
 
         let (outcome, findings) = ending.unzip();
         let mut findings = findings.unwrap_or_default();
+        if runs.outline().world.clients.count == 0 {
+            recovery::continue_into_ending(&mut report, findings.readiness);
+        }
         if let Some((outcome, rule)) = outcome.as_ref().zip(rule) {
             outcome.record(runs, rule, &mut report, &mut findings);
         }

@@ -50,7 +50,7 @@ pub enum EvidenceGap {
     NoMessageDelivered {
         /// Whether any node sent one.
         was_sent: bool,
-        /// Whether the faults are random. Fixed faults may isolate the nodes on purpose.
+        /// Whether `sim` chooses the faults. Written faults may isolate the nodes on purpose.
         is_swarm: bool,
     },
 }

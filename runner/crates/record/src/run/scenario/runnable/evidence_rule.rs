@@ -60,10 +60,11 @@ impl RunnableScenario {
     pub(crate) fn message_rule(&self) -> MessageRule {
         let outline = self.outline();
         let is_exempt = self.is_exempt_from_evidence() || outline.world.nodes < 2;
-        match (is_exempt, &outline.swarm) {
+        // Only faults that the user has written can isolate the nodes on purpose.
+        match (is_exempt, outline.swarm.is_some() || self.row_start.is_some()) {
             (true, _) => MessageRule::Exempt,
-            (false, None) => MessageRule::Expected,
-            (false, Some(_)) => MessageRule::Required,
+            (false, false) => MessageRule::Expected,
+            (false, true) => MessageRule::Required,
         }
     }
 }
