@@ -17,6 +17,7 @@ mod exchange;
 mod field_changes;
 mod ranking;
 mod shapes;
+mod shared_words;
 mod symptoms;
 mod timers;
 
@@ -78,6 +79,8 @@ pub(super) struct EvidenceSelector<'a> {
     changes: FieldChanges<'a>,
     symptoms: Symptoms,
     candidates: Vec<Candidate>,
+    /// The steps of Linux programs that [share words](shared_words) with the violation.
+    related: Vec<EventId>,
     /// The steps after which a timer was never set again, each with a description of its input that says so.
     stopped_timers: BTreeMap<EventId, StepText>,
     /// The steps that sent the last messages to and from a lagging node.
@@ -92,6 +95,10 @@ impl<'a> EvidenceSelector<'a> {
         let EventKind::Violation { message, .. } = &run.event(violation).what else { return None };
         let mut selector = Self::new(recorded, Symptoms::of(run, violation, message, is_stuck));
         selector.candidates = selector.measure();
+        // The operations of clients lead to their steps more reliably.
+        if recorded.is_linux && !selector.symptoms.has_operations {
+            selector.related = shared_words::related_steps(run, message);
+        }
         selector.stopped_timers = timers::stopped_timers(run, &selector.symptoms);
         if selector.symptoms.lacks_progress && !selector.symptoms.has_operations {
             selector.views = exchange::last_exchange(run, message).unwrap_or_default();
@@ -116,6 +123,7 @@ impl<'a> EvidenceSelector<'a> {
             changes: FieldChanges::of(run),
             symptoms,
             candidates: Vec::new(),
+            related: Vec::new(),
             stopped_timers: BTreeMap::new(),
             views: BTreeMap::new(),
         }

@@ -38,6 +38,8 @@ pub(super) struct RecordedRun {
     pub(super) states: StateHistory,
     /// Whether the trace includes the states of processes. They are left out if recording them would take too long.
     pub(super) has_states: bool,
+    /// Whether the nodes are Linux machines.
+    pub(super) is_linux: bool,
 }
 
 impl RecordedRun {
@@ -47,12 +49,16 @@ impl RecordedRun {
         variation: &RunVariation,
         has_states: bool,
     ) -> Self {
-        if !has_states {
+        let (run, lines, states) = if has_states {
+            let (run, lines, states) = scenario.trace_with_states(seed, variation);
+            (run.with_current_names(scenario.renames()), lines, states)
+        } else {
             let (run, lines) = trace(scenario, seed, variation, false);
-            return Self { run, lines, states: StateHistory::default(), has_states };
-        }
-        let (run, lines, states) = scenario.trace_with_states(seed, variation);
-        Self { run: run.with_current_names(scenario.renames()), lines, states, has_states }
+            (run, lines, StateHistory::default())
+        };
+        let is_linux =
+            scenario.runs_natively() && run.kinds == sim_core::process::host::PACKET_KINDS;
+        Self { run, lines, states, has_states, is_linux }
     }
 
     /// Records the failing run. Recording node states can make this a hundred times slower, so they are only included

@@ -10,6 +10,7 @@ use sim_core::world::Endpoint;
 
 use super::data_flow::{DataFlow, POSSIBLE};
 use super::shapes::shapes_with;
+use super::shared_words::is_silent;
 use super::{EvidenceSelector, PassingRunCoverage, kind_of_input};
 use sim_record::trace::run_trace::{Effect, EventId, EventKind};
 
@@ -128,6 +129,7 @@ impl EvidenceSelector<'_> {
     fn is_informative(&self, step: EventId) -> bool {
         let event = self.run.event(step);
         match (event.place, &event.what) {
+            _ if self.recorded.is_linux && is_silent(self.run, step) => false,
             (Some(Endpoint::Client(_)), _) => self.handlers.runs_code_under_test(step),
             (_, EventKind::Start { found: None } | EventKind::Crash { .. }) => {
                 !event.effects.is_empty()
@@ -151,6 +153,7 @@ impl EvidenceSelector<'_> {
         let first = (first_difference.iter())
             .chain(self.symptoms.steps.iter().take(MAX_FIRST))
             .chain(failed_syncs.take(MAX_FIRST))
+            .chain(&self.related)
             .chain(self.stopped_timers.keys())
             .chain(self.candidates.iter().rev().filter(|it| it.is_final_change).map(|it| &it.step));
         let all = first
