@@ -103,7 +103,8 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
     #[cfg(feature = "programs")]
     let assets = assets
         .with_course(embedded::exercises, embedded::libraries)
-        .with_server_starters(embedded::servers);
+        .with_server_starters(embedded::servers)
+        .with_compose_review(sim_programs::review_compose_project);
     main_with(
         &catalogue.0.with_scenarios(
             scenario::BuiltInScenarios::new(sim_scenarios::FILES)

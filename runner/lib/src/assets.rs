@@ -1,12 +1,17 @@
 //! The files that `sim new` and `sim learn` write.
 
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 /// The path of a file within a generated crate, and its text.
 pub(crate) type File = (&'static str, &'static str);
 
 /// File contents, keyed by path. Paths use `/` on every platform.
 pub(crate) type Files = BTreeMap<String, String>;
+
+/// Takes the files of a compose project, and the paths by which a command is to name them. Returns the project's refusals, and the
+/// command that saves its images.
+pub(crate) type ComposeReview = fn(&[PathBuf], &[PathBuf]) -> (Vec<String>, Option<String>);
 
 /// The templates and exercises that are embedded in the executable for use by `sim new` and `sim learn`.
 ///
@@ -18,6 +23,7 @@ pub struct Assets {
     pub(crate) service_starter: Option<&'static [File]>,
     pub(crate) workload_starter: Option<&'static [File]>,
     pub(crate) server_starters: Option<fn() -> Files>,
+    pub(crate) compose_review: Option<ComposeReview>,
     pub(crate) origin: Option<BuildOrigin>,
     /// Two functions that return the files for `sim learn`. The first returns the exercises, and the second returns the
     /// support libraries for each programming language.
@@ -67,6 +73,13 @@ impl Assets {
     #[must_use]
     pub fn with_server_starters(self, files: fn() -> Files) -> Self {
         Self { server_starters: Some(files), ..self }
+    }
+
+    /// Sets the function with which `sim new --compose` reads a project.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_compose_review(self, review: ComposeReview) -> Self {
+        Self { compose_review: Some(review), ..self }
     }
 
     /// Sets the files for `sim learn`. `exercises` returns one folder per exercise, and `libraries` returns one folder

@@ -6,7 +6,7 @@ use super::sandbox::Sandbox;
 
 const BUILD_IMAGE: &str = r#"
 set -e; umask 022; mkdir -p images/tools && cd images/tools && mkdir bin etc etc/app && mkdir -m 1777 tmp
-for tool in sh cat chown id ls mkdir mv rm sleep stat sync touch; do
+for tool in sh cat chown date flock getent id ls mkdir mv rm sleep stat sync touch; do
     path=/bin/$tool; [ -e $path ] || path=/usr$path
     cp $path bin
     cp --parents $(ldd $path | grep -o '/[^ ]*') .
@@ -26,10 +26,10 @@ disk: { lose_unsynced: 100% }
 run: { for: 3s, seeds: 0..1, ending: { limit: 15s } }
 ";
 
-const CRASH: &str = "faults=[{ crash: db, at: 2s, until: 2100ms }]";
+pub(super) const CRASH: &str = "faults=[{ crash: db, at: 2s, until: 2100ms }]";
 
 /// Creates a project with the service `db`, which has these keys.
-fn project(keys: &str) -> Sandbox {
+pub(super) fn project(keys: &str) -> Sandbox {
     let sandbox = Sandbox::new();
     sandbox.shell(BUILD_IMAGE).assert_code(0);
     sandbox.write("a.yaml", SCENARIO);
@@ -48,7 +48,7 @@ fn script(name: &str, text: &str) -> String {
 }
 
 #[track_caller]
-fn expect(sandbox: &Sandbox, overrides: &[&str], code: i32, part: &str) {
+pub(super) fn expect(sandbox: &Sandbox, overrides: &[&str], code: i32, part: &str) {
     let flags = overrides.iter().flat_map(|it| ["--set", it]);
     let output =
         sandbox.sim(&Vec::from_iter(["run", "a.yaml"].into_iter().chain(flags))).assert_code(code);
@@ -296,6 +296,16 @@ fn a_service_that_hangs_after_an_assertion_does_not_pass_under_ptrace() {
             part,
         );
     }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_table_measures_a_recovery_that_outlasts_its_run_under_ptrace() {
+    let sandbox = &project(
+        "command: [sh, -c, 'rm -f /tmp/up; mkdir /once || sleep 14; sync; touch /tmp/up; exec sleep 999'], \
+         tmpfs: /tmp, healthcheck: { test: [CMD, ls, /tmp/up], interval: 1s }",
+    );
+    expect(sandbox, &["faults.each=1s", &script("finally_list", "ls")], 0, "kill passed 14.1s");
 }
 
 #[test]

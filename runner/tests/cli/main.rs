@@ -9,6 +9,7 @@ mod budgets;
 mod check_evidence;
 mod checks;
 mod checks_in_depth;
+mod compose_projects;
 mod containers;
 mod ending;
 mod ending_scenarios;

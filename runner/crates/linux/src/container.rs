@@ -1,19 +1,21 @@
 //! Starts programs on a machine whose files come from a container's image.
 
 mod root;
+mod tree;
 mod users;
 
-use sim_os::{Caller, Disk, FileKind, FileSystem, InodeId, Owner};
+use sim_os::{Caller, Disk, FileKind, FileSystem, InodeId, Owner, SharedVolume};
 
 pub use self::root::ContainerRoot;
 pub(crate) use self::root::Contents;
+pub use self::tree::FileTree;
 pub use self::users::ContainerUser;
 use crate::calls::credentials::Credentials;
 use crate::calls::semaphores::Semaphores;
 use crate::guest::{Guest, GuestOptions, JobId};
 use crate::image::{DEVICES, HOME};
 use crate::sdk;
-use crate::termination::{SyscallResult, Termination, fail};
+use crate::termination::{SyscallError, SyscallResult, Termination, fail};
 
 /// How a program of a container starts.
 #[derive(Clone, Debug)]
@@ -44,6 +46,30 @@ pub(crate) fn mount(
 }
 
 impl Guest {
+    /// Mounts the volumes that a container shares with others. `volumes` are those of the whole project, by their numbers. Call
+    /// this once, before the first program starts.
+    pub fn mount_volumes(&mut self, volumes: &[SharedVolume]) -> Result<(), Termination> {
+        let Some(root) = &self.image.container else { return Ok(()) };
+        let name = &self.options.hosts[self.options.node as usize];
+        root.mount_volumes(self.machine.fs(), name, volumes).map_err(|error| {
+            SyscallError::from(error)
+                .into_termination(|error| format!("its volumes cannot be mounted ({error})"))
+        })
+    }
+
+    /// Applies what other containers have changed in the shared volumes. Call this at the start of each step.
+    pub fn update_volumes(&mut self) -> Result<(), Termination> {
+        self.machine.fs().apply_shared_changes().map_err(|error| {
+            SyscallError::from(error).into_termination(|error| {
+                format!("a file of a shared volume cannot be read ({error})")
+            })
+        })
+    }
+
+    pub(crate) fn has_project_network(&self) -> bool {
+        self.is_container() && self.options.revision.has(sim_os::Rule::ProjectNetwork)
+    }
+
     pub(crate) fn is_container(&self) -> bool {
         self.image.container.is_some()
     }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddrV4};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -52,6 +52,12 @@ pub struct GuestOptions {
     pub addresses: Vec<Ipv4Addr>,
     /// Further entries of `/etc/hosts`.
     pub aliases: Vec<(String, Ipv4Addr)>,
+    /// The machine's name for itself, if other machines know it by another.
+    pub own_name: Option<String>,
+    /// The records of a container's name server, besides the entries of `/etc/hosts`.
+    pub further_names: Vec<(String, Ipv4Addr)>,
+    /// The TCP ports of `localhost` that lead to other machines.
+    pub forwarded_ports: BTreeMap<u16, SocketAddrV4>,
     /// Whether [`Guest::spawn_main`] starts process 1.
     pub is_main_init: bool,
     /// This machine's index in `hosts`.
@@ -89,15 +95,23 @@ impl GuestOptions {
 
     /// Returns the contents of `/etc/hosts`.
     pub(crate) fn hosts_file(&self) -> String {
-        let hosts = (0..).zip(&self.hosts).map(|(node, name)| (name, self.address_of(node)));
-        let aliases = self.aliases.iter().map(|(name, address)| (name, *address));
+        let own = self.own_name.iter().map(|name| (name.clone(), self.address_of(self.node)));
         let lines: String =
-            hosts.chain(aliases).map(|(name, address)| format!("{address} {name}\n")).collect();
+            own.chain(self.names()).map(|(name, address)| format!("{address} {name}\n")).collect();
         format!("127.0.0.1 localhost\n{lines}")
     }
 
-    pub(crate) fn hostname(&self) -> &str {
-        self.hosts.get(self.node as usize).map_or("localhost", String::as_str)
+    fn names(&self) -> impl Iterator<Item = (String, Ipv4Addr)> {
+        let hosts =
+            (0..).zip(&self.hosts).map(|(node, name)| (name.clone(), self.address_of(node)));
+        hosts.chain(self.aliases.iter().cloned())
+    }
+
+    /// Returns the machine's name for itself.
+    #[must_use]
+    pub fn hostname(&self) -> &str {
+        let name = self.own_name.as_ref().or_else(|| self.hosts.get(self.node as usize));
+        name.map_or("localhost", String::as_str)
     }
 }
 
@@ -147,6 +161,8 @@ pub struct Guest {
     pub(crate) io_signals: BTreeMap<FileHandle, IoSignal>,
     pub(crate) notices: Notices,
     pub(crate) sdk_records: RecordAssembler,
+    /// The unfinished records of the other files in the SDKs' directory.
+    pub(crate) other_sdk_records: BTreeMap<InodeId, RecordAssembler>,
     pub(crate) probe: Option<Probe>,
     /// See [`Self::take_stack`].
     pub(crate) last_stack: String,
@@ -206,8 +222,12 @@ impl Guest {
         })?;
         let salt = random.next_u64();
         let hosts: Vec<&str> = options.hosts.iter().map(String::as_str).collect();
-        let network =
+        let mut network =
             NetworkStack::new(NodeId(options.node), hosts.len().max(1) as u32, &hosts, salt);
+        if image.container.is_some() && options.revision.has(sim_os::Rule::ProjectNetwork) {
+            let further = options.further_names.iter().cloned();
+            network = network.with_name_server(options.names().chain(further).collect());
+        }
         let mut machine = Machine::new(fs, random);
         if options.is_line_buffered {
             machine.separate_server_streams();
@@ -230,7 +250,8 @@ impl Guest {
                 network.with_fast_recovery().with_addresses(options.addresses.clone()),
                 options.address_of(options.node),
                 options.revision,
-            ),
+            )
+            .forwarding(options.forwarded_ports.clone()),
             options,
             shared_memory: SharedMemory::default(),
             semaphores: Semaphores::default(),
@@ -238,6 +259,7 @@ impl Guest {
             io_signals: BTreeMap::new(),
             notices: Notices::default(),
             sdk_records: RecordAssembler::default(),
+            other_sdk_records: BTreeMap::new(),
             probe: Probe::current(),
             last_stack: String::new(),
             past_lock_cycle: None,
@@ -325,6 +347,11 @@ impl Guest {
     /// Sends `SIGINT` to a job's main process if it is still running.
     pub fn interrupt(&mut self, job: JobId) {
         self.ask_to_stop(job, libc::SIGINT);
+    }
+
+    /// Sends the signal with this number to a job's main process if it is still running.
+    pub fn stop_with(&mut self, job: JobId, signal: i32) {
+        self.ask_to_stop(job, signal);
     }
 
     /// Freezes the processes of a job. The kernel still accepts their connections and data.

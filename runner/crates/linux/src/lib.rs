@@ -69,12 +69,13 @@ mod tracee;
 mod vdso;
 
 pub use self::children::Leftover;
-pub use self::container::{ContainerRoot, ContainerUser};
+pub use self::container::{ContainerRoot, ContainerUser, FileTree};
 pub use self::cpu_time::host_cpu_time;
 pub use self::executable::Executable;
 pub use self::guest::{Command, Guest, GuestOptions, JobExit, JobId};
 pub use self::image::{HostFileSystemView, HostLookups};
 pub use self::notices::Notice;
-pub use self::sdk::{SDK_DIRECTORY, SDK_VARIABLES};
+pub use self::sdk::{SDK_DIRECTORY, SDK_VARIABLES, STOP_FAULTS};
+pub use self::sockets::attempts::ConnectionAttempts;
 pub use self::start::StartKind;
 pub use self::termination::Termination;

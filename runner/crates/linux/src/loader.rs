@@ -78,6 +78,7 @@ impl Guest {
         mut arguments: Vec<String>,
         environment: &[String],
     ) -> SyscallResult<()> {
+        self.refuse_to_stop_faults(path)?;
         let program = self.find_program(path, &mut arguments)?;
         self.unbuffer_pypy(&mut arguments);
         let interpreter = match &program.interpreter {

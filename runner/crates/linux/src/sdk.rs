@@ -4,7 +4,9 @@ mod library;
 mod records;
 mod shared_object;
 
-use sim_os::{BuiltinFsEntry, Device, FileHandle, FileSystem, PauseMode, ResourceLimit, Rule};
+use sim_os::{
+    BuiltinFsEntry, Device, FileHandle, FileSystem, InodeId, PauseMode, ResourceLimit, Rule,
+};
 
 pub(crate) use self::records::RecordAssembler;
 use crate::guest::{Guest, GuestOptions};
@@ -20,6 +22,9 @@ pub const SDK_VARIABLES: [(&str, &str); 2] = [
     ("ANTITHESIS_OUTPUT_DIR", SDK_DIRECTORY),
     ("ANTITHESIS_SDK_LOCAL_OUTPUT", "/dev/sim/output/sdk.jsonl"),
 ];
+
+/// The variable that names the program with which a test asks for a period without faults, and the stub that takes its place.
+pub const STOP_FAULTS: (&str, &str) = ("ANTITHESIS_STOP_FAULTS", "/dev/sim/stop-faults");
 
 /// The path at which every SDK looks for the library.
 const LIBRARY: &str = "usr/lib/libvoidstar.so";
@@ -43,6 +48,9 @@ pub(crate) fn install(fs: &mut FileSystem, options: &GuestOptions) -> sim_os::Re
         &format!("{directory}/sdk.jsonl"),
         BuiltinFsEntry::Device(Device::Channel(channel)),
     )?;
+    if options.revision.has(Rule::SdkConventions) {
+        fs.install(STOP_FAULTS.1.trim_start_matches('/'), BuiltinFsEntry::Program(Vec::new()))?;
+    }
     fs.install(LIBRARY, BuiltinFsEntry::File(library::build(options.pauses != PauseMode::Off)))
 }
 
@@ -69,6 +77,28 @@ impl Guest {
             None => self.notices.push(Notice::MissingSdkLibrary),
         }
         Ok(())
+    }
+
+    /// Ends the run if a program executes the stub, because it would then rely on a period without faults.
+    pub(crate) fn refuse_to_stop_faults(&self, path: &str) -> SyscallResult<()> {
+        if path != STOP_FAULTS.1 || self.options.sdk_channel.is_none() {
+            return Ok(());
+        }
+        let why = format!(
+            "it called `${}`, but sim cannot grant a period without faults; make that check in an \
+             `eventually_` command instead",
+            STOP_FAULTS.0
+        );
+        Err(Termination::Unsupported(why).into())
+    }
+
+    /// Returns the inode of an open file if that is a `.jsonl` file below the output directory, besides `sdk.jsonl`.
+    fn other_output_file(&mut self, handle: FileHandle) -> Option<InodeId> {
+        let ino =
+            self.machine.ino(handle).filter(|_| self.options.revision.has(Rule::SdkConventions))?;
+        let path = self.machine.fs().path_of(ino)?;
+        (path.ends_with(".jsonl") && path.strip_prefix(SDK_DIRECTORY)?.starts_with('/'))
+            .then_some(ino)
     }
 
     pub(crate) fn is_sdk_file(&self, handle: FileHandle) -> bool {
@@ -110,6 +140,14 @@ impl Guest {
             self.demand_sdk_channel()?;
         }
         let Some(channel) = self.options.sdk_channel else { return Ok(false) };
+        if let Some(file) = self.other_output_file(handle) {
+            // The program may read such a file again, so it is written too.
+            for record in self.other_sdk_records.entry(file).or_default().write(self.current, bytes)
+            {
+                self.machine.send_to_channel(channel, &record)?;
+            }
+            return Ok(false);
+        }
         if !self.is_sdk_file(handle) {
             // An assertion must not be lost because its program has misspelt the name of the file.
             let is_record =

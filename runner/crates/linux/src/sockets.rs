@@ -5,10 +5,12 @@
 
 mod address;
 pub(crate) mod ancillary;
+pub(crate) mod attempts;
 mod connecting;
 mod datagrams;
 mod diagnostics;
 pub(crate) mod interfaces;
+mod ipv6;
 pub(crate) mod listing;
 mod netlink;
 mod options;
@@ -23,7 +25,9 @@ use sim_os::net::{self, NetworkEvent, NetworkStack, Packet, PortBinding, StreamI
 use sim_os::{FileHandle, FileKind, KernelRevision, Machine, Readiness};
 
 pub(crate) use self::address::{SocketAddress, UnixSocketName};
+use self::attempts::AttemptLog;
 use self::datagrams::UnixMailbox;
+pub(crate) use self::ipv6::AddressRole;
 use self::options::SocketOptions;
 pub(crate) use self::transfer::{Destination, LONGEST_WAIT_FOR_ALL};
 use self::unix::UnixChannel;
@@ -58,6 +62,10 @@ pub(crate) struct Socket {
     pub(crate) peer: Option<SocketAddress>,
     pub(crate) options: SocketOptions,
     state: SocketState,
+    /// Whether the program uses IPv6 addresses for this TCP or UDP socket.
+    is_ipv6: bool,
+    /// Whether it was bound to an IPv4-mapped address, and so leaves `::` to other sockets.
+    is_mapped: bool,
     /// The process that created the socket. For a connected Unix socket, this is the process at the other end instead.
     process: Tid,
     /// Whether a `connect` call has started a handshake whose result has not yet been reported to the program.
@@ -74,6 +82,8 @@ pub(crate) struct Socket {
 enum SocketState {
     Unconnected,
     Listener(PortBinding),
+    /// A listener with `IPV6_V6ONLY`, which nothing can reach.
+    Ipv6Listener,
     Stream(StreamId),
     Datagram(PortBinding),
     UnixListener {
@@ -93,6 +103,8 @@ impl Socket {
             peer: None,
             options: SocketOptions::default(),
             state: SocketState::Unconnected,
+            is_ipv6: false,
+            is_mapped: false,
             process,
             is_connecting: false,
             is_shut_for_reading: false,
@@ -155,6 +167,9 @@ pub(crate) struct SocketTable {
     changed: Vec<(FileHandle, Readiness)>,
     /// A counter that selects the next port to try when a socket is bound to port 0.
     chosen_ports: u16,
+    /// The ports of `localhost` that lead to other machines.
+    forwarded_ports: BTreeMap<u16, SocketAddrV4>,
+    attempts: AttemptLog,
     revision: KernelRevision,
 }
 
@@ -176,8 +191,14 @@ impl SocketTable {
             unix_names,
             changed,
             chosen_ports: 0,
+            forwarded_ports: BTreeMap::new(),
+            attempts: AttemptLog::default(),
             revision,
         }
+    }
+
+    pub(crate) fn forwarding(self, forwarded_ports: BTreeMap<u16, SocketAddrV4>) -> Self {
+        Self { forwarded_ports, ..self }
     }
 
     /// Returns the `struct ucred` of a process.
@@ -235,6 +256,7 @@ impl SocketTable {
     pub(crate) fn close(&mut self, machine: &mut Machine, handle: FileHandle) {
         let Some(Socket { state, unix, mailbox, .. }) = self.open.remove(&handle) else { return };
         self.leave_network(&state);
+        self.update_attempt(handle);
         unix.close(machine);
         self.close_mailbox(machine, mailbox);
         self.unix_names.retain(|_, named| *named != handle);
@@ -273,6 +295,7 @@ impl SocketTable {
             }
         }
         while let Some((handle, renewed)) = self.changed.pop() {
+            self.update_attempt(handle);
             if let Some(socket) = self.open.get(&handle) {
                 machine.set_readiness(handle, self.readiness(socket), renewed);
             }
@@ -299,7 +322,7 @@ impl SocketTable {
                 Readiness::WRITE.with(Readiness::READ, !replies.is_empty())
             }
             // A connected Unix socket is a pair of pipes, whose readiness `Machine` computes itself.
-            SocketState::UnixStream => Readiness::NONE,
+            SocketState::UnixStream | SocketState::Ipv6Listener => Readiness::NONE,
             SocketState::Datagram(binding) if self.network.has_udp_error(binding) => {
                 Readiness::WRITE.with(Readiness::ERROR, true)
             }

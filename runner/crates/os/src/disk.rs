@@ -6,7 +6,7 @@
 
 mod cache;
 mod crash;
-mod encoding;
+pub(crate) mod encoding;
 mod journal;
 mod losses;
 mod model;

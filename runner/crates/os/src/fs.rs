@@ -2,7 +2,8 @@
 //!
 //! There are three kinds of entries. Files that the program writes are stored on the node's simulated disk (see
 //! `store`). Files in a [`ReadOnlyImage`] get an inode when they are first looked up. [`BuiltinFsEntry`] entries, such
-//! as devices, are installed by the front end. In a container, the files of the image can be changed too (see `layer`).
+//! as devices, are installed by the front end. In a container, the files of the image can be changed too (see `layer`),
+//! and some directories can be shared with other containers (see `volumes`).
 
 mod contents;
 mod image;
@@ -13,6 +14,7 @@ mod paths;
 mod permissions;
 mod shared;
 mod store;
+mod volumes;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -26,7 +28,9 @@ pub use self::permissions::{Access, Caller, Owner};
 pub use self::shared::SharedPages;
 pub use self::store::SyncScope;
 use self::store::Unsynced;
-use crate::disk::{Attributes, Request, Sequence};
+use self::volumes::Volumes;
+pub use self::volumes::{SharedVolume, VolumeConflict, VolumeMount, VolumeUse, VolumeView};
+use crate::disk::{Attributes, Body, Request, Sequence};
 use crate::journal::EffectLog;
 use crate::{CrashModel, Disk, Errno, OpenFlags, ResourceLimit, Result, START_DATE};
 
@@ -135,6 +139,7 @@ pub struct FileSystem {
     /// The directories whose files are not on the disk, such as `/dev/shm`.
     memory_mounts: BTreeSet<InodeId>,
     layer: Layer,
+    volumes: Volumes,
     caller: Option<Caller>,
     image: Arc<dyn ReadOnlyImage>,
     settings: FileSystemSettings,
@@ -181,6 +186,8 @@ enum Location {
     Disk,
     /// Under one of the `memory_mounts`.
     Memory,
+    /// In the shared volume with this number.
+    Shared(u16),
 }
 
 enum InodeData {
@@ -196,6 +203,23 @@ enum InodeData {
     Socket,
     /// A named pipe.
     Fifo,
+}
+
+impl InodeData {
+    /// `image_prefix` only applies to a directory.
+    fn of(body: Body, image_prefix: Option<String>) -> Self {
+        match body {
+            Body::File(contents) => Self::File(contents),
+            Body::Directory => Self::Directory(Directory {
+                entries: BTreeMap::new(),
+                image_prefix,
+                is_writable: true,
+            }),
+            Body::Symlink(target) => Self::Symlink(target),
+            Body::Socket => Self::Socket,
+            Body::Fifo => Self::Fifo,
+        }
+    }
 }
 
 struct Directory {
@@ -227,6 +251,7 @@ impl FileSystem {
             refused_writes: 0,
             memory_mounts: BTreeSet::new(),
             layer: Layer::default(),
+            volumes: Volumes::default(),
             caller: None,
             image,
             settings,
@@ -295,6 +320,8 @@ impl FileSystem {
     pub fn is_writable(&self, ino: InodeId) -> bool {
         let inode = &self.inodes[&ino];
         match &inode.body {
+            InodeData::ImageFile { .. } => false,
+            _ if ino.volume().is_some() => self.is_in_writable_mount(ino),
             InodeData::Directory(directory) => directory.is_writable,
             InodeData::Device(_) => true,
             _ => !inode.is_fixed(),
@@ -318,10 +345,11 @@ impl FileSystem {
         }
     }
 
-    /// Whether a file or directory belongs to a mount such as `/dev/shm`, and so is never written to the disk.
+    /// Whether a file or directory belongs to a mount such as `/dev/shm` or to a shared volume, and so is never written to the disk.
     #[must_use]
     pub fn is_in_memory(&self, ino: InodeId) -> bool {
-        self.inodes[&ino].location == Location::Memory || self.memory_mounts.contains(&ino)
+        matches!(self.inodes[&ino].location, Location::Memory | Location::Shared(_))
+            || self.memory_mounts.contains(&ino)
     }
 
     /// Changes the permission bits of a file.
@@ -399,11 +427,17 @@ impl FileSystem {
     /// Increments an inode's reference count, so that it stays alive even after its last hard link is removed.
     pub fn retain(&mut self, ino: InodeId) {
         self.inode_mut(ino).references += 1;
+        self.note_use(ino, VolumeUse::Open);
     }
 
     /// Drops a reference taken by [`retain`](Self::retain), and frees the inode if it has no references or links left.
     pub fn release(&mut self, ino: InodeId) {
         self.inode_mut(ino).references -= 1;
+        // A mount holds one reference to its root.
+        let mounts = u32::from(self.is_mount_root(ino));
+        if self.inodes[&ino].references <= mounts {
+            self.end_use(ino);
+        }
         self.free_if_unused(ino);
     }
 
@@ -415,12 +449,15 @@ impl FileSystem {
     }
 
     fn add_inode(&mut self, body: InodeData, permissions: u32, location: Location) -> InodeId {
-        let (last, date) = match location {
-            Location::Fixed | Location::Lower => (&mut self.last_fixed_ino, START_DATE),
-            Location::Disk | Location::Memory => (&mut self.last_ino, self.journal.date),
+        let next = |last: &mut u64| {
+            *last += 1;
+            InodeId(*last)
         };
-        *last += 1;
-        let ino = InodeId(*last);
+        let (ino, date) = match location {
+            Location::Fixed | Location::Lower => (next(&mut self.last_fixed_ino), START_DATE),
+            Location::Disk | Location::Memory => (next(&mut self.last_ino), self.journal.date),
+            Location::Shared(volume) => (self.next_shared_ino(volume), self.journal.date),
+        };
         let mut attributes = Attributes { permissions, accessed: date, ..Attributes::default() };
         attributes.touch(date);
         self.insert_inode(ino, body, attributes, location);
@@ -434,8 +471,8 @@ impl FileSystem {
         attributes: Attributes,
         location: Location,
     ) {
-        if matches!(location, Location::Disk | Location::Memory) {
-            self.disk_usage.entries += 1;
+        if !matches!(location, Location::Fixed | Location::Lower) {
+            self.disk_usage.entries += u64::from(!ino.is_initial_entry());
             if let InodeData::File(contents) = &body {
                 self.disk_usage.bytes += contents.allocated() as u64;
             }
@@ -458,7 +495,7 @@ impl FileSystem {
             return;
         }
         if !inode.is_fixed() {
-            self.disk_usage.entries -= 1;
+            self.disk_usage.entries -= u64::from(!ino.is_initial_entry());
             if let InodeData::File(contents) = &inode.body {
                 self.disk_usage.bytes -= contents.allocated() as u64;
             }

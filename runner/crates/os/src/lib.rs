@@ -48,7 +48,8 @@ pub use self::error::{Errno, Error, Result};
 pub use self::fs::{
     Access, BuiltinFsEntry, Caller, Device, DirEntry, EmptyImage, FileKind, FileSystem,
     FileSystemSettings, ImageEntry, InodeId, LayerEntry, LayerKind, Metadata, MountMode,
-    OpenOptions, Owner, ReadOnlyImage, SharedPages, SyncScope,
+    OpenOptions, Owner, ReadOnlyImage, SharedPages, SharedVolume, SyncScope, VolumeConflict,
+    VolumeMount, VolumeUse, VolumeView,
 };
 pub use self::journal::{Effect, SyncTicket};
 pub use self::limits::ResourceLimit;

@@ -1,7 +1,7 @@
 //! Advisory locks: `flock` for whole files, and `fcntl` for byte ranges. As on Linux, the two kinds are independent.
 
 use crate::machine::{KernelObject, OpenFileDescription};
-use crate::{Errno, FileHandle, InodeId, Machine, Result};
+use crate::{Errno, FileHandle, InodeId, Machine, Result, VolumeUse};
 
 /// The mode of a lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -48,6 +48,7 @@ impl Machine {
     /// Acquires, converts or releases the `flock` lock of an open file.
     pub fn lock(&mut self, handle: FileHandle, wanted: Option<LockMode>) -> Result<()> {
         let file = self.ino(handle).ok_or(Errno::Inval)?;
+        self.fs().note_use(file, VolumeUse::Lock);
         let conflicts =
             |(other, description): (&FileHandle, &OpenFileDescription)| match description.object {
                 KernelObject::File { ino, lock: Some(held), .. }
@@ -77,6 +78,7 @@ impl Machine {
 
     /// Locks or unlocks a range. The owner's other locks are split or merged as fcntl(2) describes.
     pub fn lock_range(&mut self, file: InodeId, mut wanted: RecordLock) -> Result<()> {
+        self.fs().note_use(file, VolumeUse::Lock);
         if self.conflicting_lock(file, wanted).is_some() {
             return Err(Errno::Again.into());
         }

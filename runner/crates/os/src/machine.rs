@@ -248,6 +248,7 @@ impl Machine {
     /// Opens an inode, without checking that it allows the access in `flags`.
     pub fn open_inode(&mut self, ino: InodeId, flags: OpenFlags) -> FileHandle {
         if (flags.read || flags.write) && self.fs.metadata(ino).kind == FileKind::Pipe {
+            self.fs.note_use(ino, crate::VolumeUse::Pipe);
             return self.open_named_pipe(ino, flags);
         }
         let object = match self.fs.device(ino) {

@@ -10,6 +10,7 @@
 
 mod addresses;
 mod connection;
+mod name_server;
 mod packet;
 mod ports;
 mod tcp;
@@ -22,10 +23,11 @@ use sim_core::hash::content;
 use sim_core::{NodeId, Time};
 use slab::Slab;
 
-use self::addresses::{LOOPBACK, PATHS};
+use self::addresses::{LOOPBACK, NAME_SERVER, PATHS};
 pub use self::addresses::{PeerAddress, address};
 use self::connection::ConnectionKey;
 pub use self::connection::{Connection, KeepaliveSettings, TcpTimeouts};
+pub use self::name_server::NAME_SERVER_ADDRESS;
 pub use self::packet::Packet;
 use self::packet::PacketType;
 pub use self::ports::PortBinding;
@@ -73,6 +75,8 @@ pub struct NetworkStack {
     hosts: Vec<String>,
     /// The address of each node, or nothing if all have their [usual one](address).
     addresses: Vec<std::net::Ipv4Addr>,
+    /// The records of the name server, if the node has one.
+    names: Option<Vec<(String, std::net::Ipv4Addr)>>,
     /// A random value that makes connection IDs and ephemeral ports differ after a restart.
     salt: u64,
     /// The number of sockets opened so far.
@@ -103,7 +107,7 @@ struct ConnectionContext {
 impl ConnectionContext {
     /// Returns the node on which a peer runs. The loopback address and Unix sockets have IDs that belong to no node.
     fn node_of(&self, peer: NodeId) -> NodeId {
-        if [LOOPBACK, PATHS].contains(&peer) { self.me } else { peer }
+        if [LOOPBACK, PATHS, NAME_SERVER].contains(&peer) { self.me } else { peer }
     }
 
     #[inline(always)]
@@ -145,6 +149,7 @@ impl NetworkStack {
             nodes,
             hosts: hosts.iter().map(|&host| host.to_owned()).collect(),
             addresses: Vec::new(),
+            names: None,
             salt,
             opened: 0,
             has_accepted: false,

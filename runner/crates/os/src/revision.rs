@@ -62,6 +62,19 @@ pub enum Rule {
     /// Python starts in the same way in many runs, with entropy from a pool. Before, each start had fresh entropy, and
     /// inode numbers depended on what other programs had opened.
     PooledStarts,
+
+    /// A volume is filled from an image before other mounts apply, and services see each other's changes to it. Before,
+    /// each mount had its own copy.
+    ProjectVolumes,
+
+    /// Containers have a name server and IPv6 sockets, and published ports are forwarded. Before, none of those existed.
+    ProjectNetwork,
+
+    /// A container is stopped with its own stop signal. Before, any signal but `SIGINT` became `SIGTERM`.
+    StopSignals,
+
+    /// Every `.jsonl` file in the SDKs' directory is read, and `ANTITHESIS_STOP_FAULTS` is set. Before, only `sdk.jsonl` was.
+    SdkConventions,
 }
 
 impl Rule {
@@ -82,6 +95,10 @@ impl Rule {
             | Self::WaitQueues
             | Self::VdsoTime
             | Self::PooledStarts => 2,
+            Self::ProjectVolumes
+            | Self::ProjectNetwork
+            | Self::StopSignals
+            | Self::SdkConventions => 3,
         }
     }
 }
@@ -91,7 +108,7 @@ impl KernelRevision {
     pub const FIRST: Self = Self(1);
 
     /// The revision of scenarios that name none.
-    pub const LATEST: Self = Self(2);
+    pub const LATEST: Self = Self(3);
 
     /// Whether the rule applies in this revision.
     #[must_use]

@@ -49,6 +49,8 @@ pub struct AssertionState {
     pub outcome: AssertionOutcome,
     /// Whether the scenario accepts that it is never reached, on every node that has it.
     pub is_optional: bool,
+    /// Whether it has failed without ending the run, because the scenario lists it as a known failure.
+    pub is_known_failure: bool,
 }
 
 /// What the programs of one machine, run or installation have reported.
@@ -71,9 +73,18 @@ impl RunAssertions {
         outcome: AssertionOutcome,
         is_optional: bool,
     ) {
-        let state = self.states.entry(key).or_insert(AssertionState { outcome, is_optional });
+        let state = self.states.entry(key).or_insert(AssertionState {
+            outcome,
+            is_optional,
+            is_known_failure: false,
+        });
         state.outcome = state.outcome.max(outcome);
         state.is_optional &= is_optional;
+    }
+
+    /// Records that the scenario accepts the failure of an assertion that has been added.
+    pub fn mark_known_failure(&mut self, key: &(String, AssertionKind)) {
+        self.states.get_mut(key).into_iter().for_each(|state| state.is_known_failure = true);
     }
 
     /// Adds the assertions of another machine.
@@ -82,12 +93,15 @@ impl RunAssertions {
         self.has_output |= other.has_output;
         for (key, state) in &other.states {
             self.add(key.clone(), state.outcome, state.is_optional);
+            if state.is_known_failure {
+                self.mark_known_failure(key);
+            }
         }
     }
 
     /// Adds the assertions of a successful installation.
     pub fn add_installation(&mut self, installation: &Self) {
-        for (key, state) in &installation.states {
+        for (key, state) in installation.states.iter().filter(|(_, it)| !it.is_known_failure) {
             let outcome = state.outcome.min(AssertionOutcome::HeldInInstallation);
             self.add(key.clone(), outcome, state.is_optional);
         }
@@ -98,7 +112,9 @@ impl RunAssertions {
     pub fn has_checked_any(&self) -> bool {
         self.has_output
             && self.states.iter().any(|((_, kind), state)| {
-                *kind == AssertionKind::Unreachable || state.outcome >= AssertionOutcome::Held
+                !state.is_known_failure
+                    && (*kind == AssertionKind::Unreachable
+                        || state.outcome >= AssertionOutcome::Held)
             })
     }
 }

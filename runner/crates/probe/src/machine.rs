@@ -6,6 +6,7 @@
 
 use std::cell::{Cell, RefCell, RefMut};
 use std::collections::BTreeMap;
+use std::net::SocketAddrV4;
 use std::rc::{Rc, Weak};
 
 use sim_core::engine::Supervision;
@@ -133,6 +134,8 @@ pub struct MachineReport {
     pub has_worked: bool,
     /// Why a program had not done that when it last took a step.
     pub idleness: Option<Idleness>,
+    /// For each driver that has tried to open TCP connections, the address that it first tried, until any was established.
+    pub unreached_addresses: BTreeMap<String, Option<SocketAddrV4>>,
     /// Whether the check of a crash test asked for the workload's output, and found none.
     pub has_check_without_input: bool,
     /// The deadline of an unfinished check that may be waiting for another node. The machine does not enforce it.

@@ -209,3 +209,14 @@ pub fn server_engine() -> Box<dyn Engine> {
 pub fn complete_server_scenario(tree: &mut sim_yaml::Node) {
     servers::complete(tree);
 }
+
+/// Returns why the compose project that consists of `files` cannot be simulated, and the command that saves its images, if those
+/// are known. The command refers to the files as `shown_files`.
+#[doc(hidden)]
+#[must_use]
+pub fn review_compose_project(
+    files: &[std::path::PathBuf],
+    shown_files: &[std::path::PathBuf],
+) -> (Vec<String>, Option<String>) {
+    servers::review_project(files, shown_files)
+}

@@ -27,6 +27,26 @@ const CAUSES: [&str; 7] = [
     "Fatal Python error: ",
 ];
 
+/// What the line about a failed assertion starts with, after its indentation, in the output of test frameworks.
+const ASSERTIONS: [&str; 10] = [
+    // pytest marks its explanations with this, and prints them before a summary.
+    "E   ",
+    // Python's unittest, Node.js and Chai.
+    "AssertionError",
+    // JUnit.
+    "java.lang.AssertionError",
+    "org.opentest4j.AssertionFailedError",
+    // Go's testing.
+    "--- FAIL: ",
+    // Jest, RSpec, Bats and other producers of TAP.
+    "expect(received)",
+    "Failure/Error: ",
+    "not ok ",
+    // PHPUnit and Hurl.
+    "Failed asserting that ",
+    "error: Assert ",
+];
+
 /// Log messages that indicate that the program needs a feature that WASI does not support. Each is paired with an
 /// explanation for the user.
 const UNSUPPORTED: [(&str, &str); 4] = [
@@ -54,6 +74,8 @@ pub(crate) struct LogExcerpt {
     /// The lines of the most recent error message. They are cleared if the program keeps running afterwards.
     cause: Vec<String>,
     state: ParseState,
+    /// The first lines about failed assertions, if this is the log of a test.
+    assertions: Option<Vec<String>>,
 }
 
 /// The kind of multi-line error message, if any, that the next log line may belong to.
@@ -78,7 +100,45 @@ impl LogExcerpt {
     /// Creates an empty excerpt. If no error message is recognised in the log, the excerpt shows the last `lines` lines
     /// instead.
     pub(crate) const fn quoting(lines: usize) -> Self {
-        Self { quoted: lines, last: VecDeque::new(), cause: Vec::new(), state: ParseState::Nothing }
+        Self {
+            quoted: lines,
+            last: VecDeque::new(),
+            cause: Vec::new(),
+            state: ParseState::Nothing,
+            assertions: None,
+        }
+    }
+
+    /// Like [`quoting`](Self::quoting), but also keeps the assertions that a test framework reports.
+    #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), allow(dead_code))]
+    pub(crate) fn of_test(lines: usize) -> Self {
+        Self { assertions: Some(Vec::new()), ..Self::quoting(lines) }
+    }
+
+    /// Returns the first failed assertion in the log of a test.
+    #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), allow(dead_code))]
+    pub(crate) fn assertion(&self) -> Option<&str> {
+        Some(self.assertions.as_ref()?.first()?.trim_start().trim_start_matches("E   "))
+    }
+
+    /// Formats the excerpt for a failure message, in which `subject` names the log. An empty log produces no output.
+    pub(crate) fn headed(&self, subject: &str) -> String {
+        let (verb, mut lines): (_, Vec<&String>) = match self.cause.is_empty() {
+            true => ("ends with", self.last.iter().collect()),
+            false => ("says", self.cause.iter().collect()),
+        };
+        lines.dedup();
+        let assertions =
+            Vec::from_iter(self.assertions.iter().flatten().filter(|it| !lines.contains(it)));
+        let mut text = String::new();
+        for (verb, lines) in
+            [("says", &assertions), (verb, &lines)].into_iter().filter(|it| !it.1.is_empty())
+        {
+            text += &format!("\n{subject} {verb}:");
+            text.extend(lines.iter().map(|line| format!("\n  {}", line.trim_start())));
+        }
+        text.extend(lines.iter().find_map(|line| unsupported(line)).map(|it| format!("\n{it}")));
+        text
     }
 
     pub(crate) fn add(&mut self, line: &str) {
@@ -89,6 +149,11 @@ impl LogExcerpt {
             return;
         }
         self.state = self.read(&line);
+        if let Some(assertions) = self.assertions.as_mut().filter(|it| it.len() < QUOTED)
+            && ASSERTIONS.iter().any(|start| line.trim_start().starts_with(start))
+        {
+            assertions.push(line.clone());
+        }
         if self.last.len() == self.quoted {
             self.last.pop_front();
         }
@@ -147,18 +212,7 @@ impl LogExcerpt {
 /// Formats the excerpt for a failure message. An empty log produces no output.
 impl fmt::Display for LogExcerpt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (heading, mut lines): (_, Vec<&String>) = match self.cause.is_empty() {
-            true => ("its log ends with:", self.last.iter().collect()),
-            false => ("its log says:", self.cause.iter().collect()),
-        };
-        if lines.is_empty() {
-            return Ok(());
-        }
-        lines.dedup();
-        write!(f, "\n{heading}")?;
-        lines.iter().try_for_each(|line| write!(f, "\n  {}", line.trim_start()))?;
-        let explanation = lines.iter().find_map(|line| unsupported(line));
-        explanation.map_or(Ok(()), |explanation| write!(f, "\n{explanation}"))
+        f.write_str(&self.headed("its log"))
     }
 }
 
@@ -184,6 +238,18 @@ mod tests {
         let mut log = LogExcerpt::default();
         text.lines().for_each(|line| log.add(line));
         log
+    }
+
+    #[test]
+    fn the_assertion_of_a_test_is_quoted_before_its_summary() {
+        let mut log = LogExcerpt::of_test(1);
+        let lines =
+            [">   assert not lost", "E   AssertionError: assert not {'a'}", "", "1 failed in 2s"];
+        lines.into_iter().for_each(|line| log.add(line));
+        assert_eq!(log.assertion(), Some("AssertionError: assert not {'a'}"));
+        let expected =
+            format!("\nits log says:\n  {}\nits log ends with:\n  {}", lines[1], lines[3]);
+        assert_eq!(log.to_string(), expected);
     }
 
     #[test]

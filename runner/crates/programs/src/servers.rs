@@ -22,7 +22,7 @@ use sim_os::net::Packet;
 use self::config::Config;
 #[cfg(test)]
 pub(crate) use self::extension::parse;
-pub(crate) use self::node::{Server, complete};
+pub(crate) use self::node::{Server, complete, review_project};
 use crate::client::ServerWorkloadClient;
 use crate::operation::Operation;
 use crate::{OperationResult, checks, pause_list, published, read_back};

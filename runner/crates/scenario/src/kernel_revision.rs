@@ -7,7 +7,7 @@ use crate::splice::{edit_configs, has_config, holds_anywhere};
 use crate::{NodeKind, ParsedScenario, ScenarioSource, overrides};
 
 /// The latest revision of `sim-os`, on which this crate does not depend. A test of the binary compares the two.
-const LATEST: u32 = 2;
+pub const LATEST: u32 = 3;
 
 /// Adds the latest revision to a scenario that runs programs, unless it names a revision.
 pub fn with_latest_kernel(text: &str) -> String {
@@ -22,7 +22,13 @@ impl ScenarioSource {
     /// Makes programs run as they did before the key `config.kernel` existed.
     #[doc(hidden)]
     pub fn with_first_kernel(self) -> Self {
-        Self { text: with_revision(&self.text, 1).unwrap_or(self.text), ..self }
+        self.with_kernel(1)
+    }
+
+    /// Makes programs run on this revision, unless the scenario names one.
+    #[doc(hidden)]
+    pub fn with_kernel(self, revision: u32) -> Self {
+        Self { text: with_revision(&self.text, revision).unwrap_or(self.text), ..self }
     }
 
     /// Migrates a regression of an earlier release.
@@ -123,7 +129,7 @@ mod tests {
     fn only_programs_without_a_revision_get_one() {
         let of_one_node = "protocol: maelstrom\nnodes: [{ name: A, config: { program: a } }]\n";
         for text in ["protocol: linux\nconfig: { command: a }\n", of_one_node] {
-            assert!(with_latest_kernel(text).contains("kernel: 2"), "{text}");
+            assert!(with_latest_kernel(text).contains("kernel: 3"), "{text}");
         }
         let named = "protocol: linux\nconfig: { kernel: 1 }\n";
         for text in [named, "protocol: maelstrom\n", "protocol: own\nconfig: { program: a }\n"] {

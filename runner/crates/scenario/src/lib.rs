@@ -104,7 +104,9 @@ use self::generators::GeneratorSettings;
 pub use self::generators::run_kinds::{RunKinds, SeedPattern};
 use self::generators::tactics::SwarmRandomizer;
 pub use self::generators::{DrawnRun, may_stop_serving};
-pub use self::kernel_revision::{move_to_latest_kernel, with_latest_kernel};
+pub use self::kernel_revision::{
+    LATEST as LATEST_KERNEL, move_to_latest_kernel, with_latest_kernel,
+};
 pub use self::matrix::{Matrix, MatrixCell};
 pub use self::node_kind::NodeKind;
 pub use self::program_file::pinned;

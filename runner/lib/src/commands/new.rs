@@ -28,8 +28,8 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
     if let Some(server) = &args.server {
         return server::new(assets, server, folder, color);
     }
-    if let Some(file) = &args.compose {
-        return compose::new(file, folder, color);
+    if !args.compose.is_empty() {
+        return compose::new(assets, &args.compose, folder, color);
     }
     let name = crate_name(folder)?;
     ensure_empty(folder)?;

@@ -78,6 +78,9 @@ impl Guest {
         }
         match (self.machine.metadata(handle).kind, self.machine.ino(handle)) {
             (FileKind::File, Some(ino)) if self.machine.fs().is_writable(ino) => {
+                if is_shared && access.write {
+                    self.machine.fs().note_use(ino, sim_os::VolumeUse::Mapping);
+                }
                 let backing =
                     if is_shared { MemoryBacking::File } else { MemoryBacking::CopyOnWrite };
                 let (pages, first) =

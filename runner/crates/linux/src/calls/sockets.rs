@@ -5,7 +5,7 @@ use libc::{
     AF_INET, AF_UNIX, MSG_DONTWAIT, MSG_NOSIGNAL, MSG_TRUNC, MSG_WAITALL, SOCK_CLOEXEC, SOCK_DGRAM,
     SOCK_NONBLOCK, SOCK_SEQPACKET, SOCK_STREAM,
 };
-use sim_os::{FileHandle, Rule};
+use sim_os::{FileHandle, Rule, VolumeUse};
 
 use super::check_flags;
 use super::io::{IoBuffers, TransferOptions};
@@ -13,7 +13,7 @@ use crate::abi::{CStructBuilder, int};
 use crate::guest::Guest;
 use crate::names;
 use crate::sockets::ancillary::ControlMessage;
-use crate::sockets::{Destination, SocketAddress, SocketProtocol, UnixSocketName};
+use crate::sockets::{AddressRole, Destination, SocketAddress, SocketProtocol, UnixSocketName};
 use crate::termination::{SyscallError, SyscallResult, decline, fail, unsupported};
 
 /// The descriptor flags that can be combined with the `type` argument of `socket`.
@@ -34,6 +34,8 @@ fn with_type(domain: i32, kind: i32) -> String {
 /// Creating and connecting sockets.
 impl Guest {
     pub(super) fn socket(&mut self, domain: i32, kind: i32, number: i32) -> SyscallResult {
+        let is_ipv6 = domain == libc::AF_INET6 && self.has_project_network();
+        let domain = if is_ipv6 { AF_INET } else { domain };
         let protocol = match (domain, kind & !TYPE_FLAGS, number) {
             (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => SocketProtocol::Tcp,
             (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => SocketProtocol::Udp,
@@ -61,6 +63,9 @@ impl Guest {
             _ => return decline(libc::EAFNOSUPPORT, names::FAMILIES.with(domain)),
         };
         let socket = self.create_socket(protocol, kind)?;
+        if is_ipv6 {
+            self.sockets.use_ipv6(socket)?;
+        }
         self.add_descriptor(socket, kind)
     }
 
@@ -96,7 +101,9 @@ impl Guest {
 
     pub(super) fn bind(&mut self, descriptor: u64, address: u64, length: u64) -> SyscallResult {
         let handle = self.handle(descriptor)?;
-        let address = self.read_address(handle, address, length)?;
+        let bytes = self.read_address_bytes(handle, address, length)?;
+        let address = self.sockets.get(handle)?.decode(&bytes, AddressRole::Local)?;
+        self.sockets.note_local_address(handle, &bytes)?;
         let socket = self.sockets.get(handle)?;
         match address {
             _ if socket.local.is_some() => return fail(libc::EINVAL),
@@ -137,7 +144,8 @@ impl Guest {
             }
             result => result?,
         };
-        let address = self.sockets.get(socket)?.peer.as_ref().map(SocketAddress::encode);
+        let accepted = self.sockets.get(socket)?;
+        let address = accepted.peer.as_ref().map(|peer| accepted.encode(peer));
         let descriptor = self.add_descriptor(socket, flags)?;
         self.put_sized(peer, address.unwrap_or_default()).map(|_| descriptor)
     }
@@ -152,8 +160,13 @@ impl Guest {
         {
             return self.sockets.disconnect(handle).map(|()| 0);
         }
-        let result = match self.read_address(handle, address, length)? {
-            SocketAddress::Internet(to) => self.sockets.connect(handle, to),
+        let result = match self.read_peer_address(handle, address, length)? {
+            SocketAddress::Internet(to) => {
+                if self.sockets.get(handle)?.protocol == SocketProtocol::Tcp {
+                    self.sockets.note_attempt(handle, self.process.job, to);
+                }
+                self.sockets.connect(handle, to)
+            }
             SocketAddress::Netlink(0) => Ok(()),
             SocketAddress::Netlink(_) => unsupported("to another netlink socket"),
             SocketAddress::Unix(bytes) => {
@@ -187,18 +200,29 @@ impl Guest {
             .map(|()| 0)
     }
 
-    fn read_address(
+    fn read_peer_address(
         &self,
         socket: FileHandle,
         address: u64,
         length: u64,
     ) -> SyscallResult<SocketAddress> {
-        let (family, length) =
-            (self.sockets.get(socket)?.protocol.family(), length as u32 as usize);
+        let bytes = self.read_address_bytes(socket, address, length)?;
+        self.sockets.get(socket)?.decode(&bytes, AddressRole::Peer)
+    }
+
+    fn read_address_bytes(
+        &self,
+        socket: FileHandle,
+        address: u64,
+        length: u64,
+    ) -> SyscallResult<Vec<u8>> {
+        // `ENOTSOCK` takes precedence over the errors of the address.
+        self.sockets.get(socket)?;
+        let length = length as u32 as usize;
         if length > size_of::<libc::sockaddr_storage>() {
             return fail(libc::EINVAL);
         }
-        SocketAddress::decode(family, &self.tracee.read(address, length)?)
+        self.tracee.read(address, length)
     }
 
     /// Resolves a Unix socket address. If `creates` is set, creates the socket file.
@@ -210,11 +234,13 @@ impl Guest {
         };
         let (base, permissions, fs) =
             (self.process.directory, self.permissions(0o777), self.machine.fs());
-        Ok(UnixSocketName::File(if creates {
+        let file = if creates {
             fs.create_socket(base, path, permissions)?
         } else {
             fs.resolve(base, path, true)?
-        }))
+        };
+        fs.note_use(file, VolumeUse::Socket);
+        Ok(UnixSocketName::File(file))
     }
 }
 
@@ -245,7 +271,7 @@ impl Guest {
             SocketProtocol::Tcp => None,
             SocketProtocol::Unix => return fail(libc::EISCONN),
             SocketProtocol::Udp | SocketProtocol::UnixDatagram | SocketProtocol::Netlink(_) => {
-                match self.read_address(handle, address, length)? {
+                match self.read_peer_address(handle, address, length)? {
                     SocketAddress::Internet(to) => Some(Destination::Internet(to)),
                     SocketAddress::Netlink(0) => None,
                     SocketAddress::Netlink(_) => return unsupported("to another netlink socket"),
@@ -271,7 +297,7 @@ impl Guest {
         let socket = self.sockets.get(handle)?;
         if flags & libc::MSG_ERRQUEUE != 0 && socket.protocol.family() == AF_INET {
             let (destination, error) = self.sockets.take_queued_error(handle)?;
-            self.put_sized(sender, destination.encode())?;
+            self.put_sized(sender, self.sockets.get(handle)?.encode(&destination))?;
             return Ok(Received { length: 0, flags: libc::MSG_ERRQUEUE, control: vec![error] });
         }
         match socket.kind() {
@@ -298,7 +324,8 @@ impl Guest {
             TransferOptions { flags, discards, ..TransferOptions::default() },
         )?;
         let (from, whole) = datagram.unwrap_or((None, length));
-        self.put_sized(sender, from.as_ref().map(SocketAddress::encode).unwrap_or_default())?;
+        let socket = self.sockets.get(handle)?;
+        self.put_sized(sender, from.as_ref().map(|it| socket.encode(it)).unwrap_or_default())?;
         Ok(Received {
             length: if flags & MSG_TRUNC == 0 { length } else { whole },
             flags: if whole > length { MSG_TRUNC } else { 0 },
@@ -310,11 +337,13 @@ impl Guest {
 /// Socket addresses and options.
 impl Guest {
     pub(super) fn socket_name(&self, descriptor: u64, to: [u64; 2]) -> SyscallResult {
-        self.put_sized(to, self.sockets.get(self.handle(descriptor)?)?.name().encode())
+        let socket = self.sockets.get(self.handle(descriptor)?)?;
+        self.put_sized(to, socket.encode(&socket.name()))
     }
 
     pub(super) fn peer_name(&self, descriptor: u64, to: [u64; 2]) -> SyscallResult {
-        self.put_sized(to, self.sockets.peer(self.handle(descriptor)?)?.encode())
+        let handle = self.handle(descriptor)?;
+        self.put_sized(to, self.sockets.get(handle)?.encode(self.sockets.peer(handle)?))
     }
 
     pub(super) fn socket_option(

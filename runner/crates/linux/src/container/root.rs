@@ -2,25 +2,29 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::os::unix::fs::MetadataExt as _;
-use std::path::{Path, PathBuf};
-use std::{fmt, fs, io};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::{fmt, fs};
 
 use sim_core::hash::content;
 use sim_images::{EntryKind, Image};
-use sim_os::{LayerEntry, LayerKind, MountMode, Owner, START_DATE};
+use sim_os::{
+    FileSystem, LayerEntry, LayerKind, MountMode, Owner, START_DATE, SharedVolume, VolumeMount,
+    VolumeView,
+};
 use sim_text::inputs;
 
+use super::FileTree;
 use crate::abi::SECOND;
 use crate::guest::GuestOptions;
 
 /// Linux's `MAXSYMLINKS`.
 const MAX_LINKS: u32 = 40;
 
-/// How many files and directories one bind mount can have.
-const MAX_BOUND_ENTRIES: u32 = 100_000;
+/// What the paths of the files in shared volumes start with. No other path has two slashes in a row.
+const VOLUMES: &str = "//";
 
-/// There is no name server, so the lookup of a name that is not in `/etc/hosts` should fail soon.
+/// Before revision 3 there is no name server, so the lookup of a name that is not in `/etc/hosts` should fail soon.
 const RESOLVER: &str = "nameserver 127.0.0.11\noptions ndots:0 timeout:1 attempts:1\n";
 
 /// Where the bytes of a file are.
@@ -41,6 +45,9 @@ pub struct ContainerRoot {
     entries: BTreeMap<String, (LayerEntry, Option<Contents>)>,
     last_number: u32,
     mode: MountMode,
+    /// The initial entries of each shared volume that is mounted, and the owner that replaces theirs.
+    volumes: BTreeMap<u16, (Arc<FileTree>, Option<Owner>)>,
+    mounts: Vec<VolumeMount>,
 }
 
 /// Returns the range of the paths below a directory. `0` is the character after `/`.
@@ -78,6 +85,8 @@ impl ContainerRoot {
             entries: entries.collect(),
             last_number: image.entries().len() as u32,
             mode,
+            volumes: BTreeMap::new(),
+            mounts: Vec::new(),
         };
         for path in ["/proc", "/sys", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf"] {
             root.remove(path);
@@ -110,56 +119,67 @@ impl ContainerRoot {
         self.set_mode(path, MountMode::Memory);
     }
 
-    /// Mounts a file or directory of the host, without the directories for which `is_hidden` holds. Owners, times and most
-    /// permission bits differ between checkouts, so they are replaced.
-    pub fn add_bind(
+    /// Replaces the entry at `path` with a copy of `tree`. Its entries belong to `owner`, if that is given.
+    pub fn add_tree(&mut self, path: &str, tree: &FileTree, owner: Option<Owner>) {
+        let root = self.resolve(path);
+        for relative in &tree.order {
+            let ((entry, contents), path) =
+                (tree.entries[relative].clone(), root.clone() + relative);
+            let owner = owner.unwrap_or(entry.owner);
+            self.insert(&path, entry.kind, contents, entry.permissions, owner);
+            self.entries.entry(path).and_modify(|(added, _)| added.modified = entry.modified);
+        }
+    }
+
+    /// Returns a copy of the directory at `path`, if there is one.
+    #[must_use]
+    pub fn tree(&self, path: &str) -> Option<FileTree> {
+        let root = self.resolve(path);
+        let first = self
+            .entries
+            .get_key_value(&root)
+            .filter(|(_, it)| it.0.kind == LayerKind::Directory)?;
+        let mut tree = FileTree::without_root();
+        for (path, entry) in [first].into_iter().chain(self.entries.range(below(&root))) {
+            tree.insert(path[root.len()..].into(), entry.clone());
+        }
+        Some(tree)
+    }
+
+    /// Covers the entry at `path` with the part `source` of a shared volume, whose initial entries are `tree`. They belong to
+    /// `owner`, if that is given.
+    pub fn add_shared(
         &mut self,
         path: &str,
-        source: &Path,
-        owner: Owner,
-        is_hidden: impl Fn(&Path) -> bool,
-    ) -> io::Result<()> {
-        let last_number = self.last_number + MAX_BOUND_ENTRIES;
-        let mut pending = vec![(self.resolve(path), source.to_owned(), fs::metadata(source)?)];
-        let as_text = |name: &Path| {
-            name.to_str()
-                .map(String::from)
-                .ok_or_else(|| io::Error::other(format!("{} is not UTF-8", name.display())))
-        };
-        while let Some((path, source, metadata)) = pending.pop() {
-            let (kind, contents) = if metadata.is_dir() {
-                let mut children = fs::read_dir(&source)?.collect::<io::Result<Vec<_>>>()?;
-                children.sort_by_key(fs::DirEntry::file_name);
-                for child in children.iter().filter(|child| !is_hidden(&child.path())) {
-                    let name = as_text(child.file_name().as_ref())?;
-                    pending.push((format!("{path}/{name}"), child.path(), child.metadata()?));
-                }
-                (LayerKind::Directory, None)
-            } else if metadata.is_symlink() {
-                (LayerKind::Symlink(as_text(&fs::read_link(source)?)?), None)
-            } else if metadata.is_file() {
-                (LayerKind::File(metadata.len()), Some(Contents::Bound(source)))
-            } else {
-                return Err(io::Error::other(format!(
-                    "{} is a socket, pipe or device",
-                    source.display()
-                )));
-            };
-            let usual = if metadata.mode() & 0o100 == 0 { 0o644 } else { 0o755 };
-            // Servers refuse a key that others can read.
-            let permissions = if metadata.is_file() && metadata.mode() & 0o077 == 0 {
-                usual & 0o700
-            } else {
-                usual
-            };
-            self.insert(&path, kind, contents, permissions, owner);
-            if self.last_number > last_number {
-                return Err(io::Error::other(format!(
-                    "it has more than {MAX_BOUND_ENTRIES} entries"
-                )));
-            }
-        }
-        Ok(())
+        (volume, source): (u16, &str),
+        (tree, owner): (&Arc<FileTree>, Option<Owner>),
+        is_read_only: bool,
+    ) {
+        self.volumes.insert(volume, (tree.clone(), owner));
+        let (target, source) = (self.resolve(path), source.into());
+        self.mounts.push(VolumeMount::Shared { target, volume, source, is_read_only });
+    }
+
+    /// Keeps the entry at `path` visible, although it is inside a shared volume.
+    pub fn keep_private(&mut self, path: &str) {
+        self.mounts.push(VolumeMount::Private(self.resolve(path)));
+    }
+
+    /// Mounts the shared volumes. `volumes` are those of the whole project, by their numbers.
+    pub(super) fn mount_volumes(
+        &self,
+        fs: &mut FileSystem,
+        name: &str,
+        volumes: &[SharedVolume],
+    ) -> sim_os::Result<()> {
+        let views = self.volumes.iter().map(|(number, (tree, owner))| {
+            let entries = tree.entries.iter().map(|(path, (entry, _))| (path.as_str(), entry));
+            let (volume, prefix) = (&volumes[usize::from(*number)], format!("{VOLUMES}{number}:"));
+            let mut view = VolumeView::new(volume, entries.collect(), prefix);
+            view.owner = *owner;
+            view
+        });
+        fs.mount_volumes(name, &Vec::from_iter(views), &self.mounts)
     }
 
     /// Sets what happens to changes at and below a path.
@@ -189,7 +209,11 @@ impl ContainerRoot {
     }
 
     pub(crate) fn contents(&self, path: &str) -> Option<&Contents> {
-        self.entries.get(path)?.1.as_ref()
+        let Some(shared) = path.strip_prefix(VOLUMES) else {
+            return self.entries.get(path)?.1.as_ref();
+        };
+        let (number, path) = shared.split_once(':')?;
+        self.volumes.get(&number.parse().ok()?)?.0.entries.get(path)?.1.as_ref()
     }
 
     pub(super) fn text(&self, path: &str) -> Option<String> {
@@ -269,6 +293,11 @@ impl ContainerRoot {
 /// The key of a cached installation includes this text, so it covers all entries.
 impl fmt::Debug for ContainerRoot {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("ContainerRoot").field(&self.input).field(&content(&self.entries)).finish()
+        f.debug_tuple("ContainerRoot")
+            .field(&self.input)
+            .field(&content(&self.entries))
+            .field(&self.volumes)
+            .field(&self.mounts)
+            .finish()
     }
 }

@@ -1,7 +1,7 @@
 //! Implements the socket operations `bind`, `listen`, `accept` and `connect`.
 
 use std::collections::VecDeque;
-use std::net::SocketAddrV4;
+use std::net::{Ipv4Addr, SocketAddrV4};
 
 use sim_os::net::{PeerAddress, PortBinding, PortSharing, StreamId};
 use sim_os::{FileHandle, Machine, Readiness, Rule};
@@ -27,15 +27,24 @@ impl SocketTable {
             at = self.with_free_port(at)?;
         }
         let socket = self.get(handle)?;
+        if socket.is_ipv6_only() {
+            return self.bind_ipv6_only(handle, at);
+        }
         let is_udp = socket.protocol == SocketProtocol::Udp;
         let mut sharing = None;
-        for other in self.sockets_at(at).filter(|other| other.protocol == socket.protocol) {
+        let competes = |other: &&Socket| {
+            other.protocol == socket.protocol
+                && (socket.has_ipv6_wildcard() || !other.is_ipv6_only())
+        };
+        for other in self.sockets_at(at).filter(competes) {
             let both = |option| socket.options.is_on(option) && other.options.is_on(option);
             if both(libc::SO_REUSEPORT) {
                 sharing = Some(PortSharing::Balanced);
             } else if is_udp && both(libc::SO_REUSEADDR) {
                 sharing = Some(PortSharing::Latest);
-            } else if !both(libc::SO_REUSEADDR) || matches!(other.state, SocketState::Listener(_)) {
+            } else if !both(libc::SO_REUSEADDR)
+                || matches!(other.state, SocketState::Listener(_) | SocketState::Ipv6Listener)
+            {
                 return fail(libc::EADDRINUSE);
             }
         }
@@ -147,7 +156,16 @@ impl SocketTable {
             (SocketProtocol::Udp | SocketProtocol::UnixDatagram, _) => {
                 return fail(libc::EOPNOTSUPP);
             }
-            (_, SocketState::Listener(_) | SocketState::UnixListener { .. }) => return Ok(()),
+            (
+                _,
+                SocketState::Listener(_)
+                | SocketState::Ipv6Listener
+                | SocketState::UnixListener { .. },
+            ) => return Ok(()),
+            (SocketProtocol::Tcp, SocketState::Unconnected) if socket.is_ipv6_only() => {
+                self.bound_address(handle)?;
+                SocketState::Ipv6Listener
+            }
             (SocketProtocol::Tcp, SocketState::Unconnected) => {
                 let at = self.bound_address(handle)?;
                 SocketState::Listener(if self.joins_listeners(self.get(handle)?) {
@@ -172,12 +190,15 @@ impl SocketTable {
         let socket = self.change(listener)?;
         match socket.state {
             SocketState::Listener(binding) => {
-                let (options, process) = (socket.options.clone(), socket.process);
+                let (options, process, is_ipv6) =
+                    (socket.options.clone(), socket.process, socket.is_ipv6);
                 let stream = self.network.accept(binding)?;
                 let handle = self.create(machine, SocketProtocol::Tcp, process);
-                self.change(handle)?.options = options;
+                let accepted = self.change(handle)?;
+                (accepted.options, accepted.is_ipv6) = (options, is_ipv6);
                 self.set_stream(handle, stream).map(|()| handle)
             }
+            SocketState::Ipv6Listener => fail(libc::EAGAIN),
             SocketState::UnixListener { ref mut waiting, .. } => {
                 let Some(handle) = waiting.pop_front() else { return fail(libc::EAGAIN) };
                 // Wake any process that is blocked in `connect` because the backlog was full.
@@ -207,13 +228,26 @@ impl SocketTable {
                 } else {
                     0
                 };
+                let is_local = to.ip().is_loopback() || to.ip().is_unspecified();
+                let forwarded = self.forwarded_ports.get(&to.port()).copied().filter(|_| is_local);
+                let peer = self.route(forwarded.unwrap_or(to))?;
                 let stream = if self.joins_listeners(socket) {
-                    self.network.connect_shared(port, self.route(to)?)?
+                    self.network.connect_shared(port, peer)?
                 } else {
-                    self.network.connect(port, self.route(to)?)?
+                    self.network.connect(port, peer)?
                 };
                 self.change(handle)?.is_connecting = true;
-                self.set_stream(handle, stream).and(fail(libc::EINPROGRESS))
+                self.set_stream(handle, stream)?;
+                if forwarded.is_some() {
+                    // As behind Docker's proxy, the program only sees its connection to `localhost`.
+                    let at = |port| {
+                        SocketAddress::Internet(SocketAddrV4::new(Ipv4Addr::LOCALHOST, port))
+                    };
+                    let local = at(self.network.local_address(stream).port());
+                    let socket = self.change(handle)?;
+                    (socket.local, socket.peer) = (Some(local), Some(at(to.port())));
+                }
+                fail(libc::EINPROGRESS)
             }
             SocketState::Stream(stream) if socket.is_connecting => {
                 self.finish_connecting(handle, stream)

@@ -102,8 +102,21 @@ fn option_type(name: OptionName) -> SyscallResult<SocketOptionType> {
         | [libc::SOL_NETLINK, _] => {
             return decline(libc::ENOPROTOOPT, names::with_socket_option(name));
         }
-        // No socket uses IPv6.
-        [libc::IPPROTO_IPV6, _] => return fail(libc::ENOPROTOOPT),
+        [libc::IPPROTO_IPV6, libc::IPV6_V6ONLY] => SocketOptionType::Switch,
+        // No packet uses IPv6, so these have no effect.
+        [libc::IPPROTO_IPV6, libc::IPV6_RECVERR | libc::IPV6_MULTICAST_LOOP] => {
+            SocketOptionType::Switch
+        }
+        [
+            libc::IPPROTO_IPV6,
+            libc::IPV6_TCLASS
+            | libc::IPV6_UNICAST_HOPS
+            | libc::IPV6_MULTICAST_HOPS
+            | libc::IPV6_MULTICAST_ALL,
+        ] => SocketOptionType::Number { default: 0, minimum: -1 },
+        [libc::IPPROTO_IPV6, _] => {
+            return decline(libc::ENOPROTOOPT, names::with_socket_option(name));
+        }
         _ => return unsupported(names::with_socket_option(name)),
     })
 }
@@ -169,6 +182,8 @@ impl SocketTable {
         let (empty, value) = (CStructBuilder::default(), socket.options.value(name));
         let number = match (name, socket.protocol) {
             ([SOL_SOCKET, libc::SO_TYPE], _) => socket.kind(),
+            ([SOL_SOCKET, libc::SO_DOMAIN], _) if socket.is_ipv6 => libc::AF_INET6,
+            ([libc::IPPROTO_IPV6, _], _) if !socket.is_ipv6 => return fail(libc::ENOPROTOOPT),
             ([SOL_SOCKET, libc::SO_DOMAIN], protocol) => protocol.family(),
             ([SOL_SOCKET, libc::SO_PROTOCOL], SocketProtocol::Tcp) => IPPROTO_TCP,
             ([SOL_SOCKET, libc::SO_PROTOCOL], SocketProtocol::Udp) => libc::IPPROTO_UDP,
@@ -177,10 +192,13 @@ impl SocketTable {
             // Java uses this option to ask which of the network card's receive queues serves the socket. Return 0,
             // which means no queue.
             ([SOL_SOCKET, SO_INCOMING_NAPI_ID], _) => 0,
-            ([SOL_SOCKET, libc::SO_ACCEPTCONN], _) => {
-                matches!(socket.state, SocketState::Listener(_) | SocketState::UnixListener { .. })
-                    .into()
-            }
+            ([SOL_SOCKET, libc::SO_ACCEPTCONN], _) => matches!(
+                socket.state,
+                SocketState::Listener(_)
+                    | SocketState::Ipv6Listener
+                    | SocketState::UnixListener { .. }
+            )
+            .into(),
             (
                 [SOL_SOCKET, libc::SO_PEERCRED],
                 SocketProtocol::Unix | SocketProtocol::UnixDatagram,
@@ -239,6 +257,10 @@ impl SocketTable {
         let has_more_calls = self.revision.has(Rule::MoreCalls);
         let socket = self.change(handle)?;
         match (name[0], socket.protocol) {
+            (libc::IPPROTO_IPV6, _) if !socket.is_ipv6 => return fail(libc::ENOPROTOOPT),
+            (libc::IPPROTO_IPV6, _) if name[1] == libc::IPV6_V6ONLY && socket.local.is_some() => {
+                return fail(libc::EINVAL);
+            }
             (IPPROTO_TCP, SocketProtocol::Udp) => return fail(libc::ENOPROTOOPT),
             (IPPROTO_TCP | IPPROTO_IP, SocketProtocol::Unix | SocketProtocol::UnixDatagram) => {
                 return fail(libc::EOPNOTSUPP);

@@ -209,8 +209,10 @@ impl SocketTable {
             }
             // Stop listening. Servers call `shutdown` on a listening socket in order to wake a thread that is blocked
             // in `accept`.
-            SocketState::Listener(_) if reading => self.set_state(handle, SocketState::Unconnected),
-            SocketState::Listener(_) => Ok(()),
+            SocketState::Listener(_) | SocketState::Ipv6Listener if reading => {
+                self.set_state(handle, SocketState::Unconnected)
+            }
+            SocketState::Listener(_) | SocketState::Ipv6Listener => Ok(()),
             SocketState::Netlink(_) => fail(libc::EOPNOTSUPP),
             SocketState::Unconnected
                 if self.get(handle)?.protocol == SocketProtocol::UnixDatagram

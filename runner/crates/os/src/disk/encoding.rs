@@ -45,24 +45,24 @@ impl Snapshot {
     }
 }
 
-struct Writer<'a>(&'a mut Vec<u8>);
+pub(crate) struct Writer<'a>(pub(crate) &'a mut Vec<u8>);
 
 impl Writer<'_> {
-    fn word(&mut self, value: u64) -> &mut Self {
+    pub(crate) fn word(&mut self, value: u64) -> &mut Self {
         self.0.extend(value.to_le_bytes());
         self
     }
 
-    fn size(&mut self, value: usize) -> &mut Self {
+    pub(crate) fn size(&mut self, value: usize) -> &mut Self {
         self.word(value as u64)
     }
 
-    fn bytes(&mut self, bytes: impl AsRef<[u8]>) -> &mut Self {
+    pub(crate) fn bytes(&mut self, bytes: impl AsRef<[u8]>) -> &mut Self {
         self.size(bytes.as_ref().len()).0.extend_from_slice(bytes.as_ref());
         self
     }
 
-    fn list<T>(
+    pub(crate) fn list<T>(
         &mut self,
         items: impl IntoIterator<Item = T>,
         write: impl Fn(&mut Self, T) -> &mut Self,
@@ -72,7 +72,7 @@ impl Writer<'_> {
         items.into_iter().fold(self, write)
     }
 
-    fn body(&mut self, body: &Body) -> &mut Self {
+    pub(crate) fn body(&mut self, body: &Body) -> &mut Self {
         match body {
             Body::File(contents) => {
                 let pages = contents.allocated_pages(0..contents.len());
@@ -86,7 +86,7 @@ impl Writer<'_> {
         }
     }
 
-    fn attributes(&mut self, attributes: &Attributes) -> &mut Self {
+    pub(crate) fn attributes(&mut self, attributes: &Attributes) -> &mut Self {
         let Attributes {
             owner,
             origin,
@@ -107,31 +107,34 @@ impl Writer<'_> {
     }
 }
 
-struct Reader<'a>(&'a [u8]);
+pub(crate) struct Reader<'a>(pub(crate) &'a [u8]);
 
 impl<'a> Reader<'a> {
-    fn word(&mut self) -> Option<u64> {
+    pub(crate) fn word(&mut self) -> Option<u64> {
         self.0.split_off(..8)?.try_into().ok().map(u64::from_le_bytes)
     }
 
-    fn size(&mut self) -> Option<usize> {
+    pub(crate) fn size(&mut self) -> Option<usize> {
         self.word()?.try_into().ok()
     }
 
-    fn bytes(&mut self) -> Option<&'a [u8]> {
+    pub(crate) fn bytes(&mut self) -> Option<&'a [u8]> {
         let length = self.size()?;
         self.0.split_off(..length)
     }
 
-    fn text(&mut self) -> Option<String> {
+    pub(crate) fn text(&mut self) -> Option<String> {
         String::from_utf8(self.bytes()?.into()).ok()
     }
 
-    fn list<T, C: FromIterator<T>>(&mut self, read: impl Fn(&mut Self) -> Option<T>) -> Option<C> {
+    pub(crate) fn list<T, C: FromIterator<T>>(
+        &mut self,
+        read: impl Fn(&mut Self) -> Option<T>,
+    ) -> Option<C> {
         (0..self.word()?).map(|_| read(self)).collect()
     }
 
-    fn body(&mut self) -> Option<Body> {
+    pub(crate) fn body(&mut self) -> Option<Body> {
         Some(match self.word()? {
             0 => {
                 let mut contents = SparseFileContents::default();
@@ -149,7 +152,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    fn attributes(&mut self) -> Option<Attributes> {
+    pub(crate) fn attributes(&mut self) -> Option<Attributes> {
         Some(Attributes {
             owner: Owner {
                 user: self.word()?.try_into().ok()?,

@@ -77,6 +77,8 @@ pub enum ImageEntry {
 pub enum BuiltinFsEntry {
     /// A read-only file with these contents.
     File(Vec<u8>),
+    /// A read-only file with these contents that can be executed.
+    Program(Vec<u8>),
     /// A directory in which programs can create files.
     Directory,
     /// A symbolic link, with its target.
@@ -117,12 +119,14 @@ impl FileSystem {
             self.detach(parent, name);
             self.free_if_unused(old);
         }
+        let file = |bytes: Vec<u8>| {
+            let mut contents = SparseFileContents::default();
+            contents.write(0, &bytes);
+            InodeData::File(contents.into())
+        };
         let (body, permissions) = match builtin {
-            BuiltinFsEntry::File(bytes) => {
-                let mut contents = SparseFileContents::default();
-                contents.write(0, &bytes);
-                (InodeData::File(contents.into()), 0o444)
-            }
+            BuiltinFsEntry::File(bytes) => (file(bytes), 0o444),
+            BuiltinFsEntry::Program(bytes) => (file(bytes), 0o555),
             BuiltinFsEntry::Directory => (Directory::empty(true), 0o755),
             BuiltinFsEntry::Symlink(target) => (InodeData::Symlink(target), 0o777),
             BuiltinFsEntry::Device(device) => (InodeData::Device(device), 0o666),

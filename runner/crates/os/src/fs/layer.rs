@@ -73,7 +73,9 @@ impl FileSystem {
     /// Whether a file is writable, or would become so by being copied up.
     #[must_use]
     pub fn is_changeable(&self, ino: InodeId) -> bool {
-        self.is_writable(ino) || self.inodes[&ino].location == Location::Lower
+        self.is_writable(ino)
+            || self.inodes[&ino].location == Location::Lower
+            || ino.volume().is_some() && self.is_in_writable_mount(ino)
     }
 
     /// Removes all files that are kept in memory, as the restart of a container does.
@@ -121,24 +123,33 @@ impl FileSystem {
 
     /// Moves an inode to the disk, if it is still in a container's image.
     pub(super) fn copy_up(&mut self, ino: InodeId) -> Result<()> {
+        if ino.volume().is_some() && self.is_in_writable_mount(ino) {
+            return self.load_contents(ino);
+        }
         let inode = &self.inodes[&ino];
         let link = inode.links.first().filter(|_| inode.location == Location::Lower);
         let Some((parent, name)) = link.cloned() else { return Ok(()) };
         self.copy_up(parent)?;
         let prefix = self.directory(parent)?.image_prefix.as_ref();
         let path = format!("{}{name}", prefix.expect("an entry only moves after it was copied"));
-        if let InodeData::ImageFile { length, .. } = self.inodes[&ino].body {
-            self.journal.usage.check(ResourceLimit::DiskBytes, self.disk_usage.bytes + length)?;
-            let mut contents = SparseFileContents::default();
-            contents.write(0, &self.image.read(&path, 0, index(length))?);
-            self.disk_usage.bytes += contents.allocated() as u64;
-            self.inode_mut(ino).body = InodeData::File(contents.into());
-        }
+        self.load_contents(ino)?;
         self.disk_usage.entries += 1;
         self.inode_mut(ino).location = Location::Disk;
         self.layer.copied.insert(path.clone());
         let copy = (self.inodes[&ino].to_stored(), self.entry(parent, &name), path);
         self.submit(Request::Copy(ino, copy.into()), None);
+        Ok(())
+    }
+
+    /// If the contents of a file are still in the image, copies them into its inode.
+    pub(super) fn load_contents(&mut self, ino: InodeId) -> Result<()> {
+        let InodeData::ImageFile { path, length } = &self.inodes[&ino].body else { return Ok(()) };
+        let needed = self.disk_usage.bytes + length;
+        self.journal.usage.check(ResourceLimit::DiskBytes, needed)?;
+        let mut contents = SparseFileContents::default();
+        contents.write(0, &self.image.read(path, 0, index(*length))?);
+        self.disk_usage.bytes += contents.allocated() as u64;
+        self.inode_mut(ino).body = InodeData::File(contents.into());
         Ok(())
     }
 

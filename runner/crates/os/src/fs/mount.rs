@@ -1,6 +1,5 @@
 //! Loads a file system from its disk, and takes snapshots of it.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use sim_core::files::{FileOperation, SparseFileContents};
@@ -119,17 +118,7 @@ impl FileSystem {
             }
             if !self.inodes.contains_key(&ino) {
                 let StoredInode { body, attributes } = snapshot.inodes[&ino].clone();
-                let body = match body {
-                    Body::File(contents) => InodeData::File(contents),
-                    Body::Directory => InodeData::Directory(Directory {
-                        entries: BTreeMap::new(),
-                        image_prefix: attributes.origin.clone(),
-                        is_writable: true,
-                    }),
-                    Body::Symlink(target) => InodeData::Symlink(target),
-                    Body::Socket => InodeData::Socket,
-                    Body::Fifo => InodeData::Fifo,
-                };
+                let body = InodeData::of(body, attributes.origin.clone());
                 self.insert_inode(ino, body, attributes, location);
             }
             self.attach(parent, name, ino);

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::paths::{LONGEST_PATH, ResolvedPath};
+use super::volumes::VolumeChange;
 use super::{Access, Directory, FileKind, FileSystem, InodeData, InodeId, Location, OpenOptions};
 use crate::disk::{FileEvent, Request};
 use crate::{Errno, ResourceLimit, Result};
@@ -52,6 +53,7 @@ impl FileSystem {
                 let date = self.journal.date;
                 self.inode_mut(ino).attributes.touch(date);
                 self.store_event(ino, FileEvent::Emptied);
+                self.publish(ino, || VolumeChange::Length(0));
                 Ok(ino)
             }
             _ => Ok(ino),
@@ -182,7 +184,7 @@ impl FileSystem {
         if self.location_in(from.parent) != self.location_in(to.parent) {
             return Err(Errno::XDev.into());
         }
-        if from.is_dot() || to.is_dot() {
+        if [&from, &to].iter().any(|it| it.is_dot() || self.is_mount_point(it.parent, &it.name)) {
             return Err(Errno::Busy.into());
         }
         let ino = self.existing(&from)?;
@@ -256,7 +258,11 @@ impl FileSystem {
 
     /// Returns where the files that are created in a directory are kept.
     fn location_in(&self, directory: InodeId) -> Location {
-        if self.is_in_memory(directory) { Location::Memory } else { Location::Disk }
+        match directory.volume() {
+            Some(volume) => Location::Shared(volume),
+            None if self.is_in_memory(directory) => Location::Memory,
+            None => Location::Disk,
+        }
     }
 
     /// Checks that the caller may remove a name of `ino` from `parent`, and moves both to the disk if they are in an image.
@@ -266,6 +272,9 @@ impl FileSystem {
     }
 
     fn remove(&mut self, resolved: &ResolvedPath, ino: InodeId) -> Result<()> {
+        if self.is_mount_point(resolved.parent, &resolved.name) {
+            return Err(Errno::Busy.into());
+        }
         self.prepare_removal(resolved.parent, ino)?;
         if self.inodes[&ino].is_fixed() {
             return Err(Errno::RoFs.into());

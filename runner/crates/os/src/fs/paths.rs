@@ -82,7 +82,11 @@ impl FileSystem {
     pub fn path_of(&self, ino: InodeId) -> Option<String> {
         let (mut names, mut current) = (Vec::new(), ino);
         while current != InodeId::ROOT {
-            let (parent, name) = self.inodes[&current].links.first()?;
+            let (parent, name) = self.inodes[&self.mount_point_of(current)].links.first()?;
+            // The root of a shared volume is its own parent. It is only reached from a part that is not mounted.
+            if *parent == current {
+                return None;
+            }
             names.push(name.as_str());
             current = *parent;
         }
@@ -153,7 +157,7 @@ impl FileSystem {
             "." => Some(parent),
             ".." => Some(self.parent(parent)),
             _ if name.len() > LONGEST_NAME => return Err(Errno::NameTooLong.into()),
-            _ => self.child(parent, name)?,
+            _ => self.child(parent, name)?.map(|ino| self.follow_mount(ino)),
         };
         if follow && let Some(InodeData::Symlink(target)) = ino.map(|ino| &self.inodes[&ino].body) {
             *symlinks += 1;
@@ -176,6 +180,6 @@ impl FileSystem {
     /// Returns the parent directory of `ino`. For the root, or for a directory that has been removed, returns `ino`
     /// itself.
     pub(super) fn parent(&self, ino: InodeId) -> InodeId {
-        self.inodes[&ino].links.first().map_or(ino, |(parent, _)| *parent)
+        self.inodes[&self.mount_point_of(ino)].links.first().map_or(ino, |(parent, _)| *parent)
     }
 }

@@ -6,6 +6,7 @@ use std::ops::Range;
 use sim_core::files::FileOperation;
 use sim_core::rng::RngKey;
 
+use super::volumes::VolumeChange;
 use super::{FileKind, FileSystem, InodeId, Location};
 use crate::disk::{
     Change, CrashModel, Entry, FileEvent, Parent, Request, Sequence, SyncRequest, pages_of,
@@ -62,6 +63,21 @@ impl FileSystem {
         change: Change,
         operation: impl FnOnce(String) -> FileOperation,
     ) -> Result<Sequence> {
+        if change.ino().volume().is_some() {
+            // The log of a shared volume keeps every write.
+            if let Change::Write { bytes, .. } = &change {
+                self.journal.usage.add(ResourceLimit::WrittenBytes, bytes.len() as u64)?;
+            }
+            self.publish(change.ino(), || match &change {
+                Change::Write { at, bytes, .. } => {
+                    VolumeChange::Write { at: *at, bytes: bytes[..].into() }
+                }
+                Change::Length { length, .. } => VolumeChange::Length(*length),
+                Change::Attributes { .. } | Change::Name { .. } => {
+                    unreachable!("the contents change")
+                }
+            });
+        }
         match self.stored_name(change.ino()) {
             Some(name) => self.store(change, Some(operation(name))),
             None => Ok(0),
@@ -70,6 +86,7 @@ impl FileSystem {
 
     pub(super) fn store_attributes(&mut self, ino: InodeId) -> Result<()> {
         self.inode_mut(ino).attributes.changed = self.journal.date;
+        self.publish(ino, || VolumeChange::Attributes(self.inodes[&ino].attributes.clone().into()));
         if self.stored_name(ino).is_some() {
             let attributes = Box::new(self.inodes[&ino].attributes.clone());
             self.inode_mut(ino).unsynced.metadata =
@@ -89,6 +106,14 @@ impl FileSystem {
         let parents = from.into_iter().chain(to).map(|(parent, _)| parent);
         parents.for_each(|parent| self.inode_mut(parent).attributes.touch(date));
         self.inode_mut(ino).attributes.changed = date;
+        self.publish(ino, || {
+            let [from, to] = [from, to].map(|it| it.map(|(parent, name)| (parent, name.into())));
+            match (from, to) {
+                (Some(from), to) => VolumeChange::Unlink(from, to),
+                (None, Some(to)) => VolumeChange::Link(to, self.inodes[&ino].to_stored().into()),
+                (None, None) => unreachable!("a name is added or removed"),
+            }
+        });
         if self.inodes[&ino].location != Location::Disk {
             return Ok(());
         }

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use sim_core::NodeId;
 
-use super::NetworkStack;
+use super::{NAME_SERVER_ADDRESS, NetworkStack};
 use crate::{Errno, Result};
 
 /// A reserved node ID for traffic to `127.0.0.1`.
@@ -12,6 +12,9 @@ pub(super) const LOOPBACK: NodeId = NodeId(u32::MAX);
 
 /// A reserved node ID for traffic between Unix sockets.
 pub(super) const PATHS: NodeId = NodeId(u32::MAX - 1);
+
+/// A reserved node ID for traffic to the [name server](NetworkStack::with_name_server).
+pub(super) const NAME_SERVER: NodeId = NodeId(u32::MAX - 2);
 
 /// Returns a node's IP address. The first node is `10.0.0.1`, the second is `10.0.0.2`, and so on.
 #[must_use]
@@ -31,8 +34,11 @@ impl PeerAddress {
     /// Returns the peer's address as a program sees it, unless the nodes have [chosen addresses](NetworkStack::address_of).
     #[must_use]
     pub const fn address(self) -> SocketAddr {
-        let is_loopback = self.node.0 == LOOPBACK.0;
-        let ip = if is_loopback { IpAddr::V4(Ipv4Addr::LOCALHOST) } else { address(self.node) };
+        let ip = match self.node {
+            LOOPBACK => IpAddr::V4(Ipv4Addr::LOCALHOST),
+            NAME_SERVER => IpAddr::V4(*NAME_SERVER_ADDRESS.ip()),
+            node => address(node),
+        };
         SocketAddr::new(ip, self.port)
     }
 }
@@ -42,6 +48,12 @@ impl NetworkStack {
     #[must_use]
     pub fn with_addresses(self, addresses: Vec<Ipv4Addr>) -> Self {
         Self { addresses, ..self }
+    }
+
+    /// Answers queries for these names at [`NAME_SERVER_ADDRESS`].
+    #[must_use]
+    pub fn with_name_server(self, names: Vec<(String, Ipv4Addr)>) -> Self {
+        Self { names: Some(names), ..self }
     }
 
     /// Returns a peer's address as a program sees it.
@@ -80,6 +92,7 @@ impl NetworkStack {
     #[inline]
     pub fn route(&self, to: SocketAddr) -> Result<PeerAddress> {
         let node = match to.ip().to_canonical() {
+            _ if self.names.is_some() && to == NAME_SERVER_ADDRESS.into() => Some(NAME_SERVER),
             ip if ip.is_loopback() || ip.is_unspecified() => Some(LOOPBACK),
             ip if !self.addresses.is_empty() => {
                 self.addresses.iter().position(|it| *it == ip).map(|index| NodeId(index as u32))
@@ -97,7 +110,8 @@ impl NetworkStack {
     /// Returns the source address that this node uses for packets to the given peer.
     #[must_use]
     pub fn source_address(&self, to: PeerAddress, port: u16) -> SocketAddr {
-        let node = if to.node == LOOPBACK { LOOPBACK } else { self.interface.me };
+        let node =
+            if [LOOPBACK, NAME_SERVER].contains(&to.node) { LOOPBACK } else { self.interface.me };
         self.address_of(PeerAddress { node, port })
     }
 

@@ -121,28 +121,57 @@ impl fmt::Debug for Packet {
         if f.alternate() {
             return write!(f, " \"{}\"", bytes.escape_ascii());
         }
-        let (line, body) = parts(bytes);
-        if let Some(line) = excerpt(line) {
+        if let Some((line, body)) = http_parts(bytes) {
             write!(f, " {line:?}")?;
-            if let Some(body) = excerpt(body) {
-                write!(f, " {body}")?;
-            }
+            printable_text(body).into_iter().try_for_each(|body| write!(f, " {body}"))?;
             f.write_str(",")?;
+        } else if let Some(text) = printable_text(bytes) {
+            write!(f, " {text:?},")?;
         }
         if self.bytes.is_some() { write!(f, " {} bytes", bytes.len()) } else { Ok(()) }
     }
 }
 
-/// Returns the payload's first line, and its body if it is an HTTP/1 message.
-fn parts(bytes: &[u8]) -> (&[u8], &[u8]) {
-    let line = bytes.split(|byte| matches!(byte, b'\r' | b'\n')).next().unwrap_or_default();
+/// Returns the first line and the body of an HTTP/1 message.
+fn http_parts(bytes: &[u8]) -> Option<(String, &[u8])> {
+    let line = bytes.split(|byte| matches!(byte, b'\r' | b'\n')).next()?;
+    let is_http = line.windows(7).any(|window| window == b"HTTP/1.");
     let head = bytes.windows(4).position(|window| window == b"\r\n\r\n");
-    (line, head.map_or(&[][..], |end| &bytes[end + 4..]))
+    let body = head.map_or(&[][..], |end| &bytes[end + 4..]);
+    Some((printable_text(line).filter(|_| is_http)?, body))
 }
 
-/// Returns the first 60 bytes, if they look like text.
-fn excerpt(bytes: &[u8]) -> Option<String> {
-    let start = &bytes[..bytes.len().min(60)];
-    let is_text = start.len() > 1 && !start.iter().any(u8::is_ascii_control);
-    is_text.then(|| String::from_utf8_lossy(start).into_owned())
+/// Returns the text at the start of a payload, with a space in place of anything else, as `strings` does. This shows the
+/// statements and commands of most protocols without decoding them. Returns `None` for compressed or encrypted data.
+fn printable_text(bytes: &[u8]) -> Option<String> {
+    const EXAMINED: usize = 512;
+    const SHOWN: usize = 160;
+    /// Among binary data, a shorter run of printable characters is probably a number.
+    const SHORTEST_RUN: usize = 4;
+    let start = String::from_utf8_lossy(&bytes[..bytes.len().min(EXAMINED)]);
+    let is_binary = |it: char| it == char::REPLACEMENT_CHARACTER || it.is_control();
+    let is_text = !start
+        .trim_end_matches(is_binary)
+        .contains(|it| is_binary(it) && !it.is_ascii_whitespace());
+    let runs =
+        start.split(is_binary).filter(|run| run.len() >= if is_text { 1 } else { SHORTEST_RUN });
+    let text = Vec::from_iter(runs).join(" ");
+    // Such runs make up about a twentieth of random bytes.
+    let is_mostly_text = text.len() > 1 && 6 * text.len() >= bytes.len().min(EXAMINED);
+    is_mostly_text.then(|| text.chars().take(SHOWN).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_text_of_any_protocol_is_shown() {
+        let text = |bytes: &[u8]| printable_text(bytes).unwrap_or_default();
+        assert_eq!(text(b"*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"), "*2 $3 GET $1 k");
+        assert_eq!(text(b"Q\0\0\0\x1bDELETE FROM orders\0"), "DELETE FROM orders");
+        assert_eq!(text("grüße\n".as_bytes()), "grüße");
+        let noise = (0..400_u64).map(|index| sim_core::hash::content(&index) as u8);
+        assert_eq!(text(&Vec::from_iter(noise)), "");
+    }
 }

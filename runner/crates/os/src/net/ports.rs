@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use sim_core::NodeId;
 
-use super::addresses::{LOOPBACK, PATHS};
+use super::addresses::{LOOPBACK, NAME_SERVER, PATHS};
 
 /// The local addresses on which a socket receives packets.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -120,7 +120,7 @@ impl<T> PortTable<T> {
     pub(super) fn receiving(&self, from: NodeId, port: u16) -> impl Iterator<Item = PortBinding> {
         let addressed = match from {
             PATHS => AddressScope::Paths,
-            LOOPBACK => AddressScope::Loopback,
+            LOOPBACK | NAME_SERVER => AddressScope::Loopback,
             _ => AddressScope::Network,
         };
         let receives = move |binding: &PortBinding| {

@@ -6,6 +6,8 @@ use std::rc::Rc;
 
 use sim_core::NodeId;
 
+use super::addresses::NAME_SERVER;
+use super::name_server;
 use super::packet::PacketType;
 use super::{NetworkEvent, NetworkStack, Packet, PeerAddress, PortBinding, SocketId};
 use crate::{Errno, Result};
@@ -139,7 +141,14 @@ impl NetworkStack {
             window: 0,
             bytes: Some(bytes.into()),
         };
-        self.interface.send(to.node, packet);
+        match self.names.as_ref().filter(|_| to.node == NAME_SERVER) {
+            None => self.interface.send(to.node, packet),
+            Some(names) => {
+                let Some(reply) = name_server::reply(bytes, names) else { return Ok(()) };
+                let (from, to, bytes) = (packet.to, packet.from, Some(reply.into()));
+                self.interface.send(NAME_SERVER, Packet { from, to, bytes, ..packet });
+            }
+        }
         Ok(())
     }
 

@@ -5,7 +5,7 @@ use std::net::Ipv4Addr;
 
 use serde::Deserialize;
 use serde::de::value::MapAccessDeserializer;
-use serde::de::{MapAccess, Visitor};
+use serde::de::{Error as _, MapAccess, SeqAccess, Visitor};
 use sim_core::Duration;
 use sim_core::chance::DelayDistribution;
 use sim_text::intern::intern;
@@ -53,8 +53,12 @@ pub(crate) struct Config {
     pub(super) progress: Option<String>,
     /// Which interruptions of the node's programs get a control run. The default depends on whether the scenario has clients.
     pub(super) control_runs: Option<ControlRuns>,
-    /// The path of a compose file, whose services become nodes.
-    pub(super) compose: Option<String>,
+    /// The compose files whose services become nodes.
+    pub(super) compose: Option<ComposeFiles>,
+    /// Whether a project's first start is an installation, from which all runs begin.
+    pub(super) reuse_first_start: bool,
+    /// The date at which the wall clocks start.
+    pub(super) start_date: StartDate,
     /// The service that this node runs.
     pub(super) service: Option<String>,
     /// Whether `sim` has spared this service from faults without being told to.
@@ -89,6 +93,8 @@ pub(crate) struct Config {
     pub(super) antithesis: Option<bool>,
     /// Regular expressions for the messages of those assertions that a sweep need not reach.
     pub(super) optional_assertions: Vec<String>,
+    /// Regular expressions for the messages of those assertions whose failures are only counted.
+    pub(super) known_failures: Vec<String>,
     /// This released key has no effect.
     pub(super) allowed_lock_waits: Vec<String>,
     /// The command line that a crash test interrupts.
@@ -144,6 +150,63 @@ impl Config {
         let check = if self.check.is_some() { CHECK_LIMIT } else { Duration::ZERO };
         let restart = if self.compose.is_some() { PROJECT_RECOVERY } else { Duration::ZERO };
         outage.unwrap_or_default().saturating_add(check + restart)
+    }
+}
+
+/// The value of `compose`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) enum ComposeFiles {
+    /// One path. As in Compose, a default name also stands for the override file beside it.
+    Single(String),
+    /// A file, followed by those that override it.
+    Listed(String, Vec<String>),
+}
+
+impl<'de> Deserialize<'de> for ComposeFiles {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct PathOrList;
+        impl<'de> Visitor<'de> for PathOrList {
+            type Value = ComposeFiles;
+
+            fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str("the path of a compose file, or a list of such paths")
+            }
+
+            fn visit_str<E>(self, path: &str) -> Result<ComposeFiles, E> {
+                Ok(ComposeFiles::Single(path.into()))
+            }
+
+            fn visit_seq<S: SeqAccess<'de>>(self, mut list: S) -> Result<ComposeFiles, S::Error> {
+                let first = list
+                    .next_element()?
+                    .ok_or_else(|| S::Error::custom("list at least one compose file"))?;
+                let others = std::iter::from_fn(|| list.next_element().transpose());
+                Ok(ComposeFiles::Listed(first, others.collect::<Result<_, _>>()?))
+            }
+        }
+        deserializer.deserialize_any(PathOrList)
+    }
+}
+
+/// The value of `start_date`, as the time since the default date.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(try_from = "String")]
+pub(super) struct StartDate(pub(super) Duration);
+
+impl TryFrom<String> for StartDate {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        // A clock counts nanoseconds in 63 bits, which last until 2262.
+        let date = humantime::parse_rfc3339(&format!("{text}T00:00:00Z"))
+            .ok()
+            .filter(|_| text.as_str() < "2200");
+        let since_epoch = date.and_then(|it| it.duration_since(std::time::UNIX_EPOCH).ok());
+        let nanos =
+            since_epoch.and_then(|it| (it.as_nanos() as u64).checked_sub(sim_os::START_DATE));
+        nanos
+            .map(|it| Self(Duration::from_nanos(it)))
+            .ok_or("expected a date between 2026-01-01 and 2199-12-31")
     }
 }
 
@@ -247,6 +310,15 @@ impl ActionConfig {
 pub(super) enum StopSignal {
     Term,
     Int,
+}
+
+impl StopSignal {
+    pub(super) const fn number(self) -> i32 {
+        match self {
+            Self::Term => 15,
+            Self::Int => 2,
+        }
+    }
 }
 
 /// Which crashes, kills and restarts get a control run.

@@ -5,13 +5,14 @@ mod host;
 mod ideal_network;
 mod installation;
 mod plan;
+mod start_order;
 mod startup;
 mod templates;
 mod test_run;
 mod test_schedule;
 mod usage;
 
-use std::cell::Ref;
+use std::cell::{OnceCell, Ref};
 use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -25,14 +26,15 @@ use sim_core::rng::RngKey;
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, Readiness};
 use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
 use sim_os::net::Packet;
-use sim_os::{Disk, SyncTicket};
+use sim_os::{Disk, SharedVolume, SyncTicket};
 use sim_probe::machine::RunLink;
 use sim_text::intern::intern;
 
 pub(crate) use self::completion::complete;
 use self::host::{ActionRun, Host, HostInput, HostOutput, SharedHost};
-use self::installation::{ClusterInstallation, TIME_LIMIT};
+use self::installation::ClusterInstallation;
 use self::plan::LaunchPlan;
+pub(crate) use self::plan::review_project;
 use self::test_schedule::TestSchedule;
 use super::config::ScheduledTest;
 use super::{Config, EXITED};
@@ -187,7 +189,10 @@ impl Protocol for Server {
         };
         disk.warn_of_losses();
         let outside = (cx.supervisor_state(), self.link.clone());
-        let host = Host::boot(self.plan.clone(), &disk, outside, cx.entropy());
+        let volumes = cx.supervision().of_run::<OnceCell<Vec<SharedVolume>>>();
+        let volumes =
+            volumes.get_or_init(|| self.installation.volumes().unwrap_or_else(|it| it.end_run()));
+        let host = Host::boot(self.plan.clone(), (&disk, volumes), outside, cx.entropy());
         let mut host = host.unwrap_or_else(|it| it.end_run());
         self.pause_only.0.iter().for_each(|pauses| host.pause_only(pauses));
         self.plan.warnings.iter().for_each(|text| warn(Warning::new(text, text)));
@@ -202,7 +207,8 @@ impl Protocol for Server {
             Some(entries) => TestSchedule::listed(plans, entries),
             None => Ok(TestSchedule::drawn(plans, self.action_key.about(hash::content("tests")))),
         };
-        startup::join(&cx.supervision().of_run(), host, cx.wall() + TIME_LIMIT, plans, schedule)
+        let wall = cx.wall() + installation::time_limit(&self.plan);
+        startup::join(&cx.supervision().of_run(), host, wall, plans, schedule)
             .unwrap_or_else(|it| it.end_run());
         // By then, the last node has started too.
         Wake::reschedule(cx, &mut self.wake_time, Some(cx.now() + Duration::from_micros(1)));
@@ -306,7 +312,11 @@ impl Server {
         // have timestamps in the future.
         let head_start = host.head_start;
         let events = host
-            .step(cx.now() + head_start, cx.wall() + TIME_LIMIT + head_start, input)
+            .step(
+                cx.now() + head_start,
+                cx.wall() + installation::time_limit(&self.plan) + head_start,
+                input,
+            )
             .unwrap_or_else(|it| it.end_run());
         host.publish_stalls(cx.me(), &events);
         host.publish_progress();

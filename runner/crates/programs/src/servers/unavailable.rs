@@ -1,5 +1,7 @@
 //! A stub that replaces `node.rs` on platforms that cannot run Linux programs.
 
+use std::path::PathBuf;
+
 use sim_core::protocol::Never;
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, Readiness};
 use sim_core::{Cluster, Context, NodeId, Protocol};
@@ -46,3 +48,7 @@ pub(super) fn review(review: &mut ConfigDiagnostics<'_, Config>) {
 }
 
 pub(crate) const fn complete(_: &mut sim_yaml::Node) {}
+
+pub(crate) const fn review_project(_: &[PathBuf], _: &[PathBuf]) -> (Vec<String>, Option<String>) {
+    (Vec::new(), None)
+}

@@ -24,6 +24,9 @@ pub struct AssertionTally {
     pub held_in_installation: bool,
     /// The number of runs in which it failed.
     pub violated: u64,
+    /// Whether those failures are listed under `config.known_failures`, and so did not end their runs.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_known_failure: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -75,6 +78,7 @@ impl AssertionTally {
         self.held_under_faults += other.held_under_faults;
         self.held_in_installation |= other.held_in_installation;
         self.violated += other.violated;
+        self.is_known_failure |= other.is_known_failure;
     }
 }
 
@@ -114,6 +118,7 @@ impl AssertionTallies {
                 held_under_faults: (has_held && has_fault).into(),
                 held_in_installation: state.outcome == AssertionOutcome::HeldInInstallation,
                 violated: (state.outcome == AssertionOutcome::Violated).into(),
+                is_known_failure: state.is_known_failure,
             }
         });
         Self(tallies.collect())

@@ -188,7 +188,7 @@ fn restored(
 
 /// Returns the message of the assertion that has failed, if a correct program has to reach it.
 fn violated_assertion(failure: &RunReport) -> Option<String> {
-    let mut violated = failure.assertions().filter(|it| it.violated > 0);
+    let mut violated = failure.assertions().filter(|it| it.violated > 0 && !it.is_known_failure);
     violated.find(|it| it.kind == AssertionKind::Always).map(|it| it.message.clone())
 }
 

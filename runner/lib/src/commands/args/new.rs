@@ -36,9 +36,10 @@ pub(crate) struct NewArgs {
     #[arg(long, value_name = "NAME", conflicts_with_all = ["is_async", "is_service", "workload", "path", "git"])]
     pub(crate) server: Option<String>,
 
-    /// Instead of a crate, write a scenario that tests the services of this compose file
+    /// Instead of a crate, write a scenario that tests the services of this compose file; repeat
+    /// the option for override files
     #[arg(long, value_name = "FILE", conflicts_with_all = ["is_async", "is_service", "workload", "server", "path", "git"])]
-    pub(crate) compose: Option<PathBuf>,
+    pub(crate) compose: Vec<PathBuf>,
 
     /// Depend on this checkout of `sim` [default: the source that this program was built from]
     #[arg(long, value_name = "CHECKOUT")]

@@ -2,6 +2,7 @@
 
 use std::io::Write as _;
 use std::path::{Component, Path, PathBuf};
+use std::time::{Duration, SystemTime};
 
 use anyhow::{Context as _, ensure};
 use sim_text::outputs;
@@ -9,40 +10,83 @@ use sim_text::paths::shown;
 use sim_view::invocation::quoted;
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
+use crate::assets::Assets;
+
 const SCENARIO: &str = "swarm.yaml";
 
-pub(super) fn new(file: &Path, folder: &Path, color: ColorMode) -> anyhow::Result<u8> {
-    ensure!(file.is_file(), "{} is not a file: give the path of your compose file", shown(file));
+pub(super) fn new(
+    assets: &Assets,
+    files: &[PathBuf],
+    folder: &Path,
+    color: ColorMode,
+) -> anyhow::Result<u8> {
+    for file in files {
+        ensure!(
+            file.is_file(),
+            "{} is not a file: give the path of your compose file",
+            shown(file)
+        );
+    }
     let scenario = folder.join(SCENARIO);
     ensure!(!scenario.exists(), "{} exists already: choose another folder", shown(&scenario));
     std::fs::create_dir_all(folder).with_context(|| format!("cannot create {}", shown(folder)))?;
-    let path = relative(&file.canonicalize()?, &folder.canonicalize()?);
-    let path = serde_json::to_string(&shown(&path))?;
-    let text = format!(
+    let paths =
+        files.iter().map(|file| Ok(relative(&file.canonicalize()?, &folder.canonicalize()?)));
+    let paths = paths.collect::<anyhow::Result<Vec<_>>>()?;
+    outputs::create(&scenario, &scenario_text(&paths)?)?;
+
+    let (refusals, command) =
+        assets.compose_review.map(|review| review(files, &paths)).unwrap_or_default();
+    let mut out = BufferedStdout::new(color);
+    writeln!(out, "Created {}.\n", shown(&scenario))?;
+    if !refusals.is_empty() {
+        writeln!(out, "The project cannot run until you have changed this:\n")?;
+        refusals.iter().try_for_each(|refusal| writeln!(out, "- {refusal}"))?;
+        writeln!(out)?;
+    }
+    if let Some(command) = &command {
+        writeln!(out, "Save the images:\n")?;
+        writeln!(out, "  cd {}", quoted(&shown(folder)))?;
+        writeln!(out, "  {}\n", command.replace(" && ", " &&\n    "))?;
+    }
+    writeln!(out, "Add your test commands to the scenario, and then try it:\n")?;
+    if command.is_none() {
+        writeln!(out, "  cd {}", quoted(&shown(folder)))?;
+    }
+    writeln!(out, "  sim run {SCENARIO} --set faults=each    # one fault at a time")?;
+    writeln!(out, "  sim run {SCENARIO} --seeds 5            # many random faults")?;
+    out.flush()?;
+    Ok(0)
+}
+
+fn scenario_text(files: &[PathBuf]) -> anyhow::Result<String> {
+    let files = match files {
+        [file] => serde_json::to_string(&shown(file))?,
+        _ => serde_json::to_string(&Vec::from_iter(files.iter().map(|file| shown(file))))?,
+    };
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "the date is written down, and no run reads this clock"
+    )]
+    let tomorrow = SystemTime::now() + Duration::from_secs(24 * 60 * 60);
+    let tomorrow = humantime::format_rfc3339_seconds(tomorrow).to_string();
+    let (date, _) = tomorrow.split_once('T').expect("a timestamp has a date and a time");
+    Ok(format!(
         "protocol: linux
 config:
-  compose: {path}
+  compose: {files}
   images: images
+  # Start the project once, and begin each run with the files that this has left.
+  reuse_first_start: true
+  # Certificates must be valid on this date.
+  start_date: {date}
   # Unless your images have test commands in /opt/antithesis/test/v1, list some here:
   # tests:
   #   parallel_driver_write: ./write.sh
   #   finally_check: {{ on: db, run: /check.sh }}
 swarm: all
 "
-    );
-    outputs::create(&scenario, &text)?;
-    let mut out = BufferedStdout::new(color);
-    writeln!(
-        out,
-        "Created {}. Add your test commands to it, and then try it:\n",
-        shown(&scenario)
-    )?;
-    writeln!(out, "  cd {}", quoted(&shown(folder)))?;
-    writeln!(out, "  sim run {SCENARIO} --set faults=each    # one fault at a time")?;
-    writeln!(out, "  sim run {SCENARIO} --seeds 5            # many random faults")?;
-    writeln!(out, "\nIf an image is missing, it prints the command that saves it.")?;
-    out.flush()?;
-    Ok(0)
+    ))
 }
 
 /// Returns the way from `folder` to `file`, so that the scenario also works in another checkout. Both are canonical.

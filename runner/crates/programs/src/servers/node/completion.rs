@@ -5,12 +5,12 @@
 //! reports them with their positions.
 
 use std::ops::Range;
-use std::path::Path;
 
-use sim_compose::{Project, Service};
+use sim_compose::Service;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
 use super::plan::{TEMPLATES, TESTER, open_image};
+use crate::servers::config::ComposeFiles;
 
 /// The longest name that a scenario allows for a node.
 const LONGEST_NAME: usize = 20;
@@ -94,9 +94,13 @@ impl Scenario<'_> {
         let entries = |key| config.get(key).into_iter().flat_map(Node::entries);
         let variables = entries("vars")
             .filter_map(|(name, value)| Some((name.text()?.into(), value.text()?.into())));
-        let Ok(project) =
-            Project::read(Path::new(text("compose").unwrap_or_default()), &variables.collect())
-        else {
+        let listed = config.get("compose").into_iter().flat_map(Node::items);
+        let mut listed = listed.filter_map(|it| it.text().map(String::from));
+        let files = match (text("compose"), listed.next()) {
+            (None, Some(first)) => ComposeFiles::Listed(first, listed.collect()),
+            (file, _) => ComposeFiles::Single(file.unwrap_or_default().into()),
+        };
+        let Some(project) = files.inspect(&variables.collect()).project else {
             return self.fill(&["nodes"], list(vec![scalar("n0")]));
         };
         let plain_test = config.get("test").filter(|it| it.value != Value::Null);

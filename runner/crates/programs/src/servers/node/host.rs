@@ -19,6 +19,7 @@ mod service;
 mod shared;
 mod stalls;
 mod test_commands;
+mod volumes;
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -27,7 +28,7 @@ use rand_chacha::ChaCha8Rng;
 use sim_core::files::FileOperation;
 use sim_core::{Duration, RequestId, Time};
 use sim_linux::{Command, Guest, JobId, Termination};
-use sim_os::{BuiltinFsEntry, Device, Disk, Snapshot, SyncTicket};
+use sim_os::{BuiltinFsEntry, Device, Disk, SharedVolume, Snapshot, SyncTicket};
 use sim_probe::Probe;
 use sim_probe::machine::RunLink;
 
@@ -47,7 +48,6 @@ use super::{ConfigError, LaunchPlan};
 use crate::handshake::Handshake;
 use crate::log::LogExcerpt;
 use crate::servers::READY;
-use crate::servers::config::StopSignal;
 use crate::stalls::StallWatch;
 
 /// How long to wait before restarting a server that has exited.
@@ -167,7 +167,7 @@ pub(super) struct Host {
 impl Host {
     pub(super) fn boot(
         plan: Arc<LaunchPlan>,
-        disk: &Disk,
+        (disk, volumes): (&Disk, &[SharedVolume]),
         (supervisor, link): (Arc<Mutex<SupervisorState>>, RunLink),
         random: ChaCha8Rng,
     ) -> Result<Self, ConfigError> {
@@ -207,6 +207,7 @@ impl Host {
             link,
             plan,
         };
+        host.guest.mount_volumes(volumes).map_err(|end| not_simulated(&host.plan, &end))?;
         host.supervisor().boots += 1;
         if host.plan.cluster.has_workload() || host.supervisor().boots > BOOTS_WITH_LOOP_SEARCH {
             host.guest.skip_search_for_loops();
@@ -249,7 +250,7 @@ impl Host {
         self.excuse_delays_of_check(now, was_node_paused);
         self.excuse_delays_of_giving_up(now);
         self.now = now;
-        self.guest.set_clocks(now, wall);
+        self.guest.set_clocks(now, wall.saturating_add(self.plan.date_offset));
         let result = self.advance(now, input);
         let events = std::mem::take(&mut self.events);
         // A program often exits right after a failed assertion, which must not turn the violation into an error.
@@ -263,9 +264,12 @@ impl Host {
     }
 
     fn advance(&mut self, now: Time, input: HostInput) -> Result<(), ConfigError> {
+        self.guest.update_volumes().map_err(|end| not_simulated(&self.plan, &end))?;
         self.kill_if_overdue(now)?;
         self.accept(now, input)?;
         let exit = self.guest.run();
+        // What the programs did after a conflict proves nothing, so this precedes their effects.
+        self.check_volume_conflict()?;
         self.count_disk_errors();
         let ended_job = exit.as_ref().ok().and_then(|it| Some(it.as_ref()?.job));
         let is_cut_short = matches!(&exit, Ok(Some(exit)) if self.is_cut_short(exit));
@@ -484,22 +488,16 @@ impl Host {
         if let Some(client) = self.client.take() {
             self.guest.kill_job(client);
         }
-        self.phase = match self.phase {
-            ServerPhase::Ready(Some(server)) => {
+        self.cancel_health_check();
+        self.phase = match self.phase.job() {
+            Some(server) => {
                 // `forbid` does not apply to the shutdown of an installation.
                 self.report_cut_off_line();
-                self.ask_to_stop(server, self.plan.stop_signal);
+                self.guest.stop_with(server, self.plan.stop_signal);
                 ServerPhase::Stopping
             }
-            _ => ServerPhase::Stopped,
+            None => ServerPhase::Stopped,
         };
-    }
-
-    fn ask_to_stop(&mut self, server: JobId, signal: StopSignal) {
-        match signal {
-            StopSignal::Int => self.guest.interrupt(server),
-            StopSignal::Term => self.guest.terminate(server),
-        }
     }
 
     fn reach_if_declared(&mut self, point: &'static str) {

@@ -3,6 +3,8 @@
 //! Each node runs its set-up script and starts its server. When all servers are ready, the clients get
 //! a `setup` request one after another. Then the servers are shut down. The result depends only on the
 //! configs and the host's files, so it is the same for every seed, thread and shard.
+//!
+//! A compose project is only installed with `config.reuse_first_start`. Its services then start in the order of their dependencies.
 
 mod cache;
 mod monitor;
@@ -17,7 +19,7 @@ use serde_json::json;
 use sim_core::id::ClientId;
 use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_linux::Executable;
-use sim_os::{Disk, Snapshot};
+use sim_os::{Disk, SharedVolume, Snapshot};
 use sim_probe::assertions::RunAssertions;
 use sim_probe::machine::{MachineReport, RunLink};
 use sim_probe::{Observation, Probe};
@@ -27,22 +29,33 @@ use self::monitor::InstallationMonitor;
 pub(super) use self::monitor::cpu_limit;
 use super::host::{Host, HostInput, HostOutput, ServerPhase};
 use super::ideal_network::IdealNetwork;
+use super::start_order::{START_LIMIT, StartOrder};
 use super::{ConfigError, LaunchPlan};
 use crate::log::clipped;
 use crate::node::Request;
 use crate::pause_list::PauseList;
 use crate::servers::{Config, READY};
 
-/// The total simulated time allowed for an installation. The servers must be ready within `READY_LIMIT`, and the
-/// remaining time is reserved for shutting them down.
-pub(super) const TIME_LIMIT: Duration = Duration::from_secs(60);
+/// The simulated time within which the servers must be ready, unless they are a project.
 const READY_LIMIT: Duration = Duration::from_secs(50);
+/// The simulated time that is reserved for shutting them down.
+const STOP_LIMIT: Duration = Duration::from_secs(10);
+
+/// Returns the total simulated time allowed for the installation of a node's cluster.
+pub(super) fn time_limit(plan: &LaunchPlan) -> Duration {
+    let ready =
+        if plan.cluster.reuses_first_start { START_LIMIT + READY_LIMIT } else { READY_LIMIT };
+    ready + STOP_LIMIT
+}
 
 /// How long to wait before retrying a failed `setup` request.
 const RETRY: Duration = Duration::from_millis(500);
 
 /// The name of the log in which the installer reports its own progress.
 const STAGES: &str = "sim";
+
+/// The advice for a failed start-up, which has none of its own.
+const FAILED_PROJECT: &str = "check that the project works with `docker compose up`";
 
 /// Maelstrom's error code for an unsupported request.
 const NOT_SUPPORTED: u64 = 10;
@@ -63,6 +76,7 @@ pub(super) struct ClusterInstallation {
 #[derive(Default)]
 struct InstalledDisks {
     disks: Vec<Snapshot>,
+    volumes: Vec<SharedVolume>,
     /// The host files that were read during the installation.
     inputs: BTreeSet<PathBuf>,
     assertions: RunAssertions,
@@ -127,12 +141,24 @@ impl ClusterInstallation {
         Ok(installed.disks[node.index()].clone())
     }
 
+    /// Returns the shared volumes for one run.
+    pub(super) fn volumes(&self) -> Result<Vec<SharedVolume>, ConfigError> {
+        Ok(self.installed()?.volumes.iter().map(SharedVolume::copy).collect())
+    }
+
+    fn new_volumes(&self) -> Vec<SharedVolume> {
+        (0..).take(self.plans[0].cluster.volumes).map(SharedVolume::new).collect()
+    }
+
     fn installed(&self) -> Result<&InstalledDisks, ConfigError> {
         let installed = self.installed.get_or_init(|| {
-            if self.plans[0].cluster.is_project {
-                // Each run of a project starts from empty volumes.
+            if self.plans[0].cluster.is_project && !self.plans[0].cluster.reuses_first_start {
                 let disks = vec![Snapshot::default(); self.plans.len()];
-                return Ok(InstalledDisks { disks, ..InstalledDisks::default() });
+                return Ok(InstalledDisks {
+                    disks,
+                    volumes: self.new_volumes(),
+                    ..InstalledDisks::default()
+                });
             }
             cache::load_or_install(&self.plans, || self.install())
         });
@@ -140,17 +166,19 @@ impl ClusterInstallation {
     }
 
     fn install(&self) -> Result<InstalledDisks, ConfigError> {
-        let link = RunLink::default();
-        let install = || sim_probe::scope(|| ClusterInstaller::boot(&self.plans, &link)?.run());
+        let (link, volumes) = (RunLink::default(), self.new_volumes());
+        let install =
+            || sim_probe::scope(|| ClusterInstaller::boot(&self.plans, &link, &volumes)?.run());
         let (disks, inputs) = inputs::collect(install);
         let MachineReport { assertions, ambiguous_line, .. } = std::mem::take(&mut *link.report());
-        Ok(InstalledDisks { disks: disks?, inputs, assertions, ambiguous_line })
+        Ok(InstalledDisks { disks: disks?, volumes, inputs, assertions, ambiguous_line })
     }
 }
 
 /// Runs a cluster's hosts with a network and disks that never fail.
 struct ClusterInstaller {
     hosts: Vec<Host>,
+    order: StartOrder,
     network: IdealNetwork,
     /// The reply to the current `setup` request.
     reply: Option<Request>,
@@ -161,7 +189,11 @@ struct ClusterInstaller {
 
 impl ClusterInstaller {
     /// All machines write to the same report, because only its findings are kept.
-    fn boot(plans: &[Arc<LaunchPlan>], link: &RunLink) -> Result<Self, ConfigError> {
+    fn boot(
+        plans: &[Arc<LaunchPlan>],
+        link: &RunLink,
+        volumes: &[SharedVolume],
+    ) -> Result<Self, ConfigError> {
         let names = plans.iter().map(|plan| plan.host());
         let probes = sim_probe::installation_listener()
             .map_or_else(Vec::new, |listener| Probe::for_machines(&listener, names));
@@ -171,11 +203,17 @@ impl ClusterInstaller {
             }
             let disk = Disk::with_files(None, plan.files.clone());
             let outside = (Arc::default(), link.clone());
-            Host::boot(plan.clone(), &disk, outside, ChaCha8Rng::seed_from_u64(node as u64))
+            Host::boot(
+                plan.clone(),
+                (&disk, volumes),
+                outside,
+                ChaCha8Rng::seed_from_u64(node as u64),
+            )
         };
         let hosts = (0..).zip(plans).map(boot).collect::<Result<_, _>>()?;
         Ok(Self {
             hosts,
+            order: StartOrder::new(plans.len()),
             network: IdealNetwork::default(),
             reply: None,
             probes,
@@ -195,32 +233,53 @@ impl ClusterInstaller {
             return disks;
         }
         let hint = "; `sim replay` with --installation shows the whole log";
-        disks.map_err(|error| ConfigError { fix: error.fix + hint, ..error })
+        disks.map_err(|error| {
+            let fix = if error.fix.is_empty() { FAILED_PROJECT } else { &error.fix };
+            ConfigError { fix: format!("{fix}{hint}"), ..error }
+        })
     }
 
     fn install(&mut self) -> Result<Vec<Snapshot>, ConfigError> {
         let nodes = 0..self.hosts.len();
-        nodes.clone().for_each(|node| self.network.send(node, Duration::ZERO, HostInput::SetUp));
+        self.start_servers();
+        if self.hosts[0].plan.cluster.is_project {
+            self.hosts.iter_mut().for_each(|host| host.is_starting_up = true);
+            self.run_until(Time::ZERO + START_LIMIT, |it| {
+                StartOrder::are_ready(&Vec::from_iter(&it.hosts))
+            })?;
+            let hosts = Vec::from_iter(&self.hosts);
+            if !StartOrder::are_ready(&hosts) {
+                return Err(hosts[0].plan.failed_startup(&self.order.obstacle(&hosts)));
+            }
+        }
         self.run_until(Time::ZERO + READY_LIMIT, |it| it.hosts.iter().all(Host::is_ready))?;
         if let Some(host) = self.hosts.iter_mut().find(|host| !host.is_ready()) {
             host.flush_log();
             return Err(host.with_stall(not_ready(host)));
         }
+        let clients_end = Time::ZERO + (time_limit(&self.hosts[0].plan) - STOP_LIMIT);
         for node in nodes.clone() {
             if self.hosts[node].plan.client.is_some() {
-                self.set_up_client(node)?;
+                self.set_up_client(node, clients_end)?;
             }
         }
         // Give the replicas time to catch up, and then stop the servers. A server that ignores `SIGTERM` is killed when
         // the time limit expires.
         nodes.for_each(|node| self.network.send(node, RETRY, HostInput::Stop));
-        let end = self.network.now + (TIME_LIMIT - READY_LIMIT);
+        let end = self.network.now + STOP_LIMIT;
         self.run_until(end, |it| it.hosts.iter().all(|host| host.phase == ServerPhase::Stopped))?;
         Ok(self.hosts.iter_mut().map(Host::disk).collect())
     }
 
+    /// Starts the servers whose dependencies are met.
+    fn start_servers(&mut self) {
+        for node in self.order.take_startable(&Vec::from_iter(&self.hosts)) {
+            self.network.send(node, Duration::ZERO, HostInput::SetUp);
+        }
+    }
+
     /// Sends the `setup` request to a node's client program, and retries until it succeeds.
-    fn set_up_client(&mut self, node: usize) -> Result<(), ConfigError> {
+    fn set_up_client(&mut self, node: usize, end: Time) -> Result<(), ConfigError> {
         let (mut delay, mut last) = (Duration::ZERO, String::new());
         loop {
             let id = RequestId { client: ClientId(0), number: self.network.sent };
@@ -229,10 +288,10 @@ impl ClusterInstaller {
                 delay,
                 HostInput::Request(id, Request::new(&json!({ "type": "setup" }))),
             );
-            self.run_until(Time::ZERO + READY_LIMIT, |it| it.reply.is_some())?;
+            self.run_until(end, |it| it.reply.is_some())?;
             let Some(reply) = self.reply.take() else {
-                let what =
-                    format!("did not complete `init` and `setup` within {READY_LIMIT}{last}");
+                let limit = end.since(Time::ZERO);
+                let what = format!("did not complete `init` and `setup` within {limit}{last}");
                 let host = &self.hosts[node];
                 return Err(host.with_stall(host.client_error(&what)));
             };
@@ -281,6 +340,7 @@ impl ClusterInstaller {
                     _ => {}
                 }
             }
+            self.start_servers();
             self.monitor.after_step(node, &self.hosts, self.network.now)?;
         }
         Ok(())
@@ -288,6 +348,9 @@ impl ClusterInstaller {
 }
 
 fn exited(plan: &LaunchPlan, report: String) -> ConfigError {
+    if plan.cluster.is_project {
+        return plan.failed_startup(&report);
+    }
     let argument = plan.server.as_ref().and_then(|it| it.arguments.first());
     let is_script =
         |path: &Path| path.is_relative() && path.is_file() && Executable::recognises(path, &[]);

@@ -5,8 +5,11 @@ mod cluster;
 mod container;
 mod patterns;
 mod programs;
+mod project;
 mod service;
+mod stop_signal;
 mod test_commands;
+mod volumes;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -28,6 +31,7 @@ pub(super) use self::actions::Work;
 use self::cluster::{ClusterFacts, ClusterLayout};
 pub(super) use self::container::open_image;
 use self::patterns::SlashedPattern;
+pub(crate) use self::project::review_project;
 pub(super) use self::service::HealthCheck;
 use self::service::ServicePlan;
 pub(super) use self::test_commands::{TEMPLATES, TESTER, TestCommand};
@@ -88,7 +92,10 @@ pub(super) struct LaunchPlan {
     /// The image of the node's container, as the scenario names it.
     pub(super) image_name: Option<String>,
     pub(super) service: Option<ServicePlan>,
-    pub(super) stop_signal: StopSignal,
+    /// The number of the signal that asks the server to shut down.
+    pub(super) stop_signal: i32,
+    /// How far `config.start_date` is from the default.
+    pub(super) date_offset: Duration,
     pub(super) tests: Vec<Arc<TestCommand>>,
     pub(super) test_interval: Option<Duration>,
     pub(super) test_timeout: Duration,
@@ -99,6 +106,7 @@ pub(super) struct LaunchPlan {
     pub(super) progress: Option<Regex>,
     pub(super) control_runs: Option<ControlRuns>,
     pub(super) optional_assertions: Vec<Regex>,
+    pub(super) known_failures: Vec<Regex>,
     pub(super) forbidden: Vec<Regex>,
     pub(super) slashed_forbidden: Vec<SlashedPattern>,
     pub(super) ready: Option<Regex>,
@@ -180,17 +188,13 @@ impl LaunchPlan {
             planner.image(&of_host)?
         };
         let service = planner.service(inside)?;
-        let stop_signal = inside.and_then(|it| it.image.config().stop_signal.as_deref());
-        let stop_signal = if matches!(stop_signal, Some("SIGINT" | "INT" | "2")) {
-            StopSignal::Int
-        } else {
-            StopSignal::Term
-        };
+        let mut stop_signal = StopSignal::Term.number();
         let (mut warnings, mut image_name) = (Vec::new(), None);
         if let Some(mut container) = container {
             if !of_host.is_empty() {
                 container.admit_host_programs();
             }
+            stop_signal = planner.stop_signal(&mut container);
             // The container's root has these files already.
             files.clear();
             machine.is_main_init = layout.service(node).is_none_or(|it| !it.has_init);
@@ -223,6 +227,7 @@ impl LaunchPlan {
             image_name,
             service,
             stop_signal,
+            date_offset: config.start_date.0,
             tests: tests.into_iter().map(Arc::new).collect(),
             test_interval: config.test_interval,
             test_timeout: config.test_timeout.unwrap_or(TEST_TIMEOUT),
@@ -232,6 +237,7 @@ impl LaunchPlan {
             progress,
             control_runs: config.control_runs,
             optional_assertions,
+            known_failures: list("known_failures", &config.known_failures)?,
             slashed_forbidden: forbidden.iter().filter_map(SlashedPattern::of).collect(),
             forbidden,
             ready,
@@ -349,7 +355,12 @@ impl<'a> LaunchPlanBuilder<'a> {
         network.aliases.extend(
             self.layout.service(self.node).into_iter().flat_map(|it| it.extra_hosts.clone()),
         );
+        // Like the machine that runs Docker, a node outside the project reaches the published ports.
+        if config.service.is_none() && config.kernel.has(Rule::ProjectNetwork) {
+            network.forwarded_ports = self.layout.published_ports();
+        }
         GuestOptions {
+            own_name: self.layout.ambiguous_hostname(self.node).cloned(),
             revision: config.kernel,
             pauses: config.pauses,
             node: self.node.0,

@@ -7,9 +7,7 @@ use std::cell::{RefCell, RefMut};
 use std::rc::{Rc, Weak};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use sim_compose::Condition;
 use sim_core::check::fail_assertion;
-use sim_core::subject::Readiness;
 use sim_core::{Duration, NodeId, Time};
 use sim_linux::host_cpu_time;
 use sim_probe::machine::{FinalCheck, Idleness};
@@ -18,12 +16,10 @@ use sim_text::inputs;
 use super::host::{Host, HostInput, HostOutput, SharedHost};
 use super::ideal_network::IdealNetwork;
 use super::installation::cpu_limit;
+use super::start_order::{START_LIMIT, StartOrder};
 use super::test_run::TestRun;
 use super::test_schedule::TestSchedule;
 use super::{ConfigError, LaunchPlan};
-
-/// How long the servers may take to become ready.
-const TIME_LIMIT: Duration = Duration::from_secs(300);
 
 /// The time that the final check gets beyond the limits of its commands, in which the machines notice each other's progress.
 const FINAL_CHECK_MARGIN: Duration = Duration::from_secs(10);
@@ -63,7 +59,7 @@ pub(super) fn join(
         hosts: hosts.iter().map(|host| host.borrow_mut()).collect(),
         walls: booted.iter().map(|it| it.wall).collect(),
         plans,
-        has_started: vec![false; plans.len()],
+        order: StartOrder::new(plans.len()),
         network: IdealNetwork::default(),
         deferred: Vec::new(),
         cpu_deadline: host_cpu_time().saturating_add(cpu_limit(plans)),
@@ -75,7 +71,7 @@ struct Startup<'a> {
     plans: &'a [Arc<LaunchPlan>],
     hosts: Vec<RefMut<'a, Host>>,
     walls: Vec<Time>,
-    has_started: Vec<bool>,
+    order: StartOrder,
     network: IdealNetwork,
     /// The outputs that each node passes on to the engine in its first step.
     deferred: Vec<(usize, HostOutput)>,
@@ -90,10 +86,8 @@ impl Startup<'_> {
         let shared = || tests.lock().unwrap_or_else(PoisonError::into_inner);
         self.hosts.iter_mut().for_each(|host| host.join_tests(&tests));
         self.start_servers();
-        if !self.run_for(TIME_LIMIT, Self::is_ready)? {
-            return Err(
-                self.plans[0].failed_startup(&format!("after {TIME_LIMIT}, {}", self.obstacle()))
-            );
+        if !self.run_for(START_LIMIT, |it| StartOrder::are_ready(&it.hosts))? {
+            return Err(self.plans[0].failed_startup(&self.order.obstacle(&self.hosts)));
         }
         self.request_final_check();
         // Entrypoints rarely sync what they install, because a real power cut does not come within seconds of that.
@@ -134,37 +128,9 @@ impl Startup<'_> {
 
     /// Starts the servers whose dependencies are met.
     fn start_servers(&mut self) {
-        for (node, plan) in self.plans.iter().enumerate() {
-            let is_met = |(other, condition): &(NodeId, Condition)| match condition {
-                Condition::Started => self.has_started[other.index()],
-                Condition::Healthy => self.hosts[other.index()].is_ready(),
-                Condition::Completed => self.hosts[other.index()].has_completed(),
-            };
-            if !self.has_started[node]
-                && plan.service.iter().flat_map(|it| &it.dependencies).all(is_met)
-            {
-                self.has_started[node] = true;
-                self.network.send(node, Duration::ZERO, HostInput::Start);
-            }
+        for node in self.order.take_startable(&self.hosts) {
+            self.network.send(node, Duration::ZERO, HostInput::Start);
         }
-    }
-
-    fn is_ready(&self) -> bool {
-        self.hosts.iter().all(|host| host.is_ready())
-            && (!self.plans[0].cluster.awaits_setup_complete
-                || self.hosts.iter().any(|host| host.is_setup_complete))
-    }
-
-    fn obstacle(&self) -> String {
-        let mut started =
-            self.hosts.iter().zip(&self.has_started).filter(|(_, has_started)| **has_started);
-        let waiting = started.find_map(|(host, _)| match host.readiness() {
-            Readiness::Waiting(state) => Some(format!("{} {state}", host.plan.host())),
-            _ => None,
-        });
-        waiting.unwrap_or_else(|| {
-            "no program had reported `setup_complete`; if none does, set `config.setup_complete: false`".into()
-        })
     }
 
     /// Runs the machines until `is_done` holds, and returns whether that happened in time.
@@ -198,7 +164,7 @@ impl Startup<'_> {
                     tracing::info!(target: "start-up", "{}: {line}", plan.host());
                 }
                 Some(HostOutput::AssertionFailed(evidence)) => fail_assertion(evidence),
-                // Without an installation, nothing has shown yet that the project can work at all.
+                // No fault has occurred, so the project cannot work at all.
                 Some(HostOutput::Exited(report)) if plan.cluster.is_project => {
                     return Err(plan.failed_startup(&report));
                 }

@@ -77,9 +77,22 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
             );
         }
     }
-    if !has_sdk && !plan.cluster.has_startup() && !config.optional_assertions.is_empty() {
-        let what = "`optional_assertions` has no effect, because no node listens to an SDK";
-        warn("optional_assertions", what.into(), "set `config.antithesis: true`".into());
+    for (key, patterns) in [
+        ("optional_assertions", &config.optional_assertions),
+        ("known_failures", &config.known_failures),
+    ] {
+        if !has_sdk && !plan.cluster.has_startup() && !patterns.is_empty() {
+            let what = format!("`{key}` has no effect, because no node listens to an SDK");
+            warn(key, what, "set `config.antithesis: true`".into());
+        }
+    }
+    if config.reuse_first_start && !plan.cluster.is_project {
+        let what = "`reuse_first_start` has no effect, because there is no compose project";
+        warn(
+            "reuse_first_start",
+            what.into(),
+            "remove it; the first start of a server is always reused".into(),
+        );
     }
     for (key, is_set, applies) in [
         ("test_interval", config.test_interval.is_some(), plan.cluster.has_scheduled_tests),

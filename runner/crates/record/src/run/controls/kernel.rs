@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 
 use sim_core::check::builtin::{ASSERTIONS, NO_PANIC};
 use sim_core::report::{PropertyResult, ReasonKind};
-use sim_scenario::{ParsedScenario, ScenarioErrors, ScenarioSource};
+use sim_scenario::{LATEST_KERNEL, ParsedScenario, ScenarioErrors, ScenarioSource};
 
 use super::hidden::unobserved;
 use crate::run::findings::{Doubt, DoubtKind};
@@ -94,6 +94,7 @@ fn require_each_always(report: &mut RunReport) -> Option<Doubt> {
 }
 
 fn unconfirmed(property: &'static str, kind: DoubtKind, why: &str) -> Doubt {
-    let text = format!("in a control run on the latest kernel (`config.kernel: 2`), {why}");
+    let text =
+        format!("in a control run on the latest kernel (`config.kernel: {LATEST_KERNEL}`), {why}");
     Doubt { kind, property, text }
 }

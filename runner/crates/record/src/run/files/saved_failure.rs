@@ -172,7 +172,7 @@ pub(crate) fn migrated(mut source: ScenarioSource, schema: u64) -> ScenarioSourc
         source = source.with_first_swarm_version().with_first_kernel();
     }
     if schema < 8 {
-        source = source.with_swarm_version(2);
+        source = source.with_swarm_version(2).with_kernel(2);
     }
     source
 }
@@ -207,10 +207,11 @@ mod tests {
     }
 
     #[test]
-    fn servers_of_earlier_schemas_keep_the_first_kernel() {
+    fn servers_of_earlier_schemas_keep_their_kernel() {
         let text =
             |schema| migrated(ScenarioSource::new("x.json", "protocol: linux\n"), schema).text;
-        assert!(text(6).contains("kernel: 1") && !text(7).contains("kernel"));
+        assert!(text(6).contains("kernel: 1") && text(7).contains("kernel: 2"));
+        assert!(!text(8).contains("kernel"));
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use sim_core::check::builtin::ASSERTIONS;
 use sim_probe::machine::Idleness;
+use sim_text::intern::intern;
 
 use super::{Machines, assertions};
 use crate::run::findings::{Doubt, DoubtKind, Findings};
@@ -45,8 +46,19 @@ pub(crate) fn ambiguous_line(machines: &Machines) -> Option<String> {
 fn idleness(machines: &Machines) -> Option<&'static str> {
     let has_worked = machines.reports().any(|(_, it)| it.has_worked);
     let idleness = machines.reports().filter_map(|(_, it)| it.idleness).max();
-    idleness.filter(|_| !has_worked).map(describe).or_else(|| {
+    let idleness = idleness.filter(|_| !has_worked).map(describe);
+    unconnected_driver(machines).or(idleness).or_else(|| {
         machines.reports().any(|(_, it)| it.has_check_without_input).then_some(CHECK_WITHOUT_INPUT)
+    })
+}
+
+/// A driver must ignore failed requests, so it also passes if it has the wrong address.
+fn unconnected_driver(machines: &Machines) -> Option<&'static str> {
+    machines.reports().find_map(|(_, report)| {
+        let mut drivers = report.unreached_addresses.iter();
+        let (driver, address) =
+            drivers.find_map(|(driver, address)| Some((driver, (*address)?)))?;
+        Some(intern(&format!("{driver} never connected to a service; it tried {address}")))
     })
 }
 

@@ -16,7 +16,7 @@ const MAX_LENGTH: usize = 200;
 pub(super) fn assertions(summary: &SweepSummary, layout: Layout) -> Vec<String> {
     let mut groups = BTreeMap::<_, Vec<_>>::new();
     for (status, tally) in summary.assertions() {
-        groups.entry(status).or_default().push(tally);
+        groups.entry((status, tally.is_known_failure)).or_default().push(tally);
     }
     let counts = groups
         .iter()
@@ -30,8 +30,9 @@ pub(super) fn assertions(summary: &SweepSummary, layout: Layout) -> Vec<String> 
     lines
 }
 
-const fn phrase(status: AssertionStatus) -> &'static str {
+const fn phrase((status, is_known_failure): (AssertionStatus, bool)) -> &'static str {
     match status {
+        AssertionStatus::Violated if is_known_failure => "failed as known",
         AssertionStatus::Violated => "violated",
         AssertionStatus::Unreached => "unreached",
         AssertionStatus::HeldWithoutFaults => "held only without faults",
@@ -40,7 +41,7 @@ const fn phrase(status: AssertionStatus) -> &'static str {
     }
 }
 
-fn row(status: AssertionStatus, tally: &AssertionTally) -> String {
+fn row(status: (AssertionStatus, bool), tally: &AssertionTally) -> String {
     let runs = match (tally.violated, tally.held) {
         (0, 0) => String::new(),
         (0, runs) | (runs, 0) => format!(" in {}", many(runs, "run")),

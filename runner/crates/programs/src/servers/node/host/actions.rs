@@ -16,6 +16,7 @@ use crate::log::LogExcerpt;
 use crate::node::Request;
 use crate::operation::ACTION;
 use crate::published::ROLES;
+use crate::servers::config::StopSignal;
 use crate::servers::node::plan::Work;
 
 // Maelstrom's error codes for a request that had no effect, and for one that may have had some.
@@ -117,7 +118,8 @@ impl Host {
             (Some(server), None) => {
                 self.note_interruption();
                 self.actions.has_stopped_server = true;
-                self.ask_to_stop(server, config.signal.unwrap_or(plan.stop_signal));
+                self.guest
+                    .stop_with(server, config.signal.map_or(plan.stop_signal, StopSignal::number));
                 self.phase = ServerPhase::Stopping;
                 let grace = config.grace();
                 // A program that is the test must shut down in time, which it cannot do during a pause.

@@ -1,5 +1,6 @@
 //! Turns the reports of a machine's programs into violations, coverage points and tallies.
 
+use regex_lite::Regex;
 use sim_core::report::{Evidence, Warning, WarningKind, warn};
 use sim_os::{BuiltinFsEntry, Device, Rule};
 use sim_probe::Observation;
@@ -43,6 +44,15 @@ impl Host {
         let (message, outcome) = (&assertion.message, assertion.outcome());
         self.tally((message.clone(), assertion.kind()), outcome, false);
         match outcome {
+            AssertionOutcome::Violated if is_listed(&self.plan.known_failures, message) => {
+                self.link
+                    .report()
+                    .assertions
+                    .mark_known_failure(&(message.clone(), assertion.kind()));
+                let text = format!("a known failure occurred: {:?}", clipped(message));
+                warn(Warning::new(&text, &text));
+                self.point(message).map(drop)
+            }
             AssertionOutcome::Violated => self.on_report(assertion.violation()),
             AssertionOutcome::Held => {
                 self.note_assertion();
@@ -62,11 +72,8 @@ impl Host {
         // An earlier revision can lose assertions, so its control run decides which ones must be reached.
         let is_optional = is_optional
             || !self.plan.machine.revision.has(Rule::SdkLibrary)
-            || self
-                .plan
-                .optional_assertions
-                .iter()
-                .any(|it| it.as_str() == key.0 || it.is_match(&key.0));
+            || is_listed(&self.plan.optional_assertions, &key.0)
+            || is_listed(&self.plan.known_failures, &key.0);
         self.link.report().assertions.add(key, outcome, is_optional);
     }
 
@@ -115,6 +122,11 @@ impl Host {
         }
         Ok(point)
     }
+}
+
+/// Whether one of the patterns is the message of an assertion, or matches it.
+fn is_listed(patterns: &[Regex], message: &str) -> bool {
+    patterns.iter().any(|it| it.as_str() == message || it.is_match(message))
 }
 
 /// Adds a warning to the verdict, unless some run of the sweep reaches `point`.

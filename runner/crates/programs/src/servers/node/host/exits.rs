@@ -6,9 +6,7 @@ use sim_linux::{JobExit, JobId, Leftover, Termination};
 use sim_os::Rule;
 
 use super::{ConfigError, HEALTH_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase};
-
-/// `SIGINT` and `SIGTERM`, of which a server may die when it is asked to stop.
-const STOP_SIGNALS: [i32; 2] = [2, 15];
+use crate::servers::config::StopSignal;
 
 /// How long the children of a program that is the test may continue after its exit.
 const CHILDREN_LIMIT: Duration = Duration::from_secs(1);
@@ -78,7 +76,7 @@ impl Host {
         let JobExit { job, status, end, leftover } = exit;
         // The signal explains this exit, so a call that was declined earlier is not under suspicion.
         let has_obeyed =
-            self.actions.stopping_server() == Some(job) && reports_stop_signal(&status);
+            self.actions.stopping_server() == Some(job) && self.reports_stop_signal(&status);
         let end = if has_obeyed { status } else { end };
         let (host, log) = (self.plan.host(), &self.server_log);
         match self.phase {
@@ -125,14 +123,14 @@ impl Host {
                 ));
             }
             ServerPhase::Stopping => {
-                if matches!(end, Termination::Killed(signal) if !STOP_SIGNALS.contains(&signal)) {
+                if matches!(end, Termination::Killed(signal) if !self.is_stop_signal(signal)) {
                     let report = format!(
                         "the server on {host} crashed during its shutdown: {end}{log}{stack}"
                     );
                     self.events.push(HostOutput::Exited(report));
                     self.note_failed_exit(&end);
                 } else if let Termination::Exited(code @ 1..) = end
-                    && !reports_stop_signal(&end)
+                    && !self.reports_stop_signal(&end)
                 {
                     let text =
                         format!("a server exited with code {code} when an action asked it to stop");
@@ -177,9 +175,15 @@ impl Host {
         }
         Ok(())
     }
-}
 
-/// Shells and the JVM exit with 128 plus the number of the signal that has stopped them.
-fn reports_stop_signal(end: &Termination) -> bool {
-    matches!(end, Termination::Exited(code) if STOP_SIGNALS.contains(&(i32::from(*code) - 128)))
+    /// Whether a server may die of this signal when it is asked to stop.
+    fn is_stop_signal(&self, signal: i32) -> bool {
+        [StopSignal::Int.number(), StopSignal::Term.number(), self.plan.stop_signal]
+            .contains(&signal)
+    }
+
+    /// Shells and the JVM exit with 128 plus the number of the signal that has stopped them.
+    fn reports_stop_signal(&self, end: &Termination) -> bool {
+        matches!(end, Termination::Exited(code) if self.is_stop_signal(i32::from(*code) - 128))
+    }
 }

@@ -86,7 +86,7 @@ impl Host {
         })
     }
 
-    fn cancel_health_check(&mut self) {
+    pub(super) fn cancel_health_check(&mut self) {
         self.service.deadline = None;
         self.service.check.take().into_iter().for_each(|job| self.guest.kill_job(job));
     }
@@ -178,10 +178,15 @@ impl Host {
     pub(super) fn why_service_waits(&self) -> String {
         let (log, check_log) = (&self.server_log, &self.service.check_log);
         match &self.service.failure {
-            _ if self.service.failed_checks > 0 => format!("fails its health check{check_log}"),
+            _ if self.service.failed_checks > 0 => {
+                format!("fails its health check{}{log}", check_log.headed("the check's output"))
+            }
             Some(failure) => format!("has not recovered since {failure}{log}"),
             None if self.health_check().is_some() => {
-                format!("has not passed its health check{check_log}")
+                format!(
+                    "has not passed its health check{}{log}",
+                    check_log.headed("the check's output")
+                )
             }
             None if self.supervisor().service.has_listened => {
                 format!("no longer listens for connections{log}")

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use sim_core::report::ReasonKind;
 use sim_core::{Duration, Time};
-use sim_linux::{JobId, Termination};
+use sim_linux::{ConnectionAttempts, JobId, Termination};
 use sim_probe::Observation;
 use sim_probe::assertions::{AssertionKind, AssertionOutcome};
 use sim_probe::machine::{Idleness, POLL_INTERVAL, Stage};
@@ -195,7 +195,7 @@ impl Host {
         let job = self.start_logged(&test.command, channel)?;
         self.tests.shared().on_start(test.node, job, test.kind);
         self.log_test(format!("{} starts", test.name));
-        let log = LogExcerpt::quoting(QUOTED_LINES);
+        let log = LogExcerpt::of_test(QUOTED_LINES);
         self.tests.running.insert(
             channel,
             RunningTest {
@@ -232,6 +232,7 @@ impl Host {
         let RunningTest { job, test, log, last_line, has_logged_done, .. } =
             self.tests.running.remove(&channel).expect("the command is running");
         self.log_test(format!("{} ends: {end}", test.name));
+        let has_reached_nothing = self.note_connections(&test, job);
         if *end == Termination::Exited(0) {
             if test.done.is_some() && !has_logged_done {
                 let what = format!(
@@ -240,7 +241,9 @@ impl Host {
                 );
                 return self.fail_test(&test, format!("unfinished {}", test.name), what);
             }
-            self.tally_test(&test, AssertionOutcome::Held);
+            if !has_reached_nothing {
+                self.tally_test(&test, AssertionOutcome::Held);
+            }
             let is_evidence = self.tests.shared().on_pass(test.node, job);
             self.link.report().has_worked |= is_evidence;
             return Ok(());
@@ -255,7 +258,25 @@ impl Host {
                 .with_kind(ReasonKind::Undecided));
         }
         let failure = format!("{} failed: {end}{log}{stack}", test.name);
-        self.fail_test(&test, failure_name(&test.name, &last_line), failure)
+        self.fail_test(
+            &test,
+            failure_name(&test.name, log.assertion().unwrap_or(&last_line)),
+            failure,
+        )
+    }
+
+    /// Records whether a driver that has ended could connect to anything. Returns `true` if it tried, and could not.
+    fn note_connections(&mut self, test: &Test, job: JobId) -> bool {
+        let attempts = self.guest.take_connection_attempts(job);
+        // Shrinking may leave only a driver that runs during an outage.
+        let is_checked = test.kind.is_driver() && !self.tests.shared().schedule.is_listed;
+        let Some(attempts) = attempts.filter(|_| is_checked) else { return false };
+        let address =
+            if let ConnectionAttempts::Failed(address) = attempts { Some(address) } else { None };
+        let mut report = self.link.report();
+        let known = report.unreached_addresses.entry(test.name.clone()).or_insert(address);
+        *known = address.and(*known);
+        address.is_some()
     }
 
     fn fail_test(&mut self, test: &Test, name: String, text: String) -> Result<(), ConfigError> {
@@ -286,7 +307,7 @@ impl Host {
     }
 }
 
-/// A script can fail for several reasons, which shrinking must not exchange. The first words of its last line tell them
+/// A script can fail for several reasons, which shrinking must not exchange. The first words of its assertion or its last line tell them
 /// apart, except for those that look like data.
 fn failure_name(command: &str, last_line: &str) -> String {
     const WORDS: usize = 3;

@@ -13,14 +13,14 @@ use std::{env, fs};
 use serde::{Deserialize, Serialize};
 use sim_core::hash::content;
 use sim_linux::HostLookups;
-use sim_os::Snapshot;
+use sim_os::{SharedVolume, Snapshot};
 
 use super::{ConfigError, InstalledDisks, LaunchPlan};
 use crate::cache::DiskCache;
 
 const SUFFIX: &str = ".sim-installation";
 
-/// The first line of an entry. The disks follow it.
+/// The first line of an entry. The disks and the shared volumes follow it.
 #[derive(Serialize, Deserialize)]
 struct Header {
     /// The entries, listings and contents that each node has looked up.
@@ -33,8 +33,8 @@ pub(super) fn load_or_install(
     plans: &[Arc<LaunchPlan>],
     install: impl FnOnce() -> Result<InstalledDisks, ConfigError>,
 ) -> Result<InstalledDisks, ConfigError> {
-    // An entry has neither the logs that a listener wants nor the assertions of an SDK.
-    if sim_probe::installation_listener().is_some() || plans.iter().any(|plan| plan.has_sdk) {
+    // An entry has neither the logs that a listener wants nor the output of an SDK.
+    if sim_probe::installation_listener().is_some() {
         return install();
     }
     let Some((cache, key)) = DiskCache::of_user(SUFFIX).zip(key(plans)) else { return install() };
@@ -47,6 +47,7 @@ pub(super) fn load_or_install(
     // If a file was edited meanwhile, the installation may have seen both versions.
     if let Ok(installed) = &installed
         && installed.ambiguous_line.is_none()
+        && !installed.assertions.has_output
         && plans.iter().zip(&lookups).all(|(plan, lookups)| plan.image.is_unchanged(lookups))
         && let Some(entry) = encode(installed, lookups)
     {
@@ -71,6 +72,7 @@ fn encode(installed: &InstalledDisks, lookups: Vec<HostLookups>) -> Option<Vec<u
         serde_json::to_vec(&Header { lookups, inputs: installed.inputs.clone() }).ok()?;
     entry.push(b'\n');
     installed.disks.iter().for_each(|disk| disk.encode(&mut entry));
+    installed.volumes.iter().for_each(|volume| volume.encode(&mut entry));
     Some(entry)
 }
 
@@ -83,9 +85,8 @@ fn decode(plans: &[Arc<LaunchPlan>], entry: &[u8]) -> Option<InstalledDisks> {
         [lookups.entries, lookups.listings, lookups.contents] = answers;
         plan.image.is_unchanged(&lookups).then(|| Snapshot::decode(&mut rest))?
     });
-    Some(InstalledDisks {
-        disks: disks.collect::<Option<_>>()?,
-        inputs,
-        ..InstalledDisks::default()
-    })
+    let disks = disks.collect::<Option<_>>()?;
+    let volumes = (0..plans[0].cluster.volumes).map(|_| SharedVolume::decode(&mut rest));
+    let volumes = volumes.collect::<Option<_>>()?;
+    Some(InstalledDisks { disks, volumes, inputs, ..InstalledDisks::default() })
 }

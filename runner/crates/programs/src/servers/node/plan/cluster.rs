@@ -1,15 +1,17 @@
 //! Resolves what concerns all nodes together: the compose project, the names and addresses, and what drives the test.
 
-use std::collections::BTreeSet;
-use std::net::Ipv4Addr;
-use std::path::{Path, PathBuf};
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::{Ipv4Addr, SocketAddrV4};
+use std::path::PathBuf;
 
 use sim_compose::{Project, Service};
 use sim_core::NodeId;
 use sim_linux::GuestOptions;
+use sim_os::Rule;
 use sim_probe::test_kind::TestKind;
 
-use super::{ConfigError, LaunchPlan};
+use super::volumes::InitialVolumes;
+use super::{ConfigError, LaunchPlan, project};
 use crate::servers::Config;
 
 /// What a node's supervisor needs to know about the others.
@@ -23,6 +25,10 @@ pub(crate) struct ClusterFacts {
     pub(crate) checks_logs: bool,
     /// Whether the nodes come from a compose file.
     pub(crate) is_project: bool,
+    /// Whether the project's first start is an installation.
+    pub(crate) reuses_first_start: bool,
+    /// The number of the project's volumes, whether or not they are shared.
+    pub(crate) volumes: usize,
     /// Whether the start-up lasts until a program has reported `setup_complete`.
     pub(crate) awaits_setup_complete: bool,
     /// The files from which the project was read.
@@ -50,21 +56,20 @@ impl ClusterFacts {
 pub(super) struct ClusterLayout<'a> {
     pub(super) configs: &'a [Config],
     pub(super) project: Option<Project>,
+    pub(super) volumes: InitialVolumes,
     /// The options that are the same on all machines.
     pub(super) network: GuestOptions,
 }
 
 impl<'a> ClusterLayout<'a> {
     fn new(configs: &'a [Config]) -> Result<Self, ConfigError> {
-        let first = &configs[0];
-        let read = |file: &String| Project::read(Path::new(file), &first.vars);
-        let project = first.compose.as_ref().map(read).transpose();
-        let project =
-            project.map_err(|it| ConfigError::new(NodeId(0), "compose", it.what, it.fix))?;
-        let mut layout = Self { configs, project, network: GuestOptions::default() };
+        let (project, volumes) = (project::read(configs)?, InitialVolumes::default());
+        let mut layout = Self { configs, project, volumes, network: GuestOptions::default() };
         layout.check_services()?;
         layout.assign_addresses()?;
         layout.assign_names();
+        layout.assign_container_names();
+        layout.volumes = InitialVolumes::of(&layout)?;
         Ok(layout)
     }
 
@@ -101,6 +106,26 @@ impl<'a> ClusterLayout<'a> {
                     "compose",
                     what,
                     "set them in the top-level `config`",
+                ));
+            }
+            if config.reuse_first_start != first.reuse_first_start {
+                let what = "`reuse_first_start` must be the same on all nodes";
+                return Err(ConfigError::new(
+                    node,
+                    "reuse_first_start",
+                    what,
+                    "set it in the top-level `config`",
+                ));
+            }
+            if config.compose.is_some()
+                && config.kernel.has(Rule::ProjectVolumes) != first.kernel.has(Rule::ProjectVolumes)
+            {
+                let what = "the nodes of a project must have the same kernel revision";
+                return Err(ConfigError::new(
+                    node,
+                    "kernel",
+                    what,
+                    "set it in the top-level `config`",
                 ));
             }
             if let Some(name) = config.service.as_ref().filter(|_| self.service(node).is_none()) {
@@ -162,7 +187,9 @@ impl<'a> ClusterLayout<'a> {
             let mut names: Vec<String> = config.host.iter().cloned().collect();
             match self.service(node) {
                 Some(it) => {
-                    names.extend(it.hostname.iter().chain([&it.name]).chain(&it.aliases).cloned())
+                    let hostname =
+                        it.hostname.iter().filter(|_| self.ambiguous_hostname(node).is_none());
+                    names.extend(hostname.chain([&it.name]).chain(&it.aliases).cloned())
                 }
                 None if names.is_empty() => names.push(format!("n{}", node.0)),
                 None => {}
@@ -173,6 +200,53 @@ impl<'a> ClusterLayout<'a> {
             self.network.aliases.extend(aliases.into_iter().map(|name| (name.clone(), address)));
             self.network.hosts.push(host);
         }
+    }
+
+    /// Returns a service's `hostname` if another service has that name too, so that it cannot identify the node.
+    pub(super) fn ambiguous_hostname(&self, node: NodeId) -> Option<&String> {
+        let service = self.service(node).filter(|_| self.configs[node.index()].host.is_none())?;
+        let mut others = self.services().iter().filter(|it| it.name != service.name);
+        service
+            .hostname
+            .as_ref()
+            .filter(|name| others.any(|it| it.hostname.as_ref().unwrap_or(&it.name) == *name))
+    }
+
+    /// Docker's name server also knows a container by the name that Compose gives it, and each name with that of the network.
+    fn assign_container_names(&mut self) {
+        let Some(Project { name: project, .. }) = &self.project else { return };
+        let mut further = Vec::new();
+        for (node, service) in
+            self.nodes().filter_map(|(node, _)| Some((node, self.service(node)?)))
+        {
+            let (address, container) =
+                (self.network.address_of(node.0), format!("{project}-{}-1", service.name));
+            let names = [&service.name, &container].into_iter().chain(&service.aliases);
+            further.extend(names.map(|name| (format!("{name}.{project}_default"), address)));
+            further.extend(
+                self.ambiguous_hostname(node)
+                    .cloned()
+                    .into_iter()
+                    .chain([container])
+                    .map(|name| (name, address)),
+            );
+        }
+        self.network.further_names = further;
+    }
+
+    /// Returns where each published port leads.
+    pub(super) fn published_ports(&self) -> BTreeMap<u16, SocketAddrV4> {
+        let mut ports = BTreeMap::new();
+        for (node, _) in self.nodes() {
+            for (&published, &port) in
+                self.service(node).into_iter().flat_map(|it| &it.published_ports)
+            {
+                ports
+                    .entry(published)
+                    .or_insert_with(|| SocketAddrV4::new(self.network.address_of(node.0), port));
+            }
+        }
+        ports
     }
 }
 
@@ -205,6 +279,8 @@ impl LaunchPlan {
             has_scheduled_tests: tests().any(|test| test.kind != TestKind::Plain),
             checks_logs: configs.iter().any(Config::checks_log),
             is_project: layout.project.is_some(),
+            reuses_first_start: layout.project.is_some() && configs[0].reuse_first_start,
+            volumes: layout.project.as_ref().map_or(0, |it| it.volumes.len()),
             awaits_setup_complete: configs
                 .iter()
                 .find_map(|it| it.setup_complete)
@@ -226,6 +302,7 @@ impl LaunchPlan {
         }
         let warnings = layout.project.iter().flat_map(|it| &it.warnings);
         plans[0].warnings.extend(warnings.map(|it| format!("{}; {}", it.what, it.fix)));
+        plans[0].warnings.extend(layout.volumes.warnings.iter().cloned());
         plans.iter_mut().for_each(|plan| plan.cluster = facts.clone());
         Ok(plans)
     }

@@ -1,11 +1,10 @@
 //! Combines an image, a service of a compose file and a node's config into a container.
 
 use std::collections::BTreeMap;
-use std::io::ErrorKind;
 use std::path::Path;
 use std::sync::Arc;
 
-use sim_compose::{Mount, MountSource, Service};
+use sim_compose::Service;
 use sim_images::{Image, ImageError};
 use sim_linux::{Command, ContainerRoot, ContainerUser, Executable, GuestOptions};
 use sim_os::{KernelRevision, MountMode, Owner};
@@ -26,6 +25,9 @@ pub(crate) fn open_image(reference: &str, folder: Option<&str>) -> Result<Arc<Im
     let cache = cache::private_directory().map(|it| it.join("images"));
     Image::open(reference, Path::new(folder.unwrap_or(USUAL_FOLDER)), cache.as_deref())
 }
+
+/// The key of the config that names an image, that name, and the image.
+pub(super) type NamedImage = (&'static str, String, Arc<Image>);
 
 pub(super) struct Container {
     pub(super) name: String,
@@ -53,6 +55,11 @@ impl Container {
         })
     }
 
+    /// The owner of the files that are mounted from the host.
+    pub(super) const fn owner(&self) -> Owner {
+        self.user.owner
+    }
+
     /// Creates the directories that programs from the host expect.
     pub(super) fn admit_host_programs(&mut self) {
         self.root.add_directory(DATA, self.user.owner);
@@ -60,7 +67,31 @@ impl Container {
     }
 }
 
+/// Returns the path that an entry of `config.files` has in a container.
+pub(super) fn absolute_path(path: &str) -> String {
+    if path.starts_with('/') { path.into() } else { format!("{DATA}/{path}") }
+}
+
 impl LaunchPlanBuilder<'_> {
+    /// Returns the node's image, unless the node takes its files from the host.
+    pub(super) fn open_own_image(&self) -> Result<Option<NamedImage>, ConfigError> {
+        let (key, name) = match (&self.config.root, self.layout.service(self.node)) {
+            (Some(root), _) => ("root", self.render("root", root)?),
+            (None, Some(service)) => ("compose", service.image.clone()),
+            (None, None) => return Ok(None),
+        };
+        if self.config.kernel == KernelRevision::FIRST {
+            return Err(self.error(
+                "kernel",
+                "the first kernel has no containers",
+                "remove this key",
+            ));
+        }
+        let image = open_image(&name, self.config.images.as_deref())
+            .map_err(|it| self.error(key, it.what, it.fix))?;
+        Ok(Some((key, name, image)))
+    }
+
     /// Returns `None` if the node takes its files from the host.
     pub(super) fn container(
         &self,
@@ -68,20 +99,9 @@ impl LaunchPlanBuilder<'_> {
     ) -> Result<Option<Container>, ConfigError> {
         let (config, none) = (self.config, Service::default());
         let service = self.layout.service(self.node).unwrap_or(&none);
-        let (key, name) = match (&config.root, &config.service) {
-            (Some(root), _) => ("root", self.render("root", root)?),
-            (None, Some(_)) => ("compose", service.image.clone()),
-            (None, None) => return self.refuse_keys_of_containers().map(|()| None),
+        let Some((key, name, image)) = self.open_own_image()? else {
+            return self.refuse_keys_of_containers().map(|()| None);
         };
-        if config.kernel == KernelRevision::FIRST {
-            return Err(self.error(
-                "kernel",
-                "the first kernel has no containers",
-                "remove this key",
-            ));
-        }
-        let image = open_image(&name, config.images.as_deref())
-            .map_err(|it| self.error(key, it.what, it.fix))?;
         let settings = image.config();
         let mode = if service.is_read_only { MountMode::ReadOnly } else { MountMode::Writable };
         let mut root = ContainerRoot::new(&name, &image, machine, mode);
@@ -107,11 +127,8 @@ impl LaunchPlanBuilder<'_> {
             root.set_mode(volume, MountMode::Writable);
         }
 
-        let defaults = [
-            ("PATH", USUAL_PATH),
-            ("HOME", &user.home),
-            ("HOSTNAME", &machine.hosts[self.node.index()]),
-        ];
+        let defaults =
+            [("PATH", USUAL_PATH), ("HOME", &user.home), ("HOSTNAME", machine.hostname())];
         let of_image = settings.environment.iter().filter_map(|it| it.split_once('='));
         let mut inherited: BTreeMap<String, String> = defaults
             .into_iter()
@@ -126,13 +143,14 @@ impl LaunchPlanBuilder<'_> {
             .map(|it| format!("in the image {name}, {it} was left out"))
             .collect();
         let mut container = Container { name, image, root, warnings, user, directory, environment };
-        service.mounts.iter().try_for_each(|mount| self.mount(&mut container, mount))?;
+        self.mount_all(&mut container, &service.mounts)?;
         for (path, template) in &config.files {
-            let path = if path.starts_with('/') { path.clone() } else { format!("{DATA}/{path}") };
+            let path = absolute_path(path);
             if path.starts_with(DATA) {
                 container.admit_host_programs();
             }
             container.root.add_text(&path, self.render("files", template)?, container.user.owner);
+            self.keep_visible(&mut container, &path);
         }
         Ok(Some(container))
     }
@@ -159,50 +177,6 @@ impl LaunchPlanBuilder<'_> {
             let what = format!("the image {} has no entrypoint and no command", container.name);
             self.error("root", what, "give it a `command`, such as `sleep infinity`")
         })
-    }
-
-    fn mount(&self, container: &mut Container, mount: &Mount) -> Result<(), ConfigError> {
-        let (root, owner, target) = (&mut container.root, container.user.owner, &mount.target);
-        match &mount.source {
-            MountSource::Memory => {
-                root.add_memory(target);
-                return Ok(());
-            }
-            MountSource::Volume => root.add_directory(target, Owner::ROOT),
-            MountSource::Text(text) => root.add_text(target, text.clone(), owner),
-            MountSource::Bind(source) => {
-                // A sweep must not change what later runs see.
-                let results = Path::new("results").canonicalize().ok();
-                let is_hidden = |path: &Path| {
-                    path.ends_with(".git")
-                        || path.ends_with("results") && path.canonicalize().ok() == results
-                };
-                match root.add_bind(target, source, owner, is_hidden) {
-                    Ok(()) => {}
-                    // Docker creates the directory.
-                    Err(error) if error.kind() == ErrorKind::NotFound => {
-                        root.add_directory(target, owner);
-                        container.warnings.push(format!(
-                            "{} does not exist, so a volume replaces its bind mount",
-                            source.display()
-                        ));
-                    }
-                    Err(error) => {
-                        let what = format!("{} cannot be mounted: {error}", source.display());
-                        return Err(self.error(
-                            "compose",
-                            what,
-                            "mount only the files that the service needs",
-                        ));
-                    }
-                }
-            }
-        }
-        root.set_mode(
-            target,
-            if mount.is_read_only { MountMode::ReadOnly } else { MountMode::Writable },
-        );
-        Ok(())
     }
 
     fn refuse_keys_of_containers(&self) -> Result<(), ConfigError> {

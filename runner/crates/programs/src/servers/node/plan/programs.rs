@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use sim_linux::{Command, Executable, HostFileSystemView, SDK_DIRECTORY, SDK_VARIABLES};
+use sim_linux::{
+    Command, Executable, HostFileSystemView, SDK_DIRECTORY, SDK_VARIABLES, STOP_FAULTS,
+};
 use sim_os::Rule;
 
 use super::{ConfigError, CrashTest, LaunchPlanBuilder, PRINTED_FILE, SDK_OUTPUT};
@@ -252,6 +254,9 @@ impl LaunchPlanBuilder<'_> {
             written.insert("ANTITHESIS_SDK_LOCAL_OUTPUT".into(), SDK_OUTPUT.into());
             if self.config.kernel.has(Rule::SdkLibrary) {
                 written.insert("ANTITHESIS_OUTPUT_DIR".into(), SDK_DIRECTORY.into());
+            }
+            if self.config.kernel.has(Rule::SdkConventions) {
+                written.insert(STOP_FAULTS.0.into(), STOP_FAULTS.1.into());
             }
         } else if self.config.antithesis.is_none() && self.config.kernel.has(Rule::SdkLibrary) {
             // Without these variables, a program may drop its assertions, and nothing would show that it has any.

@@ -64,8 +64,7 @@ impl LaunchPlanBuilder<'_> {
             && config.files.keys().any(|it| !it.starts_with('/') || it.starts_with("/data/"));
         if config.compose.is_some() && (config.setup.is_some() || has_disk_files) {
             let key = if has_disk_files { "files" } else { "setup" };
-            let what =
-                format!("a compose project has no installation in which `{key}` could take effect");
+            let what = format!("`{key}` has no effect in a compose project");
             return Err(self.error(key, what, "use a `first_` command under `config.tests`"));
         }
         Ok(())

@@ -1,0 +1,57 @@
+//! Records whether the TCP connections that a job has tried to open have ever been established.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddrV4;
+
+use sim_os::FileHandle;
+
+use super::{SocketState, SocketTable};
+use crate::guest::{Guest, JobId};
+
+/// What has become of a job's attempts to connect.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum ConnectionAttempts {
+    /// No connection was established. Holds the address of the first attempt.
+    Failed(SocketAddrV4),
+    /// At least one connection was established.
+    Succeeded,
+}
+
+#[derive(Default)]
+pub(super) struct AttemptLog {
+    by_job: BTreeMap<JobId, ConnectionAttempts>,
+    /// The sockets whose handshake may be in progress.
+    pending: BTreeMap<FileHandle, JobId>,
+}
+
+impl SocketTable {
+    pub(crate) fn note_attempt(&mut self, handle: FileHandle, job: JobId, to: SocketAddrV4) {
+        let known = self.attempts.by_job.entry(job).or_insert(ConnectionAttempts::Failed(to));
+        if *known != ConnectionAttempts::Succeeded {
+            self.attempts.pending.insert(handle, job);
+        }
+    }
+
+    /// Call this whenever the readiness of a socket may have changed.
+    pub(super) fn update_attempt(&mut self, handle: FileHandle) {
+        let Some(&job) = self.attempts.pending.get(&handle) else { return };
+        match self.open.get(&handle).map(|socket| &socket.state) {
+            Some(SocketState::Stream(stream))
+                if self.network.connection(*stream).is_established() =>
+            {
+                self.attempts.by_job.insert(job, ConnectionAttempts::Succeeded);
+            }
+            Some(_) => return,
+            None => {}
+        }
+        self.attempts.pending.remove(&handle);
+    }
+}
+
+impl Guest {
+    /// Removes and returns what has become of the TCP connections that a job has tried to open, if it has tried any.
+    pub fn take_connection_attempts(&mut self, job: JobId) -> Option<ConnectionAttempts> {
+        self.sockets.attempts.by_job.remove(&job)
+    }
+}

@@ -1,0 +1,136 @@
+//! Reads the compose project of a scenario, and says what keeps it from running.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use sim_compose::{Inspection, Project};
+use sim_core::NodeId;
+
+use super::ConfigError;
+use super::container::{USUAL_FOLDER, open_image};
+use crate::servers::Config;
+use crate::servers::config::ComposeFiles;
+
+impl ComposeFiles {
+    /// Returns the main file, and those that override it.
+    fn paths(&self) -> (&Path, Vec<PathBuf>) {
+        match self {
+            Self::Single(file) => {
+                (Path::new(file), Vec::from_iter(Project::usual_override(Path::new(file))))
+            }
+            Self::Listed(file, others) => {
+                (Path::new(file), others.iter().map(PathBuf::from).collect())
+            }
+        }
+    }
+
+    pub(in crate::servers::node) fn inspect(
+        &self,
+        variables: &BTreeMap<String, String>,
+    ) -> Inspection {
+        let (file, overrides) = self.paths();
+        Project::inspect(file, &overrides, variables)
+    }
+}
+
+/// Reads the project, if there is one. An error lists all refusals, or all missing images.
+pub(super) fn read(configs: &[Config]) -> Result<Option<Project>, ConfigError> {
+    let config = &configs[0];
+    let Some(files) = &config.compose else { return Ok(None) };
+    let error = |what, fix| ConfigError::new(NodeId(0), "compose", what, fix);
+    let Inspection { project, refusals, .. } = files.inspect(&config.vars);
+    if let Some((first, others)) = refusals.split_first() {
+        let others = others.iter().map(|it| format!("\nalso: {}; {}", it.what, it.fix));
+        return Err(error(first.what.clone(), first.fix.clone() + &String::from_iter(others)));
+    }
+    let project = project.expect("only a refusal keeps a project from being read");
+    let image_of = |config: &Config| {
+        let name = config.service.as_ref().filter(|_| config.root.is_none())?;
+        let image = &project.services.iter().find(|it| it.name == *name)?.image;
+        Some((image.as_str(), open_image(image, config.images.as_deref()).err()?))
+    };
+    let missing =
+        BTreeMap::from_iter(configs.iter().filter_map(image_of).filter(|it| it.1.is_missing));
+    let Some(first) = missing.values().next() else { return Ok(Some(project)) };
+    let others = Vec::from_iter(missing.keys().skip(1).map(|name| format!("`{name}`")));
+    let what = match others.is_empty() {
+        true => first.what.clone(),
+        false => format!("{}; also missing: {}", first.what, others.join(", ")),
+    };
+    let (file, overrides) = files.paths();
+    let paths = [vec![file.to_owned()], overrides].concat();
+    let folder = Path::new(config.images.as_deref().unwrap_or(USUAL_FOLDER));
+    let command =
+        save_command(&project, (&paths, &config.vars), &missing.into_keys().collect(), folder);
+    Err(error(what, format!("run `{command}`")))
+}
+
+/// Returns the refusals of a project that consists of `files`, and the command that saves its images, if those are known. The
+/// command refers to the files as `shown_files`.
+pub(crate) fn review_project(
+    files: &[PathBuf],
+    shown_files: &[PathBuf],
+) -> (Vec<String>, Option<String>) {
+    let text = |file: &PathBuf| file.display().to_string();
+    let (compose, mut shown_files) = match files {
+        [] => return (Vec::new(), None),
+        [file] => (ComposeFiles::Single(text(file)), shown_files.to_vec()),
+        [file, others @ ..] => (
+            ComposeFiles::Listed(text(file), others.iter().map(text).collect()),
+            shown_files.to_vec(),
+        ),
+    };
+    if let (ComposeFiles::Single(_), [added]) = (&compose, &compose.paths().1[..]) {
+        shown_files.push(shown_files[0].with_file_name(added.file_name().unwrap_or_default()));
+    }
+    let variables = BTreeMap::new();
+    let Inspection { project, refusals, .. } = compose.inspect(&variables);
+    let command = project.map(|project| {
+        let images =
+            project.services.iter().map(|it| it.image.as_str()).filter(|it| !it.is_empty());
+        save_command(
+            &project,
+            (&shown_files, &variables),
+            &images.collect(),
+            Path::new(USUAL_FOLDER),
+        )
+    });
+    (refusals.iter().map(|it| format!("{}; {}", it.what, it.fix)).collect(), command)
+}
+
+/// Returns a shell command that builds or pulls these images, and saves them in a new file in `folder`.
+fn save_command(
+    project: &Project,
+    (files, variables): (&[PathBuf], &BTreeMap<String, String>),
+    images: &BTreeSet<&str>,
+    folder: &Path,
+) -> String {
+    let quoted = |word: &str| shlex::try_quote(word).map_or_else(|_| word.into(), String::from);
+    let path = |path: &Path| quoted(&path.display().to_string());
+    let used = variables.iter().filter(|(name, _)| project.used_variables.contains(*name));
+    let assignments =
+        String::from_iter(used.map(|(name, value)| format!("{name}={} ", quoted(value))));
+    let options = String::from_iter(files.iter().map(|file| format!(" -f {}", path(file))));
+    let services = || project.services.iter().filter(|it| images.contains(it.image.as_str()));
+    let built = BTreeSet::from_iter(services().filter(|it| it.is_built).map(|it| &it.image));
+    let pulled = Vec::from_iter(
+        services().filter(|it| !built.contains(&it.image)).map(|it| it.name.as_str()),
+    );
+    let names =
+        (1..).map(
+            |number| {
+                if number == 1 { "project.tar".into() } else { format!("project-{number}.tar") }
+            },
+        );
+    let archive =
+        names.map(|name| folder.join(name)).find(|it| !it.exists()).expect("some name is free");
+    let images = Vec::from_iter(images.iter().map(|image| quoted(image)));
+    let steps = [
+        (!built.is_empty()).then(|| format!("{assignments}docker compose{options} build")),
+        (!pulled.is_empty())
+            .then(|| format!("{assignments}docker compose{options} pull {}", pulled.join(" "))),
+        Some(format!("mkdir -p {}", path(folder))),
+        Some(format!("docker save -o {} {}", path(&archive), images.join(" "))),
+    ];
+    Vec::from_iter(steps.into_iter().flatten()).join(" && ")
+}

@@ -1,0 +1,62 @@
+//! Starts the servers of a cluster in the order of their dependencies, and says when all are ready.
+
+use std::ops::Deref;
+
+use sim_compose::Condition;
+use sim_core::subject::Readiness;
+use sim_core::{Duration, NodeId};
+
+use super::host::Host;
+
+/// How long the servers may take to become ready.
+pub(super) const START_LIMIT: Duration = Duration::from_secs(300);
+
+/// Remembers which servers have been started.
+pub(super) struct StartOrder {
+    has_started: Vec<bool>,
+}
+
+impl StartOrder {
+    pub(super) fn new(nodes: usize) -> Self {
+        Self { has_started: vec![false; nodes] }
+    }
+
+    /// Returns the nodes whose dependencies have just been met. The caller must start them.
+    pub(super) fn take_startable(&mut self, hosts: &[impl Deref<Target = Host>]) -> Vec<usize> {
+        let mut startable = Vec::new();
+        for (node, host) in hosts.iter().enumerate() {
+            let is_met = |(other, condition): &(NodeId, Condition)| match condition {
+                Condition::Started => self.has_started[other.index()],
+                Condition::Healthy => hosts[other.index()].is_ready(),
+                Condition::Completed => hosts[other.index()].has_completed(),
+            };
+            if !self.has_started[node]
+                && host.plan.service.iter().flat_map(|it| &it.dependencies).all(is_met)
+            {
+                self.has_started[node] = true;
+                startable.push(node);
+            }
+        }
+        startable
+    }
+
+    pub(super) fn are_ready(hosts: &[impl Deref<Target = Host>]) -> bool {
+        hosts.iter().all(|host| host.is_ready())
+            && (!hosts[0].plan.cluster.awaits_setup_complete
+                || hosts.iter().any(|host| host.is_setup_complete))
+    }
+
+    /// Says why the servers are not ready after [`START_LIMIT`].
+    pub(super) fn obstacle(&self, hosts: &[impl Deref<Target = Host>]) -> String {
+        let mut started =
+            hosts.iter().zip(&self.has_started).filter(|(_, has_started)| **has_started);
+        let waiting = started.find_map(|(host, _)| match host.readiness() {
+            Readiness::Waiting(state) => Some(format!("{} {state}", host.plan.host())),
+            _ => None,
+        });
+        let obstacle = waiting.unwrap_or_else(|| {
+            "no program had reported `setup_complete`; if none does, set `config.setup_complete: false`".into()
+        });
+        format!("after {START_LIMIT}, {obstacle}")
+    }
+}
