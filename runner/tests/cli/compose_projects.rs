@@ -142,7 +142,9 @@ fn the_first_start_is_reused_until_a_file_changes_under_ptrace() {
         "volumes: ['v:/v'], depends_on: [db]",
     );
     let start = |word| {
-        format!("trap 'echo stop >>/v/log; exit' QUIT; echo {word} >>/v/log; sleep 999 & wait")
+        format!(
+            "trap 'sleep 20; echo stop >>/v/log; exit' QUIT; echo {word} >>/v/log; sleep 999 & wait"
+        )
     };
     let has =
         |log| script("web", "finally_read", &format!(r#"test "$(echo $(cat /v/log))" = "{log}""#));
@@ -167,7 +169,12 @@ fn the_clock_starts_on_the_given_date_under_ptrace() {
     expect(sandbox, &[&check, "config.start_date=2031-05-06"], 0, "PASSED");
     expect(sandbox, &[&check], 1, "2026-01-01");
     for date in ["2025-12-31", "2031-02-30", "2200-01-01", "soon"] {
-        expect(sandbox, &[&check, &format!("config.start_date={date}")], 2, "expected a date");
+        expect(
+            sandbox,
+            &[&check, &format!("config.start_date={date}")],
+            2,
+            "`start_date` must be a date",
+        );
     }
 }
 
@@ -187,6 +194,15 @@ fn the_conventions_of_antithesis_apply_under_ptrace() {
     expect(sandbox, &[check, known], 0, "1 failed as known");
     sandbox.write("check", &format!("{}\n{}\n", always("old", false), always("new", false)));
     expect(sandbox, &[check, known], 1, "an assertion failed on db: new");
+    let (failing, other) = (script("db", "anytime_old", "false"), script("db", "finally_b", "ls"));
+    expect(sandbox, &[&failing, &other], 1, "anytime_old on db failed");
+    expect(sandbox, &[&failing, &other, known], 0, "1 failed as known");
+    expect(
+        sandbox,
+        &[&script("db", "finally_old", "false"), known],
+        3,
+        "no test command that checks",
+    );
     sandbox.write("check", "$ANTITHESIS_STOP_FAULTS 5 || true");
     expect(sandbox, &[check], 3, "a period without faults");
 }

@@ -50,6 +50,7 @@ impl<'a> VolumeView<'a> {
 
 /// A mount of a machine that has shared volumes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[non_exhaustive]
 pub enum VolumeMount {
     /// A part of a shared volume.
     Shared {

@@ -189,24 +189,38 @@ impl<'de> Deserialize<'de> for ComposeFiles {
 }
 
 /// The value of `start_date`, as the time since the default date.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
-#[serde(try_from = "String")]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct StartDate(pub(super) Duration);
 
-impl TryFrom<String> for StartDate {
-    type Error = &'static str;
-
-    fn try_from(text: String) -> Result<Self, Self::Error> {
+impl StartDate {
+    fn parse(text: &str) -> Option<Self> {
         // A clock counts nanoseconds in 63 bits, which last until 2262.
         let date = humantime::parse_rfc3339(&format!("{text}T00:00:00Z"))
             .ok()
-            .filter(|_| text.as_str() < "2200");
-        let since_epoch = date.and_then(|it| it.duration_since(std::time::UNIX_EPOCH).ok());
-        let nanos =
-            since_epoch.and_then(|it| (it.as_nanos() as u64).checked_sub(sim_os::START_DATE));
-        nanos
-            .map(|it| Self(Duration::from_nanos(it)))
-            .ok_or("expected a date between 2026-01-01 and 2199-12-31")
+            .filter(|_| text < "2200")?;
+        let since_epoch = date.duration_since(std::time::UNIX_EPOCH).ok()?.as_nanos() as u64;
+        Some(Self(Duration::from_nanos(since_epoch.checked_sub(sim_os::START_DATE)?)))
+    }
+}
+
+impl<'de> Deserialize<'de> for StartDate {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        const EXPECTED: &str = "a date between 2026-01-01 and 2199-12-31";
+        // Only an error from within a visitor has the position of the value.
+        struct Date;
+        impl Visitor<'_> for Date {
+            type Value = StartDate;
+
+            fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str(EXPECTED)
+            }
+
+            fn visit_str<E: serde::de::Error>(self, text: &str) -> Result<StartDate, E> {
+                StartDate::parse(text)
+                    .ok_or_else(|| E::custom(format!("`start_date` must be {EXPECTED}")))
+            }
+        }
+        deserializer.deserialize_str(Date)
     }
 }
 

@@ -423,7 +423,7 @@ impl<'a> Ending<'a> {
             let before = self.prober.run.now();
             let (symptom, now) = (self.await_readiness_once(nodes)?, self.prober.run.now());
             if symptom.is_none() || now >= earliest || now == before {
-                self.findings.readiness.get_or_insert((now, symptom.is_none()));
+                self.findings.readiness.get_or_insert_with(|| (now, symptom.is_none()));
                 return Ok(symptom);
             }
         }

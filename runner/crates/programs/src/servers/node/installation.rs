@@ -40,12 +40,18 @@ use crate::servers::{Config, READY};
 const READY_LIMIT: Duration = Duration::from_secs(50);
 /// The simulated time that is reserved for shutting them down.
 const STOP_LIMIT: Duration = Duration::from_secs(10);
+/// A project's services may have a longer `stop_grace_period`, and waiting for one that ignores its signal costs little.
+const PROJECT_STOP_LIMIT: Duration = Duration::from_secs(60);
+
+const fn stop_limit(plan: &LaunchPlan) -> Duration {
+    if plan.cluster.reuses_first_start { PROJECT_STOP_LIMIT } else { STOP_LIMIT }
+}
 
 /// Returns the total simulated time allowed for the installation of a node's cluster.
 pub(super) fn time_limit(plan: &LaunchPlan) -> Duration {
     let ready =
         if plan.cluster.reuses_first_start { START_LIMIT + READY_LIMIT } else { READY_LIMIT };
-    ready + STOP_LIMIT
+    ready + stop_limit(plan)
 }
 
 /// How long to wait before retrying a failed `setup` request.
@@ -54,8 +60,8 @@ const RETRY: Duration = Duration::from_millis(500);
 /// The name of the log in which the installer reports its own progress.
 const STAGES: &str = "sim";
 
-/// The advice for a failed start-up, which has none of its own.
-const FAILED_PROJECT: &str = "check that the project works with `docker compose up`";
+/// The advice for an error that has none of its own, such as a failed start-up.
+const USUAL_ADVICE: &str = "check that the system works outside `sim`";
 
 /// Maelstrom's error code for an unsupported request.
 const NOT_SUPPORTED: u64 = 10;
@@ -223,7 +229,10 @@ impl ClusterInstaller {
 
     /// Installs the cluster, and shows its final state to the listener even if that fails.
     fn run(mut self) -> Result<Vec<Snapshot>, ConfigError> {
-        let disks = self.install();
+        let disks = self.install().map_err(|error| match error.fix.is_empty() {
+            true => ConfigError { fix: USUAL_ADVICE.into(), ..error },
+            false => error,
+        });
         if !self.probes.is_empty() {
             for (host, probe) in self.hosts.iter_mut().zip(&self.probes) {
                 let disk = host.disk();
@@ -233,10 +242,7 @@ impl ClusterInstaller {
             return disks;
         }
         let hint = "; `sim replay` with --installation shows the whole log";
-        disks.map_err(|error| {
-            let fix = if error.fix.is_empty() { FAILED_PROJECT } else { &error.fix };
-            ConfigError { fix: format!("{fix}{hint}"), ..error }
-        })
+        disks.map_err(|error| ConfigError { fix: error.fix + hint, ..error })
     }
 
     fn install(&mut self) -> Result<Vec<Snapshot>, ConfigError> {
@@ -257,7 +263,8 @@ impl ClusterInstaller {
             host.flush_log();
             return Err(host.with_stall(not_ready(host)));
         }
-        let clients_end = Time::ZERO + (time_limit(&self.hosts[0].plan) - STOP_LIMIT);
+        let plan = self.hosts[0].plan.clone();
+        let clients_end = Time::ZERO + (time_limit(&plan) - stop_limit(&plan));
         for node in nodes.clone() {
             if self.hosts[node].plan.client.is_some() {
                 self.set_up_client(node, clients_end)?;
@@ -266,8 +273,11 @@ impl ClusterInstaller {
         // Give the replicas time to catch up, and then stop the servers. A server that ignores `SIGTERM` is killed when
         // the time limit expires.
         nodes.for_each(|node| self.network.send(node, RETRY, HostInput::Stop));
-        let end = self.network.now + STOP_LIMIT;
+        let end = self.network.now + stop_limit(&plan);
         self.run_until(end, |it| it.hosts.iter().all(|host| host.phase == ServerPhase::Stopped))?;
+        for host in self.hosts.iter().filter(|host| host.phase != ServerPhase::Stopped) {
+            host.report_log(STAGES, "the server has not stopped in time, and is killed");
+        }
         Ok(self.hosts.iter_mut().map(Host::disk).collect())
     }
 

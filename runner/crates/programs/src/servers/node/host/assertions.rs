@@ -44,13 +44,9 @@ impl Host {
         let (message, outcome) = (&assertion.message, assertion.outcome());
         self.tally((message.clone(), assertion.kind()), outcome, false);
         match outcome {
-            AssertionOutcome::Violated if is_listed(&self.plan.known_failures, message) => {
-                self.link
-                    .report()
-                    .assertions
-                    .mark_known_failure(&(message.clone(), assertion.kind()));
-                let text = format!("a known failure occurred: {:?}", clipped(message));
-                warn(Warning::new(&text, &text));
+            AssertionOutcome::Violated
+                if self.accept_known_failure((message.clone(), assertion.kind())) =>
+            {
                 self.point(message).map(drop)
             }
             AssertionOutcome::Violated => self.on_report(assertion.violation()),
@@ -75,6 +71,18 @@ impl Host {
             || is_listed(&self.plan.optional_assertions, &key.0)
             || is_listed(&self.plan.known_failures, &key.0);
         self.link.report().assertions.add(key, outcome, is_optional);
+    }
+
+    /// Counts the failure of an assertion if the config lists it as known, and returns whether it does.
+    pub(super) fn accept_known_failure(&self, key: (String, AssertionKind)) -> bool {
+        let is_known = is_listed(&self.plan.known_failures, &key.0);
+        if is_known {
+            let text = format!("a known failure occurred: {:?}", clipped(&key.0));
+            warn(Warning::new(&text, &text));
+            self.tally(key.clone(), AssertionOutcome::Violated, true);
+            self.link.report().assertions.mark_known_failure(&key);
+        }
+        is_known
     }
 
     /// An error completes a sentence such as "the client on n0 ...".

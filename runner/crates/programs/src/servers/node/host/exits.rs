@@ -65,6 +65,7 @@ impl Host {
     ) -> Result<(), ConfigError> {
         match self.channel_of(exit.job) {
             Some(HEALTH_CHANNEL) => {
+                self.service.check_log.add(&format!("({})", exit.end));
                 return self.on_health_result(now, exit.status == Termination::Exited(0));
             }
             Some(channel) => return self.on_test_exit(channel, &exit.end, stack),

@@ -257,6 +257,11 @@ impl Host {
                 .error(test.key(), failure, "correct the command")
                 .with_kind(ReasonKind::Undecided));
         }
+        if self.accept_known_failure(assertion_of(&test)) {
+            // The command has ended, but is no evidence.
+            self.tests.shared().on_pass(test.node, job);
+            return Ok(());
+        }
         let failure = format!("{} failed: {end}{log}{stack}", test.name);
         self.fail_test(
             &test,
@@ -299,12 +304,12 @@ impl Host {
 
     fn tally_test(&self, test: &Test, outcome: AssertionOutcome) {
         let is_optional = self.tests.shared().schedule.is_listed;
-        self.tally(
-            (format!("{} exits with 0", test.name), AssertionKind::Always),
-            outcome,
-            is_optional,
-        );
+        self.tally(assertion_of(test), outcome, is_optional);
     }
+}
+
+fn assertion_of(test: &Test) -> (String, AssertionKind) {
+    (format!("{} exits with 0", test.name), AssertionKind::Always)
 }
 
 /// A script can fail for several reasons, which shrinking must not exchange. The first words of its assertion or its last line tell them
