@@ -2,6 +2,7 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use sim_core::Duration;
 use sim_yaml::Node;
 
 use super::sandbox::Sandbox;
@@ -69,16 +70,15 @@ fn with_scenario(text: &str) -> Sandbox {
 fn drawn(sandbox: &Sandbox, seed: u64, setting: &str) -> Node {
     let flags =
         ["replay", "a.yaml", "--as-scenario", "--seed", &seed.to_string(), "--set", setting];
-    sim_yaml::read(&sandbox.sim(&flags).out).unwrap()
+    sim_yaml::read(&sandbox.sim(&flags).out).expect("the output is a scenario")
 }
 
 fn faults(scenario: &Node) -> &[Node] {
     scenario.get("faults").map_or(&[], Node::items)
 }
 
-fn seconds(node: &Node, key: &str) -> f64 {
-    let time: sim_core::Duration = node.get(key).unwrap().text().unwrap().parse().unwrap();
-    time.as_nanos() as f64 / 1e9
+fn time(node: &Node, key: &str) -> Duration {
+    node.get(key).and_then(|it| it.text()?.parse().ok()).expect("the key has a time")
 }
 
 #[test]
@@ -89,9 +89,8 @@ fn odd_seeds_are_calm_and_faults_wait_for_the_election_under_ptrace() {
     for seed in 0..8 {
         let scenario = drawn(sandbox, seed, "config.env.ELECTION=6");
         for fault in faults(&scenario) {
-            let start =
-                fault.get("when").map_or_else(|| seconds(fault, "at"), |it| seconds(it, "from"));
-            assert!(start > 6.0, "seed {seed} has a fault at {start} s");
+            let start = fault.get("when").map_or_else(|| time(fault, "at"), |it| time(it, "from"));
+            assert!(start > Duration::from_secs(6), "seed {seed} has a fault at {start}");
         }
         counts.push(faults(&scenario).len());
     }

@@ -116,7 +116,8 @@ fn scalar(text: &str, path: &[&str]) -> Option<(&'static str, SuggestedFix)> {
     if let Some(example) = example_of(path) {
         return Some((HAS_VALUES, with_values(&[text], example)));
     }
-    if let Some(range) = dashed(text) {
+    let is_date = text.split('-').filter(|part| !part.is_empty()).count() > 2;
+    if let Some(range) = dashed(text).filter(|_| !is_date) {
         return Some((IS_A_RANGE, write(range)));
     }
     Some(("a number cannot contain a comma", of_commas(text)?))

@@ -267,6 +267,10 @@ impl FileSystem {
 
     /// Checks that the caller may remove a name of `ino` from `parent`, and moves both to the disk if they are in an image.
     fn prepare_removal(&mut self, parent: InodeId, ino: InodeId) -> Result<()> {
+        // Whether a shared file can change depends on the mount, and not on the file.
+        if parent.volume().is_some() && !self.is_writable(parent) {
+            return Err(Errno::RoFs.into());
+        }
         self.check_removal(parent, ino)?;
         self.copy_up(ino)
     }

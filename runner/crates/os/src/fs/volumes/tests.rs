@@ -113,6 +113,8 @@ fn a_mount_has_its_own_path_parent_and_mode() {
     assert_eq!(reader.resolve(ROOT, "/v/..", false), Ok(ROOT));
     assert_eq!(create(&mut reader, "/v/file"), Err(Errno::RoFs.into()));
     assert_eq!(reader.remove_file(ROOT, "/v/file"), Err(Errno::RoFs.into()));
+    assert_eq!(reader.rename((ROOT, "/v/file"), (ROOT, "/v/new"), true), Err(Errno::RoFs.into()));
+    assert_eq!(reader.set_permissions(file, 0), Err(Errno::RoFs.into()));
     assert_eq!(writer.rename((ROOT, "/v/d"), (ROOT, "/d"), true), Err(Errno::XDev.into()));
     assert_eq!(writer.rename((ROOT, "/v"), (ROOT, "/w"), true), Err(Errno::Busy.into()));
 }

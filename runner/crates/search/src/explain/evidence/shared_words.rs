@@ -9,13 +9,8 @@ use sim_record::trace::run_trace::{Effect, EventId, EventKind, Message, RunTrace
 
 /// A word is rare if at most this many different texts have it.
 const MAX_TEXTS: usize = 12;
-/// How often the same text is shown. The second time shows that it was repeated.
-const MAX_COPIES: usize = 2;
-/// The number of steps that are shown for their words, and of the log lines that are shown for being between those.
-const MAX_MATCHES: usize = 8;
-const MAX_LINES: usize = 2;
-/// The number of matches that rank before those lines.
-const BEST_MATCHES: usize = 3;
+/// The number of steps that are returned.
+const MAX_STEPS: usize = 10;
 
 /// Whether a packet only serves TCP itself.
 pub(super) fn has_no_data(message: &Message) -> bool {
@@ -32,9 +27,20 @@ struct Text<'a> {
 /// Returns the steps, most relevant first.
 pub(super) fn related_steps(run: &RunTrace, failure: &str) -> Vec<EventId> {
     let texts = texts(run);
-    let matches = matches(&texts, failure);
-    let (best, others) = matches.split_at(matches.len().min(BEST_MATCHES));
-    [best, &lines_between(run, &texts, &matches), others].concat()
+    let story = |copies: Vec<EventId>| match copies[..] {
+        // A program rarely names the request when it logs why it tries again.
+        [first, second, ..] => {
+            let is_between = |it: &&Text<'_>| {
+                it.is_logged
+                    && (first..second).contains(&it.step)
+                    && run.event(it.step).place == run.event(first).place
+            };
+            let reason = texts.iter().find(is_between).map(|it| it.step);
+            [first, second].into_iter().chain(reason).collect()
+        }
+        _ => copies,
+    };
+    matches(&texts, failure).into_iter().flat_map(story).take(MAX_STEPS).collect()
 }
 
 fn texts(run: &RunTrace) -> Vec<Text<'_>> {
@@ -61,8 +67,9 @@ fn words(text: &str) -> BTreeSet<&str> {
     text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| word.len() > 1).collect()
 }
 
-/// Returns the steps that share rare words with the failure. Those that repeat a text come first, because a retry is suspicious.
-fn matches(texts: &[Text<'_>], failure: &str) -> Vec<EventId> {
+/// Returns the steps of each text that shares rare words with the failure. Texts with one of its values come first, and among
+/// those the repeated ones, because a retry is suspicious.
+fn matches(texts: &[Text<'_>], failure: &str) -> Vec<Vec<EventId>> {
     // The indented lines are the program's own, and the others are the report's.
     let quoted = Vec::from_iter(failure.lines().filter(|line| line.starts_with(' ')));
     let lines = if quoted.is_empty() { vec![failure] } else { quoted };
@@ -89,22 +96,7 @@ fn matches(texts: &[Text<'_>], failure: &str) -> Vec<EventId> {
         (!rare.is_empty()).then_some(((!has_value, steps.len() == 1, steps[0]), steps))
     }));
     found.sort();
-    let steps = found.into_iter().flat_map(|(_, steps)| steps.iter().take(MAX_COPIES));
-    steps.copied().take(MAX_MATCHES).collect()
-}
-
-/// Returns the first step with a log line between two matches on the same node, for the closest such pairs. A program rarely
-/// names the request when it logs why it tries again.
-fn lines_between(run: &RunTrace, texts: &[Text<'_>], matches: &[EventId]) -> Vec<EventId> {
-    let place = |step: EventId| run.event(step).place;
-    let sorted = BTreeSet::from_iter(matches.iter().map(|step| (place(*step), *step)));
-    let pairs = sorted.iter().zip(sorted.iter().skip(1)).filter(|(from, to)| from.0 == to.0);
-    let mut lines = Vec::from_iter(pairs.filter_map(|(&(node, from), &(_, to))| {
-        let mut logged = texts.iter().filter(|it| it.is_logged && place(it.step) == node);
-        Some((to.0 - from.0, logged.find(|it| from < it.step && it.step < to)?.step))
-    }));
-    lines.sort();
-    lines.into_iter().take(MAX_LINES).map(|(_, step)| step).collect()
+    found.into_iter().map(|(_, steps)| steps.clone()).collect()
 }
 
 /// Whether a step of a Linux program shows nothing that the program itself has received, sent, written or logged.
