@@ -69,7 +69,8 @@ impl Guest {
         self.child_waits.insert(job, wait);
     }
 
-    pub(crate) fn ask_to_stop(&mut self, job: JobId, signal: i32) {
+    /// Sends the signal with this number to a job's main process if it is still running.
+    pub fn ask_to_stop(&mut self, job: JobId, signal: i32) {
         self.signal_from_kernel(job.0, signal);
         if let Some(wait) = self.child_waits.get_mut(&job) {
             wait.stop_signal = Some(signal);

@@ -339,21 +339,6 @@ impl Guest {
         Ok(self.process.job)
     }
 
-    /// Sends `SIGTERM` to a job's main process if it is still running.
-    pub fn terminate(&mut self, job: JobId) {
-        self.ask_to_stop(job, libc::SIGTERM);
-    }
-
-    /// Sends `SIGINT` to a job's main process if it is still running.
-    pub fn interrupt(&mut self, job: JobId) {
-        self.ask_to_stop(job, libc::SIGINT);
-    }
-
-    /// Sends the signal with this number to a job's main process if it is still running.
-    pub fn stop_with(&mut self, job: JobId, signal: i32) {
-        self.ask_to_stop(job, signal);
-    }
-
     /// Freezes the processes of a job. The kernel still accepts their connections and data.
     pub fn pause(&mut self, job: JobId, until: Time) {
         let members: Vec<Tid> = self.members(job).map(|process| process.pid).collect();

@@ -92,7 +92,7 @@ pub struct Conclusion {
 /// A variation of a regression, or a control run.
 #[non_exhaustive]
 pub struct DerivedScenario {
-    /// Its text, under the path of the swept scenario, and the overrides that turn that into this one.
+    /// The scenario's text. It has the path of the swept scenario, and the overrides that derive it from that one.
     pub source: ScenarioSource,
     /// The compiled scenario.
     pub scenario: Box<dyn PreparedScenario>,

@@ -493,7 +493,7 @@ impl Host {
             Some(server) => {
                 // `forbid` does not apply to the shutdown of an installation.
                 self.report_cut_off_line();
-                self.guest.stop_with(server, self.plan.stop_signal);
+                self.guest.ask_to_stop(server, self.plan.stop_signal);
                 ServerPhase::Stopping
             }
             None => ServerPhase::Stopped,

@@ -27,7 +27,7 @@ struct Text<'a> {
 /// Returns the steps, most relevant first.
 pub(super) fn related_steps(run: &RunTrace, failure: &str) -> Vec<EventId> {
     let texts = texts(run);
-    let story = |copies: Vec<EventId>| match copies[..] {
+    let steps_to_show = |copies: Vec<EventId>| match copies[..] {
         // A program rarely names the request when it logs why it tries again.
         [first, second, ..] => {
             let is_between = |it: &&Text<'_>| {
@@ -40,7 +40,7 @@ pub(super) fn related_steps(run: &RunTrace, failure: &str) -> Vec<EventId> {
         }
         _ => copies,
     };
-    matches(&texts, failure).into_iter().flat_map(story).take(MAX_STEPS).collect()
+    matches(&texts, failure).into_iter().flat_map(steps_to_show).take(MAX_STEPS).collect()
 }
 
 fn texts(run: &RunTrace) -> Vec<Text<'_>> {

@@ -118,8 +118,10 @@ impl Host {
             (Some(server), None) => {
                 self.note_interruption();
                 self.actions.has_stopped_server = true;
-                self.guest
-                    .stop_with(server, config.signal.map_or(plan.stop_signal, StopSignal::number));
+                self.guest.ask_to_stop(
+                    server,
+                    config.signal.map_or(plan.stop_signal, StopSignal::number),
+                );
                 self.phase = ServerPhase::Stopping;
                 let grace = config.grace();
                 // A program that is the test must shut down in time, which it cannot do during a pause.
