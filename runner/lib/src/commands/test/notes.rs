@@ -1,7 +1,5 @@
 //! Tells the user what a passing test did not cover.
 
-use std::sync::Once;
-
 use sim_core::check::builtin::REPLY;
 use sim_record::run::process::std_clocks;
 use sim_record::run::scenario::prepared::PreparedScenario;
@@ -15,6 +13,8 @@ use sim_view::terminal::{ColorMode, print_error};
 const REAL_CLOCK: &str = "note: `Instant::now()` reads the real clock, so timeouts that rely on it \
     are not tested. The feature `seed-hash-maps` simulates it, on macOS and on Linux with glibc.";
 
+const MORE: &str = "  … (`cargo test -- --show-output` has the rest)";
+
 /// Prints past the test harness, which hides the output of a test that passes.
 pub(super) fn print(lines: &[String]) {
     if !lines.is_empty() {
@@ -22,30 +22,57 @@ pub(super) fn print(lines: &[String]) {
     }
 }
 
-/// Describes the facts, the remarks and the gaps of a sweep that passed. Any other sweep has its remarks in its report.
-pub(super) fn of_sweep(
-    test: &str,
-    scenario: &dyn PreparedScenario,
-    summary: &SweepSummary,
-    verdict: &Verdict,
-) -> Vec<String> {
-    let mut notes = verdict.list(ListLength::Complete);
-    // Only a swarm has this list. Other scenarios test one situation, and are not meant to reach every point.
-    if let unvaried @ [_, ..] = scenario.unvaried() {
-        let points = summary.unreached_points();
-        notes.extend((!points.is_empty()).then(|| format!("never reached: {}", points.join(", "))));
-        notes.push(format!("not varied: {}", unvaried.join(", ")));
-    } else {
-        notes.extend(unlisted_liveness(summary));
+/// What a sweep that passed has to say.
+#[derive(Default)]
+pub(super) struct Notes {
+    /// The facts, and at most three other lines.
+    shown: Vec<String>,
+    /// All remarks and gaps.
+    complete: Vec<String>,
+}
+
+impl Notes {
+    /// Describes the facts, the remarks and the gaps of a sweep that passed. Any other sweep has its remarks in its report.
+    pub(super) fn of_sweep(
+        test: &str,
+        scenario: &dyn PreparedScenario,
+        summary: &SweepSummary,
+        verdict: &Verdict,
+    ) -> Self {
+        let mut notes = verdict.list(ListLength::Complete);
+        let unvaried = scenario.unvaried();
+        // Only a swarm has that list. Other scenarios test one situation, and are not meant to reach every point.
+        notes.extend(match unvaried {
+            [] => unlisted_liveness(summary),
+            _ => Some(summary.unreached_points())
+                .filter(|points| !points.is_empty())
+                .map(|points| format!("never reached: {}", points.join(", "))),
+        });
+        let facts = facts::lines(summary);
+        if notes.is_empty() && facts.is_empty() || verdict.kind() != VerdictKind::Passed {
+            return Self::default();
+        }
+        let mut complete = Vec::from_iter(notes.iter().flat_map(|note| indented(note)));
+        let mut shown = vec![format!("{test} passed {}", many(summary.ran, "seed"))];
+        shown.extend(facts);
+        match &complete[..] {
+            [first, _, _, ..] => shown.extend([first.clone(), MORE.into()]),
+            all => shown.extend_from_slice(all),
+        }
+        if !unvaried.is_empty() {
+            complete.extend(indented(&format!("not varied: {}", unvaried.join(", "))));
+        }
+        Self { shown, complete }
     }
-    let facts = facts::lines(summary);
-    if notes.is_empty() && facts.is_empty() || verdict.kind() != VerdictKind::Passed {
-        return Vec::new();
+
+    pub(super) fn print(&self) {
+        print(&self.shown);
+        print_captured(&self.complete);
     }
-    let lines = notes.iter().flat_map(|note| wrapped(note, WIDTH - 2));
-    let lines = lines.map(|line| format!("  {line}"));
-    let heading = format!("{test} passed {}", many(summary.ran, "seed"));
-    [heading].into_iter().chain(facts).chain(lines).collect()
+}
+
+fn indented(note: &str) -> Vec<String> {
+    wrapped(note, WIDTH - 2).iter().map(|line| format!("  {line}")).collect()
 }
 
 /// Names the protocol's own liveness properties if the scenario checks none. Only a swarm does so by default.
@@ -57,18 +84,22 @@ fn unlisted_liveness(summary: &SweepSummary) -> Option<String> {
     })
 }
 
-/// A warning, such as that of a missing handler, may explain a violation. The harness shows it if the test fails.
-#[expect(clippy::print_stdout, reason = "the test harness only captures the printing macros")]
+/// A warning, such as that of a missing handler, may explain a violation.
 pub(super) fn print_warnings_of_failure(summary: &SweepSummary) {
     for warning in summary.warnings() {
-        println!("{}", wrapped(&format!("warning: {warning}"), WIDTH).join("\n"));
+        print_captured(&wrapped(&format!("warning: {warning}"), WIDTH));
     }
 }
 
-/// A build that cannot simulate the clock cannot detect its use either, so each process says so once.
+/// A build that cannot simulate the clock cannot detect its use either.
 pub(super) fn mention_real_clock() {
-    static MENTIONED: Once = Once::new();
     if !std_clocks::ARE_SIMULATED {
-        MENTIONED.call_once(|| print(&wrapped(REAL_CLOCK, WIDTH)));
+        print_captured(&wrapped(REAL_CLOCK, WIDTH));
     }
+}
+
+/// The harness shows these lines if the test fails, or with `--show-output`.
+#[expect(clippy::print_stdout, reason = "the test harness only captures the printing macros")]
+fn print_captured(lines: &[String]) {
+    lines.iter().for_each(|line| println!("{line}"));
 }

@@ -39,7 +39,7 @@ pub(super) enum TestResult {
     VariationViolated(Box<DerivedScenario>, FailingSeed),
     Finished {
         verdict: Verdict,
-        notes: Vec<String>,
+        notes: notes::Notes,
         undecided_seed: Option<u64>,
     },
 }
@@ -71,7 +71,7 @@ impl TestSession<'_> {
                     return Err(self.diagnose_variation(&variation, failure));
                 }
                 TestResult::Finished { verdict, notes, undecided_seed } => {
-                    notes::print(&notes);
+                    notes.print();
                     if let Some(seed) = self.variables.seed {
                         notes::print(&self.show_passing(source, &**scenario, seed));
                         if index == 0 && !regressions.is_empty() {
@@ -195,7 +195,7 @@ impl TestSession<'_> {
                 }
             }
             None => TestResult::Finished {
-                notes: notes::of_sweep(&self.location.name, scenario, &summary, &verdict),
+                notes: notes::Notes::of_sweep(&self.location.name, scenario, &summary, &verdict),
                 verdict,
                 undecided_seed: summary.undecided_seed(),
             },
