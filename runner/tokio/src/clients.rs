@@ -17,12 +17,16 @@ use crate::task::spawn_local;
 /// Holds the reply to a request once it has arrived.
 type ReplySlot<R> = Rc<RefCell<Option<R>>>;
 
+/// The number of each client's last request, and its reply. The forwarding node is a part of the test, so this table
+/// survives its crashes.
+type ForwardedRequests<R> = RefCell<BTreeMap<ClientId, (u32, ReplySlot<R>)>>;
+
 /// Forwards client requests to the service. Every node must call this function. The `at` closure chooses which node
 /// forwards a given request, and must choose the same node for all requests from the same client.
 ///
 /// The `send` closure sends a request to the service, and its result is returned to the client. A result of `None`
 /// means that the outcome is unknown, for example after a timeout, and the client then gets no reply. Client retries
-/// are deduplicated, so `send` is called at most once per request.
+/// are deduplicated, so `send` is called at most once per request, even if this node crashes.
 ///
 /// ```
 /// # use sim_core::NodeId;
@@ -79,15 +83,14 @@ pub fn answer<A, F>(
 {
     let node = node.clone();
     spawn_local(async move {
-        // The last request of each client, with its reply if there is one.
-        let mut last: BTreeMap<ClientId, (u32, ReplySlot<A::Reply>)> = BTreeMap::new();
+        let last: Rc<ForwardedRequests<A::Reply>> = node.supervision().of_machine();
         loop {
             let (id, request) = node.request().await;
             if at(id) != node.me() {
                 node.redirect(id, Some(at(id)));
                 continue;
             }
-            if let Some((number, reply)) = last.get(&id.client)
+            if let Some((number, reply)) = last.borrow().get(&id.client)
                 && id.number <= *number
             {
                 // This is a retry, so resend the stored reply if there is one. Skip this if the client has since sent a
@@ -98,12 +101,7 @@ pub fn answer<A, F>(
                 continue;
             }
             let reply = Rc::default();
-            let is_first = last.insert(id.client, (id.number, Rc::clone(&reply))).is_none();
-            if is_first && node.has_crashed() {
-                // After this node restarts, drop the first request that it receives from each client. It may be a retry
-                // of a request that the node already forwarded before it crashed.
-                continue;
-            }
+            last.borrow_mut().insert(id.client, (id.number, Rc::clone(&reply)));
             let (node, output) = (node.clone(), send(id, request));
             spawn_local(async move {
                 if let Some(output) = output.await {

@@ -30,6 +30,7 @@ pub use self::metadata::{
     FileType, Metadata, metadata, set_permissions, symlink_metadata, try_exists,
 };
 pub use self::options::OpenOptions;
+use crate::caller::located;
 use crate::kernel::with;
 
 /// Sets whether syncing a file also makes its directory entry durable, as on ext4. The setting lasts until this node
@@ -65,39 +66,56 @@ pub async fn read_to_string(path: impl AsRef<Path>) -> io::Result<String> {
 ///
 /// # Errors
 /// Returns `NotFound` if the parent directory does not exist.
-pub async fn write(path: impl AsRef<Path>, contents: impl AsRef<[u8]>) -> io::Result<()> {
-    use tokio::io::AsyncWriteExt;
-    File::create(path).await?.write_all(contents.as_ref()).await
+#[track_caller]
+pub fn write(
+    path: impl AsRef<Path>,
+    contents: impl AsRef<[u8]>,
+) -> impl Future<Output = io::Result<()>> {
+    located(async move {
+        use tokio::io::AsyncWriteExt;
+        File::create(path).await?.write_all(contents.as_ref()).await
+    })
 }
 
 /// Copies a file, and returns the number of bytes copied.
 ///
 /// # Errors
 /// Returns `NotFound` if the path does not exist.
-pub async fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<u64> {
-    let contents = read(from).await?;
-    write(to, &contents).await?;
-    Ok(contents.len() as u64)
+#[track_caller]
+pub fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> impl Future<Output = io::Result<u64>> {
+    located(async move {
+        let contents = read(from).await?;
+        write(to, &contents).await?;
+        Ok(contents.len() as u64)
+    })
 }
 
 /// Renames a file or directory, replacing the destination if it exists.
 ///
 /// # Errors
 /// Returns `NotFound`, `IsADirectory`, `NotADirectory` or `DirectoryNotEmpty`, as on Linux.
-#[expect(clippy::unused_async, reason = "as in tokio")]
-pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<()> {
-    let (from, to) = (text(from.as_ref())?, text(to.as_ref())?);
-    let rename = |fs: &mut FileSystem| fs.rename((InodeId::ROOT, from), (InodeId::ROOT, to), true);
-    on_disk(format_args!("renaming {from:?} to {to:?}"), |machine| rename(machine.fs()))
+#[track_caller]
+pub fn rename(
+    from: impl AsRef<Path>,
+    to: impl AsRef<Path>,
+) -> impl Future<Output = io::Result<()>> {
+    located(async move {
+        let (from, to) = (text(from.as_ref())?, text(to.as_ref())?);
+        let rename =
+            |fs: &mut FileSystem| fs.rename((InodeId::ROOT, from), (InodeId::ROOT, to), true);
+        on_disk(format_args!("renaming {from:?} to {to:?}"), |machine| rename(machine.fs()))
+    })
 }
 
 /// Removes a file. Handles that are already open remain usable.
 ///
 /// # Errors
 /// Returns `NotFound` if the path does not exist, or `IsADirectory` if it is a directory.
-#[expect(clippy::unused_async, reason = "as in tokio")]
-pub async fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
-    at(path.as_ref(), |machine, path| machine.fs().remove_file(InodeId::ROOT, path))
+#[track_caller]
+pub fn remove_file(path: impl AsRef<Path>) -> impl Future<Output = io::Result<()>> {
+    located(async move {
+        at(path.as_ref(), |machine, path| machine.fs().remove_file(InodeId::ROOT, path))
+    })
 }
 
 /// Returns the absolute form of a path, with `.` and `..` resolved.

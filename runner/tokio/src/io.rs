@@ -1,11 +1,18 @@
 //! Re-exports tokio's I/O traits and utilities, and simulates the standard streams.
 
+mod operation;
+mod read_ext;
+mod write_ext;
+
 use std::io::Write as _;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
 #[doc(no_inline)]
 pub use tokio::io::*;
+
+pub use self::read_ext::AsyncReadExt;
+pub use self::write_ext::AsyncWriteExt;
 
 /// A node's standard input, which is always at end of file.
 #[derive(Debug)]

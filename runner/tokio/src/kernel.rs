@@ -26,6 +26,7 @@ use sim_os::Disk;
 use sim_os::net::NetworkStack;
 use slab::Slab;
 
+use crate::caller::Caller;
 use crate::escape::SimulationEscapeMonitor;
 use crate::net::{NetworkDriver, Packet, TcpStream, network_task};
 use crate::system::LibcState;
@@ -70,6 +71,8 @@ pub(crate) trait DynNode {
     fn flush(&self);
     fn halt(&self);
     fn task_delay(&self, drawn: Duration) -> Duration;
+    fn attribute_to(&self, caller: Option<Caller>) -> Option<Caller>;
+    fn read_at(&self, caller: Caller);
 }
 
 pub(crate) type BoxedFuture<T> = Box<dyn Future<Output = T> + Unpin>;
@@ -105,6 +108,12 @@ impl<A: Program<Message = Packet, Record = FileOperation>> DynNode for Node<A> {
     }
     fn task_delay(&self, drawn: Duration) -> Duration {
         Self::task_delay(self, drawn)
+    }
+    fn attribute_to(&self, caller: Option<Caller>) -> Option<Caller> {
+        Self::attribute_to(self, caller)
+    }
+    fn read_at(&self, caller: Caller) {
+        Self::read_at(self, caller);
     }
 }
 

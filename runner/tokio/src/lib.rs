@@ -62,7 +62,7 @@
 //!
 //! | module | |
 //! |---|---|
-//! | [`io`], [`sync`] | tokio's real implementations, which need no runtime; the simulator may randomly delay a task when it uses a lock or channel |
+//! | [`io`], [`sync`] | tokio's real implementations, which need no runtime; reads and writes record their caller's position, and the simulator may randomly delay a task when it uses a lock or channel |
 //! | [`time`], [`task`], [`select!`] | simulated time and tasks on the executor of [`sim_core::process`]; the seed decides which branch of `select!` is tried first |
 //! | [`net`] | TCP and UDP, sent as packets over the simulated network; the first node's address is `10.0.0.1`, and so on |
 //! | [`fs`] | the node's simulated disk, on which a crash can lose unsynced writes |
@@ -73,6 +73,7 @@
 //! If a task panics, the run ends and the panic is reported as a violation. Unlike in tokio, it is not returned as a
 //! `JoinError`.
 
+mod caller;
 pub mod clients;
 mod error;
 pub mod escape;

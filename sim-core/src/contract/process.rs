@@ -291,6 +291,7 @@ impl<A: Program> Protocol for Process<A> {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         self.shared.mount_point.replace(cx.mount_point());
+        self.shared.supervision.replace(cx.supervision.clone());
         let node = Node::new(Rc::clone(&self.shared));
         self.step(cx, |shared| drop(shared.commands.spawn(A::run(node))));
     }

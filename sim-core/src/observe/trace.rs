@@ -98,6 +98,12 @@ pub trait TraceObserver<P: Protocol, C: Client<P>> {
         let _ = (place, lines);
     }
 
+    /// Called with the source code location that read the input of the current step, if the process reports it.
+    #[doc(hidden)]
+    fn read_by(&mut self, line: &'static Location<'static>) {
+        let _ = line;
+    }
+
     /// Called after each entry in the event queue has been processed. `fingerprint` is a hash of the run up to this
     /// point.
     ///
@@ -178,6 +184,10 @@ impl<P: Protocol, C: Client<P>, T: TraceObserver<P, C>> TraceObserver<P, C> for 
 
     fn caused_by(&mut self, place: Endpoint, lines: &[&'static Location<'static>]) {
         self.borrow_mut().caused_by(place, lines);
+    }
+
+    fn read_by(&mut self, line: &'static Location<'static>) {
+        self.borrow_mut().read_by(line);
     }
 
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {

@@ -1,11 +1,13 @@
 //! A synchronous file API.
 
 use std::io::{self, Read as _};
+use std::panic::Location;
 use std::path::Path;
 
 use sim_os::{FileSystem, InodeId, OpenFlags, OpenOptions};
 
 use super::disk::OpenFile;
+use crate::caller::on_behalf_of;
 
 /// A file with a synchronous API, for code such as the storage backend of an embedded database.
 ///
@@ -66,8 +68,10 @@ impl BlockingFile {
     ///
     /// # Panics
     /// Panics if the file would be longer than 16 TiB.
+    #[track_caller]
     pub fn write_all_at(&self, bytes: &[u8], at: u64) {
-        self.0.call(|machine, file| machine.write_at(file, at, bytes)).expect(TOO_LONG);
+        let write = || self.0.call(|machine, file| machine.write_at(file, at, bytes));
+        on_behalf_of(Location::caller(), write).expect(TOO_LONG);
     }
 
     /// Truncates the file, or extends it with zeros.
@@ -79,8 +83,9 @@ impl BlockingFile {
     }
 
     /// Makes the contents durable. A disk error terminates the node's process.
+    #[track_caller]
     pub fn sync(&self) {
-        self.flush(FileSystem::sync);
+        on_behalf_of(Location::caller(), || self.flush(FileSystem::sync));
     }
 }
 

@@ -12,6 +12,7 @@ use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf, SeekFrom};
 use super::disk::{OpenFile, nanos};
 use super::metadata::convert;
 use super::{Metadata, OpenOptions, set_permissions};
+use crate::caller::located;
 use crate::error::io_error;
 use crate::kernel::ResourceHandle;
 
@@ -80,25 +81,27 @@ impl File {
     /// # Errors
     ///
     /// Returns an error if the disk fails. Earlier writes may then be lost, even if the sync is retried and succeeds.
-    pub async fn sync_all(&self) -> io::Result<()> {
-        self.start_sync(SyncScope::ALL)?.await
+    #[track_caller]
+    pub fn sync_all(&self) -> impl Future<Output = io::Result<()>> {
+        located(async move { self.start_sync(SyncScope::ALL)?.await })
     }
 
     /// Makes the file's contents durable. Unlike [`sync_all`](Self::sync_all), it need not cover other metadata.
     ///
     /// # Errors
     /// See [`sync_all`](Self::sync_all).
-    pub async fn sync_data(&self) -> io::Result<()> {
-        self.start_sync(SyncScope::DATA)?.await
+    #[track_caller]
+    pub fn sync_data(&self) -> impl Future<Output = io::Result<()>> {
+        located(async move { self.start_sync(SyncScope::DATA)?.await })
     }
 
     /// Truncates the file, or extends it with zeros.
     ///
     /// # Errors
     /// Returns `InvalidInput` if the file is not open for writing, or `FileTooLarge` if the length exceeds 16 TiB.
-    #[expect(clippy::unused_async, reason = "as in tokio")]
-    pub async fn set_len(&self, length: u64) -> io::Result<()> {
-        self.open.call(|machine, file| machine.truncate(file, length))
+    #[track_caller]
+    pub fn set_len(&self, length: u64) -> impl Future<Output = io::Result<()>> {
+        located(async move { self.open.call(|machine, file| machine.truncate(file, length)) })
     }
 
     /// Returns the file's metadata.

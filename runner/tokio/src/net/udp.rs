@@ -13,6 +13,7 @@ use tokio::io::{Interest, ReadBuf, Ready};
 use super::driver::{IoDirection, wait_unless};
 use super::resolve::{ToSocketAddrs, check_local, route};
 use super::stream::{try_into, without_waiting};
+use crate::caller::{located, located_read};
 use crate::error::io_error;
 use crate::kernel::{ResourceHandle, with};
 
@@ -120,9 +121,13 @@ impl UdpSocket {
     ///
     /// # Errors
     /// Fails if no node has this address, or the datagram is longer than 65,507 bytes.
-    #[expect(clippy::unused_async, reason = "as in tokio")]
-    pub async fn send_to<A: ToSocketAddrs>(&self, bytes: &[u8], to: A) -> io::Result<usize> {
-        self.try_send_to(bytes, to.first()?)
+    #[track_caller]
+    pub fn send_to<A: ToSocketAddrs>(
+        &self,
+        bytes: &[u8],
+        to: A,
+    ) -> impl Future<Output = io::Result<usize>> {
+        located(async move { self.try_send_to(bytes, to.first()?) })
     }
 
     /// Sends a datagram to the connected peer.
@@ -131,9 +136,9 @@ impl UdpSocket {
     ///
     /// Returns `NotConnected` if the socket has no peer, and `ConnectionRefused` if an earlier datagram reached a
     /// closed port. Can also fail for the same reasons as [`send_to`](Self::send_to).
-    #[expect(clippy::unused_async, reason = "as in tokio")]
-    pub async fn send(&self, bytes: &[u8]) -> io::Result<usize> {
-        self.try_send(bytes)
+    #[track_caller]
+    pub fn send(&self, bytes: &[u8]) -> impl Future<Output = io::Result<usize>> {
+        located(async move { self.try_send(bytes) })
     }
 
     /// Sends a datagram to the connected peer without waiting.
@@ -206,16 +211,23 @@ impl UdpSocket {
     ///
     /// # Errors
     /// Returns `ConnectionRefused` if the socket is connected, and an earlier datagram reached a closed port.
-    pub async fn recv_from(&self, into: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
-        self.take(into, ReceiveMode::Consume).await
+    #[track_caller]
+    pub fn recv_from(
+        &self,
+        into: &mut [u8],
+    ) -> impl Future<Output = io::Result<(usize, SocketAddr)>> {
+        located_read(async move { self.take(into, ReceiveMode::Consume).await })
     }
 
     /// Receives a datagram, and returns its length.
     ///
     /// # Errors
     /// See [`recv_from`](Self::recv_from).
-    pub async fn recv(&self, into: &mut [u8]) -> io::Result<usize> {
-        self.recv_from(into).await.map(|(length, _)| length)
+    #[track_caller]
+    pub fn recv(&self, into: &mut [u8]) -> impl Future<Output = io::Result<usize>> {
+        located_read(async move {
+            self.take(into, ReceiveMode::Consume).await.map(|(length, _)| length)
+        })
     }
 
     /// Receives a datagram, and appends it to a buffer.

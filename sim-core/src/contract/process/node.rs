@@ -16,9 +16,11 @@ use super::shared::SharedState;
 use super::sleepers::SleepFuture;
 use super::syncs::{SyncError, SyncFuture};
 use super::tasks::Task;
+use crate::contract::context::SourceLocation;
 use crate::contract::files::model::MountPoint;
 use crate::contract::protocol::RecoveredRecords;
 use crate::contract::signed::Signed;
+use crate::contract::supervision::Supervision;
 use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
 use crate::values::rng::RngKey;
@@ -133,6 +135,26 @@ impl<A: Program> Node<A> {
     #[must_use]
     pub fn mount_point(&self) -> Option<Arc<MountPoint>> {
         self.shared.mount_point.borrow().clone()
+    }
+
+    /// Returns the values that outlive this process, and that no fault touches.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn supervision(&self) -> Supervision {
+        self.shared.supervision.borrow_mut().get_or_insert_default().clone()
+    }
+
+    /// Attributes the following effects to `line` instead of to their callers, or stops doing so. Returns the previous
+    /// setting. A library that wraps this handle uses it to pass on the position of its own caller.
+    #[doc(hidden)]
+    pub fn attribute_to(&self, line: Option<SourceLocation>) -> Option<SourceLocation> {
+        std::mem::replace(&mut self.shared.cx().origin, line)
+    }
+
+    /// Records that the code at `line` has read the input of this step.
+    #[doc(hidden)]
+    pub fn read_at(&self, line: SourceLocation) {
+        self.shared.cx().reader.get_or_insert(line);
     }
 
     /// Whether this process was restarted after a crash.

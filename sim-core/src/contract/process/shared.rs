@@ -12,6 +12,7 @@ use super::{Process, Program, Sleep};
 use crate::contract::context::{Context, Effect};
 use crate::contract::files::model::MountPoint;
 use crate::contract::protocol::{Cluster, RecoveredRecords};
+use crate::contract::supervision::Supervision;
 use crate::values::chance::DelayDistribution;
 use crate::values::id::{NodeId, RequestId};
 
@@ -27,6 +28,7 @@ pub(super) struct SharedState<A: Program> {
     pub(super) state: RefCell<A::State>,
     pub(super) found: RefCell<RecoveredRecords<A::Record>>,
     pub(super) mount_point: RefCell<Option<Arc<MountPoint>>>,
+    pub(super) supervision: RefCell<Option<Supervision>>,
     /// Whether this node crashed before the current process was started.
     pub(super) has_crashed: Cell<bool>,
     /// Whether one of this process's syncs has failed.
@@ -58,6 +60,7 @@ impl<A: Program> SharedState<A> {
             state: RefCell::default(),
             found: RefCell::new(RecoveredRecords::new(Vec::new())),
             mount_point: RefCell::default(),
+            supervision: RefCell::default(),
             has_crashed: Cell::new(false),
             has_failed_sync: Cell::new(false),
             messages: Mailbox::new(),

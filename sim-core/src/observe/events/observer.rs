@@ -47,6 +47,12 @@ pub trait Observer {
         let _ = (place, lines);
     }
 
+    /// Called with the source code location that read the input of the current step, if the process reports it.
+    #[doc(hidden)]
+    fn read_by(&mut self, line: &'static Location<'static>) {
+        let _ = line;
+    }
+
     /// Called after each entry in the event queue has been processed. `fingerprint` is a hash of the run up to this
     /// point.
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
@@ -64,6 +70,10 @@ impl<F: Observer + ?Sized> Observer for Rc<RefCell<F>> {
         self.borrow_mut().caused_by(place, lines);
     }
 
+    fn read_by(&mut self, line: &'static Location<'static>) {
+        self.borrow_mut().read_by(line);
+    }
+
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         self.borrow_mut().event_over(number, time, fingerprint);
     }
@@ -79,6 +89,10 @@ impl Observer for Vec<Box<dyn Observer>> {
         self.iter_mut().for_each(|observer| observer.caused_by(place, lines));
     }
 
+    fn read_by(&mut self, line: &'static Location<'static>) {
+        self.iter_mut().for_each(|observer| observer.read_by(line));
+    }
+
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         self.iter_mut().for_each(|observer| observer.event_over(number, time, fingerprint));
     }
@@ -91,6 +105,10 @@ impl<F: Observer + ?Sized> Observer for Box<F> {
 
     fn caused_by(&mut self, place: Endpoint, lines: &[&'static Location<'static>]) {
         (**self).caused_by(place, lines);
+    }
+
+    fn read_by(&mut self, line: &'static Location<'static>) {
+        (**self).read_by(line);
     }
 
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {

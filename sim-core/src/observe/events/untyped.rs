@@ -134,6 +134,10 @@ impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAda
         self.0.caused_by(place, lines);
     }
 
+    fn read_by(&mut self, line: &'static Location<'static>) {
+        self.0.read_by(line);
+    }
+
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         self.0.event_over(number, time, fingerprint);
     }

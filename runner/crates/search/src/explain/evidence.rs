@@ -16,6 +16,7 @@ mod details;
 mod exchange;
 mod field_changes;
 mod ranking;
+mod request_steps;
 mod shapes;
 mod shared_words;
 mod symptoms;
@@ -79,7 +80,8 @@ pub(super) struct EvidenceSelector<'a> {
     changes: FieldChanges<'a>,
     symptoms: Symptoms,
     candidates: Vec<Candidate>,
-    /// The steps of Linux programs that [share words](shared_words) with the violation.
+    /// The steps of Linux programs that [share words](shared_words) with the violation, or those in which a service
+    /// [handled its requests](request_steps).
     related: Vec<EventId>,
     /// The steps after which a timer was never set again, each with a description of its input that says so.
     stopped_timers: BTreeMap<EventId, StepText>,
@@ -98,6 +100,9 @@ impl<'a> EvidenceSelector<'a> {
         // The operations of clients lead to their steps more reliably.
         if recorded.is_linux && !selector.symptoms.has_operations {
             selector.related = shared_words::related_steps(run, message);
+        }
+        if recorded.has_packets && !recorded.is_linux && !selector.symptoms.lacks_progress {
+            selector.related = selector.request_steps();
         }
         selector.stopped_timers = timers::stopped_timers(run, &selector.symptoms);
         if selector.symptoms.lacks_progress && !selector.symptoms.has_operations {

@@ -52,7 +52,15 @@ pub(super) struct HandlerPositions<'a> {
 }
 
 impl<'a> HandlerPositions<'a> {
-    pub(super) fn of(RecordedRun { run, lines, .. }: &'a RecordedRun) -> Self {
+    pub(super) fn of(RecordedRun { run, lines, has_packets, .. }: &'a RecordedRun) -> Self {
+        if *has_packets {
+            // All packets and all timers look alike, so only the code that read an input says anything about it.
+            let reader = |id| {
+                Some((id, Some(lines.reader(id).filter(|it| source_locations::is_under_test(it))?)))
+            };
+            let by_step = (0..run.events.len()).map(EventId).filter_map(reader).collect();
+            return Self { run, by_step, by_input: BTreeMap::new() };
+        }
         let mut calls = BTreeMap::<EventId, Vec<_>>::new();
         let mut inputs = BTreeMap::<SourceLocation, BTreeSet<String>>::new();
         for (id, event) in (0..).map(EventId).zip(&run.events) {

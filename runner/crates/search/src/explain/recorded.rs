@@ -40,6 +40,8 @@ pub(super) struct RecordedRun {
     pub(super) has_states: bool,
     /// Whether the nodes are Linux machines.
     pub(super) is_linux: bool,
+    /// Whether the nodes communicate through the simulated TCP and UDP, as Linux machines and tokio services do.
+    pub(super) has_packets: bool,
 }
 
 impl RecordedRun {
@@ -56,9 +58,9 @@ impl RecordedRun {
             let (run, lines) = trace(scenario, seed, variation, false);
             (run, lines, StateHistory::default())
         };
-        let is_linux =
-            scenario.runs_natively() && run.kinds == sim_core::process::host::PACKET_KINDS;
-        Self { run, lines, states, has_states, is_linux }
+        let has_packets = run.kinds == sim_core::process::host::PACKET_KINDS;
+        let is_linux = has_packets && scenario.runs_natively();
+        Self { run, lines, states, has_states, is_linux, has_packets }
     }
 
     /// Records the failing run. Recording node states can make this a hundred times slower, so they are only included

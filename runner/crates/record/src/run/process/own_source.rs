@@ -21,7 +21,8 @@ impl<'a> OwnSource<'a> {
         let this_crate = this_file.ancestors().find(|folder| folder.ends_with("src"))?.parent()?;
         let below = |levels| file.strip_prefix(this_crate.ancestors().nth(levels)?).ok();
         if this_crate.ends_with("runner/crates/record") {
-            let (path, folders) = (below(3)?, ["sim-core", "protocols", "runner/crates"]);
+            let (path, folders) =
+                (below(3)?, ["sim-core", "protocols", "runner/crates", "runner/tokio/src"]);
             return folders.iter().any(|it| path.starts_with(it)).then_some(Self::Checkout(path));
         }
         // A registry unpacks packages side by side, and appends the version to their names.
@@ -29,13 +30,13 @@ impl<'a> OwnSource<'a> {
         Some(Self::Package(name.trim_end_matches(concat!("-", env!("CARGO_PKG_VERSION")))))
     }
 
-    /// Whether the file is in the engine or in its runner for external programs.
+    /// Whether the file is in the engine or in its runners for external programs and tokio services.
     pub(crate) fn is_engine(self) -> bool {
         match self {
-            Self::Checkout(path) => {
-                path.starts_with("sim-core") || path.starts_with("runner/crates/programs")
-            }
-            Self::Package(name) => matches!(name, "core" | "programs"),
+            Self::Checkout(path) => ["sim-core", "runner/crates/programs", "runner/tokio/src"]
+                .iter()
+                .any(|it| path.starts_with(it)),
+            Self::Package(name) => matches!(name, "core" | "programs" | "tokio"),
         }
     }
 

@@ -407,6 +407,10 @@ impl Observer for TraceRecorder {
         self.lines.set_pending(place, lines);
     }
 
+    fn read_by(&mut self, line: source_locations::SourceLocation) {
+        self.now.into_iter().for_each(|event| self.lines.reads(event, line));
+    }
+
     fn event_over(&mut self, number: u64, time: Time, _: u64) {
         self.number = number;
         self.now = None;

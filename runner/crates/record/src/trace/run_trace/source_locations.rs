@@ -15,7 +15,10 @@ pub type SourceLocation = &'static Location<'static>;
 
 /// The source location of each effect in a trace, where known.
 #[derive(Clone, Default, Debug)]
-pub struct EffectSourceLocations(BTreeMap<(EventId, usize), SourceLocation>);
+pub struct EffectSourceLocations {
+    effects: BTreeMap<(EventId, usize), SourceLocation>,
+    readers: BTreeMap<EventId, SourceLocation>,
+}
 
 /// The former name of [`EffectSourceLocations`], kept for backward compatibility.
 #[doc(hidden)]
@@ -26,13 +29,20 @@ impl EffectSourceLocations {
     /// [`Event::effects`](super::Event::effects).
     #[must_use]
     pub fn of(&self, event: EventId, effect: usize) -> Option<&'static Location<'static>> {
-        self.0.get(&(event, effect)).copied()
+        self.effects.get(&(event, effect)).copied()
+    }
+
+    /// Returns the source location that read the input of an event. Only tokio services report it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reader(&self, event: EventId) -> Option<SourceLocation> {
+        self.readers.get(&event).copied()
     }
 
     /// Iterates over all locations, with the events that they belong to.
     #[doc(hidden)]
     pub fn iter(&self) -> impl Iterator<Item = (EventId, SourceLocation)> + '_ {
-        self.0.iter().map(|((event, _), line)| (*event, *line))
+        self.effects.iter().map(|((event, _), line)| (*event, *line))
     }
 }
 
@@ -56,13 +66,19 @@ fn short_path(file: &str, protocol_package: Option<&str>) -> String {
     parts[parts.len().saturating_sub(1 + folders)..].join("/")
 }
 
-/// Returns whether a source location is in the code under test rather than in a dependency. Cargo uses relative paths
-/// for workspace members and absolute paths for dependencies. The simulator's engine and its runner for external
-/// programs never count as code under test, even when they are workspace members. The packages of the built-in protocols
-/// always do.
+/// Returns whether a source location is in the code under test. That is a member of the workspace, a dependency on a local
+/// folder, or a built-in protocol. The simulator's engine and its runners for other code never count, wherever they are.
 pub fn is_under_test(line: SourceLocation) -> bool {
-    (Path::new(line.file()).is_relative() || protocol_package(line).is_some())
+    let is_local =
+        || OwnSource::of(line.file()).is_none() && !is_downloaded(Path::new(line.file()));
+    (Path::new(line.file()).is_relative() || protocol_package(line).is_some() || is_local())
         && !is_in_simulator(line)
+}
+
+/// Whether a file belongs to the standard library, or to one of the folders in which Cargo keeps what it has fetched.
+fn is_downloaded(file: &Path) -> bool {
+    let stores = ["registry/src", "git/checkouts", "rustlib/src", "/rustc"];
+    file.ancestors().any(|folder| stores.iter().any(|store| folder.ends_with(store)))
 }
 
 fn protocol_package(line: SourceLocation) -> Option<&'static str> {
@@ -116,7 +132,11 @@ impl SourceLocationRecorder {
 
     /// Stores the current source location as the origin of the effect at index `effect` in `event`.
     pub(super) fn causes(&mut self, event: EventId, effect: usize) {
-        self.known.0.extend(self.now.map(|line| ((event, effect), line)));
+        self.known.effects.extend(self.now.map(|line| ((event, effect), line)));
+    }
+
+    pub(super) fn reads(&mut self, event: EventId, line: SourceLocation) {
+        self.known.readers.insert(event, line);
     }
 
     pub(super) fn finish(self) -> EffectSourceLocations {
@@ -127,6 +147,13 @@ impl SourceLocationRecorder {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_dependency_on_a_local_folder_is_not_downloaded() {
+        assert!(!is_downloaded(Path::new("/home/shop/registry/lib.rs")));
+        assert!(is_downloaded(Path::new("/home/.cargo/registry/src/index/hyper-1.0.0/src/lib.rs")));
+        assert!(is_downloaded(Path::new("/rustc/59807616e/library/core/src/ops/function.rs")));
+    }
 
     #[test]
     fn a_short_path_is_the_same_in_a_checkout_and_in_a_package() {

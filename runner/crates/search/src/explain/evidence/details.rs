@@ -136,13 +136,18 @@ impl EvidenceSelector<'_> {
         let effects = self.run.event(event).effects.iter().enumerate();
         let effects = effects.filter_map(|(place, effect)| {
             let (text, rank) = match effect {
-                // A Linux machine has one timer for all its threads, and its log is what its programs say.
-                Effect::SetTimer { .. } | Effect::CancelTimer { .. } if self.recorded.is_linux => {
+                // Such a machine has one timer for all its threads or tasks.
+                Effect::SetTimer { .. } | Effect::CancelTimer { .. }
+                    if self.recorded.has_packets =>
+                {
                     return None;
                 }
-                Effect::Sent(id) if self.recorded.is_linux && is_plain_handshake(self.run, *id) => {
+                Effect::Sent(id)
+                    if self.recorded.has_packets && is_plain_handshake(self.run, *id) =>
+                {
                     return None;
                 }
+                // The log of a Linux machine is what its programs say.
                 Effect::Note(_) if self.recorded.is_linux => (described.remove(&place)?, SENT),
                 // Syncs are never evidence by themselves, but their place among the effects shows what was durable.
                 Effect::Flush => (self.flush(event), WRITTEN),

@@ -125,11 +125,17 @@ impl EvidenceSelector<'_> {
         }
     }
 
+    /// Whether a step only serves TCP or a timer of the runtime.
+    pub(super) fn is_only_transport(&self, step: EventId) -> bool {
+        let has_published = !self.recorded.is_linux && !self.changes.in_step(step).is_empty();
+        self.recorded.has_packets && !has_published && is_silent(self.run, step)
+    }
+
     /// The steps of the nodes already show what ordinary clients do, and a crash is listed among the faults.
     fn is_informative(&self, step: EventId) -> bool {
         let event = self.run.event(step);
         match (event.place, &event.what) {
-            _ if self.recorded.is_linux && is_silent(self.run, step) => false,
+            _ if self.is_only_transport(step) => false,
             (Some(Endpoint::Client(_)), _) => self.handlers.runs_code_under_test(step),
             (_, EventKind::Start { found: None } | EventKind::Crash { .. }) => {
                 !event.effects.is_empty()

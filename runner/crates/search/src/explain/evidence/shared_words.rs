@@ -99,7 +99,7 @@ fn matches(texts: &[Text<'_>], failure: &str) -> Vec<Vec<EventId>> {
     found.into_iter().map(|(_, steps)| steps.clone()).collect()
 }
 
-/// Whether a step of a Linux program shows nothing that the program itself has received, sent, written or logged.
+/// Whether a step of a Linux program or a service shows nothing that the program itself has received, sent, written or logged.
 pub(super) fn is_silent(run: &RunTrace, step: EventId) -> bool {
     let event = run.event(step);
     let has_input = match event.what {

@@ -1,0 +1,144 @@
+//! Tests a tokio service under the default swarm.
+//!
+//! Every commit runs these tests, so the service uses no library, and calls `sim-tokio` by name.
+#![cfg(all(target_os = "linux", target_env = "gnu"))]
+
+mod counter;
+
+use serde::Deserialize;
+use sim_core::files::FileOperation;
+use sim_core::process::{Node, Process, Program};
+use sim_core::protocol::StorageFormat;
+use sim_runner::prelude::*;
+use sim_runner::workloads::counter::{Reply, Request};
+use sim_tokio::io::{AsyncReadExt, AsyncWriteExt};
+use sim_tokio::{Packet, clients};
+
+const HOSTS: [&str; 2] = ["service", "client"];
+const CLIENT: NodeId = NodeId(1);
+
+#[derive(Subject)]
+#[subject(name = "service", protocol = Process<Self>, messages = Packet)]
+#[subject(workload = sim_runner::workloads::counter, guarantees = [fresh_reads])]
+struct Service;
+
+#[derive(Clone, Default, Debug, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+struct Config {
+    repeats_retries: bool,
+}
+
+impl Program for Service {
+    type Config = Config;
+    type Message = Packet;
+    type Request = Request;
+    type Reply = Reply;
+    type Record = FileOperation;
+    type State = ();
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
+
+    async fn run(node: Node<Self>) {
+        let program = async {
+            clients::answer(&node, |_| CLIENT, send);
+            if node.me() == CLIENT {
+                std::future::pending().await
+            } else {
+                counter::serve(node.config().repeats_retries).await
+            }
+        };
+        if let Err(error) = sim_tokio::run(node.clone(), &HOSTS, program).await {
+            node.exit_with_error(error);
+        }
+    }
+
+    fn kind(packet: &Packet) -> MessageKindId {
+        packet.kind()
+    }
+}
+
+async fn send(id: RequestId, request: Request) -> Option<Reply> {
+    let id = u64::from(id.client.0) << 32 | u64::from(id.number);
+    match request {
+        Request::Add(amount) => {
+            counter::call("service:80", id, amount).await.map(|_| Reply::Added(amount))
+        }
+        Request::Read => counter::call("service:80", id, 0).await.map(Reply::Value),
+    }
+}
+
+fn test(folder: &tempfile::TempDir) -> Test {
+    Test::of::<Service>().regressions(folder.path())
+}
+
+#[test]
+fn a_correct_service_passes_the_default_swarm() {
+    test(&tempfile::tempdir().unwrap()).seeds(40).run();
+}
+
+#[test]
+fn a_restart_of_the_forwarding_node_loses_no_later_request() {
+    let scenario = "
+protocol: service
+nodes: [service, client, spare]
+network: { latency: 1ms }
+clients: { count: 2, think: 100ms, timeout: 1s, until: 3s }
+faults: [{ crash: client, at: 4s, until: 5s }]
+run: { for: 6s, seeds: 0..5 }
+expect: { always: [fresh_reads, still_works] }";
+    test(&tempfile::tempdir().unwrap()).scenario(scenario).run();
+}
+
+#[test]
+fn an_explanation_shows_both_executions_of_a_retry_with_their_lines() {
+    let scenario = "
+protocol: service
+nodes: [service, client]
+config: { repeats_retries: true }
+network: { latency: 1ms }
+script: [{ at: 100ms, through: client, do: add 1 }, { at: 3s, through: client, do: read }]
+clients: { timeout: 2s }
+faults: [{ cut: service -> client, at: 102500us, until: 750ms }]
+run: { for: 5s, seeds: 0..1 }
+expect: { always: [fresh_reads] }";
+    let folder = tempfile::tempdir().unwrap();
+    let report = test(&folder).scenario(scenario).try_run().unwrap_err().to_string();
+    let position = |code| {
+        let line = include_str!("counter.rs").lines().position(|line| line.contains(code));
+        format!("counter.rs:{}", line.unwrap() + 1)
+    };
+    for code in ["journal.write_all", "journal.sync_data"] {
+        assert_eq!(report.matches(&position(code)).count(), 2, "{code} in\n{report}");
+    }
+    assert!(report.contains(&position("let (id, amount) = (stream.read_u64()")), "{report}");
+    assert!(!report.contains("Syn") && !report.contains("Sleep timer to"), "{report}");
+}
+
+/// A server may be generic over these traits, and must still be able to send its futures to other threads.
+#[test]
+fn reads_and_writes_continue_where_a_full_pipe_stopped_them() {
+    async fn produce(mut pipe: impl AsyncWriteExt + Unpin) -> std::io::Result<()> {
+        pipe.write_u32(0x0102_0304).await?;
+        pipe.write_f64_le(1.5).await?;
+        pipe.write_all("abcdé and the rest".as_bytes()).await?;
+        pipe.shutdown().await
+    }
+    async fn consume(mut pipe: impl AsyncReadExt + Unpin) -> std::io::Result<String> {
+        let (mut start, mut text) = ([0; 4], format!("{:x} ", pipe.read_u32_le().await?));
+        text += &pipe.read_f64_le().await?.to_string();
+        let lengths = (pipe.read_exact(&mut start).await?, pipe.read_to_string(&mut text).await?);
+        let end = pipe.read_u8().await.map_err(|error| error.kind());
+        Ok(format!("{text} {start:?} {lengths:?} {end:?}"))
+    }
+    let (near, far) = sim_tokio::io::duplex(3);
+    let both = async { sim_tokio::join!(produce(near), consume(far)) };
+    let mut both: std::pin::Pin<Box<dyn Future<Output = _> + Send>> = Box::pin(both);
+    let mut cx = std::task::Context::from_waker(std::task::Waker::noop());
+    let ready = |_| match both.as_mut().poll(&mut cx) {
+        std::task::Poll::Ready(results) => Some(results),
+        std::task::Poll::Pending => None,
+    };
+    let (produced, consumed) = (0..100).find_map(ready).unwrap();
+    produced.unwrap();
+    let expected = "4030201 1.5é and the rest [97, 98, 99, 100] (4, 15) Err(UnexpectedEof)";
+    assert_eq!(consumed.unwrap(), expected);
+}
