@@ -28,6 +28,7 @@ mod interactive;
 mod learns;
 mod linux_swarms;
 mod lists;
+mod long_runs;
 mod measures;
 mod migrations;
 mod names;

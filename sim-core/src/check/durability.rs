@@ -17,6 +17,8 @@ mod mirror;
 #[cfg(feature = "serde")]
 mod twin;
 
+pub(crate) use self::debug_text::kind_of;
+
 #[cfg(feature = "serde")]
 pub use self::audit::RestoreAudit;
 pub use self::excerpts::excerpts;

@@ -116,6 +116,11 @@ pub trait Simulator {
     fn restore_audit(&self) -> Option<Ref<'_, RestoreAudit>> {
         None
     }
+    /// Names each kind of timer that a node has set, and says whether one of that kind has fired.
+    #[doc(hidden)]
+    fn timer_kinds(&self) -> Vec<(String, bool)> {
+        Vec::new()
+    }
     /// Returns a hash of all events so far.
     fn fingerprint(&self) -> u64;
     /// Counters of events, messages and faults.
@@ -555,6 +560,10 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
 
     fn restore_audit(&self) -> Option<Ref<'_, RestoreAudit>> {
         self.restore_audit.as_deref().map(RefCell::borrow)
+    }
+
+    fn timer_kinds(&self) -> Vec<(String, bool)> {
+        self.simulation().timer_kinds()
     }
 
     fn fingerprint(&self) -> u64 {

@@ -14,6 +14,7 @@ use crate::values::rng::RngKey;
 use crate::values::time::{Duration, Time};
 
 use std::hash::Hash;
+use std::mem::discriminant;
 
 pub(crate) type Deadline = (Time, EventSequenceNumber);
 
@@ -22,6 +23,22 @@ pub(crate) struct Timers<T> {
     /// Maps the hash of a timer's name to its slot, for every slot after the first `FEW`. The index is needed because a
     /// protocol that sets one timer per request soon has thousands of slots.
     by_name: TimerIndex,
+    /// The kinds of timers that the machine's earlier processes set.
+    earlier: TimerKinds<T>,
+}
+
+/// One timer of each variant that was set, and whether any timer of that variant fired.
+pub(crate) struct TimerKinds<T>(pub(crate) Vec<(T, bool)>);
+
+impl<T: Copy> TimerKinds<T> {
+    pub(crate) fn extend(&mut self, timers: impl Iterator<Item = (T, bool)>) {
+        for (timer, has_fired) in timers {
+            match self.0.iter_mut().find(|(known, _)| discriminant(known) == discriminant(&timer)) {
+                Some((_, any_has_fired)) => *any_has_fired |= has_fired,
+                None => self.0.push((timer, has_fired)),
+            }
+        }
+    }
 }
 
 /// Maps the hash of a timer's name to its slot. Most processes have few timers, so the map is allocated on first use.
@@ -60,6 +77,7 @@ pub(crate) struct TimerSlot<T> {
     key: RngKey,
     /// How many times the timer has been set.
     count: u64,
+    has_fired: bool,
     pub(crate) expiry: TimerState,
 }
 
@@ -85,12 +103,24 @@ pub(crate) enum TimerEntryAction {
 
 impl<T: Copy + Eq + Hash> Timers<T> {
     pub(crate) const fn new() -> Self {
-        Self { slots: Vec::new(), by_name: TimerIndex(None) }
+        Self { slots: Vec::new(), by_name: TimerIndex(None), earlier: TimerKinds(Vec::new()) }
     }
 
+    /// Removes the timers of a process that has ended.
     pub(crate) fn clear(&mut self) {
-        self.slots.clear();
+        self.earlier.extend(self.slots.drain(..).map(|slot| (slot.timer, slot.has_fired)));
         self.by_name = TimerIndex(None);
+    }
+
+    /// Forgets the kinds of timers that earlier processes set.
+    pub(crate) fn forget_kinds(&mut self) {
+        self.earlier.0.clear();
+    }
+
+    /// Returns timers of every kind that this machine has set, each with whether it fired.
+    pub(crate) fn all(&self) -> impl Iterator<Item = (T, bool)> {
+        let current = self.slots.iter().map(|slot| (slot.timer, slot.has_fired));
+        self.earlier.0.iter().copied().chain(current)
     }
 
     #[inline]
@@ -118,7 +148,14 @@ impl<T: Copy + Eq + Hash> Timers<T> {
         let key = process.about(name);
         let slot = self.slots.len();
         let number = u32::try_from(slot).expect("more than 2³² timers");
-        self.slots.push(TimerSlot { timer, name, key, count: 0, expiry: TimerState::default() });
+        self.slots.push(TimerSlot {
+            timer,
+            name,
+            key,
+            count: 0,
+            has_fired: false,
+            expiry: TimerState::default(),
+        });
         if slot >= FEW {
             self.by_name.insert(name, number);
         }
@@ -164,7 +201,9 @@ impl<T: Copy + Eq + Hash> Timers<T> {
     /// node was busy.
     pub(crate) fn fire(&mut self, slot: u32, due: Deadline) -> Option<T> {
         let slot = self.slots.get_mut(slot as usize)?;
-        slot.expiry.fire(due).then_some(slot.timer)
+        let fires = slot.expiry.fire(due);
+        slot.has_fired |= fires;
+        fires.then_some(slot.timer)
     }
 }
 

@@ -366,8 +366,9 @@ impl FaultModel {
         Self { shortest_timeout: shorter(self.shortest_timeout, timeout), ..self }
     }
 
-    /// Declares that safety depends on a bound on delays. Slow timers, links and disks then do not lengthen the default
-    /// chaos phase beyond this time.
+    /// Declares that the guarantees depend on a bound on delays, as when a silent peer is evicted forever. The long outages
+    /// of `swarm: all` then end within this time from the start of the run, and slow timers, links and disks do not
+    /// lengthen the default chaos phase beyond it.
     #[must_use]
     pub const fn faults_end_within(self, time: Duration) -> Self {
         Self { longest_chaos: shorter(self.longest_chaos, time), ..self }

@@ -3,6 +3,7 @@
 pub(crate) mod availability;
 pub mod coverage;
 pub mod estimate;
+pub mod extent;
 pub mod histogram;
 pub mod measure;
 pub mod outage;

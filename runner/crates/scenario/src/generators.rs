@@ -47,6 +47,7 @@ const GENERATORS: &[(&str, Generator)] = &[
     ("actions", Swarm(actions::add)),
     ("recovery from actions", Always(actions::allow_for_recovery)),
     ("sole loss", SwarmAll(tactics::lose_one_node)),
+    (tactics::LONG_RUN, SwarmAll(tactics::lengthen)),
     // No later generator adds a fault, so this applies to all of them.
     ("exemptions", Always(exemptions::apply)),
     ("calm run", SwarmAll(tactics::calm_down)),
@@ -96,8 +97,8 @@ pub struct DrawnRun {
     pub plan: FaultPlan,
     /// The requests that stop early and need not be answered.
     pub admin: Option<AdminRequests>,
-    /// Whether the only fault is the loss of one node. Such a run has an ending, but no liveness properties.
-    pub has_sole_loss: bool,
+    /// Whether the run has an ending, but no liveness properties.
+    pub skips_liveness: bool,
     /// The origin of the faults that the current generator creates.
     origin: FaultOrigin,
 }
@@ -134,7 +135,7 @@ impl CompiledScenario {
             world,
             plan: self.written_faults.clone(),
             admin: self.admin.clone(),
-            has_sole_loss: false,
+            skips_liveness: false,
             origin: FaultOrigin::Written,
         };
         for (name, generator) in GENERATORS {

@@ -102,6 +102,7 @@ pub use self::error::ScenarioErrors;
 pub use self::explicit::{explicit, fault_entries, key_order};
 use self::generators::GeneratorSettings;
 pub use self::generators::run_kinds::{RunKinds, SeedPattern};
+pub use self::generators::tactics::LongOutage;
 use self::generators::tactics::SwarmRandomizer;
 pub use self::generators::{DrawnRun, may_stop_serving};
 pub use self::kernel_revision::{

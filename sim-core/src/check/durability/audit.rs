@@ -95,6 +95,10 @@ pub(super) struct TwinStates<'a> {
 }
 
 impl RestoreAudit {
+    /// The line of a violation's message that introduces the exemptions which would accept it.
+    #[doc(hidden)]
+    pub const ADVICE: &str = "if that is safe, write this under `expect`:";
+
     /// Creates the audit of a run that has not begun.
     #[must_use]
     pub fn new(exemptions: Vec<Exemption>) -> Self {
@@ -299,6 +303,6 @@ impl Exemptions {
     fn advice(&self, added: impl IntoIterator<Item = Exemption>) -> String {
         let entries = self.listed.iter().cloned().chain(added);
         let entries: Vec<String> = entries.map(|entry| entry.to_string()).collect();
-        format!("if that is safe, write this under `expect`:\n  may_lose: [{}]", entries.join(", "))
+        format!("{}\n  may_lose: [{}]", RestoreAudit::ADVICE, entries.join(", "))
     }
 }

@@ -8,7 +8,7 @@ const OPENING: [char; 3] = ['{', '(', '['];
 const CLOSING: [char; 3] = ['}', ')', ']'];
 
 /// Returns the word with which a value's output begins, which for an enum is its variant, or `_` if there is none.
-pub(super) fn kind_of(value: &dyn Debug) -> String {
+pub(crate) fn kind_of(value: &dyn Debug) -> String {
     struct FirstWord(String);
     impl Write for FirstWord {
         fn write_str(&mut self, text: &str) -> fmt::Result {

@@ -9,6 +9,7 @@ use sim_core::{Duration, RequestId};
 use super::histogram::Histogram;
 use super::outage::Outage;
 use super::throughput::Throughput;
+use crate::measures::extent::Extent;
 use crate::run::ending::NodeFact;
 use crate::run::outcome::{AvailabilitySamples, OperationStats};
 use crate::run::report::RunReport;
@@ -111,6 +112,8 @@ pub struct RunService {
     pub recovery: Option<Recovery>,
     /// The requests whose reply reports a failure, and those that were declined without a reply.
     pub exceptions: Vec<RequestId>,
+    /// How long the run and its faults lasted. Only swarms of nodes within this process measure that.
+    pub(crate) extent: Extent,
     /// The measurements of the successes. Without `exceptions`, they are those of the replies.
     pub(crate) successes: Option<Box<(OperationStats, Throughput)>>,
 }
@@ -172,6 +175,8 @@ pub struct SweepService {
     pub stopped: Option<NodeSighting>,
     /// The nodes whose reads did not become current.
     pub behind: Option<NodeSighting>,
+    #[serde(default)]
+    pub(crate) extent: Extent,
     /// This is `None` while the successes are the replies, which saves most sweeps from measuring twice.
     pub(crate) successes: Option<Successes>,
 }
@@ -181,6 +186,7 @@ impl SweepService {
     pub(crate) fn add(&mut self, report: &RunReport, replies: impl FnOnce() -> Successes) {
         let RunService { requests, outage, recovery, successes, .. } = &report.service;
         self.runs += 1;
+        self.extent.merge(&report.service.extent);
         self.recovery = self.recovery.max(*recovery);
         self.requests.merge(*requests);
         self.add_outage(Some((*outage, report.seed)).filter(|_| !outage.length().is_zero()));
@@ -198,6 +204,7 @@ impl SweepService {
     /// Adds the runs of later seeds. `replies` has the measurements of the replies so far, and of those in `later`.
     pub(crate) fn merge(&mut self, later: Self, replies: (Successes, Successes)) {
         self.runs += later.runs;
+        self.extent.merge(&later.extent);
         self.requests.merge(later.requests);
         self.add_outage(later.outage);
         add_sighting(&mut self.stopped, later.stopped);

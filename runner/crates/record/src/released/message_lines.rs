@@ -1,5 +1,7 @@
 //! Recovers the structure of a violation's message, which summaries and shard files store only as text.
 
+use sim_core::check::durability::RestoreAudit;
+
 use super::offending_operations::operations_in;
 
 /// What a line contributes to a message. The most important kinds come first.
@@ -35,6 +37,13 @@ pub fn roles(message: &[String]) -> Vec<LineRole> {
         _ => LineRole::Context,
     };
     (0..message.len()).map(role).collect()
+}
+
+/// Divides a message into its description and its advice, which may be empty. The user copies the advice into a scenario,
+/// so a view must not shorten it.
+#[must_use]
+pub fn split_advice(message: &str) -> (&str, &str) {
+    message.split_at(message.rfind(RestoreAudit::ADVICE).unwrap_or(message.len()))
 }
 
 /// Whether a line ends like `handle at node.c:12`.

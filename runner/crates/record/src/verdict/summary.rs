@@ -119,6 +119,8 @@ pub(crate) struct VerdictContext {
     pub(crate) messages: MessageRule,
     /// The settings with which the scenario switches off a check.
     pub(crate) disabled_checks: Vec<String>,
+    /// The entries of `expect.may_lose`.
+    pub(crate) exemptions: Vec<String>,
     /// The quantity whose value for a sweep is the maximum over its runs.
     pub(crate) maximised: Option<&'static str>,
     /// The current names of the protocol's identifiers.

@@ -182,6 +182,10 @@ impl SweepSummary {
             groups.push(UncheckedRuns { kind, runs, seed: None, text: text.into() });
         }
         groups.retain(|group| group.runs > 0);
+        if self.conditions.samples_liveness && row.status == CheckStatus::Held {
+            let short = groups.iter_mut().filter(|group| group.kind == EndedEarly);
+            short.for_each(|group| group.text = "by design, most seeds check only safety".into());
+        }
         groups
     }
 

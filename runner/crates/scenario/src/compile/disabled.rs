@@ -18,6 +18,10 @@ pub(super) fn checks(written: &Node, document: &ScenarioDocument, renames: Renam
         ("run.ending.strict: false", ending.is_some_and(|it| given(&it.strict) == Some(false))),
         ("run.ending.ignore", ending.is_some_and(|it| it.ignore.is_some())),
         ("expect.evidence: optional", is_optional("evidence")),
+        (
+            "expect.may_lose",
+            at(written, &["expect", "may_lose"]).is_some_and(|it| !it.items().is_empty()),
+        ),
         ("expect.eventually: ~", limits.is_some_and(|it| it.value == Value::Null)),
     ];
     let settings = settings.into_iter().filter(|(_, is_set)| *is_set).map(|(name, _)| name);

@@ -9,6 +9,7 @@ mod calm_runs;
 mod failovers;
 mod final_reads;
 mod load;
+mod long_runs;
 mod shifting_partitions;
 mod sole_loss;
 mod substitutes;
@@ -34,6 +35,9 @@ use sim_yaml::Node;
 pub(crate) use self::admin::AdminTactics;
 use self::final_reads::FinalReads;
 use self::load::Load;
+pub use self::long_runs::LongOutage;
+use self::long_runs::LongPhase;
+pub(crate) use self::long_runs::{LONG_RUN, LongRuns};
 use self::sole_loss::Losses;
 pub(crate) use self::sole_loss::SoleLosses;
 use self::substitutes::Substitutes;
@@ -75,6 +79,7 @@ pub(crate) struct SwarmRandomizer {
     unanswered: Vec<(usize, u32)>,
     pub(crate) admin: Option<AdminTactics>,
     pub(crate) sole_losses: Option<SoleLosses>,
+    pub(crate) long_runs: Option<LongRuns>,
     /// Whether a run has something to check besides liveness.
     checks_safety: bool,
     /// Whether a run may be shortened, which is only safe if the scenario schedules nothing for a fixed time.
@@ -114,7 +119,7 @@ pub(super) struct Tactics<'a> {
     latest_end: Time,
     /// The operations that stop with the faults, so that liveness can be checked after them.
     admin_operations: Vec<usize>,
-    /// Whether every node must return, because the membership may change.
+    /// Whether every node must return, because the membership may change or a long outage follows.
     keeps_every_node: bool,
 }
 
@@ -125,6 +130,7 @@ struct RunKind<'a> {
     final_reads: Option<&'a FinalReads>,
     /// The clusters to draw from, if the run has a [`sole_loss`] instead of any other fault.
     sole_loss: Option<&'a [Losses]>,
+    long_phase: Option<LongPhase>,
     is_calm: bool,
     is_busy: bool,
 }
@@ -204,6 +210,7 @@ impl SwarmRandomizer {
             unanswered: unanswered.collect(),
             admin: None,
             sole_losses: None,
+            long_runs: None,
             checks_safety: has_invariants && !violates_a_goal,
             may_end_early,
             may_trap_nodes: !spares_nodes,
@@ -283,7 +290,11 @@ impl SwarmRandomizer {
         let sole_loss = self.sole_losses.as_ref().and_then(|losses| losses.of(seed));
         let RunKinds { liveness, calm, busy } = self.run_kinds(base);
         let has_seed = |kind: Option<SeedPattern>| kind.is_some_and(|it| it.has(seed));
-        let safety_only = self.checks_safety && !has_seed(liveness) && sole_loss.is_none();
+        let long_phase = self.long_runs.as_ref().and_then(|runs| runs.of(seed));
+        let safety_only = self.checks_safety
+            && !has_seed(liveness)
+            && sole_loss.is_none()
+            && long_phase.is_none();
         let is_calm = has_seed(calm) && sole_loss.is_none();
         let is_busy = has_seed(busy) && is_calm && safety_only;
         let faults = match (draw.below(12), self.leading_role) {
@@ -295,7 +306,7 @@ impl SwarmRandomizer {
         let reads =
             safety_only && draw.below(4) < if faults == FaultStrategy::Mixed { 1 } else { 3 };
         let final_reads = self.final_reads.as_ref().filter(|_| reads);
-        RunKind { safety_only, faults, final_reads, sole_loss, is_calm, is_busy }
+        RunKind { safety_only, faults, final_reads, sole_loss, long_phase, is_calm, is_busy }
     }
 
     /// Chooses the kind of run for a seed, and adapts the scenario's ranges and environment to it. Crashes are at least
@@ -310,7 +321,8 @@ impl SwarmRandomizer {
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
         let (mut swarm, mut base) = (swarm.clone(), base.clone());
         let kind = self.run_kind(&base, seed);
-        let RunKind { safety_only, faults, final_reads, sole_loss, is_calm, is_busy } = kind;
+        let RunKind { safety_only, faults, final_reads, sole_loss, long_phase, is_calm, is_busy } =
+            kind;
         let latest_end = base.end;
         if safety_only {
             self.drop_liveness(faults, &mut swarm, &mut base, &mut about("length"));
@@ -324,6 +336,7 @@ impl SwarmRandomizer {
         };
         // The ending requires progress even if the requests of a written mix never stop.
         let keeps_every_node = !admin_operations.is_empty()
+            || long_phase == Some(LongPhase::Outage)
             || !safety_only && self.admin.as_ref().is_some_and(|it| it.is_in(&base.clients.mix));
         if keeps_every_node {
             admin::keep_every_node(&mut swarm);
@@ -601,6 +614,13 @@ pub(super) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 pub(super) fn lose_one_node(tactics: &Tactics<'_>, run: &mut DrawnRun) {
     if let Some(clusters) = tactics.kind.sole_loss {
         sole_loss::replace_faults(run, clusters, &mut tactics.stream("sole loss"));
+    }
+}
+
+pub(super) fn lengthen(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if let Some((runs, phase)) = tactics.randomizer.long_runs.as_ref().zip(tactics.kind.long_phase)
+    {
+        runs.extend((phase, &tactics.swarm), run, &mut tactics.stream(LONG_RUN));
     }
 }
 

@@ -1,9 +1,10 @@
-//! Describes how a system did, whatever the verdict, in at most three lines.
+//! Describes how a system did, whatever the verdict, with one line for each fact.
 
 use std::fmt;
 
 use serde::Serialize;
 use sim_core::{Duration, Time};
+use sim_record::measures::extent::Extent;
 use sim_record::measures::service::{ClassCounts, NodeSighting, Recovery, SweepService};
 use sim_record::verdict::summary::SweepSummary;
 use sim_text::durations::rough;
@@ -43,9 +44,13 @@ pub fn lines(summary: &SweepSummary) -> Vec<String> {
 
 pub(super) fn of_sweep(summary: &SweepSummary) -> Vec<Fact> {
     let service = summary.service();
+    // A violation ends its run early, so the extent of a failed sweep says little.
+    let extent = summary.extent().filter(|_| !summary.has_failed());
     present([
         ("requests", service.and_then(requests)),
         ("nodes", service.and_then(nodes)),
+        ("longest", extent.map(longest)),
+        ("timers", extent.and_then(unfired_timers)),
         ("disabled", disabled(summary.disabled_checks())),
     ])
 }
@@ -122,10 +127,30 @@ fn nodes(service: &SweepService) -> Option<String> {
     fitting([describe(true), describe(false)]).filter(|text| !text.is_empty())
 }
 
+fn longest(extent: &Extent) -> String {
+    let run = rough(extent.longest_run());
+    match extent.longest_fault() {
+        Duration::ZERO => format!("run {run}"),
+        fault => format!("run {run}; crash, pause or partition {}", rough(fault)),
+    }
+}
+
+fn unfired_timers(extent: &Extent) -> Option<String> {
+    fitting_list(
+        "set, but never fired: ",
+        &Vec::from_iter(extent.unfired_timers().map(String::from)),
+    )
+}
+
 fn disabled(checks: &[String]) -> Option<String> {
-    fitting((1..=checks.len()).rev().map(|shown| match checks.len() - shown {
-        0 => checks.join(", "),
-        more => format!("{} and {more} more", checks[..shown].join(", ")),
+    fitting_list("", checks)
+}
+
+/// Lists as many `names` as fit after `lead`, and counts the others.
+fn fitting_list(lead: &str, names: &[String]) -> Option<String> {
+    fitting((1..=names.len()).rev().map(|shown| match names.len() - shown {
+        0 => format!("{lead}{}", names.join(", ")),
+        more => format!("{lead}{} and {more} more", names[..shown].join(", ")),
     }))
 }
 
@@ -141,6 +166,15 @@ pub(super) struct JsonFacts {
     stopped_serving: Option<JsonNodes>,
     stayed_behind: Option<JsonNodes>,
     disabled: Vec<String>,
+    #[serde(flatten)]
+    extent: Option<JsonExtent>,
+}
+
+#[derive(Serialize)]
+struct JsonExtent {
+    longest_run_ns: u64,
+    longest_fault_ns: u64,
+    unfired_timers: Vec<String>,
 }
 
 #[derive(Serialize)]
@@ -187,7 +221,17 @@ impl JsonFacts {
             stopped_serving: service.and_then(|it| it.stopped.as_ref()).map(nodes),
             stayed_behind: service.and_then(|it| it.behind.as_ref()).map(nodes),
             disabled: disabled.to_vec(),
+            extent: None,
         }
+    }
+
+    pub(super) fn of_sweep(summary: &SweepSummary) -> Self {
+        let extent = summary.extent().map(|extent| JsonExtent {
+            longest_run_ns: extent.longest_run().as_nanos(),
+            longest_fault_ns: extent.longest_fault().as_nanos(),
+            unfired_timers: extent.unfired_timers().map(String::from).collect(),
+        });
+        Self { extent, ..Self::new(summary.service(), summary.disabled_checks()) }
     }
 }
 

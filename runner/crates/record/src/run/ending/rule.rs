@@ -6,6 +6,7 @@ use sim_core::subject::{
     ConfigDiagnosticKind, FaultClass, FaultModel, PermanentCrashTolerance, RequiredNodes,
 };
 use sim_core::{Duration, NodeId, Time};
+use sim_scenario::LongOutage;
 use sim_scenario::ending::NeededNodes;
 
 use crate::run::scenario::runnable::RunnableScenario;
@@ -119,6 +120,8 @@ impl EndingRule {
 
         let model = scenario.terms.fault_model(&plan.cluster).unwrap_or(facts.fault_model);
         let limit = settings.limit.unwrap_or_else(|| model.recovery_or_default());
+        let limit =
+            limit.saturating_add(plan.faults.as_ref().map_or(Duration::ZERO, LongOutage::grace));
         let slowest = model.slowest_timer.saturating_add(model.slowest_timer).max(model.settling);
         let checks_history = scenario.checked_properties(PropertyKind::History).next().is_some();
         let may_lose_data = settings.allows_data_loss

@@ -33,6 +33,7 @@ use crate::run::scenario::variation::RunVariation;
 use crate::run::seed::seed_runner::SeedRunner;
 use crate::trace::named_environment::EnvironmentWithNames;
 use crate::verdict::summary::VerdictContext;
+use sim_scenario::LongOutage;
 use sim_scenario::vocabulary::{LONGEST_OUTAGE, is_fact};
 use sim_scenario::{CompiledScenario, ScenarioSettings};
 use sim_text::names::NodeNames;
@@ -143,6 +144,8 @@ impl RunnableScenario {
         let expect = &self.outline().expect;
         let drawn = self.scenario.draw(seed);
         let generated = self.scenario.generated_requests(&drawn, seed);
+        let grace = LongOutage::grace(&drawn.plan);
+        let limit = |property| Some(expect.within(property)?.saturating_add(grace));
         let world = drawn.world;
         let configs = self.scenario.configs_of(seed);
         let cluster = configs.cluster(world.nodes).with_regions(&world.network.regions.of);
@@ -160,10 +163,10 @@ impl RunnableScenario {
             plan.load = TaskSource::Listed(self.listed.clone().into());
         }
         for property in &self.facts.properties {
-            let within = expect.within(property.name);
+            let within = limit(property.name);
             let is_demanded = match property.tense {
                 PropertyKind::EachStep => expect.judges(property.name),
-                PropertyKind::Eventually => within.is_some() && !drawn.has_sole_loss,
+                PropertyKind::Eventually => within.is_some() && !drawn.skips_liveness,
                 PropertyKind::History => false,
             };
             if is_demanded {
@@ -171,9 +174,9 @@ impl RunnableScenario {
             }
         }
         plan.admin = drawn.admin;
-        let must_serve = !drawn.has_sole_loss
+        let must_serve = !drawn.skips_liveness
             && !sim_scenario::may_stop_serving(plan.admin.as_ref(), &self.facts);
-        plan.reply_within = expect.within(builtin::REPLY).filter(|_| must_serve);
+        plan.reply_within = limit(builtin::REPLY).filter(|_| must_serve);
         plan.restore_check.clone_from(&self.scenario.restore_check);
         plan.traffic.clone_from(&self.scenario.traffic);
         plan.tries_every_node = self.scenario.tries_every_node;
@@ -277,6 +280,9 @@ impl RunnableScenario {
             is_race_without_variations: self.scenario.is_shrunk_race && !self.relies_on_variations,
             messages: self.message_rule(),
             disabled_checks: self.scenario.ending.disabled_checks.clone(),
+            exemptions: (self.scenario.restore_check.iter().flatten())
+                .map(ToString::to_string)
+                .collect(),
             maximised: is_fact(LONGEST_OUTAGE, &self.facts).then_some(LONGEST_OUTAGE),
             renames: self.facts.renames,
         }

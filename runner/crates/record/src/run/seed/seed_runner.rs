@@ -12,6 +12,8 @@ use sim_core::report::ReasonKind;
 use sim_core::report::{Warning, WarningKind};
 use sim_core::schedule::DecisionSchedule;
 use sim_probe::machine::Stage;
+use sim_scenario::LongOutage;
+use sim_text::durations::rough;
 
 use crate::measures::coverage::CoverageRecorder;
 use crate::run::controls::FinishedRun;
@@ -41,6 +43,7 @@ pub(crate) struct SeedRunner<'a> {
     place: Option<String>,
     /// The settings for the ending of the current run, if it has one.
     ending: Option<Box<EndingRule>>,
+    long_outage: Option<LongOutage>,
     /// The time up to which the last run counts for statistics.
     ended: Time,
     checks: PropertyChecks<'a>,
@@ -122,6 +125,7 @@ impl<'a> SeedRunner<'a> {
             simulation,
             schedule: None,
             ending: None,
+            long_outage: None,
             ended: Time::ZERO,
             checks: PropertyChecks::new(runs),
             statistics: Statistics::new(runs),
@@ -215,6 +219,7 @@ impl<'a> SeedRunner<'a> {
         self.schedule = schedule;
         let cutoff = until.unwrap_or(Time::MAX);
         self.ending = EndingRule::of(self.runs, &plan, cutoff);
+        self.long_outage = plan.faults.as_ref().and_then(LongOutage::of);
         plan.world.end = plan.world.end.min(cutoff);
         self.simulation.begin(plan);
         &mut *self.simulation
@@ -309,6 +314,10 @@ impl<'a> SeedRunner<'a> {
             report.offenders =
                 crate::run::seed::offenders::look_up(simulation, report.offending_requests());
         }
+        if report.violated().is_some() {
+            let outage = self.long_outage.filter(|outage| simulation.now() > outage.start);
+            report.warnings.extend(outage.map(|outage| long_outage_context(seed, outage)));
+        }
         let culprit = report.violated().and(origin.machine);
         report.culprit = culprit.map(|machine| self.runs.names().seat(machine, simulation.world()));
         Some(report)
@@ -343,6 +352,16 @@ impl<'a> SeedRunner<'a> {
     fn causal_step_recorder(&self) -> Rc<RefCell<CausalStepRecorder>> {
         Rc::new(RefCell::new(CausalStepRecorder::new(self.runs.facts.messages)))
     }
+}
+
+/// Names the declaration that rules out a long outage, for a system that fails after one by design.
+fn long_outage_context(seed: u64, outage: LongOutage) -> Warning {
+    let text = format!(
+        "seed {seed} takes a node away for {}; if the protocol need not survive that, declare \
+         `faults_end_within` in its fault model",
+        rough(outage.length)
+    );
+    Warning::new("long outage", text).with_kind(WarningKind::ViolationContext)
 }
 
 #[cfg(test)]

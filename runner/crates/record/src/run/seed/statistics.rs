@@ -9,6 +9,7 @@ use sim_core::events::Observer;
 use sim_core::history::Outcome as OperationOutcome;
 
 use crate::measures::availability::AvailabilityMeter;
+use crate::measures::extent::Extent;
 use crate::measures::outage::OutageMeter;
 use crate::measures::round_trips::RoundTripRecorder;
 use crate::measures::service::{RequestClass, RunService};
@@ -50,7 +51,10 @@ impl<'a> Statistics<'a> {
 
     /// Returns a report that has the statistics of a run, but no results yet.
     pub(crate) fn measure(&self, simulation: &dyn Simulator, seed: u64) -> RunReport {
-        let (operations, throughput, service) = operations(simulation, self.scenario.row_start);
+        let (operations, throughput, mut service) = operations(simulation, self.scenario.row_start);
+        if self.scenario.outline().swarm.is_some() && !self.scenario.facts.runs_programs {
+            service.extent = Extent::of_run(simulation);
+        }
         let round_trips = self.round_trips.borrow().round_trips();
         let known = RunMeasurements { asked: &operations, service: &service, round_trips };
         let (time, event) = (simulation.now(), simulation.counters().events);

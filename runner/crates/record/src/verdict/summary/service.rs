@@ -1,6 +1,7 @@
 //! Gives reports the [facts](crate::measures::service) of a sweep.
 
 use super::SweepSummary;
+use crate::measures::extent::Extent;
 use crate::measures::service::{Successes, SweepService};
 use crate::run::report::RunReport;
 
@@ -9,6 +10,18 @@ impl SweepSummary {
     #[doc(hidden)]
     pub fn service(&self) -> Option<&SweepService> {
         Some(&self.service).filter(|service| service.runs == self.ran)
+    }
+
+    /// Returns how long the runs and their faults lasted, if every run measured that.
+    #[doc(hidden)]
+    pub fn extent(&self) -> Option<&Extent> {
+        Some(&self.service.extent).filter(|extent| extent.runs == self.ran && self.ran > 0)
+    }
+
+    /// Returns the entries of `expect.may_lose`.
+    #[doc(hidden)]
+    pub fn exemptions(&self) -> &[String] {
+        &self.conditions.exemptions
     }
 
     /// Returns the measurements of the requests that succeeded. In shards of an earlier release, any reply counts.

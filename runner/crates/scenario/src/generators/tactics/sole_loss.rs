@@ -133,6 +133,6 @@ pub(super) fn replace_faults(run: &mut DrawnRun, clusters: &[Losses], draw: &mut
     world.end = world.end.min(world.chaos.saturating_add(world.clients.timeout));
     world.traps.clear();
     run.plan.entries.clear();
-    run.has_sole_loss = true;
+    run.skips_liveness = true;
     run.add(run.world.chaos, None, kind);
 }

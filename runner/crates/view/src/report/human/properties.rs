@@ -190,14 +190,19 @@ fn name_of(row: &ExpectationResult, summary: &SweepSummary) -> String {
     }
 }
 
-/// Formats the reasons why some runs did not check a property that held. Violations have a section of their own.
+/// Formats what a property that held has left out: its exemptions, and the reasons why some runs did not check it.
+/// Violations have a section of their own.
 fn why_partly_checked(row: &ExpectationResult, summary: &SweepSummary) -> Vec<String> {
     if row.status != CheckStatus::Held || row.broken > 0 || summary.has_failed() {
         return Vec::new();
     }
     let groups = summary.unchecked_runs(row).into_iter();
     let groups = groups.filter(|group| group.kind != VerdictReasonKind::OtherViolation);
-    groups.flat_map(|group| labelled("", &format!("({})", group.describe()))).collect()
+    let exemptions = summary.exemptions();
+    let exempt = (row.property == builtin::STATE_IS_RESTORED && !exemptions.is_empty())
+        .then(|| format!("except for {}", exemptions.join(", ")));
+    let notes = exempt.into_iter().chain(groups.map(|group| group.describe()));
+    notes.flat_map(|note| labelled("", &format!("({note})"))).collect()
 }
 
 /// Joins phrases into one cell, or returns a cell for each if they need more than `room` columns.

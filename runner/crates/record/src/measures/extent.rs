@@ -1,0 +1,71 @@
+//! How far in simulated time the runs of a swarm went. A bug behind a longer timeout cannot have been found.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use sim_core::engine::Simulator;
+use sim_core::fault::{Fault, FaultCategory};
+use sim_core::{Duration, Time};
+
+/// The extent of one run or of many. Shard files store this.
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
+pub struct Extent {
+    pub(crate) runs: u64,
+    longest_run_ns: u64,
+    longest_fault_ns: u64,
+    /// Whether a timer fired, for each kind that was set.
+    timers: BTreeMap<String, bool>,
+}
+
+impl Extent {
+    pub(crate) fn of_run(simulation: &dyn Simulator) -> Self {
+        let end = simulation.now();
+        let faults = simulation.world().faults.iter().filter(|fault| silences_a_node(fault));
+        // Nothing shows what a node would do on its return from a fault that never ends.
+        let lengths = faults.filter_map(|it| Some(it.until.filter(|at| *at <= end)?.since(it.at)));
+        let mut extent = Self {
+            runs: 1,
+            longest_run_ns: end.since(Time::ZERO).as_nanos(),
+            longest_fault_ns: lengths.max().map_or(0, Duration::as_nanos),
+            timers: BTreeMap::new(),
+        };
+        for (kind, has_fired) in simulation.timer_kinds() {
+            *extent.timers.entry(kind).or_default() |= has_fired;
+        }
+        extent
+    }
+
+    pub(crate) fn merge(&mut self, other: &Self) {
+        self.runs += other.runs;
+        self.longest_run_ns = self.longest_run_ns.max(other.longest_run_ns);
+        self.longest_fault_ns = self.longest_fault_ns.max(other.longest_fault_ns);
+        for (kind, has_fired) in &other.timers {
+            match self.timers.get_mut(kind) {
+                Some(any_has_fired) => *any_has_fired |= has_fired,
+                None => drop(self.timers.insert(kind.clone(), *has_fired)),
+            }
+        }
+    }
+
+    /// The simulated length of the longest run.
+    #[must_use]
+    pub const fn longest_run(&self) -> Duration {
+        Duration::from_nanos(self.longest_run_ns)
+    }
+
+    /// The longest scheduled crash, pause or partition that ended within its run.
+    #[must_use]
+    pub const fn longest_fault(&self) -> Duration {
+        Duration::from_nanos(self.longest_fault_ns)
+    }
+
+    /// The kinds of timers that were set, but never fired.
+    pub fn unfired_timers(&self) -> impl Iterator<Item = &str> {
+        self.timers.iter().filter(|(_, has_fired)| !**has_fired).map(|(kind, _)| kind.as_str())
+    }
+}
+
+fn silences_a_node(fault: &Fault) -> bool {
+    use FaultCategory::{Crash, Cut, Partition, Pause};
+    matches!(fault.kind.family(), Crash | Pause | Partition | Cut)
+}
