@@ -26,18 +26,16 @@ static DIGESTS: Mutex<BTreeMap<PathBuf, String>> = Mutex::new(BTreeMap::new());
 /// The inputs of all runs in this process.
 static ALL_NOTED: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
-/// If this process has used a container, returns the hashes of its images and of the files in the current folder that
-/// its runs have read.
+/// Returns the hashes of the programs, images and other files that the runs of this process have read. Paths in the
+/// current folder are relative, so that they are the same in every checkout.
 #[must_use]
-pub fn of_containers() -> BTreeMap<String, String> {
-    if DIGESTS.lock().unwrap_or_else(PoisonError::into_inner).is_empty() {
-        return BTreeMap::new();
-    }
+pub fn of_all_runs() -> BTreeMap<String, String> {
     let folder = std::env::current_dir().unwrap_or_default();
-    let all = ALL_NOTED.lock().unwrap_or_else(PoisonError::into_inner);
-    let own =
-        all.iter().map(|it| it.strip_prefix(&folder).unwrap_or(it)).filter(|it| it.is_relative());
-    own.filter_map(|path| Some((path.display().to_string(), hash(path).ok()?))).collect()
+    let entry = |path: &PathBuf| {
+        let name = path.strip_prefix(&folder).unwrap_or(path);
+        Some((name.display().to_string(), hash(path).ok()?))
+    };
+    ALL_NOTED.lock().unwrap_or_else(PoisonError::into_inner).iter().filter_map(entry).collect()
 }
 
 /// Declares an input that is not a file, such as a container's image. Its `name` can then be used like a path.

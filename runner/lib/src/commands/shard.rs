@@ -81,7 +81,7 @@ pub(super) fn run(
         of: shard.of,
         max_failures: args.max_failures,
         remembered: plan.remembered,
-        inputs: sim_text::inputs::of_containers(),
+        inputs: sim_text::inputs::of_all_runs(),
         coverage: args.coverage,
     };
     let took = (elapsed.as_nanos() / 1_000_000, plan.jobs);

@@ -112,7 +112,7 @@ pub struct SweepParameters {
     pub remembered: usize,
     /// Whether coverage was recorded.
     pub coverage: bool,
-    /// The hashes of the images and the project's files that the shard's containers used.
+    /// The hashes of the programs, images and other files of the host that the shard's runs read.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub inputs: BTreeMap<String, String>,
 }
