@@ -1,5 +1,6 @@
 //! Bytes that traces show in decoded form.
 
+use sim_text::host;
 use std::hash::{Hash, Hasher};
 use std::ops::Deref;
 use std::rc::Rc;
@@ -56,7 +57,7 @@ impl fmt::Debug for Encoded {
         // For the same reason, keep the decoder away from the run's thread, on which each new `HashMap` changes the
         // order of all later ones.
         let text = match cfg!(feature = "seed-hash-maps") {
-            true => thread::scope(|scope| scope.spawn(decode).join().ok().flatten()),
+            true => thread::scope(|scope| host::spawn(scope, "decoder", decode).join().ok().flatten()),
             false => decode(),
         };
         match text {

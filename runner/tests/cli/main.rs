@@ -24,6 +24,7 @@ mod faults;
 mod former_items;
 mod former_names;
 #[cfg(unix)]
+mod host_failures;
 mod interactive;
 mod learns;
 mod linux_swarms;

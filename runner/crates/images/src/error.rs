@@ -45,7 +45,7 @@ impl ImageError {
     pub(crate) fn unwritable(path: &Path, error: io::Error) -> Self {
         Self::new(
             format!("cannot write to `{}`: {error}", path.display()),
-            "check that the cache is writable and that its disk has space",
+            "check that its disk has space, or set SIM_CACHE_DIR to a folder that this user can write to",
         )
     }
 }

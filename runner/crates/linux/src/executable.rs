@@ -126,9 +126,7 @@ impl Executable {
             log: LookupLog::default(),
             container: None,
         };
-        if let Err(why) = Tracee::spawn() {
-            return Err(format!("{why}; allow it, or build the program for WASI"));
-        }
+        Tracee::try_spawn().map_err(|failure| failure.to_string())?;
         let is_python = image.extensions.contains(&"py");
         let mut lines = contents.split(|byte| *byte == b'\n');
         let allows_prestart = is_python && lines.any(|line| line.trim_ascii() == PRESTART);
@@ -306,8 +304,7 @@ fn find_interpreter(line: &[String]) -> Result<PathBuf, String> {
     let mut words = line[1..].iter().flat_map(|argument| argument.split_whitespace());
     let name = words.find(|word| !word.starts_with('-') && !word.contains('='));
     let Some(name) = name.filter(|_| direct.ends_with("env")) else { return Ok(direct.into()) };
-    // Only accept native executables. Version managers such as pyenv put wrapper scripts on the `PATH`, and those
-    // depend on files that the guest cannot see.
+    // The kernel needs a native interpreter in the end, and a wrapper may depend on files that the guest cannot see.
     let is_native = |file: &PathBuf| {
         let mut head = [0; 64];
         File::open(file).and_then(|mut file| file.read_exact(&mut head)).is_ok() && is_x86_64(&head)
@@ -317,11 +314,12 @@ fn find_interpreter(line: &[String]) -> Result<PathBuf, String> {
     })
 }
 
-/// Returns the directories in the host's `PATH`, skipping relative paths.
+/// Returns the directories in the host's `PATH`, skipping relative paths. It also skips the `shims` of version managers such
+/// as pyenv, rbenv and asdf, which need their manager's files.
 fn host_search_path() -> impl Iterator<Item = PathBuf> {
     let search_path = std::env::var_os("PATH").unwrap_or_else(|| PATH.into());
     let directories: Vec<PathBuf> = std::env::split_paths(&search_path).collect();
-    directories.into_iter().filter(|directory| directory.is_absolute())
+    directories.into_iter().filter(|directory| directory.is_absolute() && !directory.ends_with("shims"))
 }
 
 /// Returns the system paths on the host that a guest may read. If `installed` names an interpreter or installed

@@ -238,7 +238,7 @@ impl Guest {
         if options.revision.has(sim_os::Rule::WaitQueues) {
             machine.enable_wait_queues();
         }
-        let tracee = Rc::new(Tracee::spawn()?);
+        let tracee = Rc::new(Tracee::spawn());
         let init = if options.is_main_init { 0 } else { INIT };
         Ok(Self {
             process: Process::init(init, &mut machine, tracee.clone(), home),

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use sim_os::{
     BuiltinFsEntry, Device, Errno, FileSystem, ImageEntry, LayerEntry, ReadOnlyImage, START_DATE,
 };
+use sim_text::host::HostFailure;
 use sim_text::inputs;
 
 pub use self::lookups::HostLookups;
@@ -215,8 +216,10 @@ impl ReadOnlyImage for HostFileSystemView {
             return Ok(text.as_bytes()[offset as usize..][..length].into());
         }
         let mut bytes = vec![0; length];
-        let file = self.use_file(path).and_then(|host| File::open(host).ok());
-        file.and_then(|file| file.read_exact_at(&mut bytes, offset).ok()).ok_or(Errno::Io)?;
+        let host = self.use_file(path).ok_or(Errno::Io)?;
+        if let Err(error) = File::open(&host).and_then(|file| file.read_exact_at(&mut bytes, offset)) {
+            HostFailure::of(format_args!("read {}", host.display()), error).exit()
+        }
         Ok(bytes)
     }
 

@@ -15,6 +15,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::unistd::{Whence, lseek};
+use sim_text::host::HostFailure;
 use sim_os::{InodeId, SharedPages};
 
 use crate::address_space::{MemoryBacking, MemoryLocation};
@@ -43,11 +44,10 @@ pub(crate) struct MemfdPages {
 }
 
 impl MemfdPages {
-    pub(crate) fn new() -> Result<Self, Termination> {
-        let file = memfd_create("sim-shared", MFdFlags::MFD_CLOEXEC).map_err(|error| {
-            Termination::Unsupported(format!("the host cannot provide shared memory ({error})"))
-        })?;
-        Ok(Self { file: file.into(), is_writable: false.into() })
+    pub(crate) fn new() -> Self {
+        let file = memfd_create("sim-shared", MFdFlags::MFD_CLOEXEC)
+            .unwrap_or_else(|error| HostFailure::of("create shared memory", error).exit());
+        Self { file: file.into(), is_writable: false.into() }
     }
 
     /// Returns the path through which a traced process can open the file.
@@ -91,7 +91,7 @@ impl Guest {
         if let Some(pages) = self.shared_memory.files.get(&ino) {
             return Ok(pages.clone());
         }
-        let pages = Arc::new(MemfdPages::new()?);
+        let pages = Arc::new(MemfdPages::new());
         self.machine.fs().share(ino, pages.clone())?;
         self.shared_memory.files.insert(ino, pages.clone());
         Ok(pages)

@@ -6,6 +6,7 @@
 
 mod clock_page;
 mod code;
+mod host;
 mod mappings;
 mod pinning;
 mod raw;
@@ -30,6 +31,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::Pid;
+use sim_text::host::HostFailure;
 use syscalls::Sysno;
 
 use self::clock_page::ClockPage;
@@ -102,20 +104,24 @@ pub(crate) struct Tracee {
 impl Tracee {
     /// Starts a process with an empty address space. It serves as a template, which is [forked](Self::fork) for each
     /// program.
-    pub(crate) fn spawn() -> Result<Self, Termination> {
-        let refused = |error: &str| format!("this system does not allow `ptrace` ({error})");
+    pub(crate) fn spawn() -> Self {
+        Self::try_spawn().unwrap_or_else(|failure| failure.exit())
+    }
+
+    /// Like [`spawn`](Self::spawn), for finding out whether this host can run guests.
+    pub(crate) fn try_spawn() -> Result<Self, HostFailure> {
+        let refused = |end: Termination| host::no_ptrace(&end.to_string());
+        host::raise_soft_limits();
         let core = PinnedCore::of_this_thread();
-        let clock_page = ClockPage::of_this_thread().map_err(|error| {
-            Termination::Unsupported(format!("the host cannot provide shared memory ({error})"))
-        })?;
-        let pid = raw::spawn_traced()
-            .map_err(|error| Termination::Unsupported(refused(&error.to_string())))?;
-        let mut tracee = Self::adopt(pid, raw::zeroed_registers(), Vec::new(), clock_page)?;
+        let clock_page = ClockPage::of_this_thread()
+            .map_err(|error| HostFailure::of("create shared memory", error))?;
+        let pid = raw::spawn_traced().map_err(host::cannot_trace)?;
+        let mut tracee =
+            Self::adopt(pid, raw::zeroed_registers(), Vec::new(), clock_page).map_err(refused)?;
         tracee.core = core;
         let options = Options::PTRACE_O_EXITKILL | Options::PTRACE_O_TRACESYSGOOD;
-        ptrace::setoptions(pid, options)
-            .map_err(|error| Termination::Unsupported(refused(error.desc())))?;
-        tracee.prepare().map_err(|abort| abort.into_termination(refused))?;
+        ptrace::setoptions(pid, options).map_err(host::cannot_trace)?;
+        tracee.prepare().map_err(fatal).map_err(refused)?;
         Ok(tracee)
     }
 
@@ -123,11 +129,7 @@ impl Tracee {
     /// options, so it too is killed when the simulator exits.
     pub(crate) fn fork(&self) -> Result<Self, Termination> {
         let flags = libc::CLONE_PARENT | libc::CLONE_PTRACE | libc::SIGCHLD;
-        let pid = self.inject(Sysno::clone, &[flags as u64]).map_err(|abort| {
-            abort.into_termination(|error| {
-                format!("the host cannot start another process ({error})")
-            })
-        })?;
+        let pid = self.inject(Sysno::clone, &[flags as u64]).map_err(fatal)?;
         let mut child = Self::adopt(
             Pid::from_raw(pid as i32),
             self.blank,
@@ -136,7 +138,9 @@ impl Tracee {
         )?;
         child.traps_cpuid = self.traps_cpuid;
         child.core.clone_from(&self.core);
-        child.watchdog.replace(Some(Watchdog::start(child.pid()?).map_err(control_error)?));
+        let watchdog = Watchdog::start(child.pid()?)
+            .unwrap_or_else(|error| HostFailure::of("start a thread", error).exit());
+        child.watchdog.replace(Some(watchdog));
         Ok(child)
     }
 
@@ -166,13 +170,13 @@ impl Tracee {
     }
 
     fn prepare(&mut self) -> SyscallResult<()> {
-        let start = ptrace::getregs(self.pid()?).map_err(control_error)?;
+        let start = ptrace::getregs(self.pid()?).map_err(|error| self.lost(error))?;
         let Registers { rip, cs, ss, eflags, .. } = start;
         self.blank = Registers { rip, cs, ss, eflags, ..self.blank };
         self.blank_extended =
-            raw::extended_state(self.pid()?, raw::LARGEST_STATE).map_err(control_error)?;
+            raw::extended_state(self.pid()?, raw::LARGEST_STATE).map_err(|error| self.lost(error))?;
         let gadget = field(&GADGET, 0, GADGET.len()).cast_signed();
-        ptrace::write(self.pid()?, rip as ptrace::AddressType, gadget).map_err(control_error)?;
+        ptrace::write(self.pid()?, rip as ptrace::AddressType, gadget).map_err(|error| self.lost(error))?;
 
         let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_FIXED_NOREPLACE;
         let (data, code) = (libc::PROT_READ | libc::PROT_WRITE, libc::PROT_READ | libc::PROT_EXEC);
@@ -227,7 +231,7 @@ impl Tracee {
         registers.orig_rax = u64::MAX;
         self.load_registers(registers)?;
         let stop = loop {
-            ptrace::sysemu(self.pid()?, None).map_err(control_error)?;
+            ptrace::sysemu(self.pid()?, None).map_err(|error| self.lost(error))?;
             let WaitStatus::Stopped(_, signal) = self.wait()? else { break StopReason::Call };
             if signal == watchdog::INTERRUPT {
                 if let Some(why) = self.watchdog.borrow().as_ref().and_then(Watchdog::overdue) {
@@ -238,7 +242,7 @@ impl Tracee {
                 }
                 continue;
             }
-            let info = ptrace::getsiginfo(self.pid()?).map_err(control_error)?;
+            let info = ptrace::getsiginfo(self.pid()?).map_err(|error| self.lost(error))?;
             // Only stop for faults caused by the guest's own instructions. Discard signals sent by other host
             // processes, because they are not part of the simulation.
             if info.si_code > 0 && FAULTS.contains(&signal) {
@@ -247,7 +251,7 @@ impl Tracee {
             }
         };
         self.watchdog.borrow().iter().for_each(Watchdog::feed);
-        *registers = ptrace::getregs(self.pid()?).map_err(control_error)?;
+        *registers = ptrace::getregs(self.pid()?).map_err(|error| self.lost(error))?;
         registers.eflags &= !RESUME_FLAG;
         self.known_registers.set(Some(*registers));
         Ok(stop)
@@ -262,11 +266,11 @@ impl Tracee {
             std::array::from_fn(|index| arguments.get(index).copied().unwrap_or(0));
         let (rax, orig_rax) = (call.id() as u64, u64::MAX);
         let registers = Registers { rax, orig_rax, rdi, rsi, rdx, r10, r8, r9, ..self.blank };
-        ptrace::setregs(self.pid()?, registers).map_err(control_error)?;
+        ptrace::setregs(self.pid()?, registers).map_err(|error| self.lost(error))?;
         let result = loop {
-            ptrace::cont(self.pid()?, None).map_err(control_error)?;
+            ptrace::cont(self.pid()?, None).map_err(|error| self.lost(error))?;
             let status = self.wait()?;
-            let now = ptrace::getregs(self.pid()?).map_err(control_error)?;
+            let now = ptrace::getregs(self.pid()?).map_err(|error| self.lost(error))?;
             if now.rip == self.blank.rip + GADGET.len() as u64 {
                 break now.rax;
             }
@@ -275,7 +279,10 @@ impl Tracee {
             }
         };
         match result.cast_signed() {
-            errno @ -4_095..0 => fail(-errno as i32),
+            errno @ -4_095..0 => {
+                self.exit_if_exhausted(call, [rdi, rsi, rdx], Errno::from_raw(-errno as i32));
+                fail(-errno as i32)
+            }
             _ => Ok(result),
         }
     }
@@ -292,22 +299,29 @@ impl Tracee {
             return Ok(self.exchange(request)?.value);
         }
         self.write(SCRATCH, &[path.as_os_str().as_bytes(), b"\0"].concat())?;
-        arguments[4] = self.inject(Sysno::open, &[SCRATCH, access as u64])?;
+        arguments[4] = self.inject(Sysno::open, &[SCRATCH, access as u64]).inspect_err(|error| {
+            if let SyscallError::Errno(errno) = *error {
+                HostFailure::of(format_args!("read {}", path.display()), Errno::from_raw(errno)).exit()
+            }
+        })?;
         let result = self.inject(Sysno::mmap, &arguments);
+        if matches!(result, Err(SyscallError::Errno(libc::EPERM))) && arguments[2] & libc::PROT_EXEC as u64 != 0 {
+            host::noexec(path).exit()
+        }
         self.inject(Sysno::close, &[arguments[4]])?;
         result
     }
 
     /// Reads the process's floating-point and vector registers.
     pub(crate) fn extended_state(&self) -> Result<Vec<u8>, Termination> {
-        raw::extended_state(self.pid()?, self.blank_extended.len()).map_err(control_error)
+        raw::extended_state(self.pid()?, self.blank_extended.len()).map_err(|error| self.lost(error))
     }
 
     pub(crate) fn set_extended_state(&self, state: &[u8]) -> Result<(), Termination> {
         if self.is_starting() {
             return self.exchange(Request::SetExtendedState(state.into())).map(drop).map_err(fatal);
         }
-        raw::set_extended_state(self.pid()?, state).map_err(control_error)
+        raw::set_extended_state(self.pid()?, state).map_err(|error| self.lost(error))
     }
 
     /// Waits until the process stops.
@@ -320,11 +334,14 @@ impl Tracee {
             }
         };
         if let WaitStatus::Exited(..) | WaitStatus::Signaled(..) = status {
-            let reason = self.watchdog.take().and_then(Watchdog::stop);
-            return Err(reason.map_or_else(
-                || control_error("it was killed from outside"),
-                Termination::Unsupported,
-            ));
+            // A process without a watchdog is one that is being dropped.
+            return Err(match self.watchdog.take().map(Watchdog::stop) {
+                Some(Some(limit)) => Termination::Unsupported(limit),
+                Some(None) if matches!(status, WaitStatus::Signaled(_, Signal::SIGKILL, _)) => {
+                    host::killed_from_outside().exit()
+                }
+                _ => control_error("it has ended"),
+            });
         }
         Ok(status)
     }
@@ -357,7 +374,7 @@ impl Tracee {
         let mut bytes = vec![0; length];
         let remote = [RemoteIoVec { base: address as usize, len: length }];
         if length > 0 {
-            complete(
+            self.complete(
                 process_vm_readv(self.pid()?, &mut [IoSliceMut::new(&mut bytes)], &remote),
                 length,
             )?;
@@ -373,7 +390,7 @@ impl Tracee {
         if bytes.is_empty() {
             return Ok(());
         }
-        complete(process_vm_writev(self.pid()?, &[IoSlice::new(bytes)], &remote), bytes.len())
+        self.complete(process_vm_writev(self.pid()?, &[IoSlice::new(bytes)], &remote), bytes.len())
     }
 
     /// Writes a structure to `address` in the guest's memory, unless `address` is null. Returns `Ok(0)`, so that the
@@ -434,12 +451,12 @@ impl Tracee {
         }
         fail(libc::ENAMETOOLONG)
     }
-}
 
-fn complete(transferred: nix::Result<usize>, length: usize) -> SyscallResult<()> {
-    match transferred {
-        Ok(transferred) if transferred == length => Ok(()),
-        Ok(_) | Err(Errno::EFAULT) => fail(libc::EFAULT),
-        Err(error) => Err(control_error(error).into()),
+    fn complete(&self, transferred: nix::Result<usize>, length: usize) -> SyscallResult<()> {
+        match transferred {
+            Ok(transferred) if transferred == length => Ok(()),
+            Ok(_) | Err(Errno::EFAULT) => fail(libc::EFAULT),
+            Err(error) => Err(self.lost(error).into()),
+        }
     }
 }

@@ -3,6 +3,7 @@
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
+use sim_text::host;
 use sim_core::explore::WorkerPool;
 
 /// Distributes the work of an exhaustive search across threads. The field is the number of threads to use.
@@ -24,7 +25,7 @@ impl WorkerPool for ThreadedExecutor {
             done
         };
         let mut done = thread::scope(|scope| {
-            let others: Vec<_> = (1..threads).map(|_| scope.spawn(work)).collect();
+            let others: Vec<_> = (1..threads).map(|_| host::spawn(scope, "worker", work)).collect();
             let mut done = work();
             for other in others {
                 done.extend(other.join().expect("the shared work does not panic"));

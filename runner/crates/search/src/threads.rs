@@ -4,6 +4,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
+use sim_text::host;
+
 /// Runs the tasks numbered `0..count` on at most `jobs` threads, and returns their results in order. The returned list
 /// stops at the first result that satisfies `is_enough`.
 ///
@@ -33,7 +35,7 @@ pub(super) fn in_parallel<R: Send, W: FnMut(usize) -> Option<R>>(
     };
     match jobs.min(count) {
         0 | 1 => work(),
-        jobs => thread::scope(|threads| (0..jobs).for_each(|_| drop(threads.spawn(work)))),
+        jobs => thread::scope(|threads| (0..jobs).for_each(|_| drop(host::spawn(threads, "worker", work)))),
     }
     let mut results = results.into_inner().unwrap_or_else(PoisonError::into_inner);
     results.truncate(end.into_inner());

@@ -8,6 +8,7 @@
 
 pub mod durations;
 pub mod files;
+pub mod host;
 pub mod inputs;
 pub mod intern;
 pub mod names;

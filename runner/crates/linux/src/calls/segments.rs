@@ -41,7 +41,7 @@ impl Guest {
             None if key != IPC_PRIVATE && flags & IPC_CREAT == 0 => fail(libc::ENOENT),
             None if !(1..=MEMORY).contains(&size) => fail(libc::EINVAL),
             None => {
-                let pages = Arc::new(MemfdPages::new()?);
+                let pages = Arc::new(MemfdPages::new());
                 pages.set_len(size.next_multiple_of(PAGE));
                 let (permissions, creator) = (flags.cast_unsigned() & 0o777, self.process.pid);
                 shared.last_number += 1;

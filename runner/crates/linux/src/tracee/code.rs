@@ -7,7 +7,7 @@ use iced_x86::{Decoder, DecoderOptions, Instruction};
 use nix::sys::ptrace;
 
 use super::recording::{Request, fatal};
-use super::{RESUME_FLAG, Registers, Tracee, control_error};
+use super::{RESUME_FLAG, Registers, Tracee};
 use crate::abi::PAGE;
 use crate::termination::Termination;
 
@@ -27,9 +27,9 @@ impl Tracee {
             return Ok(self.patch_all(&[address], byte)?[0]);
         }
         let aligned = (address & !7) as ptrace::AddressType;
-        let mut word = ptrace::read(self.pid()?, aligned).map_err(control_error)?.to_le_bytes();
+        let mut word = ptrace::read(self.pid()?, aligned).map_err(|error| self.lost(error))?.to_le_bytes();
         let previous = std::mem::replace(&mut word[address as usize % 8], byte);
-        ptrace::write(self.pid()?, aligned, i64::from_le_bytes(word)).map_err(control_error)?;
+        ptrace::write(self.pid()?, aligned, i64::from_le_bytes(word)).map_err(|error| self.lost(error))?;
         Ok(previous)
     }
 
@@ -60,7 +60,7 @@ impl Tracee {
     /// instruction could not complete.
     pub(crate) fn execute_one(&self, registers: &mut Registers) -> Result<bool, Termination> {
         let is_done = self.single_step()?;
-        *registers = ptrace::getregs(self.pid()?).map_err(control_error)?;
+        *registers = ptrace::getregs(self.pid()?).map_err(|error| self.lost(error))?;
         registers.eflags &= !RESUME_FLAG;
         self.known_registers.set(Some(*registers));
         Ok(is_done)

@@ -5,7 +5,7 @@ use std::mem::offset_of;
 use nix::sys::ptrace;
 
 use super::raw::{self, LEGACY_STATE};
-use super::{Registers, Tracee, control_error};
+use super::{Registers, Tracee};
 use crate::termination::Termination;
 
 /// The bits of the x87 and SSE registers in `XSTATE_BV`, the first field after the legacy area. See the Intel SDM,
@@ -29,7 +29,7 @@ impl Tracee {
             }
             _ => ptrace::setregs(self.pid()?, *registers),
         }
-        .map_err(control_error)
+        .map_err(|error| self.lost(error))
     }
 
     /// Replaces the floating-point and vector registers, and returns their previous values.
@@ -43,7 +43,7 @@ impl Tracee {
             (Some((_, [old_used, old_rest @ ..])), Some((legacy, [used, rest @ ..])))
                 if (old_used ^ used) & !LEGACY_COMPONENTS == 0 && old_rest == rest =>
             {
-                raw::set_legacy_state(self.pid()?, legacy).map_err(control_error)?;
+                raw::set_legacy_state(self.pid()?, legacy).map_err(|error| self.lost(error))?;
             }
             _ => self.set_extended_state(new)?,
         }

@@ -17,7 +17,7 @@ use nix::sys::wait::WaitStatus;
 
 use sim_core::hash::content;
 
-use super::{RESUME_FLAG, Registers, Tracee, control_error};
+use super::{RESUME_FLAG, Registers, Tracee};
 use crate::calls::signals::saved;
 use crate::termination::Termination;
 
@@ -105,7 +105,7 @@ impl Tracee {
     }
 
     fn state(&self) -> Result<State, Termination> {
-        let mut registers = ptrace::getregs(self.pid()?).map_err(control_error)?;
+        let mut registers = ptrace::getregs(self.pid()?).map_err(|error| self.lost(error))?;
         registers.eflags &= !RESUME_FLAG;
         Ok(saved(&mut registers).map(|register| *register))
     }
@@ -115,7 +115,7 @@ impl Tracee {
     pub(super) fn single_step(&self) -> Result<bool, Termination> {
         let address = match self.known_registers.get() {
             Some(registers) => registers.rip,
-            None => ptrace::getregs(self.pid()?).map_err(control_error)?.rip,
+            None => ptrace::getregs(self.pid()?).map_err(|error| self.lost(error))?.rip,
         };
         let Ok(code) = self.read(address, 15) else { return Ok(false) };
         let is_prefix = |byte: &&u8| matches!(byte, 0x26 | 0x2e | 0x36 | 0x3e | 0x40..=0x4f | 0x64..=0x67 | 0xf2 | 0xf3);
@@ -126,7 +126,7 @@ impl Tracee {
             return Ok(false);
         }
         loop {
-            ptrace::sysemu_step(self.pid()?, None).map_err(control_error)?;
+            ptrace::sysemu_step(self.pid()?, None).map_err(|error| self.lost(error))?;
             match self.wait()? {
                 WaitStatus::Stopped(_, super::watchdog::INTERRUPT) => {}
                 // An instruction that has faulted does so again when the thread continues.

@@ -8,6 +8,7 @@ use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Duration;
 
+use sim_text::host;
 use sim_text::words::grouped;
 
 use crate::run::process::signals;
@@ -29,7 +30,7 @@ pub fn exit_before_exhaustion<T>(exit_code: u8, work: impl FnOnce() -> T) -> T {
     let Some(limits) = MemoryLimits::of_this_process() else { return work() };
     thread::scope(|threads| {
         let (_working, finished) = mpsc::channel::<()>();
-        threads.spawn(move || {
+        host::spawn(threads, "memory", move || {
             while let Some(headroom) = limits.headroom() {
                 let pause = Duration::from_millis(5 + headroom / BYTES_PER_MILLISECOND);
                 if finished.recv_timeout(pause) != Err(RecvTimeoutError::Timeout) {

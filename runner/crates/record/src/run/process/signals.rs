@@ -15,6 +15,7 @@ use std::thread;
 use sim_core::Duration;
 
 use crate::run::process::stopwatch::{Stopwatch, in_seconds, real};
+use sim_text::host;
 use sim_text::files;
 
 /// Set when a signal asks the sweep to end.
@@ -88,11 +89,10 @@ pub fn run_interruptibly<T: Send>(
     let (clock, mut leave) = (Stopwatch::start(), Some(leave));
     let done = thread::scope(|threads| {
         let (over, is_over) = mpsc::channel::<()>();
-        let work = thread::Builder::new().name("search".into()).spawn_scoped(threads, move || {
+        let work = host::spawn(threads, "search", move || {
             let _over = over;
             work()
         });
-        let work = work.expect("failed to spawn a thread");
         let mut interrupted_at = None;
         while is_over.recv_timeout(real(TICK)) == Err(RecvTimeoutError::Timeout) {
             let now = clock.elapsed();

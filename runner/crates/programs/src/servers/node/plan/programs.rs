@@ -187,7 +187,7 @@ impl LaunchPlanBuilder<'_> {
             } else if name.contains('/') && Path::new(name).is_relative() {
                 "the path starts in the folder in which you run `sim`".into()
             } else {
-                format!("install {package}, or list its directory under `config.path`")
+                format!("install {package}, or list its directory under `config.path`; the shims of version managers are skipped")
             };
             self.error(key, format!("`{name}` was not found"), fix)
         })
