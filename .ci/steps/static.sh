@@ -73,7 +73,7 @@ step_workflows() {
     else
         skip "the CI scripts: shellcheck is not installed"
     fi
-    lint_python .ci/affected.py .ci/api/*.py
+    lint_python .ci/{affected,pack_wheel}.py .ci/api/*.py
     lint_python .ci/reference/*.py
     if has_tool actionlint; then
         show actionlint .github/workflows/*.yml

@@ -50,7 +50,7 @@ jobs:
     container: ${{ matrix.container }}
     timeout-minutes: 240
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         # `released` builds the earlier releases.
         with: { fetch-depth: 0 }
       - run: rustup toolchain install stable --profile minimal --component clippy
@@ -71,7 +71,7 @@ jobs:
           SALT: ${{ github.sha }}-${{ github.run_number }}
           OUT: results
           STRICT: "1"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: results-${{ matrix.step }}-${{ strategy.job-index }}
@@ -80,6 +80,6 @@ jobs:
   advisories:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: cargo install --locked cargo-deny
       - run: cargo deny --all-features check --config .ci/deny.toml advisories

@@ -33,18 +33,19 @@ jobs:
     runs-on: ${{ matrix.os }}
     container: ${{ matrix.container }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - if: matrix.container
         run: |
           curl --proto '=https' --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --default-toolchain none
           echo "$HOME/.cargo/bin" >>"$GITHUB_PATH"
+          echo /opt/python/cp312-cp312/bin >>"$GITHUB_PATH"
       - run: rustup toolchain install stable --profile minimal --no-self-update && rustup default stable
       - run: .ci/release
         env: { GLIBC: "2.28" }
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.name }}
-          path: target/publish/sim-runner-*
+          path: target/publish/sim[-_]runner-*
           if-no-files-found: error
 
   publish:
@@ -54,8 +55,8 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with: { path: target/publish, merge-multiple: true }
       - run: .ci/release index
       - run: gh release create "$TAG" target/publish/* --verify-tag --title "$TAG" --notes "$NOTES"

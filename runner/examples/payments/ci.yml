@@ -5,8 +5,9 @@ jobs:
   test:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: Swatinem/rust-cache@v2
+        with: { cache-on-failure: true }
       - run: cargo test
       - name: Run 10,000 new seeds
         run: >
@@ -14,9 +15,9 @@ jobs:
           --format html=results/report.html
       - name: Check that every known flaw is still found
         run: cargo run --release -- zoo --fast
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with: { name: report, path: results/report.html }
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: results, path: results }
