@@ -57,7 +57,9 @@ impl fmt::Debug for Encoded {
         // For the same reason, keep the decoder away from the run's thread, on which each new `HashMap` changes the
         // order of all later ones.
         let text = match cfg!(feature = "seed-hash-maps") {
-            true => thread::scope(|scope| host::spawn(scope, "decoder", decode).join().ok().flatten()),
+            true => {
+                thread::scope(|scope| host::spawn(scope, "decoder", decode).join().ok().flatten())
+            }
             false => decode(),
         };
         match text {

@@ -319,7 +319,9 @@ fn find_interpreter(line: &[String]) -> Result<PathBuf, String> {
 fn host_search_path() -> impl Iterator<Item = PathBuf> {
     let search_path = std::env::var_os("PATH").unwrap_or_else(|| PATH.into());
     let directories: Vec<PathBuf> = std::env::split_paths(&search_path).collect();
-    directories.into_iter().filter(|directory| directory.is_absolute() && !directory.ends_with("shims"))
+    directories
+        .into_iter()
+        .filter(|directory| directory.is_absolute() && !directory.ends_with("shims"))
 }
 
 /// Returns the system paths on the host that a guest may read. If `installed` names an interpreter or installed

@@ -217,7 +217,9 @@ impl ReadOnlyImage for HostFileSystemView {
         }
         let mut bytes = vec![0; length];
         let host = self.use_file(path).ok_or(Errno::Io)?;
-        if let Err(error) = File::open(&host).and_then(|file| file.read_exact_at(&mut bytes, offset)) {
+        if let Err(error) =
+            File::open(&host).and_then(|file| file.read_exact_at(&mut bytes, offset))
+        {
             HostFailure::of(format_args!("read {}", host.display()), error).exit()
         }
         Ok(bytes)

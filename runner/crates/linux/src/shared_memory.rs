@@ -15,8 +15,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::unistd::{Whence, lseek};
-use sim_text::host::HostFailure;
 use sim_os::{InodeId, SharedPages};
+use sim_text::host::HostFailure;
 
 use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::calls::segments::SharedMemorySegment;

@@ -173,10 +173,11 @@ impl Tracee {
         let start = ptrace::getregs(self.pid()?).map_err(|error| self.lost(error))?;
         let Registers { rip, cs, ss, eflags, .. } = start;
         self.blank = Registers { rip, cs, ss, eflags, ..self.blank };
-        self.blank_extended =
-            raw::extended_state(self.pid()?, raw::LARGEST_STATE).map_err(|error| self.lost(error))?;
+        self.blank_extended = raw::extended_state(self.pid()?, raw::LARGEST_STATE)
+            .map_err(|error| self.lost(error))?;
         let gadget = field(&GADGET, 0, GADGET.len()).cast_signed();
-        ptrace::write(self.pid()?, rip as ptrace::AddressType, gadget).map_err(|error| self.lost(error))?;
+        ptrace::write(self.pid()?, rip as ptrace::AddressType, gadget)
+            .map_err(|error| self.lost(error))?;
 
         let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_FIXED_NOREPLACE;
         let (data, code) = (libc::PROT_READ | libc::PROT_WRITE, libc::PROT_READ | libc::PROT_EXEC);
@@ -299,13 +300,17 @@ impl Tracee {
             return Ok(self.exchange(request)?.value);
         }
         self.write(SCRATCH, &[path.as_os_str().as_bytes(), b"\0"].concat())?;
-        arguments[4] = self.inject(Sysno::open, &[SCRATCH, access as u64]).inspect_err(|error| {
-            if let SyscallError::Errno(errno) = *error {
-                HostFailure::of(format_args!("read {}", path.display()), Errno::from_raw(errno)).exit()
-            }
-        })?;
+        arguments[4] =
+            self.inject(Sysno::open, &[SCRATCH, access as u64]).inspect_err(|error| {
+                if let SyscallError::Errno(errno) = *error {
+                    HostFailure::of(format_args!("read {}", path.display()), Errno::from_raw(errno))
+                        .exit()
+                }
+            })?;
         let result = self.inject(Sysno::mmap, &arguments);
-        if matches!(result, Err(SyscallError::Errno(libc::EPERM))) && arguments[2] & libc::PROT_EXEC as u64 != 0 {
+        if matches!(result, Err(SyscallError::Errno(libc::EPERM)))
+            && arguments[2] & libc::PROT_EXEC as u64 != 0
+        {
             host::noexec(path).exit()
         }
         self.inject(Sysno::close, &[arguments[4]])?;
@@ -314,7 +319,8 @@ impl Tracee {
 
     /// Reads the process's floating-point and vector registers.
     pub(crate) fn extended_state(&self) -> Result<Vec<u8>, Termination> {
-        raw::extended_state(self.pid()?, self.blank_extended.len()).map_err(|error| self.lost(error))
+        raw::extended_state(self.pid()?, self.blank_extended.len())
+            .map_err(|error| self.lost(error))
     }
 
     pub(crate) fn set_extended_state(&self, state: &[u8]) -> Result<(), Termination> {

@@ -35,7 +35,9 @@ pub(super) fn in_parallel<R: Send, W: FnMut(usize) -> Option<R>>(
     };
     match jobs.min(count) {
         0 | 1 => work(),
-        jobs => thread::scope(|threads| (0..jobs).for_each(|_| drop(host::spawn(threads, "worker", work)))),
+        jobs => thread::scope(|threads| {
+            (0..jobs).for_each(|_| drop(host::spawn(threads, "worker", work)))
+        }),
     }
     let mut results = results.into_inner().unwrap_or_else(PoisonError::into_inner);
     results.truncate(end.into_inner());

@@ -35,7 +35,9 @@ impl HostFailure {
     pub fn of(action: impl fmt::Display, error: impl Into<io::Error>) -> Self {
         let error = error.into();
         let remedy = match error.kind() {
-            _ if cfg!(unix) && error.raw_os_error().is_some_and(|it| TOO_MANY_OPEN_FILES.contains(&it)) => {
+            _ if cfg!(unix)
+                && error.raw_os_error().is_some_and(|it| TOO_MANY_OPEN_FILES.contains(&it)) =>
+            {
                 "raise the limit on open files (`ulimit -Hn`), or use fewer --jobs"
             }
             ErrorKind::WouldBlock => {
@@ -45,7 +47,9 @@ impl HostFailure {
                 "remove the limit on address space (`ulimit -v` and `-d`), because runtimes reserve far more than they use; \
                  without one, check `vm.overcommit_memory` and `vm.max_map_count`"
             }
-            ErrorKind::PermissionDenied => "give this user permission, for example with `chmod a+r`",
+            ErrorKind::PermissionDenied => {
+                "give this user permission, for example with `chmod a+r`"
+            }
             ErrorKind::NotFound | ErrorKind::UnexpectedEof => {
                 "do not change or rebuild a program's files while `sim` is running"
             }
@@ -60,7 +64,8 @@ impl HostFailure {
         static REPORTING: Mutex<()> = Mutex::new(());
         let _reporting = REPORTING.lock();
         let Self { problem, remedy } = self;
-        let lines = [format!("INCONCLUSIVE: the host failed: {problem}"), format!("help: {remedy}")];
+        let lines =
+            [format!("INCONCLUSIVE: the host failed: {problem}"), format!("help: {remedy}")];
         let text = lines.map(|line| wrapped(&line, WIDTH).join("\n")).join("\n");
         let _ = writeln!(io::stderr(), "{text}");
         files::remove_unfinished();

@@ -106,11 +106,13 @@ expect: { always: [fresh_reads] }";
         let line = include_str!("counter.rs").lines().position(|line| line.contains(code));
         format!("counter.rs:{}", line.unwrap() + 1)
     };
-    for code in ["journal.write_all", "journal.sync_data"] {
+    for code in [".write_all([id, amount, checksum", "journal.sync_data"] {
         assert_eq!(report.matches(&position(code)).count(), 2, "{code} in\n{report}");
     }
     assert!(report.contains(&position("let (id, amount) = (stream.read_u64()")), "{report}");
-    assert!(!report.contains("Syn") && !report.contains("Sleep timer to"), "{report}");
+    for noise in [" Fin ", " Ack ", "Sleep timer"] {
+        assert!(!report.contains(noise), "{noise} in\n{report}");
+    }
 }
 
 /// A server may be generic over these traits, and must still be able to send its futures to other threads.

@@ -27,9 +27,11 @@ impl Tracee {
             return Ok(self.patch_all(&[address], byte)?[0]);
         }
         let aligned = (address & !7) as ptrace::AddressType;
-        let mut word = ptrace::read(self.pid()?, aligned).map_err(|error| self.lost(error))?.to_le_bytes();
+        let mut word =
+            ptrace::read(self.pid()?, aligned).map_err(|error| self.lost(error))?.to_le_bytes();
         let previous = std::mem::replace(&mut word[address as usize % 8], byte);
-        ptrace::write(self.pid()?, aligned, i64::from_le_bytes(word)).map_err(|error| self.lost(error))?;
+        ptrace::write(self.pid()?, aligned, i64::from_le_bytes(word))
+            .map_err(|error| self.lost(error))?;
         Ok(previous)
     }
 

@@ -70,13 +70,16 @@ impl Tracee {
     /// every address itself, so a lack of memory is never the guest's fault.
     pub(super) fn exit_if_exhausted(&self, call: Sysno, arguments: [u64; 3], error: Errno) {
         let [start, length, new_length] = arguments;
-        let reserve = |bytes: u64| format!("give a program {} MiB more memory", bytes.div_ceil(1 << 20));
+        let reserve =
+            |bytes: u64| format!("give a program {} MiB more memory", bytes.div_ceil(1 << 20));
         let action = match (call, error) {
             (Sysno::clone, _) => "start a process".into(),
             (Sysno::mmap, Errno::ENOMEM) => reserve(length),
             (Sysno::mremap, Errno::ENOMEM) => reserve(new_length.saturating_sub(length)),
             // This call has the same error for a range that is not mapped.
-            (Sysno::mprotect, Errno::ENOMEM) if self.is_mapped(start..start + length) => reserve(length),
+            (Sysno::mprotect, Errno::ENOMEM) if self.is_mapped(start..start + length) => {
+                reserve(length)
+            }
             _ => return,
         };
         HostFailure::of(action, error).exit()
@@ -84,6 +87,7 @@ impl Tracee {
 
     fn is_mapped(&self, range: Range<u64>) -> bool {
         let ranges = self.mappings().into_iter().flatten().map(|mapping| mapping.addresses);
-        ranges.fold(range.start, |end, next| if next.contains(&end) { next.end } else { end }) >= range.end
+        ranges.fold(range.start, |end, next| if next.contains(&end) { next.end } else { end })
+            >= range.end
     }
 }

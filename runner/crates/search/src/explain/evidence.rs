@@ -21,8 +21,9 @@ mod shapes;
 mod shared_words;
 mod symptoms;
 mod timers;
+mod transport;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
@@ -39,7 +40,7 @@ use super::passing::PassingRunCoverage;
 use super::recorded::RecordedRun;
 use crate::explain::StepText;
 use sim_record::trace::run_trace::source_locations::{self, SourceLocation};
-use sim_record::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
+use sim_record::trace::run_trace::{Effect, EventId, EventKind, MessageId, RunTrace};
 
 /// An input or effect in the failing run that was selected as evidence.
 #[derive(Clone, Debug, Serialize)]
@@ -80,6 +81,8 @@ pub(super) struct EvidenceSelector<'a> {
     changes: FieldChanges<'a>,
     symptoms: Symptoms,
     candidates: Vec<Candidate>,
+    /// The segments that a service has sent before.
+    retransmissions: BTreeSet<MessageId>,
     /// The steps of Linux programs that [share words](shared_words) with the violation, or those in which a service
     /// [handled its requests](request_steps).
     related: Vec<EventId>,
@@ -101,7 +104,7 @@ impl<'a> EvidenceSelector<'a> {
         if recorded.is_linux && !selector.symptoms.has_operations {
             selector.related = shared_words::related_steps(run, message);
         }
-        if recorded.has_packets && !recorded.is_linux && !selector.symptoms.lacks_progress {
+        if recorded.is_service() && !selector.symptoms.lacks_progress {
             selector.related = selector.request_steps();
         }
         selector.stopped_timers = timers::stopped_timers(run, &selector.symptoms);
@@ -128,6 +131,11 @@ impl<'a> EvidenceSelector<'a> {
             changes: FieldChanges::of(run),
             symptoms,
             candidates: Vec::new(),
+            retransmissions: if recorded.is_service() {
+                transport::retransmissions(run)
+            } else {
+                BTreeSet::new()
+            },
             related: Vec::new(),
             stopped_timers: BTreeMap::new(),
             views: BTreeMap::new(),

@@ -63,6 +63,11 @@ impl RecordedRun {
         Self { run, lines, states, has_states, is_linux, has_packets }
     }
 
+    /// Whether the nodes are tokio services.
+    pub(super) const fn is_service(&self) -> bool {
+        self.has_packets && !self.is_linux
+    }
+
     /// Records the failing run. Recording node states can make this a hundred times slower, so they are only included
     /// if that takes only a part of the remaining time. Returns `None` if there is no time even for the events.
     pub(super) fn of(workers: &VariationRunner<'_>, outcome: &RunReport) -> Option<Self> {

@@ -15,8 +15,8 @@ use std::thread;
 use sim_core::Duration;
 
 use crate::run::process::stopwatch::{Stopwatch, in_seconds, real};
-use sim_text::host;
 use sim_text::files;
+use sim_text::host;
 
 /// Set when a signal asks the sweep to end.
 static STOP: AtomicBool = AtomicBool::new(false);

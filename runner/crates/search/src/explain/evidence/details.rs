@@ -7,13 +7,10 @@ use serde::Serialize;
 use sim_core::RequestId;
 use sim_core::check::builtin;
 
-use super::shared_words::has_no_data;
 use super::{EvidenceSelector, PassingRunCoverage, PeerRelatedState, SourcePosition};
 use crate::explain::StepText;
 use crate::explain::printed::field_name;
-use sim_record::trace::run_trace::{
-    Effect, EventId, EventKind, MessageId, RunTrace, source_locations,
-};
+use sim_record::trace::run_trace::{Effect, EventId, EventKind, RunTrace, source_locations};
 use sim_record::trace::state::{Edit, StateChange};
 
 /// Everything that a node or client did in one step.
@@ -82,11 +79,6 @@ fn originating_request(run: &RunTrace, event: EventId) -> Option<RequestId> {
     successors(received(event), |message| received(message.sent)).find_map(|it| it.request)
 }
 
-/// Whether a packet has no data, and nothing unusual has happened to it.
-fn is_plain_handshake(run: &RunTrace, id: MessageId) -> bool {
-    has_no_data(run.message(id)) && run.message(id).end.trouble().is_none()
-}
-
 impl EvidenceSelector<'_> {
     pub(super) fn details(
         &self,
@@ -142,11 +134,7 @@ impl EvidenceSelector<'_> {
                 {
                     return None;
                 }
-                Effect::Sent(id)
-                    if self.recorded.has_packets && is_plain_handshake(self.run, *id) =>
-                {
-                    return None;
-                }
+                Effect::Sent(id) if self.hides_packet(event, *id) => return None,
                 // The log of a Linux machine is what its programs say.
                 Effect::Note(_) if self.recorded.is_linux => (described.remove(&place)?, SENT),
                 // Syncs are never evidence by themselves, but their place among the effects shows what was durable.

@@ -10,7 +10,6 @@ use sim_core::world::Endpoint;
 
 use super::data_flow::{DataFlow, POSSIBLE};
 use super::shapes::shapes_with;
-use super::shared_words::is_silent;
 use super::{EvidenceSelector, PassingRunCoverage, kind_of_input};
 use sim_record::trace::run_trace::{Effect, EventId, EventKind};
 
@@ -123,12 +122,6 @@ impl EvidenceSelector<'_> {
             }
             _ => effects.any(|it| matches!(it, Effect::Loses { .. })),
         }
-    }
-
-    /// Whether a step only serves TCP or a timer of the runtime.
-    pub(super) fn is_only_transport(&self, step: EventId) -> bool {
-        let has_published = !self.recorded.is_linux && !self.changes.in_step(step).is_empty();
-        self.recorded.has_packets && !has_published && is_silent(self.run, step)
     }
 
     /// The steps of the nodes already show what ordinary clients do, and a crash is listed among the faults.

@@ -5,17 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_record::trace::run_trace::{Effect, EventId, EventKind, Message, RunTrace};
+use sim_record::trace::run_trace::{Effect, EventId, RunTrace};
 
 /// A word is rare if at most this many different texts have it.
 const MAX_TEXTS: usize = 12;
 /// The number of steps that are returned.
 const MAX_STEPS: usize = 10;
-
-/// Whether a packet only serves TCP itself.
-pub(super) fn has_no_data(message: &Message) -> bool {
-    ["Syn", "SynAck", "Ack", "Probe", "Fin"].contains(&message.kind)
-}
 
 /// A message that a step has sent, or a line that it has logged.
 struct Text<'a> {
@@ -97,19 +92,4 @@ fn matches(texts: &[Text<'_>], failure: &str) -> Vec<Vec<EventId>> {
     }));
     found.sort();
     found.into_iter().map(|(_, steps)| steps.clone()).collect()
-}
-
-/// Whether a step of a Linux program or a service shows nothing that the program itself has received, sent, written or logged.
-pub(super) fn is_silent(run: &RunTrace, step: EventId) -> bool {
-    let event = run.event(step);
-    let has_input = match event.what {
-        EventKind::Received(id) => !has_no_data(run.message(id)),
-        EventKind::Timer(_) => false,
-        _ => true,
-    };
-    !has_input
-        && event.effects.iter().all(|effect| match effect {
-            Effect::Sent(id) => has_no_data(run.message(*id)),
-            _ => matches!(effect, Effect::SetTimer { .. } | Effect::CancelTimer { .. }),
-        })
 }
