@@ -73,6 +73,8 @@ impl Program {
         let bytes = std::fs::read(path).map_err(|error| {
             format!("cannot read {path}: {error}; name an executable, a script or a WASI module")
         })?;
+        // A WASI module is not read again by its runs, but shards must record it too.
+        sim_text::inputs::note(path.as_ref());
         let found = format!("{:016x}", content(&bytes));
         if let Some(hash) = hash.filter(|hash| *hash != found) {
             return Err(format!(
