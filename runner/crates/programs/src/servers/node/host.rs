@@ -521,6 +521,6 @@ fn not_simulated(plan: &LaunchPlan, end: &Termination) -> ConfigError {
     plan.error(
         "command",
         what,
-        "look for a setting that avoids this; docs/guides/linux.md lists the limits",
+        "look for a setting that avoids this; docs/reference/linux.md lists the limits",
     )
 }
