@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Repeats the tables in docs/guides/published-bugs.md. It needs Debian 12 and micromamba."""
+"""Repeats the tables in results/published-bugs.md, and two bugs of results/new-bugs.md.
+
+It needs Debian 12 and micromamba.
+"""
 
 import argparse
 import os

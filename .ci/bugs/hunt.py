@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Installs eight embedded stores, and repeats the search of docs/guides/new-bugs.md.
+"""Installs eight embedded stores, and repeats the search of results/new-bugs.md.
 
 This needs Debian 12 with pip, micromamba and Cargo. The whole search takes about three CPU hours.
 It exits with 1 if a known bug is missed, if a sweep that should pass fails, or if one is inconclusive.

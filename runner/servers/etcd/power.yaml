@@ -1,6 +1,7 @@
 about: >
   Three members of etcd take frequent snapshots, and all lose power at once.
-  See docs/guides/published-bugs.md.
+  See results/published-bugs.md
+  in sim's repository.
 protocol: linux
 nodes: [n0, n1, n2]
 config:

@@ -1,4 +1,4 @@
-//! Two peers exchange large messages over a reliable channel of renet. See docs/guides/published-bugs.md.
+//! Two peers exchange large messages over a reliable channel of renet. See results/new-bugs.md.
 //!
 //! Put this file in `tests/` of a crate that depends on `renet` and, as in docs/guides/libraries.md, on `sim-runner`.
 //! renet 2.0.1 fails, unless you set `MESSAGE_BYTES=1000`.

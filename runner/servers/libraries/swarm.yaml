@@ -1,7 +1,8 @@
 about: >
   Registers that PySyncObj replicates, while its processes are killed and partitioned. Debian 12's
   python3-pysyncobj (0.3.11) fails this test. The other files in this folder test DuckDB, SQLite and
-  renet: see docs/guides/published-bugs.md.
+  renet: see results/published-bugs.md and results/new-bugs.md
+  in sim's repository.
 protocol: linux
 nodes: [n0, n1, n2]
 config:

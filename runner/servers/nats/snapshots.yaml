@@ -1,6 +1,7 @@
 about: >
   A JetStream stream with five replicas must survive restarts, killed servers, and flipped bits in
-  the snapshots of up to two servers. It needs NATS 2.10 or later. See docs/guides/published-bugs.md.
+  the snapshots of up to two servers. It needs NATS 2.10 or later. See results/published-bugs.md
+  in sim's repository.
 protocol: linux
 nodes: [n0, n1, n2, n3, n4]
 config:

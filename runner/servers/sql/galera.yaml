@@ -1,7 +1,8 @@
 about: >
   Transactions through all three nodes of a MariaDB Galera cluster, without faults. To test single
   reads and writes instead, add `--set 'clients.mix={ read: 1, overwrite: 1 }'` and
-  `--set 'expect.always=[linearizable]'`. See docs/guides/published-bugs.md.
+  `--set 'expect.always=[linearizable]'`. See results/published-bugs.md
+  in sim's repository.
 protocol: linux
 nodes: [n0, n1, n2]
 config:

@@ -1,6 +1,7 @@
 about: >
   Cuts MariaDB's power while inserts into a small log force frequent checkpoints. See
-  docs/guides/published-bugs.md.
+  results/new-bugs.md
+  in sim's repository.
 protocol: linux
 nodes: [n0]
 config:

@@ -2,7 +2,8 @@ about: >
   Transactions on lists and bank accounts in MariaDB. With `--set config.vars.snapshots=OFF`, which
   is the default in 10.11, REPEATABLE READ loses updates. With
   `--set config.vars.flush_method=fsync`, a power cut right after a checkpoint can corrupt a table:
-  see docs/guides/published-bugs.md.
+  see results/published-bugs.md
+  in sim's repository.
 protocol: linux
 nodes: [n0]
 config:

@@ -1,6 +1,7 @@
 about: >
   pgbench updates a table in PostgreSQL, while another session keeps rebuilding its index and
-  verifying it with amcheck. See docs/guides/published-bugs.md.
+  verifying it with amcheck. See results/published-bugs.md
+  in sim's repository.
 protocol: linux
 nodes: [n0]
 config:

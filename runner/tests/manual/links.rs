@@ -34,6 +34,10 @@ fn every_page_that_the_source_mentions_exists() {
     let endings = ["rs", "md", "toml", "yaml", "yml", "sh", "py", "go", "js", "html", "txt"];
     let mut checked = 0;
     for file in [&root, &root.join(".ci")].into_iter().flat_map(|folder| files(folder, &endings)) {
+        // The files that a release wrote are never edited, so they name the pages of that release.
+        if file.starts_with(root.join("runner/tests/released")) {
+            continue;
+        }
         let bytes = fs::read(&file).expect("the file is readable");
         let text = String::from_utf8_lossy(&bytes);
         let lines = text.lines().filter(|line| line.contains("docs/"));

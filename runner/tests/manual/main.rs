@@ -37,9 +37,11 @@ fn read_example(path: &str) -> String {
     read(path).replace(".seeds(CI_SEEDS)", "")
 }
 
-/// The path and text of the README and of each page of the manual.
+/// The path and text of the README, of the reports on bugs, and of each page of the manual.
 fn pages() -> Vec<(String, String)> {
-    let paths = files(&root().join("docs"), &["md"]).into_iter().chain([root().join("README.md")]);
+    let others = ["README.md", "results/new-bugs.md", "results/published-bugs.md"];
+    let others = others.map(|path| root().join(path));
+    let paths = files(&root().join("docs"), &["md"]).into_iter().chain(others);
     let page = |path: PathBuf| {
         let name =
             path.strip_prefix(root()).expect("the file is in the repository").display().to_string();
