@@ -98,6 +98,11 @@ pub trait Model {
     /// Applies an operation to `state`, and returns the new state and the operation's result.
     fn apply(state: &Self::State, operation: &Self::Operation) -> (Self::State, Self::Result);
 
+    /// Formats a state for a counterexample. By default, this is its `Debug` output.
+    fn format_state(state: &Self::State) -> String {
+        format!("{state:?}")
+    }
+
     /// Whether an operation is read-only. Returning `false` for a read only slows down the search, but returning `true`
     /// for a write can make the verdict wrong.
     fn is_read(operation: &Self::Operation) -> bool {

@@ -60,8 +60,22 @@ pub trait StateSummaryWriter {
         self.field(name, &value);
     }
 
-    /// Adds a cell to a table that has a row for each key and a column for each node. A row is marked if its values
-    /// have different `Debug` output, so leave out anything that differs between nodes that agree.
+    /// Displays `value` as a field, and as a bar over time below the node's roles. Use it for a part of a node that
+    /// moves between a few named states, such as a circuit breaker.
+    ///
+    /// ```
+    /// # use sim_core::subject::StateSummaryWriter;
+    /// fn highlight(is_open: bool, highlights: &mut dyn StateSummaryWriter) {
+    ///     highlights.phase("circuit", if is_open { "open" } else { "closed" });
+    /// }
+    /// ```
+    fn phase(&mut self, name: &str, value: &str) {
+        self.field(name, &format_args!("{value}"));
+    }
+
+    /// Adds a cell to a table that has a row for each key and a column for each node. A row is marked if a node
+    /// lacks the key or its values have different `Debug` output, so leave out anything that differs between nodes that
+    /// agree.
     ///
     /// Only the first 64 keys of a process are displayed. Stop there, because this is called after every step.
     ///

@@ -181,13 +181,22 @@ const MINUTES_COUNT: u64 = 100_000;
 /// (`1:20:37.402`). There are always three decimals, so that the times in a trace line up.
 impl fmt::Display for Time {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(&self.in_format_of(*self))
+    }
+}
+
+impl Time {
+    /// Formats this time in the way that `latest` is displayed, so that a column of times has a single format.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn in_format_of(self, latest: Self) -> String {
         let millis = self.0 / 1_000_000;
-        if millis < MINUTES_COUNT {
-            return f.pad(&format!("{millis}.{:03}ms", self.0 / 1_000 % 1_000));
+        if self.0.max(latest.0) / 1_000_000 < MINUTES_COUNT {
+            return format!("{millis}.{:03}ms", self.0 / 1_000 % 1_000);
         }
         let seconds = millis / 1_000;
         let (hours, minutes) = (seconds / 3_600, seconds / 60 % 60);
-        f.pad(&format!("{hours}:{minutes:02}:{:02}.{:03}", seconds % 60, millis % 1_000))
+        format!("{hours}:{minutes:02}:{:02}.{:03}", seconds % 60, millis % 1_000)
     }
 }
 

@@ -18,7 +18,7 @@ pub struct Row {
 impl fmt::Debug for Row {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.value {
-            Some(value) => write!(f, "{value} (version {})", self.version),
+            Some(value) => write!(f, "{} (version {})", StoredValue::of(value), self.version),
             None => write!(f, "nothing (version {})", self.version),
         }
     }

@@ -14,7 +14,7 @@ use super::Siblings;
 pub enum ConflictResolution {
     /// Returns all values, leaving the conflict to the client.
     Siblings,
-    /// Returns the sum of the values.
+    /// Returns the sum of the values, or all of them if one is a word or a negative number.
     Sum,
     /// Returns the value with the latest timestamp. Clients never see the other values.
     LastWriter,
@@ -28,6 +28,9 @@ impl ConflictResolution {
         let mut values: Vec<u64> = siblings.iter().filter_map(|write| write.value).collect();
         match self {
             Self::Siblings => values.sort_unstable(),
+            Self::Sum if values.iter().any(|it| StoredValue::of(*it).is_word()) => {
+                values.sort_unstable();
+            }
             Self::Sum => {
                 let sum = values.into_iter().reduce(u64::saturating_add);
                 values = sum.into_iter().collect();

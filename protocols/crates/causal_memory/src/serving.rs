@@ -125,11 +125,13 @@ impl ReplyValidator for CausalMemoryNode {
         let values = || siblings.iter().filter_map(|write| write.value);
         let returned = &reply.values;
         let is_right = match self.config.resolve {
-            ConflictResolution::Siblings => {
+            ConflictResolution::Sum if !values().any(|it| StoredValue::of(it).is_word()) => {
+                returned.iter().sum::<u64>() == values().sum()
+            }
+            ConflictResolution::Siblings | ConflictResolution::Sum => {
                 returned.len() == values().count()
                     && values().all(|value| returned.contains(&value))
             }
-            ConflictResolution::Sum => returned.iter().sum::<u64>() == values().sum(),
             ConflictResolution::LastWriter => {
                 let is_last =
                     |write: &&Write| siblings.iter().all(|other| other.stamp() <= write.stamp());

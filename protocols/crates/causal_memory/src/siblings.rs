@@ -56,7 +56,7 @@ impl Siblings {
 impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut writes = self.iter().map(|write| match write.value {
-            Some(value) => format!("{value} ({:?})", write.dot),
+            Some(value) => format!("{} ({:?})", StoredValue::of(value), write.dot),
             None => format!("deleted ({:?})", write.dot),
         });
         f.write_str(&writes.join(", "))

@@ -168,7 +168,9 @@ impl fmt::Debug for Write {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.value {
             _ if self.is_retirement() => write!(f, "{} retires ({:?})", self.dot.by, self.dot)?,
-            Some(value) => write!(f, "{:?} = {value} ({:?})", self.key, self.dot)?,
+            Some(value) => {
+                write!(f, "{:?} = {} ({:?})", self.key, StoredValue::of(value), self.dot)?
+            }
             None => write!(f, "{:?} deleted ({:?})", self.key, self.dot)?,
         }
         after(f, &self.after)

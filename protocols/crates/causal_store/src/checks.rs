@@ -119,7 +119,7 @@ impl Invariant<CausalStore> for NoResurrectedValues {
             let before = copies.entry(key).or_default();
             let is_back = |dot: &&Dot| before.seen.contains(**dot) && !before.live.contains(dot);
             if let Some(dot) = now.values.keys().find(is_back) {
-                let (node, value) = (step.node, now.values[dot]);
+                let (node, value) = (step.node, StoredValue::of(now.values[dot]));
                 return Err(format!(
                     "{node} restored {key:?} = {value} (write {dot:?}) after learning \
                      that this value had been overwritten"
@@ -148,7 +148,7 @@ impl Invariant<CausalStore> for UniqueWriteIds {
                 let key = record.key;
                 let first = *self.values.entry((key, dot)).or_insert(value);
                 if first != value {
-                    let node = step.node;
+                    let (node, [first, value]) = (step.node, [first, value].map(StoredValue::of));
                     return Err(format!(
                         "{node} stored {key:?} = {value} under the write ID {dot:?}, \
                          which was already used for the value {first}"
@@ -269,6 +269,7 @@ fn replaced_value(history: &History<Request, OperationResult>) -> Option<Evidenc
         }
         for &value in &result.values {
             if let Some(write) = replaced.get(&(client, key, value)) {
+                let value = StoredValue::of(value);
                 let text = format!(
                     "request {id} (`{command:?}`) returned the value {value}, which the client had \
                      replaced with request {write}"

@@ -55,6 +55,6 @@ impl fmt::Debug for OperationResult {
         if self.values.is_empty() {
             return f.write_str("nothing");
         }
-        f.write_str(&self.values.iter().join(" and "))
+        f.write_str(&StoredValue::siblings(&self.values))
     }
 }

@@ -117,7 +117,8 @@ impl fmt::Debug for Siblings {
                 false => write!(f, "nothing after {:?}", self.seen),
             };
         }
-        let mut values = self.values.iter().map(|(dot, value)| format!("{value} ({dot:?})"));
+        let mut values =
+            self.values.iter().map(|(dot, value)| format!("{} ({dot:?})", StoredValue::of(*value)));
         f.write_str(&values.join(", "))
     }
 }

@@ -89,7 +89,7 @@ fn values(text: &str) -> Result<OperationResult, String> {
         "nothing" => Vec::new(),
         text => text
             .split(" and ")
-            .map(|value| value.trim().parse())
+            .map(|value| StoredValue::parse(value.trim()))
             .collect::<Result<_, _>>()
             .map_err(|_| "write `nothing`, a value such as `1`, or siblings: `1 and 2`")?,
     };
@@ -103,8 +103,10 @@ fn reading(command: &Command, result: Option<&OperationResult>) -> GenericOperat
     let found =
         result.filter(|_| command.is_read()).map(|result| match *result.values.as_slice() {
             [] => Value::Nil,
-            [value] => Value::Number(value),
-            ref values => Value::List(values.iter().copied().map(Value::Number).collect()),
+            [value] => StoredValue::of(value).generic(),
+            ref values => {
+                Value::List(values.iter().map(|it| StoredValue::of(*it).generic()).collect())
+            }
         });
     GenericOperation { found, accesses: None, ..kv::reading(command, None) }
 }
@@ -172,6 +174,6 @@ mod tests {
             assert_eq!(format!("{:?}", values(text).expect(text)), text);
         }
         assert_eq!(values("7 and 5"), values("5 and 7"));
-        assert!(values("five").is_err());
+        assert!(values("5 or 7").is_err());
     }
 }

@@ -7,7 +7,7 @@ pub(super) const USAGE: Usage = Usage::NONE
         RequestUsage::new(
             "put x 1",
             &["1", "1 and 2"],
-            "Writes a whole number, which replaces the values that this client has seen. Returns \
+            "Writes a number or a word, which replaces the values that this client has seen. Returns \
              the values that the key now has, not `done`. A key is any word.",
         ),
         RequestUsage::new(

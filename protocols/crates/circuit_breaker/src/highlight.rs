@@ -28,15 +28,11 @@ pub(super) fn highlight(node: &PaymentNode, highlights: &mut dyn StateSummaryWri
         PaymentNode::Caller(caller) => {
             match caller.breaker().circuit() {
                 CircuitState::Closed(failures) => {
-                    highlights.field("circuit", &format_args!("closed (calls pass)"));
+                    highlights.phase("circuit", "closed");
                     highlights.field("failures in a row", &failures);
                 }
-                CircuitState::Open(_) => {
-                    highlights.field("circuit", &format_args!("open (calls fail fast)"))
-                }
-                CircuitState::HalfOpen => {
-                    highlights.field("circuit", &format_args!("half-open (trial call)"))
-                }
+                CircuitState::Open(_) => highlights.phase("circuit", "open"),
+                CircuitState::HalfOpen => highlights.phase("circuit", "half-open"),
             }
             highlights.field("calls in progress", &caller.calls.len());
             highlights.number("retries so far", caller.retry_delays().len() as u64);

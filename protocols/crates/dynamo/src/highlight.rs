@@ -25,7 +25,10 @@ pub(super) fn highlight(node: &DynamoNode, highlights: &mut dyn StateSummaryWrit
         let conflict = if copy.values().len() > 1 { " (siblings)" } else { "" };
         highlights.key(
             &format_args!("{key:?}"),
-            &format_args!("{:?}{conflict}", ShortList::of(copy.values().values())),
+            &format_args!(
+                "{:?}{conflict}",
+                ShortList::of(copy.values().values().copied().map(StoredValue::of))
+            ),
         );
     }
     // The ring explains nothing in a cluster in which every node stores every key. The manager also counts the

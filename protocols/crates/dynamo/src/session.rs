@@ -86,7 +86,7 @@ impl OperationResult {
             "nothing" => {}
             values => {
                 for (value, number) in values.split(" and ").zip(1..) {
-                    let value = value.trim().parse().map_err(|_| HELP)?;
+                    let value = StoredValue::parse(value.trim()).map_err(|_| HELP)?;
                     let dot = Dot { by: NodeId(0), number };
                     copy.merge(&Siblings::written(dot, &DotSet::default(), Some(value)));
                 }
@@ -114,7 +114,7 @@ impl fmt::Debug for OperationResult {
         match self.values().as_deref() {
             None => f.write_str("done"),
             Some([]) => f.write_str("nothing"),
-            Some(values) => f.write_str(&values.iter().join(" and ")),
+            Some(values) => f.write_str(&StoredValue::siblings(values)),
         }
     }
 }

@@ -81,7 +81,8 @@ impl fmt::Debug for Siblings {
         if self.values.is_empty() {
             return f.write_str("nothing");
         }
-        let mut values = self.values.iter().map(|(dot, value)| format!("{value} ({dot:?})"));
+        let mut values =
+            self.values.iter().map(|(dot, value)| format!("{} ({dot:?})", StoredValue::of(*value)));
         f.write_str(&values.join(", "))
     }
 }

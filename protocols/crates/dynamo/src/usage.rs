@@ -7,7 +7,7 @@ pub(super) const USAGE: Usage = Usage::NONE
         RequestUsage::new(
             "put x 1",
             &["done"],
-            "Writes a whole number, which replaces the values that this client has seen. A key \
+            "Writes a number or a word, which replaces the values that this client has seen. A key \
              is any word.",
         ),
         RequestUsage::new(

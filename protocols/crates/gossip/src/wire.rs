@@ -133,7 +133,7 @@ impl From<Key> for ItemKey {
 impl fmt::Debug for VersionedValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.value {
-            Some(value) => write!(f, "{value} ({:?})", self.version),
+            Some(value) => write!(f, "{} ({:?})", StoredValue::of(value), self.version),
             None => write!(f, "deleted ({:?})", self.version),
         }
     }

@@ -80,7 +80,7 @@ pub enum Record {
 impl fmt::Debug for KeyEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.kv.iter().next() {
-            Some((_, value)) => write!(f, "{value}"),
+            Some((_, value)) => write!(f, "{}", StoredValue::of(value)),
             None => f.write_str("nothing"),
         }
     }

@@ -40,7 +40,10 @@ impl Invariant<MvccNode> for SnapshotReadConsistency {
             if *value != expected {
                 let node = step.node;
                 let [value, expected] = [*value, expected].map(|read| {
-                    read.map_or_else(|| "absent".to_owned(), |value| value.to_string())
+                    read.map_or_else(
+                        || "absent".to_owned(),
+                        |value| StoredValue::of(value).to_string(),
+                    )
                 });
                 return Err(format!(
                     "{id} read {key:?} = {value} from snapshot {at:?} on {node}, but \

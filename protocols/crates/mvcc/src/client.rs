@@ -25,7 +25,7 @@ pub enum Operation {
     #[debug("get {_0:?} at {}", _1.0)]
     GetAt(Key, Timestamp),
     /// Writes a key.
-    #[debug("put {_0:?} {_1}")]
+    #[debug("put {_0:?} {}", StoredValue::of(*_1))]
     Put(Key, u64),
     /// Deletes a key.
     #[debug("delete {_0:?}")]
@@ -46,7 +46,7 @@ pub enum OperationResult {
     #[debug("as of {}", _0.0)]
     Began(Timestamp),
     /// The value of the key.
-    #[debug("{}", _0.map_or_else(|| "absent".into(), |value| value.to_string()))]
+    #[debug("{}", _0.map_or_else(|| "absent".into(), |value| StoredValue::of(value).to_string()))]
     Value(Value),
     /// The write was buffered, or the abort succeeded.
     #[debug("done")]
@@ -250,7 +250,10 @@ fn parse(text: &str) -> Result<Operation, String> {
         ["begin"] => Ok(Operation::Begin),
         ["get", key] => Ok(Operation::Get(parse_key(key)?)),
         ["get", key, "at", time] => Ok(Operation::GetAt(parse_key(key)?, Timestamp(number(time)?))),
-        ["put", key, value] => Ok(Operation::Put(parse_key(key)?, kv::parse_value(value)?)),
+        ["put", _, value] if parse_word(value, WORDS).is_ok() => {
+            Err(format!("`{value}` is a reply, so it cannot be a value: write another word"))
+        }
+        ["put", key, value] => Ok(Operation::Put(parse_key(key)?, StoredValue::parse(value)?)),
         ["delete", key] => Ok(Operation::Delete(parse_key(key)?)),
         ["commit"] => Ok(Operation::Commit),
         ["abort"] => Ok(Operation::Abort),
@@ -277,6 +280,6 @@ fn parse_told(text: &str) -> Result<OperationResult, String> {
     } else if let Some(time) = text.strip_prefix("committed at ") {
         Ok(OperationResult::Committed(Timestamp(number(time)?)))
     } else {
-        Ok(OperationResult::Value(Some(number(text)?)))
+        Ok(OperationResult::Value(Some(StoredValue::parse(text).map_err(|_| HELP)?)))
     }
 }

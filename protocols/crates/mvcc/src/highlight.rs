@@ -1,6 +1,7 @@
 //! Selects what the HTML view shows: the latest version of each key, and the snapshots that keep older versions alive.
 
 use sim_protocol_parts::highlight::{MAX_KEYS, ShortList, StateSummaryWriter};
+use sim_protocol_parts::kv::StoredValue;
 
 use super::MvccNode;
 
@@ -13,9 +14,8 @@ pub(super) fn highlight(node: &MvccNode, highlights: &mut dyn StateSummaryWriter
     }
     for (key, history) in versions.keys.iter().take(MAX_KEYS) {
         match history.last() {
-            Some((at, Some(value))) => {
-                highlights.key(&format_args!("{key:?}"), &format_args!("{value} {at:?}"))
-            }
+            Some((at, Some(value))) => highlights
+                .key(&format_args!("{key:?}"), &format_args!("{} {at:?}", StoredValue::of(*value))),
             Some((at, None)) => {
                 highlights.key(&format_args!("{key:?}"), &format_args!("deleted {at:?}"))
             }

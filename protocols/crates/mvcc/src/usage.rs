@@ -19,7 +19,7 @@ pub(super) const USAGE: Usage = Usage::NONE
         RequestUsage::new(
             "put x 7",
             &["done"],
-            "Writes a whole number in the transaction. A key is any word.",
+            "Writes a number or a word in the transaction. A key is any word.",
         ),
         RequestUsage::new("delete x", &["done"], "Deletes a key in the transaction."),
         RequestUsage::new(

@@ -44,7 +44,7 @@ pub enum Reply {
     #[debug("Begun({_0:?})")]
     Begun(Timestamp),
     /// The value of a key in a snapshot.
-    #[debug("Found({key:?} {at:?}: {})", value.map_or_else(|| "absent".into(), |value| value.to_string()))]
+    #[debug("Found({key:?} {at:?}: {})", value.map_or_else(|| "absent".into(), |value| StoredValue::of(value).to_string()))]
     Found {
         /// The key that was read.
         key: Key,
@@ -120,7 +120,7 @@ impl fmt::Debug for Commit {
 /// Formats writes as `x 7, y deleted`.
 fn format_writes(writes: &[(Key, Value)]) -> String {
     let mut shown = writes.iter().map(|(key, value)| match value {
-        Some(value) => format!("{key:?} {value}"),
+        Some(value) => format!("{key:?} {}", StoredValue::of(*value)),
         None => format!("{key:?} deleted"),
     });
     shown.join(", ")

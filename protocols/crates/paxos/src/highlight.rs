@@ -1,11 +1,15 @@
-//! Selects what the HTML view shows: the ballots with which proposers preempt each other, and what the acceptors have
-//! promised and accepted.
+//! Selects what the HTML view shows: the chosen value, the ballots with which proposers preempt each other, and what
+//! the acceptors have promised and accepted.
 
 use sim_protocol_parts::highlight::StateSummaryWriter;
 
 use super::Paxos;
 
 pub(super) fn highlight(node: &Paxos, highlights: &mut dyn StateSummaryWriter) {
+    match node.chosen {
+        Some(value) => highlights.phase("chosen", &value.to_string()),
+        None => highlights.field("chosen", &format_args!("not known")),
+    }
     if node.roles.proposers.contains(node.me) {
         highlight_proposer(node, highlights);
     }
@@ -13,7 +17,6 @@ pub(super) fn highlight(node: &Paxos, highlights: &mut dyn StateSummaryWriter) {
         highlights.field("promised", &node.promised);
         highlights.field("accepted", &node.accepted);
     }
-    highlights.field("chosen", &node.chosen);
 }
 
 fn highlight_proposer(node: &Paxos, highlights: &mut dyn StateSummaryWriter) {

@@ -81,7 +81,11 @@ impl Subject for PaxosSubject {
 }
 
 fn value_of(text: &str) -> Result<Value, String> {
-    text.trim().parse().map(Value).map_err(|_| "a value is a whole number, such as `7`".into())
+    let number = StoredValue::parse(text.trim())?;
+    number
+        .try_into()
+        .map(Value)
+        .map_err(|_| format!("{number} is too large: write at most {}", u32::MAX))
 }
 
 const OPERATIONS: OperationsOf<PaxosSubject> = OperationTable {

@@ -6,7 +6,7 @@ pub(super) const USAGE: Usage = Usage::NONE
     .requests(&[RequestUsage::new(
         "propose 7",
         &["7"],
-        "Proposes a whole number, and returns the chosen value, which may be another one.",
+        "Proposes a number or a word, and returns the chosen value, which may be another one.",
     )])
     .settings(&[
         SettingUsage::new(

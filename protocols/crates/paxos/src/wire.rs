@@ -16,7 +16,8 @@ pub struct Ballot {
 
 /// A value to agree on.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
-#[debug("{_0}")]
+#[debug("{self}")]
+#[display("{}", StoredValue::of(u64::from(*_0)))]
 pub struct Value(pub u32);
 
 /// A value, and the ballot in which it is proposed.

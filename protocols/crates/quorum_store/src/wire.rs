@@ -92,7 +92,7 @@ pub struct Record {
 impl fmt::Debug for VersionedValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.value, self.version.number) {
-            (Some(value), _) => write!(f, "{value} ({:?})", self.version),
+            (Some(value), _) => write!(f, "{} ({:?})", StoredValue::of(value), self.version),
             (None, 0) => f.write_str("nothing"),
             (None, _) => write!(f, "deleted ({:?})", self.version),
         }

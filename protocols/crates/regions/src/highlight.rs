@@ -2,6 +2,7 @@
 //! rows.
 
 use sim_protocol_parts::highlight::{MAX_KEYS, ShortList, StateSummaryWriter, show_keys};
+use sim_protocol_parts::kv::StoredValue;
 
 use super::Server;
 
@@ -15,6 +16,9 @@ pub(super) fn highlight(node: &Server, highlights: &mut dyn StateSummaryWriter) 
     }
     show_keys(
         highlights,
-        shards().flat_map(|(_, replica)| &replica.rows.values).take(MAX_KEYS / 2),
+        shards()
+            .flat_map(|(_, replica)| &replica.rows.values)
+            .take(MAX_KEYS / 2)
+            .map(|(key, value)| (key, StoredValue::of(*value))),
     );
 }

@@ -4,7 +4,7 @@ use sim_core::history::{Access, GenericOperation, Value};
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::{DurabilityChecker, NoStaleQuorumReplies};
-use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, parse_value, value_of};
+use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, value_of};
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;
@@ -162,17 +162,21 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<ClientOperation, String> {
     let words: Vec<&str> = text.split_whitespace().collect();
     match *words.as_slice() {
         ["put", keys, value] => match keys.split_once(',') {
-            None => Ok(ClientOperation::Put(parse_key(keys)?, parse_value(value)?)),
+            None => Ok(ClientOperation::Put(parse_key(keys)?, StoredValue::parse(value)?)),
             Some((one, other)) => {
                 let (one, other) = (parse_key(one)?, parse_key(other)?);
                 if one == other {
                     return Err("the two rows of a transaction must be different".into());
                 }
-                Ok(ClientOperation::PutBoth(one.min(other), one.max(other), parse_value(value)?))
+                Ok(ClientOperation::PutBoth(
+                    one.min(other),
+                    one.max(other),
+                    StoredValue::parse(value)?,
+                ))
             }
         },
         ["put", key, value, "async"] => {
-            Ok(ClientOperation::PutAsync(parse_key(key)?, parse_value(value)?))
+            Ok(ClientOperation::PutAsync(parse_key(key)?, StoredValue::parse(value)?))
         }
         ["get", key] => Ok(ClientOperation::Get(parse_key(key)?)),
         ["get", key, "within", ..] => {
@@ -197,7 +201,7 @@ fn reading(_: RequestId, request: &Request, reply: Option<&Reply>) -> Option<Gen
         }
         ClientOperation::Get(key) | ClientOperation::GetWithin(key, _) => Command::Get { key },
         ClientOperation::PutBoth(one, other, value) => {
-            let value = Value::Number(value);
+            let value = StoredValue::of(value).generic();
             let write = |key: Key| Access::Write {
                 object: Value::Name(format!("{key:?}")),
                 value: value.clone(),

@@ -31,13 +31,13 @@ pub struct Version {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum ClientOperation {
     /// Writes a row, and returns once the write has been replicated widely enough to survive the loss of a region.
-    #[debug("put {_0:?} {_1}")]
+    #[debug("put {_0:?} {}", StoredValue::of(*_1))]
     Put(Key, u64),
     /// Writes a row, and returns as soon as the leaseholder has the write.
-    #[debug("put {_0:?} {_1} async")]
+    #[debug("put {_0:?} {} async", StoredValue::of(*_1))]
     PutAsync(Key, u64),
     /// Writes two rows atomically.
-    #[debug("put {_0:?},{_1:?} {_2}")]
+    #[debug("put {_0:?},{_1:?} {}", StoredValue::of(*_2))]
     PutBoth(Key, Key, u64),
     /// Reads a row from its leaseholder.
     #[debug("get {_0:?}")]
@@ -109,7 +109,7 @@ pub struct ForwardedRequest {
 
 /// A transaction that writes the same value to two rows. The first row's leaseholder coordinates it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
-#[debug("{id} {:?},{:?} = {value}", self.keys.0, self.keys.1)]
+#[debug("{id} {:?},{:?} = {}", self.keys.0, self.keys.1, StoredValue::of(*value))]
 pub struct Transaction {
     /// The request that started the transaction.
     pub id: RequestId,
@@ -130,7 +130,7 @@ pub enum ShardCommand {
     #[debug("home {_0}")]
     Home(NodeId, Option<RequestId>),
     /// Sets a row's value.
-    #[debug("{_0} {_1:?} = {_2}")]
+    #[debug("{_0} {_1:?} = {}", StoredValue::of(*_2))]
     Put(RequestId, Key, u64),
     /// Locks a transaction's second row until the outcome is known.
     #[debug("prepare {_0:?}")]

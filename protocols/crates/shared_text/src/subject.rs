@@ -117,7 +117,9 @@ pub(super) fn command(text: &str) -> Result<Command, String> {
     let words: Vec<&str> = text.split_whitespace().collect();
     let number = |text: &str| text.parse().map_err(|_| format!("`{text}` is not a number: {help}"));
     match *words.as_slice() {
-        ["type", word, "at", at] => Ok(Command::Type { word: word.into(), at: number(at)? }),
+        ["type", ref words @ .., "at", at] if !words.is_empty() => {
+            Ok(Command::Type { word: words.join(" "), at: number(at)? })
+        }
         ["erase", letters, "at", at] => {
             Ok(Command::Erase { letters: number(letters)?, at: number(at)? })
         }
@@ -191,6 +193,10 @@ mod tests {
         for text in ["type hello at 0", "erase 2 at 5", "read"] {
             assert_eq!(format!("{:?}", command(text).expect(text)), text);
         }
+        assert!(
+            command("type Hello World at 0")
+                .is_ok_and(|it| format!("{it:?}") == "type Hello World at 0")
+        );
         assert!(command("type hello").is_err() && command("erase x at 1").is_err());
     }
 }

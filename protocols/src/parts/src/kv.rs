@@ -3,7 +3,8 @@
 //!
 //! Reads are commands too. Each protocol decides whether they may bypass the log.
 
-mod key_words;
+mod values;
+mod word_table;
 
 use sim_core::check::linearizable::{Model, RegisterAccess};
 
@@ -17,6 +18,8 @@ use sim_core::history::{Access, GenericOperation, Value};
 use crate::client::ReadWriteRequest;
 use crate::operations::below;
 
+pub use self::values::StoredValue;
+
 /// A key in the store. The first three keys are displayed as `x`, `y` and `z`, and the rest as `k3`, `k4` and so on.
 /// A key that was [parsed](parse_key) from another word is displayed as that word.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -26,7 +29,7 @@ pub struct Key(pub u32);
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Command {
     /// Stores a value.
-    #[debug("put {key:?} {value}")]
+    #[debug("put {key:?} {}", StoredValue::of(*value))]
     Put {
         /// The key to write.
         key: Key,
@@ -46,7 +49,7 @@ pub enum Command {
         key: Key,
     },
     /// Stores a value if the key currently has the expected value.
-    #[debug("cas {key:?} {expected} {value}")]
+    #[debug("cas {key:?} {} {}", StoredValue::of(*expected), StoredValue::of(*value))]
     CompareAndSet {
         /// The key to update.
         key: Key,
@@ -64,7 +67,7 @@ pub enum Output {
     #[debug("done")]
     Done,
     /// The value that was read.
-    #[debug("{_0}")]
+    #[debug("{}", StoredValue::of(*_0))]
     Value(u64),
     /// The key has no value.
     #[debug("absent")]
@@ -75,10 +78,16 @@ pub enum Output {
 }
 
 /// The store: one value per key.
-#[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
-#[debug("{values:?}")]
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Kv {
     values: BTreeMap<Key, u64>,
+}
+
+impl fmt::Debug for Kv {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let entries = self.iter().map(|(key, value)| (key, StoredValue::of(value)));
+        f.debug_map().entries(entries).finish()
+    }
 }
 
 /// Parsers and random generators for the store's operations.
@@ -161,6 +170,10 @@ impl Model for Kv {
 
     fn apply(state: &Option<u64>, operation: &Command) -> (Option<u64>, Output) {
         step(*state, operation)
+    }
+
+    fn format_state(state: &Option<u64>) -> String {
+        format!("{:?}", state.map(StoredValue::of))
     }
 
     fn is_read(operation: &Command) -> bool {
@@ -269,14 +282,14 @@ pub fn parse_command(text: &str) -> Result<Command, String> {
     let words: Vec<&str> = text.split_whitespace().collect();
     match *words.as_slice() {
         ["put", key, value] => {
-            Ok(Command::Put { key: parse_key(key)?, value: parse_value(value)? })
+            Ok(Command::Put { key: parse_key(key)?, value: StoredValue::parse(value)? })
         }
         ["get", key] => Ok(Command::Get { key: parse_key(key)? }),
         ["delete", key] => Ok(Command::Delete { key: parse_key(key)? }),
         ["cas", key, expected, value] => Ok(Command::CompareAndSet {
             key: parse_key(key)?,
-            expected: parse_value(expected)?,
-            value: parse_value(value)?,
+            expected: StoredValue::parse(expected)?,
+            value: StoredValue::parse(value)?,
         }),
         _ => Err("write `put x 1`, `get x`, `delete x` or `cas x 1 2`".into()),
     }
@@ -291,8 +304,7 @@ pub fn parse_output(text: &str) -> Result<Output, String> {
         "done" => Ok(Output::Done),
         "absent" => Ok(Output::Absent),
         "differs" => Ok(Output::Differs),
-        value => value
-            .parse()
+        value => StoredValue::parse(value)
             .map(Output::Value)
             .map_err(|_| "write `done`, `absent`, `differs` or the value, such as `1`".into()),
     }
@@ -303,7 +315,13 @@ pub fn parse_output(text: &str) -> Result<Output, String> {
 /// # Errors
 /// Returns a message that describes the accepted syntax.
 pub fn parse_key(text: &str) -> Result<Key, String> {
-    numbered_key(text).map_or_else(|| key_words::key_of(text), Ok)
+    match numbered_key(text) {
+        Some(key) => Ok(key),
+        None if word_table::is_word(text) => word_table::number_of(text).map(Key),
+        None => Err(format!(
+            "`{text}` is not a key: write a word that starts with a letter, such as x, balance or user:7"
+        )),
+    }
 }
 
 /// Parses one of the keys `x`, `y`, `z`, `k3`, `k4` and so on.
@@ -319,7 +337,7 @@ pub fn numbered_key(text: &str) -> Option<Key> {
     number.map(Key)
 }
 
-/// Parses a value.
+/// Parses a value that must be a whole number. [`StoredValue::parse`] also accepts words.
 ///
 /// # Errors
 /// Returns a message that describes the accepted syntax.
@@ -334,13 +352,15 @@ pub fn reading(command: &Command, output: Option<&Output>) -> GenericOperation {
     let object = Value::Name(format!("{:?}", command.key()));
     let at = || object.clone();
     let found = match (command, output) {
-        (Command::Get { .. }, Some(Output::Value(value))) => Some(Value::Number(*value)),
+        (Command::Get { .. }, Some(Output::Value(value))) => {
+            Some(StoredValue::of(*value).generic())
+        }
         (Command::Get { .. }, Some(Output::Absent)) => Some(Value::Nil),
         _ => None,
     };
     let (function, given, accesses) = match *command {
         Command::Put { value, .. } => {
-            let value = Value::Number(value);
+            let value = StoredValue::of(value).generic();
             ("write", value.clone(), Some(vec![Access::Write { object: at(), value }]))
         }
         Command::Get { .. } => {
@@ -349,7 +369,7 @@ pub fn reading(command: &Command, output: Option<&Output>) -> GenericOperation {
         }
         Command::Delete { .. } => ("delete", Value::Nil, None),
         Command::CompareAndSet { expected, value, .. } => {
-            let [expected, value] = [expected, value].map(Value::Number);
+            let [expected, value] = [expected, value].map(|it| StoredValue::of(it).generic());
             let was_there = matches!(output, Some(Output::Done));
             let read = Access::Read { object: at(), found: was_there.then(|| expected.clone()) };
             let write = Access::Write { object: at(), value: value.clone() };
@@ -366,7 +386,7 @@ impl fmt::Debug for Key {
             0 => f.write_str("x"),
             1 => f.write_str("y"),
             2 => f.write_str("z"),
-            number => match key_words::word_of(*self) {
+            number => match word_table::word_of(number) {
                 Some(word) => f.write_str(&word),
                 None => write!(f, "k{number}"),
             },
@@ -426,10 +446,10 @@ mod tests {
 
     #[test]
     fn commands_and_outputs_print_as_they_are_parsed() {
-        for text in ["put x 1", "get k3", "delete z", "cas y 1 2"] {
+        for text in ["put x 1", "get k3", "delete z", "cas y 1 2", "cas theme dark light"] {
             assert_eq!(format!("{:?}", parse_command(text).expect(text)), text);
         }
-        for text in ["done", "absent", "differs", "42"] {
+        for text in ["done", "absent", "differs", "42", "Alice"] {
             assert_eq!(format!("{:?}", parse_output(text).expect(text)), text);
         }
     }
@@ -439,12 +459,12 @@ mod tests {
         for (text, hint) in [
             ("put x", "write `put x 1`"),
             ("put 7 1", "`7` is not a key"),
-            ("put x one", "`one` is not a value"),
+            ("put x 1.5", "`1.5` is not a value"),
         ] {
             let error = parse_command(text).expect_err(text);
             assert!(error.starts_with(hint), "{text}: {error}");
         }
-        assert!(parse_output("maybe").is_err());
+        assert!(parse_output("may be").is_err());
     }
 
     #[test]

@@ -43,6 +43,6 @@ pub use sim_core::subject::{
 pub use sim_core::subject::{Check, Forgery, Gauge, Law, Operations, Point, Quantity, Scope};
 pub use sim_core::time::{Duration, Time};
 
-pub use crate::kv::Key;
+pub use crate::kv::{Key, StoredValue};
 pub use crate::sorted::{SortedMap, SortedSet};
 pub use crate::tables::point;

@@ -3,7 +3,7 @@
 use sim_core::history::Value;
 use sim_core::subject::{DataAccess, DataEffect};
 
-use crate::kv::{Command, Key, parse_key};
+use crate::kv::{Command, Key, StoredValue, parse_key};
 use crate::transactions::Transaction;
 
 /// Returns an access to `key`.
@@ -37,7 +37,9 @@ pub fn transaction(object: &Value) -> Option<Transaction> {
 /// store's own checkers, which know the causal contexts, can therefore tell whether a write was lost.
 #[must_use]
 pub fn sibling_access(command: &Command, found: Option<&[u64]>) -> DataAccess {
-    let list = |values: &[u64]| Value::List(values.iter().copied().map(Value::Number).collect());
+    let list = |values: &[u64]| {
+        Value::List(values.iter().map(|it| StoredValue::of(*it).generic()).collect())
+    };
     match *command {
         Command::Get { key } => access(key, DataEffect::Reads(found.map(list))),
         _ => access(command.key(), DataEffect::Changes),

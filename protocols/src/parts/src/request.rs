@@ -206,6 +206,10 @@ impl Model for KvStoreModel {
         }
     }
 
+    fn format_state(state: &Option<u64>) -> String {
+        Kv::format_state(state)
+    }
+
     fn is_read(request: &Self::Operation) -> bool {
         match request {
             Request::Command(command) => <Kv as Model>::is_read(command),

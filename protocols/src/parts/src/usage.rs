@@ -4,7 +4,7 @@ pub use sim_core::subject::{RequestUsage, SettingUsage, Usage};
 
 /// Writes a key.
 pub const PUT: RequestUsage =
-    RequestUsage::new("put x 1", &["done"], "Writes a whole number. A key is any word.");
+    RequestUsage::new("put x 1", &["done"], "Writes a number or a word. A key is any word.");
 /// Reads a key.
 pub const GET: RequestUsage = RequestUsage::new("get x", &["1", "absent"], "Reads a key.");
 /// Deletes a key.

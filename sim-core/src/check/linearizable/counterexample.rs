@@ -157,7 +157,7 @@ pub(super) fn explain<M: Model>(
 ) -> Counterexample {
     let get = |position: u32| &operations[position as usize];
     let conflict = |state: &M::State| ConflictingState {
-        state: plain(state),
+        state: plain(M::format_state(state)),
         expected: format!("{:?}", M::apply(state, &get(stuck.due).asked).1),
     };
     let mut state = M::initial(key);
@@ -166,8 +166,10 @@ pub(super) fn explain<M: Model>(
     for (index, &position) in stuck.order.iter().enumerate() {
         state = M::apply(&state, &get(position).asked).0;
         if index >= unseen {
-            reached
-                .push(LinearizedOperation { entry: entry(get(position)), leaves: plain(&state) });
+            reached.push(LinearizedOperation {
+                entry: entry(get(position)),
+                leaves: plain(M::format_state(&state)),
+            });
         }
     }
     Counterexample {
@@ -180,9 +182,8 @@ pub(super) fn explain<M: Model>(
     }
 }
 
-/// Formats a state for display. Most models store an `Option`, so the `Some(..)` wrapper is omitted.
-fn plain(state: &impl fmt::Debug) -> String {
-    let state = format!("{state:?}");
+/// Removes the `Some(..)` around a formatted state, since most models store an `Option`.
+fn plain(state: String) -> String {
     match state.strip_prefix("Some(").and_then(|value| value.strip_suffix(')')) {
         Some(value) => value.to_owned(),
         None if state == "None" => NO_VALUE.into(),

@@ -104,7 +104,7 @@ impl HistoryChecker<Request, OperationResult> for NoReadsOfRejectedWrites {
             };
             for value in result.copy.values().values() {
                 if let Some(write) = refused.get(&(key, *value)) {
-                    let id = operation.id;
+                    let (id, value) = (operation.id, StoredValue::of(*value));
                     return Evidence::wrong_reply(
                         id,
                         format!(
