@@ -15,11 +15,11 @@ matrix:
     primary_backup: { protocol: primary_backup }
     # Tolerating two Byzantine nodes takes seven nodes.
     pbft: { protocol: pbft, nodes: 7 }
-    weak quorum_store: { protocol: quorum_store, config.level: weak, expect: { always: [answered_is_held] } }
+    weak quorum_store: { protocol: quorum_store, config.consistency: weak, expect: { always: [acknowledged_writes_on_quorum] } }
     causal_memory: { protocol: causal_memory, expect: { always: all } }
     crdt: { protocol: crdt, clients.mix: { increment: 50%, count: 50% }, expect: { always: all } }
     gossip: { protocol: gossip, expect: { always: all } }
-    raft with leases: { config: { reads: lease, clock_bound: 100ppm } }
+    raft with leases: { config: { reads: lease, max_clock_drift: 100ppm } }
     # These disks sync fifty times a second. Shards are independent, so one group out of four gets a quarter of the
     # requests. A single group is so overloaded that a short sweep may never read what it wrote.
     raft with slow disks: { disk.fsync: 20ms, expect.evidence: optional }
@@ -61,7 +61,7 @@ matrix:
       network.latency: 30ms..100ms
       config: { hash_power: 20%, interval: 1s, confirmations: 6 }
       clients: { count: 10, rate: 1/s, timeout: 60s, retry: 10s, keys: 1_000_000 }
-      expect: { always: [most_work, spent_once] }
+      expect: { always: [mines_on_heaviest_chain, no_double_spend_in_chain] }
       run.for: 75s
     raft of 30 nodes: { nodes: 30 }
     dynamo of 300 nodes: { protocol: dynamo, nodes: 300, clients.keys: 1_000, expect: { always: all } }
@@ -69,7 +69,7 @@ matrix:
     kademlia of 1000 nodes:
       protocol: kademlia
       nodes: 1_000
-      config: { settled: true }
+      config: { prefilled_buckets: true }
       clients: { count: 10, rate: 100/s, timeout: 1s, keys: 1_000, mix: { store: 50%, find: 50% } }
       expect: { always: all }
   faults:

@@ -19,7 +19,7 @@ matrix:
       expect.measured: { messages_per_request: 0, latency: 11ms..14ms, answered: 99%..100% }
     eventual:
       protocol: quorum_store
-      config.level: weak
+      config.consistency: weak
       expect: { violated: [linearizable] }
       expect.measured: { messages_per_request: 2..4, latency: 11ms..14ms, answered: 99%..100% }
     causal:

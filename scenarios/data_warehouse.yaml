@@ -22,7 +22,7 @@ matrix:
     query engine:
       protocol: query_tasks
       nodes: [coordinator, exchange, A, D]
-      config: { work: 5ms }
+      config: { task_duration: 5ms }
       clients.mix: { sum: 100% }
       faults: [{ partition: "coordinator,exchange,A,c1,c2,c3,c4 | D,c5,c6", at: 5s, until: 10s }]
     stream:

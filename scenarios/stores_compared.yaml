@@ -18,7 +18,7 @@ matrix:
     primary_backup:
       protocol: primary_backup
       nodes: [V, A, B, C]
-      config: { ping: 50ms, patience: 200ms }
+      config: { ping_interval: 50ms, timeout: 200ms }
     pbft: { protocol: pbft, nodes: [A, B, C, D], config: {} }
     # Membership is open. A reply waits for six blocks, and one block is found per second on average, so the same load
     # needs more clients. Six blocks take over 20 s in one case in ten thousand, and over 35 s in one case in three
@@ -28,7 +28,7 @@ matrix:
       config: { hash_power: 33%, interval: 1s, confirmations: 6 }
       clients: { count: 1_000, rate: 100/s, queue: true, timeout: 60s, retry: 10s, keys: 1_000_000 }
       run.for: 75s
-      expect: { always: [most_work, spent_once], eventually: { reply: 45s } }
+      expect: { always: [mines_on_heaviest_chain, no_double_spend_in_chain], eventually: { reply: 45s } }
   danger:
     none: {}
     loss: { faults: [{ link: all, loss: 10%, at: 5s, until: 25s }] }

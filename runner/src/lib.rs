@@ -108,7 +108,8 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
     main_with(
         &catalogue.0.with_scenarios(
             scenario::BuiltInScenarios::new(sim_scenarios::FILES)
-                .with_renamed(sim_scenarios::RENAMED),
+                .with_renamed(sim_scenarios::RENAMED)
+                .with_worked_examples(sim_scenarios::WORKED_EXAMPLES),
         ),
         assets,
     )

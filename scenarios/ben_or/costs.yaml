@@ -16,16 +16,16 @@ matrix:
     alone: { nodes: [A], expect.measured: { latency: 0ms } }
     # Nodes that wait for everyone need one more step, in which B and C exchange their reports. The failure
     # detector adds one heartbeat from each node.
-    timeout: { config.escape: timeout, expect.measured: { messages_per_request: 18, latency: 2.9ms..3.1ms } }
-    detector: { config.escape: detector, expect.measured: { messages_per_request: 24, latency: 2.9ms..3.1ms } }
+    timeout: { config.termination: timeout, expect.measured: { messages_per_request: 18, latency: 2.9ms..3.1ms } }
+    detector: { config.termination: detector, expect.measured: { messages_per_request: 24, latency: 2.9ms..3.1ms } }
     # Both phases time out.
     timeout, crash:
-      config.escape: timeout
+      config.termination: timeout
       faults: [{ crash: C, at: 0s }]
       expect.measured: { latency: 99.9ms..100.1ms }
     # C starts late. It is suspected once, after 50 ms, and then both nodes vote.
     detector, crash:
-      config.escape: detector
+      config.termination: detector
       nodes: [A, B, { name: C, start: later }]
       faults: [{ start: C, at: 100ms }]
       expect.eventually: ~

@@ -18,8 +18,8 @@ matrix:
       config.messages: signed
       # Only G receives the order, so the others do not know it yet when they get G's forgery.
       faults:
-        - { corrupt: A, how: mute, towards: "B,C,D,E,F", at: 0ms }
-        - { corrupt: G, how: false_path, at: 0ms }
+        - { byzantine: A, how: mute, towards: "B,C,D,E,F", at: 0ms }
+        - { byzantine: G, how: false_path, at: 0ms }
 run: { for: 400ms, seeds: 0..100 }
 expect:
   always: all

@@ -15,7 +15,7 @@ matrix:
     strong: { expect.measured: { messages_per_request: 7, latency: 3.9ms..4.1ms, hit_rate: 50% } }
     # The coordinator checks only its own copy, and replies before the others have the row: 2 + 4 messages for
     # the miss, and none for the hit.
-    eventual: { config.level: eventual, expect.measured: { messages_per_request: 3, latency: 0.9ms..1.1ms, hit_rate: 50% } }
+    eventual: { config.consistency: eventual, expect.measured: { messages_per_request: 3, latency: 0.9ms..1.1ms, hit_rate: 50% } }
     # A write goes to the database first, and then to the other replicas.
     write:
       script: [{ at: 0s, through: A, do: put x 1 }]
@@ -24,7 +24,7 @@ matrix:
     # replica.
     eventual write:
       nodes: [database, A, B]
-      config: { level: eventual, replicas: 1 }
+      config: { consistency: eventual, replicas: 1 }
       script: [{ at: 0s, through: A, do: put x 1 }, { at: 0s, through: B, do: put x 2 }]
       expect.measured: { latency: 1.9ms..2.1ms }
     # A periodic clean-up frees the memory after the TTL has expired.

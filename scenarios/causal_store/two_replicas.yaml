@@ -19,7 +19,7 @@ matrix:
     # a new one, but neither receives an overwritten value.
     concurrent writes:
       config.anti_entropy: 300ms
-      expect.measured: { copies_sent: 28%..29%, bytes_sent: 55.9%..56.1%, overwritten_again: 0% }
+      expect.measured: { copies_sent: 28%..29%, bytes_sent: 55.9%..56.1%, obsolete_value_received: 0% }
     # Both nodes have x, and B is missing k5, which is in the same quarter of the tree. The comparison therefore
     # goes one level deeper, and x is not sent. The eight root hashes stand in for 0 + 1 + 6 × 2 copies. That is
     # 1 copy instead of 13 or, with two sets of four child hashes, (100 + 16 × 16) / 1,300 in bytes.

@@ -1,7 +1,7 @@
 about: >
   Without circuit breakers, a retry storm keeps the bank overloaded long after its slow disk has recovered. The
-  load and the fault are the same as in storm.yaml. The bank works only on calls that have already timed out,
-  and their callers keep retrying.
+  load and the fault are the same as in retry_storm.yaml. The bank works only on calls that have already timed
+  out, and their callers keep retrying.
 protocol: circuit_breaker
 nodes: [Bank, Shop, Cafe, Cinema]
 config: { failure_threshold: 1_000_000 }

@@ -29,7 +29,7 @@ matrix:
     three replicas:
       nodes: [A, B, C]
       run.for: 3s
-      expect.measured: { messages_per_request: 6..8, deltas: 0, sent_everything: 0% }
+      expect.measured: { messages_per_request: 6..8, deltas: 0, full_state_sent: 0% }
     # A retry gets a reply, but does not cause another update.
     lost reply:
       clients: { count: 1, retry: 100ms }

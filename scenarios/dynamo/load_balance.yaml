@@ -10,10 +10,10 @@ script:
   - { at: 500ms, through: A, do: put x 1, expect: ok }
 matrix:
   config.places:
-    1: { config.places: 1, expect.measured: { fullest: 26%..33% } }
-    3: { config.places: 3, expect.measured: { fullest: 18%..23% } }
-    16: { config.places: 16, expect.measured: { fullest: 13%..15.5% } }
-    150: { config.places: 150, expect.measured: { fullest: 11%..11.6% } }
+    1: { config.virtual_nodes: 1, expect.measured: { fullest: 26%..33% } }
+    3: { config.virtual_nodes: 3, expect.measured: { fullest: 18%..23% } }
+    16: { config.virtual_nodes: 16, expect.measured: { fullest: 13%..15.5% } }
+    150: { config.virtual_nodes: 150, expect.measured: { fullest: 11%..11.6% } }
 measure: [fullest]
 run: { for: 1s, seeds: 0..1_000 }
 expect:

@@ -15,7 +15,7 @@ matrix:
   case:
     # The keeper (the node that manages membership) fetches its own keys at the next heartbeat, 50 ms later, and
     # completes the change at the heartbeat after that.
-    two members leave: { expect.measured: { latency: 150ms..170ms, too_few_left: 100% } }
+    two members leave: { expect.measured: { latency: 150ms..170ms, removal_refused: 100% } }
     # Requests that are waiting for a dead replica continue as soon as the next ring takes effect, and finish
     # one round trip after 500 ms. The removal takes 150 ms.
     a dead replica leaves:
@@ -35,10 +35,10 @@ matrix:
     # C is removed from the ring as unresponsive and then comes back, so it is a member again and can be
     # removed.
     a member returns:
-      config.failover: 250ms
+      config.failover_after: 250ms
       faults: [{ pause: C, at: 150ms, until: 800ms }]
       script: [{ at: 1500ms, through: A, do: remove C, expect: ok }]
-      expect.sometimes: [failed_over, returned]
+      expect.sometimes: [failed_over, member_rejoined]
     # The new replica of x fetches it from the old replicas, before any hand-off or anti-entropy.
     keys are fetched:
       config.interval: 1s

@@ -35,7 +35,7 @@ matrix:
       script:
         - { at: 110ms, through: A, do: get x, expect: ok }
         - { at: 250ms, through: A, do: get x at all, expect: ok }
-      expect.measured: { latency: 119ms..121ms, hinted: 0%, messages_per_request: 8.5, still_open: 0% }
+      expect.measured: { latency: 119ms..121ms, hinted_handoff: 0%, messages_per_request: 8.5, still_open: 0% }
     # The retry gets the reply that A has stored, with no messages between nodes.
     the reply is lost:
       clients.count: 1

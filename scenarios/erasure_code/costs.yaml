@@ -2,7 +2,7 @@ about: >
   Measures the messages and latency of writes and reads on four disks. Each message takes 1 ms.
 protocol: erasure_code
 nodes: [A, B, C, D]
-config: { heal: 1h }
+config: { repair_interval: 1h }
 network: { latency: 1ms }
 script:
   - { at: 0s, through: A, do: put x 1, expect: ok }
@@ -20,11 +20,11 @@ matrix:
       faults: [{ crash: "A,B,C,D", at: 100ms, until: 200ms }]
       expect.measured: { messages_per_request: 12 }
     # Each disk sends its list of objects four times, and none has anything to rebuild.
-    nothing to heal: { config.heal: 220ms, expect.measured: { messages_per_request: 31 } }
+    nothing to heal: { config.repair_interval: 220ms, expect.measured: { messages_per_request: 31 } }
     # D misses its shard, but learns that the version is complete. Its shard is still rebuilt, so C and D alone
     # can reconstruct x.
     complete without a shard:
-      config.heal: 20ms
+      config.repair_interval: 20ms
       script:
         - { at: 0s, through: A, do: put x 1, expect: ok }
         - { at: 600ms, through: C, do: get x, expect: value 1 }

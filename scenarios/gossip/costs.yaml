@@ -21,10 +21,10 @@ matrix:
     # The first rumour is new. Each node then sends it twice more, and is told both times that it is already
     # known.
     counter: { config.spread: rumours, expect.measured: { messages_per_request: 9 } }
-    blind counter: { config.spread: rumours, config.stop: blind_counter, expect.measured: { messages_per_request: 4 } }
+    blind counter: { config.spread: rumours, config.stop_rule: blind_counter, expect.measured: { messages_per_request: 4 } }
     # Each node sends the rumour four times on average.
     blind coin:
-      config: { spread: rumours, stop: blind_coin, contacts: 4, fanout: 1, anti_entropy: 1h }
+      config: { spread: rumours, stop_rule: blind_coin, contacts: 4, fanout: 1, anti_entropy: 1h }
       expect.measured: { messages_per_request: 5..11 }
 run: { for: 2990ms, seeds: 0..40 }
 expect: { always: all }

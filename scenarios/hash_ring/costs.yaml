@@ -38,7 +38,7 @@ matrix:
         - { at: 100ms, through: Keeper, do: get x, expect: ok }
         - { at: 100ms, through: A, do: get x, expect: ok }
         - { at: 100ms, through: B, do: get x, expect: ok }
-      expect.measured: { latency: 13ms..14ms, on_its_way: 0% }
+      expect.measured: { latency: 13ms..14ms, key_in_transit: 0% }
 run: { for: 2s, seeds: 0..10 }
 expect:
   always: all

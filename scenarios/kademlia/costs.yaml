@@ -2,7 +2,7 @@ about: >
   Measures the messages, round trips and stored copies of individual requests. Each message takes 1 ms.
 protocol: kademlia
 nodes: [A, B, C, D, E, F, G, H, I]
-config: { settled: true, refresh: 1h, republish: 1h }
+config: { prefilled_buckets: true, refresh: 1h, republish: 1h }
 network: { latency: 1ms }
 script:
   - { at: 0s, through: A, do: store 0, expect: value stored 0 }
@@ -31,13 +31,13 @@ matrix:
       expect.measured: { latency: 100.9ms..101.1ms }
     alone:
       nodes: [A]
-      config.settled: false
+      config.prefilled_buckets: false
       script: [{ at: 1s, through: A, do: find 0, expect: value nothing }]
     # B waits 200 ms for A, backs off for another 200 ms, and joins through C, which has a replica 4 ms later.
     first is dead:
       nodes: [A, B, C]
       faults: [{ crash: A, at: 0s }]
-      config.settled: false
+      config.prefilled_buckets: false
       clients: { timeout: 10ms }
       script: [{ at: 410ms, through: B, do: store 0, expect: ok }]
     # Each of the two nodes looks itself up at start-up and once a second, so it never has to retry joining: 2 ×
@@ -81,12 +81,12 @@ matrix:
     # Lookups leave cached copies along their path, in addition to the two replicas, and these copies expire.
     cache:
       nodes: 30
-      config: { k: 2, alpha: 1, settled: true, republish: 1s, cache: 1h }
+      config: { k: 2, alpha: 1, prefilled_buckets: true, republish: 1s, cache: 1h }
       clients: { count: 30, rate: 100/s, keys: 1, from: 100ms, until: 1s, mix: { find: 100% } }
       expect.measured: { copies: 3..30 }
     cache ends:
       nodes: 30
-      config: { k: 2, alpha: 1, settled: true, republish: 1s, cache: 500ms }
+      config: { k: 2, alpha: 1, prefilled_buckets: true, republish: 1s, cache: 500ms }
       clients: { count: 30, rate: 100/s, keys: 1, from: 100ms, until: 1s, mix: { find: 100% } }
       expect: { always: all, sometimes: [cached], measured: { copies: 2 } }
 run: { for: 3s, seeds: 0..10 }

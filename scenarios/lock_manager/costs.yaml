@@ -12,7 +12,7 @@ script: [{ at: 100ms, through: A, do: append x, expect: ok }]
 matrix:
   case:
     # The seventh message releases the lock.
-    append: { expect.measured: { latency: 62.5ms..63.5ms, messages_per_request: 7, lease_over: 0% } }
+    append: { expect.measured: { latency: 62.5ms..63.5ms, messages_per_request: 7, lease_expired: 0% } }
     read:
       script: [{ at: 100ms, through: A, do: read x }]
       expect.measured: { latency: 41.5ms..42.5ms, messages_per_request: 5 }

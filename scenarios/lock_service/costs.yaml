@@ -16,11 +16,11 @@ script: [{ at: 2100ms, through: A, do: update x, expect: value written }]
 matrix:
   case:
     # Two log entries, with a round trip to the store and its sync in between. No lease is left to expire.
-    update: { expect.measured: { latency: 64.5ms..65.5ms, messages_per_request: 20, lease_over: 0% } }
+    update: { expect.measured: { latency: 64.5ms..65.5ms, messages_per_request: 20, lease_expired: 0% } }
     # The timeout of a request that already has its lock costs no log entry. The expiry of the lease costs one.
     limit not needed:
       script: [{ at: 2100ms, through: A, do: acquire x within 100ms }]
-      expect.measured: { latency: 21.5ms..22.5ms, messages_per_request: 20, waited_in_vain: 0% }
+      expect.measured: { latency: 21.5ms..22.5ms, messages_per_request: 20, wait_timed_out: 0% }
     # B's client needs a round trip to A, its timeout, and a log entry: (22 + 20 + 100 + 22) / 2.
     limit over:
       script:
@@ -37,7 +37,7 @@ matrix:
     lease shorter than an entry:
       config.lease: 15ms
       script: [{ at: 2100ms, through: A, do: acquire x }]
-      expect.measured: { lease_over: 100% }
+      expect.measured: { lease_expired: 100% }
     limit shorter than an entry:
       script:
         - { at: 2100ms, through: A, do: acquire x }
@@ -50,7 +50,7 @@ matrix:
         - { at: 2950ms, through: B, do: acquire x within 200ms }
       faults: [{ crash: A, at: 3100ms }]
       run.for: 9s
-      expect.measured: { waited_in_vain: 100%, lease_over: 100% }
+      expect.measured: { wait_timed_out: 100%, lease_expired: 100% }
     # The store recovers the newer token from its disk, and rejects another write with the older one.
     store restarts:
       script:

@@ -33,7 +33,7 @@ matrix:
     idle:
       faults: [{ crash: C, at: 2400ms }]
       run.for: 10s
-      expect.measured: { messages_per_request: 29, lonely_leader_resigned: 0% }
+      expect.measured: { messages_per_request: 29, check_quorum_failed: 0% }
     # The heartbeat at 3,022 ms resends the entry.
     entry lost:
       faults: [{ cut: "A -> B,C", at: 2490ms, until: 2505ms }]
@@ -76,7 +76,7 @@ matrix:
     alone:
       nodes: [{ name: A, config: { election_timeout: 2s } }]
       run.for: 10s
-      expect.measured: { latency: 0.75ms..1.25ms, lonely_leader_resigned: 0% }
+      expect.measured: { latency: 0.75ms..1.25ms, check_quorum_failed: 0% }
 measure: [latency, messages_per_request]
 run: { for: 3s, seeds: 0..1 }
 expect:

@@ -16,7 +16,7 @@ script:
 matrix:
   confirmations:
     # 30 blocks and a payment cross two links each, and the spent coin crosses one: 63 messages for two requests.
-    two: { expect.measured: { messages_per_request: 27..36, refused: 0% } }
+    two: { expect.measured: { messages_per_request: 27..36, block_rejected: 0% } }
     # The payee ships as soon as it learns of the payment, although no block is found.
     none:
       config: { interval: 100_000h, confirmations: 0 }

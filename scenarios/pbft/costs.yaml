@@ -3,7 +3,7 @@ about: >
   and view changes can each mask a bug in the other, so most cases enable only one of them.
 protocol: pbft
 nodes: [A, B, C, D]
-config: { status: 1h, view_change_timeout: 400ms }
+config: { status_interval: 1h, view_change_timeout: 400ms }
 network: { latency: 1ms }
 clients: { count: 1, timeout: 3s, retry: 100ms }
 script:
@@ -58,7 +58,7 @@ matrix:
       clients.count: ~
       script: [{ at: 0s, through: B, do: put x 1 }]
       faults: [{ cut: A -> B, at: 0s }]
-      expect.measured: { out_of_patience: 100%, joined_view_change: 0% }
+      expect.measured: { primary_timed_out: 100%, joined_view_change: 0% }
     # B already has C's prepare when the pre-prepare arrives 4 ms late, and commits immediately.
     votes first:
       network.links: { A -> B: { latency: 5ms } }
@@ -71,18 +71,18 @@ matrix:
     # Two identical status messages show that a replica is stuck, and at 42 ms it receives what it was missing.
     lost pre-prepares:
       run.for: 100ms
-      config: { status: 20ms, patience: 1h }
+      config: { status_interval: 20ms, view_change_timeout: 1h }
       faults: [{ crash: D, at: 0s }, { cut: "A -> B,C", at: 0s, until: 10ms }]
       expect.measured: { latency: 44.9ms..45.1ms }
     lost prepares:
       run.for: 100ms
-      config: { status: 20ms, patience: 1h }
+      config: { status_interval: 20ms, view_change_timeout: 1h }
       faults: [{ crash: D, at: 0s }, { cut: "C -> A,B", at: 0s, until: 10ms }]
       expect.measured: { latency: 43.9ms..44.1ms }
     # Two sequence numbers fit between the water marks. The third request waits until 42 ms for a checkpoint: (5 + 5 +
     # 26) / 3 ms.
     lost checkpoints:
-      config: { status: 20ms, patience: 1h, checkpoint_after: 1 }
+      config: { status_interval: 20ms, view_change_timeout: 1h, checkpoint_after: 1 }
       clients.retry: 3s
       script: [{ at: 0s, by: c1, do: put x 1 }, { at: 10ms, by: c1, do: put x 2 }, { at: 20ms, by: c1, do: put x 3 }]
       faults: [{ drop: true, when: { message: Checkpoint, until: 30ms } }]
@@ -91,7 +91,7 @@ matrix:
     # A missed a view change, and is sent the new view in response to its status message. It is needed when D dies:
     # (506 + 5) / 2 ms.
     missed view:
-      config.status: 300ms
+      config.status_interval: 300ms
       script: [{ at: 0s, by: c1, do: put x 1 }, { at: 2s, by: c1, do: put x 2 }]
       faults: [{ crash: A, at: 0s, until: 1s }, { crash: D, at: 1900ms }]
       expect.measured: { latency: 255.4ms..255.6ms }

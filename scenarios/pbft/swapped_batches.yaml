@@ -9,15 +9,15 @@ network: { latency: 1ms..10ms }
 clients: { count: 2, rate: 10/s, timeout: 4s, until: 1s }
 matrix:
   node:
-    primary: { faults: [{ corrupt: A, how: swaps_the_batch, towards: C, at: 0ms }] }
+    primary: { faults: [{ byzantine: A, how: swaps_the_batch, towards: C, at: 0ms }] }
     backup:
-      faults: [{ corrupt: C, how: swaps_the_batch, at: 0ms }, { crash: A, at: 500ms, until: 1500ms }]
-      expect.sometimes: [unsound_view_change]
+      faults: [{ byzantine: C, how: swaps_the_batch, at: 0ms }, { crash: A, at: 500ms, until: 1500ms }]
+      expect.sometimes: [invalid_view_change]
     only source:
-      faults: [{ corrupt: C, how: swaps_the_batch, at: 0ms }, { cut: "A,B -> D", at: 0ms, until: 500ms }]
+      faults: [{ byzantine: C, how: swaps_the_batch, at: 0ms }, { cut: "A,B -> D", at: 0ms, until: 500ms }]
       expect.sometimes: [proof_refused]
     next primary:
-      faults: [{ corrupt: B, how: swaps_the_batch, at: 0ms }, { crash: A, at: 500ms, until: 1500ms }]
+      faults: [{ byzantine: B, how: swaps_the_batch, at: 0ms }, { crash: A, at: 500ms, until: 1500ms }]
       expect.sometimes: [new_view_refused]
 run: { for: 5s, seeds: 0..100 }
 expect:

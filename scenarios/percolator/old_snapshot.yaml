@@ -3,7 +3,7 @@ about: >
   read finds its snapshot. With two, the snapshot is gone and the transaction restarts.
 protocol: percolator
 nodes: [A, B]
-config: { versions: 3 }
+config: { max_versions: 3 }
 network: { latency: 10ms, links: { c1 -> B: { latency: 1s } } }
 clients: { count: 2, timeout: 3s, retry: 3s }
 script:
@@ -13,8 +13,8 @@ script:
   - { at: 900ms, by: c2, do: append y }
 matrix:
   versions:
-    3: { expect.measured: { past_forgotten: 0% } }
-    2: { config.versions: 2, expect.measured: { past_forgotten: 100% } }
+    3: { expect.measured: { snapshot_too_old: 0% } }
+    2: { config.max_versions: 2, expect.measured: { snapshot_too_old: 100% } }
 run: { for: 4s, seeds: 0..10 }
 expect:
   always: all

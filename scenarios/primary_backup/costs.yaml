@@ -50,7 +50,7 @@ matrix:
     # Each server pings nine more times, and asks for a reply with every third ping: 13 + 2 * (9 + 3 * 2).
     idle:
       run.for: 10s
-      expect.measured: { messages_per_request: 43, hears_no_one: 0% }
+      expect.measured: { messages_per_request: 43, isolation_detected: 0% }
     # V has replaced A but cannot notify it. B does so when A forwards a request.
     deposed by its backup:
       script: [{ at: 3s, through: A, do: put x 1 }, { at: 3100ms, through: B, do: put x 2 }]

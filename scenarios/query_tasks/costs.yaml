@@ -20,7 +20,7 @@ matrix:
     # The deletion is not synced, so it survives half of the crashes.
     a restart:
       faults: [{ crash: exchange, at: 500ms, until: 600ms }]
-      expect.measured: { exchange_back: 20%..80% }
+      expect.measured: { exchange_restarted: 20%..80% }
     # The retry after 300 ms gets the sum that the coordinator has cached, and nothing is executed again.
     the reply is lost:
       clients: { count: 1, timeout: 1s, retry: 300ms }

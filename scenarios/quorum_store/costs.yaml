@@ -39,10 +39,10 @@ matrix:
       faults: [{ cut: A -> c1, at: 0s, until: 200ms }]
       expect.measured: { latency: 219.5ms..220.5ms, messages_per_request: 8 }
     # One sync, and the others get the write afterwards.
-    weak: { config.level: weak, expect.measured: { latency: 0.75ms..1.25ms, messages_per_request: 4 } }
+    weak: { config.consistency: weak, expect.measured: { latency: 0.75ms..1.25ms, messages_per_request: 4 } }
     # A read quorum of one makes the write wait for all three nodes, including the slowest.
     read one, write all:
-      config.read: 1
+      config.read_quorum: 1
       network.links: { A -> C: { latency: 50ms } }
       expect.measured: { latency: 61.5ms..62.5ms, messages_per_request: 4 }
     # A quorum is enough in each phase.

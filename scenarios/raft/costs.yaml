@@ -101,7 +101,7 @@ matrix:
         - { name: A, config: { election_timeout: 2s } }
         - { name: B, config: { election_timeout: 3s } }
         - { name: C, config: { election_timeout: 4s } }
-        - { name: D, config: { election_timeout: 5s, standing: outsider } }
+        - { name: D, config: { election_timeout: 5s, membership: outsider } }
       script: [{ at: 2500ms, through: A, do: add D, expect: ok }]
       expect.measured: { latency: 64.5ms..65.5ms, joint_entered: 0% }
     # Two voters change, so the joint configuration takes one more entry. Then A announces the commit to the other

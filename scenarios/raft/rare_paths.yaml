@@ -24,7 +24,7 @@ matrix:
         - { at: 6500ms, through: B, do: transfer A, expect: ok }
         - { at: 6800ms, through: A, do: put x 4, expect: ok }
       faults: &lost [{ partition: "A | B,C,D", at: 2400ms, until: 5500ms }, { crash: B, at: 6700ms }]
-      expect.measured: { change_undone: 100% }
+      expect.measured: { reconfiguration_reverted: 100% }
     undone by a snapshot:
       config.snapshot_after: 1
       script: *undone
@@ -50,7 +50,7 @@ matrix:
       script: [{ at: 2500ms, through: A, do: add D, expect: ok }, { at: 2500ms, through: B, do: remove C, expect: ok }]
     # The leader is the only voter, and commits by itself.
     first learner:
-      nodes: [{ name: A, config: { election_timeout: 2s } }, { name: D, config: { standing: outsider } }]
+      nodes: [{ name: A, config: { election_timeout: 2s } }, { name: D, config: { membership: outsider } }]
       script: [{ at: 2500ms, through: A, do: learn D, expect: ok }]
       faults: [{ crash: D, at: 0s }]
     # Under load a learner never has the whole log. A round of 200 ms is short enough for it, and one of 2,200 ms is not.
@@ -72,12 +72,12 @@ matrix:
     follower sticks to its leader:
       config.pre_vote: true
       faults: [{ partition: A | B, at: 2400ms }]
-      expect.measured: { candidate_disregarded: 100%, leader_deposed: 0%, lonely_leader_resigned: 0% }
+      expect.measured: { vote_request_ignored: 100%, leader_deposed: 0%, check_quorum_failed: 0% }
     # C may have granted a lease just before its crash.
     lease outlives a restart:
       config.reads: lease
       faults: [{ partition: A | B, at: 2400ms }, { crash: C, at: 5036ms, until: 5040ms }]
-      expect.measured: { candidate_disregarded: 100%, leader_deposed: 0% }
+      expect.measured: { vote_request_ignored: 100%, leader_deposed: 0% }
     successor is not ignored: { config.pre_vote: true, script: [{ at: 2500ms, through: A, do: transfer B, expect: ok }] }
     # The TimeoutNow message to B is lost, but for all A knows it could still arrive.
     no lease after a transfer:

@@ -10,7 +10,7 @@ clients: { count: 20, rate: 500/s, timeout: 3s, retry: 200ms, keys: 100, mix: { 
 matrix:
   hot:
     100%: { expect.measured: { busiest_node: 100% } }
-    40%: { config.hot: 40%, expect.measured: { busiest_node: 33%..45% } }
+    40%: { config.overload_threshold: 40%, expect.measured: { busiest_node: 33%..45% } }
 measure: [busiest_node, latency]
 run: { for: 30s, seeds: 0..100 }
 expect:

@@ -10,9 +10,9 @@ clients: { count: 3, think: 20ms, timeout: 1s, keys: 30, mix: { get: 100% } }
 matrix:
   load:
     # A serves all requests for two seconds, and half of them for three.
-    one shard: { expect.measured: { busiest_node: 65%..76%, divided: 100%, handed_over: 100% } }
-    three shards: { config.regions: 3, expect.measured: { busiest_node: 33%..40%, handed_over: 0% } }
-    one row: { clients.keys: 1, expect.measured: { divided: 0%, handed_over: 0% } }
+    one shard: { expect.measured: { busiest_node: 65%..76%, shard_split: 100%, lease_transferred: 100% } }
+    three shards: { config.regions: 3, expect.measured: { busiest_node: 33%..40%, lease_transferred: 0% } }
+    one row: { clients.keys: 1, expect.measured: { shard_split: 0%, lease_transferred: 0% } }
     # A has two shards with two requests each, B has two requests, and C has none. After taking a shard, C would have
     # fewer than A's four, but B would not.
     one idle node:
@@ -26,7 +26,7 @@ matrix:
         - { at: 1200ms, through: A, do: get x, expect: ok }
         - { at: 1300ms, through: A, do: get z, expect: ok }
         - { at: 1400ms, through: A, do: get z, expect: ok }
-      expect.measured: { handed_over: 100% }
+      expect.measured: { lease_transferred: 100% }
 measure: [busiest_node]
 run: { for: 5s, seeds: 0..5 }
 expect: { always: all }

@@ -21,7 +21,7 @@ matrix:
       expect.measured: { latency: 900ms..1200ms, messages_per_request: 130..138 }
     a replica restarts:
       faults: [{ crash: C, at: 1s, until: 1050ms }]
-      expect.measured: { latency: 40ms..45ms, moved: 0% }
+      expect.measured: { latency: 40ms..45ms, leaseholder_changed: 0% }
     # B's claim fails, because C respects A's lease, even after a restart, when it knows of no leaseholder.
     a replica is cut off:
       script:
@@ -31,7 +31,7 @@ matrix:
         - { partition: A | B, at: 1050ms }
         - { crash: C, at: 1950ms, until: 1960ms }
         - { cut: A -> C, at: 1950ms, until: 2600ms }
-      expect.measured: { moved: 0% }
+      expect.measured: { leaseholder_changed: 0% }
     # C is down, so A has the first turn, at 2250 ms, which is a lease and a third after it gave up the shard. It
     # claims the shard at its next heartbeat timer, 1250 ms after the request. The retry 50 ms later moves the shard
     # in about 60 ms.

@@ -20,11 +20,11 @@ matrix:
     # The same, and the hotel is asked three times, 100 ms apart. Its replies count as messages.
     given up at the hotel:
       faults: [{ cut: Hotel -> Agency, at: 0s, until: 400ms }]
-      expect.measured: { latency: 360ms..369ms, messages_per_request: 12, gave_up: 100% }
+      expect.measured: { latency: 360ms..369ms, messages_per_request: 12, step_timed_out: 100% }
     # Two services each miss two requests: attempts are counted per service.
     two slow services:
       faults: [{ cut: Agency -> Flight, at: 0s, until: 250ms }, { cut: Agency -> Hotel, at: 0s, until: 480ms }]
-      expect.measured: { latency: 460ms..469ms, gave_up: 0% }
+      expect.measured: { latency: 460ms..469ms, step_timed_out: 0% }
     # A trip that has ended is not resumed, and takes seats only on its own day.
     a restart afterwards:
       config: { seats: 1 }
@@ -33,6 +33,6 @@ matrix:
         - { at: 300ms, through: Agency, do: book y, expect: value booked }
         - { at: 900ms, through: Agency, do: book x, expect: value sold_out }
       faults: [{ crash: Agency, at: 500ms, until: 600ms }]
-      expect.measured: { began_again: 0% }
+      expect.measured: { saga_resumed: 0% }
 run: { for: 2s, seeds: 0..10 }
 expect: { always: [all, not isolated] }

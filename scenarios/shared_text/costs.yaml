@@ -19,12 +19,12 @@ matrix:
     none: { expect.measured: { latency: 0ms..1ms, messages_per_request: 5..5.7 } }
     a crash:
       faults: [{ crash: it, when: { step: persisted, from: 400ms, times: 1 }, mid_step: true, lasting: 50ms }]
-      expect.sometimes: [asked_again]
+      expect.sometimes: [duplicate_request]
     # The first reply is lost, and the retry is answered from memory.
     a lost reply:
       clients: { count: 1, timeout: 1s, retry: 300ms }
       script: [{ at: 50ms, by: c1, do: type ab at 0 }]
       faults: [{ cut: A -> c1, at: 0s, until: 200ms }]
-      expect.sometimes: [asked_again]
+      expect.sometimes: [duplicate_request]
 run: { for: 1990ms, seeds: 0..10 }
 expect: { always: all }

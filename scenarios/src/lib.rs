@@ -14,6 +14,10 @@ pub const FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"
 /// A line for each renamed scenario, with its former and its current name. A line that starts with `#` is a comment.
 pub const RENAMED: &str = include_str!("../renamed.txt");
 
+/// A line for each of the manual's worked examples, with the arguments of its command, a colon, and its question. A line
+/// that starts with `#` is a comment.
+pub const WORKED_EXAMPLES: &str = include_str!("../worked_examples.txt");
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -24,12 +24,12 @@ matrix:
       expect.measured: { latency: 11.9ms..12.1ms, files: 2 }
     # The file that the second commit replaces is kept for the retention period, and no longer.
     replaced:
-      config: { retention: 1s, clean: 100ms }
+      config: { retention: 1s, cleanup_interval: 100ms }
       script: [{ at: 10ms, through: A, do: append x }, { at: 50ms, through: A, do: append x }]
       run.for: 1150ms
       expect.measured: { files: 1 }
     not yet removed:
-      config: { retention: 1s, clean: 100ms }
+      config: { retention: 1s, cleanup_interval: 100ms }
       script: [{ at: 10ms, through: A, do: append x }, { at: 50ms, through: A, do: append x }]
       run.for: 1050ms
       expect.measured: { files: 2 }
@@ -54,7 +54,7 @@ matrix:
     duplicates: { network.duplicate: 100%, expect.measured: { messages_per_request: 15 } }
     # A reader whose files have been removed starts again.
     slow reader:
-      config: { retention: 200ms, clean: 50ms }
+      config: { retention: 200ms, cleanup_interval: 50ms }
       clients.retry: 3s
       script:
         - { at: 10ms, through: A, do: append x }
@@ -64,7 +64,7 @@ matrix:
       expect.sometimes: [snapshot_expired]
     # A writer whose files may have been removed does not commit them.
     slow writer:
-      config: { retention: 200ms, clean: 50ms }
+      config: { retention: 200ms, cleanup_interval: 50ms }
       clients.retry: 3s
       faults: [{ delay: 1s, when: { message: Written, nth: 1 } }]
       expect.measured: { files: 1, latency: 1012.9ms..1013.1ms }

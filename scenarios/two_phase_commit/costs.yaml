@@ -14,7 +14,7 @@ matrix:
     # and an acknowledgement.
     commit: { expect.measured: { latency: 21.5ms..22.5ms, messages_per_request: 8 } }
     # An abort is not acknowledged.
-    abort: { config.refuse: 100%, expect.measured: { latency: 21.5ms..22.5ms, messages_per_request: 6 } }
+    abort: { config.abort_chance: 100%, expect.measured: { latency: 21.5ms..22.5ms, messages_per_request: 6 } }
     # The timeout and a sync. One vote is missing.
     participant down: { faults: [{ crash: C, at: 0s }], expect.measured: { latency: 200.5ms..201.5ms, messages_per_request: 5 } }
     # The commit is resent to C twice, and acknowledged each time.
@@ -29,17 +29,17 @@ matrix:
     # A participant that has committed ignores the duplicate.
     late copy of Prepare:
       faults: [{ copy: 1s, when: { message: Prepare } }]
-      expect.measured: { messages_per_request: 8, asked_again: 100% }
+      expect.measured: { messages_per_request: 8, duplicate_request: 100% }
     # A participant that voted no reads that vote from its disk and repeats it.
     the same after an abort and a restart:
-      config.refuse: 100%
+      config.abort_chance: 100%
       faults: [{ copy: 1s, when: { message: Prepare } }, { crash: "B,C", at: 500ms, until: 600ms }]
-      expect.measured: { messages_per_request: 8, asked_again: 100% }
+      expect.measured: { messages_per_request: 8, duplicate_request: 100% }
     # The end of the second transaction was not synced, so its commit is repeated: (8 + 8 + 4) / 2.
     power cut after two commits:
       script: [{ at: 100ms, through: A, do: "transaction B,C" }, { at: 200ms, through: A, do: "transaction B,C" }]
       faults: [{ crash: "A,B,C", at: 500ms, until: 600ms }]
-      expect.measured: { messages_per_request: 10, still_in_doubt: 0% }
+      expect.measured: { messages_per_request: 10, restarted_in_doubt: 0% }
     # The coordinator has forgotten the commit, which everyone acknowledged. The participants ignore its two replies.
     late copy of the votes:
       faults: [{ copy: 1s, when: { message: Vote } }]

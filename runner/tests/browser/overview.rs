@@ -154,3 +154,46 @@ fn the_pause_between_the_load_and_the_ending_is_not_an_outage() {
     let are_early = browser.eval("page.views.overview.service.outages.map(it => it.end < 1e9)");
     assert_eq!(are_early, json!([true]));
 }
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn the_scenario_chooses_the_headline_and_the_moment() {
+    let mut browser = Chromium::start();
+    browser.size(1280, 800, false);
+    for (scenario, expected) in [
+        (
+            "two_phase_commit/coordinator_restarts",
+            &[
+                (".lead h2", "The coordinator crashes after B and C have voted yes"),
+                ("#snapshot > h3", "at 2.21s, on reaching blocked_in_doubt"),
+            ][..],
+        ),
+        (
+            "causal_store/merkle_tree",
+            &[("#snapshot > h3", "at 4s, at the end of the longest fault")],
+        ),
+        (
+            "lock_service/three_way_deadlock",
+            &[
+                ("#snapshot > h3", "on reaching deadlock"),
+                (".labelled span", "c3 via C: acquire x → deadlock"),
+            ],
+        ),
+        ("paxos/duelling_proposers", &[(".phases .lane-name", "chosen")]),
+        (
+            "circuit_breaker/failure_threshold",
+            &[
+                (".phases .segment", r#"["closed","open","","closed"]"#),
+                (".outages", "No request succeeded for 61s"),
+            ],
+        ),
+    ] {
+        let page = HtmlPage::of(&[scenario, "--seed", "0"]);
+        browser.go(&page.file);
+        for (selector, part) in expected {
+            let texts = browser.texts(selector).to_string();
+            assert!(texts.contains(part), "{scenario}: {selector} lacks {part}: {texts}");
+        }
+        assert_eq!(browser.errors(), [""; 0], "{scenario}");
+    }
+}

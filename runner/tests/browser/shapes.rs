@@ -52,7 +52,10 @@ fn a_long_fork_is_folded_and_shows_the_rejected_block() {
 fn a_key_is_marked_only_while_the_nodes_disagree() {
     let page = HtmlPage::of(&CAP);
     let mut browser = Chromium::open(&page.file, 1280, 800);
-    assert_eq!(browser.texts("#snapshot .differs th"), json!(["≠ x"]));
+    // The nodes have different values for x, and each of the other keys is missing on one side.
+    let differing = json!(["≠ x", "≠ k13", "≠ k14", "≠ k15"]);
+    assert_eq!(browser.texts("#snapshot .differs th"), differing);
+    assert_eq!(browser.texts("#overview .bad"), json!([]), "nothing was violated");
     browser.eval("page.open('cluster', 13e9)");
     assert_shows(&mut browser, "#shapes .key-table th", "x");
     assert_eq!(browser.texts("#shapes .differs"), json!([]));
@@ -81,10 +84,11 @@ fn a_number_has_a_line_for_each_node_and_is_also_a_field() {
 fn the_ring_shows_what_a_new_owner_takes_over() {
     let page = HtmlPage::of(&RING);
     let mut browser = Chromium::open(&page.file, 1280, 800);
-    assert_shows(&mut browser, "#snapshot h3", "server4 joined the ring");
+    browser.eval("page.open('cluster', 75e6)");
+    assert_shows(&mut browser, "#shapes h3", "server4 joined the ring");
     // With consistent hashing, the only arcs that move are those of the new owner.
-    let moved = browser.text("document.querySelector('.ring .figure').textContent");
-    assert_eq!(browser.texts(".ring tr:last-child td"), json!(["0%", moved]));
+    let moved = browser.text("document.querySelector('#shapes .ring .figure').textContent");
+    assert_eq!(browser.texts("#shapes .ring tr:last-child td"), json!(["0%", moved]));
     browser.eval("page.open('cluster', 95e6)");
     assert_shows(&mut browser, "#shapes h3", "server3 left the ring");
     assert_eq!(browser.errors(), [""; 0]);

@@ -62,7 +62,7 @@ fn a_grid_shows_its_throughput_and_its_expected_violations() {
         |cell: &str| words.split_once(cell)?.1.split_once(" of 20 runs")?.0.parse::<u32>().ok();
     let runs = failed("value 0 script ").zip(failed("value 1 script "));
     assert_eq!(runs.map(|(one, zero)| one + zero), Some(20), "{words}");
-    assert!(words.contains("former names: `both_outcomes` for this scenario"), "{words}");
+    assert!(words.contains("both_outcomes") && !words.contains("former names"), "{words}");
 }
 
 #[test]

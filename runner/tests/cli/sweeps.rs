@@ -115,7 +115,7 @@ fn coverage_says_what_was_handled_and_what_never_was_whatever_the_number_of_thre
 #[test]
 fn failures_of_one_bug_are_one_entry_with_its_cheapest_seed() {
     let sandbox = Sandbox::new();
-    let flaw = ["run", "scenarios/ring.yaml", "--set", "config.flaw=keeps_a_copy"];
+    let flaw = ["run", "scenarios/ring.yaml", "--set", "config.flaw=keeps_a_copy", "--verbose"];
     let output = sandbox.ring(&flaw).assert_code(1);
     let failures = &sandbox.json("results/ring/summary.json")["failures"][0];
     let ways = failures["signatures"].as_array().expect("the value is an array");

@@ -30,7 +30,7 @@ fn wrong_usage_is_reported_on_standard_error_and_exits_with_2() {
         (&[], " run partition --seeds 100\n"),
         (&["replay", ring, "--seed", "-1"], "-1"),
         (&["replay", ring, "--seed", "1", "--from", "5"], "5s"),
-        (&["list", "everything"], "scenarios"),
+        (&["list", "zebra"], "`sim list` shows what there is"),
         (&["frobnicate"], "frobnicate"),
         (&[ring], "own_protocol run scenarios/ring.yaml"),
         (&[], "Usage"),

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use sim_core::subject::Renames;
 use sim_runner::Catalogue;
 use sim_runner::scenario::spelling::{KEYS, with_current_names};
+use sim_scenario::{Matrix, ScenarioSource};
 
 use crate::{files_below, root};
 
@@ -35,27 +36,37 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|it: char| !it.is_alphanumeric() && it != '_').filter(|word| !word.is_empty())
 }
 
-/// Returns the former names in a scenario. Its `matrix` and the settings that this overrides are exempt, because the
-/// keys and values of a matrix appear as written in JSON, CSV and the paths of results.
+/// Returns the former names in a scenario and in the cells of its `matrix`. The name of an axis is exempt, because it is
+/// a key in JSON and a column in CSV.
 fn former_names<'t>(catalogue: &Catalogue, text: &'t str) -> Vec<&'t str> {
     let protocol = text.lines().find_map(|line| words(line.strip_prefix("protocol:")?).next());
-    let entry = catalogue.entries().find(|entry| Some(entry.name()) == protocol);
-    let renames = if let Some(entry) = entry { entry.renames() } else { Renames::NONE };
-    let translated = with_current_names(text, renames);
-    let (_, matrix) = text.split_once("\nmatrix:").unwrap_or_default();
-    let mut found = Vec::new();
-    for (written, current) in words(text).zip(words(&translated)) {
-        if written != current && !matrix.contains(&format!("config.{written}:")) {
-            found.push(written);
+    let matrix = Matrix::of(&ScenarioSource::new("example.yaml", text)).ok().flatten();
+    let mut parts = BTreeSet::from([(protocol, text.to_owned())]);
+    for cell in matrix.iter().flat_map(|it| &it.cells) {
+        let own = cell.overrides.iter().find_map(|it| it.strip_prefix("protocol="));
+        for (path, value) in cell.overrides.iter().filter_map(|it| it.split_once('=')) {
+            let nest = |value: String, key: &str| format!("{{ {key}: {value} }}");
+            parts.insert((own.or(protocol), path.rsplit('.').fold(value.to_owned(), nest)));
         }
     }
-    found
+    let mut former = BTreeSet::new();
+    for (protocol, text) in parts {
+        let entry = catalogue.entries().find(|entry| Some(entry.name()) == protocol);
+        let renames = if let Some(entry) = entry { entry.renames() } else { Renames::NONE };
+        let translated = with_current_names(&text, renames);
+        let changed = words(&text).zip(words(&translated)).filter(|(was, is)| was != is);
+        former.extend(changed.map(|(was, _)| was.to_owned()));
+    }
+    let axes: Vec<&str> = matrix.iter().flat_map(|it| &it.axes).flat_map(|it| words(it)).collect();
+    words(text).filter(|word| former.contains(*word) && !axes.contains(word)).collect()
 }
 
 #[test]
 fn a_former_name_is_noticed() {
     let text = "protocol: raft\nconfig: { clock_bound: 1% }\nswarm: { keep_each: 50% }\n";
     assert_eq!(former_names(&Catalogue::standard(), text), ["clock_bound", "keep_each"]);
+    let grid = "protocol: raft\nmatrix:\n  drift:\n    small: { config.clock_bound: 1% }\n";
+    assert_eq!(former_names(&Catalogue::standard(), grid), ["clock_bound"]);
 }
 
 #[test]

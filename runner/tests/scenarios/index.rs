@@ -1,5 +1,5 @@
-//! Tests that every command in `docs/course/worked-examples.md` runs as written. The `controls` module checks that each of
-//! them can also fail.
+//! Tests that the commands of the worked examples and the common mistakes in `docs/course` run as written. The `controls`
+//! module checks that each worked example can also fail.
 
 use std::fs;
 
@@ -47,5 +47,41 @@ fn every_command_of_the_index_gives_its_answer() {
             "`{command_line}`: {:?}",
             summary.failures
         );
+    }
+}
+
+/// `sim list WORD` searches a copy of the questions, because a package cannot include files from outside its folder.
+#[test]
+fn the_built_in_questions_are_those_of_the_page() {
+    let page = fs::read_to_string(root().join("docs/course/worked-examples.md"))
+        .expect("the page is readable");
+    let how = "BLESS=1 cargo test --workspace --test scenarios built_in_questions";
+    let mut table = format!("# Generated from docs/course/worked-examples.md by\n# {how}\n");
+    for row in page.lines() {
+        let (Some(command), Some(question)) = (commands(row).pop(), row.split(" | ").next()) else {
+            continue;
+        };
+        let question = question.trim_start_matches("| ").replace("**", "").replace("\\|", "|");
+        table.extend([&command.join(" "), ": ", &question, "\n"]);
+    }
+    if std::env::var_os("BLESS").is_some() {
+        fs::write(root().join("scenarios/worked_examples.txt"), table)
+            .expect("the file is writable");
+    } else {
+        assert!(table == sim_scenarios::WORKED_EXAMPLES, "the questions are outdated: run {how}");
+    }
+}
+
+#[test]
+fn every_common_mistake_is_shown_by_its_command() {
+    let page = fs::read_to_string(root().join("docs/course/common-mistakes.md"))
+        .expect("the page is readable");
+    let commands = commands(&page);
+    assert!(commands.len() > 50, "only {} commands", commands.len());
+    for command in commands {
+        let ["replay", name, "--seed", "0"] = command[..] else { panic!("{command:?}") };
+        let summary =
+            run(&*prepare(&root().join(format!("scenarios/{name}.yaml")), &[]), 0..1, 1, false);
+        assert_eq!(summary.broken_runs(), 1, "{name}");
     }
 }

@@ -21,6 +21,7 @@ mod ledger;
 mod loader;
 mod mistakes;
 mod one_step;
+mod recording_cost;
 #[path = "../register/mod.rs"]
 mod register;
 mod remedies;

@@ -35,7 +35,7 @@ matrix:
         - { link: "n2 -> n0,n1", duplicate: 20%, at: 1s, until: 4s }
     reordered messages: { faults: [{ link: all, latency: 1ms..300ms, at: 1s, until: 4s }] }
     pause: { faults: [{ pause: n0, at: 1s, until: 3s }] }
-    clock jump: { faults: [{ jump: n0, by: -1s, at: 2s }] }
+    clock jump: { faults: [{ clock_jump: n0, by: -1s, at: 2s }] }
     crash: { faults: [{ crash: n0, at: 2s, until: 3s }] }
 run: { for: 10s, seeds: 0..20 }
 measure: [latency, messages_per_request]

@@ -6,6 +6,7 @@ pub(crate) mod line;
 pub(crate) mod log_capture;
 pub(crate) mod named_environment;
 pub mod run_trace;
+pub mod saved_file;
 pub mod state;
 pub(crate) mod text_trace;
 pub mod text_trace_options;

@@ -14,6 +14,7 @@ use crate::renamed_files::RenamedFiles;
 pub struct BuiltInScenarios {
     files: &'static [(&'static str, &'static str)],
     renamed: RenamedFiles<'static>,
+    worked_examples: &'static str,
 }
 
 impl BuiltInScenarios {
@@ -23,13 +24,27 @@ impl BuiltInScenarios {
     /// Creates the collection from pairs of a name, such as `raft/swarm`, and the scenario's YAML text.
     #[must_use]
     pub const fn new(scenarios: &'static [(&'static str, &'static str)]) -> Self {
-        Self { files: scenarios, renamed: RenamedFiles("") }
+        Self { files: scenarios, renamed: RenamedFiles(""), worked_examples: "" }
     }
 
     /// Also accepts former names. `table` has the format of `scenarios/renamed.txt`.
     #[must_use]
     pub const fn with_renamed(self, table: &'static str) -> Self {
         Self { renamed: RenamedFiles(table), ..self }
+    }
+
+    /// Adds the worked examples. `table` has the format of `scenarios/worked_examples.txt`.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn with_worked_examples(self, table: &'static str) -> Self {
+        Self { worked_examples: table, ..self }
+    }
+
+    /// The arguments of the command and the question of each worked example.
+    #[doc(hidden)]
+    pub fn worked_examples(self) -> impl Iterator<Item = (&'static str, &'static str)> {
+        let rows = self.worked_examples.lines().filter(|line| !line.starts_with('#'));
+        rows.filter_map(|row| row.split_once(": "))
     }
 
     /// Returns the current name of a scenario.

@@ -82,6 +82,12 @@ impl TimeBudget {
         Some(Duration::from_nanos(self.until?.as_nanos().saturating_sub(now)))
     }
 
+    /// The deadline for a sweep's report. It includes overtime, because the sweep itself may use the whole budget.
+    pub fn report_deadline(self, stop: &AtomicBool) -> Option<Deadline<'_>> {
+        let until = self.until?.max(self.clock.elapsed().min(self.extended_until?));
+        Some(Deadline::since(self.clock, until, stop).with_overtime())
+    }
+
     /// Whether the budget has run out.
     pub fn is_over(self) -> bool {
         self.left().is_some_and(Duration::is_zero)

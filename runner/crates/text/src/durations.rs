@@ -25,7 +25,7 @@ pub fn rough(length: Duration) -> String {
     }
 }
 
-/// Formats elapsed wall-clock time: `850ms`, `12.3s`, `2min 05s`, `3h 12min`.
+/// Formats a duration that may be long, such as elapsed wall-clock time: `850ms`, `12.3s`, `2min 05s`, `3h 12min`.
 pub fn spent(length: Duration) -> String {
     let seconds = length.as_nanos() / 1_000_000_000;
     match seconds {

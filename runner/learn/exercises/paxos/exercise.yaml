@@ -10,6 +10,18 @@ mistakes:
     edits:
       rust:
         - ['proposal.highest.map_or(proposal.value, |(_, value)| value)', 'proposal.value']
+  - name: ballot_zero
+    about: >
+      Ballots start at 0, and 0 also stands for "nothing accepted", for example in a test of its
+      truth value. A value that was accepted in the first ballot is then overlooked.
+    fails: [2-second-proposer]
+    breaks: [script]
+    says: '8'
+    edits:
+      python:
+        - ['cx.load() or (0, {})', 'cx.load() or (-1, {})']
+        - - 'proposal["promises"][sender] = message["accepted"]'
+          - 'proposal["promises"][sender] = message["accepted"] if message["accepted"] and message["accepted"][0][0] else []'
   - name: ballot_stays_low
     about: >
       A proposer that was outbid does not try again with a higher ballot.

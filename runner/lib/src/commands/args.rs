@@ -120,7 +120,7 @@ pub(crate) enum Command {
     /// each verdict with the assumptions behind it. Exits with 0 if every history passes, 1 if one violates the
     /// guarantee, 2 if one cannot be read, and 3 if a result is inconclusive.
     Check(CheckArgs),
-    /// List protocols, scenarios, properties, known bugs and more
+    /// List protocols, scenarios and known bugs, or search the worked examples
     List(ListArgs),
     /// Print a scenario. To copy one, run `sim show partition > mine.yaml`
     Show(ScenarioArgs),

@@ -43,6 +43,7 @@ pub(super) struct FailingRun {
     pub(super) flaw: Option<&'static Flaw>,
     /// The current names of the property and the flaw.
     pub(super) renames: Renames,
+    pub(super) runs_programs: bool,
 }
 
 /// Why a run has no failure to examine.
@@ -275,6 +276,7 @@ impl FailingRun {
             has_drawn_faults,
             flaw,
             renames: scenario.renames(),
+            runs_programs: scenario.runs_programs(),
         }))
     }
 }

@@ -2,6 +2,7 @@
 //! scenario file.
 
 mod overview;
+mod search;
 mod usage;
 
 use std::io;
@@ -35,8 +36,15 @@ pub(super) fn list(catalogue: &Catalogue, args: &ListArgs, color: ColorMode) -> 
     let width = columns().unwrap_or(usize::MAX);
     let (topic, of) = args.topic_and_filter();
     let lists = ListFormatter { catalogue, of, width };
-    lists.check_name()?;
     let lines = match (topic, of) {
+        (_, Some(unknown)) if !lists.is_known() => {
+            let found = topic.map_or_else(|| search::lines(&lists, &args.phrase()), |_| Vec::new());
+            match (topic, lists.suggestion(unknown)) {
+                _ if !found.is_empty() => found,
+                (Some(_), help) => bail!("unknown protocol or folder `{unknown}`: {help}"),
+                (None, help) => bail!("nothing matches `{}`: {help}", args.phrase()),
+            }
+        }
         (None, None) => overview::lines(&lists),
         (Some(topic), _) => lists.lines(topic),
         (None, Some(_)) => lists.all(),
@@ -58,18 +66,20 @@ impl ListFormatter<'_> {
         self.catalogue.entries().filter(|entry| self.of.is_none_or(|of| entry.name() == of))
     }
 
-    /// Returns an error if the name that the user asked to filter by is neither a protocol nor a scenario folder.
-    fn check_name(&self) -> anyhow::Result<()> {
-        let Some(of) = self.of else { return Ok(()) };
-        if self.entries().next().is_some() || self.scenarios().iter().any(|files| !files.is_empty())
-        {
-            return Ok(());
-        }
+    /// Whether the name that the user asked to filter by is a protocol or a scenario folder.
+    fn is_known(&self) -> bool {
+        self.entries().next().is_some() || self.scenarios().iter().any(|files| !files.is_empty())
+    }
+
+    /// Suggests a list or protocol in place of an unknown name.
+    fn suggestion(&self, unknown: &str) -> String {
         let protocols = self.catalogue.entries().map(|entry| entry.name().into());
         let names: Vec<String> =
             ListTopic::ALL.map(ListTopic::name).into_iter().chain(protocols).collect();
-        let help = suggest::did_you_mean(of, names.iter().map(String::as_str), "The choices are");
-        bail!("unknown list or protocol `{of}`: {help}");
+        match suggest::closest(unknown, names.iter().map(String::as_str)) {
+            Some(name) => format!("did you mean `{name}`?"),
+            None => String::from("`sim list` shows what there is"),
+        }
     }
 
     /// Formats the protocol's usage, and then all non-empty lists, each under its heading.

@@ -292,7 +292,7 @@ impl<'a> MatrixResults<'a> {
         let cell_reports = distinct_reports(cell_reports, noun, self.args.verbose);
         let elapsed = clock.elapsed();
         let seeds = rows.iter().map(|row| row.seeds).sum();
-        let results = human::results_folder(&folder, &path, &source.name).join("\n");
+        let results = human::results_folder(&folder);
         let (table, details) = match self.faults {
             Some(table) => (
                 fault_table::terminal_report(&path, table, rows, elapsed),

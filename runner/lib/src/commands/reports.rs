@@ -74,7 +74,7 @@ impl<'a> ReportWriter<'a> {
             (true, true) => DRAWN_RUNS,
             (true, false) => usize::from(summary.has_failed() && failed.count() < DRAWN_RUNS),
         };
-        ReportOptions { is_verbose: self.is_verbose, drawn_runs, catalogue }
+        ReportOptions { is_verbose: self.is_verbose, drawn_runs, deadline: None, catalogue }
     }
 
     fn has_html(&self) -> bool {

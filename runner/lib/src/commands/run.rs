@@ -24,7 +24,7 @@ use sim_search::progress::SweepProgress;
 use sim_search::sweep::{SweepEvent, SweepSettings};
 use sim_text::paths;
 use sim_view::invocation::CommandPrefix;
-use sim_view::report::scenario_report::ScenarioReport;
+use sim_view::report::scenario_report::{ReportOptions, ScenarioReport};
 use sim_view::report::{ExecutionDetails, SweepReport, human};
 use sim_view::terminal::ColorMode;
 
@@ -198,7 +198,8 @@ fn save_results(
         Some(stopped) => format!("{} ({stopped} stopped)", human::seeds_of(summary)),
         None => human::seeds_of(summary),
     };
-    let options = reports.options(task.catalogue, summary);
+    let deadline = task.budget.report_deadline(task.stop);
+    let options = ReportOptions { deadline, ..reports.options(task.catalogue, summary) };
     Ok(ScenarioReport::of_sweep(report, &session, written, seeds, options)?)
 }
 

@@ -161,7 +161,8 @@ fn last_input(run: &FailingRun) -> Option<&str> {
 }
 
 /// Describes the result of running the correct implementation (the control) on the shrunk scenario.
-pub(super) fn control_report(
+fn control_report(
+    run: &FailingRun,
     control: &ReferenceImplementation,
     result: &ReferenceRunResult,
 ) -> String {
@@ -174,8 +175,15 @@ pub(super) fn control_report(
             "without the flaw".into()
         }
     };
-    let advice = "no correct implementation has run this scenario. To check that one passes it, \
-                  use --control-set, or --control-program if the nodes come from --program";
+    let advice = format!(
+        "no correct implementation has run this scenario. To check that one passes it, use \
+         --control-set{}",
+        if run.runs_programs {
+            ", or --control-program if the nodes come from --program"
+        } else {
+            ""
+        }
+    );
     match result {
         ReferenceRunResult::Absent => format!("none: {advice}"),
         ReferenceRunResult::Unsuitable => {
@@ -229,7 +237,7 @@ fn summary(
     {
         lines.push(format!("anomaly     {anomaly}, as before"));
     }
-    lines.extend(labelled("control", &control_report(control, &shrunk.control)));
+    lines.extend(labelled("control", &control_report(run, control, &shrunk.control)));
     lines.extend(shrunk.regression.iter().flat_map(super::variations::plan_report));
     if let Some((before, now)) = last_input(run).zip(written.and_then(last_input))
         && before != now

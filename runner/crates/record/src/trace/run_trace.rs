@@ -10,12 +10,14 @@ mod causality;
 mod chain;
 mod forged;
 mod headline;
+mod highlighted_keys;
 mod highlights;
 mod in_flight;
 mod indexed_list;
 mod recorder;
 #[doc(hidden)]
 pub mod source_locations;
+mod state_allowance;
 mod state_changes;
 mod suspects;
 mod unanswered;
@@ -40,6 +42,7 @@ pub(crate) use recorder::TraceRecorder;
 pub use source_locations::EffectSourceLocations;
 #[doc(hidden)]
 pub use source_locations::Lines;
+pub(crate) use state_allowance::StateAllowance;
 #[doc(hidden)]
 pub use state_changes::Part;
 pub use state_changes::StateFieldChange;
@@ -85,7 +88,8 @@ pub struct TraceCaptureOptions {
     /// Whether to record process states, which is far slower than recording everything else.
     pub has_states: bool,
     /// Whether to also record the fields and log entries that the protocol selects for display. They are stored as
-    /// extra [state entries](StateFieldChange) whose paths start with `@`.
+    /// extra [state entries](StateFieldChange) whose paths start with `@`. Such a trace is meant for a timeline, so if
+    /// the states are large, it has them only at intervals and near the violation.
     pub has_highlights: bool,
     /// The maximum number of events to record.
     pub most_events: usize,

@@ -2,14 +2,15 @@
 
 mod assertions;
 mod evidence;
+mod message_pattern;
 mod missing_coverage;
 pub mod over_time;
 mod service;
 pub mod shard;
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use sim_core::Time;
@@ -125,6 +126,8 @@ pub(crate) struct VerdictContext {
     pub(crate) maximised: Option<&'static str>,
     /// The current names of the protocol's identifiers.
     pub(crate) renames: Renames,
+    /// The names of the nodes.
+    pub(crate) nodes: BTreeSet<String>,
 }
 
 /// The aggregated results of a sweep's runs.
@@ -190,6 +193,8 @@ pub struct SweepSummary {
     pub failed_control_run: Option<(u64, Time)>,
     /// For each property of the client history, its violations grouped by the kind of anomaly.
     anomalies: BTreeMap<&'static str, BTreeMap<String, FailureGroup>>,
+    /// For each property, its violations grouped by the pattern of their message.
+    messages: BTreeMap<&'static str, BTreeMap<String, FailureGroup>>,
     /// Time series of requests and faults, for the runs that recorded them.
     over_time: TimeSeries,
     /// What the requests show about whether the system worked.
@@ -355,6 +360,7 @@ impl SweepSummary {
             undecided_kinds: BTreeMap::new(),
             failed_control_run: None,
             anomalies: BTreeMap::new(),
+            messages: BTreeMap::new(),
             over_time: TimeSeries::default(),
             evidence: SweepEvidence::default(),
             service: SweepService::default(),
@@ -520,19 +526,20 @@ impl SweepSummary {
     }
 
     fn add_failure(&mut self, outcome: &RunReport, violation: &Violation) {
-        let failures = self.failures.entry(violation.property).or_default();
-        failures.count += 1;
         let failure = || Failure {
             seed: outcome.seed,
             fingerprint: outcome.fingerprint,
             culprit: outcome.culprit.clone(),
             violation: violation.clone(),
         };
+        let way = || FailureGroup { count: 1, cheapest: failure() };
+        self.add_by_message(way());
+        let failures = self.failures.entry(violation.property).or_default();
+        failures.count += 1;
         if failures.lowest.len() < self.remembered {
             failures.lowest.push(failure());
         }
         let Some(signature) = &outcome.signature else { return };
-        let way = || FailureGroup { count: 1, cheapest: failure() };
         add_to_group(&mut failures.ways, signature.clone(), way());
         let is_goal = self.expectations.eventually.iter().any(|goal| goal.0 == violation.property);
         if let Some(anomaly) = outcome.anomaly().filter(|_| !is_goal) {
@@ -542,6 +549,24 @@ impl SweepSummary {
                 way(),
             );
         }
+    }
+
+    fn add_by_message(&mut self, group: FailureGroup) {
+        let property = group.cheapest.violation.property;
+        let pattern = self.message_pattern(&group.cheapest);
+        add_to_group(self.messages.entry(property).or_default(), pattern, group);
+    }
+
+    /// Returns a failure's message without its names and numbers.
+    #[doc(hidden)]
+    pub fn message_pattern(&self, failure: &Failure) -> String {
+        message_pattern::pattern(&failure.violation.message, &self.conditions.nodes)
+    }
+
+    /// Groups a property's violations by their [`message_pattern`](Self::message_pattern), most common first.
+    #[doc(hidden)]
+    pub fn by_message(&self, property: &str) -> Vec<(&String, &FailureGroup)> {
+        self.messages.get(property).map(commonest_first).unwrap_or_default()
     }
 
     /// Groups a property's violations by consistency anomaly, such as "stale read", most common first.

@@ -336,6 +336,7 @@ pub(super) fn script(
     let mut lines: Vec<_> =
         lines.filter_map(|line| scripted(diagnostics, topology, line, end)).collect();
     lines.sort_by_key(|line| line.at);
+    let requests: Vec<&str> = lines.iter().filter_map(|line| line.task?.value.as_deref()).collect();
     let (mut has_client_operations, mut scripted_actions) = (false, BTreeSet::new());
     for UnparsedRequest { sender, at, task, expect } in lines {
         let text = task.and_then(|task| task.value.as_deref()).unwrap_or_default();
@@ -357,7 +358,8 @@ pub(super) fn script(
             scripted_actions.insert(task);
             required_actions.extend(expect.is_none().then_some(name));
         }
-        let expected = expect.and_then(|at| outcomes::expected(diagnostics, facts, at, terms));
+        let expected =
+            expect.and_then(|at| outcomes::expected(diagnostics, facts, at, &requests, terms));
         if let (Some(Expectation::NoReply), Some(expect)) = (expected, expect)
             && at.saturating_add(clients.retry.min(clients.timeout)) > end
         {

@@ -95,7 +95,22 @@ impl FaultEntryCompiler<'_, '_> {
         Some(self.nodes(list)?.into_iter().map(|node| MachineId(node.0)).collect())
     }
 
+    /// Like [`seats`](Self::seats), but also accepts clients.
+    pub(super) fn endpoints(&mut self) -> Option<Vec<Endpoint>> {
+        let FaultOperand::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
+        self.resolve(list, Topology::nodes_and_clients)
+    }
+
     fn nodes(&mut self, list: &OptionalField<NodeList>) -> Option<Vec<NodeId>> {
+        self.resolve(list, Topology::nodes)
+    }
+
+    /// Resolves a list that must not be empty.
+    fn resolve<T>(
+        &mut self,
+        list: &OptionalField<NodeList>,
+        resolve: fn(&Topology, &mut Diagnostics<'_>, &NodeList) -> Vec<T>,
+    ) -> Option<Vec<T>> {
         let at = list.as_ref()?;
         let list = at.value.as_ref()?;
         if list.0.is_empty() {
@@ -105,7 +120,7 @@ impl FaultEntryCompiler<'_, '_> {
                 write(self.topology.first()),
             );
         }
-        Some(self.topology.nodes(self.diagnostics, list)).filter(|nodes| !nodes.is_empty())
+        Some(resolve(self.topology, self.diagnostics, list)).filter(|all| !all.is_empty())
     }
 
     pub(super) fn link(&mut self) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {

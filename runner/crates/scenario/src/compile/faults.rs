@@ -121,7 +121,11 @@ pub(super) fn faults(
         check_is_timed(diagnostics, vocabulary, named, keys);
         let times = times(diagnostics, at, keys, end);
         let by_role = names.and_then(|names| topology.with_role(&text[names]));
-        let topology = by_role.as_ref().map_or(topology, |(topology, _)| topology);
+        let has_sides = matches!(named.value, FaultOperand::Sides(_) | FaultOperand::Link(_));
+        let with_rest =
+            text.get(span.clone()).filter(|_| has_sides).and_then(|it| topology.with_rest(it));
+        let topology =
+            by_role.as_ref().map(|(it, _)| it).or(with_rest.as_ref()).unwrap_or(topology);
         let effects =
             FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys }.faults();
         let Some((at, until)) = times else { continue };

@@ -148,17 +148,20 @@ pub(crate) static KINDS: &[FaultTypeDefinition] = &[
     ),
 ];
 
-/// Builds a partition that puts each selected node on its own side, and all remaining nodes on another.
+/// Builds a partition that puts each selected node or client on its own side, and all remaining nodes on another.
 fn isolate(entry: &mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind> {
-    let (seats, topology) = (entry.seats()?, entry.topology);
-    let named = seats.iter().filter(|seat| seat.index() < topology.names.len()).count();
+    let (ends, topology) = (entry.endpoints()?, entry.topology);
+    let is_placeholder = |end: &Endpoint| matches!(end, Endpoint::Seat(seat) if seat.index() >= topology.names.len());
+    let named = ends.iter().filter(|end| !is_placeholder(end)).count();
     let others = match topology.sizes[..] {
-        _ if seats.contains(&REST) => Err(("`rest` cannot be used with `isolate`", write("it"))),
+        _ if ends.contains(&Endpoint::Seat(REST)) => {
+            Err(("`rest` cannot be used with `isolate`", write("it")))
+        }
         // The placeholder `rest` does not include the node that triggered the fault (`it`), so list both placeholders.
         _ if named == 0 => Ok(vec![IT, REST]),
         // Reject a list that mixes node names with roles or placeholders, because a role or placeholder could resolve
         // to a node that is also listed by name.
-        _ if named < seats.len() => Err((
+        _ if named < ends.len() => Err((
             "`isolate` cannot combine node names with a role or a placeholder such as `it`",
             "write a separate entry for each".into(),
         )),
@@ -168,11 +171,10 @@ fn isolate(entry: &mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind> {
             "specify a role, or use `isolate: it` together with `when`".into(),
         )),
     };
-    let mut others = others.map_err(|(what, help)| entry.error(what, help)).ok()?;
-    others.retain(|seat| !seats.contains(seat));
-    let sides = seats.chunks(1).chain([&others[..]]).filter(|side| !side.is_empty());
-    let groups: Vec<Vec<Endpoint>> =
-        sides.map(|side| side.iter().copied().map(Endpoint::Seat).collect()).collect();
+    let others = others.map_err(|(what, help)| entry.error(what, help)).ok()?;
+    let others = others.into_iter().map(Endpoint::Seat).filter(|end| !ends.contains(end)).collect();
+    let sides = ends.iter().map(|end| vec![*end]).chain([others]);
+    let groups: Vec<Vec<Endpoint>> = sides.filter(|side| !side.is_empty()).collect();
     if groups.len() < 2 {
         entry.error("cannot isolate this node: the cluster contains no other nodes", cut_entry());
     }

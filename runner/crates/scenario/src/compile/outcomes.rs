@@ -51,6 +51,7 @@ pub(super) fn expected(
     diagnostics: &mut Diagnostics<'_>,
     facts: &ProtocolMetadata,
     at: &Spanned<String>,
+    requests: &[&str],
     terms: &mut dyn ValueStore,
 ) -> Option<Expectation<ResultId>> {
     let text = at.value.as_deref()?;
@@ -61,13 +62,35 @@ pub(super) fn expected(
         );
         diagnostics.warn(&at.span, what, write(format!("{VALUE}{text}")));
     }
-    parse_expectation(text, facts, terms)
-        .map_err(|syntax| {
-            let what =
-                format!("`{}` is not a valid result for protocol `{}`", reply_in(text), facts.name);
-            diagnostics.error(&at.span, what, suggestion(text, &syntax));
-        })
-        .ok()
+    let help = match parse_expectation(text, facts, terms) {
+        Ok(reply @ Expectation::Reply(_)) => match misspelt(text, facts, requests) {
+            Some(word) => write(word).in_words(format!("did you mean `{word}`?")),
+            None => return Some(reply),
+        },
+        Ok(expectation) => return Some(expectation),
+        Err(syntax) => suggestion(text, &syntax),
+    };
+    let what = format!("`{}` is not a valid result for protocol `{}`", reply_in(text), facts.name);
+    diagnostics.reject(&at.span, what, help)
+}
+
+/// Returns the expectation that `text` is a misspelling of. In a store, any word is a possible reply, so a word only
+/// counts as misspelt if no request contains it.
+fn misspelt(text: &str, facts: &ProtocolMetadata, requests: &[&str]) -> Option<&'static str> {
+    let contains = |request: &str, word: &str| request.split_whitespace().any(|it| it == word);
+    let is_word = |text: &str| text.chars().all(|letter| letter.is_alphabetic() || letter == '_');
+    let usages = facts.usage.requests;
+    let mut declared = usages.iter().flat_map(|usage| usage.replies.iter().copied());
+    // A reply that repeats a part of a request is only an example.
+    let is_fixed =
+        |reply: &&str| is_word(reply) && !usages.iter().any(|it| contains(it.request, reply));
+    let known = OUTCOMES.map(|(word, _)| word).into_iter().chain(declared.clone().filter(is_fixed));
+    let is_accounted_for = declared.any(|reply| reply_in(reply) == text)
+        || requests.iter().any(|request| contains(request, text));
+    if facts.runs_programs || usages.is_empty() || !is_word(text) || is_accounted_for {
+        return None;
+    }
+    suggest::closest(text, known).filter(|word| word.len().abs_diff(text.len()) <= 2)
 }
 
 fn suggestion(text: &str, syntax: &str) -> SuggestedFix {

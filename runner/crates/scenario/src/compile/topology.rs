@@ -223,14 +223,27 @@ impl Topology {
     /// Checks whether a fault's target mentions a role, as in `leader | rest`. If so, returns a copy of the topology
     /// that can resolve the role's name, together with that name.
     pub(super) fn with_role(&self, named: &str) -> Option<(Self, &'static str)> {
-        let mut words =
-            named.split(|letter: char| !letter.is_alphanumeric() && !"_-".contains(letter));
-        let role = words.find_map(|word| {
+        let role = words(named).find_map(|word| {
             self.roles.iter().copied().find(|role| *role == word && !self.has(word))
         })?;
         let placeholders =
             PlaceholderContext { has_receiver: false, others: Cell::new(0), role: Some(role) };
         Some((Self { placeholders: Some(placeholders), ..self.clone() }, role))
+    }
+
+    /// If a network fault at a fixed time mentions `rest`, returns a copy of the topology in which that is the group of
+    /// the nodes that the fault does not mention.
+    pub(super) fn with_rest(&self, named: &str) -> Option<Self> {
+        let [size] = self.sizes[..] else { return None };
+        words(named).find(|word| *word == "rest" && !self.has(word))?;
+        let members = |word| self.groups.get(word).into_iter().flatten().copied();
+        let mentioned: BTreeSet<NodeId> =
+            words(named).flat_map(|word| members(word).chain(self.names.find(word))).collect();
+        let rest: Vec<NodeId> =
+            (0..size).map(NodeId).filter(|it| !mentioned.contains(it)).collect();
+        let mut topology = Some(self.clone()).filter(|_| !rest.is_empty())?;
+        topology.groups.insert("rest".into(), rest);
+        Some(topology)
     }
 
     /// Whether a node or group has this name.
@@ -259,28 +272,46 @@ impl Topology {
 
     /// Resolves a list of nodes and reports duplicates.
     pub(super) fn nodes(&self, diagnostics: &mut Diagnostics<'_>, list: &NodeList) -> Vec<NodeId> {
-        let mut nodes = Vec::new();
+        let node = |end| match end {
+            Endpoint::Seat(seat) => Some(NodeId(seat.0)),
+            Endpoint::Client(_) => None,
+        };
+        self.list(diagnostics, list, false).into_iter().filter_map(node).collect()
+    }
+
+    /// Like [`nodes`](Self::nodes), but the list may also contain clients.
+    pub(super) fn nodes_and_clients(
+        &self,
+        diagnostics: &mut Diagnostics<'_>,
+        list: &NodeList,
+    ) -> Vec<Endpoint> {
+        self.list(diagnostics, list, true)
+    }
+
+    fn list(
+        &self,
+        diagnostics: &mut Diagnostics<'_>,
+        list: &NodeList,
+        allows_clients: bool,
+    ) -> Vec<Endpoint> {
+        let mut all = Vec::new();
         for item in &list.0 {
             let Some(CommaSeparatedNames(text)) = &item.value else { continue };
             for word in diagnostics.word(&item.span, text).split(",") {
-                let Some(ends) = self.ends(diagnostics, &word) else { continue };
-                for end in ends {
-                    match end {
-                        Endpoint::Client(_) => {
-                            let what = format!("`{}` is a client, not a node", word.text);
-                            diagnostics.error(&word.span, what, self.known());
-                        }
-                        Endpoint::Seat(seat) if nodes.contains(&NodeId(seat.0)) => {
-                            let name = self.name(end);
-                            let what = format!("`{name}` is listed twice");
-                            diagnostics.error(&word.span, what, cut());
-                        }
-                        Endpoint::Seat(seat) => nodes.push(NodeId(seat.0)),
+                for end in self.ends(diagnostics, &word).unwrap_or_default() {
+                    if matches!(end, Endpoint::Client(_)) && !allows_clients {
+                        let what = format!("`{}` is a client, not a node", word.text);
+                        diagnostics.error(&word.span, what, self.known());
+                    } else if all.contains(&end) {
+                        let what = format!("`{}` is listed twice", self.name(end));
+                        diagnostics.error(&word.span, what, cut());
+                    } else {
+                        all.push(end);
                     }
                 }
             }
         }
-        nodes
+        all
     }
 
     /// Resolves a name that must refer to exactly one node.
@@ -496,6 +527,12 @@ impl Topology {
         }
         if words.contains(&word) {
             return match self.placeholders {
+                None if word == "rest" => choose(
+                    self.named(),
+                    "specify a node: with `at`, `rest` needs a partition or link that leaves out a \
+                     node, in a cluster of a fixed size"
+                        .into(),
+                ),
                 None => {
                     let help = format!(
                         "specify a node, or use `when` instead of `at`: `{word}` can only be \
@@ -517,6 +554,12 @@ impl Topology {
             None => did_you_mean(word, self.named(), "The nodes are"),
         }
     }
+}
+
+/// Splits the targets of a fault into words. The dash of an arrow is not part of a name.
+fn words(named: &str) -> impl Iterator<Item = &str> {
+    let is_separator = |letter: char| !letter.is_alphanumeric() && !"_-".contains(letter);
+    named.split("->").flat_map(move |side| side.split(is_separator))
 }
 
 /// Compiles `swarm.node_count`, a list of cluster sizes. Each run picks one of these sizes at random.

@@ -3,7 +3,7 @@
 use sim_core::{Duration, Time};
 
 use sim_record::run::report::RunReport;
-use sim_text::durations::rough;
+use sim_text::durations::spent;
 use sim_text::words::{grouped, many};
 
 use super::draft::CandidateScenario;
@@ -86,7 +86,7 @@ impl CounterexampleSize {
             ("nodes", grouped(self.nodes), grouped(after.nodes)),
             ("decisions", grouped(self.decisions), grouped(after.decisions)),
             ("pauses", grouped(self.pauses), grouped(after.pauses)),
-            ("time", rough(self.time), rough(after.time)),
+            ("time", spent(self.time), spent(after.time)),
             ("events", grouped(self.events), grouped(after.events)),
         ];
         rows.retain(|(name, ..)| *name != "decisions" || self.decisions + after.decisions > 0);
@@ -105,7 +105,7 @@ impl CounterexampleSize {
         parts.extend((self.decisions > 0).then(|| many(self.decisions, "decision")));
         parts.extend((self.commands > 0).then(|| many(self.commands, "test command")));
         parts.extend((self.pauses > 0).then(|| many(self.pauses, "pause")));
-        parts.extend([rough(self.time), many(self.events, "event")]);
+        parts.extend([spent(self.time), many(self.events, "event")]);
         parts.join(", ")
     }
 }

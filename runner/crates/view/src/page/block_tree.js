@@ -4,7 +4,7 @@
 // Draws the tree of blocks at one instant, with a row for each branch and a column for each height. Heights at which
 // nothing happened are folded.
 
-const BLOCK_WIDTH = 150, FOLD_WIDTH = 76, MOST_BRANCHES = 4, MOST_FOLLOWED = 2;
+const BLOCK_WIDTH = 150, NARROWEST_BLOCK = 112, FOLD_WIDTH = 76, MOST_BRANCHES = 4, MOST_FOLLOWED = 2;
 
 class BlockTree {
   /** @param {BlockHistory} history @param {Instant} instant */
@@ -50,7 +50,7 @@ class BlockTree {
     const all = branchesOf(this.blocks), branches = this.chooseBranches(all);
     const columns = this.chooseColumns(branches, width);
     const columnOf = (/** @type {Block} */ { height }) => 1 + columns.findIndex(({ last }) => last >= height);
-    const sizes = columns.map(({ isFold }) => (isFold ? FOLD_WIDTH + "px" : "minmax(112px, 300px)"));
+    const sizes = columns.map(({ isFold }) => (isFold ? FOLD_WIDTH + "px" : `minmax(${NARROWEST_BLOCK}px, 300px)`));
     const grid = make("div", { className: "block-tree", style: "grid-template-columns: " + sizes.join(" ") });
     branches.forEach((branch, index) => {
       const [first] = branch, row = 2 * index + 2;
@@ -74,7 +74,11 @@ class BlockTree {
     const heading = trackHeading("Blocks", [["■", "past", "on a node's chain"], ["■", "line", "abandoned"]]);
     if (this.attackers.size) heading.append(make("span", {}, make("b", { className: "attacker" }, "■"), " by an attacker (dashed if it was withheld)"));
     if (all.length > branches.length) heading.append(make("span", {}, `${branches.length} of ${all.length} branches are shown`));
-    return [heading, make("div", { className: "scrolls" }, grid)];
+    // A reversal is at the far end of the tree, which a narrow screen hides.
+    const isWide = columns.reduce((sum, { isFold }) => sum + (isFold ? FOLD_WIDTH : NARROWEST_BLOCK), 0) > width;
+    if (isWide) heading.append(make("span", {}, "scroll sideways for the later blocks →"));
+    const reversals = isWide ? this.actions.filter(({ isReversed }) => isReversed) : [];
+    return [heading, ...reversals.map(({ transaction }) => make("p", { className: "reversal" }, `Reversed: “${transaction}”`)), make("div", { className: "scrolls" }, grid)];
   }
 
   /** @param {Block} block */
@@ -154,7 +158,7 @@ class BlockTree {
     const named = block.transactions.filter(({ text }) => this.followed.has(text)), others = block.transactions.length - named.length;
     const holders = run.nodes.filter((place) => this.tips[place] === block);
     return [
-      ...named.map(({ spends, text }) => (this.spenders.get(spends)?.size === 1 ? remark("transaction", text) : remark("transaction conflict", text + " (spent twice)"))),
+      ...named.map(({ spends, text }) => (this.spenders.get(spends)?.size === 1 ? remark("transaction", text) : remark("transaction conflict", text + " (double spend)"))),
       ...(others ? [remark("hint", counted(others, named.length ? "other transaction" : "transaction"))] : []),
       ...this.notes(block).map((text) => remark("note", text)),
       ...this.actions.filter(({ tip }) => tip === block).map(({ place, text, transaction, event }) =>

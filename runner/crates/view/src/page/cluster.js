@@ -167,7 +167,7 @@ class Cluster {
     const { from, to, text, end } = run.message;
     const item = (/** @type {number} */ id) => make("li", { title: run.text(text[id]) + ": " + words.fate(id) },
       make("b", {}, words.place(from[id]) + " → " + words.place(to[id]) + " "),
-      end[id] === END.received || end[id] === END.underWay ? null : make("span", { className: "bad" }, "(never arrives) "),
+      end[id] === END.received || end[id] === END.underWay ? null : make("span", { className: "trouble" }, "(never arrives) "),
       make("span", { style: "color: " + painter.hue(run.kindOf(id)) }, run.text(text[id]) || run.kindOf(id)));
     const more = messages.length > MOST_LISTED ? ", including:" : "";
     this.flying.replaceChildren(make("li", { className: "hint" }, counted(messages.length, "message") + " in flight or waiting" + more), ...messages.slice(0, MOST_LISTED).map(item));
@@ -203,7 +203,9 @@ class Cluster {
   wholeState(instant) {
     if (this.chosen < 0) return [];
     const parts = [...instant.nodes[this.chosen].parts].filter(([path]) => !isHighlight(path));
-    return [trackHeading("The whole state of " + this.run.places[this.chosen].name),
+    const recorded = instant.nodes[this.chosen].parts.get(RECORDED_AT);
+    return [trackHeading("The whole state of " + this.run.places[this.chosen].name + (recorded ? " at " + precise(Number(recorded)) : "")),
+      ...(recorded ? [make("p", { className: "hint" }, SAMPLED_STATES)] : []),
       make("table", { className: "state" }, ...parts.map(([path, value]) => make("tr", {}, make("th", {}, path), make("td", {}, value))))];
   }
 }

@@ -4,7 +4,7 @@
 
 const KIND_HUES = ["#2f6fde", "#c2571a", "#1d8a5f", "#9a43c4", "#b8316a", "#13818f", "#6a5acd", "#5d8a00", "#a8481f", "#0f6fb0", "#8a2f9c", "#3f7a55"];
 const CLIENT_HUES = { request: "#8a6a00", reply: "#4a5f7a", redirect: "#8a7f70" };
-const ROLE_HUES = ["#e0a100", "#2a9d5c", "#7d5bd0", "#d1495b", "#1283b0", "#a06a2c"];
+const ROLE_HUES = ["#e0a100", "#2a9d5c", "#7d5bd0", "#1283b0", "#86a800", "#a06a2c"];
 const MOST_ARROWS = 6000;
 
 class Painter {
@@ -18,7 +18,7 @@ class Painter {
 
   readColours() {
     const style = getComputedStyle(document.documentElement);
-    const names = ["ink", "soft", "faint", "line", "paper", "bad", "good", "past", "future", "fault", "shade"];
+    const names = ["ink", "soft", "faint", "line", "paper", "bad", "trouble", "good", "past", "future", "fault", "shade"];
     this.colour = Object.fromEntries(names.map((name) => [name, style.getPropertyValue("--" + name).trim()]));
     // A liveness failure caused by a fault that the user injected is not a bug, so it is not drawn in red.
     this.colour.verdict = this.run.isBlocked ? this.colour.fault : this.colour.bad;
@@ -139,7 +139,7 @@ class Painter {
         if (bottom < from || top > until) return;
         const name = run.text(role), hue = run.attackers.get(place)?.event < (turns[i + 1]?.id ?? run.count) ? ATTACKER_HUE : this.hueOfRole.get(name);
         const isDown = name === "down";
-        context.strokeStyle = isDown ? this.colour.bad : hue || this.colour.line;
+        context.strokeStyle = isDown ? this.colour.trouble : hue || this.colour.line;
         context.lineWidth = isDown ? 1.5 : hue ? 7 : isClient ? 1.5 : 3;
         context.setLineDash(isDown ? [1, 6] : []);
         this.line(x, Math.max(from, top), x, Math.min(bottom, until));
@@ -321,7 +321,7 @@ class Painter {
       context.arc(0, 0, 2.5, 0, 7);
       context.fill();
     } else {
-      context.strokeStyle = this.colour.bad;
+      context.strokeStyle = this.colour.trouble;
       context.lineWidth = 2;
       for (const way of [-1, 1]) {
         context.moveTo(-4, -4 * way);

@@ -35,18 +35,19 @@ function pointTracks(overview) {
   })];
 }
 
-/** Draws each request with its reply. Under steady load, only those that the violation involves are drawn. @param {Overview} overview */
+/** Draws each request with its reply. Under steady load, only the scripted ones and those that the violation involves are drawn. @param {Overview} overview */
 function requestTracks(overview) {
   const { run, service, page } = overview;
   const chosen = run.operations.map((operation, index) => ({ ...operation, ...service.requests[index] }))
-    .filter(({ blamed, from }) => blamed || (!service.hasSteadyLoad && from < run.ending));
-  const labels = chosen.toSorted((a, b) => +b.blamed - +a.blamed).slice(0, MOST_REQUEST_LABELS).map(({ from, asked, told, blamed, start, end, outcome }) => {
+    .filter(({ blamed, scripted, from }) => blamed || ((scripted || !service.hasSteadyLoad) && from < run.ending));
+  const labels = chosen.toSorted((a, b) => +b.blamed - +a.blamed).slice(0, MOST_REQUEST_LABELS).map(({ place, from, asked, told, blamed, start, end, outcome }) => {
     const effects = run.effects[from], sent = effects.findIndex((kind, index) => index % 2 === 0 && kind === SENT);
-    const node = sent < 0 ? "" : page.words.place(run.message.to[effects[sent + 1]]) + ": ";
+    const sender = page.words.place(place) + (sent < 0 ? "" : " via " + page.words.place(run.message.to[effects[sent + 1]]));
     const hue = blamed ? "bad" : OUTCOMES[outcome].hue;
-    return { start, end, hue, text: `${node}${asked} → ${outcome === "answered" || outcome === "failed" ? told : OUTCOMES[outcome].text}` };
+    return { start, end, hue, text: `${sender}: ${asked} → ${outcome === "answered" || outcome === "failed" ? told : OUTCOMES[outcome].text}` };
   });
-  const title = service.hasSteadyLoad ? "Requests involved in the violation" : "Requests, each with the first node that it was sent to";
+  const selection = [chosen.some(({ blamed }) => !blamed) && "scripted requests", chosen.some(({ blamed }) => blamed) && "requests involved in the violation"];
+  const title = service.hasSteadyLoad ? capitalised(selection.filter(Boolean).join(" and ")) : "Requests, each with its client and the first node that it was sent to";
   return labelledTracks(overview, title + (labels.length < chosen.length ? ` (${labels.length} of ${chosen.length})` : ""), labels);
 }
 

@@ -3,7 +3,7 @@
 
 // Reads what a protocol highlights over a whole run. `run_trace/highlights.rs` describes the paths.
 
-const NUMBER_PATH = "@number ", KEY_PATH = "@key ";
+const NUMBER_PATH = "@number ", PHASE_PATH = "@phase ", KEY_PATH = "@key ";
 /** The colours that tell nodes apart. None of them resembles `ATTACKER_HUE`. */
 const NODE_HUES = ["#2f6fde", "#e0a100", "#1d8a5f", "#c2571a", "#22b0c4", "#6a5acd", "#7d8799", "#86a800"];
 const ATTACKER_HUE = "#c4269e";
@@ -50,6 +50,14 @@ function findAttackers(run) {
   for (const place of run.twins) attackers.set(place, { event: 0, label: "Byzantine" });
   forEachChange(run, "@is attacker", (_name, _value, place, event) => entryOf(attackers, place, () => ({ event, label: "attacker" })));
   return attackers;
+}
+
+/** The nodes that display a key at some time. The others have another job, and lack no key. @param {Run} run */
+function findKeyHolders(run) {
+  /** @type {Set<number>} */
+  const holders = new Set();
+  forEachChange(run, KEY_PATH, (_name, _value, place) => holders.add(place));
+  return holders;
 }
 
 /** Returns the value of a key, after inserting one if necessary. @template K, V @param {Map<K, V>} map @param {K} key @param {() => NoInfer<V>} create */

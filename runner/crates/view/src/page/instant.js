@@ -126,13 +126,14 @@ class Instant {
   /** The fields that the protocol highlights, or else the outermost ones that ever change. @param {number} place @returns {[string, string][]} */
   keyFields(place) {
     const parts = [...this.nodes[place].parts];
-    const highlighted = parts.filter(([path]) => path.startsWith(FIELD_PATH) || path.startsWith(NUMBER_PATH));
+    const highlighted = parts.filter(([path]) => [FIELD_PATH, NUMBER_PATH, PHASE_PATH].some((prefix) => path.startsWith(prefix)));
     if (highlighted.length) return highlighted.map(([path, value]) => [path.slice(path.indexOf(" ") + 1), value]);
     const changing = (this.changing ??= changingPaths(this.run));
     const depth = (/** @type {string} */ path) => path.split(/[.[]/).length;
     const hasLog = logOf(this.nodes[place].parts) !== null;
     const fields = parts.filter(([path]) => changing.has(path) && !isHighlight(path) && !(hasLog && PRINTED_LOG.test(path)) && !/^role\b/.test(path));
-    return fields.sort(([a], [b]) => depth(a) - depth(b)).slice(0, MOST_KEY_FIELDS)
+    const recorded = this.nodes[place].parts.get(RECORDED_AT);
+    return [...(recorded ? [["as of", rough(Number(recorded))]] : []), ...fields.sort(([a], [b]) => depth(a) - depth(b)).slice(0, MOST_KEY_FIELDS)]
       // If the node is an enum, strip the prefix for its variant's only field.
       .map(([path, value]) => [path.replace(/^\[0\]\./, ""), value]);
   }

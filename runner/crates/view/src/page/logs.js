@@ -101,14 +101,14 @@ function logTable(instant, places, width) {
   const columns = indexes.flatMap((index, at) => (at && index > indexes[at - 1] + 1 ? [null, index] : [index]));
   const head = columns.map((index) => (index === null
     ? make("th", { className: "gap" }, "…")
-    : make("th", { scope: "col", className: isConflict.has(index) ? "bad" : "" }, (isConflict.has(index) ? "≠ " : "") + index)));
+    : make("th", { scope: "col", className: isConflict.has(index) ? "differs" : "" }, (isConflict.has(index) ? "≠ " : "") + index)));
   const body = rows.filter(({ place, log }) => log || !instant.nodes[place].parts.size).map(({ place, log }) => make("tr", {},
     make("th", { scope: "row" }, instant.run.places[place].name),
     ...(log
       ? columns.map((index) => (index === null ? make("td") : logCell(log, index, isConflict.has(index))))
       : [make("td", { className: "hint", colSpan: Math.max(1, columns.length) }, instant.status(place)[0])])));
   const heading = trackHeading("Logs", logs.some(({ committed }) => committed !== null) ? [["■", "soft", "committed"], ["⬚", "soft", "not yet committed"], ["", "soft", "The bold number is the entry's term or view."]] : []);
-  if (conflicts.length) heading.firstChild?.after(make("b", { className: "bad" }, "They diverge at index " + conflicts[0]));
+  if (conflicts.length) heading.firstChild?.after(make("b", {}, "They diverge at index " + conflicts[0]));
   return [heading, make("table", { className: "logs" }, make("tr", {}, make("td"), ...head), ...body)];
 }
 

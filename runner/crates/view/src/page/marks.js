@@ -55,7 +55,7 @@ Object.assign(Painter.prototype, {
     context.lineWidth = 1.6;
     context.beginPath();
     if (what === CRASH || what === VIOLATION) {
-      context.strokeStyle = this.colour.bad;
+      context.strokeStyle = what === CRASH ? this.colour.trouble : this.colour.bad;
       context.lineWidth = 3;
       const arm = size * 1.3;
       context.moveTo(x - arm, y - arm);
@@ -186,7 +186,8 @@ Object.assign(Painter.prototype, {
     const { run } = this;
     const message = run.received(id);
     const what = run.what[id];
-    if (what === CRASH || what === VIOLATION) return this.colour.bad;
+    if (what === VIOLATION) return this.colour.bad;
+    if (what === CRASH) return this.colour.trouble;
     const effects = run.effects[id];
     for (let i = 0; i < effects.length; i += 2) {
       if (effects[i] === COMPLETED && run.operations[effects[i + 1]].blamed) return this.colour.bad;

@@ -1,8 +1,8 @@
 // @ts-check
 "use strict";
 
-// The overview's track for each node: a bar of its roles, and below that a lane for each class of fault that affected it.
-// The height of a track does not depend on the number of faults.
+// The overview's track for each node: a bar of its roles, one for each phase that it highlights, and a lane for each class
+// of fault that affected it. The height of a track does not depend on the number of faults.
 
 /** Above this number of nodes, uneventful nodes share one track. */
 const MOST_TRACKS = 12;
@@ -16,6 +16,8 @@ const FAULT_LANES = [
   { name: "other", hue: "#7d8799", kinds: /^/, about: "clock or other fault" },
 ];
 
+const PHASE_HUES = ["#1d8a5f", "#6a5acd", "#22b0c4", "#7d8799", "#86a800"];
+
 /** @param {FaultPeriod} fault */
 const laneOf = ({ kind }) => FAULT_LANES.find(({ kinds }) => kinds.test(kind));
 
@@ -27,6 +29,9 @@ class NodeTracks {
     this.width = overview.tracks.clientWidth - AXIS_WIDTH - RIGHT_MARGIN;
     /** The faults that need a lane. Crashes and pauses are part of the bar of roles. */
     this.faults = overview.service.faults.filter(({ kind }) => kind !== "down" && kind !== "pause");
+    this.phases = phaseChanges(this.run);
+    /** The values of all phases, in the order in which they first occur. */
+    this.values = [...new Set(this.phases.flatMap(({ value }) => value ?? []))];
   }
 
   elements() {
@@ -42,7 +47,7 @@ class NodeTracks {
     const own = run.nodes.filter((node) => !plain.length || !isPlain(node));
     const isThin = own.length > 2 * MOST_TRACKS;
     const track = (/** @type {HTMLElement[]} */ ...rows) => make("div", { className: isThin ? "node-track thin" : "node-track" }, ...rows);
-    const tracks = own.map((node) => track(this.roleBar(node, run.places[node].name, isThin), ...this.lanes(isThin ? [] : faultsOf(node))));
+    const tracks = own.map((node) => track(this.roleBar(node, run.places[node].name, isThin), ...(isThin ? [] : [...this.phaseBars(node), ...this.lanes(faultsOf(node))])));
     if (plain.length) tracks.push(track(this.roleBar(plain[0], (own.length ? "+" : "all ") + plain.length, false)));
     const shared = this.lanes(isThin ? faults : faults.filter(isShared));
     if (shared.length) tracks.push(track(make("div", { className: "track fault-lane" }, make("span", { className: "track-name" }, "cluster")), ...shared));
@@ -52,10 +57,11 @@ class NodeTracks {
   heading() {
     const { service, page } = this.overview;
     const title = service.faults.length ? "Roles and faults of each node" : "Role of each node (no faults)";
-    const heading = trackHeading(title, service.outages.length ? [["▨", "bad", "outage: requests wait, and none succeeds"]] : []);
+    const heading = trackHeading(title, service.outages.length ? [["▨", "trouble", "outage: requests wait, and none succeeds"]] : []);
     const interruptions = [["down", "down"], ["pause", "paused"]].filter(([kind]) => service.faults.some((fault) => fault.kind === kind));
     const roles = [...page.painter.hueOfRole.keys(), ...interruptions.map(([, role]) => role)];
     heading.append(...roles.map((role) => make("span", {}, make("i", this.roleStyle(role, "")), " " + role)));
+    heading.append(...this.values.slice(0, PHASE_HUES.length).map((value) => make("span", {}, make("i", this.phaseStyle(value, "")), " " + value)));
     if (this.run.attackers.size) heading.append(make("span", {}, make("i", attackerStyle("")), " " + shortList([...this.run.attackers.values()].map(({ label }) => label))));
     return heading;
   }
@@ -100,6 +106,26 @@ class NodeTracks {
     return make("div", { className: isThin ? "track roles thin" : "track roles" }, isThin ? null : make("span", { className: "track-name" }, name), ...segments);
   }
 
+  /** @param {number} node */
+  phaseBars(node) {
+    const { run, overview, width } = this;
+    const own = this.phases.filter(({ place }) => place === node);
+    return [...new Set(own.map(({ name }) => name))].map((name) => {
+      const segments = own.filter((change) => change.name === name).flatMap(({ value, start }, index, changes) => {
+        const end = changes[index + 1]?.start ?? run.ended, length = width * (overview.share(end) - overview.share(start));
+        if (value === null || length <= 0) return [];
+        const title = `${name}: ${value} from ${rough(start)} to ${rough(end)}`;
+        return [make("div", { ...this.phaseStyle(value, overview.covering({ start, end })), title }, length > 6.6 * value.length + 10 ? value : null)];
+      });
+      return make("div", { className: "track phases" }, make("span", { className: "lane-name" }, name), ...segments);
+    });
+  }
+
+  /** @param {string} value @param {string} position */
+  phaseStyle(value, position) {
+    return { className: "segment", style: `${position} --hue: ${PHASE_HUES[this.values.indexOf(value) % PHASE_HUES.length]}` };
+  }
+
   /** The class and style of a role. Every other role is striped, so that colour is not the only difference. @param {string} role @param {string} position */
   roleStyle(role, position) {
     const { hueOfRole } = this.overview.page.painter;
@@ -108,6 +134,14 @@ class NodeTracks {
     const isStriped = [...hueOfRole.keys()].reverse().indexOf(role) % 2 === 1;
     return { className: isStriped ? "segment striped" : "segment", style: `${position} --hue: ${hue}` };
   }
+}
+
+/** The changes to the highlighted phases of all nodes, in order. @param {Run} run */
+function phaseChanges(run) {
+  /** @type {{ name: string, value: string | null, place: number, start: number }[]} */
+  const changes = [];
+  forEachChange(run, PHASE_PATH, (name, value, place, event) => changes.push({ name, value, place, start: run.time[event] }));
+  return changes;
 }
 
 /** @param {string} position */

@@ -14,6 +14,7 @@ use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
 use sim_scenario::ScenarioSource;
 use sim_text::paths;
+use sim_text::words::first_sentence;
 
 /// The scenario that a run came from.
 pub struct RunOrigin<'a> {
@@ -39,6 +40,7 @@ impl<'a> RunOrigin<'a> {
         let mut liveness = goals.chain([builtin::ANSWERED_WITHIN]);
         RunMetadata {
             about: scenario.about(),
+            headline: first_sentence(scenario.about()),
             protocol: scenario.protocol(),
             promise: violated
                 .and_then(|property| property_description(catalogue, scenario, property)),
@@ -55,6 +57,7 @@ impl<'a> RunOrigin<'a> {
             play: None,
             renames: scenario.renames(),
             exceptions: exceptions(scenario, run),
+            local_clients: scenario.local_clients(),
         }
     }
 }

@@ -6,9 +6,9 @@
 /** The marker of each outcome in the latency chart, and the name of its colour. */
 const OUTCOMES = /** @type {const} */ ({
   answered: { symbol: "●", hue: "past", text: "succeeded" },
-  failed: { symbol: "▲", hue: "bad", text: "failed" },
+  failed: { symbol: "▲", hue: "trouble", text: "failed" },
   refused: { symbol: "▲", hue: "future", text: "refused" },
-  unknown: { symbol: "✕", hue: "bad", text: "timed out" },
+  unknown: { symbol: "✕", hue: "trouble", text: "timed out" },
   open: { symbol: "○", hue: "soft", text: "still waiting at the end" },
 });
 const MOST_OUTAGES_MARKED = 20;
@@ -50,7 +50,7 @@ class Overview {
     if (run.verdict !== "passed" || run.about.play) return run.until;
     let last = run.from;
     for (let id = 0; id < run.ending; id++) {
-      const changesState = run.changed[id].length > 0 || run.places[run.place[id]]?.client;
+      const changesState = run.changed[id].some((path, index) => index % 2 === 0 && run.text(path) !== RECORDED_AT) || run.places[run.place[id]]?.client;
       if (changesState || this.page.words.isMilestone(id)) last = Math.max(last, run.time[id]);
     }
     for (const { end } of [...service.load, ...service.outages]) last = Math.max(last, end);
@@ -161,7 +161,7 @@ class Overview {
       (message.end[id] === END.received ? delivered : dropped).push(time[message.sent[id]]);
     }
     const title = "Messages between nodes per second";
-    if (dropped.length) this.rateChart(title, [delivered, dropped], [["━", "past", "delivered"], ["┅", "bad", "not delivered"]]);
+    if (dropped.length) this.rateChart(title, [delivered, dropped], [["━", "past", "delivered"], ["┅", "trouble", "not delivered"]]);
     else if (delivered.length) this.rateChart(title, [delivered], []);
   }
 

@@ -39,7 +39,7 @@ class Panel {
   size() {
     const { run } = this;
     const events = run.event_count.toLocaleString("en") + (run.event_count === 1 ? " event" : " events");
-    return events + (run.is_whole ? " in " : " in total · showing " + precise(run.began) + " to ") + precise(run.ended);
+    return events + (run.is_whole ? " in " : " in total · showing " + precise(run.from) + " to ") + precise(run.until);
   }
 
   show(id) {
@@ -153,7 +153,7 @@ class Panel {
     item.style.setProperty("--hue", this.painter.hue(run.kindOf(message)));
     item.classList.add("sent");
     const fate = words.fate(message);
-    item.append(" ", arrived ? this.link(run.message.at[message], fate + " →") : make("span", { className: "bad" }, fate));
+    item.append(" ", arrived ? this.link(run.message.at[message], fate + " →") : make("span", { className: "trouble" }, fate));
     return item;
   }
 
@@ -162,15 +162,17 @@ class Panel {
     const parts = [];
     const changes = run.changes(id);
     if (changes.length && run.what[id] !== START) {
-      parts.push(make("h3", {}, "State changes"));
+      const since = run.outdatedSince(run.before[id]);
+      parts.push(make("h3", {}, "State changes" + (since === null ? "" : " since " + this.words.clock(since))));
       parts.push(make("table", { className: "state" }, ...changes.map(({ path, was, is }) => make("tr", {},
         make("th", {}, path), make("td", { className: "was" }, was ?? "—"), make("td", { className: "is" }, is ?? "—")))));
     }
-    const state = run.state(id);
+    const state = run.state(id), recorded = run.outdatedSince(id);
+    if (recorded !== null) parts.push(make("p", { className: "hint" }, SAMPLED_STATES));
     if (state.size) {
       const rows = [...state].map(([path, is]) => make("tr", {}, make("th", {}, run.text(path)), make("td", {}, run.text(is))));
       parts.push(make("details", { open: !changes.length || run.what[id] === START },
-        make("summary", {}, "State after this event"), make("table", { className: "state" }, ...rows)));
+        make("summary", {}, recorded === null ? "State after this event" : "State at " + this.words.clock(recorded)), make("table", { className: "state" }, ...rows)));
     }
     return parts;
   }

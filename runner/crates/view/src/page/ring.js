@@ -36,14 +36,6 @@ class RingHistory {
     return changes.length ? changes.join(" and ") + " the ring" : "Tokens moved on the ring";
   }
 
-  /** An event halfway between the change that gave the ring the most owners and the next one, when neither is likely to be in progress. */
-  eventAfterChange() {
-    const { versions, run } = this;
-    if (versions.length < 2) return null;
-    const largest = versions.reduce((best, { owners }, index) => (index && owners.size > versions[best].owners.size ? index : best), 1);
-    return (versions[largest].event + (versions[largest + 1]?.event ?? run.count)) >> 1;
-  }
-
   /** @param {string} owner */
   hue(owner) {
     return nodeHue(this.run, this.owners.indexOf(owner));
@@ -70,9 +62,9 @@ class RingHistory {
     const head = make("tr", {}, ...["owner", ...(index ? ["before", "after"] : ["share"])].map((text) => make("th", { scope: "col" }, text)));
     const others = run.nodes.filter((place) => (instant.nodes[place].parts.get(RING_PATH) ?? now.text) !== now.text);
     return [trackHeading(index ? `${this.change(index)} at ${rough(run.time[now.event])}` : "Ring"),
-      make("div", { className: "ring" }, picture, make("div", {}, make("table", { className: "by-node" }, head, ...rows),
-        make("p", { className: "hint" }, index ? "The inner ring is the previous one. Thick arcs changed owner. " : "", keys.size ? "Dots are keys." : ""),
-        others.length ? make("p", { className: "bad" }, "Using another ring: " + nodeNames(run, others)) : null))];
+      make("div", { className: "ring" }, picture, make("div", {}, make("table", { className: "by-node" }, head, ...rows))),
+      make("p", { className: "ring-caption hint" }, index ? "The inner ring is the previous one. Thick arcs changed owner. " : "", keys.size ? "Dots are keys. " : "",
+        others.length ? make("b", {}, `Using another ring: ${nodeNames(run, others)}.`) : null)];
   }
 
   /** @param {Period} arc @param {string} owner @param {number} radius @param {number} width */

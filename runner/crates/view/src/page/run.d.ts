@@ -13,6 +13,7 @@ interface Band {
 interface Run {
   about: {
     about: string;
+    headline: string;
     play: object | null;
     promise: string | null;
     flaw: [name: string, about: string] | null;
@@ -25,7 +26,7 @@ interface Run {
   explanation: object | null;
   twins: number[];
   places: { name: string; client: boolean }[];
-  operations: { from: number; until: number | null; ok: boolean; succeeded: boolean; blamed: boolean; asked: string; told: string | null }[];
+  operations: { place: number; from: number; until: number | null; ok: boolean; succeeded: boolean; blamed: boolean; scripted: boolean; asked: string; told: string | null }[];
   texts: string[];
   is_whole: boolean;
   bands: Band[];

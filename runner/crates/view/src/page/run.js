@@ -10,6 +10,9 @@ const SENT = 0, SET_TIMER = 1, CANCEL_TIMER = 2, WRITE = 3, CHECKPOINT = 4, SYNC
 /** The prefixes of the paths that a protocol highlights. `run_trace/highlights.rs` describes them. */
 const FIELD_PATH = "@field ", LOG_PATH = "@log ";
 
+/** While a node's recorded state is outdated, this path holds the time of that state. */
+const RECORDED_AT = "@state recorded";
+
 function isHighlight(path) {
   return /^@[a-z]+ /.test(path);
 }
@@ -79,6 +82,7 @@ class Run {
     this.ending = this.what.includes(ENDING) ? this.what.indexOf(ENDING) : this.count;
     this.loadEnd = this.time[this.ending] ?? this.until;
     this.attackers = findAttackers(this);
+    this.keyHolders = findKeyHolders(this);
     this.findOrder();
     const present = new Set([...new Set(this.message.kind)].map((kind) => this.texts[kind]));
     this.allKinds = [...new Set([...data.kinds, "request", "reply", "redirect", ...present])];
@@ -187,6 +191,20 @@ class Run {
       }
     }
     return state;
+  }
+
+  /** The time at which the result of `state` was recorded, or `null` if no step has been skipped since then. */
+  outdatedSince(id) {
+    let since = null;
+    for (const at of this.ofPlace[this.place[id]] ?? []) {
+      if (at > id) break;
+      if (this.what[at] === START || this.what[at] === CRASH) since = null;
+      const changed = this.changed[at];
+      for (let i = 0; i < changed.length; i += 2) {
+        if (this.text(changed[i]) === RECORDED_AT) since = changed[i + 1] < 0 ? null : Number(this.text(changed[i + 1]));
+      }
+    }
+    return since;
   }
 
   /** Returns the state fields that an event changed, each with its path, old value and new value. */

@@ -54,17 +54,21 @@ class Service {
   demand() {
     // Once a later request has been answered, a request that still waits is a straggler, and says nothing about the service.
     let overtaken = Infinity;
-    const waits = this.requests.toReversed().map(({ start, end, outcome }) => {
+    // A scripted request may be slow on purpose, such as one that adds a node.
+    const waits = this.requests.filter((_, index) => !this.run.operations[index].scripted).toReversed().map(({ start, end, outcome }) => {
       const wait = { start, end: Math.min(end, overtaken), hasFailed: outcome !== "answered" && end < overtaken };
       if (outcome === "answered") overtaken = wait.end;
       return wait;
     });
     /** @type {Period[]} */
     const periods = [];
-    let reach = -1;
+    let reach = -1, hadFailed = false;
     for (const { start, end, hasFailed } of waits.reverse()) {
       const last = periods.at(-1);
-      if (last && start <= reach) last.end = Math.max(last.end, end);
+      // A service that fails fast keeps no client waiting, but is still out between one failure and the next.
+      const failsAgain = hadFailed && hasFailed && start < this.run.loadEnd;
+      hadFailed = hasFailed;
+      if (last && (start <= reach || failsAgain)) last.end = Math.max(last.end, end);
       else periods.push({ start, end });
       // A short pause after a failed request does not end the period.
       reach = Math.max(reach, hasFailed ? end + this.patience : end);

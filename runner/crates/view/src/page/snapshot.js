@@ -1,24 +1,24 @@
 // @ts-check
 "use strict";
 
-// The overview's picture of the nodes at the one instant that says most about the run.
+// The overview's picture of the nodes at one instant. The scenario chooses it, with its faults and expectations.
 
 const SNAPSHOT_ROWS = 8, SNAPSHOT_NODES = 7;
 
-/** Chooses the instant to show, with the reason, or `null` if no instant stands out. @param {Overview} overview */
-function chooseSnapshot({ run, page, points, service }) {
+/** Chooses the instant to show, with the reason, or `null` if no state was recorded. @param {Overview} overview */
+function chooseSnapshot({ run, points, service }) {
   const at = (/** @type {number} */ event, /** @type {string} */ reason, time = run.time[event]) => ({ instant: new Instant(run).seek(event, time), reason });
   if (!run.changed.some((changes) => changes.length)) return null;
   if (run.violation !== null && run.time[run.opens] <= run.until) return at(run.opens, run.isBlocked ? "when the time ran out" : "when the property was violated");
-  const afterChange = page.ring.eventAfterChange();
-  if (afterChange !== null) return at(afterChange, "after the ring changed");
-  const divergence = timeOfDivergence(run);
-  if (divergence !== null) return at(run.at(divergence) - 1, "while their keys differed", divergence);
-  // Where there are faults, the tracks explain more than one instant does, and need the width.
-  const [point] = points;
-  if (point?.events.length && !service.faults.length && !page.blocks.blocks.size) return at(point.events[point.events.length >> 1], "on reaching " + point.name);
-  const hasShape = page.blocks.blocks.size || page.ring.versions.length;
-  return hasShape ? at(run.at(run.until + 1) - 1, "at the end") : null;
+  const end = Math.min(run.loadEnd, run.until);
+  const faults = service.faults.map((fault) => ({ ...fault, end: Math.min(fault.end, end) })).filter((fault) => lengthOf(fault) > 0);
+  const counts = (/** @type {number} */ id) => id < run.ending && (!faults.length || faults.some((fault) => fault.event <= id && run.time[id] < fault.end));
+  // By the time of the last of the points, everything that the scenario expects has happened.
+  const [last] = points.map(({ name, events }) => ({ name, event: events.find(counts) ?? -1 })).sort((a, b) => b.event - a.event);
+  if (last?.event >= 0) return at(last.event, "on reaching " + last.name);
+  const [longest] = faults.sort((a, b) => lengthOf(b) - lengthOf(a));
+  if (longest) return at(run.at(longest.end) - 1, "at the end of the longest fault", longest.end);
+  return at(Math.min(run.ending, run.at(end + 1)) - 1, "at the end", end);
 }
 
 /** @param {Page} page @param {{ instant: Instant, reason: string }} snapshot @param {number} width */

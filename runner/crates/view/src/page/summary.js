@@ -3,24 +3,18 @@
 
 // The text at the top of the overview, which leads with what the run is about.
 
-const MOST_OUTAGES_TOLD = 3;
-
 class Summary {
   /** @param {Overview} overview */
-  constructor({ page, run, service, points }) {
+  constructor({ page, run, service }) {
     this.page = page;
     this.run = run;
     this.service = service;
-    this.points = points;
   }
 
   element() {
-    const { service } = this;
     const verdict = this.verdict();
-    // An outage in a run without faults is a symptom of what the coverage points describe.
-    const outageLeads = !verdict.length && service.outages.length > 0 && (service.faults.length > 0 || !this.points[0]?.events.length);
-    const lead = verdict.length || outageLeads ? verdict : [make("h2", {}, this.headline())];
-    const text = make("div", { className: "lead" }, ...lead, make("div", { className: "outages" }, ...this.outages(outageLeads)), ...this.attackers());
+    const lead = verdict.length ? verdict : [make("h2", {}, this.run.about.headline || "No property was violated"), ...this.failures()];
+    const text = make("div", { className: "lead" }, ...lead, make("div", { className: "outages" }, ...this.outages()), ...this.attackers());
     return make("div", { className: "summary" }, text, tiles(this.figures()));
   }
 
@@ -42,31 +36,25 @@ class Summary {
       make("p", { className: "shorter" }, promise ? `The property: ${promise}. ` : "", flaw ? `The flaw ${flaw[0]} is enabled: ${flaw[1]}. ` : "", look)];
   }
 
-  /** The headline of a run that has neither a violation nor an outage to lead with. */
-  headline() {
-    const { load, hasSteadyLoad } = this.service, [point] = this.points;
+  /** Counts the requests that did not succeed, unless there is enough load for the figures to do so. */
+  failures() {
+    const { load, hasSteadyLoad } = this.service;
     const failed = load.filter(({ outcome }) => outcome !== "answered" && outcome !== "open");
     const outcomes = [...new Set(failed.map(({ outcome }) => (outcome === "unknown" ? "timed out" : outcome === "failed" ? "failed" : failed.length > 1 ? "were refused" : "was refused")))];
-    if (failed.length && !hasSteadyLoad) return `${failed.length} of ${counted(load.length, "request")} ${outcomes.join(" or ")}`;
-    if (point?.events.length) return `${point.about ? capitalised(point.about) : point.name + " was reached"} (${counted(point.events.length, "time")})`;
-    return "No property was violated";
+    return failed.length && !hasSteadyLoad ? [make("p", { className: "shorter" }, `${failed.length} of ${counted(load.length, "request")} ${outcomes.join(" or ")}.`)] : [];
   }
 
-  /** @param {boolean} leads Whether the longest outage is the headline. */
-  outages(leads) {
+  outages() {
     const { outages, hasSteadyLoad, answered } = this.service;
     if (!outages.length) {
       const text = answered.length ? "Requests kept succeeding." : "No request succeeded.";
       return hasSteadyLoad && this.run.violation === null ? [make("p", { className: "shorter" }, text)] : [];
     }
-    const longest = outages.slice(0, leads ? MOST_OUTAGES_TOLD : 1).filter((outage) => lengthOf(outage) > lengthOf(outages[0]) / 10);
-    const rest = outages.length - longest.length;
-    return [...longest.map((outage, rank) => this.describe(outage, rank === 0, leads)),
-      ...(rest ? [make("p", { className: "shorter" }, `The run also has ${counted(rest, "shorter outage")}.`)] : [])];
+    return [this.describe(outages[0], outages.length - 1)];
   }
 
-  /** @param {Period} outage @param {boolean} isLongest @param {boolean} leads */
-  describe(outage, isLongest, leads) {
+  /** @param {Period} outage @param {number} shorter The number of other outages. */
+  describe(outage, shorter) {
     const { start, end } = outage;
     const { began, inForce, ended, repaired } = this.service.faultsAround(outage);
     const isFinal = end >= this.run.until;
@@ -76,15 +64,15 @@ class Summary {
     const when = `for ${rough(end - start)}, from ${start ? time(start) : "the start"} ${until}`;
     /** @type {(string | Node)[]} */
     const why = [];
-    if (began.length) why.push("It began with ", ...faultNames(began), ...(inForce.length && isLongest ? [", during ", ...faultNames(inForce)] : []), ". ");
+    if (began.length) why.push("It began with ", ...faultNames(began), ...(inForce.length ? [", during ", ...faultNames(inForce)] : []), ". ");
     else if (ended.length) why.push("It began at the end of ", ...faultNames(ended), ". ");
     else if (inForce.length) why.push("It began during ", ...faultNames(inForce), ". ");
     else if (!this.service.answered.some((request) => request.end <= start)) why.push("No request had succeeded yet. ");
     else why.push(this.run.message.end.includes(END.lost) ? "No fault was in force, but this network loses messages. " : "No fault was in force. ");
-    if (repaired.length && isLongest && !isFinal) why.push(`Service resumed ${rough(end - repaired[0].end)} after `, ...(repaired.length > 1 ? ["these faults"] : faultNames(repaired)), " ended. ");
+    if (repaired.length && !isFinal) why.push(`Service resumed ${rough(end - repaired[0].end)} after `, ...(repaired.length > 1 ? ["these faults"] : faultNames(repaired)), " ended. ");
+    if (shorter) why.push(`The run also has ${counted(shorter, "shorter outage")}. `);
     const look = button("See the cluster", () => this.page.open("cluster", (start + end) / 2), { className: "link" });
-    if (!isLongest || !leads) return make("p", { className: "shorter" }, `${isLongest ? "No request succeeded" : "Also"} ${when}. `, ...why, look);
-    return make("div", {}, make("h2", {}, "No request succeeded " + when), make("p", {}, ...why, look));
+    return make("p", { className: "shorter" }, `No request succeeded ${when}. `, ...why, look);
   }
 
   /** Names the nodes that forged messages, and quotes the first message that replaced an honest one. */

@@ -177,7 +177,7 @@ class Minimap {
     context.fillStyle = painter.colour.line;
     heard.forEach((count, i) => { if (count) context.fillRect(MAP - 4 - (14 * count) / most, i * 3, (14 * count) / most, 2.4); });
     for (const band of run.bands) {
-      context.fillStyle = band.kind === "down" ? painter.colour.bad : painter.colour.fault;
+      context.fillStyle = band.kind === "down" ? painter.colour.trouble : painter.colour.fault;
       const from = view.y(band.from) * scale;
       const until = (band.until === null ? view.whole : view.y(band.until)) * scale;
       context.fillRect(band.kind === "down" ? 4 : 1, from, 2, Math.max(2, until - from));

@@ -2,6 +2,8 @@
 
 // Text descriptions of events.
 
+const SAMPLED_STATES = "The states are too large to record after every step. To see each step, draw a shorter part of the run with --from and --until.";
+
 /** Returns a role's display name, which is "up" if the protocol has no roles. */
 function roleName(role) {
   return role && role !== "node" ? role : "up";

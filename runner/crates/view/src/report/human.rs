@@ -16,8 +16,8 @@ use anstyle::Style;
 
 use self::activity::{exercised, unapplied_decisions};
 use self::coverage::{coverage, unchecked_replies, untested};
-pub(super) use self::failures::{causes, example};
 use self::failures::{difference, failures, undecided};
+pub(super) use self::failures::{example, kinds};
 use self::layout::Layout;
 use self::properties::{measured, properties};
 pub use self::results::results_folder;

@@ -11,6 +11,7 @@ use sim_record::verdict::property_results::{groups, property_results};
 use sim_record::verdict::tally::violation_sentence;
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::lines::line_of;
+use sim_search::budget::Deadline;
 
 /// Selects the optional parts of a sweep's report.
 #[derive(Clone, Copy)]
@@ -19,6 +20,8 @@ pub struct ReportOptions<'a> {
     pub is_verbose: bool,
     /// The number of failing runs that the HTML report may draw. Each of them is run again.
     pub drawn_runs: usize,
+    /// When the drawing of those runs must stop, if the command has a budget.
+    pub deadline: Option<Deadline<'a>>,
     /// The available protocols, which describe the properties and flaws of a drawn run.
     pub catalogue: &'a Catalogue,
 }

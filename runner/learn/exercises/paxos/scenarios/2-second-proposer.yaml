@@ -1,6 +1,7 @@
 about: >-
-  A value is chosen while one node is cut off. That node then proposes a different
-  value. How does it learn about the first one?
+  A value is chosen in the very first ballot, while one node is cut off. That node
+  then proposes a different value. Is the first value reported to it, and does it
+  act on that report?
 protocol: maelstrom
 nodes: [n0, n1, n2]
 network: { latency: 1ms..10ms }

@@ -7,7 +7,8 @@ use clap::{Args, ValueEnum};
 
 #[derive(Args, Debug)]
 pub(crate) struct ListArgs {
-    /// The list to print. Give a protocol name instead to print every list for that protocol
+    /// The list to print. Give a protocol name instead to print every list for that protocol,
+    /// or any other word to search the worked examples and the scenarios
     #[arg(value_name = "LIST", value_parser = ListTargetParser)]
     what: Option<ListTarget>,
 
@@ -18,6 +19,15 @@ pub(crate) struct ListArgs {
 }
 
 impl ListArgs {
+    /// Returns the words to search for, if the arguments name no list.
+    pub(crate) fn phrase(&self) -> String {
+        match (&self.what, &self.of) {
+            (Some(ListTarget::Name(first)), Some(second)) => format!("{first} {second}"),
+            (Some(ListTarget::Name(word)), None) => word.clone(),
+            (Some(ListTarget::ListTopic(_)) | None, _) => String::new(),
+        }
+    }
+
     /// Returns the topic to list and the protocol to filter by. The user may give these two arguments in either order.
     pub(crate) fn topic_and_filter(&self) -> (Option<ListTopic>, Option<&str>) {
         match (&self.what, self.of.as_deref()) {

@@ -27,8 +27,10 @@ pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
     let others = ListTopic::ALL
         .into_iter()
         .filter(|other| ![ListTopic::Protocols, ListTopic::Scenarios].contains(other));
+    let search = ["  sim list WORD", "worked examples and scenarios on a topic, such as merkle"];
     let rows: Vec<[Cell; 2]> = others
         .map(|topic| [format!("  sim list {}", topic.name()).into(), topic.about().into()])
+        .chain([search.map(Cell::from)])
         .collect();
     lines.extend(aligned(&rows));
     lines

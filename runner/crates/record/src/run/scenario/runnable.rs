@@ -285,6 +285,7 @@ impl RunnableScenario {
                 .collect(),
             maximised: is_fact(LONGEST_OUTAGE, &self.facts).then_some(LONGEST_OUTAGE),
             renames: self.facts.renames,
+            nodes: self.names().iter().map(String::from).collect(),
         }
     }
 

@@ -7,6 +7,7 @@
 //! | `@log first`, `@log last`, `@log committed` | an index |
 //! | `@log INDEX` | the term of an entry, a space, and its content |
 //! | `@number NAME` | a number to plot |
+//! | `@phase NAME` | a field to draw as a bar |
 //! | `@key KEY` | the value of a key |
 //! | `@ring tokens` | a line for each token, with its position (the upper 32 bits), a space, and its owner |
 //! | `@ring key KEY` | the position of a key |
@@ -22,7 +23,7 @@
 use std::any::Any;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::{self, Debug, Display};
+use std::fmt::{self, Debug, Display, Write as _};
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
@@ -30,6 +31,7 @@ use sim_core::events::{Payload, ProcessView};
 use sim_core::subject::{BlockSummary, StateSummaryWriter};
 
 use super::StateFieldChange;
+use super::highlighted_keys::HighlightedKeys;
 use crate::trace::named_environment::EnvironmentWithNames;
 use crate::trace::state::on_one_line;
 
@@ -43,6 +45,16 @@ pub(super) struct DisplayedState {
     /// The term and the hash of each log entry.
     entries: BTreeMap<u64, (u64, u64)>,
     committed: Option<u64>,
+    tokens: Vec<RingToken>,
+    keys: HighlightedKeys,
+}
+
+/// A token of the ring. A ring has hundreds and rarely changes, so a token only gets its line again when it differs.
+struct RingToken {
+    position: u64,
+    /// The owner, with node IDs in place of names.
+    owner: String,
+    line: String,
 }
 
 /// The IDs of the blocks that a run has recorded. All processes share them, so that a restart does not record a whole
@@ -74,8 +86,11 @@ struct StateChangeCollector<'a> {
     unreported: BTreeMap<Rc<str>, Rc<str>>,
     changed: Vec<StateFieldChange>,
     blocks: &'a mut RecordedBlocks,
-    /// The lines of `@ring tokens`.
-    tokens: Vec<String>,
+    /// The number of tokens that have been reported, and whether one of them has changed.
+    token_count: usize,
+    has_new_token: bool,
+    /// A buffer for the owner of a token.
+    owner: String,
     /// The number of items that have been reported for each prefix of a path.
     item_counts: BTreeMap<&'static str, usize>,
 }
@@ -93,14 +108,24 @@ impl<'a> StateChangeCollector<'a> {
             unreported,
             changed: Vec::new(),
             blocks,
-            tokens: Vec::new(),
+            token_count: 0,
+            has_new_token: false,
+            owner: String::new(),
             item_counts: BTreeMap::new(),
         }
     }
 
     fn finish(mut self) -> Vec<StateFieldChange> {
-        if !self.tokens.is_empty() {
-            self.set("@ring tokens", &self.tokens.join("\n"));
+        const RING: &str = "@ring tokens";
+        self.known.keys.finish(&mut self.changed);
+        if !self.has_new_token && self.token_count == self.known.tokens.len() {
+            self.known.values.extend(self.unreported.remove_entry(RING));
+        } else {
+            self.known.tokens.truncate(self.token_count);
+            let lines: Vec<&str> = self.known.tokens.iter().map(|token| &*token.line).collect();
+            if !lines.is_empty() {
+                self.set(RING, &lines.join("\n"));
+            }
         }
         self.changed
             .extend(self.unreported.into_keys().map(|path| StateFieldChange { path, is: None }));
@@ -118,18 +143,29 @@ impl<'a> StateChangeCollector<'a> {
         self.known.values.insert(path, value);
     }
 
-    /// Sets one item of a collection, unless the collection is full.
-    fn set_item(
-        &mut self,
-        prefix: &'static str,
-        name: &dyn Display,
-        value: impl FnOnce() -> String,
-    ) {
+    /// Counts one more item of a collection, and returns whether the collection has room for it.
+    fn has_room(&mut self, prefix: &'static str) -> bool {
         let count = self.item_counts.entry(prefix).or_default();
         *count += 1;
-        if *count <= MAX_ITEMS {
+        *count <= MAX_ITEMS
+    }
+
+    /// Sets one item of a collection, unless the collection is full.
+    fn set_item(&mut self, prefix: &'static str, name: &dyn Display, value: &str) {
+        if self.has_room(prefix) {
             let path = self.environment.names.format(format_args!("{prefix} {name}"));
-            self.set(&path, &value());
+            self.set(&path, value);
+        }
+    }
+
+    /// Like `set_item`, for the collections that are usually full.
+    fn set_key(&mut self, prefix: &'static str, key: &dyn Display, value: &dyn Debug) {
+        if self.has_room(prefix) {
+            let names = &self.environment.names;
+            self.known.keys.report(format_args!("{prefix} {key}\n{value:#?}"), || {
+                let value = on_one_line(&names.format(format_args!("{value:#?}")));
+                (names.format(format_args!("{prefix} {key}")), value)
+            });
         }
     }
 
@@ -227,20 +263,33 @@ impl StateSummaryWriter for StateChangeCollector<'_> {
         self.set(&format!("@number {name}"), &value.to_string());
     }
 
+    fn phase(&mut self, name: &str, value: &str) {
+        self.set(&format!("@phase {name}"), value);
+    }
+
     fn key(&mut self, key: &dyn Display, value: &dyn Debug) {
-        let names = &self.environment.names;
-        self.set_item("@key", key, || on_one_line(&names.format(format_args!("{value:#?}"))));
+        self.set_key("@key", key, value);
     }
 
     fn ring_token(&mut self, position: u64, owner: &dyn Display) {
-        if self.tokens.len() < MAX_TOKENS {
+        let index = self.token_count;
+        self.owner.clear();
+        if index == MAX_TOKENS || write!(self.owner, "{owner}").is_err() {
+            return;
+        }
+        self.token_count += 1;
+        let is_same = |known: &RingToken| known.position == position && known.owner == self.owner;
+        if !self.known.tokens.get(index).is_some_and(is_same) {
             let line = self.environment.names.format(format_args!("{} {owner}", position >> 32));
-            self.tokens.push(line.replace('\n', " "));
+            let line = line.replace('\n', " ");
+            self.known.tokens.truncate(index);
+            self.known.tokens.push(RingToken { position, owner: self.owner.clone(), line });
+            self.has_new_token = true;
         }
     }
 
     fn ring_key(&mut self, position: u64, key: &dyn Display) {
-        self.set_item("@ring key", key, || (position >> 32).to_string());
+        self.set_key("@ring key", key, &(position >> 32));
     }
 
     fn chain(&mut self, tip: u64, block: &dyn Fn(u64) -> Option<BlockSummary>) {
@@ -252,11 +301,11 @@ impl StateSummaryWriter for StateChangeCollector<'_> {
     }
 
     fn transaction(&mut self, transaction: &dyn Display, action: &str) {
-        self.set_item("@transaction", transaction, || action.into());
+        self.set_item("@transaction", transaction, action);
     }
 
     fn block_note(&mut self, block: u64, action: &str) {
-        self.set_item("@note", &block, || action.into());
+        self.set_item("@note", &block, action);
     }
 
     fn attacker(&mut self) {
@@ -335,7 +384,7 @@ mod tests {
             })
         };
         assert_eq!(report(2), ["@key 0: 'x'", "@key 1: 'x'", "@ring tokens: 0 A\n1 A"]);
-        assert_eq!(report(1), ["@ring tokens: 0 A", "@key 1: gone"]);
+        assert_eq!(report(1), ["@key 1: gone", "@ring tokens: 0 A"]);
         assert_eq!(report(2_000).len(), MAX_ITEMS);
         assert_eq!(report(3_000), [""; 0]);
     }

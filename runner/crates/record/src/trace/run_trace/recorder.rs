@@ -29,6 +29,7 @@ use super::highlights::{DisplayedState, DisplayedStateFn, RecordedBlocks};
 use super::in_flight::{DeliveryTracker, OutgoingMessage, PendingDelivery};
 use super::indexed_list::CountingList;
 use super::source_locations::{self, EffectSourceLocations, SourceLocationRecorder};
+use super::state_allowance::{StateAllowance, Unrecorded};
 use super::state_changes::StateTracker;
 use super::{Effect, Event, EventId, EventKind, Message, Operation, RunTrace, TraceCaptureOptions};
 use crate::run::report::RunReport;
@@ -69,8 +70,8 @@ pub(crate) struct TraceRecorder {
     blocks: RecordedBlocks,
     /// Set when the number of recorded events exceeds the limit in `excerpt`.
     is_full: Rc<Cell<bool>>,
-    /// The total size of the states formatted so far, in bytes.
-    printed: usize,
+    /// Decides which states are recorded.
+    pub(crate) allowance: StateAllowance,
     /// The complete states, if the caller has asked for them by setting this field.
     pub(crate) states: Option<StateHistory>,
 }
@@ -85,6 +86,7 @@ struct ProcessTraceState {
     /// The start time of the most recent step.
     since: Time,
     state: StateTracker,
+    unrecorded: Unrecorded,
     highlighted: DisplayedState,
     /// The event that set each timer, keyed by timer name.
     timers: BTreeMap<Rc<str>, EventId>,
@@ -149,7 +151,7 @@ impl TraceRecorder {
             highlight: None,
             blocks: RecordedBlocks::new(),
             is_full: Rc::default(),
-            printed: 0,
+            allowance: StateAllowance::complete(),
             states: None,
         }
     }
@@ -237,7 +239,7 @@ impl TraceRecorder {
             }
             EngineEvent::Fate { to, fate } => self.fate(time, *to, *fate),
             EngineEvent::Durable { seat } => self.durable(time, *seat),
-            EngineEvent::Stepped { seat, process } => self.stepped(*seat, process),
+            EngineEvent::Stepped { seat, process } => self.stepped(time, *seat, process),
             EngineEvent::Undelivered { to, from, why } => self.undelivered(time, *from, *to, *why),
             EngineEvent::FaultBegins { fault } => self.fault(time, fault, true),
             EngineEvent::FaultEnds { fault } => self.fault(time, fault, false),

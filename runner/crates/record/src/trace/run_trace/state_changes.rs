@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use sim_core::Time;
 use sim_text::words::many;
 
 use crate::trace::state;
@@ -14,6 +15,10 @@ const MAX_PER_STEP: usize = 4 * MAX_PER_FIELD;
 /// Replaces a value that has changed beyond these limits, so that no view shows the old one as current. It is also the
 /// path of an entry that counts the missing values.
 const NOT_RECORDED: &str = "(not recorded)";
+
+/// The path of an entry that exists while a process has taken steps since its state was recorded. Its value is the time
+/// of that state, in nanoseconds.
+const RECORDED_AT: &str = "@state recorded";
 
 /// A field of a node's state that was added, changed or removed.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -35,6 +40,9 @@ pub(super) struct StateTracker {
     parts: BTreeMap<Rc<str>, TrackedValue>,
     /// The number of values that the changes so far do not show.
     missing: usize,
+    recorded_at: Time,
+    /// Whether a step has been skipped since then.
+    is_outdated: bool,
 }
 
 struct TrackedValue {
@@ -54,7 +62,25 @@ impl StateTracker {
     /// Records the process's new state, given as its `Debug` output. Returns the fields that changed, in the order in
     /// which they were printed. A recorded value is followed by at most one placeholder and one removal, so the limits
     /// on values also bound the size of the trace.
-    pub(super) fn becomes(&mut self, printed: String) -> Vec<StateFieldChange> {
+    pub(super) fn becomes(&mut self, printed: String, time: Time) -> Vec<StateFieldChange> {
+        let mut changed = self.changes_to(printed);
+        self.recorded_at = time;
+        if std::mem::take(&mut self.is_outdated) {
+            changed.push(StateFieldChange { path: RECORDED_AT.into(), is: None });
+        }
+        changed
+    }
+
+    /// Marks the recorded state as outdated, so that no view shows it as current.
+    pub(super) fn skip_step(&mut self) -> Option<StateFieldChange> {
+        let is_first = !std::mem::replace(&mut self.is_outdated, true);
+        is_first.then(|| StateFieldChange {
+            path: RECORDED_AT.into(),
+            is: Some(self.recorded_at.as_nanos().to_string().into()),
+        })
+    }
+
+    fn changes_to(&mut self, printed: String) -> Vec<StateFieldChange> {
         if printed == self.printed {
             return Vec::new();
         }
@@ -117,7 +143,7 @@ mod tests {
     fn a_step_records_few_values_and_leaves_no_stale_one() {
         let mut tracker = StateTracker::default();
         let mut step = |table: &[u32]| -> Vec<String> {
-            let changed = tracker.becomes(format!("{:#?}", (table, table[0])));
+            let changed = tracker.becomes(format!("{:#?}", (table, table[0])), Time::ZERO);
             changed
                 .iter()
                 .map(|it| format!("{} {}", it.path, it.is.as_deref().unwrap_or("gone")))

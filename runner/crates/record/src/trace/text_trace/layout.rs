@@ -30,6 +30,8 @@ const fn style(line_style: LineStyle) -> Style {
 /// The widths of the time, actor and action columns.
 pub(super) struct ColumnLayout {
     time: usize,
+    /// The time of the last event, whose format all times share.
+    latest: Time,
     who: usize,
     op: usize,
     labels: NameAbbreviations,
@@ -71,9 +73,11 @@ impl ColumnLayout {
         // to fit, but a single name must not be.
         let one = if longest > 0 { labels.longest().unwrap_or(longest) + ARROW_WIDTH } else { 0 };
         // The ending continues past the scheduled end.
-        let last = blocks.back().map_or(Time::ZERO, |block| block.time).max(environment.world.end);
+        let latest = blocks.back().map_or(Time::ZERO, |block| block.time);
+        let last = latest.max(environment.world.end);
         Self {
             time: chars(&last.to_string()).max("time".len()),
+            latest,
             who,
             op: op.max(NARROWEST).min(one.max(width / 8)),
             labels,
@@ -163,7 +167,7 @@ impl TracePrinter {
         if block.is_banner()
             && let Some((_, line)) = lines.next()
         {
-            self.banner(out, block.time, line)?;
+            self.banner(out, &block.time.in_format_of(columns.latest), line)?;
         }
         let lines = lines.filter(|(place, _)| wanted(*place)).map(|(_, line)| line);
         for (told, line) in lines.enumerate() {
@@ -230,7 +234,7 @@ impl TracePrinter {
         self.write_segments(out, vec![(text + &fill, LineStyle::Violation)])
     }
 
-    fn banner(&self, out: &mut dyn io::Write, time: Time, line: &TraceLine) -> io::Result<()> {
+    fn banner(&self, out: &mut dyn io::Write, time: &str, line: &TraceLine) -> io::Result<()> {
         let mut text = vec![(format!("{time} "), line.line_style)];
         if !line.op.is_empty() {
             text.push((line.op.clone(), line.line_style));
@@ -258,7 +262,8 @@ impl TracePrinter {
         block: &EventLines,
         line: &TraceLine,
     ) -> StyledLine {
-        let time = format!("{:>width$}  ", block.time.to_string(), width = columns.time);
+        let time =
+            format!("{:>width$}  ", block.time.in_format_of(columns.latest), width = columns.time);
         let role = match block.role {
             "" => String::new(),
             role => format!(" {role}"),

@@ -19,7 +19,9 @@ use super::layout::{ColumnLayout, TracePrinter};
 use super::select::violation_position;
 use crate::run::report::RunReport;
 use crate::trace::line::{LineKind, LineStyle, LineTopic, TraceLine};
+use crate::trace::saved_file;
 use crate::trace::trace_buffer::EventLines;
+use sim_text::words::clipped;
 
 /// The note that tells the reader how to see what a summary omits.
 pub(super) const HOW_TO_SEE_MORE: &str =
@@ -27,10 +29,8 @@ pub(super) const HOW_TO_SEE_MORE: &str =
 
 /// A failing run with at most this many events, as most shrunk runs are, is shown in full.
 const MAX_SHORT_RUN: usize = 30;
-/// The length of the longest text that is printed again on the next line.
+/// A message that a step stores or forwards unchanged is cut to this length on the next line.
 const MAX_REPEATED_TEXT: usize = 30;
-/// Replaces a long message that a step stores or forwards unchanged.
-const SAME_AS_ABOVE: &str = "(the same)";
 
 /// The lines that summarise a run.
 pub(super) struct Summary<'a> {
@@ -149,6 +149,7 @@ impl<'a> Summary<'a> {
             let block = &self.blocks[index];
             let mut lines: Vec<_> =
                 numbers.iter().map(|number| block.lines[*number].clone()).collect();
+            fold_saved_file(&mut lines);
             shorten(&mut lines, printer.room_for_text(columns));
             for line in &mut lines {
                 if let LineTopic::Point(point) = line.topic
@@ -178,7 +179,21 @@ fn is_scripted(trace: &TextTrace<'_>, id: RequestId) -> bool {
     trace.scripted.contains(&id.client.0) && id.client.0 < trace.trace_buffer.clients
 }
 
-/// Omits long repetitions of the line above, and latencies that would make a line wider than `room` columns.
+/// Replaces the operations with which a step saves a file, and the sync after them, with one line.
+fn fold_saved_file(lines: &mut Vec<TraceLine>) {
+    let is_write = |line: &&TraceLine| line.topic == LineTopic::Write;
+    let Some(first) = lines.iter().position(|line| is_write(&line)) else { return };
+    let writes: Vec<&str> =
+        lines[first..].iter().take_while(is_write).map(|it| &*it.text).collect();
+    let end = first + writes.len();
+    let sync = lines.get(end).filter(|line| line.sort == LineKind::Disk);
+    if let Some(text) = sync.and_then(|sync| saved_file::in_one_line(&writes, &sync.text)) {
+        lines[first].text = text;
+        lines.drain(first + 1..=end);
+    }
+}
+
+/// Cuts long repetitions of the line above, and omits latencies that would make a line wider than `room` columns.
 fn shorten(lines: &mut [TraceLine], room: usize) {
     let mut above = String::new();
     for line in lines {
@@ -186,7 +201,7 @@ fn shorten(lines: &mut [TraceLine], room: usize) {
         above.clone_from(&line.text);
         let length = line.text.chars().count();
         if is_repeated && length > MAX_REPEATED_TEXT {
-            line.text = SAME_AS_ABOVE.into();
+            line.text = clipped(&line.text, MAX_REPEATED_TEXT.min(room));
         } else if let LineTopic::Reply { latency_bytes } = line.topic
             && length > room
         {

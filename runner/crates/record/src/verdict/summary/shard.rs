@@ -134,6 +134,9 @@ struct StoredFailures {
     /// Defaults to empty, because shard files from earlier releases do not have this field.
     #[serde(default)]
     anomalies: Vec<(String, u64, StoredViolation)>,
+    /// The size and the shortest run of each group of similar messages. Defaults to empty, for the same reason.
+    #[serde(default)]
+    messages: Vec<(u64, StoredViolation)>,
 }
 
 /// The serializable form of [`FailureGroupKey`].
@@ -162,9 +165,12 @@ impl ShardSummary {
             let anomalies = anomalies
                 .map(|(name, way)| (name.clone(), way.count, StoredViolation::new(&way.cheapest)))
                 .collect();
+            let messages = summary.messages.get(property).into_iter().flat_map(BTreeMap::values);
+            let messages =
+                messages.map(|way| (way.count, StoredViolation::new(&way.cheapest))).collect();
             (
                 InternedName(property),
-                StoredFailures { count: failures.count, lowest, ways, anomalies },
+                StoredFailures { count: failures.count, lowest, ways, anomalies, messages },
             )
         });
         let undecided = summary.undecided.iter();
@@ -319,10 +325,17 @@ impl StoredFailures {
         for violation in self.lowest.into_iter().take(room) {
             failures.lowest.push(failure(property, violation)?);
         }
+        let mut by_message = Vec::new();
         for (shape, count, cheapest) in self.ways {
-            let cheapest = failure(property, cheapest)?;
-            add_to_group(&mut failures.ways, shape.signature(), FailureGroup { count, cheapest });
+            let group = FailureGroup { count, cheapest: failure(property, cheapest)? };
+            // An earlier release kept only one message for each signature.
+            by_message.extend(self.messages.is_empty().then(|| group.clone()));
+            add_to_group(&mut failures.ways, shape.signature(), group);
         }
+        for (count, cheapest) in self.messages {
+            by_message.push(FailureGroup { count, cheapest: failure(property, cheapest)? });
+        }
+        by_message.into_iter().for_each(|group| summary.add_by_message(group));
         for (name, count, cheapest) in self.anomalies {
             let cheapest = failure(property, cheapest)?;
             add_to_group(

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::successors;
+use std::ops::RangeInclusive;
 
 use serde::Serialize;
 use sim_core::RequestId;
@@ -11,6 +12,7 @@ use super::{EvidenceSelector, PassingRunCoverage, PeerRelatedState, SourcePositi
 use crate::explain::StepText;
 use crate::explain::printed::field_name;
 use sim_record::trace::run_trace::{Effect, EventId, EventKind, RunTrace, source_locations};
+use sim_record::trace::saved_file;
 use sim_record::trace::state::{Edit, StateChange};
 
 /// Everything that a node or client did in one step.
@@ -125,9 +127,14 @@ impl EvidenceSelector<'_> {
 
     fn effects(&self, event: EventId, passing: &PassingRunCoverage) -> Vec<RankedText> {
         let mut described: BTreeMap<usize, _> = self.describer.effects(event).collect();
-        let effects = self.run.event(event).effects.iter().enumerate();
-        let effects = effects.filter_map(|(place, effect)| {
+        let effects = &self.run.event(event).effects;
+        let save = saved_file(effects);
+        let effects = effects.iter().enumerate().filter_map(|(place, effect)| {
             let (text, rank) = match effect {
+                _ if save.as_ref().is_some_and(|(places, _)| places.contains(&place)) => {
+                    let (_, line) = save.as_ref().filter(|(places, _)| *places.start() == place)?;
+                    (format!("disk: {line}").into(), WRITTEN)
+                }
                 // Such a machine has one timer for all its threads or tasks.
                 Effect::SetTimer { .. } | Effect::CancelTimer { .. }
                     if self.recorded.has_packets =>
@@ -237,4 +244,17 @@ impl EvidenceSelector<'_> {
         }
         ranked
     }
+}
+
+/// If a step saves a file, returns the indices of those effects, and the line that stands for them.
+fn saved_file(effects: &[Effect]) -> Option<(RangeInclusive<usize>, String)> {
+    let first = effects.iter().position(|effect| matches!(effect, Effect::Write { .. }))?;
+    let writes = effects[first..].iter().map_while(|effect| match effect {
+        Effect::Write { record } => Some(record.as_str()),
+        _ => None,
+    });
+    let writes: Vec<&str> = writes.collect();
+    let end = first + writes.len();
+    let Effect::Sync { text } = effects.get(end)? else { return None };
+    Some((first..=end, saved_file::in_one_line(&writes, text)?))
 }

@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use crate::page::{self, origin::RunOrigin};
 use crate::report::SweepReport;
+use crate::report::scenario_report::ReportOptions;
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::trace::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions};
 use sim_record::verdict::VerdictKind;
@@ -14,7 +15,7 @@ use sim_scenario::ScenarioSource;
 
 /// Longer runs are not drawn, because their traces need too much memory.
 const MAX_EVENTS: usize = 200_000;
-/// Longer runs get no timeline, because recording the states of their nodes is slow.
+/// Longer runs get no timeline, because it would be too large.
 const MAX_TIMELINE_EVENTS: u64 = 30_000;
 /// Larger timelines are left out, so that the report stays small enough to share.
 const MAX_TIMELINE_BYTES: usize = 4 << 20;
@@ -26,7 +27,7 @@ pub(super) struct DrawnRun {
     operations: Vec<OffendingOperation>,
     /// The crashes since the first of these operations, each with the name of its node.
     crashes: Vec<(String, Moment)>,
-    /// The HTML timeline, unless it is too large.
+    /// The HTML timeline, unless it is too large or there was no time for it.
     timeline: Option<String>,
 }
 
@@ -49,17 +50,32 @@ struct Moment {
 }
 
 impl DrawnRun {
-    /// Returns `None` if the user has interrupted the sweep, or if the run is too long or does not repeat exactly.
+    /// Returns `None` if the user has interrupted the sweep, if the budget has run out, or if the run is too long or
+    /// does not repeat exactly.
     pub(super) fn of(
         report: &SweepReport<'_>,
-        catalogue: &Catalogue,
+        options: ReportOptions<'_>,
         failure: &Failure,
     ) -> Option<Self> {
         let events = failure.violation.event;
         if report.verdict.kind() == VerdictKind::Interrupted || events > MAX_EVENTS as u64 {
             return None;
         }
-        let has_timeline = events <= MAX_TIMELINE_EVENTS;
+        let draw = |has_timeline, percent| {
+            let draw = || Self::record(report, options.catalogue, failure, has_timeline);
+            options.deadline.map_or_else(|| Some(draw()), |it| it.share(percent).run(draw))
+        };
+        // The rest of the time is for the operations alone, which are much quicker to record.
+        let with_timeline = (events <= MAX_TIMELINE_EVENTS).then(|| draw(true, 80)).flatten();
+        with_timeline.or_else(|| draw(false, 100))?
+    }
+
+    fn record(
+        report: &SweepReport<'_>,
+        catalogue: &Catalogue,
+        failure: &Failure,
+        has_timeline: bool,
+    ) -> Option<Self> {
         let mut excerpt = TraceCaptureOptions::default();
         excerpt.most_events = MAX_EVENTS;
         excerpt.has_states = has_timeline;

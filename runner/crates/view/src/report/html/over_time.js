@@ -31,12 +31,12 @@ function drawOverTime(parent, series) {
     if (Object.keys(faults).length) {
       parent.append(trackHeading("Share of the runs in which a fault is in force"), ...Object.entries(faults).map(faultTrack));
     }
-    if (totals.some((count) => count > 0)) {
-      /** @type {uPlot.Series.Value} */
-      const share = (_, value) => (value === null ? "–" : percent(value, 100));
-      const lines = [steps("good", { label: "succeeded", fill: colour("good") + "26", value: share }), steps("bad", { label: "failed (dashed)", value: share, dash: [5, 3] })];
-      add("Success rate, by when the requests arrived", { height: 150, values: [0, 100], unit: "percent", data: [starts, closed(sharesOf(succeeded)), closed(sharesOf(failed))], series: lines });
-    }
+    // If all requests arrived in one interval, a chart would be empty apart from its edge.
+    if (totals.filter((count) => count > 0).length < 2) return;
+    /** @type {uPlot.Series.Value} */
+    const share = (_, value) => (value === null ? "–" : percent(value, 100));
+    const lines = [steps("good", { label: "succeeded", fill: colour("good") + "26", value: share }), steps("bad", { label: "failed (dashed)", value: share, dash: [5, 3] })];
+    add("Success rate, by when the requests arrived", { height: 150, values: [0, 100], unit: "percent", data: [starts, closed(sharesOf(succeeded)), closed(sharesOf(failed))], series: lines });
     if (latencies.length) {
       const lines = [steps("past", { label: "p50 (solid)", value: duration }), steps("future", { label: "p99 (dashed)", value: duration, dash: [5, 3] })];
       add("Latency of the requests that succeeded", { height: 170, values: range, unit: "duration", data: [starts, clamped(series.p50), clamped(series.p99)], series: lines });

@@ -88,7 +88,7 @@ function showSweep(parent, { ran, elapsed }, details) {
     make("p", { className: "about" }, details.about),
     tiles(headlineFigures(details)),
     ...(details.facts.length ? [make("pre", { className: "text" }, details.facts.join("\n"))] : []),
-    ...(details.violations.length ? [section("Violations by cause", ...details.violations.map(violated))] : []),
+    ...(details.violations.length ? [section("Violations", ...details.violations.map(violated))] : []),
     section("Over simulated time, across all seeds", ...(overTime
       ? [make("p", {}, worstInterval(overTime)), charts, hint("A run ends at its first violation. Faults that a role or an event triggers have no fixed time. They are only counted below.")]
       : [hint(details.runs ? "Some of these runs come from shards of an earlier release, which did not record this." : "No run has finished.")])),
@@ -128,7 +128,7 @@ function violated({ heading, is_expected: isExpected, runs, causes }) {
       make("details", { open: rank === 0 }, make("summary", {}, make("b", {}, counted(cause.runs, "run")), " " + cause.name), make("pre", {}, cause.example),
         ...drawnRun(cause), copyButton(cause.explain)),
       copyButton(cause.replay))),
-    rest ? make("p", { className: "hint" }, `Rarer causes account for ${counted(rest, "more run")}. summary.json lists them.`) : null);
+    rest ? make("p", { className: "hint" }, `Rarer messages account for ${counted(rest, "more run")}.`) : null);
 }
 
 /** @param {Details} details */

@@ -35,10 +35,9 @@ pub(super) fn saved_files(report: &SweepReport<'_>, saved: &SavedResults) -> Vec
     [paragraph("results", &files), note(&former_names)].concat()
 }
 
-/// Names the results folder of the scenario that the user called `path`.
-pub fn results_folder(folder: &Path, path: &str, identifier: &str) -> Vec<String> {
-    let line = format!("{:INDENT$}{}", "results", folder.display());
-    [vec![line], note(former_name(path, identifier).as_slice())].concat()
+/// Names the results folder of a grid.
+pub fn results_folder(folder: &Path) -> String {
+    format!("{:INDENT$}{}", "results", folder.display())
 }
 
 fn former_name(path: &str, identifier: &str) -> Option<String> {

@@ -31,7 +31,7 @@ use crate::run::seed::seed_runner::SeedRunner;
 use crate::trace::json_log::JsonLogRecorder;
 use crate::trace::log_capture;
 use crate::trace::run_trace::{
-    EffectSourceLocations, RunTrace, TraceCaptureOptions, TraceRecorder,
+    EffectSourceLocations, RunTrace, StateAllowance, TraceCaptureOptions, TraceRecorder,
 };
 use crate::trace::state::StateHistory;
 use crate::trace::text_trace::{TextTrace, build_header};
@@ -375,7 +375,14 @@ impl PreparedScenario for RunnableScenario {
         excerpt: &TraceCaptureOptions,
     ) -> Option<(RunTrace, RunReport)> {
         self.without_endless_steps(|| {
-            let recorder = recorder(self, seed, excerpt);
+            let mut recorder = recorder(self, seed, excerpt);
+            // Only a finished run tells where its violation is. Running it again costs little, unless it has programs.
+            if excerpt.has_states && excerpt.has_highlights && !self.runs_programs() {
+                let _seed_guard = panics::enter_seed(seed);
+                let mut runner = SeedRunner::new(self);
+                runner.begin_replay(seed, recording);
+                recorder.allowance = StateAllowance::sampled(&runner.finish(seed));
+            }
             let is_full = recorder.is_full();
             let watch = move |_| match is_full.get() {
                 true => ControlFlow::Break(()),
@@ -448,6 +455,10 @@ impl PreparedScenario for RunnableScenario {
             }
             operations
         })
+    }
+
+    fn local_clients(&self) -> Range<u32> {
+        self.outline().world.clients.count..self.clients()
     }
 
     fn script_history(&self, seed: u64) -> Vec<(String, Operation)> {

@@ -14,10 +14,6 @@ use crate::trace::run_trace::in_flight::OutgoingMessage;
 use crate::trace::run_trace::{Effect, EventKind};
 use sim_text::{durations, names};
 
-/// The maximum total size of formatted states, in bytes. States are formatted after every step and can keep growing, so
-/// without a limit a long run would take hours to record.
-const MAX_STATE_BYTES: usize = 1 << 30;
-
 const NO_MORE_STATES: &str = "(later states are omitted because those so far exceed a gigabyte of text; use --from to see them)";
 
 impl TraceRecorder {
@@ -79,7 +75,10 @@ impl TraceRecorder {
         let line = descriptions::effect(&self.environment, effect);
         let kind = match effect {
             EngineEffect::Send { message, .. } => names::message(self.kinds, message.kind),
-            EngineEffect::Reply { .. } => "reply",
+            EngineEffect::Reply { request, .. } => {
+                self.allowance.note_reply(&mut self.seats[seat.index()].unrecorded, *request);
+                "reply"
+            }
             EngineEffect::Redirect { .. } => "redirect",
             _ => {
                 let effect = self.local_effect(seat, effect, &line.text);
@@ -132,16 +131,23 @@ impl TraceRecorder {
         self.write_cause(time, me, TraceLine::new("disk", text, LineKind::Disk, LineStyle::Plain));
     }
 
-    pub(super) fn stepped(&mut self, seat: MachineId, process: &ProcessView<'_>) {
+    pub(super) fn stepped(&mut self, time: Time, seat: MachineId, process: &ProcessView<'_>) {
         self.trace_buffer.replace_flush_line(seat, "synced with no delay");
         let (role, state) = (process.role, &mut self.seats[seat.index()]);
-        let printed = self.excerpt.has_states.then(|| self.environment.state(process));
-        self.printed += printed.as_ref().map_or(0, String::len);
+        let format = || self.environment.state(process);
+        let printed = match self.excerpt.has_states {
+            true => self.allowance.spend(&mut state.unrecorded, self.number + 1, format),
+            false => None,
+        };
         if let Some((states, now)) = self.states.as_mut().zip(self.now) {
             states.record(seat, now, printed.as_deref());
         }
-        let mut changed = printed.map(|printed| state.state.becomes(printed)).unwrap_or_default();
-        // Highlights are cheap, so they continue after the states have reached their limit.
+        let mut changed = match printed {
+            Some(printed) => state.state.becomes(printed, time),
+            None if self.excerpt.has_states => state.state.skip_step().into_iter().collect(),
+            None => Vec::new(),
+        };
+        // Highlights are bounded, so they are recorded after every step.
         if let Some(highlight) = self.highlight {
             changed.extend(state.highlighted.update(
                 highlight,
@@ -169,7 +175,7 @@ impl TraceRecorder {
             event.role = role;
             event.changed = changed;
         }
-        if self.excerpt.has_states && self.printed > MAX_STATE_BYTES {
+        if self.excerpt.has_states && self.allowance.is_exhausted() {
             self.excerpt.has_states = false;
             self.add(Effect::Note(NO_MORE_STATES.into()));
         }

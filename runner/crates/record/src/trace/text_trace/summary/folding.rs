@@ -15,6 +15,8 @@ const MAX_FOLDS: usize = 6;
 const MIN_FOLDED_EVENTS: usize = 5;
 /// The number of message types that a line names.
 const MAX_MESSAGE_TYPES: usize = 3;
+/// A message type that makes up less of a stretch is not named, because it would pass for a description of the stretch.
+const MIN_PERCENT: u64 = 10;
 /// The number of earlier events with which a step is compared.
 const COMPARED_EVENTS: usize = 1_000;
 
@@ -64,6 +66,7 @@ impl Summary<'_> {
         // A node handles all the messages that arrived during a sync in one engine event.
         omitted.events = omitted.events.max(messages.values().sum());
         let mut messages: Vec<_> = messages.into_iter().collect();
+        messages.retain(|(_, count)| 100 * count >= MIN_PERCENT * omitted.events);
         messages.sort_by_key(|(_, count)| Reverse(*count));
         let mut text = omitted.with_operations();
         for (rank, (name, count)) in messages.into_iter().take(MAX_MESSAGE_TYPES).enumerate() {

@@ -1,0 +1,123 @@
+//! Tests that a textbook's example can be found, typed in as it is written, and drawn.
+
+use serde_json::Value;
+
+use super::sandbox::Sandbox;
+
+/// Writes a scenario with one seed, and returns what `sim run` prints for it, which must end with `code`.
+#[track_caller]
+fn run(sandbox: &Sandbox, protocol: &str, rest: &str, code: i32) -> String {
+    let text = format!(
+        "protocol: {protocol}\nnodes: [A, B, C]\nnetwork: {{ latency: 1ms..5ms }}\n\
+         run: {{ for: 4s, seeds: 1 }}\nexpect: {{ always: all }}\n{rest}"
+    );
+    sandbox.write("example.yaml", &text);
+    let output = sandbox.sim(&["run", "example.yaml"]).assert_code(code);
+    output.words() + &output.err
+}
+
+#[test]
+fn values_can_be_words() {
+    let sandbox = Sandbox::new();
+    for (protocol, write, read, value) in [
+        ("raft", "put key1 value1", "get key1", "value1"),
+        ("paxos", "propose value_A", "propose value_B", "value_A"),
+        ("dynamo", "put user:1 Alice at QUORUM", "get user:1 at ALL", "Alice"),
+        ("mvcc", "put balance -50", "get balance", "-50"),
+    ] {
+        let script = format!(
+            "script:\n- {{ at: 1s, through: A, do: '{write}', expect: ok }}\n\
+             - {{ at: 2s, through: A, do: '{read}', expect: {value} }}\n"
+        );
+        let report = run(&sandbox, protocol, &script, 0);
+        assert!(report.contains(&format!("-> {value}")), "{report}");
+    }
+}
+
+#[test]
+fn concurrent_words_are_listed_and_never_added_up() {
+    let script = "faults: [{ partition: A | rest, at: 0s, until: 2s }]\nscript:\n\
+        - { at: 1s, through: A, do: put theme light }\n- { at: 1s, through: B, do: put theme dark }\n\
+        - { at: 3500ms, through: A, do: get theme, expect: light and dark }\n";
+    for resolve in ["siblings", "sum"] {
+        let rest = format!("config: {{ resolve: {resolve} }}\n{script}");
+        let report = run(&Sandbox::new(), "causal_memory", &rest, 0);
+        assert!(report.contains("-> dark and light"), "{report}");
+    }
+}
+
+#[test]
+fn a_misspelt_reply_is_not_taken_for_a_word() {
+    let script = |value: &str| {
+        format!(
+            "script:\n- {{ at: 1s, through: A, do: put x {value} }}\n\
+             - {{ at: 2s, through: A, do: get x, expect: absnet }}\n"
+        )
+    };
+    let sandbox = Sandbox::new();
+    let error = run(&sandbox, "raft", &script("1"), 2);
+    assert!(error.contains("did you mean `absent`?"), "{error}");
+    run(&sandbox, "raft", &script("absnet"), 0);
+}
+
+#[test]
+fn every_network_fault_accepts_clients_and_the_rest() {
+    let sandbox = Sandbox::new();
+    for fault in [
+        "isolate: c1",
+        "partition: c1 | rest",
+        "cut: c1->rest",
+        "clog: rest -> c1",
+        "link: c1 -> rest, loss: 100%",
+    ] {
+        let rest = format!(
+            "clients: {{ count: 2 }}\nfaults: [{{ {fault}, at: 500ms, until: 3s }}]\nscript:\n\
+             - {{ at: 1s, by: c1, do: put x 1, expect: no_reply }}\n\
+             - {{ at: 1s, by: c2, do: put y 2, expect: ok }}\n"
+        );
+        run(&sandbox, "raft", &rest, 0);
+    }
+    let error = run(&sandbox, "raft", "faults: [{ partition: 'A,B,C | rest', at: 1s }]\n", 2);
+    assert!(error.contains("`rest` needs a partition"), "{error}");
+}
+
+#[test]
+fn a_word_finds_its_worked_examples_and_scenarios() {
+    let sandbox = Sandbox::new();
+    for (phrase, command) in [
+        ("merkle", "sim run causal_store/merkle_tree\n"),
+        ("Bitcoin", "sim run double-spend\n"),
+        ("2pc", "sim run two_phase_commit/coordinator_restarts\n"),
+        ("split_brain", "sim run primary_backup/stale_read_from_old_primary\n"),
+        ("doctors are", "sim run percolator/write_skew\n"),
+    ] {
+        let arguments: Vec<&str> = ["list"].into_iter().chain(phrase.split(' ')).collect();
+        let found = sandbox.sim(&arguments).assert_code(0).out;
+        assert!(found.contains(command), "{phrase}: {found}");
+    }
+    let error = sandbox.sim(&["list", "zebra"]).assert_code(2).err;
+    assert!(error.contains("nothing matches `zebra`") && error.len() <= 80, "{error}");
+}
+
+#[test]
+fn one_attack_is_one_group_and_signatures_need_verbose() {
+    let sandbox = Sandbox::new();
+    let run = ["run", "double-spend", "--seeds", "30"];
+    let brief = sandbox.sim(&[&run[..], &["--format", "html=report.html"]].concat()).out;
+    assert!(brief.contains("shipped goods in exchange"), "{brief}");
+    assert!(!brief.contains("triggered by") && !brief.contains("  also "), "{brief}");
+    let report = embedded_data(&sandbox.read("report.html"));
+    let groups = &report["scenarios"][0]["details"]["violations"][0];
+    assert_eq!(groups["causes"].as_array().map(Vec::len), Some(1));
+    assert_eq!(groups["causes"][0]["runs"], groups["runs"]);
+    let verbose = sandbox.sim(&[&run[..], &["--verbose"]].concat()).out;
+    assert!(verbose.matches("triggered by the sequence").count() > 1, "{verbose}");
+}
+
+/// Returns the JSON of an HTML timeline or report.
+fn embedded_data(html: &str) -> Value {
+    let (_, data) = html.split_once("type=\"application/json\"").expect("the file has data");
+    let (_, data) = data.split_once('>').expect("the tag ends");
+    let (data, _) = data.split_once("</script>").expect("the data ends");
+    serde_json::from_str(data).expect("the data is JSON")
+}
