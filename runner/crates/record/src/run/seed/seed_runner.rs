@@ -357,8 +357,8 @@ impl<'a> SeedRunner<'a> {
 /// Names the declaration that rules out a long outage, for a system that fails after one by design.
 fn long_outage_context(seed: u64, outage: LongOutage) -> Warning {
     let text = format!(
-        "seed {seed} takes a node away for {}; if the protocol need not survive that, declare \
-         `faults_end_within` in its fault model",
+        "seed {seed} takes a node away for {}. If the shrunk run still has that outage, and the protocol \
+         need not survive it, declare `faults_end_within` in its fault model, and delete any regression that has it",
         rough(outage.length)
     );
     Warning::new("long outage", text).with_kind(WarningKind::ViolationContext)
