@@ -34,6 +34,22 @@ fn a_hard_limit_ends_a_sweep_or_shard_and_a_soft_one_is_raised_under_ptrace() {
 }
 
 #[test]
+#[ignore = "needs ptrace and setpriv"]
+fn a_listed_file_or_folder_that_cannot_be_read_is_named_under_ptrace() {
+    // Without these capabilities, permissions apply to root too.
+    let run = "[ $(id -u) != 0 ] || set -- setpriv --bounding-set -dac_override,-dac_read_search; \
+        \"$@\" $SIM run s.yaml --set 'config.image=[data]'";
+    for (script, locked) in
+        [("cat /app/data/a", "data/a"), ("cat /app/data/a", "data"), ("ls /app/data", "data")]
+    {
+        let sandbox = with_script(script);
+        sandbox.write("data/a", "text");
+        let line = format!("chmod 0 {locked}; {run}; code=$?; chmod 700 {locked}; exit $code");
+        assert_names(sandbox.shell(&line), "chmod");
+    }
+}
+
+#[test]
 #[ignore = "needs ptrace"]
 fn a_guest_that_is_killed_from_outside_ends_the_sweep_under_ptrace() {
     // Each guest is a child of a thread of `sim`.

@@ -3,6 +3,7 @@
 mod lookups;
 
 use std::fs::{self, File};
+use std::io;
 use std::os::unix::fs::{FileExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -62,6 +63,13 @@ fn below<'a>(directory: &str, path: &'a str) -> Option<&'a str> {
 pub(crate) fn names_in(directory: &Path) -> impl Iterator<Item = String> + use<> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
     entries.filter_map(|entry| entry.file_name().into_string().ok())
+}
+
+/// Ends the process if this user may not look at a path of the host. The guest would take it for missing or empty.
+fn exit_if_denied(path: &Path, error: io::Error) {
+    if error.kind() == io::ErrorKind::PermissionDenied {
+        HostFailure::of(format_args!("read {}", path.display()), error).exit()
+    }
 }
 
 impl HostFileSystemView {
@@ -140,7 +148,15 @@ impl HostFileSystemView {
     /// Looks up an entry in the program's folder, following symbolic links. Timestamps are fixed, because they differ
     /// between checkouts.
     fn app_entry(&self, path: &str) -> Option<ImageEntry> {
-        let metadata = fs::metadata(self.folder.join(path)).ok().filter(|_| self.has_program())?;
+        let host = Some(self.folder.join(path)).filter(|_| self.has_program())?;
+        let metadata = match fs::metadata(&host) {
+            Ok(metadata) => metadata,
+            Err(error) if self.is_included(path) || self.is_source(path) => {
+                exit_if_denied(&host, error);
+                return None;
+            }
+            Err(_) => return None,
+        };
         if metadata.is_dir() {
             return Some(ImageEntry::Directory { is_writable: false });
         }
@@ -174,7 +190,8 @@ impl ReadOnlyImage for HostFileSystemView {
             let is_ancestor = self.system.iter().any(|root| below(path, root).is_some());
             return is_ancestor.then_some(ImageEntry::Directory { is_writable: true });
         };
-        let metadata = fs::symlink_metadata(&host).ok()?;
+        let metadata =
+            fs::symlink_metadata(&host).map_err(|error| exit_if_denied(&host, error)).ok()?;
         if metadata.is_symlink() {
             return Some(ImageEntry::Symlink(fs::read_link(host).ok()?.to_str()?.into()));
         }
@@ -195,7 +212,14 @@ impl ReadOnlyImage for HostFileSystemView {
         if let Some(root) = self.container.as_ref().filter(|_| path.starts_with('/')) {
             return root.list(path);
         }
-        match (self.host_path(path), below(APP, path)) {
+        let (host, in_app) = (self.host_path(path), below(APP, path));
+        // The program's folder may hold other users' folders, which the scenario has not asked for.
+        if let Some(host) = host.as_ref().filter(|_| in_app.is_none_or(|it| self.is_included(it)))
+            && let Err(error) = fs::read_dir(host)
+        {
+            exit_if_denied(host, error);
+        }
+        match (host, in_app) {
             (Some(host), Some(rest)) => {
                 let is_listed = |name: &String| {
                     self.is_listed(format!("{rest}/{name}").trim_start_matches('/'))

@@ -48,7 +48,7 @@ impl HostFailure {
                  without one, check `vm.overcommit_memory` and `vm.max_map_count`"
             }
             ErrorKind::PermissionDenied => {
-                "give this user permission, for example with `chmod a+r`"
+                "give this user permission, for example with `chmod -R a+rX`"
             }
             ErrorKind::NotFound | ErrorKind::UnexpectedEof => {
                 "do not change or rebuild a program's files while `sim` is running"

@@ -157,7 +157,7 @@ impl SweepParameters {
             let (name, _) = inputs
                 .find(|(name, hash)| other.inputs.get(*name).is_some_and(|it| it != *hash))?;
             Some(format!(
-                "{name} differs between them. If both were built from the same source, add --any-build"
+                "{name} differs between them. Run the outdated shard again, or add --any-build if both were built from the same source"
             ))
         }
     }

@@ -40,8 +40,13 @@ pub fn exit_before_exhaustion<T>(exit_code: u8, work: impl FnOnce() -> T) -> T {
             let _ = writeln!(
                 io::stderr(),
                 "INCONCLUSIVE: memory is about to run out, with {} MiB in use\n\
-                 help: use fewer `nodes`, a lower `clients.rate`, a shorter run or fewer --jobs",
-                grouped(used() as u64 >> 20)
+                 help: use fewer `nodes`, a lower `clients.rate`, a shorter run or fewer --jobs{}",
+                grouped(used() as u64 >> 20),
+                if limits.address_space < limits.resident {
+                    ",\nor raise the limit on address space (`ulimit -v`)"
+                } else {
+                    ""
+                }
             );
             signals::exit(exit_code);
         });
