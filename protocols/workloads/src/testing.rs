@@ -88,7 +88,7 @@ pub(crate) fn assert_sound<S: Subject, M: Default>(
         history.complete(id.client, Outcome::Ok(reply), Time::ZERO);
     }
     assert!((operations.parse)("fly 7", &|_| None).is_err());
-    assert!((operations.parse_told)("perhaps").is_err());
+    assert!((operations.parse_told)("who knows?").is_err());
     for property in properties {
         assert_eq!(judge(property, &history), HistoryVerdict::Holds, "{}", property.name);
     }
