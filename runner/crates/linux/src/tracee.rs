@@ -97,6 +97,8 @@ pub(crate) struct Tracee {
     pub(crate) traps_cpuid: bool,
     /// The core on which this process and its thread in the simulator take turns.
     core: Option<Rc<PinnedCore>>,
+    /// Whether the process only saves time, so that the host may kill it without harm.
+    is_snapshot: bool,
     not_send: PhantomData<*const ()>,
 }
 
@@ -163,6 +165,7 @@ impl Tracee {
             blank_extended,
             traps_cpuid: false,
             core: None,
+            is_snapshot: false,
             not_send: PhantomData,
         };
         tracee.wait()?;
@@ -343,7 +346,10 @@ impl Tracee {
             // A process without a watchdog is one that is being dropped.
             return Err(match self.watchdog.take().map(Watchdog::stop) {
                 Some(Some(limit)) => Termination::Unsupported(limit),
-                Some(None) if matches!(status, WaitStatus::Signaled(_, Signal::SIGKILL, _)) => {
+                Some(None)
+                    if !self.is_snapshot
+                        && matches!(status, WaitStatus::Signaled(_, Signal::SIGKILL, _)) =>
+                {
                     host::killed_from_outside().exit()
                 }
                 _ => control_error("it has ended"),

@@ -44,7 +44,7 @@ impl Snapshot {
     pub(super) fn keep(key: u64, exchanges: Vec<Exchange>, tracee: &Tracee) {
         let Ok(mut process) = tracee.fork() else { return };
         // A snapshot never runs the program, so it needs neither a core nor a watchdog.
-        process.core = None;
+        (process.core, process.is_snapshot) = (None, true);
         process.watchdog.replace(Some(Watchdog::idle())).and_then(Watchdog::stop);
         let Some(pages) = resident_pages(process.host_pid.get()) else { return };
         let size = (pages * PAGE) as usize + exchanges.iter().map(Exchange::size).sum::<usize>();
