@@ -110,8 +110,10 @@ expect: { always: [fresh_reads] }";
         assert_eq!(report.matches(&position(code)).count(), 2, "{code} in\n{report}");
     }
     assert!(report.contains(&position("let (id, amount) = (stream.read_u64()")), "{report}");
+    // A packet without data only appears as the input of a step that does something else.
+    let effects = report.lines().filter(|line| line.starts_with("    "));
     for noise in [" Fin ", " Ack ", "Sleep timer"] {
-        assert!(!report.contains(noise), "{noise} in\n{report}");
+        assert!(!effects.clone().any(|line| line.contains(noise)), "{noise} in\n{report}");
     }
 }
 
