@@ -14,7 +14,7 @@ use super::Siblings;
 pub enum ConflictResolution {
     /// Returns all values, leaving the conflict to the client.
     Siblings,
-    /// Returns the sum of the values, or all of them if one is a word or a negative number.
+    /// Returns the sum of the values. If any is a word or a negative number, returns the values themselves instead.
     Sum,
     /// Returns the value with the latest timestamp. Clients never see the other values.
     LastWriter,

@@ -304,7 +304,7 @@ fn find_interpreter(line: &[String]) -> Result<PathBuf, String> {
     let mut words = line[1..].iter().flat_map(|argument| argument.split_whitespace());
     let name = words.find(|word| !word.starts_with('-') && !word.contains('='));
     let Some(name) = name.filter(|_| direct.ends_with("env")) else { return Ok(direct.into()) };
-    // The kernel needs a native interpreter in the end, and a wrapper may depend on files that the guest cannot see.
+    // Only accept native executables, because a wrapper script may depend on files that the guest cannot see.
     let is_native = |file: &PathBuf| {
         let mut head = [0; 64];
         File::open(file).and_then(|mut file| file.read_exact(&mut head)).is_ok() && is_x86_64(&head)

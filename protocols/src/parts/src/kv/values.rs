@@ -7,7 +7,7 @@ use sim_core::history::Value;
 use super::word_table;
 use crate::prelude::*;
 
-/// The replies of the stores that are a single word. A read of such a value could not be told from that reply.
+/// The stores' one-word replies. They cannot be values, because a read that returned one would be ambiguous.
 const REPLIES: [&str; 4] = ["done", "absent", "differs", "nothing"];
 
 /// A value as a scenario writes it. A store only copies and compares its values, so it holds a word as a number.

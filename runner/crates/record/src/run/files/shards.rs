@@ -112,7 +112,7 @@ pub struct SweepParameters {
     pub remembered: usize,
     /// Whether coverage was recorded.
     pub coverage: bool,
-    /// The hashes of the programs, images and other files of the host that the shard's runs read.
+    /// The hash of each host file that this shard read, such as a program, a library or an image.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub inputs: BTreeMap<String, String>,
 }
