@@ -64,6 +64,8 @@ fn missing_shards_are_named_with_the_commands_that_run_them() {
     let output = sandbox.ring(&["merge", "a night"]).assert_code(3);
     assert_eq!(output.last_line(), "INCONCLUSIVE: shards 2-4 of 5 are missing");
     assert!(!sandbox.at("results").exists(), "there is no result yet");
+    let of_file = sandbox.ring(&["merge", "a night/ring/shards/1-of-5.shard", "-q"]).assert_code(3);
+    assert!(of_file.out.contains("--out results "), "{}", of_file.out);
     #[cfg(unix)]
     {
         let commands = output.out.lines().filter(|line| line.contains(" run "));

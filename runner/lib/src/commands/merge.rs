@@ -49,8 +49,12 @@ pub(crate) struct MergeArgs {
     #[arg(long)]
     any_build: bool,
 
-    /// Also print the totals of faults, messages and requests, and a row for each property
+    /// Print only failures and the verdict
     #[arg(long, short)]
+    quiet: bool,
+
+    /// Also print the totals of faults, messages and requests, and a row for each property
+    #[arg(long, short, conflicts_with = "quiet")]
     verbose: bool,
 
     /// The output format; may be repeated. Without a file name, the result goes to standard output
@@ -65,7 +69,7 @@ pub(super) fn merge(
     color: ColorMode,
 ) -> anyhow::Result<u8> {
     let ends = signals::exit_on_signal(String::from("the merge"));
-    let reports = ReportWriter::new(&args.formats, false, color, 1).verbose(args.verbose);
+    let reports = ReportWriter::new(&args.formats, args.quiet, color, 1).verbose(args.verbose);
     let (sweep, source, files) = collect(args)?;
     let invocation = CommandPrefix::of_this_process();
     let shard = files.values().next().expect("the sweep was read from a shard");
@@ -77,7 +81,9 @@ pub(super) fn merge(
         merge_shards(scenario, &sweep, files.values())?;
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
-        let mut why = describe_missing_shards(&sweep, &missing, &invocation, &args.folders[0]);
+        // An argument can also be a shard file, which cannot take the results of further shards.
+        let out = args.folders.iter().find(|path| path.is_dir()).unwrap_or(&args.out);
+        let mut why = describe_missing_shards(&sweep, &missing, &invocation, out);
         why.extend(describe_failures(&sweep, &summary, &invocation));
         let code = VerdictKind::Inconclusive.exit_code();
         let (kind, found) = (VerdictReasonKind::ShardsMissing, summary.violation_reason());
