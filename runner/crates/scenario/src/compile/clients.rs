@@ -85,6 +85,27 @@ pub(super) fn clients(
     settings
 }
 
+/// Warns about a random workload whose `timeout` ends each request before the default `retry` can resend it. The default
+/// client then keeps sending to a node that is down, which looks like an outage of the cluster.
+pub(super) fn warn_if_never_retried(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+    world: &EnvironmentSettings,
+) {
+    let Some(ClientsSpec { timeout: Some(at), retry: None, .. }) = section(&document.clients)
+    else {
+        return;
+    };
+    let ClientSettings { count, timeout, retry, .. } = world.clients;
+    if count > 0 && !has_client_scripts(document) && world.nodes > 1 && timeout <= retry {
+        let what = format!(
+            "a request times out after {timeout}, so it is never resent to another node, which \
+             `retry` does after {retry}"
+        );
+        diagnostics.warn(&at.span, what, "set a `retry` that is shorter than `timeout`");
+    }
+}
+
 fn count(
     diagnostics: &mut Diagnostics<'_>,
     at: &Spanned<ClientsSpec>,
