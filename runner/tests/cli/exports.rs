@@ -9,7 +9,7 @@ use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action, History};
 use todc_utils::specifications::Specification;
 
-use super::sandbox::Sandbox;
+use super::sandbox::{RAFT, Sandbox};
 
 /// A scenario in which clients read from leaders that are cut off by a partition. With the `no_read_index` bug enabled,
 /// seed 3 produces a history that is not linearizable.
@@ -414,4 +414,17 @@ fn a_saved_run_is_exported_as_it_was() {
     let kept = "results/stale/failures/linearizable-3.json";
     let output = sandbox.sim(&["replay", kept, "--export", "jepsen"]).assert_code(1);
     assert_eq!(output.out, exported(&sandbox, "jepsen", &FLAW, 1));
+}
+
+#[test]
+fn a_sequence_diagram_is_only_shortened_if_its_beginning_is_not_given() {
+    let sandbox = Sandbox::new();
+    sandbox.write("raft.yaml", RAFT);
+    let replay = ["replay", "raft.yaml", "--seed=0", "--export=mermaid", "--until=2s"];
+    let end = sandbox.sim(&replay).assert_code(0);
+    assert!(end.out.contains("left out") && !end.out.contains("crash A"), "{}", end.out);
+    assert!(end.err.contains("--from"), "{}", end.err);
+    let whole = sandbox.sim(&[&replay[..], &["--from=900ms"]].concat()).assert_code(0);
+    assert!(!whole.out.contains("left out") && whole.out.contains("crash A"), "{}", whole.out);
+    assert_eq!(whole.err, "");
 }

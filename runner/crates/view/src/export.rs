@@ -25,6 +25,7 @@ use serde_json::Value as Json;
 use sim_histories::Model;
 
 use self::histories::HistoryExporter;
+pub use self::mermaid::DiagramExtent;
 use sim_record::run::files::recording::Recording;
 use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::trace::run_trace::RunTrace;
@@ -41,7 +42,7 @@ pub enum ExportFormat {
     Elle,
     /// The history in JSON Lines format, with one object per operation
     History,
-    /// The end of the run as a Mermaid sequence diagram, to paste into an issue or a chat
+    /// A Mermaid sequence diagram of the end of the run, or of the period from `--from`
     Mermaid,
     /// The run as a Chrome trace (JSON), which you can open at ui.perfetto.dev
     Perfetto,
@@ -106,6 +107,7 @@ pub fn exported<'a>(
     seed: u64,
     recording: Option<&Recording>,
     run: Option<&'a RunTrace>,
+    extent: DiagramExtent,
     models: &[Model],
 ) -> Result<(Vec<PreparedExport<'a>>, Vec<String>), String> {
     // The history is recorded once, and only if a format needs it.
@@ -120,7 +122,7 @@ pub fn exported<'a>(
                 let history = history().as_ref().map_err(String::clone)?;
                 PreparedExport::Text(history.export(notation, &mut notes)?)
             }
-            ExportFormat::Mermaid => PreparedExport::Text(mermaid::text(run())),
+            ExportFormat::Mermaid => PreparedExport::Text(mermaid::text(run(), extent, &mut notes)),
             ExportFormat::Perfetto => PreparedExport::Events(run(), perfetto::write),
             ExportFormat::Shiviz => PreparedExport::Events(run(), shiviz::write),
             ExportFormat::Events => PreparedExport::Events(run(), events::write),

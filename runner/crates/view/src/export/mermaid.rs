@@ -1,8 +1,7 @@
-//! Exports the end of a run as a Mermaid sequence diagram, for pasting into issues and chats
+//! Exports a part of a run as a Mermaid sequence diagram, for pasting into issues and chats
 //! (<https://mermaid.js.org/syntax/sequenceDiagram.html>).
 //!
-//! To stay short, the diagram only shows the last events that led to the violation, or the last events of a passing
-//! run. Messages are drawn when they arrive, or when they are sent if they are lost.
+//! Messages are drawn when they arrive, or when they are sent if they are lost.
 
 use std::fmt::Write as _;
 
@@ -11,15 +10,29 @@ use sim_core::world::Endpoint;
 use sim_record::trace::run_trace::{Effect, EventId, EventKind, MessageId, RunTrace};
 use sim_text::words::clipped;
 
-/// The maximum number of arrows and notes.
+/// The maximum number of arrows and notes for the end of a run.
 const MAX_LINES: usize = 60;
 /// The maximum length of a label, in characters.
 const WIDTH: usize = 60;
 
-pub(super) fn text(run: &RunTrace) -> String {
-    let steps: Vec<String> =
-        relevant_events(run).into_iter().flat_map(|id| steps(run, id)).collect();
-    let hidden = steps.len().saturating_sub(MAX_LINES);
+/// How much of a trace a sequence diagram shows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum DiagramExtent {
+    /// The last events that led to the violation, or the last events of a passing run.
+    End,
+    /// Every event, because the user has chosen where the trace begins.
+    Whole,
+}
+
+/// Returns the diagram, and adds to `notes` if it leaves out earlier lines.
+pub(super) fn text(run: &RunTrace, extent: DiagramExtent, notes: &mut Vec<String>) -> String {
+    let (events, most) = match extent {
+        DiagramExtent::End => (relevant_events(run), MAX_LINES),
+        DiagramExtent::Whole => ((0..run.events.len()).map(EventId).collect(), usize::MAX),
+    };
+    let steps: Vec<String> = events.into_iter().flat_map(|id| steps(run, id)).collect();
+    let hidden = steps.len().saturating_sub(most);
     let mut text = String::from("sequenceDiagram\n");
     for (number, place) in run.places.iter().enumerate() {
         let (kind, name) = match place {
@@ -29,6 +42,7 @@ pub(super) fn text(run: &RunTrace) -> String {
         writeln!(text, "    {kind} {} as {}", lane(number), plain(&name)).expect(INFALLIBLE);
     }
     if hidden > 0 {
+        notes.push(format!("the diagram has the last {most} lines; --from chooses its beginning"));
         let note = format!("{hidden} earlier lines are left out");
         writeln!(text, "    Note over {}: {note}", all_lanes(run)).expect(INFALLIBLE);
     }

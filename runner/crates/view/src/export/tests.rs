@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde_json::Value as Json;
 
-use super::{events, mermaid, perfetto, shiviz};
+use super::{DiagramExtent, events, mermaid, perfetto, shiviz};
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::trace::run_trace::{DeliveryStatus, EventId, EventKind, RunTrace};
 use sim_scenario::ScenarioSource;
@@ -44,7 +44,7 @@ fn written(write: fn(&RunTrace, &mut dyn Write) -> io::Result<()>, run: &RunTrac
 #[test]
 fn every_line_is_valid_mermaid() {
     for run in runs() {
-        let text = mermaid::text(&run);
+        let text = mermaid::text(&run, DiagramExtent::End, &mut Vec::new());
         let mut lines = text.lines();
         assert_eq!(lines.next(), Some("sequenceDiagram"));
         let lanes = run.places.len();

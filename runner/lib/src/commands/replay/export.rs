@@ -7,7 +7,7 @@ use crate::commands::args::ReplayArgs;
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_text::outputs;
 use sim_text::words::{WIDTH, wrapped};
-use sim_view::export::{ExportFormat, exported};
+use sim_view::export::{DiagramExtent, ExportFormat, exported};
 use sim_view::terminal::{BufferedStdout, ColorMode, print_error};
 
 /// Exports the run in each requested format. Returns `true` if an export was written to standard output, in which case
@@ -29,7 +29,9 @@ pub(super) fn all(
     // Generate all the exports before writing any, so that nothing is written if one of the formats cannot represent
     // the run.
     let (scenario, models) = (&*run.scenario, catalogue.models());
-    let all = exported(notations(), scenario, run.seed, run.recording(), events.as_ref(), models);
+    let extent = if args.from.is_some() { DiagramExtent::Whole } else { DiagramExtent::End };
+    let all =
+        exported(notations(), scenario, run.seed, run.recording(), events.as_ref(), extent, models);
     let width = WIDTH - "error: ".len();
     let (texts, notes) = all.map_err(|why| anyhow!(wrapped(&why, width).join("\n       ")))?;
     let mut is_printed = false;
