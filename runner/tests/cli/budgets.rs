@@ -29,6 +29,19 @@ fn a_sweep_whose_first_seed_does_not_finish_is_inconclusive() {
 }
 
 #[test]
+fn a_pass_says_how_many_of_the_requested_seeds_the_budget_allowed() {
+    let sandbox = Sandbox::new();
+    sandbox.write("raft.yaml", RAFT);
+    let run = |flags: &[&str]| {
+        sandbox.sim(&[&["run", "raft.yaml", "--jobs=1"], flags].concat()).assert_code(0).words()
+    };
+    let cut = run(&["--seeds=1000000", "--budget=1s"]);
+    assert!(cut.contains("of the 1,000,000 requested seeds ran"), "{cut}");
+    let complete = run(&["--seeds=2", "--budget=1h"]);
+    assert!(!complete.contains("requested seeds"), "{complete}");
+}
+
+#[test]
 fn each_scenario_of_a_folder_has_time_for_one_seed() {
     let sandbox = Sandbox::new();
     sandbox.write("some/a.yaml", ENDLESS);

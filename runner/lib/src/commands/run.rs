@@ -23,6 +23,7 @@ use sim_search::conclusion::{Conclusion, Sweep, VariationPolicy};
 use sim_search::progress::SweepProgress;
 use sim_search::sweep::{SweepEvent, SweepSettings};
 use sim_text::paths;
+use sim_text::words::grouped;
 use sim_view::invocation::CommandPrefix;
 use sim_view::report::scenario_report::{ReportOptions, ScenarioReport};
 use sim_view::report::{ExecutionDetails, SweepReport, human};
@@ -193,6 +194,7 @@ fn save_results(
     // Add the note about stopped seeds only after the result files have been written. This keeps the files
     // identical to what running just the completed seeds without `--budget` would produce.
     report.verdict.add_remarks(unfinished.stopped().as_deref().map(stopped_by_budget));
+    report.verdict.add_remarks(fewer_seeds_than_requested(args, scenario, conclusion));
     let session = ExecutionDetails { elapsed, jobs: sweep.settings.jobs, invocation, results };
     let seeds = match unfinished.stopped() {
         Some(stopped) => format!("{} ({stopped} stopped)", human::seeds_of(summary)),
@@ -221,6 +223,23 @@ fn undetected_flaw_hint(
 /// Returns the note that these seeds were cut short because the time budget expired.
 pub(super) fn stopped_by_budget(seeds: &str) -> VerdictReason {
     VerdictReasonKind::Budget.with_text(format!("stopped by --budget: {seeds}"))
+}
+
+/// Returns a note if a sweep passed although `--budget` ended it before all of its `--seeds` had run.
+fn fewer_seeds_than_requested(
+    args: &RunArgs,
+    scenario: &dyn PreparedScenario,
+    Conclusion { verdict, summary, .. }: &Conclusion,
+) -> Option<VerdictReason> {
+    let range = seeds(args, scenario);
+    let (ran, requested) = (summary.ran, range.end - range.start);
+    let is_limited = args.budget.is_some() && args.seeds().is_some();
+    (is_limited && ran < requested && verdict.kind() == VerdictKind::Passed).then(|| {
+        let (ran, requested) = (grouped(ran), grouped(requested));
+        VerdictReasonKind::Budget.with_text(format!(
+            "only {ran} of the {requested} requested seeds ran; without --budget, all would"
+        ))
+    })
 }
 
 /// Builds the sweep that the command-line arguments ask for.
