@@ -74,6 +74,17 @@ fn a_bug_that_needs_impatient_clients_gets_a_request_after_the_violation() {
     passes_without_the_flaw(&sandbox);
 }
 
+#[cfg(feature = "all-protocols")]
+#[test]
+fn a_timer_that_fires_too_early_is_left_to_the_corrected_code() {
+    for flaw in ["constant_backoff", "backoff_timed_from_send"] {
+        let sandbox = Sandbox::new();
+        let (_, text) = shrunk(&sandbox, "retries/exponential_backoff", flaw, &["--no-control"]);
+        assert!(!text.contains("choice: Caller Pause"), "{text}");
+        passes_without_the_flaw(&sandbox);
+    }
+}
+
 #[test]
 #[ignore = "needs a release build: `.ci/run slow`"]
 fn a_schedule_is_optional_unless_the_fixed_code_has_applied_it() {

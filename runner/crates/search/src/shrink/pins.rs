@@ -3,11 +3,14 @@
 
 use std::collections::BTreeMap;
 
+use sim_core::process::host::TASK_DELAY;
 use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
 use sim_record::run::scenario::explicit_choices::InterruptedStep;
-use sim_scenario::schedule_entry::{as_node, mid_step_crash};
+use sim_record::trace::run_trace::{EventKind, RunTrace};
+use sim_scenario::schedule_entry::{ScheduleEntryFields, as_node, mid_step_crash};
+use sim_text::names;
 
 use super::draft::{CandidateScenario, length};
 use super::oracle::SeedPolicy;
@@ -86,6 +89,11 @@ pub(super) fn pin_decisions(search: &mut Shrinker<'_>) -> bool {
 fn pinned(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<CandidateScenario> {
     let Some(scenario) = search.oracle.load(draft) else { return Vec::new() };
     let (_, recording) = scenario.record(&draft.text(), draft.seed);
+    // The duration of the timer that led to the violation may be the bug. An entry would impose that duration on the
+    // corrected code too, and only a control could reveal that.
+    let trace =
+        search.oracle.preconditions.are_enforced.then(|| scenario.chronicle(draft.seed, None));
+    let suspect = trace.as_ref().and_then(violating_timer);
     let fixed_to = |which: usize| {
         let fixed = without_randomness(draft, which, &search.oracle.preconditions);
         let scenario = search.oracle.load(&fixed)?;
@@ -97,7 +105,8 @@ fn pinned(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<CandidateScen
                 return None;
             }
             let retraced = scenario.retrace(other, &recording).ok()?;
-            let entries = retraced.entries.into_iter();
+            let is_fair = |entry: &_| suspect.is_none() || scheduled_timer(entry) != suspect;
+            let entries = retraced.entries.into_iter().filter(is_fair);
             drawn.extend(entries.filter_map(|entry| Some((entry.first()?.clone(), entry))));
         }
         let mut schedule = fixed.list("schedule").to_vec();
@@ -105,6 +114,25 @@ fn pinned(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<CandidateScen
         Some(fixed.with_list("schedule", schedule))
     };
     (0..usable_lengths(&search.oracle.preconditions)).filter_map(fixed_to).collect()
+}
+
+/// Returns the kind of timer that a node was handling when it violated a property, if it was handling one.
+fn violating_timer(trace: &RunTrace) -> Option<String> {
+    let step = trace.event(trace.causes(trace.violation?).next()?);
+    let EventKind::Timer(timer) = &step.what else { return None };
+    kind_of_timer(timer)
+}
+
+/// Returns the kind of timer whose duration a schedule entry sets, such as `Retry` for `choice: A Retry(7)#2`.
+fn scheduled_timer(entry: &ScheduleEntryFields) -> Option<String> {
+    let (_, choice) = entry.iter().find(|(key, _)| *key == "choice")?;
+    let (_node, numbered) = choice.split_once(' ')?;
+    kind_of_timer(numbered.rsplit_once('#')?.0)
+}
+
+/// Returns the name of a timer without its arguments, or `None` for the delay of a task, which no node chooses.
+fn kind_of_timer(timer: &str) -> Option<String> {
+    (timer != TASK_DELAY).then(|| names::timer(&format_args!("{timer}")))
 }
 
 /// The number of seeds to compare when testing whether a choice depends on the seed. With this many, they are unlikely
