@@ -35,6 +35,12 @@ impl<M: StateMachine> Replica for Raft<M> {
     fn members(&self) -> Option<NodeSet> {
         Some(self.configurations.latest().1.all())
     }
+
+    /// Only an entry of the leader's own term commits earlier entries (Raft §5.4.2), or replaces a follower's stale
+    /// ones.
+    fn needs_new_entry(&self) -> bool {
+        !self.config.noop && self.log.last().term != self.term
+    }
 }
 
 /// `reconfiguration_completes`: the latest leader has finished any leadership transfer and left any joint configuration.
@@ -173,6 +179,31 @@ mod tests {
         assert_eq!(met(&goal), None, "the other node lacks the entry");
         crash(&mut goal, 5, 1);
         assert_eq!(met(&goal), Some(5), "the node without the entry is down");
+    }
+
+    #[test]
+    fn logs_need_not_converge_until_a_leader_without_a_no_op_has_appended_an_entry() {
+        let without_noop = |terms| {
+            let mut leader = leader(2, terms);
+            leader.config.noop = false;
+            leader
+        };
+        let is_excused = |goal: &LogConvergence<Term>| {
+            LivenessChecker::<Raft<Kv>>::unmet_precondition(goal).is_some()
+        };
+        let mut goal = LogConvergence::default();
+        observe(&mut goal, 1, 0, &without_noop(&[1]));
+        assert!(is_excused(&goal));
+        let mut crashed = goal.clone();
+        crash(&mut crashed, 2, 0);
+        observe(&mut crashed, 3, 0, &node(&[1]));
+        assert!(!is_excused(&crashed), "the cluster must elect another leader");
+        observe(&mut goal, 2, 0, &without_noop(&[1, 2]));
+        assert!(!is_excused(&goal));
+
+        let mut goal = LogConvergence::default();
+        observe(&mut goal, 1, 0, &leader(2, &[1]));
+        assert!(!is_excused(&goal), "this leader should have appended a no-op");
     }
 
     #[test]

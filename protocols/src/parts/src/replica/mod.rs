@@ -37,6 +37,12 @@ pub trait Replica: Protocol {
     fn members(&self) -> Option<NodeSet> {
         None
     }
+
+    /// Returns whether this leader cannot bring the other replicas up to date until a client makes it append an entry.
+    /// This is called rarely, and only on leaders.
+    fn needs_new_entry(&self) -> bool {
+        false
+    }
 }
 
 /// A summary of a log.
