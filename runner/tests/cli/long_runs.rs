@@ -97,6 +97,21 @@ fn written_times_and_earlier_versions_keep_every_run_short() {
     }
 }
 
+#[cfg(feature = "all-protocols")]
+#[test]
+fn no_outage_of_gossip_outlasts_its_tombstones() {
+    let longest = |ttl: &str| {
+        let text =
+            format!("{{ protocol: gossip, config: {{ tombstone_ttl: {ttl} }}, swarm: all }}");
+        let scenario = prepare(&Catalogue::standard(), &text);
+        let mut summary = scenario.summary(650..651, 1);
+        summary.add_report(&scenario.worker().report(650));
+        summary.extent().unwrap().longest_fault()
+    };
+    assert!(longest("15s") < Duration::from_secs(15));
+    assert!(longest("1h") >= Duration::from_secs(30));
+}
+
 #[test]
 fn a_pass_names_the_timers_that_never_fired() {
     let catalogue = Catalogue::empty().with::<Declared>();

@@ -80,6 +80,8 @@ impl Subject for GossipSubject {
             model
                 .settles_within(50, config.round.longest())
                 .settles_within(10, config.anti_entropy.longest())
+                // A node that was away must receive each tombstone before the others drop it.
+                .faults_end_within(Duration::from_nanos(config.grace.as_nanos() / 3 * 2))
         })
     }
 
