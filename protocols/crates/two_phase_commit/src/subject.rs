@@ -55,6 +55,11 @@ impl Subject for TwoPhaseCommitSubject {
         })
     }
 
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        review
+            .stalls_below(2, "the first node is the coordinator, and the others are participants");
+    }
+
     fn is_failure(outcome: &Outcome) -> bool {
         *outcome == Outcome::Aborted
     }
