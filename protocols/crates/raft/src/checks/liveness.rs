@@ -36,8 +36,8 @@ impl<M: StateMachine> Replica for Raft<M> {
         Some(self.configurations.latest().1.all())
     }
 
-    /// Only an entry of the leader's own term commits earlier entries (Raft §5.4.2), or replaces a follower's stale
-    /// ones.
+    /// A leader cannot commit entries from earlier terms until it has appended one in its own term (Raft §5.4.2). Until
+    /// then, a follower may also keep stale entries at the end of its log.
     fn needs_new_entry(&self) -> bool {
         !self.config.noop && self.log.last().term != self.term
     }

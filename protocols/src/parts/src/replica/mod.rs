@@ -38,7 +38,7 @@ pub trait Replica: Protocol {
         None
     }
 
-    /// Returns whether this leader cannot bring the other replicas up to date until a client makes it append an entry.
+    /// Returns whether this leader must append a client's request before the replicas can converge.
     /// This is called rarely, and only on leaders.
     fn needs_new_entry(&self) -> bool {
         false

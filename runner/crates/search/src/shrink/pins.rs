@@ -89,8 +89,8 @@ pub(super) fn pin_decisions(search: &mut Shrinker<'_>) -> bool {
 fn pinned(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<CandidateScenario> {
     let Some(scenario) = search.oracle.load(draft) else { return Vec::new() };
     let (_, recording) = scenario.record(&draft.text(), draft.seed);
-    // The duration of the timer that led to the violation may be the bug. An entry would impose that duration on the
-    // corrected code too, and only a control could reveal that.
+    // The duration of the timer that led to the violation may be the bug. If the schedule contained that duration, the
+    // corrected code would fail too. Without a control, the shrinker would not notice.
     let trace =
         search.oracle.preconditions.are_enforced.then(|| scenario.chronicle(draft.seed, None));
     let suspect = trace.as_ref().and_then(violating_timer);
@@ -130,7 +130,8 @@ fn scheduled_timer(entry: &ScheduleEntryFields) -> Option<String> {
     kind_of_timer(numbered.rsplit_once('#')?.0)
 }
 
-/// Returns the name of a timer without its arguments, or `None` for the delay of a task, which no node chooses.
+/// Returns the name of a timer without its arguments. Returns `None` for the delay of an async task, because the
+/// simulator chooses that duration, not the code under test.
 fn kind_of_timer(timer: &str) -> Option<String> {
     (timer != TASK_DELAY).then(|| names::timer(&format_args!("{timer}")))
 }
