@@ -1,6 +1,6 @@
 //! The settings for the *ending*, in which a run shows that the system still works and still has its data.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use sim_core::check::builtin;
 use sim_core::{Duration, NodeId};
@@ -26,6 +26,9 @@ pub fn is_ending_property(name: &str) -> bool {
 pub fn is_not_durable(entry: &str) -> bool {
     entry.strip_prefix("not ").map(str::trim) == Some(builtin::DURABLE)
 }
+
+/// The nodes that serve each operation, whatever their roles. No role can explain why such a node rejects such a request.
+pub type ServedBy = BTreeMap<&'static str, Vec<NodeId>>;
 
 /// What a scenario says about the endings of its runs.
 #[non_exhaustive]
@@ -63,9 +66,9 @@ pub struct EndingSettings {
     pub startup: Option<Duration>,
     /// The nodes that are enough to serve requests, if the scenario overrides the fault model.
     pub needs: Option<NeededNodes>,
-    /// Each node that got requests in a measured start-up, with each kind that all of those nodes served. No role can
-    /// explain why such a node rejects such a request.
-    pub baseline: BTreeSet<(NodeId, usize)>,
+    /// The value of `run.ending.served_by`. A swarm of Linux programs with requests always has one, which is empty unless its
+    /// start-up has been measured.
+    pub served_by: Option<ServedBy>,
     /// The nodes that need not respond.
     pub ignore: Vec<NodeId>,
 }
@@ -119,11 +122,21 @@ impl CompiledScenario {
     /// Returns a `run.ending` that keeps the ending the same when `swarm`, `expect` or the workload is rewritten, or
     /// `None` if there is no ending.
     pub fn ending_section(&self) -> Option<Node> {
-        let EndingSettings { is_strict, is_lenient, limit, startup, needs, ignore, .. } =
-            &self.ending;
+        self.ending_section_for(self.outline.world.nodes)
+    }
+
+    /// Returns the [`ending_section`](Self::ending_section) of a seed that has drawn a cluster of `size` nodes.
+    pub(crate) fn ending_section_for(&self, size: u32) -> Option<Node> {
+        let EndingSettings {
+            is_strict, is_lenient, limit, startup, needs, ignore, served_by, ..
+        } = &self.ending;
         let names = |nodes: &[NodeId]| {
-            list(nodes.iter().map(|node| scalar(self.outline.names.node(*node))).collect())
+            let present = nodes.iter().filter(|node| node.0 < size);
+            list(present.map(|node| scalar(self.outline.names.node(*node))).collect())
         };
+        let served_by = served_by
+            .as_ref()
+            .map(|entries| map(entries.iter().map(|(name, nodes)| (*name, names(nodes)))));
         let needs = needs.as_ref().map(|needs| match needs {
             NeededNodes::All => scalar("all"),
             NeededNodes::Majority => scalar("majority"),
@@ -134,6 +147,7 @@ impl CompiledScenario {
             ("limit", limit.map(|time| scalar(time.to_string()))),
             ("needs", needs),
             ("ignore", (!ignore.is_empty()).then(|| names(ignore))),
+            ("served_by", served_by),
             ("startup", startup.map(|time| scalar(time.to_string()))),
             ("strict", (*is_strict || *is_lenient).then(|| scalar(is_strict.to_string()))),
         ];

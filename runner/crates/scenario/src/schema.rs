@@ -488,6 +488,7 @@ pub(super) struct EndingSpec {
     /// `all`, `majority`, a number or a list of nodes.
     pub(super) needs: OptionalField<NodeList>,
     pub(super) ignore: OptionalField<NodeList>,
+    pub(super) served_by: OptionalField<MapEntries<NodeList>>,
     pub(super) startup: OptionalField<Duration>,
     pub(super) strict: OptionalField<bool>,
     pub(super) enabled: OptionalField<bool>,

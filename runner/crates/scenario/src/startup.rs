@@ -5,13 +5,11 @@
 //!            ^ serving ^ the first fault may begin
 //! ```
 
-use std::collections::BTreeSet;
-
-use sim_core::id::NodeId;
 use sim_core::time::{Duration, Time};
 use sim_yaml::{Node, Value, scalar};
 
 use crate::CompiledScenario;
+use crate::ending::ServedBy;
 use crate::swarm_all::at;
 
 /// What a run without faults has shown about a system.
@@ -22,8 +20,8 @@ pub struct MeasuredStartup {
     pub serving: Time,
     /// The latency of a quick request after that.
     pub latency: Duration,
-    /// See [`EndingSettings::baseline`](crate::ending::EndingSettings::baseline).
-    pub baseline: BTreeSet<(NodeId, usize)>,
+    /// The nodes that got requests, for each operation that all of them served.
+    pub served_by: ServedBy,
 }
 
 impl MeasuredStartup {
@@ -32,12 +30,8 @@ impl MeasuredStartup {
 
     /// Creates a measurement.
     #[must_use]
-    pub const fn new(
-        serving: Time,
-        latency: Duration,
-        baseline: BTreeSet<(NodeId, usize)>,
-    ) -> Self {
-        Self { serving, latency, baseline }
+    pub const fn new(serving: Time, latency: Duration, served_by: ServedBy) -> Self {
+        Self { serving, latency, served_by }
     }
 
     /// The time is rounded up, so that most edits of a program leave the faults of each seed where they were.
@@ -53,6 +47,7 @@ pub(crate) struct PendingStartup {
     has_default_startup: bool,
     has_default_limit: bool,
     has_default_until: bool,
+    has_default_served_by: bool,
 }
 
 impl PendingStartup {
@@ -65,6 +60,7 @@ impl PendingStartup {
                 && lacks(&["run", "ending", "startup"]),
             has_default_limit: lacks(&["run", "ending", "limit"]),
             has_default_until: lacks(&["clients", "until"]),
+            has_default_served_by: lacks(&["run", "ending", "served_by"]),
         })
     }
 }
@@ -99,7 +95,9 @@ impl CompiledScenario {
         }
         self.generators.actions.startup = delay;
         tactics.begin_faults_at(delay, measured.latency);
-        self.ending.baseline = measured.baseline;
+        if pending.has_default_served_by {
+            self.ending.served_by = Some(measured.served_by);
+        }
 
         // A restart may take as long as the first start did.
         let usual = self.ending.startup.unwrap_or_default();

@@ -10,11 +10,11 @@ pub(crate) const CLIENT: &str =
     concat!("config.client=", env!("CARGO_MANIFEST_DIR"), "/tests/nodes/agreeing_client.sh");
 
 pub(crate) const PING: &str = "config.operations=[ping]";
-const READY: &str = "config.ready=up";
+pub(crate) const READY: &str = "config.ready=up";
 
 /// Each request waits until the server has read it from a FIFO.
 const THROUGH_FIFO: &str = "config.env.ON_REQUEST=echo >/tmp/requests";
-const LOAD: &str = "clients={ count: 1, think: 500ms, timeout: 1s, mix: { ping: 1 } }";
+pub(crate) const LOAD: &str = "clients={ count: 1, think: 500ms, timeout: 1s, mix: { ping: 1 } }";
 const CLIENTS: &[&str] = &[CLIENT, THROUGH_FIFO, PING, READY, LOAD, "run.for=5s"];
 
 /// The two ways in which a script names its client, each with the setting that it needs.
@@ -22,7 +22,7 @@ const SENDERS: [(&str, &str); 2] =
     [("through: n0", "clients=~"), ("by: c1", "clients={ count: 1 }")];
 
 /// Makes the client report the error in the variable `code`.
-const ERROR: &str = r#"printf '{"dest":"%s","body":{"type":"error","code":%s,"in_reply_to":%s}}\n' $(field src) $code $(field msg_id)"#;
+pub(crate) const ERROR: &str = r#"printf '{"dest":"%s","body":{"type":"error","code":%s,"in_reply_to":%s}}\n' $(field src) $code $(field msg_id)"#;
 
 fn server(on_request: &str) -> String {
     format!(
@@ -235,47 +235,6 @@ fn a_damaged_disk_does_not_excuse_the_hangs_of_other_nodes() {
         let script = server_that_once(6, &format!("[ $NODE = {intact} ] || sleep 9d"));
         let summary = sweep_source(&source(PROGRAM, &script, &[CLIENTS, &damage].concat()));
         assert_eq!(summary.unwrap().conclusion().kind().name(), verdict);
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn a_node_must_keep_serving_what_it_has_served_beside_a_peer() {
-    // Each pattern matches the name of the node, and a number that grows by one in every five of its requests.
-    for (rejected, faults, verdict, text) in [
-        ("n1-1-*", "faults=[]", "passed", ""),
-        ("n1-0*|n0-[1-9]*", "faults=[]", "passed", ""),
-        (
-            "n0-[1-9]*",
-            "faults=[{ pause: n1, at: 0s, until: 10ms }]",
-            "inconclusive",
-            "n0 no longer serves",
-        ),
-        ("n0-[1-9]*", "faults=[]", "inconclusive", "n0 no longer serves"),
-        (
-            "n0-[1-9]*",
-            "faults=[{ kill: n0, at: 3500ms, until: 3900ms }]",
-            "inconclusive",
-            "n0 no longer serves",
-        ),
-    ] {
-        let client = format!(
-            "case {{{{ name }}}}-$(((n += 1) / 5))-$(field type) in *init|*setup) ;; {rejected}) [ -e /data/cured ] || {{ code=14; {ERROR}; continue; }}; esac"
-        );
-        let client = format!("config.env.ON_REQUEST={}", serde_json::json!(client));
-        let settings = [
-            CLIENT,
-            &client,
-            PING,
-            READY,
-            LOAD,
-            "nodes=[n0, n1]",
-            "clients.count=2",
-            "run.for=4s",
-            faults,
-        ];
-        let script = "echo up; sleep 1; mkdir /data/once || touch /data/cured; exec sleep infinity";
-        expect(PROGRAM, script, &settings, verdict, text);
     }
 }
 

@@ -14,6 +14,7 @@ mod lock_cycles;
 mod messages;
 mod plain_tests;
 mod published;
+mod rejections;
 mod runtimes;
 mod servers;
 mod shared_page;
@@ -49,12 +50,15 @@ fn try_sweep(programs: &[String], scenario: &str) -> Result<SweepSummary, String
     sweep_source(&ScenarioSource::new("test.yaml", text))
 }
 
-fn sweep_source(source: &ScenarioSource) -> Result<SweepSummary, String> {
-    let catalogue = Catalogue::empty()
+fn catalogue() -> Catalogue {
+    Catalogue::empty()
         .with_engine(sim_programs::engine())
         .with_engine(sim_programs::server_engine())
-        .with_completion(sim_programs::complete_server_scenario);
-    let prepared = catalogue.prepare(source).map_err(|it| it.to_string())?;
+        .with_completion(sim_programs::complete_server_scenario)
+}
+
+fn sweep_source(source: &ScenarioSource) -> Result<SweepSummary, String> {
+    let prepared = catalogue().prepare(source).map_err(|it| it.to_string())?;
     let (mut summary, mut worker) = (prepared.summary(prepared.seeds(), 1), prepared.worker());
     prepared.seeds().for_each(|seed| summary.add_report(&worker.report(seed)));
     Ok(summary)

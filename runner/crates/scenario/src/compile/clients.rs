@@ -242,13 +242,25 @@ pub(super) fn check_rate(
     }
 }
 
+/// Returns the index of the operation that a key names.
+pub(super) fn operation(
+    diagnostics: &mut Diagnostics<'_>,
+    vocabulary: &ProtocolVocabulary,
+    name: &Spanned<String>,
+) -> Option<usize> {
+    let (text, operations) = (name.value.as_deref()?, vocabulary.operations);
+    operations.iter().position(|known| *known == text).or_else(|| {
+        let help = did_you_mean(text, operations.iter().copied(), "The operations are");
+        diagnostics.reject(&name.span, format!("unknown operation `{text}`"), help)
+    })
+}
+
 fn mix(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
     mix: &OptionalField<MapEntries<PercentOrWeight>>,
 ) -> Vec<u32> {
-    let operations = vocabulary.operations;
-    let mut weights = vec![0; operations.len()];
+    let mut weights = vec![0; vocabulary.operations.len()];
     let Some(at) = mix else {
         weights[..vocabulary.usual_operations].fill(1);
         return weights;
@@ -256,11 +268,8 @@ fn mix(
     let entries = at.value.as_ref().map_or(&[][..], |entries| &entries.0);
     let (mut percents, mut plain, mut broken) = (0, 0, at.value.is_none());
     for (name, share) in entries {
-        let Some(text) = name.value.as_deref() else { continue };
-        let Some(operation) = operations.iter().position(|known| *known == text) else {
-            let help = did_you_mean(text, operations.iter().copied(), "The operations are");
-            diagnostics.error(&name.span, format!("unknown operation `{text}`"), help);
-            broken = true;
+        let Some(operation) = operation(diagnostics, vocabulary, name) else {
+            broken |= name.value.is_some();
             continue;
         };
         match share.value {
@@ -294,7 +303,7 @@ fn mix(
         diagnostics.error(
             &at.span,
             "at least one weight in `mix` must be greater than 0",
-            set(operations[0], "1"),
+            set(vocabulary.operations[0], "1"),
         );
     }
     weights

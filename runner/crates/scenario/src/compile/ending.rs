@@ -1,7 +1,5 @@
 //! Compiles `run.ending`, and what other sections imply for the ending.
 
-use std::collections::BTreeSet;
-
 use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::engine::ProtocolMetadata;
@@ -9,11 +7,14 @@ use sim_core::id::NodeId;
 use sim_core::subject::FaultModel;
 use sim_text::suggest;
 
+use super::clients::operation;
 use super::diagnostics::{Diagnostics, MAX_DURATION, given, section};
 use super::expect::listed_properties;
 use super::topology::Topology;
-use crate::de::Spanned;
-use crate::ending::{EndingSettings, NeededNodes, STAYS_UP, is_ending_property, is_not_durable};
+use crate::de::{MapEntries, Spanned};
+use crate::ending::{
+    EndingSettings, NeededNodes, STAYS_UP, ServedBy, is_ending_property, is_not_durable,
+};
 use crate::schema::{EndingSpec, NodeList, ScenarioDocument};
 use crate::suggestion::{remove, write};
 use crate::swarm_all::Preset;
@@ -55,6 +56,11 @@ pub(super) fn ending(
     let is_strict_by_default =
         preset.is_some_and(|it| !it.lacks_role) || reply.is_some() || expect.judges(STAYS_UP);
     let has_real_servers = kind.programs().has_client;
+    let served_by = match &spec.served_by {
+        Some(at) => Some(served_by(diagnostics, (topology, vocabulary), kind, at)),
+        None => (section(&document.swarm).is_some() && kind.is_linux() && has_requests)
+            .then(ServedBy::new),
+    };
     EndingSettings {
         is_written: written.is_some(),
         is_listed: listed_properties(document).any(|name| vocabulary.is_ending_property(name)),
@@ -71,7 +77,7 @@ pub(super) fn ending(
         has_mix: section(&document.clients).is_some_and(|it| it.mix.is_some()),
         limit: Some(limit.unwrap_or(default_limit).min(MAX_DURATION)),
         startup,
-        baseline: BTreeSet::new(),
+        served_by,
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),
         ignore: spec.ignore.iter().flat_map(|at| ignored(diagnostics, topology, at)).collect(),
     }
@@ -147,6 +153,22 @@ fn ignored(
         diagnostics.error(last, "the ending cannot ignore every node", help);
     }
     nodes
+}
+
+fn served_by(
+    diagnostics: &mut Diagnostics<'_>,
+    (topology, vocabulary): (&Topology, &ProtocolVocabulary),
+    kind: NodeKind,
+    at: &Spanned<MapEntries<NodeList>>,
+) -> ServedBy {
+    if !kind.is_linux() {
+        diagnostics.error(&at.span, "`served_by` is only for Linux programs", remove("served_by"));
+    }
+    let entry = |(name, nodes): &(Spanned<String>, Spanned<NodeList>)| {
+        let operation = operation(diagnostics, vocabulary, name)?;
+        Some((vocabulary.operations[operation], topology.nodes(diagnostics, nodes.value.as_ref()?)))
+    };
+    at.value.iter().flat_map(|entries| &entries.0).filter_map(entry).collect()
 }
 
 /// The size of the smallest cluster that a seed can draw.

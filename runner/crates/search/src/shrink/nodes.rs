@@ -148,7 +148,7 @@ fn drop_node(draft: &CandidateScenario, name: &str) -> Option<CandidateScenario>
     });
     let mut draft = draft.with_list("nodes", nodes);
     draft = draft.with_list("faults", faults).with_list("script", script);
-    draft = draft.with_list("schedule", schedule);
+    draft = draft.with_list("schedule", schedule).without_served_by();
     if let Some(links) = links {
         let is_empty = links.entries().is_empty();
         let path = super::draft::path(&["network", "links"]);

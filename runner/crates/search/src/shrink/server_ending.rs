@@ -41,7 +41,7 @@ pub(super) fn restore(
         // Shrinking may have removed a request that the later ones depend on, so a stuck server need not be at fault.
         section.set("strict", Some(scalar("false")));
     }
-    Some(with_original_mix(search, draft.with_ending(Some(section))))
+    Some(with_original_mix(search, draft.with_ending(Some(section)).without_served_by()))
 }
 
 /// Adds the time and the actions that the programs may need after `failure`, which is the run of `draft`.

@@ -2,7 +2,7 @@
 //!
 //! A rejection alone shows nothing, because a replica rejects writes, and so does a former primary. But if two nodes have served
 //! a kind of request at the same time, and no fault can have promoted either, that kind does not depend on a role. Nor does
-//! one that every node has served in the measured start-up of a swarm, which also covers a seed whose own start-up is slower.
+//! one in `run.ending.served_by`. A swarm measures that in its start-up, which also covers a seed whose own start-up is slower.
 
 use std::collections::BTreeMap;
 
@@ -24,8 +24,8 @@ const WINDOW: usize = 12;
 /// How one node has handled one kind of request.
 #[derive(Default)]
 struct Service {
-    /// Whether every node has served this kind in the measured start-up.
-    is_in_baseline: bool,
+    /// Whether `run.ending.served_by` lists this node for this kind.
+    is_listed: bool,
     /// The indexes of its first consecutive successes.
     first_successes: Vec<usize>,
     /// Whether it returned an error before them.
@@ -37,7 +37,7 @@ struct Service {
 impl Service {
     fn is_peer_of(&self, other: &Self) -> bool {
         let (own, others) = (&self.first_successes, &other.first_successes);
-        self.is_in_baseline && other.is_in_baseline
+        self.is_listed && other.is_listed
             || own.first().max(others.first()) < own.last().min(others.last())
     }
 }
@@ -48,8 +48,8 @@ fn services(
     rule: &EndingRule,
     scenario: &RunnableScenario,
 ) -> Vec<BTreeMap<NodeId, Service>> {
-    let (is_swarm, baseline) =
-        (scenario.outline().swarm.is_some(), &scenario.scenario.ending.baseline);
+    let served_by = scenario.scenario.ending.served_by.as_ref();
+    let listed_nodes = |kind: usize| served_by?.get(scenario.facts.operations[kind]);
     let (world, first_fault) = (run.world(), first_fault(run).unwrap_or(Time::MAX));
     let mut kinds = BTreeMap::<_, BTreeMap<NodeId, Service>>::new();
     for (index, request) in (0..run.operation_count()).map(|it| (it, run.operation(it))) {
@@ -58,19 +58,21 @@ fn services(
         let Some(ended) = request.ended.filter(|_| is_of_workload) else { continue };
         let node = home_node(request.id.client, world.nodes);
         let service = kinds.entry(request.kind).or_default().entry(node).or_default();
-        service.is_in_baseline = request.kind.is_some_and(|kind| baseline.contains(&(node, kind)));
-        // Among the many seeds of a swarm, some promote a replica before it has had a request to reject.
-        let may_be_promoted = !service.is_in_baseline
+        service.is_listed =
+            request.kind.and_then(listed_nodes).is_some_and(|it| it.contains(&node));
+        // Among the many seeds of a swarm, some promote a replica before it has had a request to reject. The
+        // test is not for the swarm itself, because the standalone scenario of a seed must have the same ending.
+        let may_be_promoted = !service.is_listed
             && ended.time >= first_fault
-            && (is_swarm || service.has_early_error);
-        if request.is_success() && service.is_in_baseline && service.first_successes.is_empty() {
+            && (served_by.is_some() || service.has_early_error);
+        if request.is_success() && service.is_listed && service.first_successes.is_empty() {
             // Its failures so far belong to the start-up.
             service.since_failure = None;
         }
         match (request.is_success(), &mut service.since_failure) {
             (true, Some(count)) => *count += 1,
             (true, None) if !may_be_promoted => service.first_successes.push(index),
-            (false, count) if service.is_in_baseline || !service.first_successes.is_empty() => {
+            (false, count) if service.is_listed || !service.first_successes.is_empty() => {
                 *count = Some(0);
             }
             (false, _) => service.has_early_error |= request.error.is_some(),

@@ -6,6 +6,7 @@ use sim_core::chance::DelayDistribution;
 use sim_core::engine::Simulator;
 use sim_core::{Duration, NodeId, Time};
 use sim_scenario::MeasuredStartup;
+use sim_scenario::ending::ServedBy;
 
 use super::runnable::RunnableScenario;
 use crate::run::process::{panics, watch};
@@ -60,7 +61,11 @@ pub(super) fn measure(runs: &RunnableScenario) -> Option<MeasuredStartup> {
             }
         }
         let serving = serving(run)?;
-        Some(MeasuredStartup::new(serving, quick_latency(run), baseline(run)))
+        Some(MeasuredStartup::new(
+            serving,
+            quick_latency(run),
+            served_by(run, runs.facts.operations),
+        ))
     })
 }
 
@@ -79,12 +84,13 @@ fn first_successes(run: &dyn Simulator) -> BTreeMap<(Option<NodeId>, Option<usiz
     times
 }
 
-fn baseline(run: &dyn Simulator) -> BTreeSet<(NodeId, usize)> {
+fn served_by(run: &dyn Simulator, operations: &[&'static str]) -> ServedBy {
     let (served, mut nodes) = (first_successes(run), BTreeSet::new());
     run.operations(&mut |operation| nodes.extend(operation.node));
     let is_common = |kind| nodes.iter().all(|node| served.contains_key(&(Some(*node), Some(kind))));
-    let pairs = served.keys().filter_map(|(node, kind)| node.zip(*kind));
-    pairs.filter(|(_, kind)| is_common(*kind)).collect()
+    let kinds = served.keys().filter_map(|(node, kind)| node.and(*kind));
+    let common = kinds.filter(|kind| is_common(*kind));
+    common.map(|kind| (operations[kind], nodes.iter().copied().collect())).collect()
 }
 
 /// Returns the lower quartile of the successes' latencies. Those that wait for the slowest disk would make a busy run with a
