@@ -17,9 +17,9 @@ use crate::task::spawn_local;
 /// Holds the reply to a request once it has arrived.
 type ReplySlot<R> = Rc<RefCell<Option<R>>>;
 
-/// The number of each client's last request, and its reply. The forwarding node is a part of the test, so this table
-/// survives its crashes.
-type ForwardedRequests<R> = RefCell<BTreeMap<ClientId, (u32, ReplySlot<R>)>>;
+/// The number of each client's last request. The forwarding node is a part of the test, so this table survives its crashes.
+#[derive(Default)]
+struct LastForwarded(RefCell<BTreeMap<ClientId, u32>>);
 
 /// Forwards client requests to the service. Every node must call this function. The `at` closure chooses which node
 /// forwards a given request, and must choose the same node for all requests from the same client.
@@ -83,25 +83,29 @@ pub fn answer<A, F>(
 {
     let node = node.clone();
     spawn_local(async move {
-        let last: Rc<ForwardedRequests<A::Reply>> = node.supervision().of_machine();
+        let last: Rc<LastForwarded> = node.supervision().of_machine();
+        // The replies must not survive a crash. A step runs to its end before the engine applies its effects, so a reply may
+        // be stored here although the crash has cancelled the writes that preceded it.
+        let mut replies: BTreeMap<ClientId, ReplySlot<A::Reply>> = BTreeMap::new();
         loop {
             let (id, request) = node.request().await;
             if at(id) != node.me() {
                 node.redirect(id, Some(at(id)));
                 continue;
             }
-            if let Some((number, reply)) = last.borrow().get(&id.client)
-                && id.number <= *number
+            if let Some(&number) = last.0.borrow().get(&id.client)
+                && id.number <= number
             {
                 // This is a retry, so resend the stored reply if there is one. Skip this if the client has since sent a
                 // newer request, because it no longer needs the reply.
-                if id.number == *number {
+                if let Some(reply) = replies.get(&id.client).filter(|_| id.number == number) {
                     reply.borrow().iter().for_each(|reply| node.reply(id, reply.clone()));
                 }
                 continue;
             }
             let reply = Rc::default();
-            last.borrow_mut().insert(id.client, (id.number, Rc::clone(&reply)));
+            last.0.borrow_mut().insert(id.client, id.number);
+            replies.insert(id.client, Rc::clone(&reply));
             let (node, output) = (node.clone(), send(id, request));
             spawn_local(async move {
                 if let Some(output) = output.await {

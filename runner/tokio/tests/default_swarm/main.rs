@@ -11,6 +11,7 @@ use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::StorageFormat;
 use sim_runner::prelude::*;
 use sim_runner::workloads::counter::{Reply, Request};
+use sim_tokio::fs::BlockingFile;
 use sim_tokio::io::{AsyncReadExt, AsyncWriteExt};
 use sim_tokio::{Packet, clients};
 
@@ -26,6 +27,7 @@ struct Service;
 #[serde(deny_unknown_fields, default)]
 struct Config {
     repeats_retries: bool,
+    is_embedded: bool,
 }
 
 impl Program for Service {
@@ -39,7 +41,11 @@ impl Program for Service {
 
     async fn run(node: Node<Self>) {
         let program = async {
-            clients::answer(&node, |_| CLIENT, send);
+            if node.config().is_embedded {
+                clients::answer(&node, |_| CLIENT, |_, request| async move { execute(request) });
+            } else {
+                clients::answer(&node, |_| CLIENT, send);
+            }
             if node.me() == CLIENT {
                 std::future::pending().await
             } else {
@@ -66,6 +72,15 @@ async fn send(id: RequestId, request: Request) -> Option<Reply> {
     }
 }
 
+/// A counter in the forwarding node itself. Its value is the length of a file.
+fn execute(request: Request) -> Option<Reply> {
+    let file = BlockingFile::open("total").ok()?;
+    let Request::Add(amount) = request else { return Some(Reply::Value(file.len())) };
+    file.set_len(file.len() + amount);
+    file.sync();
+    Some(Reply::Added(amount))
+}
+
 fn test(folder: &tempfile::TempDir) -> Test {
     Test::of::<Service>().regressions(folder.path())
 }
@@ -85,6 +100,24 @@ clients: { count: 2, think: 100ms, timeout: 1s, until: 3s }
 faults: [{ crash: client, at: 4s, until: 5s }]
 run: { for: 6s, seeds: 0..5 }
 expect: { always: [fresh_reads, still_works] }";
+    test(&tempfile::tempdir().unwrap()).scenario(scenario).run();
+}
+
+#[test]
+fn a_retry_does_not_get_a_reply_that_a_crash_has_cancelled() {
+    let scenario = "
+protocol: service
+nodes: [service, client]
+config: { is_embedded: true }
+disk: { fsync: 100ms, lose_unsynced: 100% }
+clients: { count: 1, timeout: 1s, retry: 200ms }
+script:
+  - { at: 1s, by: c1, do: add 1 }
+  - { at: 2s, by: c1, do: add 2 }
+  - { at: 4s, by: c1, do: read }
+faults: [{ crash: client, at: 2050ms, until: 2100ms }]
+run: { for: 6s, seeds: 0..5 }
+expect: { always: [fresh_reads] }";
     test(&tempfile::tempdir().unwrap()).scenario(scenario).run();
 }
 
