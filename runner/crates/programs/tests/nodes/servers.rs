@@ -163,6 +163,17 @@ fn a_cluster_that_cannot_be_installed_is_an_error_in_the_scenario() {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
+fn only_a_missing_program_makes_the_set_up_recommend_the_package() {
+    for (script, help) in [("absent", "install the package db,"), ("exit 1", "correct the script")]
+    {
+        let error =
+            try_sweep(&["config.package=db", &format!("config.setup={script}")]).unwrap_err();
+        assert!(error.contains(&format!("help: {help}")), "{error}");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
 fn prepare_completes_once_in_each_run_before_the_server_starts() {
     // `mkdir` would fail if the installation or an earlier boot had run it.
     let script = "config.prepare=sleep 0.5; mkdir once; printf '\\7' 1<>count";

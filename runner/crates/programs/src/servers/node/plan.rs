@@ -76,6 +76,8 @@ pub(super) struct LaunchPlan {
     /// The files that are on the disk before the set-up script runs.
     pub(super) files: Vec<FileOperation>,
     pub(super) setup: Option<Command>,
+    /// The package to recommend if the set-up script lacks a program.
+    pub(super) package: Option<String>,
     pub(super) prepare: Option<Command>,
     pub(super) installation_cpu_limit: Option<Duration>,
     pub(super) server: Option<Command>,
@@ -227,6 +229,7 @@ impl LaunchPlan {
             image_name,
             service,
             stop_signal,
+            package: config.package.clone(),
             date_offset: config.start_date.0,
             tests: tests.into_iter().map(Arc::new).collect(),
             test_interval: config.test_interval,

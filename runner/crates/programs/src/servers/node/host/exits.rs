@@ -108,11 +108,14 @@ impl Host {
             }
             ServerPhase::SettingUp => {
                 let what = format!("the set-up script on {host} failed: {end}{log}");
-                return Err(self.plan.error(
-                    "setup",
-                    what,
-                    "correct the script, which `sh -e` runs in /data",
-                ));
+                let fix = match (&end, &self.plan.package) {
+                    // This is the shell's exit code for a command that it has not found.
+                    (Termination::Exited(127), Some(package)) => format!(
+                        "install the package {package}, or list its directory under `config.path`"
+                    ),
+                    _ => "correct the script, which `sh -e` runs in /data".into(),
+                };
+                return Err(self.plan.error("setup", what, &fix));
             }
             ServerPhase::Stopping if self.is_installing => self.phase = ServerPhase::Stopped,
             _ if matches!(end, Termination::Unsupported(_)) => {
