@@ -92,6 +92,10 @@ check_postgres() {
     passes_twice
     sabotage_server n0
     released_starter_passes postgres
+    # The power cut falls in the sync of the new lock file. In seed 3, it leaves that file empty.
+    expect_sim 0 '^PASSED' run swarm.yaml --set 'swarm=~' --set clients.count=2 --set clients.think=300ms \
+        --set 'disk={ fsync: 10ms, lose_unsynced: 50% }' --set 'run={ for: 8s, seeds: 0..4 }' \
+        --set 'faults=[{ kill: n0, at: 2s, until: 2100ms }, { crash: n0, at: 2105ms, until: 2200ms }]'
     expect_sim 0 '^leader n0 +kill +passed +[0-9.]+% +4\.[0-9]+s ' run swarm.yaml --set faults=each
     violates linearizable swarm.yaml --set config.vars.synchronous_commit=off
 }
@@ -131,7 +135,7 @@ step_servers() {
     check_sdks
     with_server redis redis-server python3-redis
     is_nightly || return 0
-    with_server etcd etcd-server python3
     with_server postgres postgresql python3-psycopg2
     with_server nats nats-server
+    with_server etcd etcd-server python3
 }

@@ -14,7 +14,10 @@ config:
     until pg_isready --host n0; do sleep 1; done
     pg_basebackup --pgdata pg --host n0 --write-recovery-conf --checkpoint fast --no-sync
     {% endif %}
-  command: postgres -D pg --config-file=/etc/postgresql.conf
+  # A power cut during the start can leave an empty lock file, which PostgreSQL does not remove.
+  command: >
+    sh -c '[ -s pg/postmaster.pid ] || rm -f pg/postmaster.pid;
+    exec postgres -D pg --config-file=/etc/postgresql.conf'
   files:
     /etc/postgresql.conf: |
       listen_addresses = '0.0.0.0'
