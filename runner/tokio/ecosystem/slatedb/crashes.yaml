@@ -8,6 +8,7 @@ swarm:
   enable_chance: 100%
   faults:
     crash: { every: 200ms..1s, lasting: 10ms..50ms, at_most: any }
-run: { chaos: 4s, calm: 2s, seeds: 0..12 }
+# With version 0.12.1, one seed in six fails, so 50 seeds rarely miss the bug.
+run: { chaos: 4s, calm: 2s, seeds: 0..50 }
 expect:
   always: [linearizable]
