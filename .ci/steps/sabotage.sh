@@ -94,6 +94,7 @@ sabotage_server() { # the nodes to restart, which must include a majority or the
 # This starter has no reads. Even the intact server loses messages in a power cut, so it is only killed.
 sabotage_nats() {
     sabotage_starter unique_ids 'writes_fail hangs_after_restart stops_halfway' \
-        --set 'swarm=~' --set 'run={ for: 44s, seeds: 1 }' --set network.latency=1ms --set clients.from=12s \
+        --set 'swarm=~' --set 'run={ for: 44s, seeds: 1 }' --set network.latency=1ms \
+        --set clients.from=12s --set clients.until=42s --set clients.think=100ms..1s \
         --set 'faults=[{ kill: "n0,n1,n2", at: 20s, until: 21s }]'
 }
