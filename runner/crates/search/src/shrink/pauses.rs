@@ -159,6 +159,20 @@ pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
     {
         return;
     }
+    // A race may need pauses in two threads. A round then only finds a shorter list, whose new timing gives the next round
+    // other moments to try.
+    let mut round = shorten_list(batches);
+    if let Some((before, _)) = round {
+        batches.search.before.pauses = before as u64;
+    }
+    while round.is_some_and(|(before, after)| (2..before).contains(&after)) {
+        round = shorten_list(batches);
+    }
+}
+
+/// Lists the pauses of the current scenario, and removes some. Returns their number before and after that, or `None` if they
+/// cannot be listed.
+fn shorten_list(batches: &mut BatchSearch<'_, '_>) -> Option<(usize, usize)> {
     // A history is only checked at the end, which may be long after the race.
     batches.edit(&[&super::servers::ending_at_violation]);
     let search = &*batches.search;
@@ -167,9 +181,8 @@ pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
         scenario.map(|it| record(&*it, search.best.seed)).unwrap_or_default();
     let mut list = PauseSearch { batches, kept: Vec::new() };
     if recorded.is_empty() || !list.accepts(recorded.clone()) {
-        return;
+        return None;
     }
-    list.batches.search.before.pauses = list.kept.len() as u64;
     list.drop_last();
     list.use_fewest_traps();
     if !list.accepts(Vec::from_iter(list.kept.last().cloned())) {
@@ -178,6 +191,7 @@ pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
         list.try_early_pauses(&recorded, &yields);
     }
     list.use_fewest_traps();
+    Some((recorded.len(), list.kept.len()))
 }
 
 /// Whether a scenario lists pauses, and its threads still take all of them.
