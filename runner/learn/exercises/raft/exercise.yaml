@@ -92,7 +92,8 @@ mistakes:
       sending the request. Alternatively, a follower acknowledges its whole log instead of only the
       entries up to the end of the request.
     fails: [2b-follower-behind, 2c-late-messages, 3f-hunted-leaders]
-    breaks: [converged, no_panic]
+    # If the leader overestimates both followers, they reject all further entries, and nothing commits (seed 1 of 2b).
+    breaks: [converged, no_panic, still_works]
     edits:
       rust:
         - ['self.match_index[from] = self.match_index[from].max(index);', 'self.match_index[from] = self.log.len();']
