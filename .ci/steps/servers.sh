@@ -88,14 +88,24 @@ check_etcd() {
     shrinks
 }
 
+# The power cut falls in the sync of PostgreSQL's new lock file. In seed 3, it leaves that file empty.
+survives_empty_lock_file() {
+    local sweep=(
+        run swarm.yaml --set 'swarm=~' --set clients.count=2 --set clients.think=300ms
+        --set 'disk={ fsync: 10ms, lose_unsynced: 50% }' --set 'run={ for: 8s, seeds: 0..4 }'
+        --set 'faults=[{ kill: n0, at: 2s, until: 2100ms }, { crash: n0, at: 2105ms, until: 2200ms }]'
+    )
+    expect_sim 0 '^PASSED' "${sweep[@]}"
+    # The same sweep must fail if the command keeps the file.
+    sed 's/rm -f pg/true pg/' swarm.yaml >keeps-lock.yaml
+    expect_sim 1 '^FAILED: stays_up' run keeps-lock.yaml "${sweep[@]:2}"
+}
+
 check_postgres() {
     passes_twice
     sabotage_server n0
     released_starter_passes postgres
-    # The power cut falls in the sync of the new lock file. In seed 3, it leaves that file empty.
-    expect_sim 0 '^PASSED' run swarm.yaml --set 'swarm=~' --set clients.count=2 --set clients.think=300ms \
-        --set 'disk={ fsync: 10ms, lose_unsynced: 50% }' --set 'run={ for: 8s, seeds: 0..4 }' \
-        --set 'faults=[{ kill: n0, at: 2s, until: 2100ms }, { crash: n0, at: 2105ms, until: 2200ms }]'
+    survives_empty_lock_file
     expect_sim 0 '^leader n0 +kill +passed +[0-9.]+% +4\.[0-9]+s ' run swarm.yaml --set faults=each
     violates linearizable swarm.yaml --set config.vars.synchronous_commit=off
 }
