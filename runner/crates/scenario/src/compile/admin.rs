@@ -3,8 +3,8 @@
 use sim_core::engine::AdminRequests;
 use sim_core::time::Time;
 
+use super::clients::operation;
 use super::diagnostics::{Diagnostics, section};
-use super::swarm::named;
 use crate::schema::ScenarioDocument;
 use crate::suggestion::set;
 
@@ -20,9 +20,7 @@ pub(super) fn admin_requests(
         let what = "`admin` is missing the required key `operations`";
         return diagnostics.reject(&at.span, what, set("operations", *operations.last()?));
     }
-    let known: Vec<(&str, usize)> = operations.iter().copied().zip(0..).collect();
-    let unknown = |text: &str| format!("unknown operation `{text}`");
-    let listed = (section(&spec.operations)?.0.iter())
-        .filter_map(|name| named(diagnostics, name, &known, "The operations are", unknown));
+    let names = &section(&spec.operations)?.0;
+    let listed = names.iter().filter_map(|name| operation(diagnostics, operations, name));
     Some(AdminRequests::new(listed.collect(), until))
 }

@@ -14,13 +14,14 @@ use sim_core::world::{ClientSettings, EnvironmentSettings, RequestPacing, RunLim
 
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::outcomes;
+use super::swarm::named;
 use super::topology::{MAX_CLIENTS, Topology};
 use crate::ScriptedClientRequest;
 use crate::de::{MapEntries, Spanned};
 use crate::schema::{
     ClientsSpec, OptionalField, PercentOrWeight, ScenarioDocument, ScriptedRequestSpec,
 };
-use crate::suggestion::{SuggestedFix, did_you_mean, limit, remove, set, write};
+use crate::suggestion::{SuggestedFix, limit, remove, set, write};
 use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::NodeNames;
 use sim_text::suggest;
@@ -245,14 +246,12 @@ pub(super) fn check_rate(
 /// Returns the index of the operation that a key names.
 pub(super) fn operation(
     diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &ProtocolVocabulary,
+    operations: &[&'static str],
     name: &Spanned<String>,
 ) -> Option<usize> {
-    let (text, operations) = (name.value.as_deref()?, vocabulary.operations);
-    operations.iter().position(|known| *known == text).or_else(|| {
-        let help = did_you_mean(text, operations.iter().copied(), "The operations are");
-        diagnostics.reject(&name.span, format!("unknown operation `{text}`"), help)
-    })
+    let known: Vec<(&str, usize)> = operations.iter().copied().zip(0..).collect();
+    let unknown = |text: &str| format!("unknown operation `{text}`");
+    named(diagnostics, name, &known, "The operations are", unknown)
 }
 
 fn mix(
@@ -268,7 +267,7 @@ fn mix(
     let entries = at.value.as_ref().map_or(&[][..], |entries| &entries.0);
     let (mut percents, mut plain, mut broken) = (0, 0, at.value.is_none());
     for (name, share) in entries {
-        let Some(operation) = operation(diagnostics, vocabulary, name) else {
+        let Some(operation) = operation(diagnostics, vocabulary.operations, name) else {
             broken |= name.value.is_some();
             continue;
         };

@@ -165,7 +165,7 @@ fn served_by(
         diagnostics.error(&at.span, "`served_by` is only for Linux programs", remove("served_by"));
     }
     let entry = |(name, nodes): &(Spanned<String>, Spanned<NodeList>)| {
-        let operation = operation(diagnostics, vocabulary, name)?;
+        let operation = operation(diagnostics, vocabulary.operations, name)?;
         Some((vocabulary.operations[operation], topology.nodes(diagnostics, nodes.value.as_ref()?)))
     };
     at.value.iter().flat_map(|entries| &entries.0).filter_map(entry).collect()
