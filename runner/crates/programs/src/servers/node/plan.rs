@@ -31,6 +31,7 @@ pub(super) use self::actions::Work;
 use self::cluster::{ClusterFacts, ClusterLayout};
 pub(super) use self::container::open_image;
 use self::patterns::SlashedPattern;
+pub(super) use self::programs::installation_advice;
 pub(crate) use self::project::review_project;
 pub(super) use self::service::HealthCheck;
 use self::service::ServicePlan;

@@ -7,6 +7,7 @@ use sim_os::Rule;
 
 use super::{ConfigError, HEALTH_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase};
 use crate::servers::config::StopSignal;
+use crate::servers::node::plan::installation_advice;
 
 /// How long the children of a program that is the test may continue after its exit.
 const CHILDREN_LIMIT: Duration = Duration::from_secs(1);
@@ -110,9 +111,7 @@ impl Host {
                 let what = format!("the set-up script on {host} failed: {end}{log}");
                 let fix = match (&end, &self.plan.package) {
                     // This is the shell's exit code for a command that it has not found.
-                    (Termination::Exited(127), Some(package)) => format!(
-                        "install the package {package}, or list its directory under `config.path`"
-                    ),
+                    (Termination::Exited(127), Some(package)) => installation_advice(Some(package)),
                     _ => "correct the script, which `sh -e` runs in /data".into(),
                 };
                 return Err(self.plan.error("setup", what, &fix));

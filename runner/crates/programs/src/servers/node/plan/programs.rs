@@ -11,6 +11,14 @@ use sim_os::Rule;
 
 use super::{ConfigError, CrashTest, LaunchPlanBuilder, PRINTED_FILE, SDK_OUTPUT};
 
+/// Returns the fix for a program that is not installed.
+pub(crate) fn installation_advice(package: Option<&str>) -> String {
+    let package = package.map_or_else(|| "it".into(), |it| format!("the package {it}"));
+    format!(
+        "install {package}, or list its directory under `config.path`; the shims of version managers are skipped"
+    )
+}
+
 impl LaunchPlanBuilder<'_> {
     /// Resolves a server's command line. An installed program takes precedence over a file in the current folder.
     pub(super) fn server(
@@ -178,8 +186,6 @@ impl LaunchPlanBuilder<'_> {
         path: &[String],
     ) -> Result<Executable, ConfigError> {
         Executable::installed(name, &self.directories(path)?).ok_or_else(|| {
-            let package = self.config.package.as_ref();
-            let package = package.map_or_else(|| "it".into(), |it| format!("the package {it}"));
             let fix = if name.contains('=') {
                 "no shell runs the command, so set variables under `config.env`".into()
             } else if name.starts_with("/data/") {
@@ -187,7 +193,7 @@ impl LaunchPlanBuilder<'_> {
             } else if name.contains('/') && Path::new(name).is_relative() {
                 "the path starts in the folder in which you run `sim`".into()
             } else {
-                format!("install {package}, or list its directory under `config.path`; the shims of version managers are skipped")
+                installation_advice(self.config.package.as_deref())
             };
             self.error(key, format!("`{name}` was not found"), fix)
         })
