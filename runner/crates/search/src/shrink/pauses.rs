@@ -159,8 +159,8 @@ pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
     {
         return;
     }
-    // A race may need pauses in two threads. A round then only finds a shorter list, whose new timing gives the next round
-    // other moments to try.
+    // A race may need pauses in several threads. A round then only finds a shorter list, whose new timing gives the next
+    // round other moments to try.
     let mut round = shorten_list(batches);
     if let Some((before, _)) = round {
         batches.search.before.pauses = before as u64;
