@@ -36,8 +36,9 @@ const SUSPECTS_PER_RUN: usize = 4;
 const MAX_EARLY_SUSPECTS: usize = 24;
 const EARLY_VISITS: u32 = 3;
 
-/// How often the pause at a suspected place is repeated.
+/// How often the pause at a suspected place is repeated around its own time, and at most how often before that.
 const REPETITIONS: u32 = 16;
+const MAX_EARLIER_REPETITIONS: u64 = 48;
 
 /// Repetitions are this many times their length apart, so that the thread still gets its work done.
 const SPACING: u64 = 4;
@@ -159,20 +160,6 @@ pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
     {
         return;
     }
-    // A race may need pauses in several threads. A round then only finds a shorter list, whose new timing gives the next
-    // round other moments to try.
-    let mut round = shorten_list(batches);
-    if let Some((before, _)) = round {
-        batches.search.before.pauses = before as u64;
-    }
-    while round.is_some_and(|(before, after)| (2..before).contains(&after)) {
-        round = shorten_list(batches);
-    }
-}
-
-/// Lists the pauses of the current scenario, and removes some. Returns their number before and after that, or `None` if they
-/// cannot be listed.
-fn shorten_list(batches: &mut BatchSearch<'_, '_>) -> Option<(usize, usize)> {
     // A history is only checked at the end, which may be long after the race.
     batches.edit(&[&super::servers::ending_at_violation]);
     let search = &*batches.search;
@@ -181,8 +168,9 @@ fn shorten_list(batches: &mut BatchSearch<'_, '_>) -> Option<(usize, usize)> {
         scenario.map(|it| record(&*it, search.best.seed)).unwrap_or_default();
     let mut list = PauseSearch { batches, kept: Vec::new() };
     if recorded.is_empty() || !list.accepts(recorded.clone()) {
-        return None;
+        return;
     }
+    list.batches.search.before.pauses = list.kept.len() as u64;
     list.drop_last();
     list.use_fewest_traps();
     if !list.accepts(Vec::from_iter(list.kept.last().cloned())) {
@@ -191,7 +179,6 @@ fn shorten_list(batches: &mut BatchSearch<'_, '_>) -> Option<(usize, usize)> {
         list.try_early_pauses(&recorded, &yields);
     }
     list.use_fewest_traps();
-    Some((recorded.len(), list.kept.len()))
 }
 
 /// Whether a scenario lists pauses, and its threads still take all of them.
@@ -269,14 +256,10 @@ impl PauseSearch<'_, '_, '_> {
         let suspects: Vec<_> =
             suspects.take(MAX_SUSPECTS).map(|it| repeated(it, &original)).collect();
         let mut groups = suspects.chunks(1).take(1).chain(suspects.chunks(SUSPECTS_PER_RUN));
-        let Some(group) = groups.find(|group| {
-            let mut pauses = group.concat();
-            pauses.sort_by_key(|it| it.pause.after);
-            self.accepts(pauses)
-        }) else {
+        let Some(group) = groups.find(|group| self.accepts(chronological(group.concat()))) else {
             return;
         };
-        let culprit = group.iter().find(|pauses| self.accepts(pauses.to_vec()));
+        let culprit = group.iter().find(|pauses| self.accepts(chronological(pauses.to_vec())));
         if !culprit.into_iter().flatten().any(|pause| self.accepts(vec![pause.clone()])) {
             self.drop_last();
             self.drop_any();
@@ -330,27 +313,71 @@ impl PauseSearch<'_, '_, '_> {
     }
 }
 
-/// Returns copies of `suspect` around its own time. None is longer or earlier than all the `original` pauses of its thread.
+fn chronological(mut pauses: Vec<NodePause>) -> Vec<NodePause> {
+    pauses.sort_by_key(|it| it.pause.after);
+    pauses
+}
+
+/// Returns copies of `suspect`: first those around its own time, and then earlier ones. None is longer than all the `original`
+/// pauses of its thread, or earlier than all those of its node.
 fn repeated(suspect: &NodePause, original: &[NodePause]) -> Vec<NodePause> {
+    let of_node = || original.iter().filter(|it| it.node == suspect.node);
     let of_thread = || original.iter().filter(|it| it.thread() == suspect.thread());
-    let first = of_thread().map(|it| it.pause.after.as_nanos()).min().unwrap_or(0);
+    let time = |it: &NodePause| it.pause.after.as_nanos();
     let longest: Duration = of_thread().map(|it| it.pause.length).max().unwrap_or_default();
-    let gap = longest.as_nanos().saturating_mul(SPACING);
+    let gap = longest.as_nanos().saturating_mul(SPACING).max(1);
+
     // Without the other pauses, the program gets to the same point sooner.
     let lead = gap.saturating_mul((REPETITIONS * 3 / 4).into());
-    let start = suspect.pause.after.as_nanos().saturating_sub(lead).max(first);
-    let copies = (0..REPETITIONS).map(|number| {
+    let start = time(suspect).saturating_sub(lead).max(of_thread().map(time).min().unwrap_or(0));
+    let nearby = (0..REPETITIONS).map(|it| start.saturating_add(gap.saturating_mul(it.into())));
+
+    // A thread that has paused often may even finish its work before `start`, so the rest of the run is covered too.
+    let span = start.saturating_sub(of_node().map(time).min().unwrap_or(0));
+    let count = (span / gap).min(MAX_EARLIER_REPETITIONS);
+    let earlier = (1..=count).map(|number| start - span / count * number);
+
+    let copies = nearby.chain(earlier).zip(0_u32..).map(|(after, number)| {
         let mut copy = suspect.clone();
-        copy.pause.after =
-            Time::from_nanos(start.saturating_add(gap.saturating_mul(number.into())));
+        copy.pause.after = Time::from_nanos(after);
         match number % 4 {
             // A longer pause gives the other threads more time to interfere.
             1 => copy.pause.length = longest,
             // If the function has several callers, the first visit may always come from the wrong one.
-            3 => copy.pause.skip = copy.pause.skip.saturating_add(1 + number / 4),
+            3 => copy.pause.skip = copy.pause.skip.saturating_add(1 + number % REPETITIONS / 4),
             _ => {}
         }
         copy
     });
     copies.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn pause(node: &str, thread: u32, after_ms: u64) -> NodePause {
+        let site = CodeSite { file: "program".into(), offset: 16 };
+        let (after, length) = (Time::from_nanos(after_ms * 1_000_000), Duration::from_millis(5));
+        NodePause { node: node.into(), pause: Pause { thread, site, after, skip: 0, length } }
+    }
+
+    /// Returns the milliseconds at which the last of the pauses is repeated.
+    fn repetitions(original: &[NodePause]) -> Vec<u64> {
+        let copies = chronological(repeated(original.last().unwrap(), original));
+        copies.iter().map(|it| it.pause.after.as_nanos() / 1_000_000).collect()
+    }
+
+    #[test]
+    fn a_suspect_is_repeated_from_the_first_pause_of_any_thread_of_its_node() {
+        let original = [pause("n1", 100, 0), pause("n0", 100, 2_000), pause("n0", 101, 2_800)];
+        assert_eq!(repetitions(&original), Vec::from_iter((2_000..=3_100).step_by(20)));
+    }
+
+    #[test]
+    fn a_long_run_spreads_the_earlier_repetitions_out() {
+        let original = [pause("n0", 100, 2_000), pause("n0", 101, 50_000)];
+        let expected = (2_000..50_000).step_by(1_000).chain((50_000..=50_300).step_by(20));
+        assert_eq!(repetitions(&original), Vec::from_iter(expected));
+    }
 }
