@@ -36,8 +36,10 @@ const SUSPECTS_PER_RUN: usize = 4;
 const MAX_EARLY_SUSPECTS: usize = 24;
 const EARLY_VISITS: u32 = 3;
 
-/// How often the pause at a suspected place is repeated around its own time, and at most how often before that.
+/// The number of copies of a suspected pause that are placed near its original time.
 const REPETITIONS: u32 = 16;
+
+/// The maximum number of further copies, which are spread over the earlier part of the run.
 const MAX_EARLIER_REPETITIONS: u64 = 48;
 
 /// Repetitions are this many times their length apart, so that the thread still gets its work done.
@@ -318,8 +320,9 @@ fn chronological(mut pauses: Vec<NodePause>) -> Vec<NodePause> {
     pauses
 }
 
-/// Returns copies of `suspect`: first those around its own time, and then earlier ones. None is longer than all the `original`
-/// pauses of its thread, or earlier than all those of its node.
+/// Returns copies of `suspect` at different times. The copies near its original time come first, followed by the earlier ones.
+///
+/// No copy lasts longer than the thread's longest pause in `original`, or starts before the node's first one.
 fn repeated(suspect: &NodePause, original: &[NodePause]) -> Vec<NodePause> {
     let of_node = || original.iter().filter(|it| it.node == suspect.node);
     let of_thread = || original.iter().filter(|it| it.thread() == suspect.thread());
@@ -332,7 +335,7 @@ fn repeated(suspect: &NodePause, original: &[NodePause]) -> Vec<NodePause> {
     let start = time(suspect).saturating_sub(lead).max(of_thread().map(time).min().unwrap_or(0));
     let nearby = (0..REPETITIONS).map(|it| start.saturating_add(gap.saturating_mul(it.into())));
 
-    // A thread that has paused often may even finish its work before `start`, so the rest of the run is covered too.
+    // Without its pauses, another thread may finish its work before `start`, so some copies must come earlier.
     let span = start.saturating_sub(of_node().map(time).min().unwrap_or(0));
     let count = (span / gap).min(MAX_EARLIER_REPETITIONS);
     let earlier = (1..=count).map(|number| start - span / count * number);
@@ -358,14 +361,15 @@ mod tests {
 
     fn pause(node: &str, thread: u32, after_ms: u64) -> NodePause {
         let site = CodeSite { file: "program".into(), offset: 16 };
-        let (after, length) = (Time::from_nanos(after_ms * 1_000_000), Duration::from_millis(5));
+        let after = Time::ZERO + Duration::from_millis(after_ms);
+        let length = Duration::from_millis(5);
         NodePause { node: node.into(), pause: Pause { thread, site, after, skip: 0, length } }
     }
 
-    /// Returns the milliseconds at which the last of the pauses is repeated.
+    /// Treats the last pause as the suspect, and returns the start times of its copies in milliseconds.
     fn repetitions(original: &[NodePause]) -> Vec<u64> {
         let copies = chronological(repeated(original.last().unwrap(), original));
-        copies.iter().map(|it| it.pause.after.as_nanos() / 1_000_000).collect()
+        copies.iter().map(|it| it.pause.after.as_millis()).collect()
     }
 
     #[test]

@@ -60,8 +60,8 @@ fn services(
         let service = kinds.entry(request.kind).or_default().entry(node).or_default();
         service.is_listed =
             request.kind.and_then(listed_nodes).is_some_and(|it| it.contains(&node));
-        // Among the many seeds of a swarm, some promote a replica before it has had a request to reject. A swarm is
-        // recognized by `served_by`, because the standalone scenario of a seed keeps that key but not `swarm`.
+        // In a swarm, a fault can promote a replica before it has rejected any request, so there may be no early error.
+        // This checks `served_by` instead of `swarm`, because the standalone scenario of a seed only keeps `served_by`.
         let may_be_promoted = !service.is_listed
             && ended.time >= first_fault
             && (served_by.is_some() || service.has_early_error);
