@@ -27,6 +27,6 @@ protocols: $(affected protocols)
 the steps ${remaining[*]}
 the ledger's rows of other protocols
 the tests of other packages, the examples in documentation, and the oldest supported Rust
-Clippy for WebAssembly and without default features
+Clippy for WebAssembly
 END
 }

@@ -33,16 +33,22 @@ step_lint() {
     ! is_quick || return 0
 
     export CARGO_INCREMENTAL=0
-    # As a crate from `sim new` uses it. Only files that test the feature have other code then, and the step `starters`
-    # fails on the compiler's own warnings in this configuration.
-    if is_nightly || has_changed "^($(git grep -l 'feature = "debugger"' -- '*.rs' | paste -s -d '|' -))$"; then
-        show cargo clippy -p sim-runner-lib --no-default-features -- -D warnings
-    fi
     if has_target wasm32-unknown-unknown; then
         show cargo clippy -p sim-runner-lib --target wasm32-unknown-unknown -- -D warnings
     else
         skip "lints for the browser: the target wasm32-unknown-unknown cannot be installed"
     fi
+}
+
+# Cargo unifies the features of all packages that it builds together, which hides a missing one from every other step.
+step_features() {
+    local flags code=0
+    export CARGO_TARGET_DIR=$lint_target CARGO_INCREMENTAL=0
+    cargo metadata --no-deps --format-version 1 | python3 .ci/feature_sets.py >"$scratch/feature_sets"
+    while read -r -a flags; do
+        show cargo clippy --quiet --lib "${flags[@]}" -- -D warnings || code=1
+    done <"$scratch/feature_sets"
+    return $code
 }
 
 # The scripts of the HTML timeline and the HTML report.
@@ -73,7 +79,7 @@ step_workflows() {
     else
         skip "the CI scripts: shellcheck is not installed"
     fi
-    lint_python .ci/{affected,pack_wheel}.py .ci/api/*.py
+    lint_python .ci/{affected,feature_sets,pack_wheel}.py .ci/api/*.py
     lint_python .ci/reference/*.py
     if has_tool actionlint; then
         show actionlint .github/workflows/*.yml

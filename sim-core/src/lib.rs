@@ -101,6 +101,14 @@
 //! File I/O, threads, wall clocks, logging and the protocols themselves belong in higher-level crates. This crate does
 //! not parse text, except for quantities with [`units`], which are needed in protocol configs.
 
+#![cfg_attr(
+    not(feature = "serde"),
+    allow(
+        dead_code,
+        unnameable_types,
+        reason = "only the module `engine` uses or exports some items"
+    )
+)]
 #![forbid(unsafe_code)]
 
 // This alias lets the example code import from `sim_core` just as user code does, since the same code is shown in the

@@ -16,8 +16,9 @@ mod fields;
 mod mirror;
 #[cfg(feature = "serde")]
 mod twin;
+mod value_kind;
 
-pub(crate) use self::debug_text::kind_of;
+pub(crate) use self::value_kind::kind_of;
 
 #[cfg(feature = "serde")]
 pub use self::audit::RestoreAudit;

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
-use super::debug_text::{kind_of, on_one_line};
+use super::debug_text::on_one_line;
 use super::fields::{Difference, differences, is_within};
+use super::value_kind::kind_of;
 use super::{Exemption, excerpts};
 use crate::values::id::NodeId;
 use crate::values::report::{PropertyResult, ReasonKind};
