@@ -19,10 +19,10 @@ use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
 pub use self::rows::{FaultTable, NodePresence, ObservedNode, Rehearsal};
 pub use self::template::RowTemplate;
+use crate::compile::swarm_all::{ALL, EXTENDS};
+use crate::error::suggestion::{cut, limit, write};
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
-use crate::splice::follow;
-use crate::suggestion::{cut, limit, write};
-use crate::swarm_all::{ALL, EXTENDS};
+use crate::read::splice::follow;
 use crate::{ParsedScenario, ScenarioSource};
 
 /// The value of `faults` that asks for the table, and the key under `faults` that also sets the length of a fault.

@@ -6,7 +6,8 @@ use sim_core::check::builtin;
 use sim_core::{Duration, NodeId};
 use sim_yaml::{Node, document, list, map, scalar};
 
-use crate::{CompiledScenario, NodeKind, ScenarioSource, yaml};
+use crate::read::yaml;
+use crate::{CompiledScenario, NodeKind, ScenarioSource};
 
 /// The name and description of each property that the ending checks.
 pub const PROPERTIES: [[&str; 2]; 2] = [

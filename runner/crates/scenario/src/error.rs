@@ -1,10 +1,13 @@
 //! Scenario errors, each with a source position and a suggested fix.
 
+pub(crate) mod common_mistakes;
+pub(crate) mod corrected;
 mod render;
+pub(crate) mod suggestion;
 
 use std::ops::Range;
 
-use super::suggestion::{EditSet, SuggestedFix};
+use crate::error::suggestion::{EditSet, SuggestedFix};
 
 /// All errors in a scenario, in source order.
 #[derive(Clone, Debug)]

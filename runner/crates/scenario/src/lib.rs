@@ -1,64 +1,31 @@
 //! Compiles a YAML scenario into a runnable plan, or reports all the errors in it.
 //!
-//! The stages are `source` (decode the file and apply `--set`), `yaml` (parse it into a tree with positions), `de`
-//! (deserialize the tree into the types in `schema`) and `compile` (resolve names and validate). The protocol name is
-//! read first, because it determines the type of `config`. `swarm_all` adds the defaults of `swarm: all`.
-//! Afterwards, `generators` draws the environment and the faults of each seed from the compiled scenario.
+//! | folder | job |
+//! |---|---|
+//! | `read` | decodes the file, applies `--set`, and deserializes the YAML. The protocol comes first, because it determines the type of `config` |
+//! | `compile` | adds the defaults of `swarm: all`, resolves names, and validates |
+//! | `draw` | draws the environment and the faults of each seed from the compiled scenario |
+//! | `write` | turns a run back into a scenario |
+//!
+//! The other modules have the types of a compiled scenario, its errors, and the table of `faults: each`.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 
 #![forbid(unsafe_code)]
 
-mod added_entries;
-mod added_names;
-mod bare_config;
-mod built_in;
-mod common_mistakes;
 mod compile;
 mod config_usage;
-mod config_variations;
-mod control_run;
-mod corrected;
-mod counterexample;
-mod de;
-mod declared;
+mod draw;
 pub mod each;
-mod empty_keys;
 pub mod ending;
 mod error;
-mod explicit;
-mod fault_spec;
-mod generators;
-pub mod json_schema;
-mod kernel_revision;
-pub mod lines;
-mod matrix;
 mod node_kind;
-mod overrides;
-mod program_file;
-pub mod quantities;
 pub mod quantity;
+mod read;
 pub mod regression;
 pub mod released;
-mod released_spellings;
-mod renamed_files;
-pub mod schedule_entry;
-mod schema;
-mod search_keys;
-pub mod seeds;
-mod shape;
-mod source;
-pub mod spelling;
-mod splice;
-mod startup;
-mod suggestion;
-mod swarm_all;
-mod unvaried;
-
 pub mod vocabulary;
-mod warnings;
-
-mod yaml;
+mod write;
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -83,49 +50,54 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::{EnvironmentSettings, TrafficLimits};
 use sim_yaml::{Node, Value};
 
-pub use self::added_entries::{AddedScenarioEntry, LISTS};
-pub use self::added_names::warn_of_added_names;
-pub use self::bare_config::{config_keys, parse_config};
-pub use self::built_in::BuiltInScenarios;
+pub use self::compile::declared::with_declared_names;
 pub use self::compile::published_state::required_point;
+pub use self::compile::search_keys::ignored_by_search;
+use self::compile::swarm_all::Preset;
 pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles, parse_expectation};
+use self::compile::{empty_keys, warnings};
 pub use self::config_usage::ConfigUsage;
-pub use self::config_variations::ConfigVariations;
+use self::draw::GeneratorSettings;
+pub use self::draw::config_variations::ConfigVariations;
 #[doc(hidden)]
-pub use self::config_variations::Knobs;
-#[doc(hidden)]
-pub use self::corrected::{corrected, messages};
-pub use self::counterexample::counterexample_scenario;
-pub use self::declared::with_declared_names;
+pub use self::draw::config_variations::Knobs;
+pub use self::draw::run_kinds::{RunKinds, SeedPattern};
+pub use self::draw::startup::MeasuredStartup;
+use self::draw::startup::PendingStartup;
+pub use self::draw::tactics::LongOutage;
+use self::draw::tactics::SwarmRandomizer;
+pub use self::draw::{DrawnRun, may_stop_serving};
 pub use self::error::ScenarioDiagnostic;
 pub use self::error::ScenarioErrors;
-pub use self::explicit::{explicit, fault_entries, key_order};
-use self::generators::GeneratorSettings;
-pub use self::generators::run_kinds::{RunKinds, SeedPattern};
-pub use self::generators::tactics::LongOutage;
-use self::generators::tactics::SwarmRandomizer;
-pub use self::generators::{DrawnRun, may_stop_serving};
-pub use self::kernel_revision::{
+use self::error::common_mistakes;
+#[doc(hidden)]
+pub use self::error::corrected::{corrected, messages};
+pub use self::error::suggestion::SuggestedFix;
+use self::error::suggestion::{choose, did_you_mean, set_at, write};
+pub use self::node_kind::NodeKind;
+use self::quantity::ExpectedRange;
+pub use self::read::added_names::warn_of_added_names;
+pub use self::read::bare_config::{config_keys, parse_config};
+pub use self::read::built_in::BuiltInScenarios;
+pub use self::read::kernel_revision::{
     LATEST as LATEST_KERNEL, move_to_latest_kernel, with_latest_kernel,
 };
-pub use self::matrix::{Matrix, MatrixCell};
-pub use self::node_kind::NodeKind;
-pub use self::program_file::pinned;
-use self::quantity::ExpectedRange;
-pub use self::renamed_files::path_under;
-pub use self::search_keys::ignored_by_search;
-pub use self::seeds::SeedRange;
+pub use self::read::matrix::{Matrix, MatrixCell};
+pub use self::read::renamed_files::path_under;
+pub use self::read::seeds::SeedRange;
 #[doc(hidden)]
-pub use self::seeds::Seeds;
-pub use self::source::ScenarioSource;
+pub use self::read::seeds::Seeds;
+pub use self::read::source::ScenarioSource;
 #[doc(hidden)]
-pub use self::source::Source;
-pub use self::source::files_below;
-pub use self::startup::MeasuredStartup;
-use self::startup::PendingStartup;
-pub use self::suggestion::SuggestedFix;
-use self::suggestion::{choose, did_you_mean, set_at, write};
-use self::swarm_all::Preset;
+pub use self::read::source::Source;
+pub use self::read::source::files_below;
+use self::read::yaml;
+pub use self::read::{json_schema, lines, quantities, seeds, spelling};
+pub use self::write::added_entries::{AddedScenarioEntry, LISTS};
+pub use self::write::case::{explicit, fault_entries, key_order};
+pub use self::write::counterexample::counterexample_scenario;
+pub use self::write::program_file::pinned;
+pub use self::write::schedule_entry;
 use sim_text::names::NodeNames;
 use sim_text::suggest;
 use sim_text::words::many;

@@ -6,9 +6,9 @@ use sim_core::world::EnvironmentSettings;
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::swarm::interval;
-use crate::generators::actions::{Actions, RandomAction, Target, end_of};
-use crate::schema::{RandomActionSpec, ScenarioDocument};
-use crate::suggestion::did_you_mean;
+use crate::draw::actions::{Actions, RandomAction, Target, end_of};
+use crate::error::suggestion::did_you_mean;
+use crate::read::schema::{RandomActionSpec, ScenarioDocument};
 
 const TARGETS: [(&str, Target); 3] =
     [("any", Target::Any), ("one", Target::One), ("rolling", Target::Rolling)];

@@ -5,8 +5,8 @@ use sim_core::time::Time;
 
 use super::clients::operation;
 use super::diagnostics::{Diagnostics, section};
-use crate::schema::ScenarioDocument;
-use crate::suggestion::set;
+use crate::error::suggestion::set;
+use crate::read::schema::ScenarioDocument;
 
 pub(super) fn admin_requests(
     diagnostics: &mut Diagnostics<'_>,

@@ -17,11 +17,11 @@ use super::outcomes;
 use super::swarm::named;
 use super::topology::{MAX_CLIENTS, Topology};
 use crate::ScriptedClientRequest;
-use crate::de::{MapEntries, Spanned};
-use crate::schema::{
+use crate::error::suggestion::{SuggestedFix, limit, remove, set, write};
+use crate::read::de::{MapEntries, Spanned};
+use crate::read::schema::{
     ClientsSpec, OptionalField, PercentOrWeight, ScenarioDocument, ScriptedRequestSpec,
 };
-use crate::suggestion::{SuggestedFix, limit, remove, set, write};
 use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::NodeNames;
 use sim_text::suggest;

@@ -6,10 +6,10 @@ use sim_core::subject::Renames;
 use sim_core::time::{Duration, Time};
 use sim_yaml::{Node, Value};
 
-use crate::de::{OneOrMore, Spanned};
 use crate::error::ScenarioDiagnostic;
-use crate::schema::OptionalField;
-use crate::suggestion::{SuggestedFix, cut, limit, set_at};
+use crate::error::suggestion::{SuggestedFix, cut, limit, set_at};
+use crate::read::de::{OneOrMore, Spanned};
+use crate::read::schema::OptionalField;
 
 /// Collects the errors and warnings for a scenario.
 pub(super) struct Diagnostics<'a> {

@@ -5,8 +5,8 @@ use sim_yaml::{Node, Value};
 
 use super::diagnostics::{given, section};
 use super::expect::listed_properties;
-use crate::schema::ScenarioDocument;
-use crate::swarm_all::at;
+use crate::compile::swarm_all::at;
+use crate::read::schema::ScenarioDocument;
 
 /// Returns the settings of the `written` scenario that switch off a check, as the user would look for them.
 pub(super) fn checks(written: &Node, document: &ScenarioDocument, renames: Renames) -> Vec<String> {

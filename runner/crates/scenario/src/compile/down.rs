@@ -5,7 +5,7 @@ use sim_core::swarm::AffectedNodeLimit;
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::swarm::named;
-use crate::schema::ScenarioDocument;
+use crate::read::schema::ScenarioDocument;
 use crate::vocabulary::ProtocolVocabulary;
 
 pub(super) fn crash_limit(

@@ -11,13 +11,13 @@ use super::clients::operation;
 use super::diagnostics::{Diagnostics, MAX_DURATION, given, section};
 use super::expect::listed_properties;
 use super::topology::Topology;
-use crate::de::{MapEntries, Spanned};
+use crate::compile::swarm_all::Preset;
 use crate::ending::{
     EndingSettings, NeededNodes, STAYS_UP, ServedBy, is_ending_property, is_not_durable,
 };
-use crate::schema::{EndingSpec, NodeList, ScenarioDocument};
-use crate::suggestion::{remove, write};
-use crate::swarm_all::Preset;
+use crate::error::suggestion::{remove, write};
+use crate::read::de::{MapEntries, Spanned};
+use crate::read::schema::{EndingSpec, NodeList, ScenarioDocument};
 use crate::vocabulary::ProtocolVocabulary;
 use crate::{ExpectedProperties, NodeKind};
 

@@ -8,10 +8,12 @@ use sim_core::time::{Duration, Time};
 
 use super::diagnostics::{Diagnostics, section};
 use super::topology::Topology;
-use crate::de::{MapEntries, OneOrMore, Spanned};
 use crate::ending::is_not_durable;
-use crate::schema::{ExpectationsSpec, OptionalField, PercentOrWeight, ScenarioDocument};
-use crate::suggestion::{APPENDED, SuggestedFix, choose, cut, did_you_mean, set, set_at, write};
+use crate::error::suggestion::{
+    APPENDED, SuggestedFix, choose, cut, did_you_mean, set, set_at, write,
+};
+use crate::read::de::{MapEntries, OneOrMore, Spanned};
+use crate::read::schema::{ExpectationsSpec, OptionalField, PercentOrWeight, ScenarioDocument};
 use crate::vocabulary::{ALWAYS_CHECKED, ProtocolVocabulary};
 use crate::{CoverageThreshold, ExpectedProperties};
 use sim_text::suggest;

@@ -5,9 +5,9 @@ use sim_core::explore::StateSpaceBounds;
 use super::diagnostics::{Diagnostics, given, section, span};
 use super::topology::Topology;
 use crate::ExplorationLimits;
-use crate::de::Spanned;
-use crate::schema::{ExplorationSpec, OptionalField, ScenarioDocument};
-use crate::suggestion::{did_you_mean, remove, remove_at, write};
+use crate::error::suggestion::{did_you_mean, remove, remove_at, write};
+use crate::read::de::Spanned;
+use crate::read::schema::{ExplorationSpec, OptionalField, ScenarioDocument};
 use crate::vocabulary::ProtocolVocabulary;
 
 pub(super) fn explore(

@@ -13,9 +13,9 @@ use super::kinds::FaultCompileFn;
 use super::network::{changed, link_setting, region, sets_nothing, usual};
 use super::topology::Topology;
 use super::{byzantine, sites, traps};
-use crate::fault_spec::{FaultClause, FaultOperand};
-use crate::schema::{FaultOptions, LinkEndpoints, LinkSpec, NodeList, OptionalField};
-use crate::suggestion::{SuggestedFix, cut, cut_entry, limit, remove, set, write};
+use crate::error::suggestion::{SuggestedFix, cut, cut_entry, limit, remove, set, write};
+use crate::read::fault_spec::{FaultClause, FaultOperand};
+use crate::read::schema::{FaultOptions, LinkEndpoints, LinkSpec, NodeList, OptionalField};
 use crate::vocabulary::ProtocolVocabulary;
 
 /// A fault entry, together with the parts of the scenario that it can refer to.

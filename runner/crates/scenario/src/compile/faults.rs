@@ -18,11 +18,11 @@ use super::fault_entry::{FaultEntryCompiler, triggered_kind};
 use super::kinds::{FaultTypeDefinition, KINDS};
 use super::topology::Topology;
 use super::traps;
-use crate::de::Spanned;
-use crate::fault_spec::{FaultClause, FaultOperand, FaultSpec};
-use crate::schema::{FaultOptions, ScenarioDocument};
-use crate::spelling::KEYS;
-use crate::suggestion::{SuggestedFix, cut_entry, remove, set, write};
+use crate::error::suggestion::{SuggestedFix, cut_entry, remove, set, write};
+use crate::read::de::Spanned;
+use crate::read::fault_spec::{FaultClause, FaultOperand, FaultSpec};
+use crate::read::schema::{FaultOptions, ScenarioDocument};
+use crate::read::spelling::KEYS;
 use crate::vocabulary::ProtocolVocabulary;
 use sim_text::suggest;
 

@@ -11,8 +11,8 @@ use sim_core::trap::{IT, MessageTampering, REST};
 use self::FaultCompileFn::{Effects, Many, One, Tamper};
 use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};
 use super::fault_entry::FaultEntryCompiler;
-use crate::spelling::KEYS;
-use crate::suggestion::{cut_entry, write};
+use crate::error::suggestion::{cut_entry, write};
+use crate::read::spelling::KEYS;
 
 /// All fault types, in the order in which error messages list them.
 pub(crate) static KINDS: &[FaultTypeDefinition] = &[

@@ -5,7 +5,7 @@ use sim_core::check::durability::Exemption;
 
 use super::diagnostics::{Diagnostics, section};
 use crate::ExpectedProperties;
-use crate::schema::ScenarioDocument;
+use crate::read::schema::ScenarioDocument;
 use crate::vocabulary::ProtocolVocabulary;
 
 /// Returns the exemptions, or `None` if the scenario does not check the property.

@@ -6,10 +6,10 @@ use sim_core::subject::NameKind;
 use super::diagnostics::{Diagnostics, section};
 use super::expect::suggest_workload;
 use crate::ScenarioDiagnostic;
-use crate::de::{OneOrMore, Spanned};
+use crate::error::suggestion::{cut, did_you_mean};
 use crate::quantity::{ExpectedRange, QuantityKind};
-use crate::schema::{OptionalField, ScenarioDocument};
-use crate::suggestion::{cut, did_you_mean};
+use crate::read::de::{OneOrMore, Spanned};
+use crate::read::schema::{OptionalField, ScenarioDocument};
 use crate::vocabulary::{COMMON, FACTS, ProtocolVocabulary};
 
 /// Returns the coverage points and quantities that the scenario measures, with duplicates removed.

@@ -5,8 +5,8 @@ use sim_core::engine::{ProtocolMetadata, ResultId, ValueStore};
 use sim_text::suggest;
 
 use super::diagnostics::Diagnostics;
-use crate::de::Spanned;
-use crate::suggestion::{SuggestedFix, write};
+use crate::error::suggestion::{SuggestedFix, write};
+use crate::read::de::Spanned;
 
 /// The words that mean the same for every protocol. They take precedence over a reply that is spelt the same.
 const OUTCOMES: [(&str, Expectation<ResultId>); 5] = [

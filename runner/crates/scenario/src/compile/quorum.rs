@@ -17,8 +17,8 @@ use super::diagnostics::{Diagnostics, section};
 use super::roles::InitialRoles;
 use super::timeline::{FaultEvent, changes};
 use crate::ExpectedProperties;
-use crate::de::Spanned;
-use crate::schema::{ScenarioDocument, ScriptedRequestSpec};
+use crate::read::de::Spanned;
+use crate::read::schema::{ScenarioDocument, ScriptedRequestSpec};
 use sim_text::names::NodeNames;
 use sim_text::suggest;
 

@@ -3,9 +3,9 @@
 use super::diagnostics::{Diagnostics, given, section};
 use super::kinds::FaultTypeDefinition;
 use super::swarm::named;
+use crate::error::suggestion::set;
+use crate::read::schema::ScenarioDocument;
 use crate::regression::{DELAY, RegressionSettings, VariedPart};
-use crate::schema::ScenarioDocument;
-use crate::suggestion::set;
 
 pub(super) fn regression(
     diagnostics: &mut Diagnostics<'_>,

@@ -11,7 +11,7 @@ use sim_yaml::{Node, Value};
 
 use super::config::{ConfigReader, list};
 use super::diagnostics::Diagnostics;
-use crate::suggestion::{did_you_mean, remove};
+use crate::error::suggestion::{did_you_mean, remove};
 use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::NodeNames;
 use sim_text::words::{grouped, listed};

@@ -6,9 +6,9 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::RunLimits;
 
 use super::diagnostics::{Diagnostics, given, section};
-use crate::de::Spanned;
-use crate::schema::{OptionalField, RunSpec, ScenarioDocument};
-use crate::suggestion::{did_you_mean, set, set_at, write};
+use crate::error::suggestion::{did_you_mean, set, set_at, write};
+use crate::read::de::Spanned;
+use crate::read::schema::{OptionalField, RunSpec, ScenarioDocument};
 
 /// When the run ends, when random faults stop, and which seeds to run. A field is `None` if the setting is invalid or
 /// does not apply.
@@ -49,7 +49,7 @@ pub(super) fn run(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument
             let written = |at: &Option<Spanned<Duration>>| {
                 // The position of a default is that of the word `all`.
                 let text = &diagnostics.text[at.as_ref()?.span.clone()];
-                (text != crate::swarm_all::ALL).then(|| text.to_owned())
+                (text != crate::compile::swarm_all::ALL).then(|| text.to_owned())
             };
             let chaos = written(&spec.chaos).or_else(|| written(&spec.length));
             let chaos = chaos.unwrap_or_else(|| "60s".into());

@@ -2,9 +2,9 @@
 //! code path.
 
 use super::diagnostics::Diagnostics;
-use crate::de::{OneOrMore, Spanned};
-use crate::schema::{OptionalField, RandomFaultsSpec};
-use crate::suggestion::{SuggestedFix, did_you_mean, remove, write};
+use crate::error::suggestion::{SuggestedFix, did_you_mean, remove, write};
+use crate::read::de::{OneOrMore, Spanned};
+use crate::read::schema::{OptionalField, RandomFaultsSpec};
 
 /// Compiles `swarm.faults.buggify`, which specifies the `buggify` sites that may be enabled at random. Its value is
 /// either a list of site names or `all`.

@@ -11,16 +11,16 @@ use sim_core::units::InclusiveRange;
 use sim_yaml::Node;
 
 use super::diagnostics::{Diagnostics, given, section, span_of};
-use crate::de::{OneOrMore, Spanned};
+use crate::compile::swarm_all::{ALL, EXTENDS, PresetVersion};
+use crate::draw::clock_jumps::JumpSettings;
 use crate::error::ScenarioDiagnostic;
-use crate::generators::clock_jumps::JumpSettings;
-use crate::schema::{
+use crate::error::suggestion::{did_you_mean, remove_at, set, set_at, write};
+use crate::read::de::{OneOrMore, Spanned};
+use crate::read::schema::{
     DiskParameterRanges, MessagePrioritiesSpec, OptionalField, RandomDataLossSpec,
     RandomFaultsSpec, RandomOutageSpec, ScenarioDocument, SwarmSpec, WorkloadParameterRanges,
 };
-use crate::shape::keys_of;
-use crate::suggestion::{did_you_mean, remove_at, set, set_at, write};
-use crate::swarm_all::{ALL, EXTENDS, PresetVersion};
+use crate::read::shape::keys_of;
 
 pub(super) fn swarm(
     diagnostics: &mut Diagnostics<'_>,

@@ -9,11 +9,13 @@ use sim_core::trap;
 use sim_core::world::{ClockDeviation, Endpoint};
 
 use super::diagnostics::{Diagnostics, SpannedStr, given, section, span};
-use crate::de::Spanned;
-use crate::schema::{
+use crate::error::suggestion::{
+    SuggestedFix, choose, cut, did_you_mean, limit, set, set_at, write,
+};
+use crate::read::de::Spanned;
+use crate::read::schema::{
     CommaSeparatedNames, NodeList, NodeSettings, NodeSpec, NodesSpec, ScenarioDocument,
 };
-use crate::suggestion::{SuggestedFix, choose, cut, did_you_mean, limit, set, set_at, write};
 use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::NodeNames;
 use sim_text::suggest;

@@ -5,8 +5,8 @@ use sim_core::fault::FaultKind;
 use sim_core::world::{EnvironmentSettings, TrafficLimits};
 
 use super::diagnostics::{Diagnostics, given, section, span};
-use crate::schema::ScenarioDocument;
-use crate::suggestion::{remove, set, write};
+use crate::error::suggestion::{remove, set, write};
+use crate::read::schema::ScenarioDocument;
 
 pub(super) fn traffic(
     diagnostics: &mut Diagnostics<'_>,

@@ -14,13 +14,13 @@ use super::diagnostics::{
 };
 use super::faults::suggest_fixed_time;
 use super::{schedule, swarm};
-use crate::de::Spanned;
-use crate::fault_spec::{FaultClause, FaultSpec};
-use crate::schema::{
+use crate::error::suggestion::{SuggestedFix, did_you_mean, limit, remove, set, write};
+use crate::read::de::Spanned;
+use crate::read::fault_spec::{FaultClause, FaultSpec};
+use crate::read::schema::{
     FaultOptions, OptionalField, RandomFaultsSpec, TriggerSpec, TriggeredFaultsSpec,
 };
-use crate::spelling::KEYS;
-use crate::suggestion::{SuggestedFix, did_you_mean, limit, remove, set, write};
+use crate::read::spelling::KEYS;
 use crate::vocabulary::ProtocolVocabulary;
 
 /// Compiles the trigger and timing of a fault that has a `when` key. The caller fills in the action to take.

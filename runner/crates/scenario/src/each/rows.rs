@@ -8,7 +8,7 @@ use sim_yaml::{map, scalar};
 
 use super::template::{Injection, RowTemplate, System, time};
 use crate::error::ScenarioErrors;
-use crate::matrix::{MAX_CELLS, Matrix, MatrixCell};
+use crate::read::matrix::{MAX_CELLS, Matrix, MatrixCell};
 
 /// The action that restarts a Linux program by its stop signal.
 const RESTART_ACTION: &str = "graceful_restart";

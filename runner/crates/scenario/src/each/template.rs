@@ -16,10 +16,12 @@ use sim_text::names::NodeNames;
 use sim_yaml::{Node, document, list, map, scalar};
 
 use super::EachFault;
+use crate::compile::swarm_all::{AdminSource, Preset, percent, requested};
 use crate::error::ScenarioErrors;
-use crate::splice::follow;
-use crate::swarm_all::{AdminSource, Preset, percent, requested};
-use crate::{CompiledScenario, NodeKind, explicit, spelling};
+use crate::read::spelling;
+use crate::read::splice::follow;
+use crate::write::case;
+use crate::{CompiledScenario, NodeKind};
 
 /// The times for test commands, whose timeouts and requests `sim` cannot see. Their run begins when the services are ready.
 const WARM_UP_OF_TESTS: Duration = Duration::from_secs(1);
@@ -110,7 +112,7 @@ impl RowTemplate {
         let mut tree = shared_tree(each, scenario, facts, preset);
         let is_written =
             |name: &str| name != builtin::REPLY && !preset.allow_for_load.contains(&name);
-        explicit::lengthen_limits(&mut tree, load, is_written);
+        case::lengthen_limits(&mut tree, load, is_written);
         let limits = || outline.expect.eventually.iter().map(|(name, _)| *name);
         let tail = match world.end.since(world.chaos) {
             calm if limits().any(is_written) => calm.saturating_add(load),
@@ -183,11 +185,11 @@ impl RowTemplate {
                 tree.set("script", Some(list(vec![line])));
             }
             // Without a fault, the limits count from time 0.
-            None => explicit::lengthen_limits(&mut tree, calm.since(Time::ZERO), |_| true),
+            None => case::lengthen_limits(&mut tree, calm.since(Time::ZERO), |_| true),
         }
         spelling::to_current(&mut tree, self.renames);
         let mut entries = tree.entries().to_vec();
-        entries.sort_by_key(|(key, _)| explicit::key_order(key));
+        entries.sort_by_key(|(key, _)| case::key_order(key));
         document(&entries)
     }
 }
@@ -236,7 +238,7 @@ fn shared_tree(
     if tree.get("nodes").is_none() {
         tree.set("nodes", Some(scalar(world.nodes.to_string())));
     }
-    set(&mut tree, &["disk", "fsync"], explicit::delay(world.disk.fsync));
+    set(&mut tree, &["disk", "fsync"], case::delay(world.disk.fsync));
     if scenario.seeded_resume {
         tree.set("resume", Some(scalar("seeded")));
     }

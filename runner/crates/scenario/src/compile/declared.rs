@@ -1,0 +1,56 @@
+//! Adds the names that a scenario's configs declare to those of its protocol.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+use sim_core::check::builtin::ASSERTIONS;
+use sim_core::engine::{ProtocolMetadata, ValueStore};
+use sim_core::subject::CoveragePoint;
+
+use crate::ExpectedProperties;
+use crate::draw::actions::Actions;
+
+/// Returns `facts` with the operations and coverage points that the configs in `terms` declare.
+pub fn with_declared_names(
+    mut facts: ProtocolMetadata,
+    terms: &dyn ValueStore,
+) -> ProtocolMetadata {
+    type Tables = (&'static [&'static str], &'static [CoveragePoint]);
+    // The metadata holds static slices. Sharing them keeps `sim shrink` from leaking a copy for each candidate.
+    static KNOWN: Mutex<BTreeMap<[Vec<&str>; 2], Tables>> = Mutex::new(BTreeMap::new());
+
+    let Some(declared) = terms.declarations() else { return facts };
+    let operations = declared.all_operations(facts.operations);
+    let mut points = facts.points.to_vec();
+    for &name in declared.points.iter().chain(declared.actions.keys()) {
+        if points.iter().all(|point| point.name != name) {
+            points.push(CoveragePoint { name, about: "declared by the scenario" });
+        }
+    }
+    let names = [operations.clone(), points.iter().map(|point| point.name).collect()];
+    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    (facts.operations, facts.points) =
+        *known.entry(names).or_insert_with(|| (operations.leak(), points.leak()));
+    facts
+}
+
+/// Adds the expectations without which a sweep could pass although its assertions or actions never ran.
+pub(crate) fn require(expect: &mut ExpectedProperties, actions: &Actions, terms: &dyn ValueStore) {
+    if terms.declarations().is_some_and(|it| it.has_assertions) && !expect.judges(ASSERTIONS) {
+        expect.always.push(ASSERTIONS);
+    }
+    for action in &actions.random {
+        if !expect.sometimes.contains(&action.name) {
+            expect.sometimes.push(action.name);
+        }
+    }
+}
+
+/// Adds the functions under the subject's `sometimes`, unless an expected violation could end the runs before they hold.
+pub(crate) fn require_points(expect: &mut ExpectedProperties, facts: &ProtocolMetadata) {
+    for point in &facts.required_points {
+        if expect.violated.is_empty() && !expect.sometimes.contains(point) {
+            expect.sometimes.push(point);
+        }
+    }
+}

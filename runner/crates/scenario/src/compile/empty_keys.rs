@@ -1,0 +1,123 @@
+//! Rejects keys without a value that would remove defaults.
+//!
+//! YAML reads such a key as null, like the `~` that removes a default on purpose. But it is usually what is left after
+//! the entries of a list or map have been commented out.
+
+use std::ops::Range;
+
+use sim_yaml::{Node, Value};
+
+use crate::ScenarioSource;
+use crate::compile::swarm_all;
+use crate::error::ScenarioDiagnostic;
+use crate::error::suggestion::{cut, set};
+use crate::read::overrides;
+use crate::read::splice::follow;
+use crate::read::yaml;
+
+/// Returns an error for each empty key that would remove defaults. `settings` are those that `swarm: all` adds to `config`.
+pub(crate) fn errors(
+    text: &str,
+    tree: &Node,
+    settings: &[(&str, &str)],
+) -> Vec<ScenarioDiagnostic> {
+    let mut errors = Vec::new();
+    visit(tree, &[], &mut |path, key| {
+        let has_defaults = match path {
+            ["config"] => !settings.is_empty(),
+            ["config", name] => settings.iter().any(|(setting, _)| setting == name),
+            _ => true,
+        };
+        if let Some(removed) = removed_by(tree, path).filter(|_| has_defaults) {
+            // The tree has identifiers in place of renamed keys.
+            let name = &text[key.span.clone()];
+            let what = format!("`{name}` has no value, which would remove {removed}");
+            let help = match explicit_value(path) {
+                Some(value) => cut().or(set(name, value)).in_words(format!(
+                    "remove the key, or write `{name}: {value}` if you intend that"
+                )),
+                None => "list the settings that the upgrade changes".into(),
+            };
+            errors.push(ScenarioDiagnostic::at(key.span.clone(), what).help(help));
+        }
+    });
+    errors.extend(null_expectations(tree).map(|span| {
+        ScenarioDiagnostic::at(span, "YAML reads `null` as no value, so any reply would pass")
+            .help("write the reply that `sim list PROTOCOL` shows, such as `absent` or `value null`, or remove `expect`")
+    }));
+    errors
+}
+
+/// Returns the position of each `null` that a script line expects. Unlike `~`, it looks like a reply.
+pub(crate) fn null_expectations(tree: &Node) -> impl Iterator<Item = Range<usize>> {
+    let expected =
+        tree.get("script").into_iter().flat_map(Node::items).filter_map(|line| line.get("expect"));
+    expected
+        .filter(|it| it.value == Value::Null && it.span.len() == "null".len())
+        .map(|it| it.span.clone())
+}
+
+impl ScenarioSource {
+    /// Gives an explicit value to each empty key that removes defaults, because saved failures may contain such keys.
+    #[doc(hidden)]
+    pub fn with_explicit_removals(mut self) -> Self {
+        // Any errors are reported when the scenario is compiled.
+        let Ok(tree) = yaml::parse(&self.text) else { return self };
+        visit(&tree, &[], &mut |path, _| {
+            let Some(value) = explicit_value(path) else { return };
+            let assignment = format!("{}={value}", path.join("."));
+            if removed_by(&tree, path).is_some()
+                && let Ok(text) = overrides::apply(&self.text, &assignment)
+            {
+                self.text = text;
+            }
+        });
+        self
+    }
+}
+
+/// Describes what an empty key at `path` would remove, if anything.
+fn removed_by(tree: &Node, path: &[&str]) -> Option<&'static str> {
+    match path {
+        [list @ ("nodes" | "faults"), _, "config", ..] => {
+            // An upgrade also inherits the config of its node.
+            let nodes = tree.get("nodes").filter(|_| *list == "faults");
+            let parents = nodes.into_iter().flat_map(Node::items).chain([tree]);
+            let mut inherited = parents.filter_map(|parent| follow(parent, &path[2..]));
+            inherited.any(|it| it.value != Value::Null).then_some("the settings that it inherits")
+        }
+        // The preset has no defaults for these. Any other key is assumed to have some.
+        ["clock" | "explore" | "faults" | "groups" | "matrix" | "measure" | "schedule", ..]
+        | ["limits", ..]
+        | ["nodes" | "script", _, ..]
+        | ["config", _, _, ..]
+        | ["network", "links" | "regions" | "scheduler", ..]
+        | ["swarm", "actions", ..]
+        | ["expect", "may_lose" | "measured" | "often" | "sometimes"] => None,
+        ["script"] if tree.get("clients").is_some() => None,
+        _ => swarm_all::requested(tree).map(|_| "defaults of `swarm: all`"),
+    }
+}
+
+/// Returns the value that has the same effect as an empty key at `path`. An upgrade's config has none.
+fn explicit_value(path: &[&str]) -> Option<&'static str> {
+    match path {
+        ["script"] | ["expect", "always" | "violated"] => Some("[]"),
+        ["faults", _, "config"] => None,
+        _ => Some("~"),
+    }
+}
+
+/// Calls `found` with the path and the key of each entry without a value.
+fn visit(node: &Node, path: &[&str], found: &mut dyn FnMut(&[&str], &Node)) {
+    for (key, value) in node.entries() {
+        let path = [path, &[key.text().unwrap_or_default()]].concat();
+        if value.value == Value::Null && value.span.is_empty() {
+            found(&path, key);
+        }
+        visit(value, &path, found);
+    }
+    for (index, item) in node.items().iter().enumerate() {
+        visit(item, &[path, &[index.to_string().as_str()]].concat(), found);
+    }
+}

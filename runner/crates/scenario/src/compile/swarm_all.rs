@@ -1,0 +1,303 @@
+//! Implements `swarm: all`, a preset that randomly injects every fault that the protocol's [`FaultModel`] tolerates.
+//!
+//! A range under `swarm` takes precedence over a top-level value, which takes precedence over the preset. A written
+//! value replaces only its own default, and `~` removes one.
+//!
+//! The defaults depend on the model of the configured cluster, and are added to the typed scenario before it is compiled.
+
+mod admin;
+mod faults;
+mod model;
+mod pitfalls;
+mod properties;
+mod ranges;
+mod section;
+mod settings;
+mod standalone;
+mod timing;
+mod version;
+
+use std::cell::RefCell;
+use std::ops::Range;
+
+use sim_core::chance::DelayDistribution;
+use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
+use sim_core::subject::{FaultClass, FaultModel};
+use sim_core::time::Duration;
+use sim_core::units::InclusiveRange;
+use sim_yaml::Node;
+
+pub(crate) use self::admin::AdminSource;
+use self::model::ConfiguredModel;
+use self::properties::DefaultProperties;
+use self::ranges::DefaultRanges;
+use self::section::{Section, key};
+pub(crate) use self::settings::configured;
+use self::timing::{Timing, excessive_round_trip, has_written_delays};
+pub(crate) use self::version::PresetVersion;
+use crate::NodeConfigs;
+use crate::compile::section;
+use crate::error::ScenarioDiagnostic;
+use crate::read::de;
+use crate::read::schema::{ClientsSpec, NodesSpec, PercentOrWeight, RunSpec, ScenarioDocument};
+
+/// The name of the preset that injects every tolerated fault.
+pub(crate) const ALL: &str = "all";
+/// The key with which a `swarm` section inherits the defaults of the [`ALL`] preset.
+pub(crate) const EXTENDS: &str = "extends";
+
+/// Returns the weight that determines how often the default workload picks an operation. Administrative operations have
+/// a lower weight than ordinary operations.
+pub(crate) const fn weight(facts: &ProtocolMetadata, operation: usize) -> u32 {
+    if operation < facts.usual_operations { 8 } else { 1 }
+}
+
+/// If the scenario has `swarm: all` or `swarm: { extends: all }`, returns the YAML node of the word `all`.
+pub(crate) fn requested(tree: &Node) -> Option<&Node> {
+    let swarm = tree.get("swarm")?;
+    Some(swarm.get(EXTENDS).unwrap_or(swarm)).filter(|word| word.text() == Some(ALL))
+}
+
+/// The result of applying `swarm: all` to a scenario.
+#[derive(Clone, Debug)]
+pub(crate) struct Preset {
+    /// The scenario with the defaults that a standalone copy of a run needs.
+    pub(crate) tree: Node,
+    /// The model of the configured cluster. Its latency is the unit of the faults' times.
+    pub(crate) model: FaultModel,
+    /// The model's recovery time, adapted to the scenario's network and clients.
+    pub(crate) recovery: Duration,
+    /// Whether the cluster is too small for a correct protocol to make progress.
+    pub(crate) lacks_role: bool,
+    /// Whether the scenario lists all of its properties itself.
+    pub(crate) lists_properties: bool,
+    /// The liveness properties whose time limits allow for the requests of the calm phase.
+    pub(crate) allow_for_load: Vec<&'static str>,
+    /// The keys that the preset would vary if the scenario did not set them.
+    pub(crate) pinned: Vec<String>,
+    /// The warnings for the verdict.
+    pub(crate) warnings: Vec<String>,
+    /// Whether clients wait for their replies in runs that check liveness, despite a `rate`.
+    pub(crate) closes_the_loop: bool,
+    /// Whether the settings of regions and links take precedence over those that a seed draws.
+    pub(crate) keeps_written_links: bool,
+    pub(crate) admin: AdminSource,
+}
+
+impl Preset {
+    /// Adds the defaults to `document`, and the protocol's variations to `tree`, from which it was read with these
+    /// `problems`. `tree` is the result of [`configured`] for `written`, and `configs` parses the configs in a tree.
+    pub(crate) fn apply(
+        (written, tree): (&Node, &mut Node),
+        (document, problems): (&mut ScenarioDocument, &mut Vec<ScenarioDiagnostic>),
+        (facts, terms): (&ProtocolMetadata, &mut dyn ValueStore),
+        configs: impl Fn(&Node, &mut dyn ValueStore) -> Vec<NodeConfigs<ConfigId>>,
+    ) -> Result<Self, Vec<ScenarioDiagnostic>> {
+        let span = &requested(written).expect("the scenario has a preset").span;
+        let original = &de::read(tree, &mut Vec::new()).expect("the tree has been read before");
+        let remaining = RefCell::new(std::mem::take(problems));
+        let root = &mut Section::new(document, written, span, &remaining);
+        let mut model = ConfiguredModel::new(original, &configs(tree, terms), facts, terms);
+        // A model's time limits allow for its own variations, but a written network or disk may be too slow for some.
+        let is_slow =
+            |model: &ConfiguredModel| excessive_round_trip(original, &model.faults).is_some();
+        let may_time_out = has_written_delays(original) && !is_slow(&model);
+        let times_out = |candidate: &Node| {
+            may_time_out
+                && is_slow(&ConfiguredModel::new(
+                    original,
+                    &configs(candidate, terms),
+                    facts,
+                    terms,
+                ))
+        };
+        let pinned_settings =
+            settings::vary(tree, written, &model.faults, facts.renames, span, times_out);
+        let varied = ConfiguredModel::new(original, &configs(tree, terms), facts, terms);
+        model.faults = model.faults.times_out_after(varied.faults.shortest_timeout);
+        let inputs = Inputs {
+            admin: AdminSource::of(written, original, &model, facts.fault_model.deaths),
+            document: original,
+            facts,
+            model,
+            has_clients: !root.removes(key!(clients)) && has_clients(original, facts),
+        };
+        inputs.require_workload(span)?;
+        let model = &inputs.model.faults;
+        let properties = DefaultProperties::new(&inputs, &mut root.section(key!(expect)));
+        let lacks_role = inputs.model.lacks_role;
+        let timing = Timing::new(original, model, &properties);
+
+        inputs.fill_environment(root, &timing);
+        let mut pinned = DefaultRanges::fill(&mut root.section(key!(swarm)), &inputs, &timing);
+        pinned.extend(pinned_settings);
+        let expect = &mut root.section(key!(expect));
+        properties.fill(expect, &timing);
+        let closes_the_loop = !properties.is_explicit
+            && expect.has(key!(eventually))
+            && section(&original.clients).is_some_and(|clients| clients.rate.is_some());
+        let keeps_written_links = keeps_written_links(original);
+        let notes = [
+            (closes_the_loop, "clients.rate (a closed loop in runs that check liveness)"),
+            (keeps_written_links, "the settings of links and regions"),
+            (root.has(key!(down)), "down (crashes beyond this limit are skipped)"),
+        ];
+        pinned.extend(notes.into_iter().filter(|it| it.0).map(|it| it.1.to_owned()));
+        // A written mix is only restricted if the default properties need that.
+        let admin = match inputs.admin {
+            AdminSource::WrittenMix if !properties.need_admin_to_stop => AdminSource::None,
+            source => source,
+        };
+        let is_restricted = admin == AdminSource::WrittenMix;
+        pinned.extend(
+            is_restricted
+                .then(|| "clients.mix (its administrative requests stop with the faults, and some runs have none)".into()),
+        );
+        let mut warnings = properties.warnings;
+        warnings.extend(pitfalls::warnings(&inputs, &timing));
+        warnings.extend(fill_run(&mut root.section(key!(run)), &timing));
+        *problems = remaining.into_inner();
+
+        let tree = standalone::with_defaults(tree.clone(), document);
+        let model = model.latency_up_to(timing.fault_unit);
+        let recovery = timing.recovery;
+        Ok(Self {
+            tree,
+            model,
+            recovery,
+            lacks_role,
+            lists_properties: properties.is_explicit,
+            allow_for_load: [properties.liveness, properties.undone_by_requests].concat(),
+            pinned,
+            warnings,
+            closes_the_loop,
+            keeps_written_links,
+            admin,
+        })
+    }
+}
+
+/// Everything that the defaults depend on.
+struct Inputs<'a> {
+    /// The scenario without the defaults. An invalid value counts as absent, and is reported when it is compiled.
+    document: &'a ScenarioDocument,
+    facts: &'a ProtocolMetadata,
+    model: ConfiguredModel,
+    /// Whether clients send random requests.
+    has_clients: bool,
+    admin: AdminSource,
+}
+
+impl Inputs<'_> {
+    fn fill_environment(&self, root: &mut Section<'_, ScenarioDocument>, timing: &Timing) {
+        let model = &self.model.faults;
+        root.fill(key!(nodes), NodesSpec::Count(self.model.sizes[0]));
+        root.section(key!(network)).fill(key!(latency), uniform(model.latency, 1, 10));
+        root.section(key!(disk)).fill(key!(fsync), DelayDistribution::Fixed(self.disk_time(2)));
+        root.fill_if(self.document.ties.is_none(), key!(resume), "seeded".into());
+        if !model.down_roles.is_empty() {
+            let roles = model.down_roles.iter().map(ToString::to_string);
+            root.section(key!(down)).fill_list(key!(roles), roles);
+        }
+        if self.has_clients {
+            self.fill_clients(&mut root.section(key!(clients)), timing);
+        }
+    }
+
+    fn fill_clients(&self, clients: &mut Section<'_, ClientsSpec>, timing: &Timing) {
+        let written = section(&self.document.clients);
+        let is_closed = written.is_none_or(|it| it.rate.is_none());
+        clients
+            .fill(key!(count), 4)
+            .fill_if(is_closed, key!(think), uniform(timing.unit, 10, 100))
+            .fill(key!(timeout), timing.timeout)
+            .fill(key!(retry), percent(timing.unit, 200))
+            .fill(key!(until), timing.chaos.saturating_add(timing.clients_stop));
+        if written.is_some_and(|it| it.mix.is_some()) {
+            return;
+        }
+        let operations = self.facts.operations.iter().enumerate();
+        for (index, name) in operations.filter(|(_, name)| self.model.sends(name)) {
+            clients
+                .section(key!(mix))
+                .push(name, PercentOrWeight::Weight(weight(self.facts, index)));
+        }
+    }
+
+    /// Fails if the scenario leaves out a workload that the protocol has no default for.
+    fn require_workload(&self, span: &Range<usize>) -> Result<(), Vec<ScenarioDiagnostic>> {
+        let lacks_mix = section(&self.document.clients).is_none_or(|it| it.mix.is_none());
+        let lacks_properties = section(&self.document.expect).is_none_or(|it| {
+            it.always.is_none() && it.eventually.is_none() && it.violated.is_none()
+        });
+        let keys = match (self.has_clients && lacks_mix, lacks_properties) {
+            _ if !self.model.faults.needs_workload => return Ok(()),
+            (false, false) => return Ok(()),
+            (true, false) => "`clients.mix`",
+            (false, true) => "`expect.always`",
+            (true, true) => "`clients.mix` and `expect.always`",
+        };
+        let message =
+            "`swarm: all` cannot tell which operations and properties these nodes support";
+        let help = format!("add {keys}; `sim list {}` shows the choices", self.facts.name);
+        Err(vec![ScenarioDiagnostic::at(span.clone(), message).help(help)])
+    }
+
+    const fn tolerates(&self, class: FaultClass) -> bool {
+        self.model.faults.tolerates(class)
+    }
+
+    /// Returns `hundredths` percent of the model's latency, but at most `hundredths` milliseconds, because a slow network
+    /// does not imply slow disks.
+    fn disk_time(&self, hundredths: u64) -> Duration {
+        percent(self.model.faults.latency, hundredths).min(Duration::from_millis(hundredths))
+    }
+}
+
+/// Returns whether clients should send random requests. If the scenario has a `script`, they only do so if it also has a
+/// `clients` section and no script line is assigned to a client with `by`.
+fn has_clients(document: &ScenarioDocument, facts: &ProtocolMetadata) -> bool {
+    if document.clients.is_none() {
+        return document.script.is_none() && !facts.operations.is_empty();
+    }
+    let mut lines = section(&document.script).into_iter().flatten();
+    lines.all(|line| line.value.as_ref().is_none_or(|line| line.by.is_none()))
+}
+
+fn keeps_written_links(document: &ScenarioDocument) -> bool {
+    section(&document.network).is_some_and(|it| it.links.is_some() || it.regions.is_some())
+        && section(&document.swarm).is_none_or(|ranges| {
+            let network = section(&ranges.network);
+            ranges.priorities.is_none() && network.is_none_or(|it| it.latency.is_none())
+        })
+}
+
+/// Sets the length of each phase. Returns a warning if the written calm phase had to be lengthened.
+fn fill_run(run: &mut Section<'_, RunSpec>, timing: &Timing) -> Option<String> {
+    run.fill(key!(chaos), timing.chaos).fill(key!(calm), timing.calm);
+    let calm = run.value(key!(calm)).filter(|calm| !calm.is_zero() && **calm < timing.calm)?;
+    let written = std::mem::replace(calm, timing.calm);
+    Some(format!(
+        "`run.calm: {written}` is too short for the default liveness limits, so {calm} is used; \
+         to keep it, set or remove the limits under `expect.eventually`"
+    ))
+}
+
+/// Follows the keys in `path` through nested YAML maps, and returns the value that they lead to.
+pub(crate) fn at<'t>(tree: &'t Node, path: &[&str]) -> Option<&'t Node> {
+    path.iter().try_fold(tree, |node, key| node.get(key))
+}
+
+/// Builds a range of durations from two percentages of `unit`. With the default unit, they are milliseconds.
+const fn range(unit: Duration, from: u64, to: u64) -> InclusiveRange<Duration> {
+    InclusiveRange { from: percent(unit, from), to: percent(unit, to) }
+}
+
+const fn uniform(unit: Duration, from: u64, to: u64) -> DelayDistribution {
+    DelayDistribution::Uniform { from: percent(unit, from), to: percent(unit, to) }
+}
+
+/// Scales a duration by a percentage.
+pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {
+    Duration::from_nanos((length.as_nanos() / 100).saturating_mul(percent))
+}

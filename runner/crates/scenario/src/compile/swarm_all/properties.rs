@@ -1,0 +1,221 @@
+//! Chooses the properties that `swarm: all` adds to `expect`, and explains which ones it leaves out.
+
+use sim_core::check::builtin;
+use sim_core::engine::PropertyKind;
+use sim_core::subject::{FaultClass, Renames};
+use sim_core::time::Duration;
+use sim_text::suggest;
+
+use super::section::{Section, key};
+use super::timing::{MAX_LASTING_LOSS, Timing, excessive_round_trip, written_loss};
+use super::{ALL, AdminSource, Inputs, percent};
+use crate::compile::{given, section};
+use crate::read::schema::{ExpectationsSpec, PercentOrWeight, ScenarioDocument};
+
+/// The properties that are checked without being named in the scenario.
+#[derive(Default)]
+pub(super) struct DefaultProperties {
+    /// The entries to add to `expect.always`.
+    always: Vec<String>,
+    /// The unguaranteed invariants that the scenario names beside `all`.
+    opted_in: Vec<&'static str>,
+    /// The liveness properties that get a default time limit.
+    pub(super) liveness: Vec<&'static str>,
+    /// The liveness properties whose time limit counts from the last request.
+    pub(super) undone_by_requests: Vec<&'static str>,
+    /// Whether the scenario lists all of its properties itself.
+    pub(super) is_explicit: bool,
+    /// Whether the liveness properties only hold if the administrative requests in `clients.mix` stop with the faults.
+    pub(super) need_admin_to_stop: bool,
+    /// The warnings about defaults that are not checked.
+    pub(super) warnings: Vec<String>,
+    renames: Renames,
+}
+
+/// Returns the time limits under `expect.eventually`.
+pub(super) fn written_limits(
+    document: &ScenarioDocument,
+) -> impl Iterator<Item = (&str, Duration)> {
+    let limits = section(&document.expect).and_then(|expect| section(&expect.eventually));
+    let limits = limits.into_iter().flat_map(|limits| &limits.0);
+    limits.filter_map(|(name, limit)| Some((name.value.as_deref()?, limit.value?)))
+}
+
+impl DefaultProperties {
+    pub(super) fn new(inputs: &Inputs<'_>, target: &mut Section<'_, ExpectationsSpec>) -> Self {
+        let Inputs { document, facts, model, .. } = inputs;
+        let expect = section(&document.expect);
+        let lists = [expect.map(|it| &it.always), expect.map(|it| &it.violated)];
+        let [always, violated] = lists.map(|list| -> Option<Vec<&str>> {
+            Some(section(list?)?.0.iter().filter_map(|name| name.value.as_deref()).collect())
+        });
+        let has_all = always.as_ref().is_some_and(|names| names.contains(&ALL));
+        // A scenario that expects a violation gets no defaults, because one of them could stop the run first.
+        let is_explicit =
+            (always.is_some() && !has_all) || violated.is_some() || model.faults.needs_workload;
+        let is_named = |name: &str| {
+            let mut entries = always.iter().chain(&violated).flatten();
+            entries.any(|entry| entry.strip_prefix("not ").unwrap_or(entry).trim() == name)
+                || written_limits(document).any(|(written, _)| written == name)
+        };
+        let (mut invariants, mut liveness) = (Vec::new(), Vec::new());
+        liveness.extend(inputs.has_clients.then_some(builtin::REPLY));
+        for property in facts.properties.iter().filter(|_| !model.faults.needs_workload) {
+            match property.tense {
+                PropertyKind::Eventually => liveness.push(property.name),
+                PropertyKind::EachStep | PropertyKind::History => invariants.push(property.name),
+            }
+        }
+        invariants.retain(|name| !facts.opt_in_properties.contains(name));
+        let undone_by_requests = model.undone_by_requests.clone();
+        let mut defaults =
+            Self { undone_by_requests, is_explicit, renames: facts.renames, ..Self::default() };
+        let is_early = |name: &str| builtin::EARLY_WARNINGS.contains(&name);
+        if !is_explicit {
+            let is_opt_in = |name: &&str| !model.guarantees(name) && !is_early(name);
+            defaults.opted_in = invariants.iter().copied().filter(is_opt_in).collect();
+        }
+        let keeps_invariants = !target.removes(key!(always));
+        invariants.retain(|name| keeps_invariants && !is_named(name));
+        // An unknown name stays among the limits, so that it is reported.
+        let mut limits = target.section(key!(eventually));
+        let known = facts.properties.iter().map(|it| it.name).chain([builtin::REPLY]);
+        let removed: Vec<&str> = known.filter(|name| limits.take_removal(name)).collect();
+        liveness.retain(|name| !removed.contains(name) && !is_named(name));
+
+        if is_explicit {
+            invariants.retain(|name| !has_all || is_early(name));
+            let left_out = invariants.into_iter().chain(liveness).filter(|it| model.guarantees(it));
+            defaults.warn(left_out, "`expect` lists its own properties");
+            return defaults;
+        }
+        let is_lost =
+            |name: &&str| !model.guarantees(name) && !facts.fault_model.unguaranteed.contains(name);
+        let lost = invariants.iter().chain(&liveness).copied().filter(is_lost);
+        defaults.warn(lost, "the protocol guarantees less in this configuration");
+
+        defaults.always.extend((keeps_invariants && !has_all).then(|| ALL.to_owned()));
+        for name in invariants {
+            if !model.guarantees(name) {
+                defaults.always.push(format!("not {name}"));
+            } else if is_early(name) {
+                defaults.always.push(name.to_owned());
+            }
+        }
+        liveness.retain(|name| model.guarantees(name));
+        defaults.liveness = liveness;
+        defaults.fit_to_cluster(inputs);
+        defaults.fit_to_workload(inputs);
+        defaults
+    }
+
+    /// Leaves out the liveness properties if a correct protocol need not make progress in the scenario's cluster.
+    fn fit_to_cluster(&mut self, Inputs { document, model, .. }: &Inputs<'_>) {
+        if model.lacks_role {
+            self.leave_out(|_| true, "the cluster is too small to make progress");
+        }
+        if model.loses_needed_node {
+            let reason = "a crash under `faults` has no `until`, but the protocol needs every node to return";
+            self.leave_out(|_| true, reason);
+        }
+        // A protocol that assumes reliable links keeps its properties, so that the run shows what the loss breaks.
+        if written_loss(document) > MAX_LASTING_LOSS
+            && model.faults.tolerates(FaultClass::MessageLoss)
+        {
+            let reason = format!(
+                "`network.loss` exceeds {MAX_LASTING_LOSS} and, unlike `swarm.network.loss`, never ends"
+            );
+            self.leave_out(|_| true, &reason);
+        }
+        if let Some(round_trip) = excessive_round_trip(document, &model.faults) {
+            let reason = format!(
+                "a round trip can take {round_trip} with this network and disk, but the protocol's \
+                 timeouts under `config` allow {}",
+                model.faults.shortest_timeout
+            );
+            self.leave_out(|_| true, &reason);
+        }
+    }
+
+    /// Leaves out the liveness properties that a correct protocol may violate under the scenario's workload.
+    fn fit_to_workload(&mut self, inputs: &Inputs<'_>) {
+        let Inputs { document, facts, model, .. } = inputs;
+        let clients = section(&document.clients);
+        let sent: Vec<&str> = match clients.and_then(|clients| section(&clients.mix)) {
+            Some(mix) => {
+                let sent = mix.0.iter().filter(|(_, share)| share.value.is_some_and(is_positive));
+                sent.filter_map(|(name, _)| name.value.as_deref()).collect()
+            }
+            None => facts.operations.iter().copied().filter(|name| model.sends(name)).collect(),
+        };
+        let (optional, ordinary): (Vec<&str>, Vec<&str>) =
+            sent.iter().partition(|name| model.may_not_answer(name));
+        // A `reply` that the scenario names applies to every request of its mix.
+        let may_stop = inputs.admin == AdminSource::WrittenMix
+            && self.liveness.contains(&builtin::REPLY)
+            && !ordinary.is_empty();
+        match optional.iter().find(|name| !(may_stop && model.recovers_from(name))) {
+            Some(name) => self.leave_out(|_| true, &format!("`{name}` requests need not complete")),
+            None => self.need_admin_to_stop = !optional.is_empty(),
+        }
+        if let Some(name) = sent.iter().find(|name| model.may_refuse(name)) {
+            self.leave_out(|it| it == builtin::REPLY, &format!("`{name}` requests are refused"));
+        }
+        let timeout = clients.and_then(|clients| given(&clients.timeout));
+        if timeout.is_some_and(|it| it < percent(model.faults.timeout_or_default(), 50)) {
+            let reason = "`clients.timeout` is much shorter than a correct reply may take";
+            self.leave_out(|it| it == builtin::REPLY, reason);
+        }
+        let until = clients.and_then(|clients| given(&clients.until));
+        if until.is_some_and(|until| until <= Timing::chaos(document, &model.faults)) {
+            let needs_requests = !model.faults.tolerates(FaultClass::SilentClients);
+            let reason = "the clients stop before the faults do";
+            self.leave_out(|it| needs_requests || it == builtin::REPLY, reason);
+        }
+    }
+
+    fn leave_out(&mut self, is_affected: impl Fn(&str) -> bool, reason: &str) {
+        let left_out: Vec<&str> = self.liveness.extract_if(.., |name| is_affected(name)).collect();
+        self.warn(left_out.into_iter(), reason);
+    }
+
+    fn warn(&mut self, left_out: impl Iterator<Item = &'static str>, reason: &str) {
+        let names: Vec<&str> = left_out.map(|name| self.renames.property(name)).collect();
+        if !names.is_empty() {
+            let names = suggest::list(names, "or");
+            self.warnings.push(format!("{reason}, so `swarm: all` does not check {names}"));
+        }
+    }
+
+    /// Adds the properties to `expect`.
+    pub(super) fn fill(&self, expect: &mut Section<'_, ExpectationsSpec>, timing: &Timing) {
+        let added = expect.list(self.always.iter().cloned());
+        if let Some(written) = expect.value(key!(always)) {
+            // `all` covers these, because they are not excluded.
+            written
+                .0
+                .retain(|it| it.value.as_deref().is_none_or(|it| !self.opted_in.contains(&it)));
+            written.0.extend(added.0);
+        } else {
+            expect.fill_if(!self.always.is_empty(), key!(always), added);
+        }
+        for &name in &self.liveness {
+            let limit = match name {
+                builtin::REPLY => timing.reply,
+                _ if self.undone_by_requests.contains(&name) => timing.quiet,
+                _ => timing.settled,
+            };
+            expect.section(key!(eventually)).push(name, limit);
+        }
+        if expect.value(key!(eventually)).is_some_and(|limits| limits.0.is_empty()) {
+            expect.clear(key!(eventually));
+        }
+    }
+}
+
+const fn is_positive(share: PercentOrWeight) -> bool {
+    match share {
+        PercentOrWeight::Percent(share) => !share.is_never(),
+        PercentOrWeight::Weight(weight) => weight > 0,
+    }
+}

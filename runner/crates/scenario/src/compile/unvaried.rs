@@ -1,0 +1,130 @@
+//! Finds the conditions that a randomised scenario never varies, so that the report can point out what was not tested.
+
+use sim_core::chance::Probability;
+use sim_core::engine::ProtocolMetadata;
+use sim_core::fault::{Fault, FaultCategory, FaultEffect, FaultPlan};
+use sim_core::trap::TriggeredAction;
+use sim_text::words::many;
+use sim_yaml::Node;
+
+use crate::ScenarioSettings;
+use crate::draw::GeneratorSettings;
+use crate::read::spelling::KEYS;
+
+/// The maximum number of unused request types to list by name.
+const MAX_LISTED: usize = 15;
+
+/// Describes the conditions that are the same for every seed. Returns an empty list if there is no `swarm` section.
+pub(crate) fn unvaried(
+    tree: &Node,
+    facts: &ProtocolMetadata,
+    outline: &ScenarioSettings,
+    written: &FaultPlan,
+    generators: &GeneratorSettings,
+) -> Vec<String> {
+    let ScenarioSettings { swarm: Some(swarm), world, knobs, .. } = outline else {
+        return Vec::new();
+    };
+    let tactics = generators.tactics.as_ref();
+    let mut fixed = Vec::new();
+    let size = swarm.node_count.first().copied().unwrap_or(world.nodes);
+    if swarm.node_count.iter().all(|other| *other == size) {
+        fixed.push(format!("cluster size ({})", many(size.into(), "node")));
+    }
+    let planned = world.faults.iter().map(|Fault { kind, .. }| kind.family());
+    let trapped = world.traps.iter().map(|trap| trap.blow.family());
+    let jumps = generators.clock_jumps.as_ref().map(|_| FaultCategory::Jump);
+    let mut families: Vec<FaultCategory> =
+        planned.chain(trapped).chain(swarm.families()).chain(jumps).collect();
+    let disables_minority = !swarm.remains.is_never();
+    if disables_minority || swarm.traps.is_some() {
+        families.extend([FaultCategory::Crash, FaultCategory::Pause, FaultCategory::Partition]);
+        families.extend((disables_minority || tactics.is_some()).then_some(FaultCategory::Cut));
+    }
+    let has_any = |wanted: &[FaultCategory]| wanted.iter().any(|family| families.contains(family));
+    let (network, clocks) = (&world.network, &world.clocks);
+    let latencies = network.overrides.values().map(|link| &link.latency);
+    let latency_varies = swarm.latency.is_some()
+        || swarm.priorities.is_some()
+        || has_any(&[FaultCategory::Link, FaultCategory::Delay, FaultCategory::Clog])
+        || (latencies.chain(network.regions.latency.values()).chain([&network.link.latency]))
+            .any(|latency| latency.shortest() < latency.longest());
+    let clocks_differ = swarm.skew.is_some()
+        || swarm.drift_ppm.is_some()
+        || has_any(&[FaultCategory::Jump, FaultCategory::ClockStops])
+        || !(clocks.skew.1.is_zero() && clocks.drift_ppm.1 == 0 && clocks.fixed.is_empty());
+    // With their defaults, these two settings hide a program's classic bugs, such as renaming a file before syncing it.
+    let cuts_power = facts.runs_programs && has_any(&[FaultCategory::Crash]);
+    let syncs_at_once = swarm.fsync.is_none() && world.disk.fsync.longest().is_zero();
+    let loses_all =
+        swarm.disks.lose_unsynced.is_none() && world.disk.lose_unsynced == Probability::ALWAYS;
+    let conditions = [
+        ("disk.fsync (0s)", !(cuts_power && syncs_at_once)),
+        ("disk.lose_unsynced (100%)", !(cuts_power && loses_all)),
+        ("latency", latency_varies),
+        ("clock error", clocks_differ),
+        ("the protocol's settings", knobs.combinations() > 1),
+    ];
+    fixed.extend(conditions.into_iter().filter(|(_, varies)| !varies).map(|(name, _)| name.into()));
+    let lines = tree.get("script").map_or(&[][..], Node::items);
+    let is_scripted = |name: &str| {
+        let mut tasks = lines.iter().filter_map(|line| line.get("do")?.text());
+        tasks.any(|task| name.split(' ').all(|word| task.split(' ').any(|part| part == word)))
+    };
+    let is_random = world.clients.count > 0 && lines.iter().all(|line| line.get("by").is_none());
+    let mut unsent = Vec::new();
+    for (index, name) in facts.operations.iter().enumerate() {
+        let is_mixed = world.clients.mix.get(index).is_some_and(|weight| *weight > 0)
+            || tactics.is_some_and(|tactics| tactics.sends(index));
+        // A substitute takes the same paths through a protocol as the operation that it replaces.
+        if !(is_random && is_mixed || is_scripted(name) || facts.fault_model.is_substitute(name)) {
+            unsent.push(format!("no `{name}` request"));
+        }
+    }
+    if unsent.len() > MAX_LISTED {
+        unsent = vec![format!("no request of the {} other kinds", unsent.len())];
+    }
+    if !facts.runs_programs {
+        fixed.extend(unsent);
+    }
+
+    let has_disk_errors = has_any(&[FaultCategory::DiskFails, FaultCategory::DiskFull]);
+    let name = |family: FaultCategory| match family {
+        FaultCategory::Crash if has_disk_errors => "crash (except after disk errors)",
+        FaultCategory::Upgrade => "upgrade (new config)",
+        FaultCategory::Start => "start (late node)",
+        FaultCategory::Leave => "leave (node gone)",
+        _ => KEYS.setting(family.name()),
+    };
+    let absent = FaultCategory::ALL.into_iter().filter(|family| !families.contains(family));
+    let mut left_out: Vec<&str> =
+        absent.filter(|family| is_a_gap(*family, facts)).map(name).collect();
+    let kills = |effect: &FaultEffect| matches!(effect, FaultEffect::Kill { .. });
+    let has_kills = !generators.kill_share.is_never()
+        || written.entries.iter().any(|fault| kills(&fault.effect))
+        || (world.traps.iter()).any(|trap| match &trap.blow {
+            TriggeredAction::Fault(kind) => kills(&kind.clone().into()),
+            _ => false,
+        });
+    left_out.extend((facts.has_disk && !has_kills).then_some("kill"));
+    if let [first, rest @ ..] = &left_out[..] {
+        fixed.push(format!("faults left out: {first}"));
+        fixed.extend(rest.iter().map(ToString::to_string));
+    }
+    fixed
+}
+
+/// Whether the absence of this kind of fault leaves something untested.
+const fn is_a_gap(family: FaultCategory, facts: &ProtocolMetadata) -> bool {
+    use FaultCategory::*;
+    match family {
+        Partition | Cut | Clog | Crash | Upgrade | Pause | Start | Leave | Jump | ClockStops
+        | Corrupt => true,
+        DiskFails | DiskFull | DiskSlow | DiskRots | DiskForgets => facts.has_disk,
+        Buggify => !facts.sites.is_empty(),
+        // These only end other faults.
+        Restart | Resume | Heal => false,
+        // These aim the network's latency, loss and duplication at particular links or messages.
+        Link | Drop | Delay | Copy => false,
+    }
+}

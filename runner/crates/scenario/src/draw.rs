@@ -1,0 +1,175 @@
+//! Draws the environment and the [`FaultPlan`] of a seed, by applying [`GENERATORS`] to what the scenario has written.
+
+pub(crate) mod actions;
+mod adjustments;
+pub(crate) mod clock_jumps;
+pub(crate) mod config_variations;
+mod exemptions;
+mod kills;
+pub(crate) mod run_kinds;
+pub(crate) mod startup;
+pub(crate) mod tactics;
+
+use std::cell::OnceCell;
+
+use sim_core::chance::Probability;
+use sim_core::client::ScriptedTask;
+use sim_core::engine::{AdminRequests, ProtocolMetadata, ResultId, TaskId};
+use sim_core::fault::{FaultEffect, FaultOrigin, FaultPlan, PlannedFault};
+use sim_core::rng::RootRngKeys;
+use sim_core::swarm::SwarmSettings;
+use sim_core::time::Time;
+use sim_core::world::EnvironmentSettings;
+
+use self::Generator::{Always, Swarm, SwarmAll};
+use self::actions::Actions;
+use self::clock_jumps::JumpSettings;
+use self::tactics::{SwarmRandomizer, Tactics};
+use crate::CompiledScenario;
+
+/// The generators, each with the name that its faults have as their origin.
+///
+/// Each sees what the earlier ones drew, so their order is part of what a seed means. Each has random keys of its own,
+/// so a new generator changes no run in which it draws nothing.
+const GENERATORS: &[(&str, Generator)] = &[
+    ("ranges", Swarm(draw_from_ranges)),
+    ("triggers", SwarmAll(tactics::add_triggered_faults)),
+    ("tampering", SwarmAll(tactics::tamper)),
+    ("permanent crash", SwarmAll(tactics::crash_permanently)),
+    ("failovers", SwarmAll(tactics::add_failovers)),
+    ("shifting partitions", SwarmAll(tactics::shift_partitions)),
+    ("silent clients", SwarmAll(tactics::silence_clients)),
+    ("administration", SwarmAll(tactics::stop_admin_requests)),
+    ("startup", SwarmAll(tactics::leave_time_to_start)),
+    ("final reads", SwarmAll(tactics::add_final_reads)),
+    ("closed loop", Always(adjustments::close_the_loop)),
+    ("written links", Always(adjustments::keep_written_links)),
+    ("kills", Always(kills::replace_crashes)),
+    ("clock jumps", Swarm(clock_jumps::add)),
+    ("actions", Swarm(actions::add)),
+    ("recovery from actions", Always(actions::allow_for_recovery)),
+    ("sole loss", SwarmAll(tactics::lose_one_node)),
+    (tactics::LONG_RUN, SwarmAll(tactics::lengthen)),
+    // No later generator adds a fault, so this applies to all of them.
+    ("exemptions", Always(exemptions::apply)),
+    ("calm run", SwarmAll(tactics::calm_down)),
+    ("busy run", SwarmAll(tactics::fit_busy_run)),
+];
+
+/// A step that adds to a run or adjusts it. The variant says which scenarios have the step.
+enum Generator {
+    Always(fn(&Inputs<'_>, &mut DrawnRun)),
+    Swarm(fn(&Inputs<'_>, &SwarmSettings, &mut DrawnRun)),
+    SwarmAll(fn(&Tactics<'_>, &mut DrawnRun)),
+}
+
+/// The settings of the generators, apart from the ranges in the released [`SwarmSettings`].
+pub(crate) struct GeneratorSettings {
+    /// The additional randomisation of `swarm: all`.
+    pub(crate) tactics: Option<SwarmRandomizer>,
+    /// The share of the drawn crashes that only kill the process.
+    pub(crate) kill_share: Probability,
+    pub(crate) clock_jumps: Option<JumpSettings>,
+    pub(crate) actions: Actions,
+}
+
+/// What the generators read.
+struct Inputs<'a> {
+    scenario: &'a CompiledScenario,
+    seed: u64,
+    keys: OnceCell<RootRngKeys>,
+    tactics: Option<Tactics<'a>>,
+}
+
+impl Inputs<'_> {
+    /// Expands the seed on first use, because that is a noticeable part of a short run that draws nothing.
+    fn keys(&self) -> &RootRngKeys {
+        self.keys.get_or_init(|| RootRngKeys::new(self.seed))
+    }
+}
+
+/// A generated line of the script, and the text of its request.
+pub(crate) type GeneratedRequest<'a> = (ScriptedTask<TaskId, ResultId>, &'a str);
+
+/// What a seed has drawn.
+pub struct DrawnRun {
+    /// The environment, whose own list of scheduled faults is empty.
+    pub world: EnvironmentSettings,
+    /// The written and drawn faults.
+    pub plan: FaultPlan,
+    /// The requests that stop early and need not be answered.
+    pub admin: Option<AdminRequests>,
+    /// Whether the run has an ending, but no liveness properties.
+    pub skips_liveness: bool,
+    /// The origin of the faults that the current generator creates.
+    origin: FaultOrigin,
+}
+
+impl DrawnRun {
+    /// Returns the environment with the released form of the plan, which is what observers of the run see.
+    pub fn to_released(&self) -> EnvironmentSettings {
+        EnvironmentSettings { faults: self.plan.to_released(), ..self.world.clone() }
+    }
+
+    /// Appends a fault of the current generator.
+    fn add(&mut self, at: Time, until: Option<Time>, effect: impl Into<FaultEffect>) {
+        self.plan.entries.push(PlannedFault::new(at, until, self.origin, effect.into()));
+    }
+}
+
+/// Whether a run's administrative requests may leave no node to serve clients. It then has neither `reply` nor an ending.
+pub fn may_stop_serving(admin: Option<&AdminRequests>, facts: &ProtocolMetadata) -> bool {
+    let mut operations = admin.into_iter().flat_map(|admin| &admin.operations);
+    operations.any(|&index| facts.fault_model.terminal.contains(&facts.operations[index]))
+}
+
+impl CompiledScenario {
+    /// Draws the environment and the faults of a seed.
+    pub fn draw(&self, seed: u64) -> DrawnRun {
+        let (base, swarm) = (&self.outline.world, self.outline.swarm.as_ref());
+        let randomizer = self.generators.tactics.as_ref();
+        let tactics = randomizer.zip(swarm).map(|(it, swarm)| it.tactics(swarm, base, seed));
+        let inputs = Inputs { scenario: self, seed, keys: OnceCell::new(), tactics };
+        let mut world = base.clone();
+        world.seat_twins();
+        world.faults.clear();
+        let mut run = DrawnRun {
+            world,
+            plan: self.written_faults.clone(),
+            admin: self.admin.clone(),
+            skips_liveness: false,
+            origin: FaultOrigin::Written,
+        };
+        for (name, generator) in GENERATORS {
+            run.origin = FaultOrigin::Drawn(name);
+            match (generator, swarm, &inputs.tactics) {
+                (Always(generate), ..) => generate(&inputs, &mut run),
+                (Swarm(generate), Some(swarm), _) => generate(&inputs, swarm, &mut run),
+                (SwarmAll(generate), _, Some(tactics)) => generate(tactics, &mut run),
+                (Swarm(_), None, _) | (SwarmAll(_), _, None) => {}
+            }
+        }
+        assert!(run.world.faults.is_empty(), "a generator must add its faults to the plan");
+        run
+    }
+
+    /// Returns the requests that `run`, which was drawn from `seed`, adds to the script.
+    pub fn generated_requests(&self, run: &DrawnRun, seed: u64) -> Vec<GeneratedRequest<'_>> {
+        let GeneratorSettings { tactics, actions, .. } = &self.generators;
+        let reads = tactics.iter().flat_map(|it| it.script(&self.outline.world, &run.world, seed));
+        run.plan.drawn().filter_map(|fault| actions.request(fault)).chain(reads).collect()
+    }
+}
+
+/// Draws the cluster, its settings and the faults for which [`SwarmSettings`] has ranges. This replaces the environment,
+/// so it comes first.
+fn draw_from_ranges(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun) {
+    let base = &inputs.scenario.outline.world;
+    run.world = match &inputs.tactics {
+        Some(tactics) => tactics.draw_from_ranges(),
+        None => swarm.draw_unsorted(base, inputs.keys()),
+    };
+    let drawn = run.world.faults.drain(..).skip(base.faults.len());
+    run.plan.entries.extend(drawn.map(|fault| PlannedFault::from_released(fault, run.origin)));
+    run.plan.sort();
+}

@@ -1,0 +1,111 @@
+//! Makes room in a swarm of Linux programs for the start-up that a rehearsal has measured.
+//!
+//! ```text
+//! | start-up | warm-up | `run.chaos` | `run.calm` |
+//!            ^ serving ^ the first fault may begin
+//! ```
+
+use sim_core::time::{Duration, Time};
+use sim_yaml::{Node, Value, scalar};
+
+use crate::CompiledScenario;
+use crate::compile::swarm_all::at;
+use crate::ending::ServedBy;
+
+/// What a run without faults has shown about a system.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MeasuredStartup {
+    /// When each node had served each kind of request that it was going to serve.
+    pub serving: Time,
+    /// The latency of a quick request after that.
+    pub latency: Duration,
+    /// The nodes that got requests, for each operation that all of them served.
+    pub served_by: ServedBy,
+}
+
+impl MeasuredStartup {
+    /// The time from `serving` to the first fault. It allows for a slower seed, and gives the first fault something to lose.
+    pub const WARM_UP: Duration = Duration::from_secs(1);
+
+    /// Creates a measurement.
+    #[must_use]
+    pub const fn new(serving: Time, latency: Duration, served_by: ServedBy) -> Self {
+        Self { serving, latency, served_by }
+    }
+
+    /// The time is rounded up, so that most edits of a program leave the faults of each seed where they were.
+    fn first_fault(&self) -> Duration {
+        const STEP: u64 = Duration::from_millis(500).as_nanos();
+        Duration::from_nanos((self.serving + Self::WARM_UP).as_nanos().next_multiple_of(STEP))
+    }
+}
+
+/// The defaults that depend on a start-up that has yet to be measured. Written values stay as they are.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PendingStartup {
+    has_default_startup: bool,
+    has_default_limit: bool,
+    has_default_until: bool,
+    has_default_served_by: bool,
+}
+
+impl PendingStartup {
+    /// Returns `None` if the swarm draws no faults that would have to wait.
+    pub(crate) fn of(written: &Node) -> Option<Self> {
+        let lacks = |path: &[&str]| at(written, path).is_none();
+        let has_faults = at(written, &["swarm", "faults"]).is_none_or(|it| it.value != Value::Null);
+        has_faults.then(|| Self {
+            has_default_startup: lacks(&["swarm", "startup"])
+                && lacks(&["run", "ending", "startup"]),
+            has_default_limit: lacks(&["run", "ending", "limit"]),
+            has_default_until: lacks(&["clients", "until"]),
+            has_default_served_by: lacks(&["run", "ending", "served_by"]),
+        })
+    }
+}
+
+impl CompiledScenario {
+    /// Whether the scenario should be [given a measurement](Self::allow_for_startup) before its seeds are drawn.
+    #[must_use]
+    pub const fn needs_startup(&self) -> bool {
+        self.pending_startup.is_some()
+    }
+
+    /// Moves the chaos phase, and all that follows it, behind the start-up.
+    ///
+    /// # Panics
+    /// Unless the scenario [needs that](Self::needs_startup).
+    pub fn allow_for_startup(&mut self, measured: MeasuredStartup) {
+        let pending = self.pending_startup.take().expect("the start-up is measured once");
+        let (Some(swarm), Some(tactics), Some(preset)) =
+            (&mut self.outline.swarm, &mut self.generators.tactics, &mut self.preset)
+        else {
+            unreachable!("only `swarm: all` measures its start-up");
+        };
+        let (world, delay) = (&mut self.outline.world, measured.first_fault());
+        for time in [&mut swarm.chaos, &mut world.chaos, &mut world.end] {
+            *time = time.saturating_add(delay);
+        }
+        if pending.has_default_until {
+            world.clients.until = world.clients.until.saturating_add(delay);
+            let until = scalar(world.clients.until.since(Time::ZERO).to_string());
+            let clients = preset.tree.get_mut("clients").expect("the scenario has clients");
+            clients.set("until", Some(until));
+        }
+        self.generators.actions.startup = delay;
+        tactics.begin_faults_at(delay, measured.latency);
+        if pending.has_default_served_by {
+            self.ending.served_by = Some(measured.served_by);
+        }
+
+        // A restart may take as long as the first start did.
+        let usual = self.ending.startup.unwrap_or_default();
+        if pending.has_default_startup && delay > usual {
+            tactics.allow_for_restarts_of(delay);
+            self.ending.startup = Some(delay);
+            let limit = self.ending.limit.as_mut().filter(|_| pending.has_default_limit);
+            limit.into_iter().for_each(|limit| *limit = limit.saturating_add(delay - usual));
+        }
+    }
+}

@@ -1,0 +1,761 @@
+//! The additional per-seed randomisation that `swarm: all` applies on top of the ranges in a [`SwarmSettings`].
+//!
+//! Sampling uniformly from the ranges would give every run about the same density of faults, at times unrelated to what
+//! the protocol is doing. Bugs that need several events to coincide are found sooner if some runs have very frequent
+//! faults, and if faults are triggered by protocol steps. These choices are made independently for each seed.
+
+mod admin;
+mod calm_runs;
+mod failovers;
+mod final_reads;
+mod load;
+mod long_runs;
+mod shifting_partitions;
+mod sole_loss;
+mod substitutes;
+mod workload;
+
+use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::engine::{AdminRequests, PropertyKind, ProtocolMetadata, ValueStore};
+use sim_core::fault::{FaultEffect, FaultKind, PlannedFault};
+use sim_core::hash::content;
+use sim_core::id::MachineId;
+use sim_core::protocol::MessageKindId;
+use sim_core::rng::{KeyedRng, RootRngKeys};
+use sim_core::schedule::StepKind;
+use sim_core::subject::{FaultClass, PermanentCrashTolerance};
+use sim_core::swarm::{DiskFaultSettings, OutageSettings, Span, SwarmSettings};
+use sim_core::time::{Duration, Time};
+use sim_core::trap::{
+    IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
+};
+use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_yaml::Node;
+
+pub(crate) use self::admin::AdminTactics;
+use self::final_reads::FinalReads;
+use self::load::Load;
+pub use self::long_runs::LongOutage;
+use self::long_runs::LongPhase;
+pub(crate) use self::long_runs::{LONG_RUN, LongRuns};
+use self::sole_loss::Losses;
+pub(crate) use self::sole_loss::SoleLosses;
+use self::substitutes::Substitutes;
+use self::workload::WorkloadVariations;
+use super::run_kinds::{RunKinds, SeedPattern};
+use super::{DrawnRun, GeneratedRequest};
+use crate::ScenarioSettings;
+use crate::compile::swarm_all::{at, percent, weight};
+
+/// The possible lengths of the random-fault phase in runs that only check safety, as percentages of the configured
+/// length.
+const LENGTHS: [u64; 4] = [100, 50, 50, 25];
+/// Scale factors, in percent, for the configured intervals between faults. Each run picks from them at random.
+const INTERVALS: [u64; 4] = [100, 100, 30, 10];
+/// Scale factors, in percent, for the configured durations of faults. Each run picks from them at random.
+const DURATIONS: [u64; 4] = [100, 100, 20, 2];
+/// Scale factors, in percent, for the time that clients wait between requests. Each run picks from them at random.
+const THINK_TIMES: [u64; 3] = [100, 100, 20];
+
+/// Generates a different mix of fault density, triggered faults and workload for each seed of a `swarm: all` scenario.
+#[derive(Clone, Debug)]
+pub(crate) struct SwarmRandomizer {
+    /// The longest normal message latency in the protocol's fault model. Generated durations are scaled by it.
+    latency: Duration,
+    /// The time that a node needs to start.
+    startup: Duration,
+    /// When the faults begin, if the start-up has been measured.
+    measured_start: Option<Duration>,
+    deaths: PermanentCrashTolerance,
+    /// The number of message types.
+    messages: usize,
+    /// The number of message types, including the message types of embedded protocols. An embedded protocol's message
+    /// can trigger a fault when it is sent, but not when it is handled.
+    all_messages: usize,
+    /// Triggers for role changes and coverage points, which occur much less often than messages.
+    milestones: Vec<Trigger>,
+    /// The index and weight of each operation that might never get a reply. Runs that check liveness send only those
+    /// that `admin` chooses.
+    unanswered: Vec<(usize, u32)>,
+    pub(crate) admin: Option<AdminTactics>,
+    pub(crate) sole_losses: Option<SoleLosses>,
+    pub(crate) long_runs: Option<LongRuns>,
+    /// Whether a run has something to check besides liveness.
+    checks_safety: bool,
+    /// Whether a run may be shortened, which is only safe if the scenario schedules nothing for a fixed time.
+    may_end_early: bool,
+    /// Whether triggered faults are allowed. They can affect any node, so they are disabled if the scenario exempts
+    /// some nodes from faults.
+    may_trap_nodes: bool,
+    /// Whether clients may stop sending requests while faults are still being injected.
+    may_silence_clients: bool,
+    /// Whether some runs have [`shifting_partitions`].
+    may_shift_partitions: bool,
+    workload: WorkloadVariations,
+    substitutes: Substitutes,
+    /// The role that [`failovers`] disrupt, or `None` if there are no such runs.
+    leading_role: Option<&'static str>,
+    final_reads: Option<FinalReads>,
+    has_calm_runs: bool,
+    /// Is set if the nodes are Linux programs whose clients have no written pace.
+    load: Option<Load>,
+    /// Whether the clients of a busy run could not disturb anything else that the scenario or the swarm schedules.
+    may_be_busy: bool,
+    /// The measured latency, which determines the length of a busy run.
+    latency_of_requests: Option<Duration>,
+}
+
+/// The choices of one seed that precede its faults.
+pub(super) struct Tactics<'a> {
+    randomizer: &'a SwarmRandomizer,
+    seed: u64,
+    keys: RootRngKeys,
+    kind: RunKind<'a>,
+    /// The scenario's ranges, adapted to this run.
+    swarm: SwarmSettings,
+    /// The written environment, adapted to this run.
+    base: EnvironmentSettings,
+    /// The end of a run that is not shortened.
+    latest_end: Time,
+    /// The operations that stop with the faults, so that liveness can be checked after them.
+    admin_operations: Vec<usize>,
+    /// Whether every node must return, because the membership may change or a long outage follows.
+    keeps_every_node: bool,
+}
+
+/// The kind of run that a seed gets.
+struct RunKind<'a> {
+    safety_only: bool,
+    faults: FaultStrategy,
+    final_reads: Option<&'a FinalReads>,
+    /// The clusters to draw from, if the run has a [`sole_loss`] instead of any other fault.
+    sole_loss: Option<&'a [Losses]>,
+    long_phase: Option<LongPhase>,
+    is_calm: bool,
+    is_busy: bool,
+}
+
+/// How the faults of a run are chosen.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum FaultStrategy {
+    /// Each kind of fault is drawn independently of the others.
+    Mixed,
+    /// An otherwise healthy cluster has [`failovers`] of this role.
+    Failovers(&'static str),
+    /// An otherwise healthy cluster has [`shifting_partitions`].
+    ShiftingPartitions,
+}
+
+impl SwarmRandomizer {
+    /// Derives the settings from the scenario as its author wrote it, before the defaults of `swarm: all` were added.
+    pub(crate) fn new(
+        written: &Node,
+        facts: &ProtocolMetadata,
+        outline: &ScenarioSettings,
+        terms: &mut dyn ValueStore,
+        (spares_nodes, wants_final_reads): (bool, bool),
+    ) -> Self {
+        let ScenarioSettings { expect, swarm, world, .. } = outline;
+        let model = &facts.fault_model;
+        let lacks = |path: &[&str]| at(written, path).is_none();
+        let roles = facts.roles.iter().map(|role| Trigger::Role(role));
+        let points = facts.points.iter().map(|point| Trigger::Reached(point.name));
+        let operations = facts.operations.iter().enumerate();
+        let unanswered = operations
+            .filter(|(_, name)| model.unanswered.contains(name) && lacks(&["clients", "mix"]))
+            .map(|(index, _)| (index, weight(facts, index)));
+        let violates_a_goal = expect.violated.iter().any(|name| expect.within(name).is_some());
+        let has_invariants = !expect.always.is_empty() || !expect.violated.is_empty();
+        let startup = at(written, &["swarm", "startup"]).and_then(|node| node.text()?.parse().ok());
+        let plans = [&["script"][..], &["faults"], &["schedule"], &["clients", "from"]];
+        let may_end_early = plans.into_iter().all(lacks);
+        let startup = startup.unwrap_or(model.startup);
+        let may_disrupt_anyone = !spares_nodes && startup.is_zero();
+        // Byzantine protocols gained nothing from runs that focus on one kind of fault.
+        let may_focus = may_disrupt_anyone
+            && !model.tolerates(FaultClass::Byzantine)
+            && swarm.as_ref().is_some_and(|swarm| swarm.traps.is_some())
+            && lacks(&["swarm", "faults", "traps"])
+            && lacks(&["swarm", "keep_each"]);
+        let checks_history = (facts.properties.iter())
+            .any(|it| it.tense == PropertyKind::History && expect.judges(it.name));
+        // The checkers of external programs take the last reads of a run to be those of a settled cluster.
+        let may_read = wants_final_reads
+            && checks_history
+            && may_disrupt_anyone
+            && may_end_early
+            && !model.needs_workload
+            && ["count", "rate", "until"].into_iter().all(|key| lacks(&["clients", key]));
+        let substitutes = Substitutes::new(written, facts);
+        Self {
+            may_shift_partitions: may_focus
+                && swarm.as_ref().is_some_and(|swarm| swarm.partition.is_some())
+                && lacks(&["swarm", "faults", "partition"]),
+            workload: WorkloadVariations::new(written, facts, swarm.as_ref()),
+            leading_role: failovers::leading_role(facts).filter(|_| may_focus),
+            final_reads: (swarm.as_ref().filter(|_| may_read))
+                .and_then(|swarm| FinalReads::new(facts, swarm, world, &substitutes, terms)),
+            substitutes,
+            latency: model.latency,
+            startup,
+            measured_start: None,
+            has_calm_runs: false,
+            load: None,
+            may_be_busy: false,
+            latency_of_requests: None,
+            deaths: model.deaths,
+            messages: facts.messages.len(),
+            all_messages: facts.messages.len() + facts.embedded_messages.len(),
+            milestones: roles.chain(points).collect(),
+            unanswered: unanswered.collect(),
+            admin: None,
+            sole_losses: None,
+            long_runs: None,
+            checks_safety: has_invariants && !violates_a_goal,
+            may_end_early,
+            may_trap_nodes: !spares_nodes,
+            may_silence_clients: model.tolerates(FaultClass::SilentClients)
+                && lacks(&["clients", "until"])
+                && lacks(&["clients", "from"]),
+        }
+    }
+
+    /// Adds the kinds of runs that only Linux programs get.
+    pub(crate) fn adapt_to_linux(&mut self, written: &Node, has_clients: bool, has_actions: bool) {
+        self.has_calm_runs = true;
+        self.load = Load::new(written).filter(|_| has_clients);
+        self.may_be_busy = self.load.as_ref().is_some_and(Load::allows_busy_runs)
+            && self.checks_safety
+            && self.may_end_early
+            && !has_actions;
+    }
+
+    /// Applies the measurement of the start-up.
+    pub(crate) const fn begin_faults_at(&mut self, start: Duration, latency: Duration) {
+        (self.measured_start, self.latency_of_requests) = (Some(start), Some(latency));
+    }
+
+    /// Spaces out the crashes for nodes that need this long to start.
+    pub(crate) const fn allow_for_restarts_of(&mut self, length: Duration) {
+        self.startup = length;
+    }
+
+    pub(crate) fn run_kinds(&self, base: &EnvironmentSettings) -> RunKinds {
+        let has_busy_runs = self.may_be_busy && self.latency_of_requests.is_some();
+        RunKinds {
+            liveness: self.checks_safety.then(|| SeedPattern::multiples_of(liveness_period(base))),
+            calm: self.has_calm_runs.then_some(SeedPattern::CALM),
+            busy: has_busy_runs.then_some(SeedPattern::BUSY),
+        }
+    }
+
+    /// Returns when the faults begin, in a run whose chaos phase ends at `chaos`. A declared start-up is a part of that phase,
+    /// of which it takes at most three quarters.
+    fn first_fault(&self, chaos: Time) -> Time {
+        let declared = || self.startup.min(percent(chaos.since(Time::ZERO), 75));
+        Time::ZERO + self.measured_start.unwrap_or_else(declared)
+    }
+
+    /// Whether some runs send this operation even though it is not in the scenario's `clients.mix`.
+    pub(crate) fn sends(&self, operation: usize) -> bool {
+        self.checks_safety && self.unanswered.iter().any(|(index, _)| *index == operation)
+            || self.admin.as_ref().is_some_and(|admin| admin.adds(operation))
+    }
+
+    /// Whether administrative requests are added to some runs that check liveness.
+    pub(crate) fn draws_admin_requests(&self) -> bool {
+        self.admin.as_ref().is_some_and(AdminTactics::is_drawn)
+    }
+
+    /// Whether some runs end with reads through every node.
+    pub(crate) const fn has_final_reads(&self) -> bool {
+        self.final_reads.is_some()
+    }
+
+    /// Returns the scripted requests for the environment `world`, which this seed has drawn from `base`.
+    pub(crate) fn script(
+        &self,
+        base: &EnvironmentSettings,
+        world: &EnvironmentSettings,
+        seed: u64,
+    ) -> Vec<GeneratedRequest<'_>> {
+        self.run_kind(base, seed).final_reads.map_or_else(Vec::new, |reads| reads.script(world))
+    }
+
+    /// Chooses the kind of run. Where the scenario allows them, a quarter of the safety runs have [`failovers`], and a
+    /// third have [`shifting_partitions`]. Three quarters of these focused runs end with [`final_reads`], as do a
+    /// quarter of the other safety runs.
+    fn run_kind(&self, base: &EnvironmentSettings, seed: u64) -> RunKind<'_> {
+        let mut draw = RootRngKeys::new(seed).swarm.about(content("kind")).draw();
+        let sole_loss = self.sole_losses.as_ref().and_then(|losses| losses.of(seed));
+        let RunKinds { liveness, calm, busy } = self.run_kinds(base);
+        let has_seed = |kind: Option<SeedPattern>| kind.is_some_and(|it| it.has(seed));
+        let long_phase = self.long_runs.as_ref().and_then(|runs| runs.of(seed));
+        let safety_only = self.checks_safety
+            && !has_seed(liveness)
+            && sole_loss.is_none()
+            && long_phase.is_none();
+        let is_calm = has_seed(calm) && sole_loss.is_none();
+        let is_busy = has_seed(busy) && is_calm && safety_only;
+        let faults = match (draw.below(12), self.leading_role) {
+            _ if !safety_only || is_calm => FaultStrategy::Mixed,
+            (0..3, Some(role)) => FaultStrategy::Failovers(role),
+            (8.., _) if self.may_shift_partitions => FaultStrategy::ShiftingPartitions,
+            _ => FaultStrategy::Mixed,
+        };
+        let reads =
+            safety_only && draw.below(4) < if faults == FaultStrategy::Mixed { 1 } else { 3 };
+        let final_reads = self.final_reads.as_ref().filter(|_| reads);
+        RunKind { safety_only, faults, final_reads, sole_loss, long_phase, is_calm, is_busy }
+    }
+
+    /// Chooses the kind of run for a seed, and adapts the scenario's ranges and environment to it. Crashes are at least
+    /// a fifth of the startup time apart.
+    pub(super) fn tactics(
+        &self,
+        swarm: &SwarmSettings,
+        base: &EnvironmentSettings,
+        seed: u64,
+    ) -> Tactics<'_> {
+        let keys = RootRngKeys::new(seed);
+        let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
+        let (mut swarm, mut base) = (swarm.clone(), base.clone());
+        let kind = self.run_kind(&base, seed);
+        let RunKind { safety_only, faults, final_reads, sole_loss, long_phase, is_calm, is_busy } =
+            kind;
+        let latest_end = base.end;
+        if safety_only {
+            self.drop_liveness(faults, &mut swarm, &mut base, &mut about("length"));
+        }
+        let admin_operations = match self.sole_losses.as_ref().zip(sole_loss) {
+            Some((losses, clusters)) => {
+                losses.restrict(clusters, &mut swarm, &mut base);
+                Vec::new()
+            }
+            None => self.administer(seed, safety_only, &mut base, &mut about("admin")),
+        };
+        // The ending requires progress even if the requests of a written mix never stop.
+        let keeps_every_node = !admin_operations.is_empty()
+            || long_phase == Some(LongPhase::Outage)
+            || !safety_only && self.admin.as_ref().is_some_and(|it| it.is_in(&base.clients.mix));
+        if keeps_every_node {
+            admin::keep_every_node(&mut swarm);
+        }
+        // Restrict the workload to a subset of the operations in only a few runs, and never when checking liveness.
+        // Most bugs, and most liveness properties, need both reads and writes.
+        swarm.some_operations &= safety_only && about("operations").below(3) == 0;
+        if let Some(reads) = final_reads {
+            let draw = &mut about("weights");
+            self.workload.preserve_damage(reads.operation, &mut swarm, &mut base.clients, draw);
+        } else if safety_only {
+            self.workload.reweigh(&mut base.clients.mix, &mut about("weights"));
+        }
+        if is_calm {
+            // Few faults must be long ones, and a loss forever would be one more.
+            swarm.remains = Probability::NEVER;
+        } else {
+            set_pace(&mut swarm, &mut about("pace"));
+        }
+        match &self.load {
+            Some(load) if is_busy => load.speed_up(&mut swarm, &mut base.clients, base.nodes),
+            Some(_) => Load::slow_down(&mut swarm, &mut base.clients),
+            None => {}
+        }
+        if let Some(OutageSettings { every, .. }) = &mut swarm.crash {
+            *every = (every.0.max(percent(self.startup, 20)), every.1.max(self.startup));
+        }
+        if faults == FaultStrategy::ShiftingPartitions {
+            prefer_odd_clusters(&mut swarm, &mut about("parity"));
+        }
+        prefer_small_clusters(&mut swarm, &mut about("size"));
+        if !self.may_trap_nodes {
+            swarm.traps = None;
+        }
+        Tactics {
+            randomizer: self,
+            seed,
+            keys,
+            kind,
+            swarm,
+            base,
+            latest_end,
+            admin_operations,
+            keeps_every_node,
+        }
+    }
+
+    /// Draws the weights of the administrative operations, and returns those that must stop with the faults.
+    fn administer(
+        &self,
+        seed: u64,
+        safety_only: bool,
+        base: &mut EnvironmentSettings,
+        draw: &mut KeyedRng,
+    ) -> Vec<usize> {
+        let Some(admin) = &self.admin else { return Vec::new() };
+        if safety_only {
+            let operations = self.unanswered.iter().map(|(index, _)| *index);
+            admin.reweigh(operations, &mut base.clients.mix, draw);
+            return Vec::new();
+        }
+        let period = if self.checks_safety { liveness_period(base) } else { 1 };
+        admin.choose((seed, seed / period), &mut base.clients.mix, draw)
+    }
+
+    /// Shortens a run that checks only safety. In two thirds of these runs, the clients may send any operation.
+    fn drop_liveness(
+        &self,
+        faults: FaultStrategy,
+        swarm: &mut SwarmSettings,
+        base: &mut EnvironmentSettings,
+        draw: &mut KeyedRng,
+    ) {
+        swarm.remains = Probability::NEVER;
+        if self.may_end_early {
+            let whole = swarm.chaos.since(Time::ZERO);
+            let startup = self.measured_start.unwrap_or(self.startup).min(whole);
+            // In longer runs of a healthy cluster, later writes hide as much damage as the additional faults cause.
+            let longest = if faults == FaultStrategy::Mixed { 100 } else { 50 };
+            let length = pick(&LENGTHS, draw).min(longest);
+            let chaos = (startup + percent(whole - startup, length)).max(INSTANT);
+            swarm.chaos = Time::ZERO + chaos;
+            // Keep a short fault-free period at the end, so that damage from the last faults can be observed.
+            base.end = base.end.min(swarm.chaos + self.startup + percent(chaos, 15).max(INSTANT));
+        }
+        if base.clients.count > 0 && draw.below(3) > 0 {
+            for &(operation, weight) in &self.unanswered {
+                base.clients.mix[operation] = weight;
+            }
+        }
+    }
+
+    /// Randomly picks a protocol event to use as a trigger, and the probability that each occurrence of the event
+    /// causes a fault.
+    fn trigger(&self, draw: &mut KeyedRng) -> (Trigger, Probability) {
+        let (when, percents) = match draw.below(8) {
+            0 => (Trigger::Persisted, [1, 5, 20]),
+            1 => (Trigger::Step(StepKind::Request), [1, 5, 20]),
+            2 | 3 if !self.milestones.is_empty() => (pick(&self.milestones, draw), [20, 50, 100]),
+            4 | 5 => (Trigger::Step(StepKind::Message(kind(self.messages, draw))), [2, 10, 50]),
+            _ => (Trigger::Message(kind(self.all_messages, draw)), [2, 10, 50]),
+        };
+        (when, Probability::from_percent(pick(&percents, draw)))
+    }
+}
+
+impl Tactics<'_> {
+    /// Draws from this seed's ranges. The drawn faults follow the written ones.
+    pub(super) fn draw_from_ranges(&self) -> EnvironmentSettings {
+        let healthy = (self.kind.faults != FaultStrategy::Mixed)
+            .then(|| healthy(&self.swarm, &mut self.stream("network")));
+        let mut world =
+            healthy.as_ref().unwrap_or(&self.swarm).draw_unsorted(&self.base, &self.keys);
+        // Set this flag only after generating the faults, because `SwarmSettings::draw` would take it as permission to
+        // inject more faults than the protocol tolerates.
+        world.safety_only |= self.kind.safety_only;
+        self.randomizer.substitutes.apply(&mut world, &mut self.stream("substitutes"));
+        world
+    }
+
+    fn stream(&self, purpose: &str) -> KeyedRng {
+        self.keys.swarm.about(content(purpose)).draw()
+    }
+}
+
+/// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
+pub(super) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if tactics.kind.faults != FaultStrategy::Mixed || tactics.swarm.traps.is_none() {
+        return;
+    }
+    let (randomizer, world) = (tactics.randomizer, &mut run.world);
+    let draw = &mut tactics.stream("steps");
+    if draw.below(3) == 0 {
+        return;
+    }
+    for _ in 0..=draw.below(6) {
+        let (when, chance) = randomizer.trigger(draw);
+        let longest = percent(randomizer.latency, pick(&[5, 50, 400, 1_500], draw));
+        let lasting = Some(DelayDistribution::Uniform { from: percent(longest, 10), to: longest });
+        // Pause before the fault can be triggered again. This lets the protocol make some progress, so that the
+        // next fault has something to disrupt.
+        let rest = longest.saturating_add(percent(randomizer.latency, pick(&[0, 300], draw)));
+        let trap = TriggeredFault::set(when, random_action(world.nodes, draw), world.chaos);
+        world.traps.push(TriggeredFault { chance, rest, lasting, ..trap });
+    }
+}
+
+/// In half of the runs, picks up to three message types to delay, drop or duplicate frequently.
+pub(super) fn tamper(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if tactics.kind.faults != FaultStrategy::Mixed {
+        return;
+    }
+    let Tactics { randomizer, swarm, .. } = tactics;
+    let (world, draw) = (&mut run.world, &mut tactics.stream("tampering"));
+    if randomizer.messages == 0 || draw.below(2) == 0 {
+        return;
+    }
+    let chaos = world.chaos.since(Time::ZERO);
+    for _ in 0..=draw.below(3) {
+        let longest = percent(randomizer.latency, pick(&[100, 500, 2_500], draw));
+        let longest = longest.min(percent(chaos, 40));
+        let delay = DelayDistribution::Uniform { from: percent(longest, 10), to: longest };
+        let (tampering, is_allowed) = match draw.below(4) {
+            0 => (MessageTampering::Drop, swarm.loss.is_some()),
+            1 => (MessageTampering::Copy(delay), swarm.duplicate.is_some() && swarm.clog.is_some()),
+            _ => (MessageTampering::Delay(delay), swarm.reorder.is_some() && swarm.clog.is_some()),
+        };
+        // Stop early enough that the last delayed message arrives before the fault-free phase begins.
+        let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
+        let trap = TriggeredFault::set(
+            Trigger::Message(kind(randomizer.all_messages, draw)),
+            TriggeredAction::Tamper(tampering),
+            until,
+        );
+        let chance = Probability::from_percent(pick(&[10, 40, 80], draw));
+        world.traps.extend(is_allowed.then_some(TriggeredFault { chance, ..trap }));
+    }
+}
+
+/// In a quarter of the runs, permanently crashes one of the nodes that have no special role. Does nothing unless
+/// the protocol's fault model specifies that it tolerates the loss of one such node.
+pub(super) fn crash_permanently(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if tactics.kind.faults != FaultStrategy::Mixed || tactics.keeps_every_node {
+        return;
+    }
+    let Tactics { randomizer, swarm, .. } = tactics;
+    let (world, draw) = (&run.world, &mut tactics.stream("death"));
+    let PermanentCrashTolerance::OneAfter(special) = randomizer.deaths else { return };
+    let ordinary = world.nodes.saturating_sub(special);
+    if swarm.crash.is_none() || ordinary < 2 || draw.below(4) > 0 {
+        return;
+    }
+    let seats = vec![pick(&(special..world.nodes).map(MachineId).collect::<Vec<_>>(), draw)];
+    let at = Time::ZERO + draw.between(Duration::ZERO, world.chaos.since(Time::ZERO));
+    let place = run.plan.entries.partition_point(|fault| fault.at <= at);
+    let kind = FaultKind::Crash { seats, mid_step: false };
+    run.plan.entries.insert(place, PlannedFault::new(at, None, run.origin, kind.into()));
+}
+
+pub(super) fn add_failovers(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if let FaultStrategy::Failovers(role) = tactics.kind.faults {
+        let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("failover"));
+        run.world.traps.push(failovers::trap(role, &tactics.swarm, &run.world, latency, draw));
+    }
+}
+
+pub(super) fn shift_partitions(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if tactics.kind.faults == FaultStrategy::ShiftingPartitions {
+        let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("partitions"));
+        shifting_partitions::add(run, latency, tactics.swarm.clog.is_some(), draw);
+    }
+}
+
+/// In a quarter of the runs that check liveness, stops the clients before fault injection ends. The protocol must
+/// then recover without being prompted by further requests.
+///
+/// Such a run may not check `reply`. There are never three of them in a row, so that a short sweep still checks it.
+pub(super) fn silence_clients(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    let (randomizer, seed, world) = (tactics.randomizer, tactics.seed, &mut run.world);
+    let period = if randomizer.checks_safety { liveness_period(&tactics.base) } else { 1 };
+    let chosen = |runs_ago: u64| {
+        let keys = RootRngKeys::new(seed.checked_sub(runs_ago * period)?);
+        let mut draw = keys.swarm.about(content("silence")).draw();
+        (draw.below(4) == 0).then_some(draw)
+    };
+    if randomizer.may_silence_clients
+        && !world.safety_only
+        && let Some(mut draw) = chosen(0)
+        && (chosen(1).is_none() || chosen(2).is_none())
+    {
+        let chaos = world.chaos.since(Time::ZERO);
+        world.clients.until = Time::ZERO + draw.between(percent(chaos, 50), chaos).max(INSTANT);
+    }
+}
+
+/// Stops the administrative requests of a run that checks liveness when its faults end, and exempts them from `reply`.
+pub(super) fn stop_admin_requests(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if !tactics.admin_operations.is_empty() {
+        run.admin = Some(AdminRequests::new(tactics.admin_operations.clone(), run.world.chaos));
+    }
+}
+
+/// Delays random faults until the cluster has started, and spaces out triggered faults so that restarts can finish.
+/// Otherwise, a node that is slow to start might never serve a request, and the run could not expose bugs that lose
+/// data.
+///
+/// A triggered fault waits for a whole startup time before it strikes again.
+pub(super) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    let (randomizer, world) = (tactics.randomizer, &mut run.world);
+    if randomizer.startup.is_zero() && randomizer.measured_start.is_none() {
+        return;
+    }
+    let started = randomizer.first_fault(world.chaos);
+    run.plan.entries.retain_mut(|fault| {
+        let is_byzantine =
+            matches!(fault.effect, FaultEffect::Basic { kind: FaultKind::Corrupt { .. }, .. });
+        if !fault.origin.is_drawn() || is_byzantine {
+            return true;
+        }
+        fault.at = fault.at.max(started);
+        fault.until.is_none_or(|until| until > started)
+    });
+    run.plan.sort();
+    let mut drawn = world.traps.split_off(tactics.base.traps.len());
+    drawn.retain(|trap| trap.until > started);
+    for mut trap in drawn {
+        trap.from = trap.from.max(started);
+        if !matches!(trap.blow, TriggeredAction::Tamper(_)) {
+            trap.rest = trap.rest.max(randomizer.startup);
+        }
+        world.traps.push(trap);
+    }
+}
+
+pub(super) fn lose_one_node(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if let Some(clusters) = tactics.kind.sole_loss {
+        sole_loss::replace_faults(run, clusters, &mut tactics.stream("sole loss"));
+    }
+}
+
+pub(super) fn lengthen(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if let Some((runs, phase)) = tactics.randomizer.long_runs.as_ref().zip(tactics.kind.long_phase)
+    {
+        runs.extend((phase, &tactics.swarm), run, &mut tactics.stream(LONG_RUN));
+    }
+}
+
+pub(super) fn calm_down(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if tactics.kind.is_calm {
+        let start = tactics.randomizer.first_fault(tactics.swarm.chaos);
+        calm_runs::keep_few_faults(run, start, &mut tactics.stream("calm run"));
+        run.world.traps.truncate(tactics.base.traps.len());
+    }
+}
+
+pub(super) fn fit_busy_run(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    let randomizer = tactics.randomizer;
+    if let Some(latency) = randomizer.latency_of_requests.filter(|_| tactics.kind.is_busy) {
+        load::fit_to_requests(run, randomizer.first_fault(run.world.chaos), latency);
+    }
+}
+
+pub(super) fn add_final_reads(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if let Some(reads) = tactics.kind.final_reads {
+        reads.extend(run, tactics.latest_end, tactics.swarm.partition.is_some());
+    }
+}
+
+/// The smallest non-zero duration.
+const INSTANT: Duration = Duration::from_nanos(1);
+
+/// Returns how often liveness is checked: a result of `n` means on every `n`th seed.
+///
+/// Checking liveness needs a long fault-free phase, which is expensive to simulate and finds few safety bugs. `n`
+/// therefore ranges from 8 to 32, and is larger the longer that phase is. The seeds are evenly spaced rather than
+/// chosen at random, so that a short sweep cannot miss the liveness checks by chance.
+fn liveness_period(world: &EnvironmentSettings) -> u64 {
+    let times_the_chaos = world.end.as_nanos() / world.chaos.as_nanos().max(1);
+    times_the_chaos.saturating_mul(2).clamp(8, 32)
+}
+
+/// In half of the runs, removes the larger half of the candidate cluster sizes. Large clusters are slower to simulate,
+/// and most bugs also occur in small clusters.
+fn prefer_small_clusters(swarm: &mut SwarmSettings, draw: &mut KeyedRng) {
+    if draw.below(2) == 0 {
+        swarm.node_count.sort_unstable();
+        swarm.node_count.truncate(swarm.node_count.len().div_ceil(2));
+    }
+}
+
+/// In three quarters of the runs, removes the even cluster sizes. Two majorities of an even cluster share at least two
+/// nodes, so that one of them usually makes up for a mistake by the other.
+fn prefer_odd_clusters(swarm: &mut SwarmSettings, draw: &mut KeyedRng) {
+    let is_odd = |size: &u32| size % 2 == 1;
+    if draw.below(4) > 0 && swarm.node_count.iter().any(is_odd) {
+        swarm.node_count.retain(is_odd);
+    }
+}
+
+/// Randomly scales down the configured ranges, so that some runs have more frequent or shorter faults, or busier
+/// clients.
+fn set_pace(swarm: &mut SwarmSettings, draw: &mut KeyedRng) {
+    let scale = |span: &mut Span<Duration>, by: u64| {
+        if by < 100 {
+            *span = (percent(span.0, by).max(INSTANT), percent(span.1, by).max(INSTANT));
+        }
+    };
+    // When faults become more frequent, shorten them too, so that they fit in the random-fault phase.
+    let mut pace = |every: &mut Span<Duration>, lasting: &mut Span<Duration>| {
+        let interval = pick(&INTERVALS, draw);
+        scale(every, interval);
+        scale(lasting, pick(&DURATIONS, draw).min(interval * 2));
+    };
+    let SwarmSettings { partition, clog, crash, pause, clock_stops, disks, .. } = swarm;
+    partition.iter_mut().for_each(|spec| pace(&mut spec.every, &mut spec.lasting));
+    clog.iter_mut().for_each(|spec| pace(&mut spec.every, &mut spec.lasting));
+    let outages = [crash, pause, clock_stops, &mut disks.fails, &mut disks.full, &mut disks.slow];
+    for OutageSettings { every, lasting, .. } in outages.into_iter().flatten() {
+        pace(every, lasting);
+    }
+    let think = pick(&THINK_TIMES, draw);
+    swarm.think.iter_mut().for_each(|span| scale(span, think));
+}
+
+/// Picks a random action for a triggered fault.
+fn random_action(nodes: u32, draw: &mut KeyedRng) -> TriggeredAction {
+    let crash = |seats: &[MachineId]| FaultKind::Crash { seats: seats.to_vec(), mid_step: false };
+    // Small clusters only use the first few cases below, because the later ones need two or three nodes.
+    let kinds = match nodes {
+        1 => 4,
+        2 => 9,
+        _ => 10,
+    };
+    TriggeredAction::Fault(match draw.below(kinds) {
+        0 | 1 => return TriggeredAction::CutStep,
+        2 => crash(&[IT]),
+        3 => FaultKind::Pause { seats: vec![IT] },
+        4 => crash(&[another(0)]),
+        5 => crash(&[IT, REST]),
+        6 => apart(&[IT]),
+        7 => FaultKind::Cut { from: ends(&[IT]), to: ends(&[REST]) },
+        8 => FaultKind::Cut { from: ends(&[REST]), to: ends(&[IT]) },
+        _ => apart(&[IT, another(0)]),
+    })
+}
+
+/// Returns `swarm` without its faults. The network stays unreliable in half of the runs.
+fn healthy(swarm: &SwarmSettings, draw: &mut KeyedRng) -> SwarmSettings {
+    let swarm = SwarmSettings {
+        partition: None,
+        crash: None,
+        pause: None,
+        clog: None,
+        clock_stops: None,
+        disks: DiskFaultSettings::healthy(),
+        traps: None,
+        ..swarm.clone()
+    };
+    if draw.below(2) == 0 {
+        return swarm;
+    }
+    SwarmSettings { latency: None, loss: None, duplicate: None, reorder: None, ..swarm }
+}
+
+fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
+    seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
+}
+
+/// Builds a triggered partition between `seats` and the other nodes.
+fn apart(seats: &[MachineId]) -> FaultKind {
+    FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] }
+}
+
+/// Picks a random message type.
+fn kind(kinds: usize, draw: &mut KeyedRng) -> MessageKindId {
+    MessageKindId(u8::try_from(draw.below(kinds as u64)).unwrap_or(u8::MAX))
+}
+
+fn pick<T: Clone>(from: &[T], draw: &mut KeyedRng) -> T {
+    let index = usize::try_from(draw.below(from.len() as u64)).expect("the index fits in usize");
+    from[index].clone()
+}

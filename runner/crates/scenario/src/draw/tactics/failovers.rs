@@ -1,0 +1,48 @@
+//! Runs in which an otherwise healthy cluster loses each new leader.
+//!
+//! Under many kinds of faults at once, a cluster has few leaders and commits little. Replicas diverge when successive
+//! leaders each get some work half done, which these runs produce about ten times as often.
+
+use sim_core::chance::DelayDistribution;
+use sim_core::engine::ProtocolMetadata;
+use sim_core::fault::FaultKind;
+use sim_core::rng::KeyedRng;
+use sim_core::swarm::SwarmSettings;
+use sim_core::time::Duration;
+use sim_core::trap::{IT, REST, Trigger, TriggeredAction, TriggeredFault, another};
+use sim_core::world::EnvironmentSettings;
+
+use super::{apart, ends, pick};
+use crate::compile::swarm_all::percent;
+
+/// Returns the role to disrupt, if the protocol has one.
+pub(super) fn leading_role(facts: &ProtocolMetadata) -> Option<&'static str> {
+    ["leader", "primary"].into_iter().find(|role| facts.roles.contains(role))
+}
+
+/// Builds a fault that disrupts every node soon after it takes on `role`. Times are multiples of `latency`.
+pub(super) fn trap(
+    role: &'static str,
+    swarm: &SwarmSettings,
+    world: &EnvironmentSettings,
+    latency: Duration,
+    draw: &mut KeyedRng,
+) -> TriggeredFault {
+    let kind = match draw.below(4) {
+        0 if world.nodes > 1 => apart(&[IT]),
+        1 if world.nodes > 2 => apart(&[IT, another(0)]),
+        2 if world.nodes > 1 && swarm.clog.is_some() => {
+            FaultKind::Clog { from: ends(&[IT]), to: ends(&[REST]) }
+        }
+        _ => FaultKind::Pause { seats: vec![IT] },
+    };
+    let range = |from, to| DelayDistribution::Uniform {
+        from: percent(latency, from),
+        to: percent(latency, to),
+    };
+    TriggeredFault {
+        after: range(0, pick(&[200, 500], draw)),
+        lasting: Some(range(200, pick(&[700, 1_200], draw))),
+        ..TriggeredFault::set(Trigger::Role(role), TriggeredAction::Fault(kind), world.chaos)
+    }
+}

@@ -1,0 +1,138 @@
+//! Runs whose only fault is the loss of one node.
+//!
+//! After other faults, a system may depend on any of its nodes, so no other kind of run can require it to replace one.
+//!
+//! Only the ending checks that it does. A liveness property may be about every replica, and `reply` also covers the clients
+//! that still turn to the lost node.
+
+use sim_core::chance::Probability;
+use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
+use sim_core::fault::FaultKind;
+use sim_core::id::{ClientId, MachineId, NodeId};
+use sim_core::rng::KeyedRng;
+use sim_core::swarm::SwarmSettings;
+use sim_core::time::Time;
+use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_yaml::Node;
+
+use super::{ends, pick};
+use crate::compile::swarm_all::at;
+use crate::draw::DrawnRun;
+use crate::draw::config_variations::ConfigVariations;
+use crate::{NodeConfigs, ScenarioSettings};
+
+/// One seed in this many has a sole loss.
+const PERIOD: u64 = 16;
+/// The first of those seeds. It is odd, so it replaces no run that checks liveness.
+const FIRST_SEED: u64 = 5;
+
+/// A cluster size, and the nodes that such a cluster can lose.
+pub(super) type Losses = (u32, Vec<MachineId>);
+
+/// The sole losses that a scenario's clusters are declared to survive.
+#[derive(Clone, Debug)]
+pub(crate) struct SoleLosses {
+    variations: ConfigVariations,
+    /// The clusters that can lose a node, for each combination of the varied settings.
+    clusters: Vec<Vec<Losses>>,
+    /// The weights of the operations that must still succeed.
+    mix: Vec<u32>,
+}
+
+impl SoleLosses {
+    /// Returns `None` if the scenario has faults of its own, or restricts those that are drawn. `configs` has one entry for
+    /// each combination of the varied settings.
+    pub(crate) fn new(
+        written: &Node,
+        facts: &ProtocolMetadata,
+        outline: &ScenarioSettings,
+        configs: &[NodeConfigs<ConfigId>],
+        terms: &dyn ValueStore,
+    ) -> Option<Self> {
+        let (swarm, world) = (outline.swarm.as_ref()?, &outline.world);
+        let keys = [&["faults"][..], &["schedule"], &["script"], &["down"], &["expect", "core"]];
+        let is_free = keys.into_iter().all(|key| at(written, key).is_none())
+            && at(written, &["clients", "admin"]).is_none()
+            && world.network.link.loss == Probability::NEVER
+            && world.network.overrides.is_empty()
+            && swarm.crash.is_some()
+            && swarm.pause.is_some()
+            && swarm.partition.is_some();
+        let model = &facts.fault_model;
+        let weights = facts.operations.iter().zip(&world.clients.mix).map(|(name, weight)| {
+            let may_fail =
+                model.needing_every_node.contains(name) || model.unanswered.contains(name);
+            if may_fail { 0 } else { *weight }
+        });
+        let mix: Vec<u32> = weights.collect();
+        if !is_free || world.clients.count == 0 || mix.iter().all(|weight| *weight == 0) {
+            return None;
+        }
+        let sizes = match &swarm.node_count[..] {
+            [] => std::slice::from_ref(&world.nodes),
+            sizes => sizes,
+        };
+        let losses = |configs: &NodeConfigs<ConfigId>, size: u32| {
+            let cluster = configs.cluster(size).with_regions(&world.network.regions.of);
+            let model = terms.fault_model(&cluster).unwrap_or(facts.fault_model);
+            let nodes = (0..size).filter(|node| model.can_lose(NodeId(*node)));
+            let nodes: Vec<MachineId> = nodes.map(MachineId).collect();
+            let has_settled = swarm.chaos >= Time::ZERO + model.settled_after();
+            (has_settled && !nodes.is_empty()).then_some((size, nodes))
+        };
+        let of_config = |configs| sizes.iter().filter_map(|size| losses(configs, *size)).collect();
+        let clusters = configs.iter().map(of_config).collect();
+        Some(Self { variations: outline.knobs.clone(), clusters, mix })
+    }
+
+    /// Returns the clusters from which a seed draws, if its run has a sole loss.
+    pub(super) fn of(&self, seed: u64) -> Option<&[Losses]> {
+        if seed % PERIOD != FIRST_SEED {
+            return None;
+        }
+        let clusters = match &self.clusters[..] {
+            [only] => only,
+            all => &all[self.variations.combination(seed)],
+        };
+        Some(&clusters[..]).filter(|clusters| !clusters.is_empty())
+    }
+
+    /// Restricts the ranges to those `clusters`, a reliable network, and the requests that must succeed.
+    pub(super) fn restrict(
+        &self,
+        clusters: &[Losses],
+        swarm: &mut SwarmSettings,
+        base: &mut EnvironmentSettings,
+    ) {
+        if !swarm.node_count.is_empty() {
+            swarm.node_count = clusters.iter().map(|(size, _)| *size).collect();
+        }
+        (swarm.latency, swarm.loss, swarm.duplicate, swarm.reorder) = (None, None, None, None);
+        base.clients.mix.clone_from(&self.mix);
+    }
+}
+
+/// Replaces the faults of a run with the loss of one node at the end of the chaos phase.
+pub(super) fn replace_faults(run: &mut DrawnRun, clusters: &[Losses], draw: &mut KeyedRng) {
+    let world = &mut run.world;
+    let (_, expendable) = (clusters.iter().find(|(size, _)| *size == world.nodes))
+        .expect("the size was drawn from these clusters");
+    let lost = pick(expendable, draw);
+    let others: Vec<MachineId> = (0..world.nodes).map(MachineId).filter(|it| *it != lost).collect();
+    let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
+    let (alone, rest) = (ends(&[lost]), ends(&others).into_iter().chain(clients).collect());
+    let kind = match draw.below(8) {
+        0 | 1 => FaultKind::Crash { seats: vec![lost], mid_step: false },
+        2 => FaultKind::Pause { seats: vec![lost] },
+        3 => FaultKind::Partition { groups: vec![alone, rest] },
+        4 => FaultKind::Cut { from: alone, to: rest },
+        // This loss is the hardest to notice, because the node still sends its heartbeats.
+        _ => FaultKind::Cut { from: rest, to: alone },
+    };
+    world.core.clear();
+    world.end = world.end.min(world.chaos.saturating_add(world.clients.timeout));
+    world.traps.clear();
+    run.plan.entries.clear();
+    run.skips_liveness = true;
+    run.add(run.world.chaos, None, kind);
+}

@@ -1,0 +1,22 @@
+//! Reads a scenario: finds its text, applies overrides and migrations, and deserializes it into the types of [`schema`].
+
+pub(crate) mod added_names;
+pub(crate) mod bare_config;
+pub(crate) mod built_in;
+pub(crate) mod de;
+pub(crate) mod fault_spec;
+pub mod json_schema;
+pub(crate) mod kernel_revision;
+pub mod lines;
+pub(crate) mod matrix;
+pub(crate) mod overrides;
+pub mod quantities;
+mod released_spellings;
+pub(crate) mod renamed_files;
+pub(crate) mod schema;
+pub mod seeds;
+pub(crate) mod shape;
+pub(crate) mod source;
+pub mod spelling;
+pub(crate) mod splice;
+pub(crate) mod yaml;

@@ -1,0 +1,21 @@
+//! Examines a protocol's `config` without a scenario around it.
+
+use sim_core::engine::{ConfigId, ValueStore};
+use sim_core::subject::Renames;
+
+use crate::read::de;
+use crate::read::shape;
+use crate::read::yaml;
+
+/// Returns the identifiers of the keys that a protocol's config accepts.
+pub fn config_keys(terms: &mut dyn ValueStore) -> Vec<&'static str> {
+    shape::config_shape(terms).keys.into_iter().map(|(key, _)| key).collect()
+}
+
+/// Parses and stores a config. Returns `None` if it is invalid.
+pub fn parse_config(text: &str, terms: &mut dyn ValueStore) -> Option<ConfigId> {
+    let (tree, mut problems) = (yaml::parse(text).ok()?, Vec::new());
+    let config =
+        de::read_part(&tree, "config", Renames::NONE, &mut problems, |part| terms.config(part));
+    config.filter(|_| problems.is_empty())
+}

@@ -1,0 +1,232 @@
+//! Generates a JSON schema for scenario files, which text editors can use for completion and validation.
+//!
+//! The keys and value types are derived from the `Deserialize` implementations, and the valid names come from each
+//! protocol's metadata, so the schema cannot go out of date. Rules that a schema cannot express are checked when the
+//! scenario is compiled.
+
+use serde_json::{Map, Value, json};
+use sim_core::check::builtin;
+use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
+use sim_core::subject::{NameKind, Renames};
+
+use crate::compile::swarm_all;
+use crate::each::EACH;
+use crate::read::schema::ScenarioDocument;
+use crate::read::shape::{InferredSchema, config_shape, shape_of};
+use crate::read::spelling::keys_at;
+use crate::vocabulary::{ALWAYS_CHECKED, COMMON, FACTS, STATE_IS_RESTORED};
+
+/// A name and its description.
+type NameAndDescription = [&'static str; 2];
+
+/// The keys that all protocols share. This is not generic, so that callers do not compile the whole schema again.
+fn of_document() -> Value {
+    of_shape(&shape_of::<ScenarioDocument>())
+}
+
+/// Builds the complete scenario schema. `protocols` lists the available protocols, and `parts` yields the subschema for
+/// each protocol.
+pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item = Value>) -> Value {
+    let mut schema = of_document();
+    add_current_keys(&mut schema, &[], Renames::NONE);
+    schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();
+    schema["title"] = "A sim scenario".into();
+    schema["properties"]["protocol"] = one_of(protocols);
+    let ending = &mut schema["properties"]["run"]["properties"]["ending"]["properties"];
+    ending["needs"] = json!({
+        "type": ["string", "number", "array"],
+        "items": { "type": "string" },
+        "description": "the nodes that are enough to serve requests: `all`, `majority`, a number or a list",
+    });
+    let everything = one_of(&[[swarm_all::ALL, "every fault that the protocol tolerates"]]);
+    let mut swarm = schema["properties"]["swarm"].take();
+    swarm["properties"][swarm_all::EXTENDS] = everything.clone();
+    // Allow null for every key under `swarm`, because a scenario can set a key to null (`~`) to remove a default
+    // inherited from `extends: all`.
+    schema["properties"]["swarm"] = json!({ "anyOf": [everything, or_null(swarm)] });
+    let each = one_of(&[[EACH, "a table of single faults"]]);
+    let length = json!({ "type": "string", "description": "how long each fault lasts" });
+    let each_with_length =
+        json!({ "type": "object", "properties": { EACH: length }, "additionalProperties": false });
+    let list = schema["properties"]["faults"].take();
+    schema["properties"]["faults"] = json!({ "anyOf": [list, each, each_with_length] });
+    let (mut all, mut definitions) = (Vec::new(), Map::new());
+    for mut part in parts {
+        if let Some(Value::Object(own)) = part.as_object_mut().and_then(|part| part.remove(NAMED)) {
+            definitions.extend(own);
+        }
+        all.push(part);
+    }
+    schema["allOf"] = all.into();
+    schema[NAMED] = definitions.into();
+    schema
+}
+
+/// The JSON Schema keyword under which reusable subschemas are stored.
+const NAMED: &str = "definitions";
+
+/// Builds the schema for the parts of a scenario that are specific to the given protocol.
+pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Value {
+    let mut config = of_shape(&config_shape(terms));
+    let renames = facts.renames;
+    add_current_keys(&mut config, &["config"], renames);
+    let both = |kind, [name, about]: NameAndDescription| {
+        let current = renames.current(kind, name);
+        [[current, about]].into_iter().chain((current != name).then_some([name, FORMER]))
+    };
+    let flaws = facts.flaws.iter().flat_map(|flaw| both(NameKind::Flaw, [flaw.name, flaw.about]));
+    let flaws: Vec<NameAndDescription> = flaws.chain([["none", "the correct protocol"]]).collect();
+    config["properties"]["flaw"] = one_of(&flaws);
+    // `swarm.config` has the same keys as `config`, but each holds a list or range, so accept any value there.
+    let mut turned = config.clone();
+    for (_, value) in turned["properties"].as_object_mut().into_iter().flatten() {
+        *value = Value::Bool(true);
+    }
+    let properties = |are_goals: bool| -> Vec<NameAndDescription> {
+        let properties = facts.properties.iter();
+        let some =
+            properties.filter(|property| (property.tense == PropertyKind::Eventually) == are_goals);
+        some.flat_map(|property| both(NameKind::Property, [property.name, property.about]))
+            .collect()
+    };
+    let (invariants, goals) = (properties(false), properties(true));
+    let checked = ALWAYS_CHECKED.map(|name| [name, "checked in every run"]);
+    let always =
+        [&invariants[..], &checked, &crate::ending::PROPERTIES, &[STATE_IS_RESTORED]].concat();
+    let eventually = [&goals[..], &[[builtin::REPLY, "every request is answered"]]].concat();
+    let points: Vec<NameAndDescription> = facts
+        .points
+        .iter()
+        .flat_map(|point| both(NameKind::Point, [point.name, point.about]))
+        .collect();
+    let quantities = facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]);
+    let quantities: Vec<NameAndDescription> = quantities.chain(COMMON).chain(FACTS).collect();
+    let measured = [&quantities[..], &points].concat();
+    let named = |what: &str| format!("{}.{what}", facts.name);
+    let one = |what: &str| json!({ "$ref": format!("#/{NAMED}/{}", named(what)) });
+    // A config with the key `points` declares names of its own.
+    let is_open = config["properties"].get("points").is_some() && facts.runs_programs;
+    let point_keys = |names: &[NameAndDescription]| if is_open { json!({}) } else { keys(names) };
+    let timed = json!({ "const": builtin::ANSWERED_WITHIN });
+    let all = json!({ "const": "all", "description": "every invariant of the protocol" });
+    let but = json!({ "type": "string", "pattern": "^not " });
+    json!({
+        NAMED: {
+            named("always"): one_of(&always),
+            named("eventually"): one_of(&eventually),
+            named("points"): if is_open { json!({ "type": "string" }) } else { one_of(&points) },
+            named("quantities"): one_of(&quantities),
+        },
+        "if": { "properties": { "protocol": { "const": facts.name } }, "required": ["protocol"] },
+        "then": { "properties": {
+            "config": config,
+            "swarm": { "properties": { "config": turned } },
+            "measure": one_or_more(&[one("quantities"), one("points")]),
+            "run": { "properties": { "until": one_or_more(&[one("points")]) } },
+            "expect": { "properties": {
+                "always": one_or_more(&[one("always"), all, but]),
+                "eventually": keys(&eventually),
+                "sometimes": one_or_more(&[one("points")]),
+                "often": point_keys(&points),
+                "measured": point_keys(&measured),
+                "violated": one_or_more(&[one("always"), one("eventually"), timed]),
+            } },
+        } },
+    })
+}
+
+/// The description of a former name.
+const FORMER: &str = "a former name, which is still accepted";
+
+/// Makes the schema of the value at `path` accept each renamed key under its current name too.
+fn add_current_keys(schema: &mut Value, path: &[&str], protocol: Renames) {
+    if let Some(items) = schema.get_mut("items") {
+        add_current_keys(items, path, protocol);
+    }
+    let Some(Value::Object(keys)) = schema.get_mut("properties") else { return };
+    for (key, value) in &mut *keys {
+        add_current_keys(value, &[path, &[key]].concat(), protocol);
+    }
+    let Some((table, kind)) = keys_at(path, protocol) else { return };
+    for rename in table.entries().filter(|rename| rename.kind == kind) {
+        let Some(former) = keys.get_mut(rename.former) else { continue };
+        let current = former.clone();
+        if let Value::Object(former) = former {
+            former.insert("description".into(), FORMER.into());
+        }
+        keys.insert(rename.current.into(), current);
+    }
+}
+
+fn one_of(words: &[NameAndDescription]) -> Value {
+    let words = words.iter().map(|[name, about]| json!({ "const": name, "description": about }));
+    json!({ "anyOf": words.collect::<Vec<_>>() })
+}
+
+/// Extends a schema so that every key, at any depth, also accepts null (`~`).
+fn or_null(mut schema: Value) -> Value {
+    let keys = schema.get_mut("properties").and_then(Value::as_object_mut);
+    for value in keys.into_iter().flat_map(Map::values_mut) {
+        *value = or_null(value.take());
+        if let Some(kinds) = value.get_mut("type").and_then(Value::as_array_mut) {
+            kinds.push("null".into());
+        }
+    }
+    schema
+}
+
+/// Builds a schema that accepts one of `values`, or a list of them.
+fn one_or_more(values: &[Value]) -> Value {
+    let list = json!({ "type": "array", "items": { "anyOf": values } });
+    let either = [values, &[list]].concat();
+    json!({ "anyOf": either })
+}
+
+/// Builds the schema of a map that accepts only these keys.
+fn keys(words: &[NameAndDescription]) -> Value {
+    let keys = words.iter().map(|[name, about]| ((*name).into(), json!({ "description": about })));
+    json!({ "properties": keys.collect::<Map<_, _>>(), "additionalProperties": false })
+}
+
+fn of_shape(shape: &InferredSchema) -> Value {
+    if shape.is_any {
+        return Value::Bool(true);
+    }
+    let mut schema = Map::new();
+    let mut kinds = Vec::new();
+    if shape.is_scalar {
+        kinds.extend(["string", "number", "boolean"]);
+    } else if shape.is_text {
+        kinds.push("string");
+        kinds.extend(shape.is_whole_number.then_some("number"));
+    } else if shape.is_whole_number || shape.is_number {
+        kinds.extend(["number", "string"]);
+        // Also accept numeric strings, because other YAML parsers read `1_000` as a string.
+        schema.insert("pattern".into(), "^[0-9][0-9_]*([.][0-9]+)?$".into());
+    } else if shape.is_bool {
+        kinds.extend(["boolean", "string"]);
+        schema.insert("pattern".into(), "^([Yy]es|[Nn]o|[Oo]n|[Oo]ff|YES|NO|ON|OFF)$".into());
+    }
+    if let Some(items) = &shape.items {
+        kinds.push("array");
+        schema.insert("items".into(), of_shape(items));
+    }
+    if let Some(value) = &shape.any_key {
+        kinds.push("object");
+        schema.insert("additionalProperties".into(), of_shape(value));
+    } else if !shape.keys.is_empty() {
+        kinds.push("object");
+        let keys = shape.keys.iter().map(|(key, value)| ((*key).into(), of_shape(value)));
+        schema.insert("properties".into(), keys.collect::<Map<_, _>>().into());
+        schema.insert("additionalProperties".into(), false.into());
+    }
+    if !shape.words.is_empty() {
+        schema.insert("enum".into(), shape.words.clone().into());
+    } else if !kinds.is_empty() {
+        schema.insert("type".into(), kinds.into());
+    }
+    if let Some(about) = &shape.about {
+        schema.insert("description".into(), about.as_str().into());
+    }
+    schema.into()
+}

@@ -1,0 +1,8 @@
+//! Writes runs, and parts of runs, as scenarios.
+
+pub(crate) mod added_entries;
+pub(crate) mod case;
+mod control_run;
+pub(crate) mod counterexample;
+pub(crate) mod program_file;
+pub mod schedule_entry;

@@ -1,0 +1,179 @@
+//! Entries that a user adds to a scenario interactively: faults, requests and overridden decisions.
+
+use std::fmt;
+
+use sim_core::{Duration, Time};
+use sim_yaml::{Node, Value, document, in_brackets, list, scalar};
+
+use crate::error::ScenarioDiagnostic;
+use crate::read::yaml;
+use crate::write::case::allow_overlapping_outages;
+use crate::write::schedule_entry::{ScheduleEntryFields, as_node};
+use crate::{ScenarioErrors, ScenarioSource, key_order, tree_of};
+
+/// A fault, request or decision that the user adds to a scenario interactively.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct AddedScenarioEntry {
+    /// The name of the scenario list to which the entry is added. Must be one of [`LISTS`].
+    pub to: &'static str,
+    /// The entry in YAML: `{ crash: A, at: 2s }`. Braces may be left out.
+    pub entry: String,
+}
+
+/// The scenario lists to which entries can be added.
+pub const LISTS: [&str; 3] = ["faults", "script", "schedule"];
+
+impl AddedScenarioEntry {
+    /// Creates a `schedule` entry that overrides one of the simulator's random decisions.
+    pub fn decision(entry: &ScheduleEntryFields) -> Self {
+        Self { to: "schedule", entry: in_brackets(&as_node(entry)) }
+    }
+
+    /// Creates an entry from text that the user typed. A fault or request that specifies neither a time nor a trigger
+    /// takes effect just after `now`.
+    pub fn typed(to: &'static str, entry: &str, now: Time) -> Self {
+        let typed = Self { to, entry: entry.into() };
+        // Keep an invalid entry as it is. Its error is reported later, when it is added to the scenario.
+        let Ok(mut node) = typed.read() else { return typed };
+        let has_time = ["at", "when"].iter().any(|key| node.get(key).is_some());
+        if to != "schedule" && !has_time {
+            let after = now.since(Time::ZERO) + Duration::from_nanos(1);
+            node.set("at", Some(scalar(after.to_string())));
+        }
+        Self { to, entry: in_brackets(&node) }
+    }
+
+    /// Parses the entry as a YAML map.
+    fn read(&self) -> Result<Node, ScenarioDiagnostic> {
+        let wrong = |what: &str| {
+            Err(ScenarioDiagnostic::new(what).help("write an entry such as { crash: A, at: 2s }"))
+        };
+        let typed = self.entry.trim();
+        let bracketed =
+            if typed.starts_with('{') { typed.to_owned() } else { format!("{{ {typed} }}") };
+        match yaml::parse(&bracketed) {
+            Ok(node) if node.entries().is_empty() => {
+                wrong("the entry must contain at least one key")
+            }
+            Ok(node) => Ok(node),
+            Err(_) => wrong("the entry is not valid YAML"),
+        }
+    }
+}
+
+impl fmt::Display for AddedScenarioEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let entry = self.entry.trim();
+        let inside = entry.strip_prefix('{').and_then(|entry| entry.strip_suffix('}'));
+        f.write_str(inside.unwrap_or(entry).trim())
+    }
+}
+
+impl ScenarioSource {
+    /// Returns the scenario with these entries appended to their lists.
+    ///
+    /// A new `schedule` entry replaces any existing entry for the same message, timer or random choice. Faults that
+    /// take a node down are allowed to overlap. The expected replies in the script are removed, because the new entries
+    /// may change the replies. YAML comments are not preserved.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if an entry is not valid YAML.
+    ///
+    /// # Panics
+    /// If the text is not a valid scenario.
+    #[doc(hidden)]
+    pub fn with_added(&self, added: &[AddedScenarioEntry]) -> Result<Self, ScenarioErrors> {
+        let mut tree = tree_of(&self.text);
+        for one in added {
+            let entry = one.read().map_err(|problem| ScenarioErrors::file(&one.entry, problem))?;
+            let mut entries = tree.get(one.to).map_or(&[][..], Node::items).to_vec();
+            if one.to == "schedule" {
+                entries.retain(|known| !decides_the_same(known, &entry));
+            }
+            entries.push(entry);
+            if one.to == "faults" {
+                allow_overlapping_outages(&mut entries);
+            }
+            tree.set(one.to, Some(list(entries)));
+        }
+        if let Some(Node { value: Value::List(lines), .. }) = tree.get_mut("script") {
+            lines.iter_mut().for_each(|line| line.set("expect", None));
+        }
+        Ok(self.written(&tree))
+    }
+
+    /// Returns the scenario without its liveness properties.
+    #[doc(hidden)]
+    pub fn without_liveness(&self) -> Self {
+        let mut tree = tree_of(&self.text);
+        if let Some(expect) = tree.get_mut("expect") {
+            expect.set("eventually", None);
+            if expect.entries().is_empty() {
+                *expect = yaml::parse("{ always: all }").expect("valid YAML");
+            }
+        }
+        self.written(&tree)
+    }
+
+    fn written(&self, tree: &Node) -> Self {
+        let mut entries = tree.entries().to_vec();
+        entries.sort_by_key(|(key, _)| key_order(key));
+        Self { text: document(&entries), ..self.clone() }
+    }
+}
+
+/// Returns whether two schedule entries override the same decision. An entry's first key-value pair identifies the
+/// decision.
+fn decides_the_same(one: &Node, other: &Node) -> bool {
+    match (one.entries().first(), other.entries().first()) {
+        (Some((key, about)), Some((other_key, other_about))) => {
+            key.says_the_same_as(other_key) && about.says_the_same_as(other_about)
+        }
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with(text: &str, added: &[(&'static str, &str)]) -> Result<String, ScenarioErrors> {
+        let added = added.iter().map(|&(to, entry)| AddedScenarioEntry { to, entry: entry.into() });
+        let added: Vec<AddedScenarioEntry> = added.collect();
+        Ok(ScenarioSource::new("ring.yaml", text).with_added(&added)?.text)
+    }
+
+    #[test]
+    fn entries_are_added_at_the_end_of_their_list() {
+        let text = "protocol: ring\nfaults:\n  - { cut: A -> B, at: 1s }\n";
+        let text = with(text, &[("faults", "crash: A, at: 2s"), ("script", "{ do: x, at: 3s }")]);
+        let text = text.expect("both are YAML");
+        let tree = tree_of(&text);
+        let faults = tree.get("faults").map_or(&[][..], Node::items);
+        assert_eq!(faults.len(), 2, "{text}");
+        assert_eq!(faults[1].get("crash").and_then(Node::text), Some("A"), "{text}");
+        assert_eq!(faults[1].get("allow_overlap").and_then(Node::text), Some("true"), "{text}");
+        assert_eq!(tree.get("script").map_or(0, |script| script.items().len()), 1, "{text}");
+    }
+
+    #[test]
+    fn the_last_decision_about_a_message_counts() {
+        let lost = ("schedule", "message: A -> B Vote#1, drop: true");
+        let late = ("schedule", "message: A -> B Vote#1, delay: 5ms");
+        let other = ("schedule", "message: A -> B Vote#2, drop: true");
+        let text = with("protocol: raft\n", &[lost, other, late]).expect("all are YAML");
+        let tree = tree_of(&text);
+        let schedule = tree.get("schedule").map_or(&[][..], Node::items);
+        assert_eq!(schedule.len(), 2, "{text}");
+        assert_eq!(schedule[1].get("delay").and_then(Node::text), Some("5ms"), "{text}");
+    }
+
+    #[test]
+    fn an_entry_must_be_a_map() {
+        for entry in ["", "{", "{}", "crash: [A"] {
+            let refused = with("protocol: raft\n", &[("faults", entry)]);
+            assert!(refused.is_err(), "`{entry}` was taken: {refused:?}");
+        }
+    }
+}
