@@ -1,7 +1,10 @@
-//! Tests backward compatibility with the saved failures, shards and starters that releases generated.
+//! Tests backward compatibility with the files that releases wrote. This module covers saved failures and shards.
 //!
 //! The fixtures represent files that users already have, so they must never be edited. See
 //! `tests/released/README.md`.
+
+mod crates;
+mod scenarios;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -64,6 +67,28 @@ fn a_failure_of_swarm_all_replays() {
     assert_replays(Path::new(SIM), "f9257e88", "swarm_all.json");
     assert_replays(Path::new(SIM), "1ed99455", "swarm_all.json");
     assert_replays(Path::new(SIM), "a6433aba", "swarm_all.json");
+    assert_replays(Path::new(SIM), "184e760f", "swarm_all.json");
+}
+
+#[test]
+fn a_failure_of_a_long_run_replays() {
+    assert_replays(Path::new(SIM), "184e760f", "long_run.json");
+}
+
+#[test]
+fn a_failure_with_twins_replays() {
+    assert_replays(Path::new(SIM), "184e760f", "twins.json");
+}
+
+#[test]
+fn a_failure_with_twins_and_a_fault_on_all_links_replays_or_says_that_it_differs() {
+    let failure = "twins_and_all_links.json";
+    let output = replay(Path::new(SIM), "184e760f", failure);
+    if output.words().contains("NOT THE SAME RUN") {
+        output.assert_code(3);
+    } else {
+        assert_replays(Path::new(SIM), "184e760f", failure);
+    }
 }
 
 #[test]
@@ -81,53 +106,9 @@ fn failures_under_ptrace_replay() {
     for failure in ["server_ending.json", "program_ending.json", "race.json", "project.json"] {
         assert_replays(Path::new(SIM), "a6433aba", failure);
     }
-}
-
-/// Runs a scenario that release `a6433aba` shrank, with these overrides.
-fn run_regression(name: &str, overrides: &[&str]) -> CommandOutput {
-    let results = tempfile::tempdir().expect("a temporary folder");
-    let mut run = Command::new(SIM);
-    run.args(["run", &format!("shrunk_{name}.yaml"), "--color=never", "--out"]).arg(results.path());
-    run.args(overrides.iter().flat_map(|setting| ["--set", setting]));
-    CommandOutput::run(run.current_dir(fixture("a6433aba/failures")))
-}
-
-#[track_caller]
-fn assert_regression_fails(name: &str, overrides: &[&str], property: &str) {
-    let output = run_regression(name, overrides).assert_code(1);
-    let verdict = format!("FAILED: {property} was violated");
-    assert!(output.last_line().starts_with(&verdict), "{}", output.out);
-}
-
-#[track_caller]
-fn assert_regression_passes(name: &str, fix: &str, variations: u32) {
-    let output = run_regression(name, &[fix]).assert_code(0).words();
-    assert!(output.contains(&format!("no violation in {variations} variations")), "{output}");
-}
-
-#[test]
-fn a_regression_fails_until_its_bug_is_fixed() {
-    assert_regression_fails("lost_write", &[], "durable");
-    assert_regression_fails("raft", &[], "one_vote_per_term");
-    assert_regression_passes("raft", "config.flaw=null", 200);
-}
-
-#[test]
-fn the_variations_of_a_regression_find_what_its_exact_case_misses() {
-    let faster = "network.latency=10ms";
-    run_regression("raft", &[faster, "regression=null"]).assert_code(0);
-    assert_regression_fails("raft", &[faster], "one_vote_per_term");
-}
-
-#[test]
-#[ignore = "needs ptrace: `.ci/run linux`"]
-fn regressions_under_ptrace_fail_until_their_bugs_are_fixed() {
-    assert_regression_fails("project", &[], "assertions");
-    assert_regression_fails("program_ending", &[], "still_works");
-    assert_regression_fails("server_ending", &[], "still_works");
-    assert_regression_passes("server_ending", "config.command=./broken serve", 2);
-    assert_regression_fails("race", &[], "assertions");
-    assert_regression_passes("race", "config.command=./broken race locked", 200);
+    for failure in ["row.json", "shared_volume.json", "race_with_priorities.json"] {
+        assert_replays(Path::new(SIM), "184e760f", failure);
+    }
 }
 
 /// Returns a file of the host that the saved run read, and that is missing or different here. This does not ask `sim`,
@@ -190,6 +171,7 @@ fn shards_merge_into_the_results_that_their_release_reported() {
     assert_merges("f9257e88", false);
     assert_merges("1ed99455", false);
     assert_merges("a6433aba", true);
+    assert_merges("184e760f", true);
 }
 
 fn assert_merges(release: &str, has_endings: bool) {
@@ -203,93 +185,4 @@ fn assert_merges(release: &str, has_endings: bool) {
     for key in ["seeds", "verdict", "fingerprint", "simulated_ns", "properties", "exercised"] {
         assert_extends(&new[key], &old[key], key);
     }
-}
-
-fn cargo(command: &str, folder: &Path) -> Command {
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args([command, "--target-dir"]).arg(target_folder()).current_dir(folder);
-    cargo
-}
-
-fn target_folder() -> PathBuf {
-    workspace().join("target/starters")
-}
-
-/// Builds a generated crate with its own manifest and profiles, runs its tests, and runs a sweep of `scenario`. Returns
-/// the path of the built executable.
-///
-/// The build uses a lock file from this repository, so that a new release of a dependency cannot break the test.
-fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
-    let folder = fixture(folder);
-    fs::copy(workspace().join(lock_file), folder.join("Cargo.lock")).expect("a lock file");
-    // Releases generated crates of the same name, and Cargo would take the build of one for that of the other.
-    let name = folder.file_name().expect("the folder is named after the crate");
-    CommandOutput::run(cargo("clean", &folder).arg("--package").arg(name)).assert_code(0);
-    let tested = CommandOutput::run(&mut cargo("test", &folder)).assert_code(0);
-    let source = fs::read_to_string(folder.join("src/main.rs")).expect("the crate is a program");
-    let tests = source.matches("#[test]").count();
-    assert!(tests > 0 && tested.out.contains(&format!("{tests} passed")), "{}", tested.out);
-    CommandOutput::run(&mut cargo("build", &folder)).assert_code(0);
-
-    let program =
-        target_folder().join("debug").join(name).with_extension(std::env::consts::EXE_EXTENSION);
-    let results = tempfile::tempdir().expect("a temporary folder");
-    let mut sweep = Command::new(&program);
-    sweep.args(["run", scenario, "--seeds=30", "--out"]).arg(results.path()).current_dir(folder);
-    let swept = CommandOutput::run(&mut sweep).assert_code(0);
-    assert!(swept.last_line().starts_with("PASSED"), "{}", swept.out);
-    program
-}
-
-#[test]
-#[ignore = "builds the simulator again: `.ci/run starters`"]
-fn a_generated_state_machine_builds_and_sweeps() {
-    build_and_sweep("f659712/ledger", "Cargo.lock", "lossy");
-    build_and_sweep("f9257e88/payments", "Cargo.lock", "swarm");
-}
-
-#[test]
-#[ignore = "builds the simulator again: `.ci/run starters`"]
-fn a_saved_regression_passes_until_its_bug_returns() {
-    for folder in ["1ed99455/payments", "a6433aba/payments"] {
-        build_and_sweep(folder, "Cargo.lock", "swarm");
-        let mut test = cargo("test", &fixture(folder));
-        test.args(["--test", "highest"]).env("BUG", "1");
-        let output = CommandOutput::run(&mut test).assert_code(101).words();
-        assert!(output.contains("all_agree was violated"), "{output}");
-        assert!(output.contains("This is a saved regression."), "{output}");
-    }
-}
-
-#[test]
-#[ignore = "builds the simulator again: `.ci/run starters`"]
-fn the_generated_crate_of_each_workload_builds_and_sweeps() {
-    for workload in ["register", "kv", "counter", "set", "log", "transactions"] {
-        for release in ["f9257e88", "1ed99455", "a6433aba"] {
-            build_and_sweep(&format!("{release}/{workload}_starter"), "Cargo.lock", "swarm");
-        }
-    }
-}
-
-#[test]
-#[ignore = "builds the simulator again: `.ci/run starters`"]
-fn a_generated_async_node_builds_sweeps_and_replays() {
-    assert_replays(
-        &build_and_sweep("f659712/async_ledger", "Cargo.lock", "lossy"),
-        "f659712",
-        "async_node.json",
-    );
-    build_and_sweep("f9257e88/async_payments", "Cargo.lock", "swarm");
-    build_and_sweep("1ed99455/async_payments", "Cargo.lock", "swarm");
-    build_and_sweep("a6433aba/async_payments", "Cargo.lock", "swarm");
-}
-
-#[test]
-#[ignore = "builds the simulator again: `.ci/run nightly starters`"]
-fn a_generated_tokio_service_builds_sweeps_and_replays() {
-    let program = build_and_sweep("f659712/shop/simulation", "runner/tokio/Cargo.lock", "faults");
-    assert_replays(&program, "f659712", "tokio_service.json");
-    build_and_sweep("f9257e88/shop/simulation", "runner/tokio/Cargo.lock", "faults");
-    build_and_sweep("1ed99455/shop/simulation", "runner/tokio/Cargo.lock", "faults");
-    build_and_sweep("a6433aba/shop/simulation", "runner/tokio/Cargo.lock", "faults");
 }
