@@ -95,6 +95,39 @@ fn planned_and_drawn_faults_may_overlap() {
 }
 
 #[test]
+fn a_run_with_twins_can_be_written_and_replayed() {
+    let swarm = "swarm: { extends: all, faults: { byzantine: { how: [twins] } } }";
+    let mut on_all_links = 0;
+    // The generals' timers show the drift of a twin's clock.
+    for (protocol, seed) in
+        (0..20).flat_map(|seed| [("bracha", seed), ("byzantine_generals", seed)])
+    {
+        let source = ScenarioSource::new("twins.yaml", format!("protocol: {protocol}\n{swarm}\n"));
+        let text = check(&source, seed);
+        on_all_links += u32::from(text.contains("twins") && text.contains("link: all"));
+        let (written, recording) = prepare(&source).record(&source.text, seed);
+        let replayed = prepare(&ScenarioSource::new("x.yaml", written)).retrace(seed, &recording);
+        let replayed = replayed.expect("the recording is valid");
+        assert_eq!((replayed.departure, replayed.changed), (None, 0), "seed {seed}");
+    }
+    assert!(on_all_links > 0);
+}
+
+#[test]
+fn a_written_fault_on_all_links_covers_the_nodes_that_a_seed_draws() {
+    let timed = "{ link: all, latency: 30ms, at: 1s, until: 2s }";
+    let triggered = "{ link: all, loss: 30%, when: { role: leader }, lasting: 1s }";
+    let faults = format!("faults=[{timed}, {triggered}]");
+    let source =
+        read("scenarios/raft/swarm.yaml", &["run.chaos=3s", "swarm.node_count=[2, 5]", &faults]);
+    let texts: Vec<String> = (0..6).map(|seed| check(&source, seed)).collect();
+    assert!(
+        texts.iter().any(|it| it.contains("name: E"))
+            && texts.iter().any(|it| !it.contains("name: C"))
+    );
+}
+
+#[test]
 fn a_schedule_and_overrides_stay_in_place() {
     let schedule = "schedule=[{ message: A -> B AppendEntries#3, delay: 120ms }, \
                     { choice: A Election#2, is: 180ms }, \

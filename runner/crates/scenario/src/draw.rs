@@ -2,6 +2,7 @@
 
 pub(crate) mod actions;
 mod adjustments;
+mod all_links;
 pub(crate) mod clock_jumps;
 pub(crate) mod config_variations;
 mod exemptions;
@@ -15,7 +16,7 @@ use std::cell::OnceCell;
 use sim_core::chance::Probability;
 use sim_core::client::ScriptedTask;
 use sim_core::engine::{AdminRequests, ProtocolMetadata, ResultId, TaskId};
-use sim_core::fault::{FaultEffect, FaultOrigin, FaultPlan, PlannedFault};
+use sim_core::fault::{FaultEffect, FaultKind, FaultOrigin, FaultPlan, PlannedFault};
 use sim_core::rng::RootRngKeys;
 use sim_core::swarm::SwarmSettings;
 use sim_core::time::Time;
@@ -54,6 +55,8 @@ const GENERATORS: &[(&str, Generator)] = &[
     ("exemptions", Always(exemptions::apply)),
     ("calm run", SwarmAll(tactics::calm_down)),
     ("busy run", SwarmAll(tactics::fit_busy_run)),
+    ("clocks of twins", Always(adjustments::keep_twins_on_time)),
+    ("all links", Always(all_links::extend)),
 ];
 
 /// A step that adds to a run or adjusts it. The variant says which scenarios have the step.
@@ -71,6 +74,8 @@ pub(crate) struct GeneratorSettings {
     pub(crate) kill_share: Probability,
     pub(crate) clock_jumps: Option<JumpSettings>,
     pub(crate) actions: Actions,
+    /// The written faults that are meant for every link.
+    pub(crate) all_links: Vec<FaultKind>,
 }
 
 /// What the generators read.

@@ -3,7 +3,7 @@
 
 use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::{DiskFault, FaultEffect, FaultKind};
+use sim_core::fault::{DiskFault, FaultCategory, FaultEffect, FaultKind};
 use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::trap::{self, TriggeredAction};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
@@ -196,21 +196,38 @@ impl FaultEntryCompiler<'_, '_> {
         Some(FaultKind::Partition { groups })
     }
 
+    /// Returns the fault that covers every declared node and client, if the entry is `link: all`.
+    pub(super) fn on_all_links(&self) -> Option<FaultKind> {
+        (self.named.kind.family == FaultCategory::Link && self.names_all_links()).then(|| {
+            let (all, link) =
+                (all_endpoints(self.topology), changed(self.network.link, &self.link_change()));
+            FaultKind::Link { from: all.clone(), to: all, link }
+        })
+    }
+
+    fn names_all_links(&self) -> bool {
+        let is_all = |arrow| section(arrow).is_some_and(|LinkEndpoints(text)| text == "all");
+        matches!(&self.named.value, FaultOperand::Link(arrow) if is_all(arrow))
+    }
+
+    fn link_change(&self) -> LinkSpec {
+        LinkSpec {
+            latency: self.keys.latency.clone(),
+            loss: self.keys.loss.clone(),
+            duplicate: self.keys.duplicate.clone(),
+            reorder: self.keys.reorder.clone(),
+        }
+    }
+
     /// Builds the faults for an entry that changes network link settings. One fault covers all of the selected links,
     /// and further faults handle the links that override the network's default settings.
     pub(super) fn changed_links(&mut self) -> Vec<FaultKind> {
-        let Self { topology, network, named, keys, .. } = *self;
-        let change = LinkSpec {
-            latency: keys.latency.clone(),
-            loss: keys.loss.clone(),
-            duplicate: keys.duplicate.clone(),
-            reorder: keys.reorder.clone(),
-        };
+        let Self { topology, network, named, .. } = *self;
+        let change = self.link_change();
         if sets_nothing(&change) {
             self.error("this fault does not change any setting of the link", link_setting());
         }
-        let is_all = |arrow| section(arrow).is_some_and(|LinkEndpoints(text)| text == "all");
-        let ends = if matches!(&named.value, FaultOperand::Link(arrow) if is_all(arrow)) {
+        let ends = if self.names_all_links() {
             if topology.has("all") {
                 let what = "`all` means every link here, not the links of the node named `all`";
                 self.diagnostics.warn(&named.span, what, "write a link as `A -> B`");

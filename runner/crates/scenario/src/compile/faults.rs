@@ -39,6 +39,8 @@ pub(super) struct CompiledFaults {
     pub(super) upgrades: Vec<PlannedUpgrade>,
     /// The node names that are ambiguous because a role or a placeholder has the same name.
     pub(super) ambiguous: Vec<AmbiguousName>,
+    /// The faults that are written as `link: all`, whether timed or triggered.
+    pub(super) all_links: Vec<FaultKind>,
 }
 
 /// Where an event-triggered fault is defined in the scenario file, and the name to display for it.
@@ -109,10 +111,10 @@ pub(super) fn faults(
             let has_receiver = section(&keys.when).is_some_and(|when| when.message.is_some());
             let topology = &topology.with_placeholders(has_receiver);
             let trap = traps::trap(diagnostics, vocabulary, named, (at, keys), calm);
-            for blow in
-                (FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys })
-                    .actions()
-            {
+            let mut compiler =
+                FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys };
+            plan.all_links.extend(compiler.on_all_links());
+            for blow in compiler.actions() {
                 plan.traps.extend(trap.clone().map(|trap| TriggeredFault { blow, ..trap }));
                 plan.entries.push(triggered("when"));
             }
@@ -126,8 +128,10 @@ pub(super) fn faults(
             text.get(span.clone()).filter(|_| has_sides).and_then(|it| topology.with_rest(it));
         let topology =
             by_role.as_ref().map(|(it, _)| it).or(with_rest.as_ref()).unwrap_or(topology);
-        let effects =
-            FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys }.faults();
+        let mut compiler =
+            FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys };
+        plan.all_links.extend(compiler.on_all_links());
+        let effects = compiler.faults();
         let Some((at, until)) = times else { continue };
         for mut effect in effects {
             if let Some((_, role)) = by_role {

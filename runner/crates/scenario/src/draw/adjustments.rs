@@ -4,7 +4,7 @@ use sim_core::chance::DelayDistribution;
 use sim_core::fault::{FaultEffect, FaultKind, PlannedFault};
 use sim_core::id::MachineId;
 use sim_core::time::Duration;
-use sim_core::world::{Endpoint, LinkSettings, RequestPacing};
+use sim_core::world::{ClockDeviation, Endpoint, LinkSettings, RequestPacing};
 
 use super::{DrawnRun, Inputs};
 
@@ -20,6 +20,12 @@ pub(super) fn close_the_loop(inputs: &Inputs<'_>, run: &mut DrawnRun) {
         world.clients.pace =
             RequestPacing::Closed { think: DelayDistribution::Uniform { from, to } };
     }
+}
+
+/// Exempts twins from drawn skew and drift. A scenario cannot name a twin, so that of the run could not state its clock.
+pub(super) fn keep_twins_on_time(_: &Inputs<'_>, run: &mut DrawnRun) {
+    let twins = (run.world.nodes..run.world.seats()).map(MachineId);
+    run.world.clocks.fixed.extend(twins.map(|twin| (twin, ClockDeviation::default())));
 }
 
 /// Restores `network.regions` and `network.links` after the fault that applies the drawn network settings to all links.

@@ -239,13 +239,20 @@ impl RunnableScenario {
         self.terms.is_service() && self.outline().schedule.is_empty()
     }
 
-    pub(crate) fn event_log_recorder(&self) -> EventLogRecorder {
-        EventLogRecorder::new(self.names(), self.facts.messages)
+    pub(crate) fn event_log_recorder(&self, seed: u64) -> EventLogRecorder {
+        EventLogRecorder::new(&self.names_in_recording(seed), self.facts.messages)
     }
 
     /// Creates an empty log of random decisions.
-    pub(crate) fn tape(&self) -> DecisionLog {
-        DecisionLog::blank(self.names(), self.facts.messages)
+    pub(crate) fn tape(&self, seed: u64) -> DecisionLog {
+        DecisionLog::blank(&self.names_in_recording(seed), self.facts.messages)
+    }
+
+    /// A recording calls a twin by its number. It must not get the name of a node that only other seeds have, because the
+    /// run's own scenario lacks that name.
+    fn names_in_recording(&self, seed: u64) -> NodeNames {
+        let nodes = self.scenario.draw(seed).world.nodes as usize;
+        NodeNames::new(self.names().iter().take(nodes).map(String::from).collect())
     }
 
     /// Returns the names of the properties of the given kind that this scenario checks.

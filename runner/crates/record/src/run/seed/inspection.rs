@@ -34,7 +34,7 @@ impl Inspection<'_> {
     pub(crate) fn run(&self, scenario: &RunnableScenario, seed: u64) -> RunReport {
         let _seed_guard = panics::enter_seed(seed);
         let plan = scenario.plan(seed);
-        let tape = self.recording.map(|it| shared(scenario.tape().replaying(&it.decisions)));
+        let tape = self.recording.map(|it| shared(scenario.tape(seed).replaying(&it.decisions)));
         let decider = chained(tape, self.keeps_writes.then(|| shared(KeepWrites)));
         let mut runner = SeedRunner::new(scenario);
         if self.keeps_writes || self.until.is_some() {

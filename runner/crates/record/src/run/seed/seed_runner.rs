@@ -180,7 +180,7 @@ impl<'a> SeedRunner<'a> {
         seed: u64,
         recording: Option<&Recording>,
     ) -> &mut dyn Simulator {
-        let tape = recording.map(|recording| self.runs.tape().replaying(&recording.decisions));
+        let tape = recording.map(|recording| self.runs.tape(seed).replaying(&recording.decisions));
         self.begin_with(seed, tape.map(|tape| Rc::new(RefCell::new(tape))))
     }
 

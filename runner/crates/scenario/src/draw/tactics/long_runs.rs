@@ -80,7 +80,7 @@ impl LongRuns {
         draw: &mut KeyedRng,
     ) {
         let longest = self.longest_outage.filter(|_| phase == LongPhase::Outage);
-        let Some((longest, kind)) = longest.zip(outage(swarm, run.world.seats(), draw)) else {
+        let Some((longest, kind)) = longest.zip(outage(swarm, run.world.nodes, draw)) else {
             run.world.end = run.world.end.saturating_add(length(self.longest_calm, draw));
             return;
         };
@@ -102,12 +102,12 @@ fn length(longest: Duration, draw: &mut KeyedRng) -> Duration {
 }
 
 /// Chooses a node, and one of the ways in which the swarm may take it away.
-fn outage(swarm: &SwarmSettings, machines: u32, draw: &mut KeyedRng) -> Option<FaultKind> {
-    let mut others = Vec::from_iter((0..machines).map(MachineId));
-    let seats = vec![others.remove(draw.below(machines.into()) as usize)];
+fn outage(swarm: &SwarmSettings, nodes: u32, draw: &mut KeyedRng) -> Option<FaultKind> {
+    let mut others = Vec::from_iter((0..nodes).map(MachineId));
+    let seats = vec![others.remove(draw.below(nodes.into()) as usize)];
     let groups = vec![ends(&seats), ends(&others)];
     let kinds = [
-        (swarm.partition.is_some() && machines > 1).then_some(FaultKind::Partition { groups }),
+        (swarm.partition.is_some() && nodes > 1).then_some(FaultKind::Partition { groups }),
         swarm.pause.is_some().then(|| FaultKind::Pause { seats: seats.clone() }),
         swarm.crash.is_some().then_some(FaultKind::Crash { seats, mid_step: false }),
     ];

@@ -214,8 +214,9 @@ impl PreparedScenario for RunnableScenario {
     fn record(&self, text: &str, seed: u64) -> (String, Recording) {
         self.without_endless_steps(|| {
             let _seed_guard = panics::enter_seed(seed);
-            let tape = Rc::new(RefCell::new(self.tape()));
-            let recorder = Rc::new(RefCell::new(self.event_log_recorder().with(Rc::clone(&tape))));
+            let tape = Rc::new(RefCell::new(self.tape(seed)));
+            let recorder =
+                Rc::new(RefCell::new(self.event_log_recorder(seed).with(Rc::clone(&tape))));
             let mut runner = SeedRunner::new(self);
             let simulation = runner.begin_with(seed, Some(Rc::clone(&tape)));
             simulation.follow(Box::new(Rc::clone(&recorder)));
@@ -274,11 +275,11 @@ impl PreparedScenario for RunnableScenario {
     ) -> Result<(ReplayResult, RunReport), String> {
         self.without_endless_steps(|| {
             let _seed_guard = panics::enter_seed(seed);
-            let tape = Rc::new(RefCell::new(self.tape().replaying(&recording.decisions)));
+            let tape = Rc::new(RefCell::new(self.tape(seed).replaying(&recording.decisions)));
             let (outcome, recorder) = self.run_observed(
                 seed,
                 |runner| runner.begin_with(seed, Some(Rc::clone(&tape))),
-                self.event_log_recorder(),
+                self.event_log_recorder(seed),
             );
             let departure = recording.departure(recorder.events())?;
             let tape = tape.borrow();

@@ -1,0 +1,36 @@
+//! Extends a written `link: all` to the machines and clients of a run.
+//!
+//! The compiler only knows the nodes that the scenario declares. A seed can draw more or fewer, and a Byzantine node can
+//! have a twin.
+
+use sim_core::fault::{FaultEffect, FaultKind};
+use sim_core::id::{ClientId, MachineId};
+use sim_core::trap::TriggeredAction;
+use sim_core::world::Endpoint;
+
+use super::{DrawnRun, Inputs};
+
+pub(super) fn extend(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+    let written = &inputs.scenario.generators.all_links;
+    if written.is_empty() {
+        return;
+    }
+    let machines = (0..run.world.seats()).map(|machine| Endpoint::Seat(MachineId(machine)));
+    let clients = (0..run.world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
+    let all = Vec::from_iter(machines.chain(clients));
+
+    let timed = run.plan.entries.iter_mut().filter_map(|fault| match &mut fault.effect {
+        FaultEffect::Basic { kind, .. } if !fault.origin.is_drawn() => Some(kind),
+        _ => None,
+    });
+    let triggered = run.world.traps.iter_mut().filter_map(|trap| match &mut trap.blow {
+        TriggeredAction::Fault(kind) => Some(kind),
+        _ => None,
+    });
+    for kind in timed.chain(triggered).filter(|kind| written.contains(kind)) {
+        if let FaultKind::Link { from, to, .. } = kind {
+            from.clone_from(&all);
+            to.clone_from(&all);
+        }
+    }
+}
