@@ -113,7 +113,7 @@ fn the_scenario_of_a_seed_has_the_same_ending() {
     for (seed, always, section) in [
         ("0", "all", "startup: 1s, strict: true"),
         ("1", "all", "enabled: false"),
-        ("1", "[all, durable]", "evidence: optional"),
+        ("1", "[all, durable]", "only_listed: true"),
     ] {
         sandbox.write("swarm.yaml", &format!("{swarm}expect: {{ always: {always} }}\n"));
         let replay = |file, option| sandbox.sim(&["replay", file, "--seed", seed, option]).out;

@@ -1,6 +1,7 @@
 //! Tests that a run can be exported as a scenario that lists its faults and settings explicitly, and that the exported
 //! scenario reproduces the run.
 
+use sim_record::verdict::VerdictKind;
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;
 use sim_runner::scenario::ScenarioSource;
@@ -92,6 +93,21 @@ fn planned_and_drawn_faults_may_overlap() {
     let all = ["swarm.keep_each=100%", "run.chaos=6s", "swarm.node_count=[3]", planned];
     let source = read("scenarios/raft/swarm.yaml", &all);
     (0..10).for_each(|seed| drop(check(&source, seed)));
+}
+
+#[test]
+fn the_scenario_of_a_passing_seed_passes_although_a_drawn_trigger_never_fires() {
+    let swarm = ScenarioSource::new("swarm.yaml", "protocol: raft\nswarm: all\n");
+    let standalone = ScenarioSource::new("alone.yaml", check(&swarm, 8));
+    let verdict = |source: &ScenarioSource| {
+        let scenario = prepare(source);
+        let mut summary = scenario.summary(8..9, 1);
+        summary.add_report(&scenario.worker().report(8));
+        summary.conclusion().kind()
+    };
+    assert_eq!([&swarm, &standalone].map(verdict), [VerdictKind::Passed; 2]);
+    let as_written = standalone.with_overrides(&["rules=~".into()]).unwrap();
+    assert_eq!(verdict(&as_written), VerdictKind::Inconclusive);
 }
 
 #[test]

@@ -9,6 +9,7 @@
 //! `PROTOCOLS="raft paxos"` selects rows, `SIM` names the binary that simulates, and `BLESS=1` records the results.
 
 mod row;
+mod standalone;
 mod summary;
 
 use std::collections::BTreeMap;
@@ -49,6 +50,20 @@ fn every_scenario_has_its_recorded_behaviour() {
     assert_recorded(&rows, &measured);
 }
 
+#[test]
+#[ignore = "takes minutes without optimisation: `.ci/run ledger`"]
+fn every_seed_of_a_default_swarm_is_the_run_of_its_standalone_scenario() {
+    let mut rows = Row::all();
+    rows.retain(|name, _| name.ends_with("/swarm:all") || name.starts_with("ledger/"));
+    rows.retain(|_, row| row.has("swarm:") && !row.depends_on_host());
+    let differences = measure(&rows, standalone::differences);
+    let lines = differences
+        .iter()
+        .flat_map(|(name, all)| all.iter().map(move |it| format!("{name}: {it}")));
+    let lines = Vec::from_iter(lines);
+    assert!(lines.is_empty(), "{}", lines.join("\n"));
+}
+
 fn path() -> PathBuf {
     root().join("runner/tests/ledger.txt")
 }
@@ -84,7 +99,7 @@ fn selected_protocols() -> Vec<String> {
     selected
 }
 
-/// Computes the hashes of the selected rows on all cores.
+/// Computes the hashes, or other texts, of the selected rows on all cores.
 fn measure(rows: &BTreeMap<String, Row>, hashes: fn(&Row) -> Vec<String>) -> Ledger {
     let protocols = selected_protocols();
     let rows: Vec<_> = rows.iter().filter(|(_, row)| protocols.contains(&row.protocol)).collect();

@@ -26,6 +26,8 @@ thread_local! {
 }
 
 /// Calls `run`, and calls it again whenever it has reported a new endless step, up to three times. Returns the last result.
+///
+/// A control run begins like the run that it examines, so a nested call starts with the steps that the outer one knows.
 pub fn repeat<T>(mut run: impl FnMut() -> T) -> T {
     struct RestoreGuard(Option<Vec<StepStart>>);
     impl Drop for RestoreGuard {
@@ -33,7 +35,7 @@ pub fn repeat<T>(mut run: impl FnMut() -> T) -> T {
             REPORTED.set(self.0.take());
         }
     }
-    let _outer = RestoreGuard(REPORTED.replace(Some(Vec::new())));
+    let _outer = RestoreGuard(REPORTED.replace(Some(reported())));
     let count = || REPORTED.with_borrow(|steps| steps.as_ref().map_or(0, Vec::len));
     for _ in 0..MAX_REPETITIONS {
         let known = count();
@@ -87,5 +89,14 @@ mod tests {
         let mut inner = Vec::new();
         repeat(|| inner.push(attempts(1)));
         assert_eq!(inner, [2]);
+    }
+
+    #[test]
+    fn an_inner_run_knows_the_steps_of_the_outer_one() {
+        let inner = repeat(|| {
+            report(StepStart { boot: 0, time: 0, registers: 0 });
+            attempts(1)
+        });
+        assert_eq!(inner, 1);
     }
 }

@@ -107,7 +107,7 @@ pub struct DrawnRun {
     /// Whether the run has an ending, but no liveness properties.
     pub skips_liveness: bool,
     /// The origin of the faults that the current generator creates.
-    origin: FaultOrigin,
+    pub(crate) origin: FaultOrigin,
 }
 
 impl DrawnRun {

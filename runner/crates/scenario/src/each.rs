@@ -31,12 +31,13 @@ pub(crate) const EACH: &str = "each";
 const LONGEST_FAULT: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The keys that describe another fault schedule, or what that schedule must achieve. The report names them.
-const IGNORED: [&[&str]; 10] = [
+const IGNORED: [&[&str]; 11] = [
     &["script"],
     &["schedule"],
     &["matrix"],
     &["measure"],
     &["regression"],
+    &["rules"],
     &["run", "until"],
     &["expect", "sometimes"],
     &["expect", "often"],

@@ -24,6 +24,7 @@ pub mod quantity;
 mod read;
 pub mod regression;
 pub mod released;
+pub mod rules;
 pub mod vocabulary;
 mod write;
 
@@ -94,8 +95,9 @@ pub use self::read::source::files_below;
 use self::read::yaml;
 pub use self::read::{json_schema, lines, quantities, seeds, spelling};
 pub use self::write::added_entries::{AddedScenarioEntry, LISTS};
-pub use self::write::case::{explicit, fault_entries, key_order};
+pub use self::write::case::{key_order, standalone_scenario};
 pub use self::write::counterexample::counterexample_scenario;
+pub use self::write::faults::fault_entries;
 pub use self::write::program_file::pinned;
 pub use self::write::schedule_entry;
 use sim_text::names::NodeNames;
@@ -143,16 +145,14 @@ pub struct CompiledScenario {
     pub restore_check: Option<Vec<Exemption>>,
     /// The number of configurations that a linearizability search may visit per key, if the scenario sets one.
     pub search_limit: Option<u64>,
-    /// Whether a sweep can pass even if an entry in the scenario's `schedule` never takes effect.
-    pub is_schedule_optional: bool,
-    /// Whether a sweep can pass even if its requests do not show that the system worked.
-    pub is_evidence_optional: bool,
-    /// The settings for the ending of each run.
-    pub ending: ending::EndingSettings,
+    /// The rules of all runs. [`case`](Self::case) applies them to one seed.
+    pub rules: rules::RunRules,
+    /// The start-up time, if the scenario or its fault model has one.
+    pub(crate) startup: Option<Duration>,
+    /// The settings with which the scenario switches off a check.
+    pub disabled_checks: Vec<String>,
     /// The variations that run in addition to the seeds, if there are any.
     pub regression: Option<regression::RegressionSettings>,
-    /// Whether the scenario describes one run with a race, which may pass after any rebuild of the program.
-    pub is_shrunk_race: bool,
     /// Whether requests are queued while their client is busy. Time in the queue counts towards latency.
     pub queue: bool,
     /// The expected values of measured quantities.
@@ -175,10 +175,9 @@ pub struct CompiledScenario {
     pub(crate) admin: Option<AdminRequests>,
     /// The faults and actions that the scenario lists, in chronological order.
     pub(crate) written_faults: FaultPlan,
-    /// The scripted actions that must succeed in some run, because the script expects no other result.
-    pub required_actions: BTreeSet<&'static str>,
-    /// The tasks of the script that are operators' actions.
-    pub scripted_actions: BTreeSet<TaskId>,
+    /// The time and the task of each scripted request to which a real server must respond. Operators' actions can correctly
+    /// take longer than a client's timeout, and generated requests may meet any fault.
+    pub required_requests: BTreeSet<(Time, TaskId)>,
     pub(crate) generators: GeneratorSettings,
     /// The defaults of `swarm: all`, if the scenario uses it.
     pub(crate) preset: Option<Preset>,

@@ -277,7 +277,9 @@ impl<'a> Shrinker<'a> {
         let earlier_regression = scenario.as_ref().and_then(|it| it.regression().cloned());
         let original_ending = scenario.as_ref().and_then(|it| it.ending_section());
         let original = server_ending::with_written_mix(original, scenario.as_deref());
-        let mut first = ending::for_candidates(&original.with("regression", None), options);
+        // `rules` only describes the original's faults, and cannot affect a violation.
+        let bare = original.with("regression", None).with("rules", None);
+        let mut first = ending::for_candidates(&bare, options);
         let ShrinkOptions { property, has_drawn_faults, .. } = *options;
         // Preconditions stop the shrinker from producing a scenario that even a correct system would fail. Skip them if
         // candidates can instead be tested against the same code with the bug disabled. Always keep them for real

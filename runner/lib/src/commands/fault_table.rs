@@ -51,8 +51,7 @@ fn save_rows(
     for (place, (cell, text)) in table.matrix.cells.iter().zip(&table.scenarios).enumerate() {
         let folder = out.cell(&grid::folder(&task.planned.source.name, place, &cell.labels));
         let row = ScenarioSource::new(results::write_row_scenario(&folder, text)?, text);
-        let mut scenario = task.catalogue.prepare(&row)?;
-        scenario.use_as_table_row(table.serving);
+        let scenario = task.catalogue.prepare(&row)?;
         rows.push((row, scenario));
     }
     Ok(rows)

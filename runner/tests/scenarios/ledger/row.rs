@@ -27,7 +27,7 @@ const FILE: &str = "scenario.yaml";
 pub(super) struct Row {
     name: String,
     pub(super) protocol: String,
-    text: String,
+    pub(super) text: String,
 }
 
 impl Row {
@@ -95,11 +95,11 @@ impl Row {
         hash((0..seeds).map(|seed| without_ending(scenario.as_scenario(&self.text, seed, None))))
     }
 
-    fn depends_on_host(&self) -> bool {
+    pub(super) fn depends_on_host(&self) -> bool {
         self.protocol == "linux"
     }
 
-    fn has(&self, key: &str) -> bool {
+    pub(super) fn has(&self, key: &str) -> bool {
         self.text.lines().any(|line| line.starts_with(key))
     }
 
@@ -107,7 +107,7 @@ impl Row {
         if self.has("matrix:") { &["--set", "matrix=~"] } else { &[] }
     }
 
-    fn prepare(&self) -> Box<dyn PreparedScenario> {
+    pub(super) fn prepare(&self) -> Box<dyn PreparedScenario> {
         let prepared = Catalogue::standard().prepare(&ScenarioSource::new(FILE, &self.text));
         prepared.unwrap_or_else(|errors| panic!("{}: {errors}", self.name))
     }

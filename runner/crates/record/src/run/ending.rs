@@ -1,7 +1,7 @@
 //! The *ending*: a run continues after its scheduled end until it has shown that the system still works, and still has
 //! its data. `docs/reference/ending.md` has the rules.
 //!
-//! - `rule` decides which runs have an ending, and what a failure there means.
+//! - `rule` applies the scenario's rules for the ending to one run.
 //! - `survey` and `stored` find what the run has not shown already.
 //! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
 //! - `read_back` looks for the acknowledged writes, and `replicas` compares the nodes.

@@ -1,6 +1,7 @@
 //! Runs one seed, checks its properties and measures it.
 
 pub(crate) mod chained;
+mod checker;
 pub(crate) mod checks;
 pub mod history;
 pub mod inspection;

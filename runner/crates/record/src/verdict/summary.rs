@@ -112,8 +112,8 @@ pub(crate) struct VerdictContext {
     pub(crate) evidence: Option<EvidenceRule>,
     /// Whether an assertion of a program that must be reached, and was not, prevents a pass.
     pub(crate) requires_assertions: bool,
-    /// Whether the sweep is a row of `faults: each`, so that another row may reach an assertion instead.
-    pub(crate) is_table_row: bool,
+    /// Whether another sweep may reach an assertion instead, as another row of `faults: each` can.
+    pub(crate) shares_assertions: bool,
     /// Whether the scenario is a shrunk race, and no variations will follow its own seeds.
     pub(crate) is_race_without_variations: bool,
     /// Whether the nodes must communicate.

@@ -337,9 +337,10 @@ pub(super) struct CompiledScript {
     /// The requests of each workload client, in chronological order.
     pub(super) asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
     pub(super) expectations: ScriptExpectations<ResultId>,
-    /// The actions that must succeed in some run, which are those without an expected result.
+    /// The actions that must succeed in some run, which are the required lines without an expected result.
     pub(super) required_actions: BTreeSet<&'static str>,
-    pub(super) scripted_actions: BTreeSet<TaskId>,
+    /// The time and the task of each required line that is not an action.
+    pub(super) required_requests: BTreeSet<(Time, TaskId)>,
     /// Whether any line is not an operator's action.
     pub(super) has_client_operations: bool,
     /// The settings under `clients.admin`, with the lines to which they apply.
@@ -361,13 +362,16 @@ pub(super) fn script(
     if has_client_scripts(document) {
         asks.resize_with(topology.workload as usize, Vec::new);
     }
-    let lines = section(&document.script).into_iter().flatten();
-    let mut lines: Vec<_> =
-        lines.filter_map(|line| scripted(diagnostics, topology, line, end)).collect();
-    lines.sort_by_key(|line| line.at);
-    let requests: Vec<&str> = lines.iter().filter_map(|line| line.task?.value.as_deref()).collect();
-    let (mut has_client_operations, mut scripted_actions) = (false, BTreeSet::new());
-    for UnparsedRequest { sender, at, task, expect } in lines {
+    let required = super::rules::required_script_lines(document);
+    let lines = section(&document.script).into_iter().flatten().enumerate();
+    let mut lines = Vec::from_iter(lines.filter_map(|(index, line)| {
+        Some((scripted(diagnostics, topology, line, end)?, index < required))
+    }));
+    lines.sort_by_key(|(line, _)| line.at);
+    let requests: Vec<&str> =
+        lines.iter().filter_map(|(line, _)| line.task?.value.as_deref()).collect();
+    let (mut has_client_operations, mut required_requests) = (false, BTreeSet::new());
+    for (UnparsedRequest { sender, at, task, expect }, is_required) in lines {
         let text = task.and_then(|task| task.value.as_deref()).unwrap_or_default();
         let action = task.and_then(|task| action_name(task, terms));
         let task =
@@ -384,8 +388,9 @@ pub(super) fn script(
             };
             let effect = FaultEffect::Action { name, machine };
             plan.entries.push(PlannedFault::new(at, None, FaultOrigin::Written, effect));
-            scripted_actions.insert(task);
-            required_actions.extend(expect.is_none().then_some(name));
+            required_actions.extend((is_required && expect.is_none()).then_some(name));
+        } else if is_required {
+            required_requests.insert((at, task));
         }
         let expected =
             expect.and_then(|at| outcomes::expected(diagnostics, facts, at, &requests, terms));
@@ -416,7 +421,7 @@ pub(super) fn script(
         asks,
         expectations,
         required_actions,
-        scripted_actions,
+        required_requests,
         has_client_operations,
         admin,
     }

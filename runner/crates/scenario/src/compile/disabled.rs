@@ -11,12 +11,20 @@ use crate::read::schema::ScenarioDocument;
 /// Returns the settings of the `written` scenario that switch off a check, as the user would look for them.
 pub(super) fn checks(written: &Node, document: &ScenarioDocument, renames: Renames) -> Vec<String> {
     let ending = section(&document.run).and_then(|run| section(&run.ending));
+    let rules = section(&document.rules);
     let is_optional = |key| at(written, &["expect", key]).and_then(Node::text) == Some("optional");
     let limits = at(written, &["expect", "eventually"]);
     let settings = [
         ("run.ending.enabled: false", ending.is_some_and(|it| given(&it.enabled) == Some(false))),
         ("run.ending.strict: false", ending.is_some_and(|it| given(&it.strict) == Some(false))),
         ("run.ending.ignore", ending.is_some_and(|it| it.ignore.is_some())),
+        ("run.ending.only_listed", ending.is_some_and(|it| given(&it.only_listed) == Some(true))),
+        ("rules.required_faults", rules.is_some_and(|it| it.required_faults.is_some())),
+        ("rules.required_script_lines", rules.is_some_and(|it| it.required_script_lines.is_some())),
+        (
+            "rules.needs_coverage: false",
+            rules.is_some_and(|it| given(&it.needs_coverage) == Some(false)),
+        ),
         ("expect.evidence: optional", is_optional("evidence")),
         (
             "expect.may_lose",

@@ -13,7 +13,7 @@ use super::expect::listed_properties;
 use super::topology::Topology;
 use crate::compile::swarm_all::Preset;
 use crate::ending::{
-    EndingSettings, NeededNodes, STAYS_UP, ServedBy, is_ending_property, is_not_durable,
+    EndingRules, NeededNodes, STAYS_UP, ServedBy, Strictness, is_ending_property, is_not_durable,
 };
 use crate::error::suggestion::{remove, write};
 use crate::read::de::{MapEntries, Spanned};
@@ -21,17 +21,45 @@ use crate::read::schema::{EndingSpec, NodeList, ScenarioDocument};
 use crate::vocabulary::ProtocolVocabulary;
 use crate::{ExpectedProperties, NodeKind};
 
-/// Compiles the settings of the ending. `model` is that of the written cluster, which `preset` overrides.
-/// `length` is that of the longest run. `has_requests` says whether clients send anything but operators' actions.
+/// The result of compiling `run.ending`.
+pub(super) struct CompiledEnding {
+    /// `None` if no run has an ending.
+    pub(super) rules: Option<EndingRules>,
+    /// The limit, which also applies to the start-up of a scenario without an ending.
+    pub(super) limit: Duration,
+    /// The start-up time, if the scenario or its fault model has one.
+    pub(super) startup: Option<Duration>,
+}
+
+/// What the clients and the script of a scenario send.
+#[derive(Clone, Copy)]
+pub(super) struct Workload {
+    /// Whether there is any client or scripted request.
+    pub(super) exists: bool,
+    /// Whether anything but operators' actions is sent.
+    pub(super) has_requests: bool,
+    /// Whether the clients follow the script.
+    pub(super) has_scripted_clients: bool,
+}
+
+impl Workload {
+    /// Whether the nodes are programs that receive no requests, apart from operators' actions.
+    pub(super) fn leaves_programs_alone(self, facts: &ProtocolMetadata, kind: NodeKind) -> bool {
+        facts.runs_programs && !self.has_requests && !kind.programs().has_client
+    }
+}
+
+/// Compiles the rules of the ending. `model` is that of the written cluster, which `preset` overrides.
+/// `length` is that of the longest run.
 pub(super) fn ending(
     diagnostics: &mut Diagnostics<'_>,
     (topology, vocabulary): (&Topology, &ProtocolVocabulary),
     document: &ScenarioDocument,
     (expect, length): (&ExpectedProperties, Duration),
-    has_requests: bool,
+    (workload, is_evidence_optional): (Workload, bool),
     (model, preset): (&FaultModel, Option<&Preset>),
     (facts, kind): (&ProtocolMetadata, NodeKind),
-) -> EndingSettings {
+) -> CompiledEnding {
     let (written, absent) = (written(document), EndingSpec::default());
     let spec = written.and_then(|at| at.value.as_ref()).unwrap_or(&absent);
 
@@ -46,54 +74,71 @@ pub(super) fn ending(
     let limit = diagnostics.positive(&spec.limit, "`limit`", write("10s"));
     // A program may need the whole run to log its `done` or `progress` line. It starts again after a late crash, and some
     // runs of a swarm are short.
-    let awaits_line = !has_requests && kind.programs().awaits_line;
+    let awaits_line = !workload.has_requests && kind.programs().awaits_line;
     let default_limit = reply
         .unwrap_or(recovery)
         .saturating_add(startup.unwrap_or_default())
         .saturating_add(model.longest_task)
         .saturating_add(if awaits_line { length } else { Duration::ZERO });
+    let limit = limit.unwrap_or(default_limit).min(MAX_DURATION);
 
     let is_strict_by_default =
         preset.is_some_and(|it| !it.lacks_role) || reply.is_some() || expect.judges(STAYS_UP);
-    let has_real_servers = kind.programs().has_client;
     let served_by = match &spec.served_by {
         Some(at) => Some(served_by(diagnostics, (topology, vocabulary), kind, at)),
-        None => (section(&document.swarm).is_some() && kind.is_linux() && has_requests)
+        None => (section(&document.swarm).is_some() && kind.is_linux() && workload.has_requests)
             .then(ServedBy::new),
     };
-    EndingSettings {
-        is_written: written.is_some(),
-        is_listed: listed_properties(document).any(|name| vocabulary.is_ending_property(name)),
-        is_disabled: given(&spec.enabled) == Some(false),
-        is_strict: given(&spec.strict).unwrap_or(is_strict_by_default),
-        is_lenient: given(&spec.strict) == Some(false),
+    let lists = |name| expect.judges(name) && vocabulary.is_ending_property(name);
+    let (lists_durable, lists_still_works) = (lists(builtin::DURABLE), lists(builtin::STILL_WORKS));
+    let is_listed = lists_durable || lists_still_works;
+    let awaits_programs = workload.leaves_programs_alone(facts, kind);
+
+    // A program need only implement the requests of its script, so a scenario with scripted clients has to ask for others.
+    // Real servers keep `run.ending` when they are shrunk, so it says nothing about their requests.
+    let asks_for_requests = is_listed
+        || section(&document.clients).is_some_and(|it| it.mix.is_some())
+        || written.is_some() && !kind.programs().has_client;
+    let implements_mix =
+        !workload.has_scripted_clients || kind == NodeKind::InProcess || asks_for_requests;
+    let rules = EndingRules {
+        lists_durable,
+        lists_still_works,
+        is_only_listed: is_evidence_optional || given(&spec.only_listed) == Some(true),
+        strictness: match given(&spec.strict) {
+            Some(false) => Strictness::Lenient,
+            None if !is_strict_by_default => Strictness::Usual,
+            Some(true) | None => Strictness::Strict,
+        },
         allows_data_loss: listed_properties(document).any(is_not_durable)
             && !expect.judges(builtin::DURABLE),
+        generates_requests: given(&spec.generate_requests).unwrap_or(implements_mix)
+            && !awaits_programs,
+        awaits_programs,
         scripts_membership_change: scripted_operations(document)
             .any(|name| facts.fault_model.changes_members(name)),
-        disabled_checks: Vec::new(),
-        has_programs_without_requests: facts.runs_programs && !has_requests && !has_real_servers,
-        has_real_servers,
-        has_mix: section(&document.clients).is_some_and(|it| it.mix.is_some()),
-        limit: Some(limit.unwrap_or(default_limit).min(MAX_DURATION)),
-        startup,
+        limit,
         served_by,
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),
         ignore: spec.ignore.iter().flat_map(|at| ignored(diagnostics, topology, at)).collect(),
+    };
+
+    // A scenario with `violated` is meant to show a failure, so its system need not work. Without requests, only a program
+    // has anything to show, such as that it has recovered.
+    let is_usual = expect.violated.is_empty() && (workload.exists || facts.runs_programs);
+    let is_enabled =
+        given(&spec.enabled) != Some(false) && (is_usual || is_listed || written.is_some());
+    let has_task = rules.has_task(kind);
+    if let Some(at) = written.filter(|_| is_enabled && is_evidence_optional && !has_task) {
+        let what = "`run.ending` has no effect, because `expect.evidence` is `optional`";
+        diagnostics.warn(&at.span, what, "remove one of the two keys");
     }
+    CompiledEnding { rules: (is_enabled && has_task).then_some(rules), limit, startup }
 }
 
 /// Whether the scenario has `run.ending`, or lists a property of the ending.
 pub(super) fn is_mentioned(document: &ScenarioDocument) -> bool {
     written(document).is_some() || listed_properties(document).any(is_ending_property)
-}
-
-/// Warns about `run.ending` in a scenario that has `expect.evidence: optional`.
-pub(super) fn warn_if_written(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) {
-    if let Some(at) = written(document) {
-        let what = "`run.ending` has no effect, because `expect.evidence` is `optional`";
-        diagnostics.warn(&at.span, what, "remove one of the two keys");
-    }
 }
 
 /// Returns the name of the operation in each line of the script.

@@ -55,6 +55,8 @@ pub(super) struct TriggeredFaultLocation {
 pub(super) struct SpannedFault {
     pub(super) fault: Fault,
     pub(super) span: Range<usize>,
+    /// The index of the fault's entry in the scenario's `faults` list.
+    pub(super) entry: usize,
     /// Whether the fault may overlap other outages of the same node.
     pub(super) regardless: bool,
 }
@@ -148,7 +150,7 @@ pub(super) fn faults(
             let fault = planned.to_released().expect("`faults` cannot list an action");
             plan.written.entries.push(planned);
             let regardless = given(&keys.regardless).unwrap_or(false);
-            plan.faults.push(SpannedFault { fault, span: span.clone(), regardless });
+            plan.faults.push(SpannedFault { fault, span: span.clone(), entry, regardless });
         }
     }
     warn_about_ineffective(diagnostics, &plan, network, document.swarm.is_some());

@@ -44,6 +44,8 @@ impl MeasuredStartup {
 /// The defaults that depend on a start-up that has yet to be measured. Written values stay as they are.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PendingStartup {
+    /// The limit of the ending, before the measurement.
+    limit: Duration,
     has_default_startup: bool,
     has_default_limit: bool,
     has_default_until: bool,
@@ -52,10 +54,11 @@ pub(crate) struct PendingStartup {
 
 impl PendingStartup {
     /// Returns `None` if the swarm draws no faults that would have to wait.
-    pub(crate) fn of(written: &Node) -> Option<Self> {
+    pub(crate) fn of(written: &Node, limit: Duration) -> Option<Self> {
         let lacks = |path: &[&str]| at(written, path).is_none();
         let has_faults = at(written, &["swarm", "faults"]).is_none_or(|it| it.value != Value::Null);
         has_faults.then(|| Self {
+            limit,
             has_default_startup: lacks(&["swarm", "startup"])
                 && lacks(&["run", "ending", "startup"]),
             has_default_limit: lacks(&["run", "ending", "limit"]),
@@ -66,16 +69,17 @@ impl PendingStartup {
 }
 
 impl CompiledScenario {
-    /// Whether the scenario should be [given a measurement](Self::allow_for_startup) before its seeds are drawn.
+    /// If the scenario should be [given a measurement](Self::allow_for_startup) before its seeds are drawn, returns how
+    /// long the other nodes may take to follow the first one that serves a request.
     #[must_use]
-    pub const fn needs_startup(&self) -> bool {
-        self.pending_startup.is_some()
+    pub fn startup_patience(&self) -> Option<Duration> {
+        self.pending_startup.map(|pending| pending.limit)
     }
 
     /// Moves the chaos phase, and all that follows it, behind the start-up.
     ///
     /// # Panics
-    /// Unless the scenario [needs that](Self::needs_startup).
+    /// Unless the scenario [needs that](Self::startup_patience).
     pub fn allow_for_startup(&mut self, measured: MeasuredStartup) {
         let pending = self.pending_startup.take().expect("the start-up is measured once");
         let (Some(swarm), Some(tactics), Some(preset)) =
@@ -95,17 +99,20 @@ impl CompiledScenario {
         }
         self.generators.actions.startup = delay;
         tactics.begin_faults_at(delay, measured.latency);
-        if pending.has_default_served_by {
-            self.ending.served_by = Some(measured.served_by);
-        }
 
         // A restart may take as long as the first start did.
-        let usual = self.ending.startup.unwrap_or_default();
-        if pending.has_default_startup && delay > usual {
+        let usual = self.startup.unwrap_or_default();
+        let is_slower = pending.has_default_startup && delay > usual;
+        if is_slower {
             tactics.allow_for_restarts_of(delay);
-            self.ending.startup = Some(delay);
-            let limit = self.ending.limit.as_mut().filter(|_| pending.has_default_limit);
-            limit.into_iter().for_each(|limit| *limit = limit.saturating_add(delay - usual));
+            self.startup = Some(delay);
+        }
+        let Some(ending) = &mut self.rules.ending else { return };
+        if pending.has_default_served_by {
+            ending.served_by = Some(measured.served_by);
+        }
+        if is_slower && pending.has_default_limit {
+            ending.limit = ending.limit.saturating_add(delay - usual);
         }
     }
 }

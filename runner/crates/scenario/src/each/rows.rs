@@ -55,8 +55,6 @@ pub struct FaultTable {
     pub matrix: Matrix,
     /// The scenario of each row.
     pub scenarios: Vec<String>,
-    /// When the start-up is over. The facts of a row only cover the requests from then on.
-    pub serving: Time,
     /// How long each fault lasts.
     pub length: Duration,
     /// Whether clients send requests.
@@ -161,7 +159,7 @@ impl RowTemplate {
         if pairs.len() + 2 > MAX_CELLS {
             return Err(self.too_large.clone());
         }
-        rows.extend(pairs.into_iter().map(|(target, fault)| self.row(target, fault)));
+        rows.extend(pairs.into_iter().map(|(target, fault)| self.row(serving, target, fault)));
         let mut skipped = Vec::new();
         let mut skip = |what: Vec<String>, why: &str| {
             skipped.extend((!what.is_empty()).then(|| format!("{} ({why})", listed(&what))));
@@ -173,7 +171,7 @@ impl RowTemplate {
             if system.has_crash_limit {
                 skip(vec!["the power cut of all nodes".into()], "beyond the limit of `down`");
             } else {
-                rows.push(self.row(&system.all(&eligible), SingleFault::PowerCut));
+                rows.push(self.row(serving, &system.all(&eligible), SingleFault::PowerCut));
             }
         }
 
@@ -182,7 +180,6 @@ impl RowTemplate {
         Ok(FaultTable {
             matrix: Matrix { axes: vec!["node".into(), "fault".into()], cells: cells.collect() },
             scenarios,
-            serving,
             length: self.length,
             has_clients: self.has_clients(),
             skipped,
@@ -192,7 +189,7 @@ impl RowTemplate {
     }
 
     /// Returns the labels and the scenario of a row.
-    fn row(&self, target: &Target, fault: SingleFault) -> ([String; 2], String) {
+    fn row(&self, serving: Time, target: &Target, fault: SingleFault) -> ([String; 2], String) {
         let Target { label, operand, at, .. } = target;
         let until = *at + self.length;
         let entry = |key, operand: &str| {
@@ -221,7 +218,7 @@ impl RowTemplate {
             }
         };
         let about = format!("The row \"{label}, {}\" of `faults: each`.", fault.label());
-        ([label.clone(), fault.label().into()], self.write(&about, Some(injection), calm))
+        ([label.clone(), fault.label().into()], self.write(&about, Some(injection), serving..calm))
     }
 }
 

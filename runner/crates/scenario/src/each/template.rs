@@ -20,7 +20,9 @@ use crate::compile::swarm_all::{AdminSource, Preset, percent, requested};
 use crate::error::ScenarioErrors;
 use crate::read::spelling;
 use crate::read::splice::follow;
+use crate::rules::RunRules;
 use crate::write::case;
+use crate::write::rules::RulesWriter;
 use crate::{CompiledScenario, NodeKind};
 
 /// The times for test commands, whose timeouts and requests `sim` cannot see. Their run begins when the services are ready.
@@ -38,6 +40,9 @@ pub struct RowTemplate {
     /// The scenario, without faults and times.
     tree: Node,
     renames: Renames,
+    /// The rules of a row, apart from the start of its facts.
+    rules: RunRules,
+    rules_writer: RulesWriter,
     pub(super) system: System,
     /// How long each fault lasts.
     pub(super) length: Duration,
@@ -125,16 +130,18 @@ impl RowTemplate {
         Ok(Self {
             tree,
             renames: facts.renames,
+            rules: rules_of_rows(scenario, facts),
+            rules_writer: RulesWriter::new(scenario),
             system: System::new(scenario, facts, preset),
             length: each.length.unwrap_or(usual_length),
             timeout,
             startup_limit: preset
                 .recovery
-                .saturating_add(scenario.ending.startup.unwrap_or_default()),
+                .saturating_add(scenario.startup.unwrap_or_default()),
             load,
             tail,
             remarks: each.remark_on_ignored_keys().into_iter().chain(warnings).collect(),
-            disabled_checks: scenario.ending.disabled_checks.clone(),
+            disabled_checks: scenario.disabled_checks.clone(),
             too_large: each.error(
                 "this table would have more than 1,000 rows",
                 "use fewer nodes, or report their roles, so that nodes with the same role share their rows",
@@ -152,7 +159,7 @@ impl RowTemplate {
     #[must_use]
     pub fn startup_scenario(&self) -> (String, Time) {
         let limit = Time::ZERO + self.startup_limit;
-        (self.write("", None, limit), limit)
+        (self.write("", None, Time::ZERO..limit), limit)
     }
 
     /// Returns the scenario of the first row, and the period in which the faults of the other rows may begin. `serving`
@@ -163,11 +170,17 @@ impl RowTemplate {
         let earliest = serving + self.timeout.unwrap_or(WARM_UP_OF_TESTS);
         let latest = earliest + self.timeout.unwrap_or(WAIT_FOR_TESTS);
         let about = "The row of `faults: each` that has no fault.";
-        (self.write(about, None, earliest + self.length), earliest..latest)
+        (self.write(about, None, serving..earliest + self.length), earliest..latest)
     }
 
-    /// Writes a scenario whose system must recover from `calm` on.
-    pub(super) fn write(&self, about: &str, injection: Option<Injection>, calm: Time) -> String {
+    /// Writes a scenario whose system is serving at the start of `period`, and must recover from its end on.
+    pub(super) fn write(
+        &self,
+        about: &str,
+        injection: Option<Injection>,
+        period: Range<Time>,
+    ) -> String {
+        let Range { start: serving, end: calm } = period;
         let calm = Time::ZERO + Duration::from_millis(calm.as_nanos().div_ceil(1_000_000));
         let mut tree = self.tree.clone();
         tree.set("about", Some(scalar(about)));
@@ -178,6 +191,8 @@ impl RowTemplate {
             }
         }
         set(&mut tree, &["run", "for"], time(calm + self.tail));
+        let rules = RunRules { facts_from: Some(serving), ..self.rules.clone() };
+        self.rules_writer.write(&mut tree, &rules);
         match injection {
             Some(Injection::Fault(fault)) => tree.set("faults", Some(list(vec![fault]))),
             Some(Injection::Action { name, definition, line }) => {
@@ -226,6 +241,16 @@ impl System {
     }
 }
 
+/// Returns the rules of the base, as they apply to a single fault.
+fn rules_of_rows(scenario: &CompiledScenario, facts: &ProtocolMetadata) -> RunRules {
+    let mut rules = scenario.rules.clone();
+    // One fault need not lead to every assertion or log line of a program. The table checks that some row does.
+    rules.evidence.needs_coverage = !facts.runs_programs;
+    // A table has no calm runs that could replace them.
+    rules.evidence.samples_control_runs = true;
+    rules
+}
+
 /// Returns the base without its swarm, and with the defaults of that written out.
 fn shared_tree(
     each: &EachFault<'_>,
@@ -245,9 +270,7 @@ fn shared_tree(
 
     let is_linux = scenario.kind().is_linux();
     let seeds = scalar(if is_linux { 1 } else { SEEDS }.to_string());
-    let ending = scenario.ending_section().or_else(|| follow(&tree, &["run", "ending"]).cloned());
-    let run = [("for", Some(scalar(""))), ("seeds", Some(seeds)), ("ending", ending)];
-    tree.set("run", Some(map(run.into_iter().filter_map(|(key, value)| Some((key, value?))))));
+    tree.set("run", Some(map([("for", scalar("")), ("seeds", seeds)])));
 
     if facts.runs_programs {
         // For programs, the model's config switches on random pauses of threads, which are faults too.

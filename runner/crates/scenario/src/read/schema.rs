@@ -47,10 +47,23 @@ pub(crate) struct ScenarioDocument {
     pub(crate) try_every_node: OptionalField<bool>,
     pub(crate) limits: OptionalField<LimitsSpec>,
     pub(crate) expect: OptionalField<ExpectationsSpec>,
+    pub(crate) rules: OptionalField<RulesSpec>,
     pub(crate) regression: OptionalField<RegressionSpec>,
     /// Parsed separately by `Matrix`, which turns each combination of settings into an ordinary scenario.
     #[serde(rename = "matrix")]
     _matrix: Option<IgnoredAny>,
+}
+
+/// The `rules` section, with which a scenario that `sim` has written keeps the rules of its origin.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct RulesSpec {
+    pub(crate) required_faults: OptionalField<usize>,
+    pub(crate) required_script_lines: OptionalField<usize>,
+    pub(crate) needs_messages: OptionalField<bool>,
+    pub(crate) needs_coverage: OptionalField<bool>,
+    pub(crate) sample_control_runs: OptionalField<bool>,
+    pub(crate) facts_from: OptionalField<Duration>,
 }
 
 /// The `regression` section of a scenario.
@@ -491,6 +504,8 @@ pub(crate) struct EndingSpec {
     pub(crate) served_by: OptionalField<MapEntries<NodeList>>,
     pub(crate) startup: OptionalField<Duration>,
     pub(crate) strict: OptionalField<bool>,
+    pub(crate) only_listed: OptionalField<bool>,
+    pub(crate) generate_requests: OptionalField<bool>,
     pub(crate) enabled: OptionalField<bool>,
 }
 

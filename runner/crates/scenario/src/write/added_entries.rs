@@ -7,7 +7,7 @@ use sim_yaml::{Node, Value, document, in_brackets, list, scalar};
 
 use crate::error::ScenarioDiagnostic;
 use crate::read::yaml;
-use crate::write::case::allow_overlapping_outages;
+use crate::write::faults::allow_overlapping_outages;
 use crate::write::schedule_entry::{ScheduleEntryFields, as_node};
 use crate::{ScenarioErrors, ScenarioSource, key_order, tree_of};
 

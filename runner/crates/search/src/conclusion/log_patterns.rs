@@ -24,7 +24,8 @@ pub(super) fn review(
     let points = points.map(|point| format!("the pattern `points.{point}` matched no log line"));
     let warnings: Vec<String> = roles.chain(points).collect();
     // A run that ends in a violation may simply not have got far enough, and a single fault need not cause every event.
-    if summary.ran > summary.broken_runs() && !scenario.is_table_row() {
+    let rules = scenario.rules_of(summary.seeds.start);
+    if summary.ran > summary.broken_runs() && rules.is_none_or(|it| it.evidence.needs_coverage) {
         summary.add_setting_warnings(warnings);
     }
     summary.coverage.take_if(|_| !keeps_coverage);

@@ -6,7 +6,7 @@ use sim_core::fault::{Fault, FaultCategory};
 use crate::run::ending::cluster::active_faults;
 use crate::run::ending::{EndingRule, survey};
 use crate::run::process::watch;
-use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 
 /// Returns the faults whose effects the system still had to bear at the end, or `None` if it had no others.
 pub(crate) fn lasting_faults(run: &dyn Continuation) -> Option<Vec<Fault>> {
@@ -29,12 +29,14 @@ pub(crate) fn serves_workload(
     rule: &EndingRule,
     faults: &[Fault],
 ) -> bool {
-    let mut plan = scenario.plan(rule.seed);
-    plan.faults = None;
-    plan.world.faults = faults.to_vec();
-    plan.world.traps.clear();
-    plan.restore_check = None;
-    scenario.hidden_session(plan, |run, _| {
+    let adjust = |RunSetup { plan, schedule, .. }: &mut RunSetup| {
+        *schedule = None;
+        plan.faults = None;
+        plan.world.faults = faults.to_vec();
+        plan.world.traps.clear();
+        plan.restore_check = None;
+    };
+    scenario.hidden_session(rule.seed, adjust, |run, _| {
         watch::resume(run);
         // A control run that does not finish excuses nothing.
         run.violation().is_some() || !survey::was_silent(run, rule)

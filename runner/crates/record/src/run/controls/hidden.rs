@@ -2,7 +2,7 @@
 
 use sim_core::Time;
 use sim_core::check::Violation;
-use sim_core::engine::{Continuation, EndingStep, RunPlan, Simulator};
+use sim_core::engine::{Continuation, EndingStep, Simulator};
 use sim_core::fault::FaultKind;
 use tracing::dispatcher::{self, Dispatch};
 
@@ -10,29 +10,32 @@ use crate::run::ending::prober::Stopped;
 use crate::run::ending::{Ending, EndingRule, Results};
 use crate::run::process::watch;
 use crate::run::programs::Machines;
-use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 
 impl RunnableScenario {
-    /// Begins a run, and lets `work` drive it. It has no deadlines or expected replies, and nothing of it appears in a trace.
+    /// Begins a run that `adjust` has changed, and lets `work` drive it. It has no deadlines or expected replies, and nothing
+    /// of it appears in a trace.
     pub(crate) fn hidden_session<T>(
         &self,
-        mut plan: RunPlan,
-        work: impl FnOnce(&mut dyn Continuation, &Machines) -> T,
+        seed: u64,
+        adjust: impl Fn(&mut RunSetup),
+        mut work: impl FnMut(&mut dyn Continuation, &Machines) -> T,
     ) -> T {
-        plan.demands.clear();
-        plan.reply_within = None;
-        plan.script.iter_mut().for_each(|line| line.expect = None);
-        let run = || {
-            let mut simulation = self.simulator();
-            simulation.begin(plan);
-            let drive = |simulation: &mut dyn Simulator| {
+        let adjust = |setup: &mut RunSetup| {
+            adjust(setup);
+            setup.plan.demands.clear();
+            setup.plan.reply_within = None;
+            setup.plan.script.iter_mut().for_each(|line| line.expect = None);
+        };
+        let drive = |simulation: &mut dyn Simulator, ()| {
+            let session = watch::session(simulation, |simulation| {
                 let run = simulation.continuation().expect("a scenario's run can continue");
                 let machines = Machines::of(run);
                 work(run, &machines)
-            };
-            watch::session(&mut *simulation, drive).0
+            });
+            session.0
         };
-        unobserved(run)
+        unobserved(|| self.start(&mut self.simulator(), seed, adjust, drive))
     }
 }
 
@@ -63,12 +66,10 @@ pub(super) fn repeat<T>(
     scenario: &RunnableScenario,
     rule: &EndingRule,
     end: Time,
-    work: impl FnOnce(&mut Ending<'_>) -> Result<T, Stopped>,
+    work: impl Fn(&mut Ending<'_>) -> Result<T, Stopped>,
 ) -> Result<T, Option<Violation>> {
-    let mut plan = scenario.plan(rule.seed);
-    plan.decider = scenario.schedule().map(|schedule| schedule as _);
-    plan.world.end = end;
-    scenario.hidden_session(plan, |run, machines| {
+    let shorten = |setup: &mut RunSetup| setup.plan.world.end = end;
+    scenario.hidden_session(rule.seed, shorten, |run, machines| {
         watch::resume(run);
         if run.violation().is_none() {
             let results = &mut NoResults;

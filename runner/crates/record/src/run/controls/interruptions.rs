@@ -58,16 +58,13 @@ pub(super) fn examine(
 /// Returns the interruptions for each control run, in order. Those of one instant share a run.
 ///
 /// Examining all of them takes time that is quadratic in the length of the run. Unless a node needs that, consecutive seeds
-/// take turns. The calm runs of a swarm make even that unnecessary, because a workload shows what their faults have broken.
+/// take turns.
 fn choose(
     scenario: &RunnableScenario,
     machines: &Machines,
     rule: &EndingRule,
 ) -> Vec<Vec<Interruption>> {
-    let programs = scenario.scenario.kind().programs();
-    let has_workload =
-        programs.has_client || programs.has_scheduled_tests || programs.has_awaited_test;
-    let takes_turns = !has_workload || scenario.scenario.run_kinds().calm.is_none();
+    let takes_turns = scenario.rules().evidence.samples_control_runs;
     let mut all = machines.interruptions();
     // An ignored node may hang, but must not fail.
     all.retain(|it| it.needs_control_run || takes_turns && !rule.ignored.contains(&it.node));

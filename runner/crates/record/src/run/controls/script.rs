@@ -43,8 +43,9 @@ type Ignored = (Time, String);
 /// Describes a request that was never sent, or that gets no response even without faults.
 pub(super) fn examine(run: &FinishedRun<'_>, rule: &EndingRule) -> Option<Doubt> {
     let FinishedRun { scenario, simulation, machines, .. } = *run;
-    let CompiledScenario { ending, script, asks, .. } = &scenario.scenario;
-    if !ending.has_real_servers || script.is_empty() && asks.is_empty() {
+    if !scenario.scenario.kind().programs().has_client
+        || scenario.scenario.required_requests.is_empty()
+    {
         return None;
     }
     let (unanswered, first_unsent) = open_requests(simulation, machines, scenario, rule);
@@ -111,26 +112,21 @@ fn open_requests(
     (found, unsent.into_values().map(|it| it.at).min())
 }
 
-/// Returns each request of the script. This leaves out operators' actions, which can correctly take longer than a
-/// client's timeout.
+/// Returns the requests of the script to which a server must respond.
 fn written_requests(
     scenario: &RunnableScenario,
     rule: &EndingRule,
 ) -> BTreeMap<ScriptPosition, Written> {
-    let CompiledScenario { script, asks, scripted_actions, .. } = &scenario.scenario;
+    let CompiledScenario { asks, required_requests, .. } = &scenario.scenario;
     let mut requests = BTreeMap::new();
     let mut add = |position: ScriptPosition, at: Time, task: TaskId, node: NodeId| {
-        if at <= rule.end && !scripted_actions.contains(&task) {
+        if at <= rule.end && required_requests.contains(&(at, task)) {
             requests.insert(position, Written { at, task, node });
         }
     };
-    let written = BTreeSet::from_iter(script.iter().map(|line| (line.at, line.task)));
-    let plan = scenario.plan(rule.seed);
+    let plan = scenario.plan(rule.seed, scenario.scenario.draw(rule.seed));
     for (index, line) in plan.script.iter().enumerate() {
-        // The plan also has the lines that the seed has generated.
-        if written.contains(&(line.at, line.task)) {
-            add(ScriptPosition::Line(index), line.at, line.task, line.through);
-        }
+        add(ScriptPosition::Line(index), line.at, line.task, line.through);
     }
     for (client, lines) in (0..).map(ClientId).zip(asks) {
         let node = home_node(client, plan.world.nodes);

@@ -6,7 +6,7 @@ use sim_probe::stalls::{RunStalls, excuse};
 use crate::run::findings::{Excuse, ExcuseKind};
 use crate::run::process::{panics, watch};
 use crate::run::report::RunReport;
-use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 
 /// How long a run is continued to see whether a node repeats a call.
 const LONGEST_RETRY: Duration = Duration::from_secs(600);
@@ -40,12 +40,13 @@ fn retry_in_longer_run(
     shorter: &RunStalls,
     runs: &RunnableScenario,
 ) -> Option<(NodeId, Vec<String>)> {
-    let mut plan = runs.plan(report.seed);
-    plan.decider = runs.schedule().map(|schedule| schedule as _);
-    plan.world.clients.until = plan.world.clients.until.min(plan.world.end);
-    plan.world.end = plan.world.end.saturating_add(LONGEST_RETRY);
+    let lengthen = |setup: &mut RunSetup| {
+        let world = &mut setup.plan.world;
+        world.clients.until = world.clients.until.min(world.end);
+        world.end = world.end.saturating_add(LONGEST_RETRY);
+    };
     let events = 2 * report.detected.event + EXTRA_EVENTS;
-    runs.hidden_session(plan, |run, machines| {
+    runs.hidden_session(report.seed, lengthen, |run, machines| {
         machines.order(|orders| orders.ignores_deadlines = true);
         while run.counters().events < events
             && machines.stalls().retry_after(shorter).is_none()

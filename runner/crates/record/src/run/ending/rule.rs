@@ -1,4 +1,4 @@
-//! Decides which runs have an ending, how long it waits, and whether its failures are violations.
+//! Applies the rules of an ending to the cluster, the workload and the fault model of one run.
 
 use sim_core::check::builtin;
 use sim_core::engine::{PropertyKind, RunPlan};
@@ -6,8 +6,7 @@ use sim_core::subject::{
     ConfigDiagnosticKind, FaultClass, FaultModel, PermanentCrashTolerance, RequiredNodes,
 };
 use sim_core::{Duration, NodeId, Time};
-use sim_scenario::LongOutage;
-use sim_scenario::ending::NeededNodes;
+use sim_scenario::ending::{EndingRules, NeededNodes, ServedBy, Strictness};
 
 use crate::run::scenario::runnable::RunnableScenario;
 
@@ -55,8 +54,10 @@ pub(crate) struct EndingRule {
     pub(crate) lists_still_works: bool,
     /// Whether the run only has an ending because `durable` is listed, or in order to wait for a test.
     pub(crate) may_be_stuck: bool,
-    /// Whether a failure is a violation even if the scenario does not list its property.
-    pub(crate) is_strict: bool,
+    pub(crate) strictness: Strictness,
+    /// Whether the nodes are programs without requests, whose hangs only the ending can detect.
+    pub(crate) awaits_programs: bool,
+    pub(crate) served_by: Option<ServedBy>,
 }
 
 /// The nodes whose loss is survived as the only fault of a run.
@@ -89,55 +90,35 @@ pub(crate) enum Needs {
 }
 
 impl EndingRule {
-    /// Returns the rule for a run, or `None` if it has no ending.
+    /// Returns the rule for a run, or `None` if the command has no interest in its ending.
     pub(crate) fn of(
         scenario: &RunnableScenario,
         plan: &RunPlan,
+        rules: &EndingRules,
         cutoff: Time,
     ) -> Option<Box<Self>> {
-        let (settings, outline) = (&scenario.scenario.ending, scenario.outline());
-        let (expect, facts) = (&outline.expect, &scenario.facts);
-        // Without requests, only a program has anything to show, such as that it has recovered.
-        let has_requests = plan.world.clients.count > 0 || !plan.script.is_empty();
-        if !(has_requests || facts.runs_programs || settings.is_listed || settings.is_written) {
+        if cutoff <= plan.world.end {
             return None;
         }
-        let is_own = |name: &str| facts.properties.iter().any(|property| property.name == name);
-        let lists = |name: &str| expect.judges(name) && !is_own(name);
-        let (lists_durable, lists_still_works) =
-            (lists(builtin::DURABLE), lists(builtin::STILL_WORKS));
-        let is_optional = scenario.scenario.is_evidence_optional
-            || sim_scenario::may_stop_serving(plan.admin.as_ref(), facts)
-            || plan.world.safety_only && !facts.runs_programs;
-        let is_wanted = !is_optional || settings.is_listed;
-        let has_awaited_test = scenario.scenario.kind().programs().has_awaited_test;
-        if !scenario.scenario.has_ending()
-            || cutoff <= plan.world.end
-            || !(is_wanted || has_awaited_test)
-        {
-            return None;
-        }
-
+        let facts = &scenario.facts;
+        let EndingRules { limit, lists_durable, lists_still_works, .. } = *rules;
         let model = scenario.terms.fault_model(&plan.cluster).unwrap_or(facts.fault_model);
-        let limit = settings.limit.unwrap_or_else(|| model.recovery_or_default());
-        let limit =
-            limit.saturating_add(plan.faults.as_ref().map_or(Duration::ZERO, LongOutage::grace));
         let slowest = model.slowest_timer.saturating_add(model.slowest_timer).max(model.settling);
         let checks_history = scenario.checked_properties(PropertyKind::History).next().is_some();
-        let may_lose_data = settings.allows_data_loss
+        let may_lose_data = rules.allows_data_loss
             || model.unguaranteed.contains(&builtin::DURABLE)
-            || is_own(builtin::DURABLE);
-        let generates =
-            plan.world.clients.count > 0 && scenario.scenario.draws_requests_in_ending();
+            || facts.properties.iter().any(|own| own.name == builtin::DURABLE);
+        let generates = plan.world.clients.count > 0 && rules.generates_requests;
         // After a membership change, a majority of the nodes need not be a majority of the members.
-        let (needs, origin) = match settings.needs.as_ref() {
+        let (needs, origin) = match rules.needs.as_ref() {
             Some(written) => (Some(written), NeedsOrigin::Scenario),
-            None if may_change_members(scenario, plan) => {
+            None if rules.scripts_membership_change || mix_changes_members(scenario, plan) => {
                 (Some(&NeededNodes::All), NeedsOrigin::MembershipChange)
             }
             None => (None, NeedsOrigin::FaultModel),
         };
         let delay = workable_delay(plan, &model);
+        let is_wanted = !rules.is_only_listed || rules.is_listed();
         let keeps_data = is_wanted && generates && !may_lose_data;
         let reads_back = lists_durable || keeps_data && checks_history;
         Some(Box::new(Self {
@@ -151,14 +132,14 @@ impl EndingRule {
                 .then_some(FALLBACK_DELAY),
             timeout: plan.world.clients.timeout.max(model.timeout_or_default()),
             kinds: if generates { required_kinds(scenario, plan, &model) } else { Vec::new() },
-            ignored: settings.ignore.clone(),
+            ignored: rules.ignore.clone(),
             needs: Needs::of(needs, origin, &model, plan.world.nodes),
             // With such delays, the system may have been changing roles all along.
             sole_loss: (needs.is_none() && delay.is_none())
                 .then(|| SoleLoss::of(scenario, plan, &model))
                 .flatten(),
             nodes: plan.world.nodes,
-            quorum: if settings.needs.is_some() { 0 } else { scenario.terms.quorum(&plan.cluster) },
+            quorum: if rules.needs.is_some() { 0 } else { scenario.terms.quorum(&plan.cluster) },
             tolerates_restarts: model.tolerates(FaultClass::Restarts),
             runs_programs: facts.runs_programs,
             checks_history,
@@ -168,8 +149,10 @@ impl EndingRule {
             orders_by_real_time: lists_durable || plan.world.nodes == 1,
             lists_durable,
             lists_still_works,
-            may_be_stuck: is_optional && !lists_still_works,
-            is_strict: settings.is_strict,
+            may_be_stuck: rules.is_only_listed && !lists_still_works,
+            strictness: rules.strictness,
+            awaits_programs: rules.awaits_programs,
+            served_by: rules.served_by.clone(),
         }))
     }
 
@@ -192,12 +175,11 @@ impl SoleLoss {
     }
 }
 
-fn may_change_members(scenario: &RunnableScenario, plan: &RunPlan) -> bool {
+fn mix_changes_members(scenario: &RunnableScenario, plan: &RunPlan) -> bool {
     let (facts, clients) = (&scenario.facts, &plan.world.clients);
     let mut mix = facts.operations.iter().zip(&clients.mix);
-    scenario.scenario.ending.scripts_membership_change
-        || clients.count > 0
-            && mix.any(|(name, weight)| *weight > 0 && facts.fault_model.changes_members(name))
+    clients.count > 0
+        && mix.any(|(name, weight)| *weight > 0 && facts.fault_model.changes_members(name))
 }
 
 /// If a round trip with a sync at each end can exceed the protocol's shortest timeout, returns a delay that is well below

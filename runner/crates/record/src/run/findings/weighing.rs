@@ -2,6 +2,8 @@
 
 use sim_core::check::builtin::{ASSERTIONS, DURABLE, NO_PANIC, STILL_WORKS};
 use sim_core::report::{Evidence, PropertyResult, ReasonKind, Warning};
+use sim_scenario::ending::Strictness;
+use sim_scenario::rules::RequiredWork;
 
 use super::Findings;
 use super::excuses::{Effect, Excuse};
@@ -46,7 +48,7 @@ pub(crate) fn weigh(
         }
     }
     if let Some(text) = findings.ambiguous_line.as_ref().filter(|_| report.has_passed()) {
-        if scenario.scenario.is_evidence_optional {
+        if scenario.rules().evidence.work == RequiredWork::Nothing {
             report.warnings.push(Warning::new("ambiguous line", text));
         } else {
             report.set(ASSERTIONS, PropertyResult::not_checked(ReasonKind::Undecided, text));
@@ -80,7 +82,7 @@ pub(crate) fn weigh(
 }
 
 fn lost_write(loss: &Evidence, rule: &EndingRule) -> PropertyResult {
-    if rule.lists_durable || rule.is_strict {
+    if rule.lists_durable || rule.strictness == Strictness::Strict {
         return loss.clone().into();
     }
     let advice = "list `durable` under `expect.always` to make this a failure, or `not durable` if it is intended";
@@ -91,11 +93,11 @@ fn does_not_work(stuck: &Stuck, rule: &EndingRule, scenario: &RunnableScenario) 
     let evidence = stuck.evidence(scenario.names());
     let advice = if !stuck.is_declared {
         "add `ending: { needs: majority }` to `run` if these nodes should be enough, or else `ending: { needs: all }`"
-    } else if rule.lists_still_works || rule.is_strict {
+    } else if rule.lists_still_works || rule.strictness == Strictness::Strict {
         return evidence.into();
     } else if rule.lacks_role(scenario) {
         "the cluster is too small to have each of the protocol's roles, so add nodes"
-    } else if !scenario.scenario.forbids_being_stuck() {
+    } else if rule.strictness == Strictness::Lenient || scenario.scenario.kind().is_linux() {
         "list `still_works` under `expect.always` to make this a failure, or raise `run.ending.limit`"
     } else {
         return evidence.into();

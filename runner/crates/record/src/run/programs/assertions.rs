@@ -1,6 +1,7 @@
 //! Adds the assertions that programs reported to the report of a run.
 
 use sim_probe::assertions::RunAssertions;
+use sim_scenario::rules::RequiredWork;
 
 use super::Machines;
 use crate::run::findings::Findings;
@@ -38,7 +39,7 @@ fn why_regression_is_unchecked(
 
 fn why_unchecked(assertions: &RunAssertions, runs: &RunnableScenario) -> Option<&'static str> {
     if !assertions.are_expected
-        || runs.scenario.is_evidence_optional
+        || runs.rules().evidence.work == RequiredWork::Nothing
         || assertions.has_checked_any()
     {
         return None;

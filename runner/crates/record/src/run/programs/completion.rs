@@ -182,7 +182,7 @@ impl<'a> Ending<'a> {
 
     /// Whether the run has no requests, and a program must log a `done` or `progress` line instead.
     fn expects_line(&self) -> bool {
-        self.scenario.scenario.ending.has_programs_without_requests
+        self.rule.awaits_programs
             && self.machines.programs().any(|(node, it)| {
                 matches!(it.role, Role::LogsDone | Role::LogsProgress)
                     && !self.rule.ignored.contains(&node)
@@ -276,7 +276,7 @@ impl<'a> Ending<'a> {
             program.role == Role::LogsProgress && program.state == State::Unfinished;
         if self.prober.run.node(node).is_clock_stopped {
             self.record_stopped_clock(node);
-        } else if lacks_progress && !self.scenario.scenario.ending.has_programs_without_requests {
+        } else if lacks_progress && !self.rule.awaits_programs {
             self.findings.doubt(DoubtKind::Hang, format!(
                 "the server on {} logged no line that matches `progress` in the ending, which only has a few requests; \
                  match a line that needs no more, or remove that key",

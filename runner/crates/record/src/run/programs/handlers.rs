@@ -73,7 +73,7 @@ impl Ending<'_> {
         let all = Vec::from_iter((0..self.prober.run.world().nodes).map(NodeId));
         self.forget_replies(&requests, &all);
         // If the history has every request and none has timed out, an open connection has merely been leaked.
-        let has_hidden_requests = !self.scenario.scenario.ending.has_real_servers
+        let has_hidden_requests = !self.scenario.scenario.kind().programs().has_client
             || self.machines.final_check().is_some();
         let may_have_timeout = has_hidden_requests || !requests.is_empty();
         let is_open = requests.iter().any(|it| it.is_pending(self.prober.run, self.machines))

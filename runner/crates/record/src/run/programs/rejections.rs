@@ -48,7 +48,7 @@ fn services(
     rule: &EndingRule,
     scenario: &RunnableScenario,
 ) -> Vec<BTreeMap<NodeId, Service>> {
-    let served_by = scenario.scenario.ending.served_by.as_ref();
+    let served_by = rule.served_by.as_ref();
     let listed_nodes = |kind: usize| served_by?.get(scenario.facts.operations[kind]);
     let (world, first_fault) = (run.world(), first_fault(run).unwrap_or(Time::MAX));
     let mut kinds = BTreeMap::<_, BTreeMap<NodeId, Service>>::new();
@@ -61,7 +61,6 @@ fn services(
         service.is_listed =
             request.kind.and_then(listed_nodes).is_some_and(|it| it.contains(&node));
         // In a swarm, a fault can promote a replica before it has rejected any request, so there may be no early error.
-        // This checks `served_by` instead of `swarm`, because the standalone scenario of a seed only keeps `served_by`.
         let may_be_promoted = !service.is_listed
             && ended.time >= first_fault
             && (served_by.is_some() || service.has_early_error);

@@ -285,8 +285,8 @@ impl RegisteredProtocol {
         let scenario = sim_scenario::compile(parsed, &self.facts, &mut *terms)?;
         let mut runnable = RunnableScenario::new(scenario, terms, self.facts.clone());
         runnable.seeds_hash_maps = self.seeds_hash_maps;
-        if runnable.scenario.needs_startup()
-            && let Some(measured) = startup::measure(&runnable)
+        if let Some(patience) = runnable.scenario.startup_patience()
+            && let Some(measured) = startup::measure(&runnable, patience)
         {
             runnable.scenario.allow_for_startup(measured);
         }

@@ -10,6 +10,7 @@ use sim_core::subject::{FaultModel, Renames};
 use sim_core::{Duration, Time};
 use sim_scenario::each::{EachFault, Rehearsal, RowTemplate};
 use sim_scenario::regression::RegressionSettings;
+use sim_scenario::rules::RunRules;
 use sim_scenario::{ConfigUsage, ScenarioErrors};
 
 use crate::run::files::recording::{Recording, ReplayResult};
@@ -99,15 +100,10 @@ pub trait PreparedScenario: Send + Sync {
     fn row_template(&self, _: &EachFault<'_>) -> Option<Result<RowTemplate, ScenarioErrors>> {
         None
     }
-    /// Makes this a row of `faults: each`. Its runs then measure their recovery, and their facts leave out the requests
-    /// before `serving`. The caller must check that some row has reached each
-    /// [required assertion](SweepSummary::required_assertions).
+    /// The rules of a seed's run. Only a compiled scenario has them.
     #[doc(hidden)]
-    fn use_as_table_row(&mut self, _serving: Time) {}
-    /// Whether this is [a row](Self::use_as_table_row) of `faults: each`.
-    #[doc(hidden)]
-    fn is_table_row(&self) -> bool {
-        false
+    fn rules_of(&self, _seed: u64) -> Option<RunRules> {
+        None
     }
     /// Runs a seed without checking it, and observes its nodes during `period`.
     #[doc(hidden)]
@@ -202,6 +198,11 @@ pub trait PreparedScenario: Send + Sync {
     /// Runs the scenario with the given seed. Returns a standalone scenario that reproduces the run, and a recording of
     /// the run's events. `text` is this scenario's source.
     fn record(&self, text: &str, seed: u64) -> (String, Recording);
+    /// Records a seed like [`record`](Self::record), but always runs it to its end, and returns its report.
+    #[doc(hidden)]
+    fn record_with_report(&self, seed: u64) -> (Recording, RunReport) {
+        (Recording::empty(), self.worker().report(seed))
+    }
     /// Rewrites the scenario's source so that it explicitly lists the faults and settings generated from `seed`. If
     /// `retraced` is given, also adds a `schedule` entry for each recorded decision that the current build would
     /// otherwise make differently.

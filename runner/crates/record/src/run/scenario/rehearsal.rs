@@ -1,8 +1,6 @@
 //! Watches a run without faults, to find out when its system is serving and when each node is busy.
 
-use std::cell::RefCell;
 use std::ops::Range;
-use std::rc::Rc;
 
 use sim_core::events::{Effect, Event, Input, Message, Observer};
 use sim_core::process::host::PACKET_KINDS;
@@ -10,9 +8,8 @@ use sim_core::{Duration, MachineId, NodeId, ProcessStatus, Time};
 use sim_probe::server::ServerState;
 use sim_scenario::each::{NodePresence, ObservedNode, Rehearsal};
 
-use super::runnable::RunnableScenario;
+use super::runnable::{RunSetup, RunnableScenario};
 use super::startup;
-use crate::run::process::panics;
 use crate::run::programs::Machines;
 
 /// The packets that a program sees. The kernel sends the others by itself.
@@ -20,32 +17,33 @@ const PAYLOADS: [&str; 2] = ["Data", "Datagram"];
 
 /// Runs a seed until the end of `period`. No property is checked, because the first row of the table does that.
 pub(super) fn rehearse(runs: &RunnableScenario, seed: u64, period: Range<Time>) -> Rehearsal {
-    let _seed_guard = panics::enter_seed(seed);
-    let mut plan = runs.plan(seed);
-    plan.world.end = plan.world.end.min(period.end);
-    let watcher = Rc::new(RefCell::new(ActivityWatcher {
-        from: period.start,
-        has_packets: runs.facts.messages == PACKET_KINDS,
-        has_clients: plan.world.clients.count > 0,
-        pending: 0,
-        nodes: vec![Activity::default(); plan.world.nodes as usize],
-    }));
-    let mut run = runs.run_unchecked(plan, Box::new(Rc::clone(&watcher)));
-    let is_linux = runs.scenario.kind().is_linux();
-    let machines = run.continuation().filter(|_| is_linux).map(|run| Machines::of(run));
-    let machines = machines.unwrap_or_default();
-    let observed = |(node, activity): (u32, &Activity)| ObservedNode {
-        busy_at: activity.moment().unwrap_or(period.start),
-        role: activity.role,
-        presence: match machines.report(NodeId(node)).map(|report| report.server.state) {
-            _ if run.status(MachineId(node)) != ProcessStatus::Up => NodePresence::Nothing,
-            Some(ServerState::Completed) => NodePresence::Nothing,
-            Some(ServerState::Absent) | None => NodePresence::Process,
-            Some(_) => NodePresence::Server,
-        },
+    let watch = |setup: &mut RunSetup| {
+        setup.cutoff = period.end;
+        setup.observe(ActivityWatcher {
+            from: period.start,
+            has_packets: runs.facts.messages == PACKET_KINDS,
+            has_clients: setup.plan.world.clients.count > 0,
+            pending: 0,
+            nodes: vec![Activity::default(); setup.plan.world.nodes as usize],
+        })
     };
-    let nodes = (0..).zip(&watcher.borrow().nodes).map(observed).collect();
-    Rehearsal { serving: startup::serving(&*run).unwrap_or(Time::ZERO), nodes }
+    runs.run_unchecked(seed, watch, |run, watcher| {
+        let is_linux = runs.scenario.kind().is_linux();
+        let machines = run.continuation().filter(|_| is_linux).map(|run| Machines::of(run));
+        let machines = machines.unwrap_or_default();
+        let observed = |(node, activity): (u32, &Activity)| ObservedNode {
+            busy_at: activity.moment().unwrap_or(period.start),
+            role: activity.role,
+            presence: match machines.report(NodeId(node)).map(|report| report.server.state) {
+                _ if run.status(MachineId(node)) != ProcessStatus::Up => NodePresence::Nothing,
+                Some(ServerState::Completed) => NodePresence::Nothing,
+                Some(ServerState::Absent) | None => NodePresence::Process,
+                Some(_) => NodePresence::Server,
+            },
+        };
+        let nodes = (0..).zip(&watcher.borrow().nodes).map(observed).collect();
+        Rehearsal { serving: startup::serving(run).unwrap_or(Time::ZERO), nodes }
+    })
 }
 
 /// Finds the first input of each node while a request is in progress, and what that node sends next.

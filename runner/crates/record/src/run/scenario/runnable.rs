@@ -3,6 +3,7 @@
 mod evidence_rule;
 mod outline;
 mod prepared;
+mod start;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,32 +11,29 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
 
-use sim_core::Time;
 use sim_core::check::builtin;
 use sim_core::client::ScriptPosition;
 use sim_core::engine::{
     PropertyKind, ProtocolMetadata, RequiredProperty, RunPlan, Simulator, TaskId, TaskSource,
     ValueStore,
 };
-use sim_core::events::Observer;
 use sim_core::id::NodeId;
 use sim_core::report::Warning;
 use sim_core::schedule::{DecisionSchedule, ScheduledDecision};
 use sim_core::world::RequestPacing;
 use tracing::Level;
 
+pub(crate) use self::start::RunSetup;
 use crate::measures::measure::{MeasuredQuantity, QuantityKind};
 use crate::run::controls::kernel::KernelControl;
 use crate::run::files::recording::{DecisionLog, EventLogRecorder};
-use crate::run::process::{panics, watch};
-use crate::run::report::RunReport;
-use crate::run::scenario::variation::RunVariation;
-use crate::run::seed::seed_runner::SeedRunner;
+use crate::run::process::watch;
 use crate::trace::named_environment::EnvironmentWithNames;
 use crate::verdict::summary::VerdictContext;
 use sim_scenario::LongOutage;
+use sim_scenario::rules::{RequiredWork, RunRules};
 use sim_scenario::vocabulary::{LONGEST_OUTAGE, is_fact};
-use sim_scenario::{CompiledScenario, ScenarioSettings};
+use sim_scenario::{CompiledScenario, DrawnRun, ScenarioSettings};
 use sim_text::names::NodeNames;
 
 /// A compiled scenario, together with the protocol-specific values that it refers to.
@@ -46,8 +44,6 @@ pub(crate) struct RunnableScenario {
     pub(crate) seeds_hash_maps: bool,
     /// Whether the command will also run variations of this scenario.
     pub(crate) relies_on_variations: bool,
-    /// If this is a row of `faults: each`, the time at which its start-up is over.
-    pub(crate) row_start: Option<Time>,
     /// Set if programs run on an earlier revision of the kernel.
     pub(super) kernel_control: Option<Box<KernelControl>>,
     /// The scripted operations of each client.
@@ -69,7 +65,6 @@ impl RunnableScenario {
             facts,
             seeds_hash_maps: false,
             relies_on_variations: false,
-            row_start: None,
             kernel_control: None,
             listed,
         }
@@ -77,6 +72,11 @@ impl RunnableScenario {
 
     pub(crate) const fn outline(&self) -> &ScenarioSettings {
         &self.scenario.outline
+    }
+
+    /// The rules that all seeds share. Only the ending differs between them, and [`RunSetup`] has that of one seed.
+    pub(crate) const fn rules(&self) -> &RunRules {
+        &self.scenario.rules
     }
 
     /// Returns the control run on the latest kernel, if a pass needs one. Variations run on that kernel anyway.
@@ -122,10 +122,8 @@ impl RunnableScenario {
             return Vec::new();
         }
         let run = || {
-            let _seed_guard = panics::enter_seed(0);
-            let mut simulation = self.terms.simulator();
-            simulation.begin(self.plan(0));
-            watch::run(&mut *simulation)
+            let without_schedule = |setup: &mut RunSetup| setup.schedule = None;
+            self.start(&mut self.terms.simulator(), 0, without_schedule, |run, ()| watch::run(run))
         };
         let mut warm = WARM.lock().unwrap_or_else(PoisonError::into_inner);
         let lasting = warm.entry(self.facts.name).or_insert_with(|| {
@@ -139,10 +137,9 @@ impl RunnableScenario {
         lasting.clone()
     }
 
-    /// Builds the `RunPlan` for the given seed, which contains everything that the engine needs to execute the run.
-    pub(crate) fn plan(&self, seed: u64) -> RunPlan {
+    /// Builds the `RunPlan` for what a seed has drawn, which contains everything that the engine needs to execute the run.
+    pub(crate) fn plan(&self, seed: u64, drawn: DrawnRun) -> RunPlan {
         let expect = &self.outline().expect;
-        let drawn = self.scenario.draw(seed);
         let generated = self.scenario.generated_requests(&drawn, seed);
         let grace = LongOutage::grace(&drawn.plan);
         let limit = |property| Some(expect.within(property)?.saturating_add(grace));
@@ -202,25 +199,9 @@ impl RunnableScenario {
         }
     }
 
-    /// Like `plan`, but also applies the reseeding and the end time in `variation`.
-    pub(crate) fn plan_variation(&self, seed: u64, variation: &RunVariation) -> RunPlan {
-        let mut plan = self.plan(seed);
-        plan.reseeds.clone_from(&variation.reseeds);
-        plan.world.end = variation.until.map_or(plan.world.end, |until| until.min(plan.world.end));
-        plan
-    }
-
     /// Returns the decisions that the scenario specifies rather than leaving to chance. These are the entries in its
-    /// `schedule` and the times of its scripted requests.
-    pub(crate) fn schedule(&self) -> Option<Rc<RefCell<DecisionSchedule>>> {
-        self.schedule_with(&[])
-    }
-
-    /// Like `schedule`, but also includes the decisions in `more`, which take precedence over the scenario's own.
-    pub(crate) fn schedule_with(
-        &self,
-        more: &[ScheduledDecision],
-    ) -> Option<Rc<RefCell<DecisionSchedule>>> {
+    /// `schedule` and the times of its scripted requests. Those in `more` take precedence over them.
+    fn schedule_with(&self, more: &[ScheduledDecision]) -> Option<Rc<RefCell<DecisionSchedule>>> {
         let asks = self.scenario.asks.iter();
         let times: Vec<Vec<_>> = asks.map(|asks| asks.iter().map(|ask| ask.at).collect()).collect();
         let schedule = outline::schedule_with(self.outline(), &times, more)?;
@@ -239,20 +220,20 @@ impl RunnableScenario {
         self.terms.is_service() && self.outline().schedule.is_empty()
     }
 
-    pub(crate) fn event_log_recorder(&self, seed: u64) -> EventLogRecorder {
-        EventLogRecorder::new(&self.names_in_recording(seed), self.facts.messages)
+    pub(crate) fn event_log_recorder(&self, plan: &RunPlan) -> EventLogRecorder {
+        EventLogRecorder::new(&self.names_in_recording(plan), self.facts.messages)
     }
 
     /// Creates an empty log of random decisions.
-    pub(crate) fn tape(&self, seed: u64) -> DecisionLog {
-        DecisionLog::blank(&self.names_in_recording(seed), self.facts.messages)
+    pub(crate) fn tape(&self, plan: &RunPlan) -> DecisionLog {
+        DecisionLog::blank(&self.names_in_recording(plan), self.facts.messages)
     }
 
     /// A recording calls a twin by its number. It must not get the name of a node that only other seeds have, because the
     /// run's own scenario lacks that name.
-    fn names_in_recording(&self, seed: u64) -> NodeNames {
-        let nodes = self.scenario.draw(seed).world.nodes as usize;
-        NodeNames::new(self.names().iter().take(nodes).map(String::from).collect())
+    fn names_in_recording(&self, plan: &RunPlan) -> NodeNames {
+        let names = self.names().iter().take(plan.world.nodes as usize);
+        NodeNames::new(names.map(String::from).collect())
     }
 
     /// Returns the names of the properties of the given kind that this scenario checks.
@@ -269,24 +250,24 @@ impl RunnableScenario {
     /// Returns the information about the scenario that is needed to reach a verdict, in addition to its
     /// [`Expectations`](crate::verdict::summary::Expectations).
     pub(crate) fn conditions(&self) -> VerdictContext {
-        let world = &self.outline().world;
+        let RunRules { evidence, faults, .. } = self.rules();
         VerdictContext {
             inapplicable: self.inapplicable(),
             warnings: self.scenario.warnings.clone(),
-            scheduled: world.faults.iter().map(|fault| fault.kind.family()).collect(),
+            scheduled: faults.kinds.clone(),
             fault_windows: crate::run::scenario::fault_windows::of(self),
-            required_actions: self.scenario.required_actions.iter().copied().collect(),
-            may_end_early: !world.until.is_empty(),
+            required_actions: faults.actions.iter().copied().collect(),
+            may_end_early: !self.outline().world.until.is_empty(),
             samples_liveness: self.scenario.samples_liveness(),
             run_kinds: self.scenario.run_kinds(),
             tests_administration: self.scenario.tests_administration(),
-            is_schedule_optional: self.scenario.is_schedule_optional,
+            is_schedule_optional: faults.are_optional,
             evidence: self.evidence_rule(),
-            requires_assertions: !self.scenario.is_evidence_optional,
-            is_table_row: self.row_start.is_some(),
-            is_race_without_variations: self.scenario.is_shrunk_race && !self.relies_on_variations,
+            requires_assertions: evidence.work != RequiredWork::Nothing,
+            shares_assertions: !evidence.needs_coverage,
+            is_race_without_variations: evidence.needs_variations && !self.relies_on_variations,
             messages: self.message_rule(),
-            disabled_checks: self.scenario.ending.disabled_checks.clone(),
+            disabled_checks: self.scenario.disabled_checks.clone(),
             exemptions: (self.scenario.restore_check.iter().flatten())
                 .map(ToString::to_string)
                 .collect(),
@@ -391,42 +372,5 @@ impl RunnableScenario {
         self.terms
             .reprint(line, &|name| self.names().find(name))
             .is_some_and(|parsed| parsed == printed)
-    }
-
-    /// Calls `run`, and [calls it again](sim_probe::endless) if a program has entered a loop that needs a trap. Each call must
-    /// begin the run afresh, with new observers.
-    pub(crate) fn without_endless_steps<T>(&self, mut run: impl FnMut() -> T) -> T {
-        if self.facts.runs_programs { sim_probe::endless::repeat(run) } else { run() }
-    }
-
-    /// Runs the scenario with the given seed and an observer attached, and checks its properties. Returns the outcome
-    /// and the observer.
-    pub(crate) fn run_observed<F: Observer + 'static>(
-        &self,
-        seed: u64,
-        begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
-        observer: F,
-    ) -> (RunReport, F) {
-        let mut runner = SeedRunner::new(self);
-        let observer = Rc::new(RefCell::new(observer));
-        begin(&mut runner).follow(Box::new(Rc::clone(&observer)));
-        let outcome = watch::event_by_event(|| runner.finish(seed));
-        // Drop the simulation first, because it holds the only other reference to the observer.
-        drop(runner);
-        let observer = Rc::into_inner(observer).expect("no other reference remains");
-        (outcome, observer.into_inner())
-    }
-
-    /// Runs a plan with an observer attached, skipping the history checks and the ending.
-    pub(crate) fn run_unchecked(
-        &self,
-        plan: RunPlan,
-        observer: Box<dyn Observer>,
-    ) -> Box<dyn Simulator + '_> {
-        let mut simulation = self.simulator();
-        simulation.begin(plan);
-        simulation.follow(observer);
-        watch::run(&mut *simulation);
-        simulation
     }
 }

@@ -8,8 +8,8 @@ use sim_core::{Duration, NodeId, Time};
 use sim_scenario::MeasuredStartup;
 use sim_scenario::ending::ServedBy;
 
-use super::runnable::RunnableScenario;
-use crate::run::process::{panics, watch};
+use super::runnable::{RunSetup, RunnableScenario};
+use crate::run::process::watch;
 
 /// The same seed serves every sweep, so that a run does not depend on the other seeds of its sweep.
 const SEED: u64 = 0;
@@ -23,26 +23,27 @@ const INTERVAL: Duration = Duration::from_millis(100);
 /// Runs a swarm without its faults, on the slowest disk that it can draw. Returns `None` if no request succeeds.
 ///
 /// The start-up is over when each node with a client has served each kind of request. A replica may never accept a write, so the others
-/// only get the limit of the ending to follow the first.
-pub(super) fn measure(runs: &RunnableScenario) -> Option<MeasuredStartup> {
-    let _seed_guard = panics::enter_seed(SEED);
-    let patience = runs.scenario.ending.limit.expect("a compiled scenario has a limit");
-    let mut plan = runs.plan(SEED);
-    let world = &mut plan.world;
-    if let Some((_, slowest)) = runs.outline().swarm.as_ref().and_then(|swarm| swarm.fsync) {
-        world.disk.fsync = DelayDistribution::Fixed(slowest);
-    }
-    world.end = world.clients.from.saturating_add(LONGEST_WAIT).saturating_add(patience);
-    world.clients.until = world.end;
-    world.faults.clear();
-    world.traps.clear();
-    world.until.clear();
-    let kinds = world.clients.mix.iter().filter(|weight| **weight > 0).count();
-    let expected = kinds * world.clients.count.min(world.nodes) as usize;
-    plan.faults = None;
-    plan.script.clear();
-    plan.expectations.clear();
-    runs.hidden_session(plan, |run, _| {
+/// only get `patience` to follow the first.
+pub(super) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<MeasuredStartup> {
+    let adjust = |RunSetup { plan, schedule, .. }: &mut RunSetup| {
+        let world = &mut plan.world;
+        if let Some((_, slowest)) = runs.outline().swarm.as_ref().and_then(|swarm| swarm.fsync) {
+            world.disk.fsync = DelayDistribution::Fixed(slowest);
+        }
+        world.end = world.clients.from.saturating_add(LONGEST_WAIT).saturating_add(patience);
+        world.clients.until = world.end;
+        world.faults.clear();
+        world.traps.clear();
+        world.until.clear();
+        plan.faults = None;
+        plan.script.clear();
+        plan.expectations.clear();
+        *schedule = None;
+    };
+    runs.hidden_session(SEED, adjust, |run, _| {
+        let world = run.world();
+        let kinds = world.clients.mix.iter().filter(|weight| **weight > 0).count();
+        let expected = kinds * world.clients.count.min(world.nodes) as usize;
         let mut examined = Time::ZERO;
         while watch::step(run).0 {
             if run.now() < examined + INTERVAL {

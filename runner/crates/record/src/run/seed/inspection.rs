@@ -10,10 +10,9 @@ use sim_core::{MachineId, Time};
 use sim_probe::{Listener, Observation, Probe};
 
 use crate::run::files::recording::Recording;
-use crate::run::process::panics;
 use crate::run::report::RunReport;
 use crate::run::scenario::prepared::SimulationWorker as _;
-use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 use crate::run::seed::chained::chained;
 use crate::run::seed::seed_runner::SeedRunner;
 
@@ -32,24 +31,25 @@ pub struct Inspection<'a> {
 
 impl Inspection<'_> {
     pub(crate) fn run(&self, scenario: &RunnableScenario, seed: u64) -> RunReport {
-        let _seed_guard = panics::enter_seed(seed);
-        let plan = scenario.plan(seed);
-        let tape = self.recording.map(|it| shared(scenario.tape(seed).replaying(&it.decisions)));
-        let decider = chained(tape, self.keeps_writes.then(|| shared(KeepWrites)));
         let mut runner = SeedRunner::new(scenario);
         if self.keeps_writes || self.until.is_some() {
             // A control run would repeat the seed without these changes.
             runner.seek_only_violations();
         }
-        let simulation = runner.begin_plan(plan, self.until, scenario.schedule(), decider);
-        let Some(listener) = &self.listener else { return runner.finish(seed) };
-
-        let environment = scenario.named_environment(seed);
-        let seats = (0..environment.world.seats()).map(MachineId);
-        let names: Vec<String> = seats.map(|seat| environment.seat(seat)).collect();
-        let probes = Probe::for_machines(listener, names.iter().map(String::as_str));
-        simulation.follow(Box::new(ProbeSelector(probes.clone())));
-        let report = sim_probe::scope(|| runner.finish(seed));
+        let adjust = |setup: &mut RunSetup| {
+            setup.replay(scenario, self.recording);
+            let keep_writes = self.keeps_writes.then(|| shared(KeepWrites));
+            setup.decider = chained(setup.decider.take(), keep_writes);
+            setup.cutoff = self.until.unwrap_or(Time::MAX);
+            let Some(listener) = &self.listener else { return Vec::new() };
+            let environment = scenario.named_environment(seed);
+            let seats = (0..environment.world.seats()).map(MachineId);
+            let names: Vec<String> = seats.map(|seat| environment.seat(seat)).collect();
+            let probes = Probe::for_machines(listener, names.iter().map(String::as_str));
+            setup.add_observer(Box::new(ProbeSelector(probes.clone())));
+            probes
+        };
+        let (report, probes) = sim_probe::scope(|| runner.run_with(seed, adjust));
         probes.iter().for_each(|probe| probe.report(Observation::End));
         // The machines report their final state as they are dropped.
         drop(runner);

@@ -42,16 +42,21 @@ impl<'a> Statistics<'a> {
         }
     }
 
-    /// Returns an observer for the next run, if a measurement needs one.
-    pub(crate) fn observer(&self) -> Option<Box<dyn Observer>> {
-        self.meters.iter().find(|meter| matches!(meter, QuantitySource::RoundTrips))?;
-        self.round_trips.take();
-        Some(Box::new(Rc::clone(&self.round_trips)))
+    /// Returns a function that resets the observer for a run and returns it, if a measurement needs one.
+    pub(crate) fn observers(&self) -> impl Fn() -> Option<Box<dyn Observer>> + use<> {
+        let is_needed = self.meters.iter().any(|meter| matches!(meter, QuantitySource::RoundTrips));
+        let recorder = is_needed.then(|| Rc::clone(&self.round_trips));
+        move || {
+            let recorder = recorder.clone()?;
+            recorder.take();
+            Some(Box::new(recorder))
+        }
     }
 
     /// Returns a report that has the statistics of a run, but no results yet.
     pub(crate) fn measure(&self, simulation: &dyn Simulator, seed: u64) -> RunReport {
-        let (operations, throughput, mut service) = operations(simulation, self.scenario.row_start);
+        let (operations, throughput, mut service) =
+            operations(simulation, self.scenario.rules().facts_from);
         if self.scenario.outline().swarm.is_some() && !self.scenario.facts.runs_programs {
             service.extent = Extent::of_run(simulation);
         }
@@ -84,17 +89,17 @@ impl<'a> Statistics<'a> {
 }
 
 /// Collects statistics about the clients' operations, visiting them in the order in which they were requested. The facts
-/// of a table's row only cover its workload from `row_start` on.
+/// only cover the workload from `facts_from` on, if that is set.
 fn operations(
     simulation: &dyn Simulator,
-    row_start: Option<Time>,
+    facts_from: Option<Time>,
 ) -> (OperationStats, Throughput, RunService) {
     let (mut replies, mut service) = (Meters::new(simulation), RunService::default());
     let (mut outage, end) = (OutageMeter::default(), simulation.now());
     simulation.operations(&mut |operation| {
         let has_reply = matches!(operation.outcome, OperationOutcome::Ok(_));
         replies.add(operation, operation.is_answered(), has_reply);
-        if row_start
+        if facts_from
             .is_some_and(|it| operation.invoked.time < it || operation.script_line.is_some())
         {
             return;

@@ -36,7 +36,7 @@ impl SweepSummary {
 
     /// Adds the assertions that lack evidence to a checklist. A sweep that found a violation needs no evidence.
     pub(crate) fn record_assertions(&self, checklist: &mut Checklist) {
-        if self.broken_runs() > 0 || self.conditions.is_table_row {
+        if self.broken_runs() > 0 || self.conditions.shares_assertions {
             return;
         }
         let with_status =

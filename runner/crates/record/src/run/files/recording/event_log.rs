@@ -204,6 +204,9 @@ impl EventLogRecorder {
 
 impl Observer for EventLogRecorder {
     fn happened(&mut self, _: Time, what: &EngineEvent<'_>) {
+        if self.seen >= MAX_EVENTS {
+            return;
+        }
         match what {
             EngineEvent::Input { seat, input, .. } => {
                 let text = format!("{} {}", self.node(*seat), self.input(input));
@@ -266,14 +269,14 @@ impl Observer for EventLogRecorder {
     }
 
     fn event_over(&mut self, _: u64, time: Time, _: u64) {
-        let label = match std::mem::take(&mut self.label) {
-            label if label.is_empty() => String::from("something waits, or changes nothing"),
-            label => label,
-        };
         self.seen += 1;
         if self.seen > MAX_EVENTS {
             return;
         }
+        let label = match std::mem::take(&mut self.label) {
+            label if label.is_empty() => String::from("something waits, or changes nothing"),
+            label => label,
+        };
         self.events.push(EventLogEntry { time, label });
         if let Some(tape) = self.tape.as_ref().filter(|_| self.seen == MAX_EVENTS) {
             tape.borrow_mut().stop_recording();

@@ -1,20 +1,16 @@
-//! Determines which evidence a scenario needs in order to pass.
+//! Applies the scenario's rules about evidence to its properties and its cluster.
 
 use sim_core::check::builtin;
 use sim_core::engine::PropertyKind;
+use sim_scenario::rules::RequiredWork;
 
 use super::RunnableScenario;
 use crate::verdict::evidence::{EvidenceRule, MessageRule};
 
 impl RunnableScenario {
-    /// Whether the scenario can pass without any evidence.
-    ///
-    /// Scripts and schedules, which include replays and shrunk cases, describe one particular run. Its requests may well
-    /// be meant to fail.
+    /// Whether the scenario can pass although its requests and messages show nothing.
     pub(crate) fn is_exempt_from_evidence(&self) -> bool {
-        self.scenario.is_evidence_optional
-            || !self.scenario.asks.is_empty()
-            || !self.outline().schedule.is_empty()
+        self.rules().evidence.work != RequiredWork::Everything
     }
 
     /// Whether programs that check themselves need not have done any work in a run.
@@ -22,15 +18,14 @@ impl RunnableScenario {
     /// A correction can delay a crash test's first result beyond the fixed crash of its regression. The variations then
     /// have to provide the evidence.
     pub(crate) fn excuses_idleness(&self) -> bool {
-        self.scenario.is_evidence_optional
+        self.rules().evidence.work == RequiredWork::Nothing
             || self.scenario.kind().programs().has_crash_test && self.relies_on_variations
     }
 
     /// Whether a run must reach an assertion of an SDK. A shrunk case may end before the first one, unless its ending
     /// waits for the programs.
     pub(crate) fn needs_true_assertion(&self) -> bool {
-        let awaits_programs =
-            self.scenario.ending.has_programs_without_requests && self.scenario.has_ending();
+        let awaits_programs = self.rules().ending.as_ref().is_some_and(|it| it.awaits_programs);
         !self.excuses_idleness() && (awaits_programs || !self.is_exempt_from_evidence())
     }
 
@@ -58,10 +53,8 @@ impl RunnableScenario {
 
     /// Returns whether the nodes must communicate. Without clients, nothing else shows that they worked.
     pub(crate) fn message_rule(&self) -> MessageRule {
-        let outline = self.outline();
-        let is_exempt = self.is_exempt_from_evidence() || outline.world.nodes < 2;
-        // Only faults that the user has written can isolate the nodes on purpose.
-        match (is_exempt, outline.swarm.is_some() || self.row_start.is_some()) {
+        let is_exempt = self.is_exempt_from_evidence() || self.outline().world.nodes < 2;
+        match (is_exempt, self.rules().evidence.needs_messages) {
             (true, _) => MessageRule::Exempt,
             (false, false) => MessageRule::Expected,
             (false, true) => MessageRule::Required,

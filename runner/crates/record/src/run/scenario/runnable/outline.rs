@@ -5,15 +5,13 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use sim_core::Time;
-use sim_core::fault::FaultCategory;
 use sim_core::id::ClientId;
 use sim_core::schedule::{DecisionSchedule, ScheduledDecision};
-use sim_core::swarm::SwarmSettings;
 
 use crate::measures::measure::MeasuredQuantity;
 use crate::verdict::summary::Expectations;
-use sim_scenario::ScenarioSettings;
 use sim_scenario::vocabulary::ProtocolVocabulary;
+use sim_scenario::{CompiledScenario, ScenarioSettings};
 
 /// Builds a schedule from the scenario's own schedule, the times of the scripted requests, and the extra decisions in
 /// `more`. If two decisions conflict, the later entry takes precedence.
@@ -30,12 +28,12 @@ pub(super) fn schedule_with(
 
 /// Collects everything that a sweep's summary needs to know about the scenario's expectations and its protocol.
 pub(super) fn expectations(
-    outline: &ScenarioSettings,
+    scenario: &CompiledScenario,
     words: ProtocolVocabulary,
     measures: Vec<MeasuredQuantity>,
     scripted: u64,
-    has_clients: bool,
 ) -> Expectations {
+    let CompiledScenario { outline, rules, .. } = scenario;
     let expect = &outline.expect;
     Expectations {
         always: expect.always.clone(),
@@ -44,21 +42,14 @@ pub(super) fn expectations(
         often: expect.often.clone(),
         violated: expect.violated.clone(),
         enough_seeds: outline.seeds.end - outline.seeds.start,
-        has_clients,
+        has_clients: rules.evidence.needs_reply,
         scripted,
-        planned: families(outline),
+        planned: scenario.planned_faults(),
         measures,
         words,
         schedule: outline.schedule.iter().map(|d| (d.line, d.anchor.clone())).collect(),
-        traps: outline.traps.clone(),
+        traps: outline.traps[..rules.faults.triggers].to_vec(),
     }
-}
-
-fn families(outline: &ScenarioSettings) -> Vec<FaultCategory> {
-    let planned = outline.world.faults.iter().map(|fault| fault.kind.family());
-    let drawn = outline.swarm.iter().flat_map(SwarmSettings::families);
-    let traps = outline.world.traps.iter().map(|trap| trap.blow.family());
-    planned.chain(drawn).chain(traps).collect()
 }
 
 /// Returns schedule entries that set the delays between a client's requests, so that the client sends one request at

@@ -1,13 +1,13 @@
 //! Implements [`PreparedScenario`] for compiled scenarios.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::io;
 use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 
 use sim_core::check::builtin;
 use sim_core::decide::SharedDecider;
-use sim_core::engine::{PropertyKind, Simulator};
+use sim_core::engine::PropertyKind;
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::process::host::TASK_DELAY;
 use sim_core::schedule::ScheduledDecision;
@@ -15,14 +15,14 @@ use sim_core::subject::{FaultModel, Renames};
 use sim_core::{Duration, Time};
 
 use crate::run::files::fingerprints::FingerprintRecorder;
-use crate::run::files::recording::{CompactEventLog, Recording, ReplayResult};
+use crate::run::files::recording::{CompactEventLog, EventLogRecorder, Recording, ReplayResult};
 use crate::run::process::{panics, watch};
 use crate::run::report::RunReport;
 use crate::run::scenario::explicit_choices::{ChoiceRecorder, ExplicitChoices, GeneratedOperation};
 use crate::run::scenario::exploration::exploration;
 use crate::run::scenario::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
 use crate::run::scenario::rehearsal;
-use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 use crate::run::scenario::variation::{DecisionRecorder, RandomDecision, RunVariation};
 use crate::run::seed::chained::chained;
 use crate::run::seed::history::{self, Operation};
@@ -39,6 +39,7 @@ use crate::trace::text_trace_options::{LogLayout, TextTraceOptions};
 use crate::verdict::summary::{Expectations, SweepSummary};
 use sim_scenario::each::{EachFault, Rehearsal, RowTemplate};
 use sim_scenario::regression::RegressionSettings;
+use sim_scenario::rules::RunRules;
 use sim_scenario::vocabulary::ProtocolVocabulary;
 use sim_scenario::{ConfigUsage, ScenarioErrors, schedule_entry};
 
@@ -113,7 +114,7 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn is_shrunk_race(&self) -> bool {
-        self.scenario.is_shrunk_race
+        self.rules().evidence.needs_variations
     }
 
     fn rely_on_variations(&mut self) {
@@ -124,12 +125,8 @@ impl PreparedScenario for RunnableScenario {
         Some(RowTemplate::new(each, &self.scenario, &self.facts))
     }
 
-    fn use_as_table_row(&mut self, serving: Time) {
-        self.row_start = Some(serving);
-    }
-
-    fn is_table_row(&self) -> bool {
-        self.row_start.is_some()
+    fn rules_of(&self, seed: u64) -> Option<RunRules> {
+        Some(self.scenario.case(seed, &self.facts).rules)
     }
 
     fn rehearse(&self, seed: u64, period: Range<Time>) -> Option<Rehearsal> {
@@ -163,18 +160,8 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn expectations(&self) -> Expectations {
-        let has_requests =
-            self.outline().world.clients.count > 0 || !self.scenario.script.is_empty();
-        // An operator's action may outlast the timeout of its request, and has evidence of its own.
-        let has_clients = has_requests && !self.scenario.ending.has_programs_without_requests;
         let words = ProtocolVocabulary::new(&self.facts);
-        super::outline::expectations(
-            self.outline(),
-            words,
-            self.measures(),
-            self.scripted(),
-            has_clients,
-        )
+        super::outline::expectations(&self.scenario, words, self.measures(), self.scripted())
     }
 
     fn summary(&self, seeds: Range<u64>, remembered: usize) -> SweepSummary {
@@ -192,13 +179,13 @@ impl PreparedScenario for RunnableScenario {
 
     fn check_story(&self, options: &TextTraceOptions) -> Result<(), String> {
         // The ending adds clients as it needs them.
-        let clients = if self.scenario.has_ending() { u32::MAX } else { self.most_clients() };
+        let clients = if self.rules().ending.is_some() { u32::MAX } else { self.most_clients() };
         options.check(self.names(), clients, self.facts.messages)
     }
 
     fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&ReplayResult>) -> String {
         let entries = retraced.map_or(&[][..], |retraced| &retraced.entries);
-        sim_scenario::explicit(text, (&self.scenario, &self.facts), seed, entries)
+        sim_scenario::standalone_scenario(text, (&self.scenario, &self.facts), seed, entries)
     }
 
     fn as_editable_scenario(&self, text: &str, seed: u64) -> String {
@@ -208,48 +195,46 @@ impl PreparedScenario for RunnableScenario {
             matches!(chosen, ScheduledDecision::Timer { timer, is, .. } if timer == TASK_DELAY && is.as_nanos() > 0)
         });
         let entries: Vec<_> = delays.map(|delay| self.entry(delay)).collect();
-        sim_scenario::explicit(text, (&self.scenario, &self.facts), seed, &entries)
+        sim_scenario::standalone_scenario(text, (&self.scenario, &self.facts), seed, &entries)
     }
 
     fn record(&self, text: &str, seed: u64) -> (String, Recording) {
-        self.without_endless_steps(|| {
-            let _seed_guard = panics::enter_seed(seed);
-            let tape = Rc::new(RefCell::new(self.tape(seed)));
-            let recorder =
-                Rc::new(RefCell::new(self.event_log_recorder(seed).with(Rc::clone(&tape))));
-            let mut runner = SeedRunner::new(self);
-            let simulation = runner.begin_with(seed, Some(Rc::clone(&tape)));
-            simulation.follow(Box::new(Rc::clone(&recorder)));
-            // There is no need to keep running once the recording is full.
-            runner.finish_unless(seed, &|| !recorder.borrow().is_complete());
-            let recorder = recorder.borrow();
-            let (is_complete, trail) =
-                (recorder.is_complete(), CompactEventLog::of(recorder.events()));
-            let decisions = tape.borrow().decisions();
-            (self.as_scenario(text, seed, None), Recording { is_complete, decisions, trail })
-        })
+        // There is no need to keep running once the recording is full.
+        let (recording, _) = record(self, seed, |recorder| !recorder.is_complete());
+        (self.as_scenario(text, seed, None), recording)
+    }
+
+    fn record_with_report(&self, seed: u64) -> (Recording, RunReport) {
+        let (recording, report) = record(self, seed, |_| false);
+        (recording, report.expect("the run is never abandoned"))
     }
 
     fn spell_out(&self, seed: u64) -> ExplicitChoices {
-        let _seed_guard = panics::enter_seed(seed);
-        let mut plan = self.plan(seed);
-        let recorder =
-            Rc::new(RefCell::new(ChoiceRecorder::new(self.names(), self.facts.messages)));
-        let schedule = self.schedule().map(|schedule| schedule as SharedDecider);
-        plan.decider = chained(Some(Rc::clone(&recorder) as SharedDecider), schedule);
-        // For each request, collect its `Debug` output (with node IDs) and a script line that regenerates it.
-        let (shown, generated) = (Rc::new(RefCell::new(Vec::new())), Rc::default());
-        let (given, names, texts) = (Rc::clone(&recorder), self.names().clone(), Rc::clone(&shown));
-        plan.on_task = Some(Rc::new(move |id, task| {
-            let line = names.format(format_args!("{task:?}"));
-            texts.borrow_mut().push(format!("{task:?}"));
-            given.borrow_mut().record_operation(id, line);
-        }));
-        let lines: Rc<RefCell<Vec<String>>> = Rc::clone(&generated);
-        plan.on_draw = Some(Rc::new(move |line| lines.borrow_mut().push(line)));
-        let simulation = self.run_unchecked(plan, Box::new(Rc::clone(&recorder)));
-        let mut choices = recorder.borrow_mut().take_choices();
-        let (shown, generated) = (shown.borrow(), generated.borrow());
+        let adjust = |setup: &mut RunSetup| {
+            let recorder = setup.observe(ChoiceRecorder::new(self.names(), self.facts.messages));
+            let schedule = setup.schedule.take().map(|schedule| schedule as SharedDecider);
+            setup.decider = chained(Some(Rc::clone(&recorder) as SharedDecider), schedule);
+            // For each request, collect its `Debug` output (with node IDs) and a script line that regenerates it.
+            let (shown, generated) = (Rc::new(RefCell::new(Vec::new())), Rc::default());
+            let (given, names, texts) =
+                (Rc::clone(&recorder), self.names().clone(), Rc::clone(&shown));
+            setup.plan.on_task = Some(Rc::new(move |id, task| {
+                let line = names.format(format_args!("{task:?}"));
+                texts.borrow_mut().push(format!("{task:?}"));
+                given.borrow_mut().record_operation(id, line);
+            }));
+            let lines: Rc<RefCell<Vec<String>>> = Rc::clone(&generated);
+            setup.plan.on_draw = Some(Rc::new(move |line| lines.borrow_mut().push(line)));
+            (recorder, shown, generated)
+        };
+        let (mut choices, shown, generated) =
+            self.run_unchecked(seed, adjust, |run, (recorder, shown, generated)| {
+                let mut recorder = recorder.borrow_mut();
+                let mut choices = recorder.take_choices();
+                choices.sprung =
+                    sim_scenario::fault_entries(self.names(), run.world(), &recorder.sprung);
+                (choices, shown.take(), generated.take())
+            });
         choices.asked = choices.asked.and_then(|requests| {
             let in_script = |(number, request): (usize, GeneratedOperation)| {
                 if self.parses_to(&request.what, &shown[number]) {
@@ -259,8 +244,6 @@ impl PreparedScenario for RunnableScenario {
             };
             requests.into_iter().enumerate().map(in_script).collect()
         });
-        let sprung = &recorder.borrow().sprung;
-        choices.sprung = sim_scenario::fault_entries(self.names(), simulation.world(), sprung);
         choices
     }
 
@@ -273,27 +256,23 @@ impl PreparedScenario for RunnableScenario {
         seed: u64,
         recording: &Recording,
     ) -> Result<(ReplayResult, RunReport), String> {
-        self.without_endless_steps(|| {
-            let _seed_guard = panics::enter_seed(seed);
-            let tape = Rc::new(RefCell::new(self.tape(seed).replaying(&recording.decisions)));
-            let (outcome, recorder) = self.run_observed(
-                seed,
-                |runner| runner.begin_with(seed, Some(Rc::clone(&tape))),
-                self.event_log_recorder(seed),
-            );
-            let departure = recording.departure(recorder.events())?;
-            let tape = tape.borrow();
-            let (changed, mut entries) = (tape.changed(), tape.entries().to_vec());
-            if self.draws_task_delays() && !entries.is_empty() {
-                // Add all of the recorded task delays, even if they did not change. Once a scenario has a schedule, any
-                // task delay that is not listed in it is disabled.
-                entries.extend_from_slice(tape.task_delays());
-            }
-            Ok((
-                ReplayResult { outcome: outcome.clone().into(), departure, changed, entries },
-                outcome,
-            ))
-        })
+        let adjust = |setup: &mut RunSetup| {
+            let tape =
+                Rc::new(RefCell::new(self.tape(&setup.plan).replaying(&recording.decisions)));
+            setup.decider = Some(Rc::clone(&tape) as SharedDecider);
+            (tape, setup.observe(self.event_log_recorder(&setup.plan)))
+        };
+        let (outcome, (tape, recorder)) =
+            watch::event_by_event(|| SeedRunner::new(self).run_with(seed, adjust));
+        let departure = recording.departure(recorder.borrow().events())?;
+        let tape = tape.borrow();
+        let (changed, mut entries) = (tape.changed(), tape.entries().to_vec());
+        if self.draws_task_delays() && !entries.is_empty() {
+            // Add all of the recorded task delays, even if they did not change. Once a scenario has a schedule, any
+            // task delay that is not listed in it is disabled.
+            entries.extend_from_slice(tape.task_delays());
+        }
+        Ok((ReplayResult { outcome: outcome.clone().into(), departure, changed, entries }, outcome))
     }
 
     #[expect(clippy::disallowed_types, reason = "the signature is released")]
@@ -315,11 +294,10 @@ impl PreparedScenario for RunnableScenario {
         log_layout: LogLayout,
         out: &mut dyn io::Write,
     ) -> io::Result<RunReport> {
-        let _seed_guard = panics::enter_seed(seed);
         let _notes = log_capture::capture(self.log_level(options.everything));
-        let (outcome, mut recorder) = self.without_endless_steps(|| {
-            let recorder = TraceRecorder::for_text_trace(self.named_environment(seed), options);
-            self.run_observed(seed, |runner| runner.begin_replay(seed, recording), recorder)
+        let (outcome, mut recorder) = SeedRunner::new(self).run_observed(seed, |setup| {
+            setup.replay(self, recording);
+            TraceRecorder::for_text_trace(self.named_environment(seed), options)
         });
         if outcome.violated().is_none() {
             recorder.mark_undecided();
@@ -375,27 +353,29 @@ impl PreparedScenario for RunnableScenario {
         recording: Option<&Recording>,
         excerpt: &TraceCaptureOptions,
     ) -> Option<(RunTrace, RunReport)> {
-        self.without_endless_steps(|| {
+        // Only a finished run tells where its violation is. Running it again costs little, unless it has programs.
+        let is_sampled = excerpt.has_states && excerpt.has_highlights && !self.runs_programs();
+        let finished = is_sampled
+            .then(|| SeedRunner::new(self).run_with(seed, |setup| setup.replay(self, recording)).0);
+        // Each attempt at the run has a recorder of its own.
+        let is_full = Rc::new(RefCell::new(Rc::<Cell<bool>>::default()));
+        let watched = Rc::clone(&is_full);
+        let watch = move |_| match watched.borrow().get() {
+            true => ControlFlow::Break(()),
+            false => ControlFlow::Continue(()),
+        };
+        let adjust = |setup: &mut RunSetup| {
+            setup.replay(self, recording);
             let mut recorder = recorder(self, seed, excerpt);
-            // Only a finished run tells where its violation is. Running it again costs little, unless it has programs.
-            if excerpt.has_states && excerpt.has_highlights && !self.runs_programs() {
-                let _seed_guard = panics::enter_seed(seed);
-                let mut runner = SeedRunner::new(self);
-                runner.begin_replay(seed, recording);
-                recorder.allowance = StateAllowance::sampled(&runner.finish(seed));
+            if let Some(report) = &finished {
+                recorder.allowance = StateAllowance::sampled(report);
             }
-            let is_full = recorder.is_full();
-            let watch = move |_| match is_full.get() {
-                true => ControlFlow::Break(()),
-                false => ControlFlow::Continue(()),
-            };
-            let record = || {
-                record_trace(self, seed, |runner| runner.begin_replay(seed, recording), recorder)
-            };
-            let (report, recorder) = watch::watched(watch, record)?;
-            let report = self.on_its_own(report);
-            Some((recorder.chronicle(report.clone()).0, report))
-        })
+            is_full.replace(recorder.is_full());
+            recorder
+        };
+        let (report, recorder) = watch::watched(watch, || record_trace(self, seed, adjust))?;
+        let report = self.on_its_own(report);
+        Some((recorder.chronicle(report.clone()).0, report))
     }
 
     fn chronicle_otherwise(&self, seed: u64, variation: &RunVariation) -> RunTrace {
@@ -408,20 +388,12 @@ impl PreparedScenario for RunnableScenario {
         variation: &RunVariation,
         has_states: bool,
     ) -> (RunTrace, EffectSourceLocations) {
-        self.without_endless_steps(|| {
-            let recorder = recorder(
-                self,
-                seed,
-                &TraceCaptureOptions { has_states, ..TraceCaptureOptions::default() },
-            );
-            let (report, recorder) = record_trace(
-                self,
-                seed,
-                |runner| runner.begin_variation(seed, variation),
-                recorder,
-            );
-            recorder.chronicle(report)
-        })
+        let excerpt = TraceCaptureOptions { has_states, ..TraceCaptureOptions::default() };
+        let (report, recorder) = record_trace(self, seed, |setup| {
+            setup.vary(self, variation);
+            recorder(self, seed, &excerpt)
+        });
+        recorder.chronicle(report)
     }
 
     fn trace_with_states(
@@ -429,33 +401,25 @@ impl PreparedScenario for RunnableScenario {
         seed: u64,
         variation: &RunVariation,
     ) -> (RunTrace, EffectSourceLocations, StateHistory) {
-        self.without_endless_steps(|| {
+        let (outcome, mut recorder) = record_trace(self, seed, |setup| {
+            setup.vary(self, variation);
             let mut recorder = recorder(self, seed, &TraceCaptureOptions::default());
             recorder.states = Some(StateHistory::default());
-            let (outcome, mut recorder) = record_trace(
-                self,
-                seed,
-                |runner| runner.begin_variation(seed, variation),
-                recorder,
-            );
-            let states = recorder.states.take().unwrap_or_default();
-            let (run, lines) = recorder.chronicle(outcome);
-            (run, lines, states)
-        })
+            recorder
+        });
+        let states = recorder.states.take().unwrap_or_default();
+        let (run, lines) = recorder.chronicle(outcome);
+        (run, lines, states)
     }
 
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation> {
-        self.without_endless_steps(|| {
-            let _seed_guard = panics::enter_seed(seed);
-            let mut runner = SeedRunner::new(self);
-            runner.begin_replay(seed, recording);
-            let report = runner.finish(seed);
-            let mut operations = history::operations_of(runner.simulation(), self.names());
-            if let Some(run) = runner.simulation().continuation() {
-                operations.truncate(report.ending.exported_operations(run));
-            }
-            operations
-        })
+        let mut runner = SeedRunner::new(self);
+        let (report, ()) = runner.run_with(seed, |setup| setup.replay(self, recording));
+        let mut operations = history::operations_of(runner.simulation(), self.names());
+        if let Some(run) = runner.simulation().continuation() {
+            operations.truncate(report.ending.exported_operations(run));
+        }
+        operations
     }
 
     fn local_clients(&self) -> Range<u32> {
@@ -482,34 +446,26 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn trace(&self, seed: u64, recording: Option<&Recording>) -> Option<String> {
-        self.without_endless_steps(|| {
-            let _seed_guard = panics::enter_seed(seed);
-            let recorder = JsonLogRecorder::new(self.facts.tracer?(), self.names());
-            let recorder = Rc::new(RefCell::new(recorder));
-            let mut runner = SeedRunner::new(self);
-            let simulation = runner.begin_replay(seed, recording);
-            simulation.follow(Box::new(Rc::clone(&recorder)));
-            runner.finish(seed);
-            drop(runner);
-            Some(
-                Rc::into_inner(recorder).expect("no other reference remains").into_inner().finish(),
-            )
-        })
+        let tracer = self.facts.tracer?;
+        let (_, recorder) = SeedRunner::new(self).run_observed(seed, |setup| {
+            setup.replay(self, recording);
+            JsonLogRecorder::new(tracer(), self.names())
+        });
+        Some(recorder.finish())
     }
 
     fn decisions(&self, seed: u64, variation: &RunVariation) -> Vec<RandomDecision> {
-        let _seed_guard = panics::enter_seed(seed);
-        let mut plan = self.plan_variation(seed, variation);
-        let schedule =
-            self.schedule_with(&variation.chosen).map(|schedule| schedule as SharedDecider);
-        let recorder = Rc::new(RefCell::new(DecisionRecorder::default()));
-        plan.decider = chained(schedule, Some(Rc::clone(&recorder) as SharedDecider));
-        self.run_unchecked(plan, Box::new(Rc::clone(&recorder)));
-        recorder.borrow_mut().take_decisions()
+        let adjust = |setup: &mut RunSetup| {
+            setup.vary(self, variation);
+            let recorder = setup.observe(DecisionRecorder::default());
+            setup.decider = Some(Rc::clone(&recorder) as SharedDecider);
+            recorder
+        };
+        self.run_unchecked(seed, adjust, |_, recorder| recorder.borrow_mut().take_decisions())
     }
 
     fn inspect(&self, seed: u64, inspection: &Inspection<'_>) -> Option<RunReport> {
-        Some(self.without_endless_steps(|| inspection.run(self, seed)))
+        Some(inspection.run(self, seed))
     }
 
     fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)> {
@@ -543,24 +499,39 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn fingerprints(&self, seed: u64) -> Vec<(u64, String)> {
-        let mut plan = self.plan(seed);
-        plan.decider = self.schedule().map(|schedule| schedule as SharedDecider);
-        let recorder = Rc::new(RefCell::new(FingerprintRecorder::default()));
-        self.run_unchecked(plan, Box::new(Rc::clone(&recorder)));
-        recorder.take().into_entries()
+        let observe = |setup: &mut RunSetup| setup.observe(FingerprintRecorder::default());
+        self.run_unchecked(seed, observe, |_, recorder| recorder.take().into_entries())
     }
 }
 
-/// Starts a run by calling `begin`, and records a structured trace of it.
+/// Records the decisions and events of a run. There is no report if `is_enough` has stopped the run early.
+fn record(
+    runs: &RunnableScenario,
+    seed: u64,
+    is_enough: fn(&EventLogRecorder) -> bool,
+) -> (Recording, Option<RunReport>) {
+    let adjust = |setup: &mut RunSetup| {
+        let tape = Rc::new(RefCell::new(runs.tape(&setup.plan)));
+        setup.decider = Some(Rc::clone(&tape) as SharedDecider);
+        let recorder = runs.event_log_recorder(&setup.plan).with(Rc::clone(&tape));
+        (tape, setup.observe(recorder))
+    };
+    let (report, (tape, recorder)) =
+        SeedRunner::new(runs)
+            .run_unless(seed, adjust, |(_, recorder)| is_enough(&recorder.borrow()));
+    let (recorder, decisions) = (recorder.borrow(), tape.borrow().decisions());
+    let trail = CompactEventLog::of(recorder.events());
+    (Recording { is_complete: recorder.is_complete(), decisions, trail }, report)
+}
+
+/// Records a structured trace of a run, with the recorder that `adjust` returns.
 fn record_trace(
     runs: &RunnableScenario,
     seed: u64,
-    begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
-    recorder: TraceRecorder,
+    adjust: impl FnMut(&mut RunSetup) -> TraceRecorder,
 ) -> (RunReport, TraceRecorder) {
-    let _seed_guard = panics::enter_seed(seed);
     let _notes = log_capture::capture(runs.log_level(false));
-    runs.run_observed(seed, begin, recorder)
+    SeedRunner::new(runs).run_observed(seed, adjust)
 }
 
 fn recorder(runs: &RunnableScenario, seed: u64, excerpt: &TraceCaptureOptions) -> TraceRecorder {

@@ -1,0 +1,172 @@
+//! Executes a run that has begun: measures it, checks it, gives it its ending and weighs the findings.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use sim_core::Time;
+use sim_core::engine::Simulator;
+use sim_core::report::{ReasonKind, Warning, WarningKind};
+use sim_core::schedule::DecisionSchedule;
+use sim_probe::machine::Stage;
+use sim_scenario::LongOutage;
+use sim_text::durations::rough;
+
+use crate::run::controls::FinishedRun;
+use crate::run::ending::{EndingRule, RunResults};
+use crate::run::findings::weigh;
+use crate::run::process::watch;
+use crate::run::programs::{Machines, reports};
+use crate::run::report::{DetectionPoint, RunReport};
+use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
+use crate::run::seed::checks::{CheckedRun, PropertyChecks};
+use crate::run::seed::recovery;
+use crate::run::seed::statistics::Statistics;
+
+/// Checks the runs of one scenario.
+pub(super) struct RunChecker<'a> {
+    runs: &'a RunnableScenario,
+    checks: PropertyChecks<'a>,
+    pub(super) statistics: Statistics<'a>,
+    /// Warnings about calls that were made during one-time initialisation and could not be simulated. These warnings
+    /// are added to every run.
+    warnings: Vec<Warning>,
+    /// Whether a run that passes gets control runs.
+    pub(super) has_control_runs: bool,
+    /// The source location of the last run's panic, if any.
+    pub(super) place: Option<String>,
+    /// The time up to which the last run counts for statistics.
+    pub(super) ended: Time,
+}
+
+/// What the checker keeps of a [`RunSetup`].
+pub(super) struct BegunRun {
+    seed: u64,
+    schedule: Option<Rc<RefCell<DecisionSchedule>>>,
+    ending: Option<Box<EndingRule>>,
+    long_outage: Option<LongOutage>,
+}
+
+impl BegunRun {
+    pub(super) fn of(runs: &RunnableScenario, setup: &RunSetup) -> Self {
+        let RunSetup { plan, ending, schedule, cutoff, .. } = setup;
+        Self {
+            seed: plan.seed,
+            schedule: schedule.clone(),
+            ending: ending.as_ref().and_then(|rules| EndingRule::of(runs, plan, rules, *cutoff)),
+            long_outage: plan.faults.as_ref().and_then(LongOutage::of),
+        }
+    }
+}
+
+impl<'a> RunChecker<'a> {
+    pub(super) fn new(runs: &'a RunnableScenario) -> Self {
+        Self {
+            runs,
+            checks: PropertyChecks::new(runs),
+            statistics: Statistics::new(runs),
+            warnings: runs.warm_up(),
+            has_control_runs: true,
+            place: None,
+            ended: Time::ZERO,
+        }
+    }
+
+    /// Runs the simulation, including its ending, and checks it. Abandons the run if `is_enough` returns true before its
+    /// scheduled end.
+    pub(super) fn finish_unless(
+        &mut self,
+        simulation: &mut dyn Simulator,
+        begun: &BegunRun,
+        is_enough: &dyn Fn() -> bool,
+    ) -> Option<RunReport> {
+        let (runs, seed, rule) = (self.runs, begun.seed, begun.ending.as_deref());
+        let run = simulation.continuation().filter(|_| runs.facts.runs_programs);
+        let machines = run.map(|run| Machines::of(run)).unwrap_or_default();
+        // The results are large, so they are not passed back through each layer of the session.
+        let mut finished = None;
+        let ((), mut warnings) = watch::session(simulation, |simulation| {
+            let finish_event = |now| machines.finish_event(now);
+            let after_event = runs.scenario.kind().is_linux().then_some(&finish_event as _);
+            let place = watch::resume_until(simulation, is_enough, after_event);
+            if is_enough() {
+                return;
+            }
+            let mut report = self.statistics.measure(simulation, seed);
+            if runs.rules().facts_from.is_some() {
+                report.service.recovery = recovery::measure(simulation, &machines);
+            }
+            let has_reply = !report.operations.latencies.is_empty();
+            let mut checked = self.checks.check(simulation, place, has_reply);
+            let results = RunResults::new(&self.checks, &mut checked);
+            machines.order(|orders| orders.stage = Stage::Ending);
+            let run = simulation.continuation();
+            let ending = run.and_then(|run| results.conclude(runs, rule, (run, &machines)));
+            finished = Some((report, checked, ending));
+        });
+        let (mut report, CheckedRun { results, origin, verified }, ending) = finished?;
+        (self.place, self.ended) = (origin.panic, report.ended);
+        report.results = results;
+        report.evidence.set_verified(verified);
+        warnings.extend_from_slice(&self.warnings);
+        report.warnings = warnings;
+        if let Some(schedule) = &begun.schedule {
+            report.taken = schedule.borrow().taken().to_vec();
+        }
+        let simulation = &*simulation;
+        report.detected = DetectionPoint {
+            time: simulation.now(),
+            event: simulation.counters().events,
+            machine: origin.machine,
+        };
+
+        let (outcome, findings) = ending.unzip();
+        let mut findings = findings.unwrap_or_default();
+        if runs.outline().world.clients.count == 0 {
+            recovery::continue_into_ending(&mut report, findings.readiness);
+        }
+        if let Some((outcome, rule)) = outcome.as_ref().zip(rule) {
+            outcome.record(runs, rule, &mut report, &mut findings);
+        }
+        findings.add_escapes(&report.warnings);
+        if runs.facts.runs_programs {
+            reports::read(&machines, runs, &mut report, &mut findings);
+            let has_ended = outcome.is_some_and(|it| !it.was_stopped);
+            let run =
+                FinishedRun { scenario: runs, simulation, machines: &machines, rule, has_ended };
+            run.examine_stalls(&report, &mut findings);
+            if self.has_control_runs {
+                run.challenge_pass(&mut report, &mut findings);
+            }
+        }
+        weigh(&mut report, &findings, runs, rule);
+
+        // The reason already describes the call.
+        if report.undecided().is_some_and(|(_, reason)| reason.kind == ReasonKind::Escape) {
+            report.warnings.clear();
+        }
+        if report.violated().is_none() {
+            report.warnings.retain(|warning| warning.kind != WarningKind::ViolationContext);
+            report.warnings.extend(crate::run::seed::restore_check::unused_exemptions(simulation));
+        } else if runs.facts.runs_programs {
+            report.offenders =
+                crate::run::seed::offenders::look_up(simulation, report.offending_requests());
+        }
+        if report.violated().is_some() {
+            let outage = begun.long_outage.filter(|outage| simulation.now() > outage.start);
+            report.warnings.extend(outage.map(|outage| long_outage_context(seed, outage)));
+        }
+        let culprit = report.violated().and(origin.machine);
+        report.culprit = culprit.map(|machine| runs.names().seat(machine, simulation.world()));
+        Some(report)
+    }
+}
+
+/// Names the declaration that rules out a long outage, for a system that fails after one by design.
+fn long_outage_context(seed: u64, outage: LongOutage) -> Warning {
+    let text = format!(
+        "seed {seed} takes a node away for {}. If the shrunk run still has that outage, and the protocol \
+         need not survive it, declare `faults_end_within` in its fault model, and delete any regression that has it",
+        rough(outage.length)
+    );
+    Warning::new("long outage", text).with_kind(WarningKind::ViolationContext)
+}

@@ -1,0 +1,65 @@
+//! Compiles `rules`, which overrides what the other sections imply for a verdict.
+
+use std::collections::BTreeSet;
+
+use sim_core::Time;
+
+use super::diagnostics::{Diagnostics, given, section};
+use super::faults::CompiledFaults;
+use crate::read::schema::{OptionalField, RulesSpec, ScenarioDocument};
+use crate::rules::{EvidenceRules, RequiredFaults};
+
+/// Returns the faults that must occur.
+pub(super) fn required_faults(
+    document: &ScenarioDocument,
+    plan: &CompiledFaults,
+    actions: BTreeSet<&'static str>,
+    are_optional: bool,
+) -> RequiredFaults {
+    let entries = required_entries(document, &document.faults, |it| &it.required_faults);
+    let timed = plan.faults.iter().filter(|placed| placed.entry < entries);
+    RequiredFaults {
+        entries,
+        kinds: timed.map(|placed| placed.fault.kind.family()).collect(),
+        triggers: plan.entries.iter().filter(|trigger| trigger.number < entries).count(),
+        script_lines: required_script_lines(document),
+        actions,
+        are_optional,
+    }
+}
+
+/// Returns how many lines of the script must take effect, counted from the first.
+pub(super) fn required_script_lines(document: &ScenarioDocument) -> usize {
+    required_entries(document, &document.script, |it| &it.required_script_lines)
+}
+
+fn required_entries<T>(
+    document: &ScenarioDocument,
+    list: &OptionalField<Vec<T>>,
+    key: fn(&RulesSpec) -> &OptionalField<usize>,
+) -> usize {
+    let written = section(list).map_or(0, Vec::len);
+    let stated = section(&document.rules).and_then(|rules| given(key(rules)));
+    // The user may have deleted entries since `sim` wrote the number.
+    stated.map_or(written, |stated| stated.min(written))
+}
+
+/// Replaces the `derived` rules about evidence with those that the scenario states.
+pub(super) fn evidence(derived: EvidenceRules, document: &ScenarioDocument) -> EvidenceRules {
+    let Some(spec) = section(&document.rules) else { return derived };
+    EvidenceRules {
+        needs_messages: given(&spec.needs_messages).unwrap_or(derived.needs_messages),
+        needs_coverage: given(&spec.needs_coverage).unwrap_or(derived.needs_coverage),
+        samples_control_runs: given(&spec.sample_control_runs)
+            .unwrap_or(derived.samples_control_runs),
+        ..derived
+    }
+}
+
+/// Returns the time from which the facts count.
+pub(super) fn facts_from(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+) -> Option<Time> {
+    diagnostics.instant(&section(&document.rules)?.facts_from)
+}

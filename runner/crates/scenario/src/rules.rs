@@ -1,0 +1,128 @@
+//! The rules by which a run is ended and weighed.
+//!
+//! The compiler derives them from the scenario once. Code that runs or weighs reads only them, and never asks how the
+//! scenario was spelled. Another text with the same rules, such as the standalone scenario of a seed, therefore gets the same
+//! results.
+
+use std::collections::BTreeSet;
+
+use sim_core::Time;
+use sim_core::engine::ProtocolMetadata;
+use sim_core::fault::FaultCategory;
+
+use crate::ending::EndingRules;
+use crate::{CompiledScenario, DrawnRun, LongOutage, may_stop_serving};
+
+/// One run: what happens in it, and what it has to show.
+#[non_exhaustive]
+pub struct Case {
+    /// The environment and the faults.
+    pub plan: DrawnRun,
+    /// The scenario's rules, as they apply to this plan.
+    pub rules: RunRules,
+}
+
+/// What a run has to show, and how it is measured.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RunRules {
+    /// The evidence that a pass needs.
+    pub evidence: EvidenceRules,
+    /// What the ending does, or `None` if the run stops at its scheduled end.
+    pub ending: Option<EndingRules>,
+    /// If set, the facts only cover the workload from this time on, and include the recovery from the last fault.
+    pub facts_from: Option<Time>,
+    /// The faults that must occur.
+    pub faults: RequiredFaults,
+}
+
+/// The evidence that a pass needs.
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct EvidenceRules {
+    /// How much work the system must have done.
+    pub work: RequiredWork,
+    /// Whether some request must be answered. An operator's action may outlast its timeout, and has evidence of its own.
+    pub needs_reply: bool,
+    /// Whether the nodes must communicate. Only faults that the user has written can isolate them on purpose.
+    pub needs_messages: bool,
+    /// Whether the programs' assertions and log patterns must be reached. In a table, another row can reach them.
+    pub needs_coverage: bool,
+    /// Whether the run has a race, and so may pass after any rebuild unless its variations run too.
+    pub needs_variations: bool,
+    /// Whether seeds take turns at giving each interruption of a program a control run.
+    pub samples_control_runs: bool,
+}
+
+/// How much work a system must have done in order to pass.
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RequiredWork {
+    /// The system may be idle or stuck.
+    Nothing,
+    /// Programs must have worked, but requests may fail. A script or a schedule describes one particular run, whose
+    /// requests may well be meant to.
+    OfPrograms,
+    /// The requests and messages must also show that the system worked.
+    Everything,
+}
+
+/// The faults that must occur. A drawn fault need not, because a run can end before its trigger fires.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RequiredFaults {
+    /// How many entries of `faults` these are, counted from the first.
+    pub(crate) entries: usize,
+    /// The kinds of the timed faults among them.
+    pub kinds: Vec<FaultCategory>,
+    /// The number of triggered faults among them. These precede the others in the environment.
+    pub triggers: usize,
+    /// How many lines of the script must take effect, counted from the first.
+    pub(crate) script_lines: usize,
+    /// The actions among them that must succeed in some run.
+    pub actions: BTreeSet<&'static str>,
+    /// Whether it only takes a remark if a trigger, an action or a scheduled decision never takes effect.
+    pub are_optional: bool,
+}
+
+impl RunRules {
+    /// Names the first part in which two sets of rules differ.
+    #[must_use]
+    pub fn difference(&self, other: &Self) -> Option<&'static str> {
+        let Self { evidence, ending, facts_from, faults } = self;
+        let parts = [
+            (*evidence == other.evidence, "evidence"),
+            (*ending == other.ending, "the ending"),
+            (*facts_from == other.facts_from, "the facts"),
+            (*faults == other.faults, "required faults"),
+        ];
+        parts.into_iter().find(|(is_same, _)| !is_same).map(|(_, name)| name)
+    }
+}
+
+impl CompiledScenario {
+    /// Draws the run of a seed.
+    pub fn case(&self, seed: u64, facts: &ProtocolMetadata) -> Case {
+        let (plan, mut rules) = (self.draw(seed), self.rules.clone());
+        let may_be_stuck = may_stop_serving(plan.admin.as_ref(), facts)
+            || plan.world.safety_only && !facts.runs_programs;
+        rules.ending = rules.ending.and_then(|mut ending| {
+            ending.is_only_listed |= may_be_stuck;
+            ending.limit = ending.limit.saturating_add(LongOutage::grace(&plan.plan));
+            for nodes in ending.served_by.iter_mut().flat_map(|it| it.values_mut()) {
+                nodes.retain(|node| node.0 < plan.world.nodes);
+            }
+            ending.has_task(self.kind()).then_some(ending)
+        });
+        Case { plan, rules }
+    }
+
+    /// Returns the kinds of faults of which a sweep must inject at least one, if there are any.
+    pub fn planned_faults(&self) -> Vec<FaultCategory> {
+        let (outline, required) = (&self.outline, &self.rules.faults);
+        let drawn = outline.swarm.iter().flat_map(|swarm| swarm.families());
+        let triggered = outline.world.traps.iter().take(required.triggers);
+        let triggered = triggered.map(|trap| trap.blow.family());
+        required.kinds.iter().copied().chain(drawn).chain(triggered).collect()
+    }
+}

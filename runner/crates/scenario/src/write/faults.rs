@@ -1,0 +1,217 @@
+//! Writes timed and triggered faults as entries of `faults`.
+
+use sim_core::adversary::ByzantineBehaviour;
+use sim_core::chance::Probability;
+use sim_core::engine::ProtocolMetadata;
+use sim_core::fault::{
+    AvailabilityChange, DiskFault, Fault, FaultCategory, FaultEffect, FaultKind, FaultTargets,
+};
+use sim_core::id::MachineId;
+use sim_core::time::Time;
+use sim_core::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
+use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings};
+use sim_text::names::NodeNames;
+use sim_yaml::{Node, map, scalar};
+
+use super::case::{delay, shift};
+use super::schedule_entry::step_name;
+use crate::compile::FaultTypeDefinition;
+
+/// Converts the faults of a run into scenario entries.
+pub fn fault_entries(
+    names: &NodeNames,
+    world: &EnvironmentSettings,
+    faults: &[Fault],
+) -> Vec<Node> {
+    let writer = FaultWriter { names, world };
+    let spell = |fault: &Fault| {
+        let mut node = writer.fault(fault, &fault.kind.clone().into());
+        node.set("regardless", (!outages(fault).is_empty()).then(|| scalar("true")));
+        node
+    };
+    faults.iter().map(spell).collect()
+}
+
+/// Sets `allow_overlap: true` on each fault that starts or ends an outage. This allows the fault to target a node that is
+/// already affected by another fault.
+pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
+    for fault in faults {
+        let mut kinds =
+            fault.entries().iter().filter_map(|(key, _)| FaultTypeDefinition::called(key.text()?));
+        // A triggered fault (one with a `when` key) does not need it, because it is always allowed to overlap
+        // other faults.
+        let is_set =
+            ["allow_overlap", "regardless", "when"].iter().any(|key| fault.get(key).is_some());
+        if kinds.any(|kind| kind.family.outage().is_some()) && !is_set {
+            fault.set("allow_overlap", Some(scalar("true")));
+        }
+    }
+}
+
+/// Writes the faults of one run.
+pub(super) struct FaultWriter<'a> {
+    pub(super) names: &'a NodeNames,
+    pub(super) world: &'a EnvironmentSettings,
+}
+
+/// A key and value in a YAML map.
+type MapEntry = (&'static str, Node);
+
+impl FaultWriter<'_> {
+    pub(super) fn trap(&self, trap: &TriggeredFault, facts: &ProtocolMetadata) -> Node {
+        let moment = match &trap.when {
+            Trigger::Role(role) => ("role", scalar(*role)),
+            Trigger::Reached(point) => ("reached", scalar(*point)),
+            Trigger::Message(kind) => {
+                let embedded = facts.embedded_messages.iter().map(String::as_str);
+                let name = facts.messages.iter().copied().chain(embedded).nth(kind.0.into());
+                ("message", scalar(name.expect("the trigger is a declared message type")))
+            }
+            Trigger::Step(step) => ("step", scalar(step_name(step, facts.messages))),
+            Trigger::Persisted => ("step", scalar("persisted")),
+        };
+        let (what, extras) = match &trap.blow {
+            TriggeredAction::Fault(kind) => self.effect(&kind.clone().into()),
+            TriggeredAction::CutStep => {
+                (("crash", scalar("it")), vec![("mid_step", scalar("true"))])
+            }
+            TriggeredAction::Tamper(MessageTampering::Copy(after)) => {
+                (("copy", delay(*after)), Vec::new())
+            }
+            TriggeredAction::Tamper(MessageTampering::Delay(by)) => {
+                (("delay", delay(*by)), Vec::new())
+            }
+            TriggeredAction::Tamper(MessageTampering::Drop) => {
+                (("drop", scalar("true")), Vec::new())
+            }
+        };
+        let strikes_nodes = matches!(trap.blow, TriggeredAction::Fault(_));
+        let when = [
+            Some(moment),
+            (trap.chance != Probability::ALWAYS)
+                .then(|| ("chance", scalar(trap.chance.to_string()))),
+            strikes_nodes.then(|| ("after", delay(trap.after))),
+            (!trap.rest.is_zero()).then(|| ("every", scalar(trap.rest.to_string()))),
+            (trap.from > Time::ZERO)
+                .then(|| ("from", scalar(trap.from.since(Time::ZERO).to_string()))),
+            Some(("until", scalar(trap.until.since(Time::ZERO).to_string()))),
+        ];
+        let when = ("when", map(when.into_iter().flatten()));
+        let lasting = trap.lasting.map(|lasting| ("lasting", delay(lasting)));
+        map([what].into_iter().chain(extras).chain([when]).chain(lasting))
+    }
+
+    /// Builds the entry for `effect`, whose times and released form are in `fault`.
+    pub(super) fn fault(&self, fault: &Fault, effect: &FaultEffect) -> Node {
+        let since_start = |time: Time| scalar(time.since(Time::ZERO).to_string());
+        let (what, extras) = self.effect(effect);
+        let mut entries = vec![what, ("at", since_start(fault.at))];
+        entries.extend(fault.until.map(|until| ("until", since_start(until))));
+        entries.extend(extras);
+        let meets = self.may_overlap(fault);
+        entries.extend(meets.then(|| ("regardless", scalar("true"))));
+        map(entries)
+    }
+
+    /// Converts a fault to YAML map entries. Returns the entry that gives its type and targets, such as `crash: A`, and
+    /// the entries for its other options.
+    fn effect(&self, effect: &FaultEffect) -> (MapEntry, Vec<MapEntry>) {
+        let targets = match effect.targets() {
+            FaultTargets::Sides(sides) => {
+                let sides: Vec<String> = sides.iter().map(|side| self.ends(side)).collect();
+                scalar(sides.join(" | "))
+            }
+            FaultTargets::Link { from, to } => self.arrow(from, to),
+            FaultTargets::Nodes(seats) => self.seats(seats),
+            FaultTargets::Site(site) => scalar(site),
+            FaultTargets::All => scalar("all"),
+        };
+        let extra_keys = match effect {
+            FaultEffect::Basic { kind, .. } => self.extra_keys(kind),
+            FaultEffect::Kill { .. } => Vec::new(),
+            _ => unreachable!("`{}` cannot be written under `faults`", effect.name()),
+        };
+        ((effect.name(), targets), extra_keys)
+    }
+
+    fn extra_keys(&self, kind: &FaultKind) -> Vec<MapEntry> {
+        match kind {
+            FaultKind::Link { link, .. } => link_entries(link),
+            FaultKind::Crash { mid_step: true, .. } => vec![("mid_step", scalar("true"))],
+            FaultKind::Jump { by_nanos, .. } => vec![("by", scalar(shift(*by_nanos)))],
+            FaultKind::Disk { ails: DiskFault::Slow { fsync }, .. } => {
+                vec![("fsync", delay(*fsync))]
+            }
+            FaultKind::Disk { ails: DiskFault::Rots { place }, .. } => {
+                vec![("place", scalar(place.to_string()))]
+            }
+            FaultKind::Corrupt { lie, .. } => {
+                let mut extra_keys = vec![("how", scalar(lie.how.name()))];
+                if let ByzantineBehaviour::Late(late) = lie.how {
+                    extra_keys.push(("late", scalar(late.to_string())));
+                }
+                if let Some(nodes) = &lie.towards {
+                    let seats: Vec<MachineId> =
+                        nodes.iter().map(|node| MachineId(node.0)).collect();
+                    extra_keys.push(("towards", self.seats(&seats)));
+                }
+                extra_keys
+            }
+            FaultKind::Upgrade { .. } => {
+                unreachable!("upgrades are never generated at random")
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Whether any target may already be down, paused, removed or not yet started when this fault occurs.
+    fn may_overlap(&self, fault: &Fault) -> bool {
+        let end = |fault: &Fault| fault.until.unwrap_or(Time::MAX);
+        outages(fault).iter().any(|seat| {
+            let meets = |other: &Fault| {
+                let overlaps = other.at <= end(fault) && fault.at <= end(other);
+                let leaves = other.kind.family() == FaultCategory::Leave;
+                (overlaps && outages(other).contains(seat))
+                    || (leaves && other.kind.seats().contains(seat))
+            };
+            let late = self.world.late.contains(&self.world.identity(*seat));
+            late || self.world.faults.iter().filter(|other| *other != fault).any(meets)
+        })
+    }
+
+    fn seats(&self, seats: &[MachineId]) -> Node {
+        let ends: Vec<Endpoint> = seats.iter().map(|&seat| Endpoint::Seat(seat)).collect();
+        scalar(self.ends(&ends))
+    }
+
+    fn arrow(&self, from: &[Endpoint], to: &[Endpoint]) -> Node {
+        let all = (self.world.seats() + self.world.clients.count) as usize;
+        if from.len() == all && to.len() == all {
+            return scalar("all");
+        }
+        scalar(format!("{} -> {}", self.ends(from), self.ends(to)))
+    }
+
+    fn ends(&self, ends: &[Endpoint]) -> String {
+        let names = ends.iter().map(|&end| self.names.endpoint(end, self.world));
+        names.collect::<Vec<_>>().join(",")
+    }
+}
+
+/// Returns the machines whose processes stop running because of `fault`.
+pub(super) fn outages(fault: &Fault) -> &[MachineId] {
+    if fault.kind.family().outage() == Some(AvailabilityChange::Begins) {
+        fault.kind.seats()
+    } else {
+        &[]
+    }
+}
+
+fn link_entries(link: &LinkSettings) -> Vec<(&'static str, Node)> {
+    vec![
+        ("latency", delay(link.latency)),
+        ("loss", scalar(link.loss.to_string())),
+        ("duplicate", scalar(link.duplicate.to_string())),
+        ("reorder", scalar(link.reorder.to_string())),
+    ]
+}
