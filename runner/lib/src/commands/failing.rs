@@ -1,5 +1,6 @@
 //! Reproduces a failing run from a seed or a saved failure, for `shrink` and `explain`.
 
+use std::borrow::Cow;
 use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
@@ -12,6 +13,7 @@ use sim_record::run::process::signals;
 use sim_record::run::report::RunReport;
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::standalone::{Comparison, RunIdentity, Standalone, WrongStandalone};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::Deadline;
 use sim_search::progress::Spinner;
@@ -52,6 +54,8 @@ pub(super) enum NoFailure {
     NotReproduced,
     /// The run could not be decided, for this reason.
     Undecided(String),
+    /// The seed fails, but not every time that it runs.
+    Nondeterministic,
     /// The budget ended before the run did.
     OutOfTime,
 }
@@ -78,8 +82,7 @@ pub(super) fn find_run(
         let (source, prepared) = prepare(catalogue, scenario)?;
         let seed = seed_or_only(seed, &*prepared)?;
         let _ends = signals::exit_on_signal(format!("seed {seed}"));
-        let text = prepared.as_scenario(&source.text, seed, None);
-        let run = || FailingRun::of(catalogue, source, seed, text);
+        let run = || FailingRun::of_seed(catalogue, (source, &*prepared), seed, None);
         return essential(deadline, &*prepared).run(run).unwrap_or(out_of_time);
     }
     results::ensure_not_archived(path)?;
@@ -89,8 +92,7 @@ pub(super) fn find_run(
     let _ends = signals::exit_on_signal(format!("seed {seed}"));
     if seed != kept.seed || !changed.overrides.is_empty() {
         let prepared = catalogue.prepare(&changed)?;
-        let text = prepared.as_scenario(&changed.text, seed, None);
-        let run = || FailingRun::of(catalogue, changed, seed, text);
+        let run = || FailingRun::of_seed(catalogue, (changed, &*prepared), seed, None);
         return essential(deadline, &*prepared).run(run).unwrap_or(out_of_time);
     }
     // Check the original scenario for a `swarm` section. The standalone scenario that was saved for this run lists its
@@ -120,8 +122,8 @@ fn reproduce_saved(
         Some(was) if was != run.property => Err(NoFailure::NotReproduced),
         _ => Ok(run),
     };
-    let text = scenario.as_scenario(&plan.text, kept.seed, None);
-    let drawn = FailingRun::of(catalogue, plan.clone(), kept.seed, text)?.and_then(same_failure);
+    let drawn = FailingRun::of_seed(catalogue, (plan.clone(), scenario), kept.seed, None)?;
+    let drawn = drawn.and_then(same_failure);
     let Some((_, recording)) = kept.run.as_ref().filter(|_| drawn.is_err()) else {
         return Ok(drawn);
     };
@@ -142,6 +144,10 @@ pub(super) fn report_none(
     let text = match (why, seed) {
         (NoFailure::OutOfTime, _) => format!(
             "this run of {path} did not finish within the budget, so there is no failure to {to_do} yet; raise --budget"
+        ),
+        (NoFailure::Nondeterministic, _) => format!(
+            "this run of {path} fails, but not every time, so there is no failure to {to_do}; `run --verify-determinism` \
+             shows where two runs differ"
         ),
         (NoFailure::Undecided(reason), _) => format!(
             "this run of {path} is inconclusive, so there is no failure to {to_do}; `replay` shows it\n{reason}"
@@ -233,50 +239,87 @@ impl FailingRun {
         }
     }
 
-    /// Runs the scenario in `text` with the given seed.
+    /// Runs the standalone scenario of a seed, and checks that it is the run of that seed. `known` is that run, if the caller
+    /// has it already.
+    ///
+    /// # Errors
+    /// Fails if `sim` has written the scenario wrongly.
+    pub(super) fn of_seed(
+        catalogue: &Catalogue,
+        (source, original): (ScenarioSource, &dyn PreparedScenario),
+        seed: u64,
+        known: Option<&RunReport>,
+    ) -> anyhow::Result<Result<Self, NoFailure>> {
+        let text = original.as_scenario(&source.text, seed, None);
+        if text == source.text {
+            return Ok(Self::with_outcome(
+                catalogue,
+                (source, original),
+                text,
+                run(original, seed),
+            ));
+        }
+        let written = ScenarioSource::new(source.path.clone(), text);
+        let standalone = Standalone::compile(catalogue, (original, seed), &written).map_err(bug)?;
+        let outcome = run(standalone.scenario(), seed);
+        let expected =
+            known.map_or_else(|| Cow::Owned(original.worker().report(seed)), Cow::Borrowed);
+        let comparison = standalone
+            .compare(RunIdentity::of(&expected), RunIdentity::of(&outcome))
+            .map_err(bug)?;
+        let is_lost = expected.violated().is_some() && outcome.violated().is_none();
+        if comparison == Comparison::Nondeterministic && is_lost {
+            return Ok(Err(NoFailure::Nondeterministic));
+        }
+        Ok(Self::with_outcome(catalogue, (source, standalone.scenario()), written.text, outcome))
+    }
+
+    /// Runs the scenario in `text`, which was derived from `source`, with the given seed.
     pub(super) fn of(
         catalogue: &Catalogue,
         source: ScenarioSource,
         seed: u64,
         text: String,
     ) -> anyhow::Result<Result<Self, NoFailure>> {
-        let notes = WorkerOptions { signatures: true, ..WorkerOptions::default() };
-        Self::with_outcome(catalogue, source, seed, text, |it| it.worker_noting(notes).report(seed))
+        let scenario = catalogue.prepare(&ScenarioSource::new(source.path.clone(), &text))?;
+        Ok(Self::with_outcome(catalogue, (source, &*scenario), text, run(&*scenario, seed)))
     }
 
-    /// Like [`of`](Self::of), but gets the outcome from `run`, which may know it already.
+    /// Describes a run that is over. `scenario` was compiled from `text`, which was derived from `source`.
     pub(super) fn with_outcome(
         catalogue: &Catalogue,
-        source: ScenarioSource,
-        seed: u64,
+        (source, scenario): (ScenarioSource, &dyn PreparedScenario),
         text: String,
-        run: impl FnOnce(&dyn PreparedScenario) -> RunReport,
-    ) -> anyhow::Result<Result<Self, NoFailure>> {
-        let explicit = ScenarioSource::new(source.path.clone(), text);
-        let scenario = catalogue.prepare(&explicit)?;
-        let outcome = run(&*scenario);
+        outcome: RunReport,
+    ) -> Result<Self, NoFailure> {
         let Some((property, evidence)) = outcome.violated() else {
             let reason = outcome.undecided().map(|(_, reason)| reason.text.clone());
-            return Ok(Err(reason.map_or(NoFailure::NotReproduced, NoFailure::Undecided)));
+            return Err(reason.map_or(NoFailure::NotReproduced, NoFailure::Undecided));
         };
-        let message = evidence.text.clone();
-        let is_lesson = scenario.expectations().violated.contains(&property);
-        let flaw = catalogue.flaw_of(&*scenario, &explicit.text);
-        let text = explicit.text;
-        let has_drawn_faults = source.has_swarm();
-        Ok(Ok(Self {
-            drawn_sizes: drawn_sizes(catalogue, &source),
-            source,
-            seed,
-            text,
-            outcome,
+        Ok(Self {
+            seed: outcome.seed,
             property,
-            message,
-            is_lesson,
-            has_drawn_faults,
-            flaw,
+            message: evidence.text.clone(),
+            is_lesson: scenario.expectations().violated.contains(&property),
+            has_drawn_faults: source.has_swarm(),
+            drawn_sizes: drawn_sizes(catalogue, &source),
+            flaw: catalogue.flaw_of(scenario, &text),
             renames: scenario.renames(),
             runs_programs: scenario.runs_programs(),
-        }))
+            source,
+            text,
+            outcome,
+        })
     }
+}
+
+/// Runs a seed, and collects what identifies its failure.
+fn run(scenario: &dyn PreparedScenario, seed: u64) -> RunReport {
+    scenario
+        .worker_noting(WorkerOptions { signatures: true, ..WorkerOptions::default() })
+        .report(seed)
+}
+
+fn bug(wrong: WrongStandalone) -> anyhow::Error {
+    anyhow::anyhow!("{wrong}\nhelp: `replay` still shows the original run")
 }

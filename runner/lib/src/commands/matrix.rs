@@ -101,8 +101,9 @@ pub(super) fn run(
                 ..SweepReport::new(&path, source, scenario, conclusion)
             };
             let results = results::write(
+                task.catalogue,
                 &out.cell(folder),
-                &report,
+                &mut report,
                 args.max_failures,
                 args.prune,
                 first.provisional_files(),

@@ -106,14 +106,20 @@ pub(super) fn merge(
     let mut merged = Sweep::new(catalogue, (&source, scenario), settings);
     merged.saved_failures = sweep.max_failures;
     let conclusion = merged.conclude(SweepResult::of_shards(summary, first), |_, _| {})?;
-    let report = SweepReport::new(&sweep.scenario.path, &source, scenario, &conclusion);
+    let mut report = SweepReport::new(&sweep.scenario.path, &source, scenario, &conclusion);
     // If this build ran the shards, then a difference is nondeterminism, which the verdict reports.
     if !is_own_build || conclusion.difference().is_none() {
         check_failures(report.prepared, &report, sweep.max_failures)?;
     }
     drop(ends);
-    let results =
-        results::write(&folder, &report, sweep.max_failures, args.prune, BTreeSet::new())?;
+    let results = results::write(
+        catalogue,
+        &folder,
+        &mut report,
+        sweep.max_failures,
+        args.prune,
+        BTreeSet::new(),
+    )?;
     let session = ExecutionDetails { elapsed, jobs, invocation: &invocation, results };
     let seeds = human::seeds_of(report.summary);
     let options = reports.options(catalogue, report.summary);

@@ -7,6 +7,7 @@
 mod failures;
 mod first_failures;
 mod folder;
+mod recorded_failure;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -21,17 +22,14 @@ pub(crate) use self::failures::ensure_not_archived;
 pub(crate) use self::first_failures::FirstFailures;
 pub(crate) use self::folder::ResultsFolder;
 use self::folder::sanitise_name;
-use sim_record::run::files::file_hashes::FileHashes;
-use sim_record::run::files::file_parts::{BuildInfo, StoredViolation};
-use sim_record::run::files::recording::Recording;
-use sim_record::run::files::saved_failure::{self, SavedFailureFile};
 use sim_record::run::process::signals;
 use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::verdict::VerdictKind;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::verdict::summary::Failure;
+use sim_record::verdict::{VerdictKind, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
 use sim_text::files::ensure_folder_writable;
-use sim_text::{inputs, outputs, paths, stamps};
+use sim_text::{outputs, paths, stamps};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::json::JsonSweepReport;
 use sim_view::report::{SavedResults, SweepReport, grid, plot};
@@ -118,10 +116,11 @@ fn write_summary(folder: &Path, report: &SweepReport<'_>) -> anyhow::Result<()> 
 }
 
 /// Writes a sweep's summary and its failing runs. If no seed ran, writes nothing and returns `None`. The `provisional` files
-/// of [`FirstFailures`] are replaced or removed.
+/// of [`FirstFailures`] are replaced or removed. If saving a failure reveals a bug in `sim`, the verdict gets a warning.
 pub(crate) fn write(
+    catalogue: &Catalogue,
     results: &ResultsFolder,
-    report: &SweepReport<'_>,
+    report: &mut SweepReport<'_>,
     max_failures: usize,
     prune: bool,
     provisional: BTreeSet<PathBuf>,
@@ -132,19 +131,30 @@ pub(crate) fn write(
     let _writes = signals::begin_writing_results();
     let folder = results.claim()?;
     let mut failures = FailureStore::lock(&folder, results)?.replacing(provisional);
-    let to_keep = |property: &str| report.summary.to_keep(property, max_failures);
-    if report.summary.failures.keys().any(|property| !to_keep(property).is_empty()) {
+    let summary = report.summary;
+    let to_keep = |property: &str| summary.to_keep(property, max_failures);
+    if summary.failures.keys().any(|property| !to_keep(property).is_empty()) {
         // Replace the old summary first, so that the folder never contains new failures together with a stale summary.
         write_summary(&folder, &report.unfinished())?;
     }
-    for property in report.summary.failures.keys() {
+    let mut first_bug = None;
+    for property in summary.failures.keys() {
         for failure in to_keep(property) {
             // Recording is slow, so failing seeds are rerun here instead of being recorded during the sweep.
-            let (run, read) = inputs::collect(|| report.prepared.record(report.text, failure.seed));
-            let file = saved_failure_file(report, property, failure, run, FileHashes::of(&read));
-            failures.save(&failure_name(property, failure), &json(&file)?)?;
+            let name = failure_name(property, failure);
+            let (file, bug) = recorded_failure::recorded(
+                catalogue,
+                report,
+                (property, failure),
+                &failures.path(&name),
+            );
+            failures.save(&name, &json(&file)?)?;
+            first_bug = first_bug.or(bug);
         }
     }
+    report
+        .verdict
+        .add_remarks(first_bug.map(|bug| VerdictReasonKind::Warning.with_text(bug.to_string())));
     // Do not prune after Ctrl-C, which may mean that the user has changed their mind.
     let prune = prune && report.verdict.kind() != VerdictKind::Interrupted;
     let saved = failures.finish(prune, report.overrides)?;
@@ -154,33 +164,6 @@ pub(crate) fn write(
 
 fn failure_name(property: &str, failure: &Failure) -> String {
     format!("{property}-{}.json", failure.seed)
-}
-
-/// Builds the contents of a saved failure.
-fn saved_failure_file(
-    report: &SweepReport<'_>,
-    property: &str,
-    failure: &Failure,
-    (plan, recording): (String, Recording),
-    image: FileHashes,
-) -> SavedFailureFile {
-    let lines = |text: &str| {
-        let pinned = sim_scenario::with_latest_kernel(&sim_scenario::pinned(text));
-        pinned.lines().map(String::from).collect()
-    };
-    SavedFailureFile {
-        schema: saved_failure::SCHEMA,
-        build: BuildInfo::this(),
-        property: property.into(),
-        expected: report.summary.is_lesson(property),
-        violation: StoredViolation::new(failure),
-        scenario: report.scenario(),
-        replay: report.replay_anywhere(failure.seed),
-        text: lines(report.text),
-        plan: lines(&plan),
-        image,
-        recording,
-    }
 }
 
 /// Writes the result tables of a matrix run and returns the folder that contains them. Each item in `files` is a file

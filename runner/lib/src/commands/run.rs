@@ -188,8 +188,14 @@ fn save_results(
     if summary.ran == 0 && unfinished.stopped().is_some() {
         results::withdraw_pass(&folder);
     }
-    let results =
-        results::write(&folder, &report, args.max_failures, args.prune, first.provisional_files());
+    let results = results::write(
+        task.catalogue,
+        &folder,
+        &mut report,
+        args.max_failures,
+        args.prune,
+        first.provisional_files(),
+    );
     let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
     // Add the note about stopped seeds only after the result files have been written. This keeps the files
     // identical to what running just the completed seeds without `--budget` would produce.

@@ -8,6 +8,7 @@ pub(crate) mod fault_windows;
 pub mod prepared;
 mod rehearsal;
 pub(crate) mod runnable;
+pub mod standalone;
 mod startup;
 pub mod usage;
 pub mod variation;

@@ -42,8 +42,8 @@ pub(super) fn check(
     let mut sources = exercise.sources().filter(|(name, _)| *name == failure.scenario);
     let (_, source) = sources.next().context("the exercise has no such scenario")?;
     let source = source.with_overrides(&grader::overrides(wrong))?;
-    let text = grader.catalogue.prepare(&source)?.as_scenario(&source.text, seed, None);
-    let run = FailingRun::of(grader.catalogue, source, seed, text)?
+    let scenario = grader.catalogue.prepare(&source)?;
+    let run = FailingRun::of_seed(grader.catalogue, (source, &*scenario), seed, None)?
         .ok()
         .context("the seed no longer fails")?;
     let (stop, progress) = (AtomicBool::new(false), Spinner::new(true, "shrinking"));

@@ -9,8 +9,6 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use sim_core::Duration;
-use sim_record::run::files::file_hashes::FileHashes;
-use sim_record::run::files::recording::Recording;
 use sim_record::run::process::signals;
 use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::verdict::summary::{Failure, SweepSummary};
@@ -18,7 +16,7 @@ use sim_text::paths;
 use sim_view::report::SweepReport;
 
 use super::failures::FailureStore;
-use super::{ResultsFolder, failure_name, json, read_report, saved_failure_file, write_summary};
+use super::{ResultsFolder, failure_name, json, read_report, recorded_failure, write_summary};
 
 /// A sweep that ends sooner than this only needs its report, unless it runs Linux programs.
 const QUICK_SWEEP: Duration = Duration::from_secs(2);
@@ -84,9 +82,7 @@ impl FirstFailures {
         let folder = results.claim()?;
         let mut store = FailureStore::lock(&folder, results)?;
         write_summary(&folder, report)?;
-        let plan = report.prepared.as_scenario(report.text, failure.seed, None);
-        let (run, hashes) = ((plan, Recording::empty()), FileHashes::default());
-        let contents = saved_failure_file(report, property, failure, run, hashes);
+        let contents = recorded_failure::unrecorded(report, property, failure);
         let name = failure_name(property, failure);
         let (file, new) = (store.path(&name), serde_json::to_value(&contents)?);
         // An earlier sweep may have saved the same run, and its recording too.

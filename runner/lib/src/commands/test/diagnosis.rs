@@ -116,15 +116,17 @@ impl TestSession<'_> {
         deadline: Deadline<'_>,
         lines: &mut Vec<String>,
     ) -> anyhow::Result<(String, u64)> {
-        let text = scenario.as_scenario(&source.text, seed, None);
-        let catalogue = &self.test.catalogue;
-        let original = match self.alerts.violation(seed) {
-            Some((run, _)) => {
-                FailingRun::with_outcome(catalogue, source.clone(), seed, text, |_| run.clone())
+        let (catalogue, original) = (&self.test.catalogue, (source.clone(), scenario));
+        let known = self.alerts.violation(seed).map(|(run, _)| run);
+        let original = match known.filter(|_| self.alerts.long_runaway().is_some()) {
+            // Repeating this run would take too long.
+            Some(run) => {
+                let text = scenario.as_scenario(&source.text, seed, None);
+                FailingRun::with_outcome(catalogue, original, text, run.clone())
             }
-            None => FailingRun::of(catalogue, source.clone(), seed, text),
+            None => FailingRun::of_seed(catalogue, original, seed, known)?,
         };
-        let original = original?.ok().context(NOT_REPRODUCED)?;
+        let original = original.ok().context(NOT_REPRODUCED)?;
         // Even without any time, the shrinker turns the run into a scenario that corrected code can pass.
         let is_too_long = self.alerts.long_runaway().is_some();
         let time = if is_too_long { Duration::ZERO } else { deadline.share(SHRINK_SHARE).left() };

@@ -123,12 +123,9 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
         }
         Some(Some(schema @ 2..=8)) => {
             let file: SavedFailureFile = serde_json::from_value(value)?;
-            let source = |lines: &[String]| {
-                migrated(ScenarioSource::new(path, format!("{}\n", lines.join("\n"))), schema)
-            };
-            let plan = source(&file.plan).resuming_in_arrival_order();
+            let plan = stored_plan(path, &file.plan, schema);
             Ok(SavedFailure {
-                source: source(&file.text),
+                source: stored_scenario(path, &file.text, schema),
                 seed: file.violation.seed()?,
                 property: Some(file.property),
                 message: file.violation.message,
@@ -147,6 +144,21 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
         Some(None) => bail!("its `schema` is not a number"),
         None => bail!("it has no `schema`"),
     }
+}
+
+/// Returns a scenario as a saved failure stores it, with its program and its kernel pinned.
+pub fn lines_to_store(text: &str) -> Vec<String> {
+    let pinned = sim_scenario::with_latest_kernel(&sim_scenario::pinned(text));
+    pinned.lines().map(String::from).collect()
+}
+
+/// Returns the scenario that a replay runs, given the `plan` of a saved failure.
+pub fn stored_plan(path: &Path, plan: &[String], schema: u64) -> ScenarioSource {
+    stored_scenario(path, plan, schema).resuming_in_arrival_order()
+}
+
+fn stored_scenario(path: &Path, lines: &[String], schema: u64) -> ScenarioSource {
+    migrated(ScenarioSource::new(path, format!("{}\n", lines.join("\n"))), schema)
 }
 
 /// Migrates a scenario that was saved in an earlier version of the file format, so that it behaves as it did then. This

@@ -1,0 +1,69 @@
+//! Records a failing seed from the scenario that is stored for it, so that a replay runs exactly what was recorded.
+
+use std::path::Path;
+
+use sim_record::run::files::file_hashes::FileHashes;
+use sim_record::run::files::file_parts::{BuildInfo, StoredViolation};
+use sim_record::run::files::recording::Recording;
+use sim_record::run::files::saved_failure::{
+    SCHEMA, SavedFailureFile, lines_to_store, stored_plan,
+};
+use sim_record::run::scenario::catalogue::Catalogue;
+use sim_record::run::scenario::standalone::{RunIdentity, Standalone, WrongStandalone};
+use sim_record::verdict::summary::Failure;
+use sim_text::inputs;
+use sim_view::report::SweepReport;
+
+/// Returns a saved failure without a recording, whose replay takes every decision from the seed.
+pub(super) fn unrecorded(
+    report: &SweepReport<'_>,
+    property: &str,
+    failure: &Failure,
+) -> SavedFailureFile {
+    SavedFailureFile {
+        schema: SCHEMA,
+        build: BuildInfo::this(),
+        property: property.into(),
+        expected: report.summary.is_lesson(property),
+        violation: StoredViolation::new(failure),
+        scenario: report.scenario(),
+        replay: report.replay_anywhere(failure.seed),
+        text: lines_to_store(report.text),
+        plan: lines_to_store(&report.prepared.as_scenario(report.text, failure.seed, None)),
+        image: FileHashes::default(),
+        recording: Recording::empty(),
+    }
+}
+
+/// Runs a failing seed again, and returns the saved failure that belongs at `path`.
+///
+/// If its standalone scenario is another run, that bug is returned too. The file then stores the original scenario in its
+/// place, so that this build can still replay it.
+pub(super) fn recorded(
+    catalogue: &Catalogue,
+    report: &SweepReport<'_>,
+    (property, failure): (&str, &Failure),
+    path: &Path,
+) -> (SavedFailureFile, Option<WrongStandalone>) {
+    let (mut file, seed) = (unrecorded(report, property, failure), failure.seed);
+    let source = stored_plan(path, &file.plan, SCHEMA.into());
+    let recorded =
+        Standalone::compile(catalogue, (report.prepared, seed), &source).and_then(|it| {
+            let ((recording, run), read) =
+                inputs::collect(|| it.scenario().record_with_report(seed));
+            let original = RunIdentity::new(failure.fingerprint, Some(&failure.violation));
+            // The sweep's own check reports nondeterminism.
+            it.compare(original, RunIdentity::of(&run))?;
+            Ok((recording, read))
+        });
+    let (recording, read, bug) = match recorded {
+        Ok((recording, read)) => (recording, read, None),
+        Err(bug) => {
+            file.plan.clone_from(&file.text);
+            let ((_, recording), read) =
+                inputs::collect(|| report.prepared.record(report.text, seed));
+            (recording, read, Some(bug))
+        }
+    };
+    (SavedFailureFile { recording, image: FileHashes::of(&read), ..file }, bug)
+}
