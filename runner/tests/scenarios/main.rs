@@ -35,6 +35,7 @@ mod swarm_defaults;
 mod swarm_faults;
 mod swarm_limits;
 mod transcripts;
+mod yaml_styles;
 
 use std::fs;
 use std::path::{Path, PathBuf};

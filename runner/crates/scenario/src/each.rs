@@ -97,9 +97,13 @@ impl<'s> EachFault<'s> {
         let removed = ["node_count", "config", "faults"].map(|key| (key, null()));
         let mut swarm =
             with_span(map(removed.into_iter().chain([(EXTENDS, scalar(ALL))])), &self.span);
-        swarm.set("startup", follow(&tree, &["swarm", "startup"]).cloned());
+        if let Value::Map(entries) = &mut swarm.value {
+            // An error about the entry quotes its key, so that keeps its position too.
+            let startup = tree.get("swarm").and_then(|written| written.entry("startup"));
+            entries.extend(startup.map(|(key, value)| (key.clone(), value.clone())));
+        }
         tree.set("swarm", Some(swarm));
-        ParsedScenario { source: self.written.source, tree }
+        ParsedScenario { source: self.written.source, text: self.written.text.clone(), tree }
     }
 
     /// Names the keys of the scenario that have no effect on the table.

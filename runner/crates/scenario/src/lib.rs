@@ -92,6 +92,7 @@ pub use self::read::source::ScenarioSource;
 #[doc(hidden)]
 pub use self::read::source::Source;
 pub use self::read::source::files_below;
+use self::read::written_text::WrittenText;
 use self::read::yaml;
 pub use self::read::{json_schema, lines, quantities, seeds, spelling};
 pub use self::write::added_entries::{AddedScenarioEntry, LISTS};
@@ -453,8 +454,10 @@ impl<S: Subject> fmt::Debug for Scenario<S> {
 }
 
 /// A scenario that has been parsed as YAML but not yet compiled.
+#[derive(Clone)]
 pub struct ParsedScenario<'s> {
     source: &'s ScenarioSource,
+    text: WrittenText<'s>,
     tree: Node,
 }
 
@@ -463,7 +466,7 @@ impl<'s> ParsedScenario<'s> {
     pub fn new(source: &'s ScenarioSource) -> Result<Self, ScenarioErrors> {
         let tree = yaml::parse(&source.text).map_err(|problem| source.errors(vec![problem]))?;
         let problem = match tree.value {
-            Value::Map(_) => return Ok(Self { source, tree }),
+            Value::Map(_) => return Ok(Self::of(source, tree)),
             Value::Null => ScenarioDiagnostic::new("the scenario is empty").help(
                 set_at(["protocol"], "raft").because("every scenario must specify its protocol"),
             ),
@@ -479,15 +482,19 @@ impl<'s> ParsedScenario<'s> {
     pub fn written_from(source: &'s ScenarioSource, tree: Node) -> Result<Self, ScenarioErrors> {
         let Some(mut tree) = sim_yaml::locate(tree, &source.text) else { return Self::new(source) };
         quantities::normalise(&mut tree);
-        Ok(Self { source, tree })
+        Ok(Self::of(source, tree))
+    }
+
+    fn of(source: &'s ScenarioSource, tree: Node) -> Self {
+        Self { source, text: WrittenText::new(&source.text, &tree), tree }
     }
 
     /// Returns a copy to which `complete` has added keys.
     #[must_use]
     pub fn completed_by(&self, complete: fn(&mut Node)) -> Self {
-        let mut tree = self.tree.clone();
-        complete(&mut tree);
-        Self { source: self.source, tree }
+        let mut completed = self.clone();
+        complete(&mut completed.tree);
+        completed
     }
 
     /// Returns the scenario's protocol, which must be in `known`.
@@ -608,16 +615,16 @@ pub fn compile(
     facts: &ProtocolMetadata,
     terms: &mut dyn ValueStore,
 ) -> Result<CompiledScenario, ScenarioErrors> {
-    let ParsedScenario { source, tree: written } = parsed;
+    let ParsedScenario { source, text, tree: written } = parsed;
     let mut tree = written.clone();
     let duplicates = spelling::to_identifiers(&mut tree, facts.renames);
     let tree = &tree;
     let (mut compiled, mut found) =
-        compile::scenario(&source.text, tree, facts, terms).map_err(|problems| {
+        compile::scenario(text, tree, facts, terms).map_err(|problems| {
             source.errors(common_mistakes::reword_errors(&source.text, written, problems))
         })?;
     let settings = compiled.preset.as_ref().map_or(&[][..], |preset| preset.model.config);
-    let empty = empty_keys::errors(&source.text, tree, settings);
+    let empty = empty_keys::errors(text, tree, settings);
     if !empty.is_empty() {
         return Err(source.errors(empty));
     }

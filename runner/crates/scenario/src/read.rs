@@ -19,4 +19,5 @@ pub(crate) mod shape;
 pub(crate) mod source;
 pub mod spelling;
 pub(crate) mod splice;
+pub(crate) mod written_text;
 pub(crate) mod yaml;

@@ -4,16 +4,19 @@ use std::ops::Range;
 
 use sim_core::subject::Renames;
 use sim_core::time::{Duration, Time};
-use sim_yaml::{Node, Value};
+use sim_yaml::Node;
 
 use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::{SuggestedFix, cut, limit, set_at};
 use crate::read::de::{OneOrMore, Spanned};
 use crate::read::schema::OptionalField;
+use crate::read::written_text::WrittenText;
 
 /// Collects the errors and warnings for a scenario.
 pub(super) struct Diagnostics<'a> {
     pub(super) text: &'a str,
+    /// The same text, with the values that it leaves empty.
+    pub(super) written: &'a WrittenText<'a>,
     pub(super) problems: Vec<ScenarioDiagnostic>,
     /// Warnings about settings that are accepted but ignored or replaced.
     pub(super) warnings: Vec<ScenarioDiagnostic>,
@@ -39,9 +42,10 @@ pub(super) struct SpannedStr<'a> {
 
 impl<'a> Diagnostics<'a> {
     /// Creates a collector for an early pass, whose errors a later pass reports.
-    pub(super) const fn discarded(text: &'a str) -> Self {
+    pub(super) const fn discarded(written: &'a WrittenText<'a>) -> Self {
         Self {
-            text,
+            text: written.as_str(),
+            written,
             problems: Vec::new(),
             warnings: Vec::new(),
             chaos: None,
@@ -234,8 +238,8 @@ pub(super) fn span<T>(field: &OptionalField<T>) -> Option<Range<usize>> {
 }
 
 /// Returns the source position of the value of `key`, or `None` if the key is absent or explicitly set to null (`~`).
-pub(super) fn span_of(map: &Node, key: &str) -> Option<Range<usize>> {
-    let node = map.get(key).filter(|node| node.value != Value::Null || node.span.is_empty())?;
+pub(super) fn span_of(text: &WrittenText<'_>, map: &Node, key: &str) -> Option<Range<usize>> {
+    let node = map.get(key).filter(|node| !text.is_removal(node))?;
     Some(node.span.clone())
 }
 
@@ -252,14 +256,8 @@ mod tests {
     #[test]
     fn tokens_keep_their_source_positions() {
         let text = "partition: 'A, B|C'";
-        let diagnostics = Diagnostics {
-            text,
-            problems: Vec::new(),
-            warnings: Vec::new(),
-            chaos: None,
-            embedded_messages: &[],
-            renames: Renames::NONE,
-        };
+        let written = WrittenText::new(text, &crate::tree_of(text));
+        let diagnostics = Diagnostics::discarded(&written);
         let word = diagnostics.word(&(11..19), "A, B|C");
         let (left, right) = word.split_once("|").expect("two sides");
         assert_eq!(&text[right.span], "C");
@@ -276,14 +274,8 @@ mod tests {
     #[test]
     fn tokens_of_an_escaped_value_share_its_span() {
         let text = r#"x: "A\u002cB""#;
-        let diagnostics = Diagnostics {
-            text,
-            problems: Vec::new(),
-            warnings: Vec::new(),
-            chaos: None,
-            embedded_messages: &[],
-            renames: Renames::NONE,
-        };
+        let written = WrittenText::new(text, &crate::tree_of(text));
+        let diagnostics = Diagnostics::discarded(&written);
         let names = diagnostics.word(&(3..13), "A,B").split(",");
         assert_eq!(names.iter().map(|name| name.text).collect::<Vec<_>>(), ["A", "B"]);
         assert!(names.iter().all(|name| name.span == (3..13)));

@@ -13,16 +13,17 @@ use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::{cut, set};
 use crate::read::overrides;
 use crate::read::splice::follow;
+use crate::read::written_text::WrittenText;
 use crate::read::yaml;
 
 /// Returns an error for each empty key that would remove defaults. `settings` are those that `swarm: all` adds to `config`.
 pub(crate) fn errors(
-    text: &str,
+    text: &WrittenText<'_>,
     tree: &Node,
     settings: &[(&str, &str)],
 ) -> Vec<ScenarioDiagnostic> {
     let mut errors = Vec::new();
-    visit(tree, &[], &mut |path, key| {
+    visit(text, tree, &[], &mut |path, key| {
         let has_defaults = match path {
             ["config"] => !settings.is_empty(),
             ["config", name] => settings.iter().any(|(setting, _)| setting == name),
@@ -30,7 +31,7 @@ pub(crate) fn errors(
         };
         if let Some(removed) = removed_by(tree, path).filter(|_| has_defaults) {
             // The tree has identifiers in place of renamed keys.
-            let name = &text[key.span.clone()];
+            let name = &text.as_str()[key.span.clone()];
             let what = format!("`{name}` has no value, which would remove {removed}");
             let help = match explicit_value(path) {
                 Some(value) => cut().or(set(name, value)).in_words(format!(
@@ -41,7 +42,7 @@ pub(crate) fn errors(
             errors.push(ScenarioDiagnostic::at(key.span.clone(), what).help(help));
         }
     });
-    errors.extend(null_expectations(tree).map(|span| {
+    errors.extend(null_expectations(text.as_str(), tree).into_iter().map(|span| {
         ScenarioDiagnostic::at(span, "YAML reads `null` as no value, so any reply would pass")
             .help("write the reply that `sim list PROTOCOL` shows, such as `absent` or `value null`, or remove `expect`")
     }));
@@ -49,12 +50,11 @@ pub(crate) fn errors(
 }
 
 /// Returns the position of each `null` that a script line expects. Unlike `~`, it looks like a reply.
-pub(crate) fn null_expectations(tree: &Node) -> impl Iterator<Item = Range<usize>> {
+pub(crate) fn null_expectations(text: &str, tree: &Node) -> Vec<Range<usize>> {
     let expected =
         tree.get("script").into_iter().flat_map(Node::items).filter_map(|line| line.get("expect"));
-    expected
-        .filter(|it| it.value == Value::Null && it.span.len() == "null".len())
-        .map(|it| it.span.clone())
+    let nulls = expected.filter(|it| it.value == Value::Null).map(|it| it.span.clone());
+    nulls.filter(|span| text[span.clone()].eq_ignore_ascii_case("null")).collect()
 }
 
 impl ScenarioSource {
@@ -63,7 +63,8 @@ impl ScenarioSource {
     pub fn with_explicit_removals(mut self) -> Self {
         // Any errors are reported when the scenario is compiled.
         let Ok(tree) = yaml::parse(&self.text) else { return self };
-        visit(&tree, &[], &mut |path, _| {
+        let original = self.text.clone();
+        visit(&WrittenText::new(&original, &tree), &tree, &[], &mut |path, _| {
             let Some(value) = explicit_value(path) else { return };
             let assignment = format!("{}={value}", path.join("."));
             if removed_by(&tree, path).is_some()
@@ -109,15 +110,20 @@ fn explicit_value(path: &[&str]) -> Option<&'static str> {
 }
 
 /// Calls `found` with the path and the key of each entry without a value.
-fn visit(node: &Node, path: &[&str], found: &mut dyn FnMut(&[&str], &Node)) {
+fn visit(
+    text: &WrittenText<'_>,
+    node: &Node,
+    path: &[&str],
+    found: &mut dyn FnMut(&[&str], &Node),
+) {
     for (key, value) in node.entries() {
         let path = [path, &[key.text().unwrap_or_default()]].concat();
-        if value.value == Value::Null && value.span.is_empty() {
+        if text.leaves_empty(value) {
             found(&path, key);
         }
-        visit(value, &path, found);
+        visit(text, value, &path, found);
     }
     for (index, item) in node.items().iter().enumerate() {
-        visit(item, &[path, &[index.to_string().as_str()]].concat(), found);
+        visit(text, item, &[path, &[index.to_string().as_str()]].concat(), found);
     }
 }

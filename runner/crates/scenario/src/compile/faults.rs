@@ -229,7 +229,7 @@ fn only_kind<'k>(
 /// Reports an error for each key in the entry that is only valid for a different kind of fault.
 fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultTypeDefinition, written: &Node) {
     let mut reject = |key: &str, why: &str| {
-        if let Some(span) = span_of(written, key) {
+        if let Some(span) = span_of(diagnostics.written, written, key) {
             let key = diagnostics.written_key(KEYS, key, &span);
             diagnostics.error(
                 &span,

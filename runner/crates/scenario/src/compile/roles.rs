@@ -12,6 +12,7 @@ use sim_yaml::{Node, Value};
 use super::config::{ConfigReader, list};
 use super::diagnostics::Diagnostics;
 use crate::error::suggestion::{did_you_mean, remove};
+use crate::read::written_text::WrittenText;
 use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::NodeNames;
 use sim_text::words::{grouped, listed};
@@ -94,7 +95,7 @@ fn named(tree: &Node) -> Vec<Option<&Node>> {
 /// remaining nodes keep their relative order. Returns `None` if no node has a `role` field, or if a node's config is
 /// invalid.
 pub(super) fn arranged(
-    text: &str,
+    text: &WrittenText<'_>,
     tree: &Node,
     vocabulary: &ProtocolVocabulary,
     terms: &mut dyn ValueStore,

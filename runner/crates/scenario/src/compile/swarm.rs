@@ -21,6 +21,7 @@ use crate::read::schema::{
     RandomFaultsSpec, RandomOutageSpec, ScenarioDocument, SwarmSpec, WorkloadParameterRanges,
 };
 use crate::read::shape::keys_of;
+use crate::read::written_text::WrittenText;
 
 pub(super) fn swarm(
     diagnostics: &mut Diagnostics<'_>,
@@ -72,7 +73,7 @@ pub(super) fn swarm(
         excess: given(&spec.beyond_budget).unwrap_or(Probability::NEVER),
         chaos,
     };
-    if spec.extends.is_none() && draws_nothing(spec, tree) {
+    if spec.extends.is_none() && draws_nothing(diagnostics.written, spec, tree) {
         let help = set("network", "{ loss: 0%..20% }");
         let help = help.or("add ranges under `node_count`, `disk`, `clock`, `clients` or `faults`");
         diagnostics.error(&at.span, "`swarm` does not specify anything to randomise", help);
@@ -124,9 +125,9 @@ fn keep_each(
     given(&spec.keep_each).unwrap_or(Probability::ALWAYS)
 }
 
-fn draws_nothing(spec: &SwarmSpec, tree: &Node) -> bool {
+fn draws_nothing(text: &WrittenText<'_>, spec: &SwarmSpec, tree: &Node) -> bool {
     let faults = tree.get("swarm").and_then(|swarm| swarm.get("faults"));
-    let is_given = |key| faults.is_some_and(|faults| span_of(faults, key).is_some());
+    let is_given = |key| faults.is_some_and(|faults| span_of(text, faults, key).is_some());
     let faults_too = !keys_of::<RandomFaultsSpec>().any(is_given);
     let strengths = spec.node_count.is_none()
         && spec.network.is_none()

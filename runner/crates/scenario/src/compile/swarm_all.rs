@@ -40,6 +40,7 @@ use crate::compile::section;
 use crate::error::ScenarioDiagnostic;
 use crate::read::de;
 use crate::read::schema::{ClientsSpec, NodesSpec, PercentOrWeight, RunSpec, ScenarioDocument};
+use crate::read::written_text::WrittenText;
 
 /// The name of the preset that injects every tolerated fault.
 pub(crate) const ALL: &str = "all";
@@ -88,13 +89,15 @@ impl Preset {
     /// Adds the defaults to `document`, and the protocol's variations to `tree`, from which it was read with these
     /// `problems`. `tree` is the result of [`configured`] for `written`, and `configs` parses the configs in a tree.
     pub(crate) fn apply(
+        text: &WrittenText<'_>,
         (written, tree): (&Node, &mut Node),
         (document, problems): (&mut ScenarioDocument, &mut Vec<ScenarioDiagnostic>),
         (facts, terms): (&ProtocolMetadata, &mut dyn ValueStore),
         configs: impl Fn(&Node, &mut dyn ValueStore) -> Vec<NodeConfigs<ConfigId>>,
     ) -> Result<Self, Vec<ScenarioDiagnostic>> {
         let span = &requested(written).expect("the scenario has a preset").span;
-        let original = &de::read(tree, &mut Vec::new()).expect("the tree has been read before");
+        let original =
+            &de::read(text, tree, &mut Vec::new()).expect("the tree has been read before");
         let remaining = RefCell::new(std::mem::take(problems));
         let root = &mut Section::new(document, written, span, &remaining);
         let mut model = ConfiguredModel::new(original, &configs(tree, terms), facts, terms);

@@ -5,6 +5,7 @@ use sim_core::subject::Renames;
 
 use crate::read::de;
 use crate::read::shape;
+use crate::read::written_text::WrittenText;
 use crate::read::yaml;
 
 /// Returns the identifiers of the keys that a protocol's config accepts.
@@ -15,7 +16,9 @@ pub fn config_keys(terms: &mut dyn ValueStore) -> Vec<&'static str> {
 /// Parses and stores a config. Returns `None` if it is invalid.
 pub fn parse_config(text: &str, terms: &mut dyn ValueStore) -> Option<ConfigId> {
     let (tree, mut problems) = (yaml::parse(text).ok()?, Vec::new());
-    let config =
-        de::read_part(&tree, "config", Renames::NONE, &mut problems, |part| terms.config(part));
+    let text = &WrittenText::new(text, &tree);
+    let config = de::read_part(text, &tree, "config", Renames::NONE, &mut problems, |part| {
+        terms.config(part)
+    });
     config.filter(|_| problems.is_empty())
 }

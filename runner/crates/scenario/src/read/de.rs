@@ -24,32 +24,36 @@ use crate::error::ScenarioDiagnostic;
 use crate::error::common_mistakes;
 use crate::error::suggestion::{did_you_mean, write};
 use crate::read::spelling::KEYS;
+use crate::read::written_text::WrittenText;
 use sim_text::suggest;
 
 /// Deserializes a value, adding all errors to `problems`. Returns `None` if no value can be built.
 pub(crate) fn read<'de, T: Deserialize<'de>>(
+    text: &WrittenText<'_>,
     node: &'de Node,
     problems: &mut Vec<ScenarioDiagnostic>,
 ) -> Option<T> {
-    read_as(node, ParentMap::Scenario, KEYS, problems, |reader| T::deserialize(reader))
+    read_as(text, node, ParentMap::Scenario, KEYS, problems, |reader| T::deserialize(reader))
 }
 
 /// Deserializes the value of `key` by calling a type-erased function. This is used for protocol-specific types, which
 /// are not known to this crate.
 pub(crate) fn read_part<T>(
+    text: &WrittenText<'_>,
     node: &Node,
     key: &str,
     renames: Renames,
     problems: &mut Vec<ScenarioDiagnostic>,
     read: impl FnOnce(&mut dyn erased_serde::Deserializer<'_>) -> Result<T, erased_serde::Error>,
 ) -> Option<T> {
-    read_as(node, ParentMap::Key(key), renames, problems, |reader| {
+    read_as(text, node, ParentMap::Key(key), renames, problems, |reader| {
         read(&mut <dyn erased_serde::Deserializer<'_>>::erase(reader))
             .map_err(|error| reader.located(de::Error::custom(error)))
     })
 }
 
 fn read_as<'de, T>(
+    text: &WrittenText<'_>,
     node: &'de Node,
     owner: ParentMap<'de>,
     renames: Renames,
@@ -61,7 +65,7 @@ fn read_as<'de, T>(
         last: Cell::default(),
         renames,
     };
-    let read = read(NodeDeserializer { node, owner, sink: &sink, is_cut: false });
+    let read = read(NodeDeserializer { text, node, owner, sink: &sink, is_cut: false });
     *problems = sink.problems.into_inner();
     read.map_err(|error| problems.push(*error.0)).ok()
 }
@@ -79,6 +83,7 @@ struct ErrorSink {
 /// The deserializer for one node of the tree.
 #[derive(Clone, Copy)]
 struct NodeDeserializer<'de, 's> {
+    text: &'s WrittenText<'s>,
     node: &'de Node,
     owner: ParentMap<'de>,
     sink: &'s ErrorSink,
@@ -238,9 +243,10 @@ impl<'de> de::Deserializer<'de> for NodeDeserializer<'de, '_> {
 
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
         // Only an explicit `~` means `None`. An empty value is probably an oversight, so let the inner type reject it.
-        match &self.node.value {
-            Value::Null if !self.node.span.is_empty() => visitor.visit_none(),
-            _ => visitor.visit_some(self),
+        if self.text.is_removal(self.node) {
+            visitor.visit_none()
+        } else {
+            visitor.visit_some(self)
         }
     }
 
@@ -410,14 +416,12 @@ impl<'de, 's> YamlMapAccess<'de, 's> {
         };
         let (mut whole, mut end) = (text.clone(), value.span.end);
         while let [(next, nothing), ..] = self.entries.as_slice() {
-            // Only join two parts if nothing but a comma and an optional space separates them. A longer gap is taken to
-            // mean that the next part is on a new line.
-            let gap = match next.span.start.checked_sub(end) {
-                Some(1) => ",",
-                Some(2) => ", ",
-                _ => break,
+            // A part that follows a line break is a key of its own.
+            let Some(gap @ ("," | ", ")) = self.parent.text.as_str().get(end..next.span.start)
+            else {
+                break;
             };
-            let is_a_key = nothing.value != Value::Null || !nothing.span.is_empty();
+            let is_a_key = !self.parent.text.leaves_empty(nothing);
             let Some(part) = next.text().filter(|part| !is_a_key && goes_on(part)) else {
                 break;
             };

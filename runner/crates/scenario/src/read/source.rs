@@ -17,6 +17,7 @@ use crate::read::released_spellings;
 use crate::read::renamed_files::locate;
 use crate::read::spelling;
 use crate::read::splice::follow;
+use crate::read::written_text::WrittenText;
 use crate::read::yaml;
 use crate::{BuiltInScenarios, released};
 use sim_text::{paths, suggest};
@@ -231,7 +232,7 @@ impl ScenarioSource {
     pub fn accepting_failure_replies(mut self) -> Self {
         let Ok(tree) = yaml::parse(&self.text) else { return self };
         // `null` used to mean no expectation. The replacement has the same length, so all positions stay valid.
-        for span in crate::compile::empty_keys::null_expectations(&tree) {
+        for span in crate::compile::empty_keys::null_expectations(&self.text, &tree) {
             self.text.replace_range(span, "~   ");
         }
         let script = tree.get("script").into_iter().flat_map(Node::items);
@@ -292,7 +293,8 @@ impl ScenarioSource {
     pub fn read_as<T: DeserializeOwned>(&self, what: &str) -> Result<T, ScenarioErrors> {
         let tree = yaml::parse(&self.text).map_err(|problem| self.errors(vec![problem]))?;
         let mut problems = Vec::new();
-        let read = de::read_part(&tree, what, Renames::NONE, &mut problems, |part| {
+        let text = &WrittenText::new(&self.text, &tree);
+        let read = de::read_part(text, &tree, what, Renames::NONE, &mut problems, |part| {
             erased_serde::deserialize(part)
         });
         read.filter(|_| problems.is_empty()).ok_or_else(|| self.errors(problems))

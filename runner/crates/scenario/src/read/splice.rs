@@ -105,7 +105,11 @@ pub(crate) fn remove(text: &str, tree: &Node, keys: &[String]) -> Option<TextRep
         (Some(next), _) => entry.start..next.start,
         (None, Some(before)) => before..entry.end,
         // When removing the only item of a block list, remove its dash too.
-        (None, None) if matches!(parent.value, Value::List(_)) && !is_flow(parent) => {
+        (None, None)
+            if matches!(parent.value, Value::List(_))
+                && !parent.borrowed
+                && !is_flow(text, parent) =>
+        {
             text[..entry.start].rfind('-')?..entry.end
         }
         (None, None) => entry,
@@ -123,7 +127,8 @@ pub(crate) fn path_to(text: &str, tree: &Node, span: &Range<usize>) -> (Vec<Stri
         let mut found = None;
         for (key, value) in entries {
             let name = key.text().unwrap_or_default();
-            if contains(&key.span) && !span.is_empty() {
+            // A block map has the position of its first key, but covers none of its characters.
+            if contains(&key.span) && key.span.start < span.end && span.start < key.span.end {
                 path.push(name.into());
                 return (path, true);
             }
@@ -181,7 +186,7 @@ fn end(text: &str, node: &Node) -> usize {
         }
     };
     let inside = last.unwrap_or(node.span.end);
-    if !is_flow(node) {
+    if !is_flow(text, node) {
         return inside;
     }
     let mut rest = text[inside..].char_indices();
@@ -195,10 +200,9 @@ fn end(text: &str, node: &Node) -> usize {
     inside
 }
 
-/// Returns whether a list or map uses flow style (`[...]` or `{...}`). The span of a flow-style node covers its opening
-/// bracket, whereas the span of a block-style node is empty.
-fn is_flow(node: &Node) -> bool {
-    !node.span.is_empty()
+/// Returns whether a list or map is written in flow style, which begins with a bracket.
+fn is_flow(text: &str, node: &Node) -> bool {
+    matches!(text.get(node.span.clone()), Some("[" | "{"))
 }
 
 fn insert(
@@ -209,7 +213,7 @@ fn insert(
     value: &str,
 ) -> TextReplacement {
     let entry = format!("{}: {}", key(keys[0]), nested(&keys[1..], value));
-    if is_flow(map) {
+    if is_flow(text, map) {
         let at = map.span.start + 1;
         let comma = if entries.is_empty() { "" } else { "," };
         return TextReplacement { at: at..at, with: format!(" {entry}{comma}") };

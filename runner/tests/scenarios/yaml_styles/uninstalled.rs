@@ -1,0 +1,99 @@
+//! An engine that compiles the scenarios of Linux programs on a host that lacks those programs.
+
+use std::fmt::Debug;
+
+use erased_serde::Deserializer;
+use sim_core::client::ScriptedTask;
+use sim_core::engine::{
+    ConfigId, Engine, ProtocolMetadata, ResultId, Simulator, TaskId, ValueStore,
+};
+use sim_core::explore::{Exploration, StateSpaceBounds};
+use sim_core::protocol::Cluster;
+use sim_core::subject::{Declarations, FaultModel, NodeByName};
+use sim_core::world::EnvironmentSettings;
+
+/// Forwards everything that the compiler needs, except for the review of a cluster, which installs and starts its servers.
+pub(super) struct Uninstalled<T>(pub(super) T);
+
+impl Engine for Uninstalled<Box<dyn Engine>> {
+    fn facts(&self) -> ProtocolMetadata {
+        self.0.facts()
+    }
+
+    fn terms(&self) -> Box<dyn ValueStore + Send + Sync> {
+        Box::new(Uninstalled(self.0.terms()))
+    }
+}
+
+impl ValueStore for Uninstalled<Box<dyn ValueStore + Send + Sync>> {
+    fn declarations(&self) -> Option<&Declarations> {
+        self.0.declarations()
+    }
+
+    fn usual_config(&mut self) -> ConfigId {
+        self.0.usual_config()
+    }
+
+    fn config(&mut self, config: &mut dyn Deserializer<'_>) -> erased_serde::Result<ConfigId> {
+        self.0.config(config)
+    }
+
+    fn mutant(&self, flaw: &str) -> Option<&'static str> {
+        self.0.mutant(flaw)
+    }
+
+    fn mutate(&mut self, config: ConfigId, mutant: &'static str) {
+        self.0.mutate(config, mutant);
+    }
+
+    fn task(&mut self, text: &str, node: NodeByName<'_>) -> Result<TaskId, String> {
+        self.0.task(text, node)
+    }
+
+    fn result(&mut self, text: &str) -> Result<ResultId, String> {
+        self.0.result(text)
+    }
+
+    fn stored_config(&self, config: ConfigId) -> Option<&dyn Debug> {
+        self.0.stored_config(config)
+    }
+
+    fn reprint(&self, text: &str, node: NodeByName<'_>) -> Option<String> {
+        self.0.reprint(text, node)
+    }
+
+    fn quorum(&self, cluster: &Cluster<ConfigId>) -> usize {
+        self.0.quorum(cluster)
+    }
+
+    fn fault_model(&self, cluster: &Cluster<ConfigId>) -> Option<FaultModel> {
+        self.0.fault_model(cluster)
+    }
+
+    fn liars(&self, cluster: &Cluster<ConfigId>) -> usize {
+        self.0.liars(cluster)
+    }
+
+    fn law(
+        &self,
+        of: &str,
+        world: &EnvironmentSettings,
+        cluster: &Cluster<ConfigId>,
+    ) -> Option<(f64, &'static str)> {
+        self.0.law(of, world, cluster)
+    }
+
+    fn exploration(
+        &self,
+        cluster: &Cluster<ConfigId>,
+        script: &[ScriptedTask<TaskId, ResultId>],
+        properties: &[&'static str],
+        budget: &StateSpaceBounds,
+    ) -> Option<Exploration> {
+        self.0.exploration(cluster, script, properties, budget)
+    }
+
+    fn simulator(&self) -> Box<dyn Simulator + '_> {
+        self.0.simulator()
+    }
+}
