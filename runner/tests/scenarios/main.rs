@@ -34,6 +34,7 @@ mod swarm_all;
 mod swarm_defaults;
 mod swarm_faults;
 mod swarm_limits;
+mod table_defaults;
 mod transcripts;
 mod yaml_styles;
 

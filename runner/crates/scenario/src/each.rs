@@ -19,7 +19,7 @@ use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
 pub use self::rows::{FaultTable, NodePresence, ObservedNode, Rehearsal};
 pub use self::template::RowTemplate;
-use crate::compile::swarm_all::{ALL, EXTENDS};
+use crate::compile::swarm_all::{ALL, EXTENDS, Requester};
 use crate::error::suggestion::{cut, limit, write};
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 use crate::read::splice::follow;
@@ -93,6 +93,10 @@ impl<'s> EachFault<'s> {
         }
         tree.set("faults", None);
         tree.set("explore", None);
+        // Every row has its own `run`, so a null there has nothing to remove.
+        if tree.get("run").is_some_and(|run| run.value == Value::Null) {
+            tree.set("run", None);
+        }
         let null = || Node { value: Value::Null, ..scalar("") };
         let removed = ["node_count", "config", "faults"].map(|key| (key, null()));
         let mut swarm =
@@ -103,7 +107,7 @@ impl<'s> EachFault<'s> {
             entries.extend(startup.map(|(key, value)| (key.clone(), value.clone())));
         }
         tree.set("swarm", Some(swarm));
-        ParsedScenario { source: self.written.source, text: self.written.text.clone(), tree }
+        ParsedScenario { tree, requester: Requester::Table, ..self.written.clone() }
     }
 
     /// Names the keys of the scenario that have no effect on the table.

@@ -54,7 +54,7 @@ use sim_yaml::{Node, Value};
 pub use self::compile::declared::with_declared_names;
 pub use self::compile::published_state::required_point;
 pub use self::compile::search_keys::ignored_by_search;
-use self::compile::swarm_all::Preset;
+use self::compile::swarm_all::{Preset, Requester};
 pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles, parse_expectation};
 use self::compile::{empty_keys, warnings};
 pub use self::config_usage::ConfigUsage;
@@ -458,6 +458,8 @@ impl<S: Subject> fmt::Debug for Scenario<S> {
 pub struct ParsedScenario<'s> {
     source: &'s ScenarioSource,
     text: WrittenText<'s>,
+    /// The key that the messages about the defaults of `swarm: all` name.
+    requester: Requester,
     tree: Node,
 }
 
@@ -486,7 +488,12 @@ impl<'s> ParsedScenario<'s> {
     }
 
     fn of(source: &'s ScenarioSource, tree: Node) -> Self {
-        Self { source, text: WrittenText::new(&source.text, &tree), tree }
+        Self {
+            source,
+            text: WrittenText::new(&source.text, &tree),
+            requester: Requester::Swarm,
+            tree,
+        }
     }
 
     /// Returns a copy to which `complete` has added keys.
@@ -615,16 +622,16 @@ pub fn compile(
     facts: &ProtocolMetadata,
     terms: &mut dyn ValueStore,
 ) -> Result<CompiledScenario, ScenarioErrors> {
-    let ParsedScenario { source, text, tree: written } = parsed;
+    let ParsedScenario { source, text, requester, tree: written } = parsed;
     let mut tree = written.clone();
     let duplicates = spelling::to_identifiers(&mut tree, facts.renames);
     let tree = &tree;
-    let (mut compiled, mut found) =
-        compile::scenario(text, tree, facts, terms).map_err(|problems| {
+    let (mut compiled, mut found) = compile::scenario((text, *requester), tree, facts, terms)
+        .map_err(|problems| {
             source.errors(common_mistakes::reword_errors(&source.text, written, problems))
         })?;
     let settings = compiled.preset.as_ref().map_or(&[][..], |preset| preset.model.config);
-    let empty = empty_keys::errors(text, tree, settings);
+    let empty = empty_keys::errors(text, tree, *requester, settings);
     if !empty.is_empty() {
         return Err(source.errors(empty));
     }

@@ -8,7 +8,7 @@ use std::ops::Range;
 use sim_yaml::{Node, Value};
 
 use crate::ScenarioSource;
-use crate::compile::swarm_all;
+use crate::compile::swarm_all::{self, Requester};
 use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::{cut, set};
 use crate::read::overrides;
@@ -20,6 +20,7 @@ use crate::read::yaml;
 pub(crate) fn errors(
     text: &WrittenText<'_>,
     tree: &Node,
+    requester: Requester,
     settings: &[(&str, &str)],
 ) -> Vec<ScenarioDiagnostic> {
     let mut errors = Vec::new();
@@ -32,6 +33,10 @@ pub(crate) fn errors(
         if let Some(removed) = removed_by(tree, path).filter(|_| has_defaults) {
             // The tree has identifiers in place of renamed keys.
             let name = &text.as_str()[key.span.clone()];
+            let removed = match removed {
+                Removed::Inherited => "the settings that it inherits".into(),
+                Removed::Defaults => format!("defaults of {requester}"),
+            };
             let what = format!("`{name}` has no value, which would remove {removed}");
             let help = match explicit_value(path) {
                 Some(value) => cut().or(set(name, value)).in_words(format!(
@@ -77,15 +82,23 @@ impl ScenarioSource {
     }
 }
 
-/// Describes what an empty key at `path` would remove, if anything.
-fn removed_by(tree: &Node, path: &[&str]) -> Option<&'static str> {
+/// What an empty key would remove.
+enum Removed {
+    /// The settings that a node or an upgrade inherits.
+    Inherited,
+    /// The defaults of the preset.
+    Defaults,
+}
+
+/// Returns what an empty key at `path` would remove, if anything.
+fn removed_by(tree: &Node, path: &[&str]) -> Option<Removed> {
     match path {
         [list @ ("nodes" | "faults"), _, "config", ..] => {
             // An upgrade also inherits the config of its node.
             let nodes = tree.get("nodes").filter(|_| *list == "faults");
             let parents = nodes.into_iter().flat_map(Node::items).chain([tree]);
             let mut inherited = parents.filter_map(|parent| follow(parent, &path[2..]));
-            inherited.any(|it| it.value != Value::Null).then_some("the settings that it inherits")
+            inherited.any(|it| it.value != Value::Null).then_some(Removed::Inherited)
         }
         // The preset has no defaults for these. Any other key is assumed to have some.
         ["clock" | "explore" | "faults" | "groups" | "matrix" | "measure" | "schedule", ..]
@@ -96,7 +109,7 @@ fn removed_by(tree: &Node, path: &[&str]) -> Option<&'static str> {
         | ["swarm", "actions", ..]
         | ["expect", "may_lose" | "measured" | "often" | "sometimes"] => None,
         ["script"] if tree.get("clients").is_some() => None,
-        _ => swarm_all::requested(tree).map(|_| "defaults of `swarm: all`"),
+        _ => swarm_all::requested(tree).map(|_| Removed::Defaults),
     }
 }
 

@@ -11,6 +11,7 @@ mod model;
 mod pitfalls;
 mod properties;
 mod ranges;
+mod requester;
 mod section;
 mod settings;
 mod standalone;
@@ -31,6 +32,7 @@ pub(crate) use self::admin::AdminSource;
 use self::model::ConfiguredModel;
 use self::properties::DefaultProperties;
 use self::ranges::DefaultRanges;
+pub(crate) use self::requester::Requester;
 use self::section::{Section, key};
 pub(crate) use self::settings::configured;
 use self::timing::{Timing, excessive_round_trip, has_written_delays};
@@ -89,7 +91,7 @@ impl Preset {
     /// Adds the defaults to `document`, and the protocol's variations to `tree`, from which it was read with these
     /// `problems`. `tree` is the result of [`configured`] for `written`, and `configs` parses the configs in a tree.
     pub(crate) fn apply(
-        text: &WrittenText<'_>,
+        (text, requester): (&WrittenText<'_>, Requester),
         (written, tree): (&Node, &mut Node),
         (document, problems): (&mut ScenarioDocument, &mut Vec<ScenarioDiagnostic>),
         (facts, terms): (&ProtocolMetadata, &mut dyn ValueStore),
@@ -121,6 +123,7 @@ impl Preset {
         let inputs = Inputs {
             admin: AdminSource::of(written, original, &model, facts.fault_model.deaths),
             document: original,
+            requester,
             facts,
             model,
             has_clients: !root.removes(key!(clients)) && has_clients(original, facts),
@@ -184,6 +187,7 @@ impl Preset {
 struct Inputs<'a> {
     /// The scenario without the defaults. An invalid value counts as absent, and is reported when it is compiled.
     document: &'a ScenarioDocument,
+    requester: Requester,
     facts: &'a ProtocolMetadata,
     model: ConfiguredModel,
     /// Whether clients send random requests.
@@ -240,8 +244,10 @@ impl Inputs<'_> {
             (false, true) => "`expect.always`",
             (true, true) => "`clients.mix` and `expect.always`",
         };
-        let message =
-            "`swarm: all` cannot tell which operations and properties these nodes support";
+        let message = format!(
+            "{} cannot tell which operations and properties these nodes support",
+            self.requester
+        );
         let help = format!("add {keys}; `sim list {}` shows the choices", self.facts.name);
         Err(vec![ScenarioDiagnostic::at(span.clone(), message).help(help)])
     }

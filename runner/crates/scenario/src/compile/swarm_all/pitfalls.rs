@@ -1,7 +1,7 @@
 //! Warns about written values that are used as they are, but keep a swarm from showing what its author expects.
 
-use super::Inputs;
 use super::timing::{Timing, slow_case};
+use super::{Inputs, Requester};
 use crate::compile::{given, section};
 
 /// Returns the warnings for the verdict.
@@ -21,9 +21,13 @@ pub(super) fn warnings(inputs: &Inputs<'_>, timing: &Timing) -> Vec<String> {
         ));
     }
     if clients.and_then(|it| given(&it.think)).is_some_and(|think| slow_case(think) >= chaos) {
-        warnings.push(format!(
-            "a client may send no request in the {chaos} of faults; lower `clients.think`, or raise `run.chaos`"
-        ));
+        warnings.push(match inputs.requester {
+            Requester::Swarm => format!(
+                "a client may send no request in the {chaos} of faults; lower `clients.think`, or raise `run.chaos`"
+            ),
+            // A table ignores `run.chaos`, and its faults have another length.
+            Requester::Table => "a client may send no request during a fault; lower `clients.think`".into(),
+        });
     }
     warnings.extend(mismatched_reads(inputs));
     warnings

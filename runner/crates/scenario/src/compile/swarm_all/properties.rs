@@ -8,12 +8,11 @@ use sim_text::suggest;
 
 use super::section::{Section, key};
 use super::timing::{MAX_LASTING_LOSS, Timing, excessive_round_trip, written_loss};
-use super::{ALL, AdminSource, Inputs, percent};
+use super::{ALL, AdminSource, Inputs, Requester, percent};
 use crate::compile::{given, section};
 use crate::read::schema::{ExpectationsSpec, PercentOrWeight, ScenarioDocument};
 
 /// The properties that are checked without being named in the scenario.
-#[derive(Default)]
 pub(super) struct DefaultProperties {
     /// The entries to add to `expect.always`.
     always: Vec<String>,
@@ -30,6 +29,7 @@ pub(super) struct DefaultProperties {
     /// The warnings about defaults that are not checked.
     pub(super) warnings: Vec<String>,
     renames: Renames,
+    requester: Requester,
 }
 
 /// Returns the time limits under `expect.eventually`.
@@ -67,9 +67,17 @@ impl DefaultProperties {
             }
         }
         invariants.retain(|name| !facts.opt_in_properties.contains(name));
-        let undone_by_requests = model.undone_by_requests.clone();
-        let mut defaults =
-            Self { undone_by_requests, is_explicit, renames: facts.renames, ..Self::default() };
+        let mut defaults = Self {
+            always: Vec::new(),
+            opted_in: Vec::new(),
+            liveness: Vec::new(),
+            undone_by_requests: model.undone_by_requests.clone(),
+            is_explicit,
+            need_admin_to_stop: false,
+            warnings: Vec::new(),
+            renames: facts.renames,
+            requester: inputs.requester,
+        };
         let is_early = |name: &str| builtin::EARLY_WARNINGS.contains(&name);
         if !is_explicit {
             let is_opt_in = |name: &&str| !model.guarantees(name) && !is_early(name);
@@ -122,9 +130,12 @@ impl DefaultProperties {
         if written_loss(document) > MAX_LASTING_LOSS
             && model.faults.tolerates(FaultClass::MessageLoss)
         {
-            let reason = format!(
-                "`network.loss` exceeds {MAX_LASTING_LOSS} and, unlike `swarm.network.loss`, never ends"
-            );
+            let contrast = match self.requester {
+                Requester::Swarm => ", unlike `swarm.network.loss`,",
+                Requester::Table => "",
+            };
+            let reason =
+                format!("`network.loss` exceeds {MAX_LASTING_LOSS} and{contrast} never ends");
             self.leave_out(|_| true, &reason);
         }
         if let Some(round_trip) = excessive_round_trip(document, &model.faults) {
@@ -183,7 +194,7 @@ impl DefaultProperties {
         let names: Vec<&str> = left_out.map(|name| self.renames.property(name)).collect();
         if !names.is_empty() {
             let names = suggest::list(names, "or");
-            self.warnings.push(format!("{reason}, so `swarm: all` does not check {names}"));
+            self.warnings.push(format!("{reason}, so {} does not check {names}", self.requester));
         }
     }
 
