@@ -25,7 +25,7 @@ sabotage_store() { # a build of store.c
     expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[dead_node]' "${cluster[@]}"
     expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[dead_key]'
     expect_sim 0 '^PASSED' "${sweep[@]}" 'config.args=[intact]' "${transactions[@]}"
-    expect_sim 3 durable "${sweep[@]}" 'config.args=[sees_only_own_transaction]' "${transactions[@]}"
+    expect_sim 1 '^FAILED: durable' "${sweep[@]}" 'config.args=[sees_only_own_transaction]' "${transactions[@]}"
     expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[drops_commit]' "${early[@]}"
     expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[discards_after_restart]' "${early[@]}"
     expect_sim 1 "$stuck" "${sweep[@]}" 'config.args=[key_read_only_after_restart]' "${early[@]}"

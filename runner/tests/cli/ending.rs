@@ -141,6 +141,29 @@ fn a_sole_loss_must_be_survived_but_a_second_fault_needs_every_node() {
 }
 
 #[test]
+fn lost_data_fails_a_run_unless_the_scenario_allows_it() {
+    let scenario = "{ protocol: maelstrom, nodes: 1, config: { workload: g-set, flaw: keeps_elements_in_memory }, \
+        clients: { count: 1, rate: 20/s, until: 1s, mix: { insert: 1 } }, \
+        faults: [{ crash: A, at: 2s, until: 3s }], run: { for: 4s, seeds: 2 }, expect: { always: [well_formed] } }";
+    let summary = sweep(&Sandbox::new(), scenario, &[], 1);
+    assert_eq!(summary["failures"][0]["property"], "durable");
+    let lenient = sweep(&Sandbox::new(), scenario, &[LENIENT], 3);
+    assert_eq!(lenient["reasons"][0]["kind"], "data_loss");
+    let exempt = ["expect.always=[well_formed, not durable]", "clients.mix.elements=1"];
+    sweep(&Sandbox::new(), scenario, &exempt, 0);
+    sweep(&Sandbox::new(), scenario, &["config.flaw=~"], 0);
+}
+
+#[test]
+fn a_correct_set_gets_its_final_reads() {
+    // In seed 1, one node has returned every element before the others have. Seed 6 sends no `insert`.
+    let scenario = "{ protocol: maelstrom, nodes: 3, config: { workload: g-set }, swarm: all, run: { seeds: 8 }, \
+        clients: { mix: { insert: 50%, elements: 50% } }, expect: { always: [no_lost_elements] } }";
+    let summary = sweep(&Sandbox::new(), scenario, &[], 0);
+    assert_eq!(summary["properties"][0]["tally"]["held"], 7, "{}", summary["properties"]);
+}
+
+#[test]
 fn the_default_swarm_draws_sole_losses() {
     let scenario = "{ protocol: cache, swarm: all, run: { seeds: 5..6 }, config: { flaw: needs_every_replica } }";
     assert_stuck(scenario, &[]);

@@ -110,7 +110,7 @@ impl Case<'_> {
         let is_stuck = |run: &&RunReport| run.ended >= runs[0].ended && self.was_stuck(run);
         let stuck: Vec<&RunReport> = runs.iter().filter(is_stuck).collect();
         let harm = if self.exposure() == Exposure::Never { Harm::None } else { self.harm };
-        let mut allowed = expected::verdicts(harm, scenario.checks).to_vec();
+        let mut allowed = vec![expected::verdict(harm)];
         if self.exposure() == Exposure::Possible && stuck.is_empty() {
             allowed.push(VerdictKind::Passed);
         }

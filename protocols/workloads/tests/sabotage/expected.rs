@@ -1,7 +1,7 @@
 //! The expected verdicts. They follow from the rules in `docs/reference/ending.md`, and are not recorded from runs.
 
 use serde::Deserialize;
-use sim_record::verdict::VerdictKind::{self, Failed, Inconclusive, Passed};
+use sim_record::verdict::VerdictKind::{self, Failed, Passed};
 
 /// A correct or sabotaged variant of the system.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Deserialize)]
@@ -94,13 +94,10 @@ pub(crate) const VARIANTS: [(Variant, Trigger, Harm); 18] = [
     (Variant::DropsCommit, Trigger::LeaderRestarts, Harm::DataLoss),
 ];
 
-/// Returns the correct verdicts for a sweep in which this harm was done.
-pub(crate) const fn verdicts(harm: Harm, checks: Checks) -> &'static [VerdictKind] {
-    match (harm, checks) {
-        (Harm::None, _) => &[Passed],
-        (Harm::Stuck, _) => &[Failed],
-        (Harm::DataLoss, Checks::Safety | Checks::Liveness | Checks::Durable) => &[Failed],
-        // Some losses violate even a weak model, for example when two reads of a list then disagree.
-        (Harm::DataLoss, Checks::Weak) => &[Inconclusive, Failed],
+/// Returns the correct verdict for a sweep in which this harm was done.
+pub(crate) const fn verdict(harm: Harm) -> VerdictKind {
+    match harm {
+        Harm::None => Passed,
+        Harm::Stuck | Harm::DataLoss => Failed,
     }
 }

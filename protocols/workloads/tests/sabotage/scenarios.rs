@@ -29,7 +29,6 @@ pub(crate) struct Scenario {
     pub(crate) text: String,
     pub(crate) overrides: Vec<String>,
     pub(crate) disruption: Disruption,
-    pub(crate) checks: Checks,
 }
 
 const CLUSTER: &str = "\
@@ -92,7 +91,6 @@ pub(crate) fn written([strongest, weakest]: [&str; 2]) -> Vec<Scenario> {
             text: format!("{CLUSTER}faults: [{faults}]\nexpect: {{ {expect} }}\n"),
             overrides: Vec::from_iter((!edit.is_empty()).then(|| edit.to_owned())),
             disruption,
-            checks,
         }
     };
     let scheduled = SCHEDULES.iter().flat_map(|&(name, faults, edit, disruption, checks)| {
@@ -111,7 +109,6 @@ pub(crate) fn swarms(facts: &ProtocolMetadata) -> Vec<Scenario> {
         text: "swarm: all\n".into(),
         overrides,
         disruption: Swarm { has_backup: name != "nodes=1" },
-        checks: Liveness,
     };
     let edited = common_steps::of(facts).into_iter().map(|step| {
         let mut overrides = common_steps::overrides(&step);

@@ -68,6 +68,10 @@ pub(super) fn check(
     if matches!(settled, PropertyResult::Violated(_)) {
         return settled;
     }
+    // A swarm leaves some operations out of some runs. No later read could decide such a run, but other runs can.
+    if writes.is_empty() && matches!(settled, PropertyResult::NotChecked(_)) {
+        return PropertyResult::not_checked(ReasonKind::NothingToCheck, "no write was sent");
+    }
     let declared: Vec<&HistoryEntry> = reads().filter(|read| is_declared(&read.asked)).collect();
     if let Some((read, write)) = declared.iter().find_map(|read| Some((read, unfinished(read)?))) {
         return PropertyResult::not_checked(

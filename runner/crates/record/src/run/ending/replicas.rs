@@ -69,10 +69,11 @@ impl Ending<'_> {
     fn read_through_each(&mut self, nodes: &[NodeId]) -> Result<(), Stopped> {
         let run = &*self.prober.run;
         let mut objects = StoredData::of(run).into_unread(run, self.rule, true);
-        objects.retain(|it| it.contents.last_write().is_some());
         objects.sort_by_key(|it| Reverse(it.contents.last_write()));
         let finals = objects.iter().map(|it| ProbeRequest::FinalRead(it.object.clone()));
         let finals: Vec<_> = finals.filter(|read| run.preview(read).is_some()).collect();
+        // An object that one node has returned in full has nothing left to compare, but its checker still needs a final read.
+        objects.retain(|it| it.contents.last_write().is_some());
         objects.truncate((MAX_READS / nodes.len().max(1)).max(1));
         let reads = requests_for(&mut objects, run, &self.survey.kinds);
 

@@ -30,7 +30,7 @@ pub(crate) fn weigh(
         }
     }
 
-    // 2. A proof is a violation if the scenario asks for that. Otherwise it leaves its property unchecked.
+    // 2. A proof is a violation. If the rules are not strict enough for that, it leaves its property unchecked.
     if let Some((loss, rule)) = findings.loss.as_ref().zip(rule) {
         report.set(DURABLE, lost_write(loss, rule));
     }
@@ -82,7 +82,7 @@ pub(crate) fn weigh(
 }
 
 fn lost_write(loss: &Evidence, rule: &EndingRule) -> PropertyResult {
-    if rule.lists_durable || rule.strictness == Strictness::Strict {
+    if rule.lists_durable || rule.strictness != Strictness::Lenient {
         return loss.clone().into();
     }
     let advice = "list `durable` under `expect.always` to make this a failure, or `not durable` if it is intended";
