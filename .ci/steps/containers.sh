@@ -43,7 +43,7 @@ check_compose() {
     violates assertions swarm.yaml
     if is_nightly; then
         shrinks
-        expect_sim 0 '^PASSED' "${fixed[@]}" --set faults=each
+        rows_match_their_files "${fixed[@]}"
         released_starter_passes compose --set config.vars.APPENDFSYNC=always --set "config.images=$PWD/images"
         expect_sim 0 'appendonly' explain "$failure" --no-shrink --budget 20s
     fi

@@ -62,6 +62,19 @@ released_starter_passes() { # the starter, and further flags
 }
 released_files=$PWD/runner/tests/released
 
+# The table passes, and each row's file has the verdict and the facts of its row.
+rows_match_their_files() { # the arguments of `sim`
+    local file
+    rm -rf table rows
+    expect_sim 0 '^PASSED' "$@" --set faults=each --out table
+    for file in table/swarm/*.yaml; do
+        expect_sim 0 '^PASSED' run "$file" --out rows
+        show python3 -c 'import json, sys
+row, alone = ([json.load(open(path))[key] for key in ("fingerprint", "facts")] for path in sys.argv[1:])
+assert row == alone, (row, alone)' "${file%.yaml}/summary.json" "rows/$(basename "$file" .yaml)/summary.json"
+    done
+}
+
 check_redis() {
     passes_twice
     sabotage_server n0
@@ -72,6 +85,7 @@ check_redis() {
     is_nightly || return 0
     explains_loss appendonly
     shrinks
+    rows_match_their_files run swarm.yaml
     violates unique_ids failover.yaml
 }
 

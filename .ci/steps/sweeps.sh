@@ -90,6 +90,8 @@ step_zoo() {
     names=$(protocols | shard)
     # shellcheck disable=SC2086 # one word for each protocol
     show "$sim" "${zoo[@]}" $names
+    is_nightly || return 0
+    SIM=$sim PROTOCOLS=$names with_oldest_rust cargo test --workspace --test scenarios saved_failures:: -- --ignored --nocapture
 }
 
 # The same seeds give the same summary on one thread and on two, and in debug and release builds.

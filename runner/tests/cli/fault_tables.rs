@@ -73,6 +73,42 @@ fn a_failing_row_is_an_ordinary_scenario() {
     sandbox.sim(&["replay", saved]).assert_code(1);
 }
 
+/// Runs a protocol's table, and then the file of each row. Returns the number of rows, or 0 if the table is refused.
+fn compare_rows_with_their_files(protocol: &str) -> usize {
+    let sandbox = &Sandbox::new();
+    if run(sandbox, &format!("protocol: {protocol}\nfaults: each\n"), &[]).code == Some(2) {
+        return 0;
+    }
+    let rows = rows(sandbox);
+    for row in &rows {
+        let file = row["scenario"].as_str().expect("a row has a file");
+        sandbox.sim(&["run", file, "--seeds=2", "--out=alone"]);
+        let folder = file.strip_suffix(".yaml").expect("a scenario is YAML");
+        let name = folder.rsplit('/').next().expect("a path has a last part");
+        let [in_table, alone] = [folder.into(), format!("alone/{name}")]
+            .map(|folder: String| sandbox.json(&format!("{folder}/summary.json")));
+        for key in ["verdict", "reasons", "fingerprint", "facts", "properties"] {
+            assert!(!in_table[key].is_null(), "{protocol}, {file}: no {key}");
+            assert_eq!(in_table[key], alone[key], "{protocol}, {file}: {key}");
+        }
+    }
+    rows.len()
+}
+
+#[test]
+fn a_row_has_the_verdict_and_the_facts_of_its_file() {
+    assert_eq!(compare_rows_with_their_files("raft"), 12);
+}
+
+#[test]
+#[ignore = "runs the table of every protocol: `.ci/run slow`"]
+fn the_rows_of_every_protocol_have_the_verdicts_and_the_facts_of_their_files() {
+    let catalogue = sim_runner::Catalogue::standard();
+    let protocols = catalogue.entries().map(|entry| entry.name());
+    let refused = Vec::from_iter(protocols.filter(|it| compare_rows_with_their_files(it) == 0));
+    assert_eq!(refused, ["maelstrom", "linux"], "only these need a workload");
+}
+
 #[test]
 fn a_test_that_fails_without_faults_gets_none() {
     let sandbox = &Sandbox::new();

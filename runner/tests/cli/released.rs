@@ -81,14 +81,9 @@ fn a_failure_with_twins_replays() {
 }
 
 #[test]
-fn a_failure_with_twins_and_a_fault_on_all_links_replays_or_says_that_it_differs() {
-    let failure = "twins_and_all_links.json";
-    let output = replay(Path::new(SIM), "184e760f", failure);
-    if output.words().contains("NOT THE SAME RUN") {
-        output.assert_code(3);
-    } else {
-        assert_replays(Path::new(SIM), "184e760f", failure);
-    }
+fn a_failure_whose_twin_had_the_name_of_an_unused_node_says_that_it_differs() {
+    let output = replay(Path::new(SIM), "184e760f", "twins_and_all_links.json").assert_code(3);
+    assert!(output.words().contains("NOT THE SAME RUN"), "{}", output.out);
 }
 
 #[test]

@@ -85,7 +85,7 @@ fn write(ledger: &Ledger) {
     fs::write(path(), text).expect("the ledger can be written");
 }
 
-fn selected_protocols() -> Vec<String> {
+pub(crate) fn selected_protocols() -> Vec<String> {
     let known: Vec<String> = Catalogue::standard().entries().map(|it| it.name().into()).collect();
     let names = env::var_os("PROTOCOLS").unwrap_or_default();
     let names: Vec<String> = names.to_string_lossy().split_whitespace().map(String::from).collect();

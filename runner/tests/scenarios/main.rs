@@ -26,6 +26,7 @@ mod recording_cost;
 mod register;
 mod remedies;
 mod roles;
+mod saved_failures;
 mod searchable_names;
 mod stories;
 mod subscriptions;

@@ -11,6 +11,7 @@ use sim_scenario::ScenarioSource;
 use tempfile::TempDir;
 
 use super::args::Cli;
+use super::failing::FailingRun;
 use super::{execute, learn};
 use crate::prelude::*;
 use crate::{Assets, Catalogue, TestErrorKind, assert_passes};
@@ -29,6 +30,14 @@ struct Config {
     program: Option<String>,
     #[serde(default)]
     panics: bool,
+    /// Differs each time that a scenario is compiled, so that a standalone scenario is another run.
+    #[serde(default, deserialize_with = "next_number")]
+    edition: u64,
+}
+
+fn next_number<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+    <serde::de::IgnoredAny as serde::Deserialize>::deserialize(deserializer)?;
+    Ok(GLOBAL_COUNTER.fetch_add(1, Ordering::Relaxed))
 }
 
 impl Protocol for Greeter {
@@ -46,7 +55,7 @@ impl Protocol for Greeter {
     fn on_start(&mut self, cx: &mut Context<Self>) {
         cx.broadcast(match self.config.program.as_deref() {
             Some("leaky") => GLOBAL_COUNTER.fetch_add(1, Ordering::Relaxed),
-            _ => 0,
+            _ => self.config.edition,
         });
     }
 
@@ -158,4 +167,32 @@ fn a_violation_that_cannot_be_replayed_is_inconclusive_in_a_sweep_and_in_a_merge
         let reasons = &case.json("summary.json")["reasons"];
         assert_eq!([&reasons[0]["kind"], &reasons[1]["kind"]], ["nondeterministic", "violation"]);
     }
+}
+
+#[test]
+fn a_wrong_standalone_scenario_is_a_bug_in_sim_and_the_failure_is_kept() {
+    let case = Case::new("pure, panics: true, edition: any", "");
+    assert_eq!(case.run(&[]), 1);
+    let remark = &case.json("summary.json")["remarks"][0]["text"];
+    assert!(remark.as_str().unwrap().starts_with("this is a bug in sim"), "{remark}");
+    let saved = case.json("failures/no_panic-0.json");
+    assert_eq!(saved["plan"], saved["text"]);
+    let file = case.folder.path().join("greeting/failures/no_panic-0.json");
+    let replay = Cli::parse_from(["sim", "replay", file.to_str().unwrap()]);
+    assert_eq!(execute(&case.catalogue, &Assets::default(), &replay), 1);
+
+    let source = ScenarioSource::read(&case.scenario).unwrap();
+    let scenario = case.catalogue.prepare(&source).unwrap();
+    let error = FailingRun::of_seed(&case.catalogue, (source, &*scenario), 0, None).err().unwrap();
+    assert!(error.to_string().starts_with("this is a bug in sim"), "{error}");
+}
+
+#[test]
+fn a_nondeterministic_failure_is_not_blamed_on_sim() {
+    let case = Case::new("leaky, panics: true", "");
+    assert_eq!(case.run(&[]), 3);
+    assert!(!case.json("summary.json").to_string().contains("bug in sim"));
+    let source = ScenarioSource::read(&case.scenario).unwrap();
+    let scenario = case.catalogue.prepare(&source).unwrap();
+    assert!(FailingRun::of_seed(&case.catalogue, (source, &*scenario), 0, None).unwrap().is_ok());
 }
