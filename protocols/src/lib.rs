@@ -31,8 +31,8 @@ macro_rules! catalogue {
             pub use $further as $name;
         )+
 
-        /// Returns an engine for each protocol, in catalogue order. Without the `all` feature, only Raft and reliable
-        /// broadcast are included.
+        /// Returns an engine for each protocol, in catalogue order. Without the `all` feature, only Raft, reliable
+        /// broadcast and Nakamoto consensus are included.
         #[must_use]
         pub fn engines() -> Vec<Box<dyn Engine>> {
             vec![$($always::engine(),)+ $(#[cfg(feature = "all")] $name::engine(),)+]
@@ -43,7 +43,8 @@ macro_rules! catalogue {
 catalogue! {
     always:
     sim_raft as raft,
-    sim_bracha as bracha;
+    sim_bracha as bracha,
+    sim_nakamoto as nakamoto;
     all:
     sim_multi_paxos as multi_paxos,
     sim_primary_backup as primary_backup,
@@ -80,6 +81,5 @@ catalogue! {
     sim_write_ahead_log as write_ahead_log,
     sim_ben_or as ben_or,
     sim_byzantine_generals as byzantine_generals,
-    sim_nakamoto as nakamoto,
     sim_clocks as clocks,
 }

@@ -35,8 +35,8 @@ impl Catalogue {
         Self(library::Catalogue::empty())
     }
 
-    /// Creates a catalogue of all the built-in protocols. Without the `all-protocols` feature, only Raft and reliable
-    /// broadcast are included. Running external programs requires the `programs` feature.
+    /// Creates a catalogue of all the built-in protocols. Without the `all-protocols` feature, only Raft, reliable
+    /// broadcast and Nakamoto consensus are included. Running external programs requires the `programs` feature.
     #[must_use]
     pub fn standard() -> Self {
         let catalogue = library::Catalogue::from_iter(sim_protocols::engines());
