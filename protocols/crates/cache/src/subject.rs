@@ -30,8 +30,7 @@ impl Subject for CacheSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["database", "cache"];
-    const OPERATIONS: OperationsOf<Self> =
-        OperationTable { names: kv::OPERATIONS.names.split_at(3).0, ..kv::OPERATIONS };
+    const OPERATIONS: OperationsOf<Self> = kv::first_operations::<3>();
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;

@@ -35,7 +35,7 @@ impl Subject for CausalStoreSubject {
     const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: kv::OPERATIONS.names.split_at(3).0,
         draw: kv::OPERATIONS.draw,
-        parse: kv::OPERATIONS.parse,
+        parse: kv::first_operations::<3>().parse,
         parse_told: values,
         reading: |_, request, result| Some(reading(&request.command, result)),
         ..OperationTable::NONE
@@ -87,10 +87,7 @@ impl Subject for CausalStoreSubject {
 fn values(text: &str) -> Result<OperationResult, String> {
     let mut values = match text.trim() {
         "nothing" => Vec::new(),
-        text => text
-            .split(" and ")
-            .map(|value| StoredValue::parse(value.trim()))
-            .collect::<Result<_, _>>()
+        text => StoredValue::parse_siblings(text)
             .map_err(|_| "write `nothing`, a value such as `1`, or siblings: `1 and 2`")?,
     };
     values.sort_unstable();

@@ -85,8 +85,8 @@ impl OperationResult {
             "done" => return Ok(Self::default()),
             "nothing" => {}
             values => {
-                for (value, number) in values.split(" and ").zip(1..) {
-                    let value = StoredValue::parse(value.trim()).map_err(|_| HELP)?;
+                let values = StoredValue::parse_siblings(values).map_err(|_| HELP)?;
+                for (value, number) in values.into_iter().zip(1..) {
                     let dot = Dot { by: NodeId(0), number };
                     copy.merge(&Siblings::written(dot, &DotSet::default(), Some(value)));
                 }

@@ -9,6 +9,7 @@ use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;
 use sim_protocol_parts::weak_stores;
+use sim_protocol_parts::words::split_words;
 
 use super::flaw::Flaw;
 use super::quantities::{LAWS, QUANTITIES};
@@ -160,14 +161,14 @@ fn split_level(text: &str) -> Option<(&str, ConsistencyLevel)> {
 fn parse(text: &str, node: NodeByName<'_>) -> Result<ClientOperation, String> {
     const HELP: &str = "write `put x 1`, `get x` or `delete x`, optionally followed by \
          `at one`, `at quorum` or `at all`; or write `add D` or `remove A`";
-    let (order, level) = match text.contains(" at ") {
-        true => split_level(text).ok_or(HELP)?,
-        false => (text, ConsistencyLevel::Quorum),
+    let (order, level) = match *split_words(text) {
+        [_, .., "at", _] => split_level(text).ok_or(HELP)?,
+        _ => (text, ConsistencyLevel::Quorum),
     };
-    match *order.split_whitespace().collect::<Vec<_>>() {
+    match *split_words(order) {
         ["add", name] if order == text => parse_node(name, node).map(ClientOperation::Add),
         ["remove", name] if order == text => parse_node(name, node).map(ClientOperation::Remove),
-        ["put", _, _] | ["get" | "delete", _] => {
+        ["put", _, _, ..] | ["get" | "delete", _] => {
             Ok(ClientOperation::Command { command: kv::parse_command(order)?, level })
         }
         _ => Err(HELP.into()),

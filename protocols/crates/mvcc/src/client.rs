@@ -5,7 +5,7 @@ use sim_core::history::Outcome;
 use sim_protocol_parts::kv::{self, parse_key};
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::words::parse_word;
+use sim_protocol_parts::words::{parse_word, split_words};
 
 use super::wire::{Reply, Request, Timestamp, Value};
 use super::{MvccNode, PRIMARY};
@@ -246,7 +246,7 @@ fn parse(text: &str) -> Result<Operation, String> {
     const HELP: &str =
         "write `begin`, `get x`, `get x at 3`, `put x 7`, `delete x`, `commit` or `abort`";
     let number = |text: &str| text.parse::<u64>().map_err(|_| HELP.to_owned());
-    match *text.split_whitespace().collect::<Vec<_>>() {
+    match *split_words(text) {
         ["begin"] => Ok(Operation::Begin),
         ["get", key] => Ok(Operation::Get(parse_key(key)?)),
         ["get", key, "at", time] => Ok(Operation::GetAt(parse_key(key)?, Timestamp(number(time)?))),

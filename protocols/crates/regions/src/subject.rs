@@ -8,6 +8,7 @@ use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, value_of};
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;
+use sim_protocol_parts::words::split_words;
 
 use super::checks::EpochPromiseSafety;
 use super::flaw::Flaw;
@@ -159,7 +160,7 @@ fn draw(
 /// Parses an operation in a client script.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<ClientOperation, String> {
     const HELP: &str = "write `put x 1`, `put x 1 async`, `put x,y 1`, `get x`, `get x within 1s`, `move x B` or `split x`";
-    let words: Vec<&str> = text.split_whitespace().collect();
+    let words = split_words(text);
     match *words.as_slice() {
         ["put", keys, value] => match keys.split_once(',') {
             None => Ok(ClientOperation::Put(parse_key(keys)?, StoredValue::parse(value)?)),

@@ -17,6 +17,7 @@ use sim_core::history::{Access, GenericOperation, Value};
 
 use crate::client::ReadWriteRequest;
 use crate::operations::below;
+use crate::words::split_words;
 
 pub use self::values::StoredValue;
 
@@ -99,6 +100,19 @@ pub const OPERATIONS: OperationTable<Command, Command, Output> = OperationTable 
     reading: |_, command, output| Some(reading(command, output)),
     ..OperationTable::NONE
 };
+
+/// Returns the first `COUNT` of the [`OPERATIONS`], for a store that lacks the others. An error only suggests those.
+#[must_use]
+pub const fn first_operations<const COUNT: usize>() -> OperationTable<Command, Command, Output> {
+    OperationTable {
+        names: OPERATIONS.names.split_at(COUNT).0,
+        parse: |text, _| parse_or_suggest(text, &EXAMPLES[..COUNT]),
+        ..OPERATIONS
+    }
+}
+
+/// An example of each of the [`OPERATIONS`].
+const EXAMPLES: [&str; 4] = ["`put x 1`", "`get x`", "`delete x`", "`cas x 1 2`"];
 
 /// Declares the `linearizable` property with a checker such as [`Kv::linearizable`].
 #[must_use]
@@ -279,8 +293,11 @@ pub fn value_of(id: RequestId) -> u64 {
 /// # Errors
 /// Returns a message that describes the accepted syntax.
 pub fn parse_command(text: &str) -> Result<Command, String> {
-    let words: Vec<&str> = text.split_whitespace().collect();
-    match *words.as_slice() {
+    parse_or_suggest(text, &EXAMPLES)
+}
+
+fn parse_or_suggest(text: &str, examples: &[&str]) -> Result<Command, String> {
+    match *split_words(text) {
         ["put", key, value] => {
             Ok(Command::Put { key: parse_key(key)?, value: StoredValue::parse(value)? })
         }
@@ -291,7 +308,15 @@ pub fn parse_command(text: &str) -> Result<Command, String> {
             expected: StoredValue::parse(expected)?,
             value: StoredValue::parse(value)?,
         }),
-        _ => Err("write `put x 1`, `get x`, `delete x` or `cas x 1 2`".into()),
+        ["put", _, _, _, ..] => {
+            Err("write `put x 1`. A value with spaces needs quotes: `put x \"John Doe\"`".into())
+        }
+        _ => Err(match examples {
+            [others @ .., last] if !others.is_empty() => {
+                format!("write {} or {last}", others.join(", "))
+            }
+            only => format!("write {}", only.concat()),
+        }),
     }
 }
 

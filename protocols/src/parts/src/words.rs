@@ -1,6 +1,23 @@
-//! Parses simple requests and replies by matching their `Debug` output.
+//! Parses the words of simple requests and replies.
 
 use crate::prelude::*;
+
+/// Splits `text` at whitespace, except within quotes: `put name "John Doe"` has three words. The quotes are kept.
+#[must_use]
+pub fn split_words(text: &str) -> Vec<&str> {
+    let mut words = Vec::new();
+    let mut rest = text.trim_start();
+    while let Some(first) = rest.chars().next() {
+        let quoted = match first {
+            '"' | '\'' => rest[1..].find(first).map_or(0, |inner| inner + 2),
+            _ => 0,
+        };
+        let end = rest[quoted..].find(char::is_whitespace).map_or(rest.len(), |at| quoted + at);
+        words.push(&rest[..end]);
+        rest = rest[end..].trim_start();
+    }
+    words
+}
 
 /// Returns the element of `words` whose `Debug` output equals `text`.
 ///
@@ -26,6 +43,16 @@ mod tests {
     #[test]
     fn a_word_is_read_as_it_is_printed() {
         assert_eq!(parse_word(" 2 ", &[1, 2, 3]), Ok(2));
+    }
+
+    #[test]
+    fn quotes_keep_words_together() {
+        assert_eq!(
+            split_words(r#" cas  x "O'Neil Jr" 'a b' "#),
+            ["cas", "x", "\"O'Neil Jr\"", "'a b'"]
+        );
+        assert_eq!(split_words("put x \"not closed"), ["put", "x", "\"not", "closed"]);
+        assert_eq!(split_words("\"a b\"c d"), ["\"a b\"c", "d"]);
     }
 
     #[test]

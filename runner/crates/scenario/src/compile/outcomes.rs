@@ -39,8 +39,21 @@ pub fn parse_expectation(
         || facts.reply_kinds.iter().copied().find(|kind| *kind == text).map(Expectation::Kind);
     match outcome(text).or_else(kind) {
         Some(expectation) => Ok(expectation),
-        None => terms.result(reply_in(text)).map(Expectation::Reply),
+        None => {
+            let reply = terms.result(reply_in(text)).or_else(|syntax| {
+                in_quotes(text, facts).and_then(|quoted| terms.result(&quoted).ok()).ok_or(syntax)
+            });
+            reply.map(Expectation::Reply)
+        }
     }
+}
+
+/// Quotes a reply that may be a value with spaces. YAML removes the quotes from `expect: "John Doe"`.
+fn in_quotes(text: &str, facts: &ProtocolMetadata) -> Option<String> {
+    let reply = reply_in(text);
+    let is_outcome = outcome(&text.replace(' ', "_")).is_some();
+    let is_phrase = reply.contains(' ') && !is_outcome && !facts.runs_programs;
+    is_phrase.then(|| format!("\"{reply}\""))
 }
 
 fn reply_in(text: &str) -> &str {
@@ -65,7 +78,17 @@ pub(super) fn expected(
     let help = match parse_expectation(text, facts, terms) {
         Ok(reply @ Expectation::Reply(_)) => match misspelt(text, facts, requests) {
             Some(word) => write(word).in_words(format!("did you mean `{word}`?")),
-            None => return Some(reply),
+            None => {
+                // Any phrase is a possible value, so a mistaken one such as `timed out` is not an error.
+                let phrase = reply_in(text);
+                if let Err(syntax) = terms.result(phrase)
+                    && !requests.iter().any(|request| request.contains(phrase))
+                {
+                    let what = format!("`{phrase}` is read as a value, but no request writes it");
+                    diagnostics.warn(&at.span, what, suggestion(text, &syntax));
+                }
+                return Some(reply);
+            }
         },
         Ok(expectation) => return Some(expectation),
         Err(syntax) => suggestion(text, &syntax),
