@@ -108,12 +108,15 @@ pub struct InclusiveRange<T> {
 #[doc(hidden)]
 pub use self::InclusiveRange as Between;
 
-/// The magnitude of a clock drift, in parts per million.
+/// The magnitude of a clock drift, in parts per million. It can also be written as a time per `s`, `min`, `h` or `day`,
+/// which is rounded up.
 ///
 /// ```
 /// use sim_core::units::PartsPerMillion;
 ///
 /// assert_eq!("200ppm".parse(), Ok(PartsPerMillion(200)));
+/// assert_eq!("1ms/s".parse(), Ok(PartsPerMillion(1_000)));
+/// assert_eq!("5ms/day".parse(), Ok(PartsPerMillion(1)));
 /// assert!("200".parse::<PartsPerMillion>().is_err(), "a drift needs a unit");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Hash)]

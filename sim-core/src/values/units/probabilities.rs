@@ -4,6 +4,7 @@ use std::str::FromStr;
 
 use super::{ClockDrift, ParseNumberError, ParseQuantityError, PartsPerMillion, scaled, split};
 use crate::values::chance::Probability;
+use crate::values::time::Duration;
 
 impl FromStr for Probability {
     type Err = ParseQuantityError;
@@ -54,12 +55,41 @@ fn above(text: &str) -> ParseQuantityError {
     ParseQuantityError::new(format!("`{text}` is not a probability"), "the maximum is `100%`")
 }
 
+impl PartsPerMillion {
+    /// Returns whether parsing `text` rounds it up, because it is not a whole number of parts per million.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_rounded(text: &str) -> bool {
+        time_per_period(text).is_some_and(|(scaled, period)| !scaled.is_multiple_of(period))
+    }
+}
+
+/// Parses a drift such as `5ms/day`. Returns it in parts per million, as a numerator and a denominator.
+fn time_per_period(text: &str) -> Option<(u128, u128)> {
+    let (gained, period) = text.split_once('/')?;
+    let gained: Duration = gained.replace(' ', "").parse().ok()?;
+    let period: Duration = match period.trim() {
+        "day" => Duration::from_secs(24 * 3_600),
+        unit @ ("s" | "min" | "h") => format!("1{unit}").parse().ok()?,
+        _ => return None,
+    };
+    Some((u128::from(gained.as_nanos()) * 1_000_000, period.as_nanos().into()))
+}
+
 impl FromStr for PartsPerMillion {
     type Err = ParseQuantityError;
 
     fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         const LIMIT: u64 = 1_000_000;
-        let right = "write the drift in parts per million (less than 1_000_000), such as `200ppm`";
+        let right = "write the drift in parts per million (less than 1_000_000), such as `200ppm`, \
+                     or as a time per s, min, h or day, such as `2s/day`";
+        if let Some((scaled, period)) = time_per_period(text) {
+            // Rounding down could remove the drift altogether.
+            let ppm = u32::try_from(scaled.div_ceil(period)).ok();
+            return ppm.filter(|ppm| u64::from(*ppm) < LIMIT).map(Self).ok_or_else(|| {
+                ParseQuantityError::new(format!("`{text}` would stop a clock"), right)
+            });
+        }
         match split(text) {
             (number, "ppm") => match scaled(number, 1) {
                 Ok(ppm) if ppm < LIMIT => Ok(Self(

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use sim_core::subject::Renames;
 use sim_core::time::{Duration, Time};
+use sim_core::units::PartsPerMillion;
 use sim_yaml::Node;
 
 use crate::error::ScenarioDiagnostic;
@@ -172,6 +173,24 @@ impl<'a> Diagnostics<'a> {
             return self.reject(&given.as_ref()?.span, what, suggestion);
         }
         Some(length)
+    }
+
+    /// Returns the clock drift or range of drifts in a field, and warns if it had to be rounded.
+    pub(super) fn drift<T: Copy>(&mut self, given: &OptionalField<T>) -> Option<T> {
+        let given = given.as_ref()?;
+        let drift = given.value?;
+        let written = self.text.get(given.span.clone()).unwrap_or_default();
+        let bounds = written.trim_matches(['"', '\'']).split("..").map(str::trim);
+        for size in bounds.map(|bound| bound.trim_start_matches(['+', '-'])) {
+            if let Ok(rounded) = size.parse::<PartsPerMillion>()
+                && PartsPerMillion::is_rounded(size)
+            {
+                let what = format!("`{size}` is rounded up to {rounded}");
+                let help = "a drift is a whole number of parts per million, and 1ppm is 86.4ms/day";
+                self.warn(&given.span, what, help);
+            }
+        }
+        Some(drift)
     }
 
     /// Suggests extending the run to `until`, rounded up to a whole second.
