@@ -46,5 +46,6 @@ pub enum CacheConsistency {
     /// A majority of the replicas takes part in each read and write.
     Strong,
     /// A read uses a single copy, preferring the coordinator's own. A write does not wait for invalidations.
+    #[serde(alias = "weak")]
     Eventual,
 }

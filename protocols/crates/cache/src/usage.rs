@@ -8,7 +8,7 @@ pub(super) const USAGE: Usage = Usage::NONE
         SettingUsage::new(
             "consistency",
             "strong",
-            "The consistency level: `strong` or `eventual`.",
+            "The consistency level: `strong`, or `eventual` (also called `weak`).",
         ),
         SettingUsage::new("replicas", "3", "The number of cache nodes that hold each key."),
         SettingUsage::new(

@@ -39,6 +39,7 @@ pub enum ConsistencyLevel {
     Strong,
     /// Availability: every operation gets a reply, but reads may be stale, and one of two
     /// concurrent writes may be lost.
+    #[serde(alias = "eventual")]
     Weak,
 }
 

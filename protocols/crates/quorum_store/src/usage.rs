@@ -5,7 +5,11 @@ use sim_protocol_parts::usage::{DELETE, GET, PUT, SettingUsage, Usage};
 pub(super) const USAGE: Usage = Usage::NONE
     .requests(&[PUT, GET, DELETE])
     .settings(&[
-        SettingUsage::new("consistency", "strong", "The consistency level: `strong` or `weak`."),
+        SettingUsage::new(
+            "consistency",
+            "strong",
+            "The consistency level: `strong`, or `weak` (also called `eventual`).",
+        ),
         SettingUsage::new(
             "read_quorum",
             "a majority",
