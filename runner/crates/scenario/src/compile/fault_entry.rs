@@ -92,7 +92,8 @@ impl FaultEntryCompiler<'_, '_> {
 
     pub(super) fn seats(&mut self) -> Option<Vec<MachineId>> {
         let FaultOperand::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
-        Some(self.nodes(list)?.into_iter().map(|node| MachineId(node.0)).collect())
+        let nodes = self.resolve(list, Topology::faulty_nodes)?;
+        Some(nodes.into_iter().map(|node| MachineId(node.0)).collect())
     }
 
     /// Like [`seats`](Self::seats), but also accepts clients.

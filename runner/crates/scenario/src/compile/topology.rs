@@ -274,11 +274,21 @@ impl Topology {
 
     /// Resolves a list of nodes and reports duplicates.
     pub(super) fn nodes(&self, diagnostics: &mut Diagnostics<'_>, list: &NodeList) -> Vec<NodeId> {
-        let node = |end| match end {
-            Endpoint::Seat(seat) => Some(NodeId(seat.0)),
-            Endpoint::Client(_) => None,
-        };
-        self.list(diagnostics, list, false).into_iter().filter_map(node).collect()
+        only_nodes(self.list(diagnostics, list, |_| Some(self.known())))
+    }
+
+    /// Like [`nodes`](Self::nodes), for a fault that cannot affect a client. The error names the fault that can.
+    pub(super) fn faulty_nodes(
+        &self,
+        diagnostics: &mut Diagnostics<'_>,
+        list: &NodeList,
+    ) -> Vec<NodeId> {
+        only_nodes(self.list(diagnostics, list, |client| {
+            let nodes = self.known();
+            let help =
+                format!("to cut off a client, write `isolate: {client}`. Otherwise, {nodes}");
+            Some(nodes.in_words(help))
+        }))
     }
 
     /// Like [`nodes`](Self::nodes), but the list may also contain clients.
@@ -287,23 +297,26 @@ impl Topology {
         diagnostics: &mut Diagnostics<'_>,
         list: &NodeList,
     ) -> Vec<Endpoint> {
-        self.list(diagnostics, list, true)
+        self.list(diagnostics, list, |_| None)
     }
 
+    /// Resolves a list. `reject_client` returns the suggested fix for a client's name, or `None` if clients are allowed.
     fn list(
         &self,
         diagnostics: &mut Diagnostics<'_>,
         list: &NodeList,
-        allows_clients: bool,
+        reject_client: impl Fn(&str) -> Option<SuggestedFix>,
     ) -> Vec<Endpoint> {
         let mut all = Vec::new();
         for item in &list.0 {
             let Some(CommaSeparatedNames(text)) = &item.value else { continue };
             for word in diagnostics.word(&item.span, text).split(",") {
                 for end in self.ends(diagnostics, &word).unwrap_or_default() {
-                    if matches!(end, Endpoint::Client(_)) && !allows_clients {
+                    if matches!(end, Endpoint::Client(_))
+                        && let Some(help) = reject_client(word.text)
+                    {
                         let what = format!("`{}` is a client, not a node", word.text);
-                        diagnostics.error(&word.span, what, self.known());
+                        diagnostics.error(&word.span, what, help);
                     } else if all.contains(&end) {
                         let what = format!("`{}` is listed twice", self.name(end));
                         diagnostics.error(&word.span, what, cut());
@@ -659,3 +672,11 @@ fn client_number(word: &str) -> Option<u32> {
 pub(crate) const MAX_NODES: u32 = 100_000;
 pub(super) const MAX_CLIENTS: u32 = 10_000;
 const LONGEST_NAME: usize = 20;
+
+fn only_nodes(endpoints: Vec<Endpoint>) -> Vec<NodeId> {
+    let node = |end| match end {
+        Endpoint::Seat(seat) => Some(NodeId(seat.0)),
+        Endpoint::Client(_) => None,
+    };
+    endpoints.into_iter().filter_map(node).collect()
+}
