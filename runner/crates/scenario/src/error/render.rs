@@ -1,18 +1,24 @@
 //! Formats scenario errors for the terminal, with a source excerpt and carets under the error.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 
 use super::{ScenarioDiagnostic, ScenarioErrors};
 use sim_text::paths::visible;
+use sim_text::words::{listed, many};
+
+/// The maximum number of lines that are listed for a repeated error.
+const MAX_REPEATED_LINES: usize = 8;
 
 impl fmt::Display for ScenarioErrors {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (position, problem) in self.problems.iter().enumerate() {
+        for (position, (problem, repeats)) in self.distinct().into_iter().enumerate() {
             if position > 0 {
                 f.write_str("\n\n")?;
             }
             self.show(f, problem)?;
+            self.show_repeats(f, &repeats)?;
         }
         if !self.overrides.is_empty() {
             let list = self.overrides.iter().map(|one| format!("--set {one}")).collect::<Vec<_>>();
@@ -27,6 +33,36 @@ impl fmt::Display for ScenarioErrors {
 }
 
 impl ScenarioErrors {
+    /// Returns the first error with each text, and the positions of the later ones.
+    fn distinct(&self) -> Vec<(&ScenarioDiagnostic, Vec<&Range<usize>>)> {
+        let mut distinct: Vec<(_, Vec<_>)> = Vec::new();
+        let mut indexes = BTreeMap::new();
+        for problem in &self.problems {
+            let index = *indexes.entry(problem.text()).or_insert(distinct.len());
+            match distinct.get_mut(index) {
+                Some((_, repeats)) => repeats.extend(&problem.span),
+                None => distinct.push((problem, Vec::new())),
+            }
+        }
+        distinct
+    }
+
+    fn show_repeats(&self, f: &mut fmt::Formatter<'_>, repeats: &[&Range<usize>]) -> fmt::Result {
+        let shown = repeats.iter().take(MAX_REPEATED_LINES);
+        let mut lines =
+            Vec::from_iter(shown.map(|span| SourceLine::of(&self.text, span).number.to_string()));
+        lines.dedup();
+        lines.extend((repeats.len() > MAX_REPEATED_LINES).then(|| "later ones".into()));
+        let noun = match lines.len() {
+            0 => return Ok(()),
+            1 => "line",
+            _ => "lines",
+        };
+        let times = many(repeats.len() as u64, "more time");
+        let note = format!("note: this occurs {times}, on {noun} {}", listed(&lines));
+        write!(f, "\n  {}", wrap(words(&note, LongWordPolicy::Preserved), 2, 8))
+    }
+
     fn show(&self, f: &mut fmt::Formatter<'_>, problem: &ScenarioDiagnostic) -> fmt::Result {
         let Some(span) = &problem.span else {
             let head = format!("{}: {}", visible(&self.path), problem.what);
