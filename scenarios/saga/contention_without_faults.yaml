@@ -8,6 +8,6 @@ disk: { fsync: 1ms }
 clients: { count: 5, think: 0ms..200ms, timeout: 1s, keys: 50, until: 5s }
 run: { for: 6s, seeds: 0..1_000 }
 expect:
-  always: [all, not isolated]
+  always: all
   eventually: { reply: 500ms, sagas_terminate: 500ms }
   sometimes: [compensation_started]

@@ -35,4 +35,4 @@ matrix:
       faults: [{ crash: Agency, at: 500ms, until: 600ms }]
       expect.measured: { saga_resumed: 0% }
 run: { for: 2s, seeds: 0..10 }
-expect: { always: [all, not isolated] }
+expect: { always: all }

@@ -13,6 +13,6 @@ swarm:
     crash: { every: 50ms..500ms, lasting: 5ms..300ms, at_most: any, mid_step: 50% }
 run: { chaos: 8s, calm: 4s, seeds: 0..1_000 }
 expect:
-  always: [all, not isolated]
+  always: all
   eventually: { sagas_terminate: 3s }
   sometimes: [compensation_started, step_timed_out, saga_resumed, service_restarted]

@@ -9,6 +9,6 @@ disk: { fsync: 1ms }
 clients: { count: 4, think: 0ms..100ms, timeout: 6s, keys: 100, until: 6s }
 run: { for: 12s, seeds: 0..1_000 }
 expect:
-  always: [all, not isolated]
+  always: all
   eventually: { reply: 6s, sagas_terminate: 5s }
   sometimes: [compensation_started, step_timed_out, compensation_timed_out, compensation_before_step, step_after_compensation, duplicate_request]

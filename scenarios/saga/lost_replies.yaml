@@ -22,4 +22,4 @@ matrix:
     stays up: {}
     restarts: { faults: [{ cut: "Agency -> Flight,Train,Car", at: 0s, until: 1500ms }, { crash: Agency, at: 900ms, until: 1s }] }
 run: { for: 4s, seeds: 0..10 }
-expect: { always: [all, not isolated] }
+expect: { always: all }

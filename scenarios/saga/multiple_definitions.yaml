@@ -14,6 +14,6 @@ script:
   - { at: 2s, through: Orders, do: book x as gift, expect: value unknown }
 run: { for: 3s, seeds: 0..1_000 }
 expect:
-  always: [all, not isolated]
+  always: all
   eventually: { reply: 500ms, sagas_terminate: 2500ms }
   sometimes: [compensation_started]

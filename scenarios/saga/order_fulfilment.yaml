@@ -9,6 +9,6 @@ script:
   - { at: 1s, through: Orders, do: book x, expect: value sold_out }
 run: { for: 2s, seeds: 0..1_000 }
 expect:
-  always: [all, not isolated]
+  always: all
   eventually: { reply: 500ms, sagas_terminate: 1500ms }
   sometimes: [compensation_started]

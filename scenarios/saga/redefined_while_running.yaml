@@ -12,6 +12,6 @@ faults:
   - { crash: Agency, at: 4s, until: 4500ms }
 run: { for: 9s, seeds: 0..1_000 }
 expect:
-  always: [all, not isolated]
+  always: all
   eventually: { reply: 2s, sagas_terminate: 2s }
   sometimes: [compensation_started, saga_resumed]

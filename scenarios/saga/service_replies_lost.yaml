@@ -14,6 +14,6 @@ faults:
     until: 4s
 run: { for: 7s, seeds: 0..1_000 }
 expect:
-  always: [all, not isolated]
+  always: all
   eventually: { reply: 2s, sagas_terminate: 2s }
   sometimes: [step_timed_out, compensation_timed_out, duplicate_request]

@@ -183,7 +183,7 @@ impl<P: SagaProtocol> Invariant<P> for ReverseCompensationOrder {
 }
 
 /// `isolated`: no booking is refused as sold out because of a trip that is later compensated (sagas
-/// do not guarantee this).
+/// do not guarantee this, so `all` leaves it out).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SagaIsolation {
     days: BTreeMap<RequestId, Key>,

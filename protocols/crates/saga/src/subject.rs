@@ -45,6 +45,7 @@ impl Subject for SagaSubject {
     };
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = &properties::<Self, SagaTermination>();
+    const OPT_IN_PROPERTIES: &'static [&'static str] = &["isolated"];
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::All);
     const FLAWS: &'static [subject::Flaw] =
         Flaw::TABLE.split_at(Flaw::TABLE.len() - MUTANTS.len()).0;
@@ -99,6 +100,7 @@ impl Subject for NamedSagaSubject {
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = &properties::<Self, NamedSagaTermination>();
+    const OPT_IN_PROPERTIES: &'static [&'static str] = SagaSubject::OPT_IN_PROPERTIES;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
