@@ -373,23 +373,24 @@ expect: { always: [linearizable] }
 fn two_bugs_of_one_protocol_have_an_entry_and_a_smallest_scenario_each() {
     let sandbox = Sandbox::new();
     sandbox.write("two.yaml", TWO_BUGS);
-    let swept = sandbox.sim(&["run", "two.yaml", "--max-failures=2"]).assert_code(1).out;
+    let swept =
+        sandbox.sim(&["run", "two.yaml", "--max-failures=2", "--verbose"]).assert_code(1).out;
     let failures = &sandbox.json("results/two/summary.json")["failures"][0];
     assert_eq!(failures["signatures"][0]["shape"], "with node at the end", "the released key");
     assert_eq!(failures["signatures"][0]["count"], failures["count"]);
     assert_eq!(failures["anomalies"].as_array().map(Vec::len), Some(2), "{failures}");
     for (nth, anomaly) in ["garbage read", "stale read"].into_iter().enumerate() {
-        assert!(swept.contains(&format!(" anomaly: {anomaly}")), "{swept}");
+        assert!(swept.contains(&format!(" {anomaly} ")), "{swept}");
         assert_eq!(failures["anomalies"][nth]["name"], anomaly);
         let seed =
             failures["anomalies"][nth]["cheapest"]["seed"].as_str().expect("the value is a string");
         let kept = format!("results/two/failures/linearizable-{seed}.json");
         let output =
             sandbox.sim(&["shrink", &kept, "--runs=1500", "--out=small.yaml"]).assert_code(0).out;
-        assert!(output.contains(&format!("\nanomaly     {anomaly}, as before\n")), "{output}");
+        assert!(output.contains(&format!(" {anomaly}, as before\n")), "{output}");
         let small = sandbox.read("small.yaml");
         assert!((1..=5).contains(&small.matches("do: ").count()), "{small}");
-        let again = sandbox.sim(&["run", "small.yaml"]).assert_code(1).out;
+        let again = sandbox.sim(&["run", "small.yaml", "--verbose"]).assert_code(1).out;
         assert!(again.contains(&format!("anomaly: {anomaly}")), "{again}");
     }
 }

@@ -114,6 +114,18 @@ fn one_attack_is_one_group_and_signatures_need_verbose() {
     assert!(verbose.matches("triggered by the sequence").count() > 1, "{verbose}");
 }
 
+#[test]
+fn no_report_classifies_a_failure_without_verbose() {
+    let sandbox = Sandbox::new();
+    let run = ["run", "raft/flaws/no_read_index", "--seeds=2", "--set=expect={ always: all }"];
+    for report in [&[][..], &["--quiet"], &["--set=matrix={ disk.fsync: [0ms] }"]] {
+        let output = sandbox.sim(&[&run[..], report].concat()).assert_code(1).out;
+        assert!(!output.contains("anomaly") && !output.contains("final node states"), "{output}");
+    }
+    let verbose = sandbox.sim(&[&run[..], &["--verbose"]].concat()).out;
+    assert!(verbose.contains("anomaly: stale read"), "{verbose}");
+}
+
 /// Returns the JSON of an HTML timeline or report.
 fn embedded_data(html: &str) -> Value {
     let (_, data) = html.split_once("type=\"application/json\"").expect("the file has data");

@@ -116,7 +116,7 @@ pub(super) fn run(
             let cell_reports = (word != VerdictKind::Passed).then(|| CellReport {
                 violated: (word == VerdictKind::Failed)
                     .then(|| summary.failures.keys().copied().collect()),
-                text: format!("{labels}:\n{}", human::brief(&report, &session)),
+                text: format!("{labels}:\n{}", human::brief(&report, &session, args.verbose)),
             });
             let broken = scenario_report::broken(&report, &session, written);
             let seeds =

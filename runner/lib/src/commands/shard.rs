@@ -93,7 +93,7 @@ pub(super) fn run(
         report.verdict = summary.conclusion().with_warnings(summary.warnings());
         let session =
             ExecutionDetails { elapsed, jobs: plan.jobs, invocation: &invocation, results: None };
-        lines.extend(human::brief(&report, &session).lines().map(String::from));
+        lines.extend(human::brief(&report, &session, args.verbose).lines().map(String::from));
     }
     let seeds = format!("{} ({}..{})", many(summary.ran, "seed"), plan.seeds.start, plan.seeds.end);
     lines.push(format!("shard {shard}: {seeds} in {}, {}", spent(elapsed), file.display()));

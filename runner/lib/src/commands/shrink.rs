@@ -235,7 +235,7 @@ fn summary(
     if let Some((_, evidence)) = shrunk.outcome().violated()
         && let FailureKind::Anomaly(anomaly) = &evidence.kind
     {
-        lines.push(format!("anomaly     {anomaly}, as before"));
+        lines.push(format!("            {anomaly}, as before"));
     }
     lines.extend(labelled("control", &control_report(run, control, &shrunk.control)));
     lines.extend(shrunk.regression.iter().flat_map(super::variations::plan_report));

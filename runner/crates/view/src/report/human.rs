@@ -79,8 +79,9 @@ pub fn summary(
 }
 
 /// Formats the short report for `--quiet`, which shows only the runs to examine and the verdict.
-pub fn brief(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> String {
-    let mut sections = failures(report, session, Layout::VERBOSE);
+pub fn brief(report: &SweepReport<'_>, session: &ExecutionDetails<'_>, is_verbose: bool) -> String {
+    let layout = Layout { explains_groups: is_verbose, ..Layout::VERBOSE };
+    let mut sections = failures(report, session, layout);
     sections.extend([
         undecided(report, session),
         difference(report),

@@ -80,7 +80,7 @@ impl ScenarioReport {
             },
             elapsed: session.elapsed,
             summary: human::summary(&report, session, options.is_verbose),
-            brief: human::brief(&report, session),
+            brief: human::brief(&report, session, options.is_verbose),
             facts: super::facts::of_sweep(summary),
             json: json + "\n",
             broken: broken(&report, session, written),

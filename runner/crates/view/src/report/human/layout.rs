@@ -17,6 +17,8 @@ const ROWS_PER_VIOLATION: usize = 10;
 pub(super) struct Layout {
     /// Whether to show the totals, a row for each property, and each follow-up command in full.
     pub(super) is_verbose: bool,
+    /// Whether to show how the failures were classified: by their anomaly, and by the steps before the violation.
+    pub(super) explains_groups: bool,
     /// The number of failure groups to describe for each property. `summary.json` lists them all.
     pub(super) groups: usize,
     /// Whether to name what no run exercised, instead of counting it.
@@ -52,6 +54,7 @@ const REDUCTIONS: [fn(&mut Layout); 10] = [
 impl Layout {
     pub(super) const VERBOSE: Self = Self {
         is_verbose: true,
+        explains_groups: true,
         groups: 5,
         names_unseen: true,
         has_context: true,
@@ -65,7 +68,7 @@ impl Layout {
     /// Returns the most detailed layout in which `render` fits on a screen, or else the shortest one. A report without
     /// violations is not shortened, because its gaps are its main result.
     pub(super) fn fitting(violations: usize, render: impl Fn(Self) -> Vec<String>) -> Self {
-        let mut layout = Self { is_verbose: false, ..Self::VERBOSE };
+        let mut layout = Self { is_verbose: false, explains_groups: false, ..Self::VERBOSE };
         let Some(further) = violations.checked_sub(1) else { return layout };
         for reduce in REDUCTIONS {
             if rows(&render(layout)) <= SCREEN + further * ROWS_PER_VIOLATION {
