@@ -17,6 +17,59 @@ fn run(sandbox: &Sandbox, protocol: &str, rest: &str, code: i32) -> String {
 }
 
 #[test]
+fn a_mistake_with_spaces_is_explained() {
+    let sandbox = Sandbox::new();
+    let line = |rest| format!("script: [{{ at: 1s, through: A, do: {rest} }}]\n");
+    for (protocol, rest, code, help) in [
+        ("cache", "put user:1 John Doe", 2, "needs quotes"),
+        ("cache", "set x 1", 2, "`get x` or `delete x`"),
+        ("raft", "get x, expect: no reply", 2, "did you mean `no_reply`?"),
+        ("raft", "get x, expect: timed out", 1, "`timed out` is read as a value"),
+    ] {
+        let output = run(&sandbox, protocol, &line(rest), code);
+        assert!(output.contains(help), "{output}");
+    }
+}
+
+#[test]
+fn an_error_that_entries_share_is_printed_once() {
+    let script = "- { at: 1s, by: tx1, do: begin }\n".repeat(3);
+    let output =
+        run(&Sandbox::new(), "mvcc", &format!("clients: {{ count: 1 }}\nscript:\n{script}"), 2);
+    assert_eq!(output.matches("unknown client").count(), 1, "{output}");
+    assert!(output.contains("2 more times, on lines 9 and 10"), "{output}");
+}
+
+#[test]
+fn a_drift_can_be_a_time_per_day_and_its_rounding_is_reported() {
+    let drift = |drift| run(&Sandbox::new(), "raft", &format!("clock: {{ drift: {drift} }}\n"), 0);
+    assert!(drift("5ms/day").contains("`5ms/day` is rounded up to 1ppm"));
+    assert!(!drift("0ppm..864ms/day").contains("rounded"));
+}
+
+#[test]
+fn weak_and_eventual_consistency_are_the_same_setting() {
+    let sandbox = Sandbox::new();
+    for protocol in ["quorum_store", "cache"] {
+        let [weak, eventual] = ["weak", "eventual"].map(|level| {
+            let script = "script: [{ at: 1s, through: B, do: put x 1, expect: ok }]";
+            run(&sandbox, protocol, &format!("config: {{ consistency: {level} }}\n{script}\n"), 0);
+            sandbox.json("results/example/summary.json")["fingerprint"].clone()
+        });
+        assert_eq!(weak, eventual, "{protocol}");
+    }
+}
+
+#[test]
+fn a_saga_is_only_checked_for_isolation_on_request() {
+    let sandbox = Sandbox::new();
+    for (always, code) in [("all", 0), ("[all, isolated]", 1)] {
+        let expect = format!("--set=expect={{ always: {always} }}");
+        sandbox.sim(&["run", "saga/no_isolation", "--seeds=1", &expect]).assert_code(code);
+    }
+}
+
+#[test]
 fn values_can_be_words() {
     let sandbox = Sandbox::new();
     for (protocol, write, read, value) in [
@@ -24,13 +77,21 @@ fn values_can_be_words() {
         ("paxos", "propose value_A", "propose value_B", "value_A"),
         ("dynamo", "put user:1 Alice at QUORUM", "get user:1 at ALL", "Alice"),
         ("mvcc", "put balance -50", "get balance", "-50"),
+        ("raft", r#"put user:1 "John Doe""#, "get user:1", "John Doe"),
+        ("paxos", r#"propose "plan A""#, r#"propose "plan B""#, r#""plan A""#),
+        ("dynamo", r#"put note "tea at five and cake""#, "get note", r#"'"tea at five and cake"'"#),
+        ("mvcc", r#"put alice "off call""#, "get alice", "off call"),
+        ("regions", r#"put user:1 "John Doe""#, "get user:1", "John Doe"),
+        ("causal_store", r#"put user:1 "John Doe""#, "get user:1", "John Doe"),
     ] {
         let script = format!(
             "script:\n- {{ at: 1s, through: A, do: '{write}', expect: ok }}\n\
              - {{ at: 2s, through: A, do: '{read}', expect: {value} }}\n"
         );
         let report = run(&sandbox, protocol, &script, 0);
-        assert!(report.contains(&format!("-> {value}")), "{report}");
+        let value = value.trim_matches(['\'', '"']);
+        let shown = if value.contains(' ') { format!("\"{value}\"") } else { value.into() };
+        assert!(report.contains(&format!("-> {shown}")), "{report}");
     }
 }
 
