@@ -13,6 +13,15 @@ run: { for: 10s, seeds: 2 }
 expect: { always: all }
 ";
 
+const HEALTHY_STORE: &str = "\
+protocol: quorum_store
+nodes: 3
+network: { latency: 1ms..5ms }
+clients: { count: 2, rate: 20/s, mix: { put: 1, get: 1 } }
+run: { for: 2s, seeds: 1 }
+expect: { always: all }
+";
+
 fn run(sandbox: &Sandbox, flags: &[&str]) -> CommandOutput {
     sandbox.write("s.yaml", SCENARIO);
     sandbox.sim(&[&["run", "s.yaml"], flags].concat())
@@ -64,6 +73,26 @@ fn one_long_outage_exceeds_the_bound_however_few_seeds_run() {
     let summary = sandbox.json("results/s/summary.json");
     let longest = summary["facts"]["longest_outage"]["length_ns"].as_f64().expect("a time");
     assert_eq!(summary["measured"][0]["value"], longest / 1e9);
+}
+
+#[test]
+fn ordinary_latency_is_an_outage_only_in_json() {
+    let sandbox = Sandbox::new();
+    sandbox.write("s.yaml", SCENARIO);
+    // The payment of the double spend waits for blocks, so its latency varies widely between runs.
+    for scenario in [&["s.yaml", "--set=faults=[]"][..], &["double-spend", "--seeds=100"]] {
+        let text = sandbox.sim(&[&["run"], scenario].concat()).assert_code(0).words();
+        assert!(text.contains("succeeded; longest wait") && !text.contains("outage"), "{text}");
+    }
+    let outage = &sandbox.json("results/s/summary.json")["facts"]["longest_outage"];
+    assert!(outage["length_ns"].as_u64() > Some(0), "{outage}");
+    let store = ["replay", "store.yaml", "--seed=0"];
+    sandbox.write("store.yaml", HEALTHY_STORE);
+    sandbox.sim(&[&store[..], &["--export=history=h.jsonl"]].concat()).assert_code(0);
+    for command in [&store[..], &["check", "h.jsonl"]] {
+        let text = sandbox.sim(command).assert_code(0).words();
+        assert!(text.contains("longest wait") && !text.contains("outage"), "{text}");
+    }
 }
 
 #[test]

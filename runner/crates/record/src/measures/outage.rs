@@ -9,6 +9,11 @@ use std::collections::BinaryHeap;
 use serde::{Deserialize, Serialize};
 use sim_core::{Duration, Time};
 
+/// A wait is ordinary latency unless it is longer than this, and than [`LATENCY_FACTOR`] times the median latency. The
+/// overview of a run has the same limits, in `service.js`.
+const SHORTEST_NOTABLE: Duration = Duration::from_millis(50);
+const LATENCY_FACTOR: u64 = 5;
+
 /// A period without a success.
 #[non_exhaustive]
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -26,6 +31,17 @@ impl Outage {
     /// How long it lasted.
     pub const fn length(self) -> Duration {
         Duration::from_nanos(self.length_ns)
+    }
+
+    /// Returns whether it is more than ordinary latency, given the `latencies` of the requests that succeeded in the
+    /// same run. Text for people only calls it an outage if it is.
+    pub fn is_notable(self, latencies: &[Duration]) -> bool {
+        let is_short = |latency: &&Duration| {
+            latency.as_nanos().saturating_mul(LATENCY_FACTOR) < self.length_ns
+        };
+        // The median is short if at least half of the latencies are, so they need not be sorted.
+        self.length() > SHORTEST_NOTABLE
+            && 2 * latencies.iter().filter(is_short).count() >= latencies.len()
     }
 }
 
@@ -106,6 +122,18 @@ mod tests {
         assert_eq!(longest(&[(10, 12, true), (500, 503, true)]), (500, 3));
         assert_eq!(longest(&[(10, 14, false), (500, 503, true)]), (10, 4));
         assert_eq!(longest(&[(10, 12, true), (500, 503, false)]), (500, 3));
+    }
+
+    #[test]
+    fn ordinary_latency_is_not_notable() {
+        let is_notable = |millis: u64, latencies: &[u64]| {
+            let latencies = Vec::from_iter(latencies.iter().copied().map(Duration::from_millis));
+            Outage { start_ns: 0, length_ns: millis * 1_000_000 }.is_notable(&latencies)
+        };
+        assert!(!is_notable(50, &[1, 1, 50]) && is_notable(51, &[1, 1, 51]));
+        assert!(!is_notable(500, &[1, 100, 500]) && is_notable(501, &[1, 100, 501]));
+        assert!(!is_notable(60_000, &[60_000]), "a system may always be slow");
+        assert!(is_notable(1_000, &[]), "no request succeeded");
     }
 
     #[test]

@@ -21,7 +21,7 @@ pub enum RequestClass {
     Succeeded,
     /// It was refused, or its reply reports a failure.
     Failed,
-    /// Its client got no answer.
+    /// Its client got no reply.
     Unanswered,
 }
 
@@ -118,6 +118,12 @@ pub struct RunService {
     pub(crate) successes: Option<Box<(OperationStats, Throughput)>>,
 }
 
+/// Returns the longest outage of a run, unless it is [ordinary latency](Outage::is_notable).
+pub(crate) fn notable_outage(report: &RunReport) -> Option<Outage> {
+    let successes = report.service.successes.as_ref().map_or(&report.operations, |own| &own.0);
+    Some(report.service.outage).filter(|outage| outage.is_notable(&successes.latencies))
+}
+
 /// The measurements of the successful requests of many runs.
 #[non_exhaustive]
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
@@ -168,6 +174,10 @@ pub struct SweepService {
     pub requests: ClassCounts,
     /// The longest outage, and the lowest seed that has one so long.
     pub outage: Option<(Outage, u64)>,
+    /// Like `outage`, but a run with only ordinary latency counts as having an empty outage. Shards of earlier releases
+    /// did not record it.
+    #[serde(default)]
+    notable_outage: Option<(Outage, u64)>,
     /// The worst [recovery](RunService::recovery). A table is never divided into shards, so they do not store it.
     #[serde(skip)]
     pub recovery: Option<Recovery>,
@@ -182,6 +192,11 @@ pub struct SweepService {
 }
 
 impl SweepService {
+    /// Returns the longest outage that is [more than ordinary latency](Outage::is_notable), and its seed.
+    pub fn notable_outage(&self) -> Option<(Outage, u64)> {
+        self.notable_outage.or(self.outage).filter(|(outage, _)| !outage.length().is_zero())
+    }
+
     /// Adds a run. Runs must be added in seed order. `replies` returns the measurements of the earlier runs' replies.
     pub(crate) fn add(&mut self, report: &RunReport, replies: impl FnOnce() -> Successes) {
         let RunService { requests, outage, recovery, successes, .. } = &report.service;
@@ -189,7 +204,10 @@ impl SweepService {
         self.extent.merge(&report.service.extent);
         self.recovery = self.recovery.max(*recovery);
         self.requests.merge(*requests);
-        self.add_outage(Some((*outage, report.seed)).filter(|_| !outage.length().is_zero()));
+        let notable = notable_outage(report).unwrap_or_default();
+        keep_longer(&mut self.notable_outage, Some((notable, report.seed)));
+        let outage = Some((*outage, report.seed)).filter(|_| !outage.length().is_zero());
+        keep_longer(&mut self.outage, outage);
         let sighting =
             |fact: &NodeFact| NodeSighting { runs: 1, seed: report.seed, fact: fact.clone() };
         add_sighting(&mut self.stopped, report.ending.stopped.as_ref().map(sighting));
@@ -206,19 +224,21 @@ impl SweepService {
         self.runs += later.runs;
         self.extent.merge(&later.extent);
         self.requests.merge(later.requests);
-        self.add_outage(later.outage);
+        self.notable_outage = self.notable_outage.or(self.outage);
+        keep_longer(&mut self.notable_outage, later.notable_outage.or(later.outage));
+        keep_longer(&mut self.outage, later.outage);
         add_sighting(&mut self.stopped, later.stopped);
         add_sighting(&mut self.behind, later.behind);
         if self.successes.is_some() || later.successes.is_some() {
             self.successes.get_or_insert(replies.0).merge(&later.successes.unwrap_or(replies.1));
         }
     }
+}
 
-    fn add_outage(&mut self, later: Option<(Outage, u64)>) {
-        let length = |outage: Option<(Outage, u64)>| outage.map(|(it, _)| it.length());
-        if length(later) > length(self.outage) {
-            self.outage = later;
-        }
+fn keep_longer(known: &mut Option<(Outage, u64)>, later: Option<(Outage, u64)>) {
+    let length = |outage: Option<(Outage, u64)>| outage.map(|(it, _)| it.length());
+    if length(later) > length(*known) {
+        *known = later;
     }
 }
 

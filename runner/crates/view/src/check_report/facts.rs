@@ -14,13 +14,14 @@ pub(super) struct HistoryFacts {
     declined: u64,
     /// Its times count events, unless the history `has_times`.
     outage: Outage,
+    is_outage_notable: bool,
     has_times: bool,
 }
 
 impl HistoryFacts {
     pub(super) fn of(history: &RecordedHistory) -> Self {
         let (mut requests, mut meter) = (ClassCounts::default(), OutageMeter::default());
-        let mut declined = 0;
+        let (mut declined, mut latencies) = (0, Vec::new());
         for request in history.timed_requests() {
             match request.result {
                 RequestResult::Succeeded => requests.add(RequestClass::Succeeded),
@@ -33,10 +34,13 @@ impl HistoryFacts {
                 _ => requests.pending += 1,
             }
             let [sent, ended] = [request.sent, request.ended].map(Time::from_nanos);
-            meter.add(sent, ended, request.result == RequestResult::Succeeded);
+            let is_success = request.result == RequestResult::Succeeded;
+            meter.add(sent, ended, is_success);
+            latencies.extend(is_success.then(|| ended.max(sent).since(sent)));
         }
-        let has_times = history.has_timestamps();
-        Self { requests, declined, outage: meter.finish(), has_times }
+        let (outage, has_times) = (meter.finish(), history.has_timestamps());
+        let is_outage_notable = outage.is_notable(&latencies);
+        Self { requests, declined, outage, is_outage_notable, has_times }
     }
 
     /// Returns the line for a report, unless the history is empty.
@@ -47,8 +51,10 @@ impl HistoryFacts {
             text.extend((count > 0).then(|| format!(", {} more {word}", grouped(count))));
         }
         let (start, length) = (self.outage.start().since(Time::ZERO), self.outage.length());
-        if self.has_times {
+        if self.has_times && self.is_outage_notable {
             text += &format!("; longest outage {} at {}", rough(length), rough(start));
+        } else if self.has_times {
+            text += &format!("; longest wait {}", rough(length));
         } else if self.requests.succeeded < self.requests.total() + self.requests.pending {
             let (start, length) = (grouped(start.as_nanos()), many(length.as_nanos(), "event"));
             text += &format!("; longest outage {length} at event {start}");

@@ -9,7 +9,7 @@
  * @typedef {Period & { text: string, kind: string, event: number, nodes: number[] }} FaultPeriod
  */
 
-/** Waiting counts as an outage once it lasts this many times the median latency, and at least `SHORTEST_OUTAGE`. */
+/** Waiting counts as an outage once it lasts this many times the median latency, and at least `SHORTEST_OUTAGE`, as in `outage.rs`. */
 const OUTAGE_FACTOR = 5, SHORTEST_OUTAGE = 50e6;
 /** With fewer requests than this, a gap between replies says nothing, and the overview shows each request instead. */
 const STEADY_LOAD = 25;

@@ -59,7 +59,9 @@ pub(super) fn of_sweep(summary: &SweepSummary) -> Vec<Fact> {
 pub fn of_grid(rows: &[MatrixRow<'_>]) -> Vec<Fact> {
     let cells = rows.iter().rev().filter_map(|row| Some((row, row.facts.as_ref()?)));
     let cells = cells.filter(|(_, service)| service.outage.is_some());
-    let worst = cells.max_by_key(|(_, service)| service.outage.map(|(it, _)| it.length()));
+    let worst = cells.max_by_key(|(_, service)| {
+        [service.notable_outage(), service.outage].map(|it| it.map(|(outage, _)| outage.length()))
+    });
     let mut facts = present([
         ("cell", worst.map(|(row, _)| row.cell.labels.join(", "))),
         ("requests", worst.and_then(|(_, service)| requests(service))),
@@ -94,11 +96,12 @@ fn requests(service: &SweepService) -> Option<String> {
     let pending = counts.backlog().map(|count| format!(", {} pending", grouped(count)));
     let pending = pending.unwrap_or_default();
     let describe = |total: &str, name: &str| {
-        let outage = service.outage.map(|(outage, seed)| {
+        let outage = service.notable_outage().map(|(outage, seed)| {
             let start = rough(outage.start().since(Time::ZERO));
             format!("; {name} {} at {start}, seed {seed}", rough(outage.length()))
         });
-        format!("{share}{total} succeeded{pending}{}", outage.unwrap_or_default())
+        let wait = || Some(format!("; longest wait {}", rough(service.outage?.0.length())));
+        format!("{share}{total} succeeded{pending}{}", outage.or_else(wait).unwrap_or_default())
     };
     fitting([
         describe(&total, "longest outage"),

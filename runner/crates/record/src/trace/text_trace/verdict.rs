@@ -8,6 +8,7 @@ use sim_core::check::Violation;
 use super::TextTrace;
 use super::layout::TracePrinter;
 use super::summary::HOW_TO_SEE_MORE;
+use crate::measures::service::notable_outage;
 use crate::run::report::RunReport;
 use crate::trace::line::LineStyle;
 use crate::verdict::lines::{ListLength, remark_entries};
@@ -111,15 +112,21 @@ fn summary(text_trace: &TextTrace<'_>, report: &RunReport) -> String {
         0 => String::new(),
         faults => format!(", {}", many(faults, "fault")),
     };
-    let (requests, outage) = (report.service.requests, report.service.outage);
+    let (requests, wait) = (report.service.requests, report.service.outage.length());
+    let outage = match notable_outage(report) {
+        Some(outage) => {
+            let start = durations::rough(outage.start().since(Time::ZERO));
+            format!("; longest outage {} from {start}", durations::rough(wait))
+        }
+        None if wait.is_zero() => String::new(),
+        None => format!("; longest wait {}", durations::rough(wait)),
+    };
     let clients = match report.operations.count() {
         0 => String::new(),
         _ => format!(
-            "; {} of {} succeeded; longest outage {} from {}",
+            "; {} of {} succeeded{outage}",
             grouped(requests.succeeded),
             many(requests.total(), "request"),
-            durations::rough(outage.length()),
-            durations::rough(outage.start().since(Time::ZERO))
         ),
     };
     format!("{lasting}, {events}{faults}{clients}")
