@@ -99,14 +99,17 @@ impl RowView {
     fn new(row: &MatrixRow<'_>) -> Self {
         let [node, fault] = &row.cell.labels[..] else { unreachable!("a table has two axes") };
         let requests = row.facts.as_ref();
-        let outage = requests.and_then(|facts| facts.outage);
+        let outage = requests.filter(|facts| facts.outage.is_some()).map(|facts| {
+            let none = || ShownTime { text: "none".into(), length_ns: 0 };
+            facts.notable_outage().map_or_else(none, |(it, _)| ShownTime::new("", it.length()))
+        });
         Self {
             node: node.clone(),
             fault: fault.clone(),
             verdict: row.verdict.kind().name(),
             kind: row.verdict.kind(),
             succeeded: requests.and_then(|facts| facts.requests.share()),
-            outage: outage.map(|(outage, _)| ShownTime::new("", outage.length())),
+            outage,
             recovery: recovery(row).map(|recovery| match recovery {
                 Recovery::After(length) => ShownTime::new("", length),
                 Recovery::NotWithin(length) => ShownTime::new(">", length),
