@@ -200,7 +200,7 @@ fn operations(run: &RunTrace, events: &mut EventWriter<'_>) {
     for operation in &run.operations {
         let (begun, ended) = (run.event(operation.invoked).time, operation.completed);
         let ended = ended.map_or_else(|| run.end(), |id| run.event(id).time);
-        let told = operation.told.as_deref().unwrap_or("no answer yet");
+        let told = operation.told.as_deref().unwrap_or("no reply yet");
         events.push(json!({
             "ph": "X", "cat": "operation", "name": format!("{} {}", operation.id, operation.asked),
             "pid": process(run, Some(Endpoint::Client(operation.id.client))), "tid": OPERATIONS,

@@ -8,7 +8,7 @@ const OUTCOMES = /** @type {const} */ ({
   answered: { symbol: "●", hue: "past", text: "succeeded" },
   failed: { symbol: "▲", hue: "trouble", text: "failed" },
   refused: { symbol: "▲", hue: "future", text: "refused" },
-  unknown: { symbol: "✕", hue: "trouble", text: "timed out" },
+  unknown: { symbol: "✕", hue: "trouble", text: "no reply" },
   open: { symbol: "○", hue: "soft", text: "still waiting at the end" },
 });
 const MOST_OUTAGES_MARKED = 20;

@@ -40,7 +40,7 @@ class Summary {
   failures() {
     const { load, hasSteadyLoad } = this.service;
     const failed = load.filter(({ outcome }) => outcome !== "answered" && outcome !== "open");
-    const outcomes = [...new Set(failed.map(({ outcome }) => (outcome === "unknown" ? "timed out" : outcome === "failed" ? "failed" : failed.length > 1 ? "were refused" : "was refused")))];
+    const outcomes = [...new Set(failed.map(({ outcome }) => (outcome === "unknown" ? "got no reply" : outcome === "failed" ? "failed" : failed.length > 1 ? "were refused" : "was refused")))];
     return failed.length && !hasSteadyLoad ? [make("p", { className: "shorter" }, `${failed.length} of ${counted(load.length, "request")} ${outcomes.join(" or ")}.`)] : [];
   }
 

@@ -282,10 +282,10 @@ impl OmittedEvents {
         match (gaps, answered, unanswered) {
             (OmissionMarkerPolicy::Never | OmissionMarkerPolicy::Always, ..) | (_, 0, 0) => events,
             (_, answered, 0) => format!("{events} ({} answered)", many(answered, "operation")),
-            (_, 0, not) => format!("{events} ({} unanswered)", many(not, "operation")),
+            (_, 0, not) => format!("{events} ({} with no reply)", many(not, "operation")),
             (_, answered, not) => {
                 format!(
-                    "{events} ({} answered, {} unanswered)",
+                    "{events} ({} answered, {} with no reply)",
                     many(answered, "operation"),
                     grouped(not)
                 )
@@ -376,13 +376,13 @@ mod tests {
             None,
             Some("100 events omitted"),
             Some("1,200 events omitted (1 operation answered)"),
-            Some("100 events omitted (3 operations unanswered)"),
+            Some("100 events omitted (3 operations with no reply)"),
         ];
         assert_eq!(shown.each_ref().map(Option::as_deref), expected);
         let both = hidden(100, 2_000, 3);
         assert_eq!(
             both.as_deref(),
-            Some("100 events omitted (2,000 operations answered, 3 unanswered)")
+            Some("100 events omitted (2,000 operations answered, 3 with no reply)")
         );
     }
 }

@@ -88,7 +88,7 @@ fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
 }
 
 #[test]
-fn an_operation_without_an_answer_is_unknown() {
+fn an_operation_without_a_reply_may_still_take_effect() {
     let faults = vec![fault(1, None, FaultKind::Leave { seats: vec![MachineId(0)] })];
     let mut world = EnvironmentSettings { faults, ..world() };
     world.clients.timeout = Duration::from_millis(40);
@@ -96,7 +96,7 @@ fn an_operation_without_an_answer_is_unknown() {
     let output = run(world, vec![scripted_request(5, 0, Request::Get)], everything());
     assert!(output.contains("  5.000ms  A down     x  c1     c1#1 Get: A is down\n"), "{output}");
     assert!(output.contains(" 20.000ms  c1         => B      c1#1 retry\n"), "{output}");
-    assert!(output.contains("unknown   c1#1 Get: no reply in 40ms, may still take\n"), "{output}");
+    assert!(output.contains("no reply  c1#1 Get after 40ms; it may still take"), "{output}");
 }
 
 #[test]

@@ -33,7 +33,7 @@ pub(super) fn exercised(summary: &SweepSummary) -> Vec<String> {
             let outcomes = [
                 ("succeeded", counts.succeeded),
                 ("failed", counts.failed),
-                ("unanswered", counts.unanswered),
+                ("with no reply", counts.unanswered),
                 ("still pending", counts.pending),
             ];
             lines.extend(paragraph("outcomes", &breakdown("in total", &outcomes)));

@@ -161,8 +161,8 @@ impl TraceRecorder {
                 LineStyle::Warning,
             ),
             Outcome::Unknown => {
-                let text = format!("{id} {asked}: no reply in {after}, may still take effect");
-                ("unknown", text, LineStyle::Warning)
+                let text = format!("{id} {asked} after {after}; it may still take effect");
+                ("no reply", text, LineStyle::Warning)
             }
         };
         let line = TraceLine::new(op, text, LineKind::Operation, line_style);
