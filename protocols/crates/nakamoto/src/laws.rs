@@ -114,7 +114,7 @@ pub fn stale_of_two(delay: f64) -> f64 {
 pub(super) const LAWS: &[TheoreticalValue<NakamotoSubject>] = &[
     TheoreticalValue {
         of: "payment_reversed",
-        source: "Rosenfeld 2012",
+        source: "Rosenfeld 2012 (no head start)",
         says: |world, cluster| {
             let (attacker, _) = dishonest(world, cluster, MiningStrategy::DoubleSpend)?;
             let formula_applies = attacker.publish_delay().is_zero()
