@@ -63,7 +63,7 @@ impl Invariant<ClockNode> for VectorClockCausality {
         self.causes.check(step, |event, causes| {
             // The event's predecessors have already passed this check, so their vector timestamps can be trusted when
             // computing the expected vector.
-            let vectors = || causes.iter().map(|cause| &cause.event.stamp.vector.0);
+            let vectors = || causes.iter().map(|cause| &cause.event.stamp.vector.entries);
             counts.clear();
             counts.resize(vectors().map(Vec::len).fold(node + 1, usize::max), 0);
             for vector in vectors() {
@@ -78,10 +78,11 @@ impl Invariant<ClockNode> for VectorClockCausality {
                     event.id, counts[node]
                 ));
             }
-            if event.stamp.vector.0 == *counts {
+            if event.stamp.vector.entries == *counts {
                 return Ok(());
             }
             let (id, vector) = (event.id, &event.stamp.vector);
+            counts.resize(counts.len().max(vector.nodes), 0);
             Err(format!(
                 "event {id:?} has the vector clock {vector:?}, but its causal \
                  history implies {counts:?}"
@@ -266,13 +267,13 @@ mod tests {
         let sent = EventTimestamps {
             wall: at(10),
             lamport: LamportTimestamp(1),
-            vector: VectorTimestamp(vec![1]),
+            vector: VectorTimestamp::with_entries(vec![1]),
             hybrid: hybrid(0),
         };
         let mut received = EventTimestamps {
             wall: at(5),
             lamport: LamportTimestamp(2),
-            vector: VectorTimestamp(vec![1, 1]),
+            vector: VectorTimestamp::with_entries(vec![1, 1]),
             hybrid: hybrid(1),
         };
         change(&mut received);
@@ -320,7 +321,7 @@ mod tests {
         assert_eq!(check::<VectorClockCausality>(&pair(|_| {})), Ok(()));
         for vector in [vec![0, 1], vec![2, 1], vec![1, 1, 1]] {
             let error = check::<VectorClockCausality>(&pair(|stamp| {
-                stamp.vector = VectorTimestamp(vector)
+                stamp.vector = VectorTimestamp::with_entries(vector)
             }));
             assert!(
                 error

@@ -141,8 +141,9 @@ impl Protocol for ClockNode {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
-        let (clocks, journal, answered) = (EventTimestamps::default(), Vec::new(), BTreeMap::new());
-        Self { me, config, clocks, journal, answered }
+        let vector = VectorTimestamp::zero(cluster.size() as usize);
+        let clocks = EventTimestamps { vector, ..EventTimestamps::default() };
+        Self { me, config, clocks, journal: Vec::new(), answered: BTreeMap::new() }
     }
 
     fn restore(&mut self, found: RecoveredRecords<Rc<Event>>) {
@@ -238,7 +239,7 @@ impl ClockNode {
         if received.vector.partial_cmp(&latest.vector).is_none() {
             cx.reached("concurrent");
         }
-        if received.vector.0.len() > latest.vector.0.len() {
+        if received.vector.entries.len() > latest.vector.entries.len() {
             cx.reached("longer_vector");
         }
         if latest.hybrid.time > received.hybrid.time.max(wall) {
@@ -276,7 +277,7 @@ mod tests {
 
     #[test]
     fn an_event_is_persisted_before_its_message_is_sent() {
-        let stamp = "wall 0.000ms, Lamport 1, vector [1], hybrid 0.000ms+1";
+        let stamp = "wall 0.000ms, Lamport 1, vector [1, 0], hybrid 0.000ms+1";
         let event = format!("n0#1(c1#1: {stamp})");
         let effects = [
             "reached wall_clock_behind".into(),

@@ -54,8 +54,8 @@ fn vector(
     if flaw != Some(Flaw::StopsAtShorterVector) {
         return latest.merge(sent);
     }
-    let known = latest.0.len().min(sent.0.len());
-    latest.merge(&VectorTimestamp(sent.0[..known].to_vec()))
+    let known = latest.entries.len().min(sent.entries.len());
+    latest.merge(&VectorTimestamp::with_entries(sent.entries[..known].to_vec()))
 }
 
 /// Computes an event's hybrid timestamp. The time component is the highest wall-clock reading in the event's causal

@@ -72,7 +72,7 @@ const POINTS: &[CoveragePoint] = &[
     point("caught_up", "a message had a higher Lamport time than its receiver"),
     point(
         "longer_vector",
-        "a message carried a vector clock with more entries than the receiver's",
+        "a message's vector clock had an entry for a later node than any that the receiver knew of",
     ),
     point("wall_clock_behind", "a node's wall clock was not ahead of its hybrid clock"),
     point(
