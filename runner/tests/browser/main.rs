@@ -78,6 +78,7 @@ impl HtmlPage {
 /// Opens the timeline of a failing run, and follows the overview's link to the sequence diagram.
 fn at_violation(page: &HtmlPage) -> Chromium {
     let mut browser = Chromium::open(&page.file, 1280, 800);
+    browser.key("1");
     browser.click_on(".lead > p .link");
     browser.settle();
     browser

@@ -107,6 +107,22 @@ fn every_fault_of_a_swarm_run_is_in_a_track_and_no_labels_collide() {
 
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
+fn a_short_script_opens_in_the_sequence_diagram_with_a_lane_for_each_client() {
+    let nodes = ["A", "B", "C", "D"];
+    let script = nodes.map(|node| format!("{{ at: 10ms, through: {node}, do: work }}")).join(", ");
+    let changes = ["--set=nodes=4".to_owned(), format!("--set=script=[{script}]")];
+    let page = HtmlPage::of(&["clocks/cause_and_effect", "--seed=0", &changes[0], &changes[1]]);
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    browser.settle();
+    assert_eq!(browser.view(), "Sequence diagram");
+    assert_eq!(browser.texts(".lane.client"), json!(["c1", "c2", "c3", "c4"]));
+    let clocks = browser.text("page.words.changedFields(page.run.ofPlace[0][1])");
+    assert!(clocks.contains("Lamport clock 1 · vector clock [1, 0, 0, 0]"), "{clocks}");
+    assert_eq!(browser.errors(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_scripted_run_leads_with_its_violation_and_does_not_mention_outages() {
     let page = HtmlPage::of(&["double-spend", "--seed", "757"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
@@ -125,6 +141,7 @@ fn a_scripted_run_leads_with_its_violation_and_does_not_mention_outages() {
 fn byzantine_nodes_are_named_and_coloured() {
     let page = HtmlPage::of(&["pbft/too_many_byzantine", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
+    browser.key("1");
     assert_eq!(browser.texts(".roles:has(.attacks) .track-name"), json!(["A", "D"]));
     assert!(
         browser.is(

@@ -112,7 +112,7 @@ class Page {
     const key = lanes.map(({ place, left, slot }) => [place, left, slot]).join() + this.view.selected;
     if (key === this.headsDrawn) return;
     this.headsDrawn = key;
-    const isCrowd = ({ place, slot }) => this.run.places[place].client && (slot < NAMED || this.view.sharesLane);
+    const isCrowd = ({ place, slot }) => this.view.isShared(place) || (!this.view.sharesLane && this.run.places[place].client && slot < NAMED);
     const crowd = lanes.filter(isCrowd);
     const heads = lanes.filter((lane) => !isCrowd(lane)).map((lane) => this.head([lane], this.run.places[lane.place].name));
     if (crowd.length) heads.push(this.head(crowd, crowd.length + " clients"));

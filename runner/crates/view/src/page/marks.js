@@ -2,6 +2,9 @@
 
 // Draws a marker for each event, with a caption if there is room.
 
+/** The height of a row that has room for a second line below its caption. */
+const TWO_LINES = 32;
+
 Object.assign(Painter.prototype, {
   marks() {
     const { view } = this;
@@ -122,8 +125,9 @@ Object.assign(Painter.prototype, {
     const effects = run.effects[id];
     for (let i = 0; i < effects.length; i += 2) {
       if (effects[i] !== COMPLETED) continue;
-      const { id: request, told } = run.operations[effects[i + 1]];
-      text = request + " = " + told;
+      const { id: request, from, told } = run.operations[effects[i + 1]];
+      // A request that needs no message has no other event that could show it.
+      text = (from === id ? words.event(id) : request) + " = " + told;
     }
     const lie = words.forgery(run.received(id));
     return text + (lie && "  ⚑ " + lie) + words.turns(id);
@@ -144,15 +148,22 @@ Object.assign(Painter.prototype, {
   },
 
   label(id, x, y, isChosen, labelled) {
-    const { context, view, run } = this;
+    const { view, run } = this;
     const row = view.toScale ? 13 : view.perRow;
     const place = run.place[id];
     if (row < 13 && !isChosen) return;
     const last = view.toScale ? labelled.get(x) ?? -Infinity : -Infinity;
     if (y - last < 14 && !isChosen) return;
     labelled.set(x, y);
+    this.captionLine(this.caption(id), place, x, y, this.inkOf(id));
+    if (row >= TWO_LINES) this.captionLine(this.words.changedFields(id), place, x, y + 15, this.colour.soft);
+  },
+
+  /** Draws one line of text beside a lane, clipped to the available room. */
+  captionLine(caption, place, x, y, ink) {
+    const { context } = this;
+    if (!caption) return;
     context.font = "12px system-ui, sans-serif";
-    const caption = this.caption(id);
     const [right, isRight] = this.roomFor(x, place, context.measureText(caption).width);
     if (right < 24) return;
     const text = this.clipped(caption, Math.min(right, 480));
@@ -167,7 +178,7 @@ Object.assign(Painter.prototype, {
     context.roundRect(left - 3, y - 8, width + 6, 16, 4);
     context.fill();
     context.globalAlpha = alpha;
-    context.fillStyle = this.inkOf(id);
+    context.fillStyle = ink;
     context.fillText(text, left, y + 0.5);
   },
 

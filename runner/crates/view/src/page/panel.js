@@ -10,7 +10,7 @@ class Panel {
     // Only editable runs have the `play` tab.
     const play = run.about.play ? { play: "Change" } : {};
     this.tabs = { ...play, why: "Why", event: "Event", history: "History", key: "Legend" };
-    this.open = run.about.play ? "play" : run.violation === null ? "event" : "why";
+    this.open = run.about.play ? "play" : run.violation === null && !run.isShortScript ? "event" : "why";
     this.shown = -1;
     this.head();
   }

@@ -10,6 +10,9 @@ const SENT = 0, SET_TIMER = 1, CANCEL_TIMER = 2, WRITE = 3, CHECKPOINT = 4, SYNC
 /** The prefixes of the paths that a protocol highlights. `run_trace/highlights.rs` describes them. */
 const FIELD_PATH = "@field ", LOG_PATH = "@log ";
 
+/** A run with at most this many events before its ending can be read row by row. */
+const MOST_EVENTS_OF_SHORT_RUN = 60;
+
 /** While a node's recorded state is outdated, this path holds the time of that state. */
 const RECORDED_AT = "@state recorded";
 
@@ -88,6 +91,8 @@ class Run {
     this.allKinds = [...new Set([...data.kinds, "request", "reply", "redirect", ...present])];
     this.kinds = this.allKinds.filter((kind) => present.has(kind));
     this.opens = this.opening();
+    /** Whether the run consists of a few requests and their messages, like a figure in a textbook. */
+    this.isShortScript = data.is_whole && data.operations.some(({ from }) => from < this.ending) && this.ending <= MOST_EVENTS_OF_SHORT_RUN;
     this.isLong = this.ended >= 1e10;
     this.isSlow = this.ended >= 1e11;
     this.plainRole = this.commonestRole();

@@ -16,7 +16,7 @@ class View {
     this.words = words;
     // Hide participants that have no events.
     this.hiddenPlaces = new Set([...run.places.keys()].filter((place) => !run.ofPlace[place].length));
-    this.sharesLane = run.places.filter(({ client }, place) => client && !this.hiddenPlaces.has(place)).length > MOST_CLIENT_LANES;
+    this.sharesLane = run.places.filter((_, place) => this.mayShare(place) && !this.hiddenPlaces.has(place)).length > MOST_CLIENT_LANES;
     this.hiddenKinds = new Set();
     this.query = "";
     this.toScale = false;
@@ -134,16 +134,24 @@ class View {
     return this.width < 600 ? 34 : 56;
   }
 
+  /** Whether a participant is a client that may share a lane. Those of a short script are the subject of the diagram. */
+  mayShare(place) {
+    const { run } = this;
+    return run.places[place].client && !(run.isShortScript && run.ofPlace[place][0] < run.ending);
+  }
+
   /** Whether a participant is in the clients' shared lane. */
   isShared(place) {
-    return this.sharesLane && this.run.places[place].client;
+    return this.sharesLane && this.mayShare(place);
   }
 
   /** Lays out the lanes horizontally. When space is tight, nodes take priority over clients. */
   lanes() {
-    const places = this.run.places.map((_, place) => place).filter((place) => !this.hiddenPlaces.has(place));
+    const shown = [...this.run.places.keys()].filter((place) => !this.hiddenPlaces.has(place));
+    const shared = shown.filter((place) => this.isShared(place));
+    const places = [...shown.filter((place) => !this.isShared(place)), ...shared];
     const nodes = places.filter((place) => !this.run.places[place].client).length;
-    const clients = Math.min(places.length - nodes, this.sharesLane ? 1 : Infinity);
+    const clients = places.length - nodes - Math.max(0, shared.length - 1);
     let left = GUTTER + this.strip;
     const room = this.width - left - MAP, equal = room / Math.max(1, nodes + clients);
     const preferred = Math.max(equal, Math.min(2 * WIDE, (room * 2) / 3 / nodes));
@@ -196,7 +204,8 @@ class View {
 
   /** Makes a short run fill the window, and the rows of a long run high enough to be read. */
   settle() {
-    this.perRow = Math.max(22, Math.min(36, (this.height - 56) / Math.max(1, this.rows.length)));
+    const [lowest, rows] = this.run.isShortScript ? [17, Math.min(this.run.ending + 1, this.rows.length)] : [22, this.rows.length];
+    this.perRow = Math.max(lowest, Math.min(36, (this.height - 56) / Math.max(1, rows)));
     this.perNano = Math.min(2e-3, Math.max(this.perRow / 1e6 / 2, (this.height - 56) / Math.max(1, this.run.lasted)));
   }
 

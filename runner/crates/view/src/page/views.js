@@ -18,12 +18,19 @@ class Views {
     for (const name of VIEWS) byId("show-" + name).onclick = () => this.show(name);
   }
 
-  /** Shows the view named in the URL. The default is the overview, but an explanation refers to the sequence diagram. */
+  /** Shows the view named in the URL, or else the one that suits the run. */
   begin() {
     const { page } = this;
     const [name, time] = location.hash.slice(1).split("@");
     if (Number(time) >= 0 && Math.round(Number(time)) !== page.now) page.seek(Number(time));
-    this.show(VIEWS.includes(name) ? name : page.run.explanation ? "sequence" : "overview");
+    this.show(VIEWS.includes(name) ? name : this.opening());
+  }
+
+  /** An explanation refers to the sequence diagram. So does a short script, unless the overview draws its blocks or ring. */
+  opening() {
+    const { run, blocks, ring } = this.page;
+    const hasPicture = blocks.blocks.size > 0 || ring.versions.length > 0;
+    return run.explanation || (run.isShortScript && !hasPicture && !run.about.play) ? "sequence" : "overview";
   }
 
   /** The URL fragment for the current view at a time. */

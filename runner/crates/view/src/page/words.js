@@ -71,6 +71,18 @@ class Words {
     return turns.length ? "  ▸ " + turns.join(", ") : "";
   }
 
+  /** The new values of the fields that the protocol highlights, such as a node's clocks, if an event changes them. */
+  changedFields(id) {
+    const { run } = this;
+    const changed = run.what[id] === START ? [] : run.changed[id];
+    const fields = [];
+    for (let i = 0; i < changed.length; i += 2) {
+      const path = run.text(changed[i]), prefix = [FIELD_PATH, NUMBER_PATH].find((it) => path.startsWith(it));
+      if (prefix && changed[i + 1] >= 0) fields.push(path.slice(prefix.length) + " " + run.text(changed[i + 1]));
+    }
+    return fields.length ? "now: " + fields.join(" · ") : "";
+  }
+
   /** Whether an event is a fault, a crash, a change of role, a phase of the ending or the violation. */
   isMilestone(id) {
     return [FAULT, FAULT_OVER, CRASH, ENDING, VIOLATION].includes(this.run.what[id]) || this.turns(id) !== "";
