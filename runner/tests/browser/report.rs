@@ -14,9 +14,10 @@ fn it_shows_when_the_service_was_unavailable_and_what_was_never_tried() {
     browser.go(&page.file);
     assert_eq!(browser.texts(".badge"), json!(["passed"]));
     let text = browser.text("document.body.innerText");
-    for part in ["arrived from 5", ": 0% of them", "linearizable", "handled by", "disk_fails"] {
+    for part in ["ended from 5", ": 0% of them", "linearizable", "handled by", "disk_fails"] {
         assert!(text.contains(part), "{part}: {text}");
     }
+    assert!(text.contains("no reply") && !text.contains("failed (dashed)"), "{text}");
     assert_eq!(browser.texts(".columns b"), json!(["crash", "partition"]));
     assert_eq!(browser.number("document.querySelectorAll('.chart canvas').length"), 2.0);
     assert_eq!(browser.number("document.documentElement.scrollWidth"), 390.0);

@@ -29,7 +29,7 @@ const JOINED_BUCKETS: usize = 4;
 #[derive(Clone, Debug)]
 pub struct RunTimeSeries {
     ended: Time,
-    /// The arrival time of each request, its class and its latency.
+    /// The time at which each request ended, its class and its latency.
     requests: Vec<(Time, RequestClass, Duration)>,
     /// The periods during which each kind of fault was active. Periods of the same kind do not overlap.
     faults: Vec<(FaultCategory, Range<Time>)>,
@@ -49,13 +49,13 @@ pub struct TimeSeries {
 pub struct IntervalTotals {
     /// The simulated time spent in this interval, summed over all runs, in nanoseconds.
     pub simulated_ns: u128,
-    /// The number of requests from this interval that failed.
+    /// The number of requests that failed in this interval.
     pub refused: u64,
-    /// The number of requests from this interval that were not answered.
+    /// The number of requests that ended in this interval with no reply.
     pub unknown: u64,
     /// For each kind of fault, the portion of `simulated_ns` during which such a fault was active.
     pub faulty_ns: BTreeMap<String, u128>,
-    /// A latency histogram of the requests that arrived during this interval and succeeded.
+    /// A latency histogram of the requests that succeeded in this interval.
     latencies: BTreeMap<u16, u64>,
 }
 
@@ -66,8 +66,9 @@ impl RunTimeSeries {
         run.operations(&mut |operation| {
             // Skip pending requests, which would otherwise look like an outage at the end of every run.
             let Some(ended) = operation.ended.filter(|it| it.time < end) else { return };
-            let (arrived, latency) = (operation.arrived, ended.time.since(operation.arrived));
-            requests.extend(RequestClass::of(operation).map(|class| (arrived, class, latency)));
+            // A request counts when it ends. At its arrival, a success would seem to precede the system's recovery.
+            let latency = ended.time.since(operation.arrived);
+            requests.extend(RequestClass::of(operation).map(|class| (ended.time, class, latency)));
         });
         Self { ended: end, requests, faults: periods(&run.world().faults, end) }
     }
@@ -133,7 +134,7 @@ impl TimeSeries {
 
     pub(super) fn add(&mut self, run: &RunTimeSeries) {
         self.runs += 1;
-        // Subtract one nanosecond so that a request that arrives exactly at the end of the run is counted in the last
+        // Subtract one nanosecond so that a request that ends exactly at the end of the run is counted in the last
         // interval.
         let last = run.ended.as_nanos().saturating_sub(1);
         while last / self.width().as_nanos() >= MAX_INTERVALS {
@@ -147,8 +148,8 @@ impl TimeSeries {
                 *interval.faulty_ns.entry(family.name().into()).or_default() += nanos;
             });
         }
-        for (arrived, class, latency) in &run.requests {
-            let interval = &mut self.intervals[(arrived.as_nanos().min(last) / width) as usize];
+        for (ended, class, latency) in &run.requests {
+            let interval = &mut self.intervals[(ended.as_nanos().min(last) / width) as usize];
             match class {
                 RequestClass::Succeeded => {
                     let bucket = bucket(latency.as_nanos()) / JOINED_BUCKETS;
@@ -199,7 +200,7 @@ impl TimeSeries {
 }
 
 impl IntervalTotals {
-    /// The number of requests from this interval that succeeded.
+    /// The number of requests that succeeded in this interval.
     pub fn answered(&self) -> u64 {
         self.latencies.values().sum()
     }
@@ -284,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn requests_count_where_they_arrive_and_faults_where_they_last() {
+    fn requests_count_where_they_end_and_faults_where_they_last() {
         let answered = |millis| (at(5_010), RequestClass::Succeeded, Duration::from_millis(millis));
         let requests = (1..=100)
             .map(answered)

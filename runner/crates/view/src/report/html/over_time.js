@@ -5,7 +5,7 @@
 
 /** Adds the charts to an element that is already in the document. @param {HTMLElement} parent @param {Series} series */
 function drawOverTime(parent, series) {
-  const { width, succeeded, failed, faults } = series;
+  const { width, succeeded, failed, unanswered, faults } = series;
   /** @type {[number, number]} */
   const times = [0, width * succeeded.length];
   // A step ends at the next point, so the last value is repeated at the end of the axis.
@@ -31,12 +31,17 @@ function drawOverTime(parent, series) {
     if (Object.keys(faults).length) {
       parent.append(trackHeading("Share of the runs in which a fault is in force"), ...Object.entries(faults).map(faultTrack));
     }
-    // If all requests arrived in one interval, a chart would be empty apart from its edge.
+    // If all requests ended in one interval, a chart would be empty apart from its edge.
     if (totals.filter((count) => count > 0).length < 2) return;
     /** @type {uPlot.Series.Value} */
     const share = (_, value) => (value === null ? "–" : percent(value, 100));
-    const lines = [steps("good", { label: "succeeded", fill: colour("good") + "26", value: share }), steps("bad", { label: "failed (dashed)", value: share, dash: [5, 3] })];
-    add("Success rate, by when the requests arrived", { height: 150, values: [0, 100], unit: "percent", data: [starts, closed(sharesOf(succeeded)), closed(sharesOf(failed))], series: lines });
+    const outcomes = [
+      { counts: succeeded, line: steps("good", { label: "succeeded", fill: colour("good") + "26", value: share }) },
+      { counts: failed, line: steps("bad", { label: "failed (dashed)", value: share, dash: [5, 3] }) },
+      { counts: unanswered, line: steps("fault", { label: "no reply (dotted)", value: share, dash: [2, 3] }) },
+    ].filter(({ counts }) => counts === succeeded || counts.some((count) => count > 0));
+    const shares = outcomes.map(({ counts }) => closed(sharesOf(counts)));
+    add("Outcomes of the requests, by when they ended", { height: 150, values: [0, 100], unit: "percent", data: [starts, ...shares], series: outcomes.map(({ line }) => line) });
     if (latencies.length) {
       const lines = [steps("past", { label: "p50 (solid)", value: duration }), steps("future", { label: "p99 (dashed)", value: duration, dash: [5, 3] })];
       add("Latency of the requests that succeeded", { height: 170, values: range, unit: "duration", data: [starts, clamped(series.p50), clamped(series.p99)], series: lines });
@@ -52,7 +57,7 @@ function faultTrack([name, thousandths]) {
     make("span", { "aria-hidden": true }, make("b", {}, name), label.slice(name.length)));
 }
 
-/** The number of requests from each interval that ended. @param {Series} series */
+/** The number of requests that ended in each interval. @param {Series} series */
 function endedRequests({ succeeded, failed, unanswered }) {
   return succeeded.map((count, index) => count + failed[index] + unanswered[index]);
 }
@@ -67,5 +72,5 @@ function worstInterval(series) {
   let last = first;
   while (shares[last + 1] === shares[first]) last++;
   const period = `from ${rough(first * width)} to ${rough((last + 1) * width)}`;
-  return `The success rate was lowest for the requests that arrived ${period}: ${percent(shares[first], 1)} of them succeeded.`;
+  return `The success rate was lowest for the requests that ended ${period}: ${percent(shares[first], 1)} of them succeeded.`;
 }
