@@ -11,9 +11,9 @@ impl Protocol for Node {
     type Config = ();
     type Message = u32;
     type Timer = ();
-    type Request = Never;
-    type Reply = Never;
-    type Record = Never;
+    type Request = Never; // no client sends requests,
+    type Reply = Never; // so there are no replies
+    type Record = Never; // nothing is written to disk
 
     fn new(me: NodeId, _: &Cluster<()>) -> Self {
         Self(me.0)

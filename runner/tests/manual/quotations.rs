@@ -44,19 +44,32 @@ fn the_tests_for_an_existing_crate_are_complete() {
 #[test]
 fn the_two_commands_are_those_that_are_checked() {
     let commands = block("README.md", "console", "$ cargo run --no-default-features");
-    assert!(commands.contains("--seeds 1000\n$ cargo test --workspace\n"), "{commands}");
+    let rest =
+        "--seeds 1000\nPASSED: all expectations met in 1,000 runs\n$ cargo test --workspace\n";
+    assert!(commands.contains(rest), "{commands}");
     let checks = read(".ci/steps/tests.sh");
     assert!(checks.contains("cargo test --workspace"), "CI calls what the README says");
 }
 
-/// Runs the README's commands in an empty folder, so that they use the built-in scenarios. `sim shrink` is skipped,
-/// because it takes too long.
+#[test]
+fn the_scenario_in_the_readme_is_an_excerpt() {
+    let scenario = read("scenarios/partition.yaml");
+    let mut lines = scenario.lines();
+    for shown in block("README.md", "yaml", "protocol:").lines() {
+        let code = shown.split('#').next().unwrap_or_default().trim_end();
+        assert!(lines.any(|line| line == code), "`{code}` is missing or out of order");
+    }
+}
+
+/// Runs the README's commands in an empty folder, so that they use the built-in scenarios.
 #[test]
 fn the_commands_print_the_lines_below_them() {
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let shown = block("README.md", "console", "$ sim run raft/lost_vote");
+    let shown = ["$ sim run raft/lost_vote", "$ sim run double-spend"]
+        .map(|begins| block("README.md", "console", begins))
+        .concat();
     let lines: Vec<&str> = shown.lines().collect();
-    for pair in lines.chunks(2).filter(|pair| !pair[0].starts_with("$ sim shrink")) {
+    for pair in lines.chunks(2) {
         let arguments = pair[0].strip_prefix("$ sim ").expect("a command");
         let ran = Command::new(env!("CARGO_BIN_EXE_sim"))
             .args(arguments.split_whitespace())
