@@ -314,7 +314,7 @@ fn an_answer_that_a_partition_prevents_is_shrunk_to_the_partition_and_the_reques
         sandbox.sim(&["shrink", "cut.yaml", "--seed", "0", "--out", "small.yaml"]).assert_code(0);
     let text = sandbox.read("small.yaml");
     assert!(text.contains("partition: ") && text.contains("put x 1"), "{text}");
-    assert!(text.contains(", got unknown"), "any run that is short enough has no result: {text}");
+    assert!(text.contains(", got no reply"), "any run that is short enough has no result: {text}");
 }
 
 /// The request in this test fails by getting no reply, and it must fail in the same way after shrinking. If the
@@ -336,7 +336,10 @@ fn a_failing_request_keeps_its_wrong_result() {
         let flaw = format!("config.flaw={flaw}");
         let _ = sandbox.sim(&[&shrink[..], &["--set", &flaw]].concat()).assert_code(0);
         let text = sandbox.read("small.yaml");
-        assert!(text.contains("partition: ") && text.contains("expected 1, got unknown"), "{text}");
+        assert!(
+            text.contains("partition: ") && text.contains("expected 1, got no reply"),
+            "{text}"
+        );
         assert!(!text.contains("vote_not_durable }"), "{text}");
     }
 }

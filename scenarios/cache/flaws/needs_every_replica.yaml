@@ -1,5 +1,5 @@
 # reply does not hold under the flaw needs_every_replica: c1#2 put x 3000070 was not answered
-# (outcome: unknown).
+# (outcome: no reply).
 # Shrunk (stopped early) from seed 0 of scenarios/cache/node_dies.yaml with
 # config.flaw=needs_every_replica:
 #   from 1 fault, 199 requests, 4 nodes, 5.02s, 2,492 events

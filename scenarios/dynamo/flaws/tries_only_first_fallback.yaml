@@ -1,5 +1,5 @@
 # reply does not hold under the flaw tries_only_first_fallback: c1#1 get x at all was not answered
-# (outcome: unknown).
+# (outcome: no reply).
 # Shrunk from seed 10 of scenarios/dynamo/most_nodes_down.yaml with
 # config.flaw=tries_only_first_fallback:
 #   from 1 fault, 7 requests, 8 nodes, 5.21s, 1,552 events

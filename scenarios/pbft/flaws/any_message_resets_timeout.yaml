@@ -1,5 +1,5 @@
 # reply does not hold under the flaw any_message_resets_timeout: c1#1 put k4 1 was not answered
-# (outcome: unknown).
+# (outcome: no reply).
 # Shrunk from seed 0 of scenarios/pbft/primary_cannot_receive.yaml with
 # config.flaw=any_message_resets_timeout:
 #   from 1 fault, 71 requests, 4 nodes, 10.4s, 4,201 events

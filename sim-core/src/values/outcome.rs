@@ -49,7 +49,7 @@ impl<R: fmt::Debug> fmt::Display for Outcome<R> {
         match self {
             Self::Ok(result) => write!(f, "{result:?}"),
             Self::Refused => f.write_str("refused"),
-            Self::Unknown => f.write_str("unknown"),
+            Self::Unknown => f.write_str("no reply"),
         }
     }
 }

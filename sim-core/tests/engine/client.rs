@@ -239,7 +239,7 @@ fn a_scripted_request_must_end_as_expected() {
     }
     let (run, _) = scripted(&world(3, ms(1), 2_000), silent, line(ExpectedOutcome::Ok));
     let Violation { message, .. } = run.violation().unwrap();
-    assert_eq!(message, "c1#1 7: expected ok, got unknown");
+    assert_eq!(message, "c1#1 7: expected ok, got no reply");
 }
 
 #[test]
@@ -330,7 +330,9 @@ fn requests_must_be_answered_in_time_after_the_last_fault() {
     assert_eq!(violation.property, builtin::REPLY);
     assert!(violation.time > at(1_100) && violation.time < at(2_200), "{violation:?}");
     assert!(
-        violation.message.ends_with("was not answered (outcome: unknown); `clients.timeout` is 1s"),
+        violation
+            .message
+            .ends_with("was not answered (outcome: no reply); `clients.timeout` is 1s"),
         "{violation:?}"
     );
 }
@@ -348,7 +350,7 @@ fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
     assert!(
         violation
             .message
-            .ends_with("was not answered (outcome: unknown); `clients.timeout` is 1500ms"),
+            .ends_with("was not answered (outcome: no reply); `clients.timeout` is 1500ms"),
         "{violation:?}"
     );
 }

@@ -104,7 +104,7 @@ impl<R: fmt::Debug> fmt::Display for Expectation<R> {
             Self::Kind(name) => name,
             Self::Refused => "refused",
             Self::NoReply => "no reply",
-            Self::NotOk => "refused or unknown",
+            Self::NotOk => "refused or no reply",
         })
     }
 }

@@ -88,7 +88,7 @@ fn a_killed_server_refuses_connections_unless_its_power_is_cut() {
     let run = |faults: &str| {
         violation(&sweep(&[script, "clients={ timeout: 2s }", &format!("faults=[{faults}]")]))
     };
-    assert!(run(kill).contains("expected ok, got unknown"));
+    assert!(run(kill).contains("expected ok, got no reply"));
     assert_eq!(run(cut), "");
     assert_eq!(run(&format!("{kill}, {cut}")), "");
 }
