@@ -194,3 +194,22 @@ fn embedded_data(html: &str) -> Value {
     let (data, _) = data.split_once("</script>").expect("the data ends");
     serde_json::from_str(data).expect("the data is JSON")
 }
+
+#[test]
+fn a_comma_in_a_quoted_value_gets_a_fix_that_works() {
+    let sandbox = Sandbox::new();
+    let script = |request| format!("script: [{{ at: 1s, through: A, do: {request} }}]\n");
+    let fixed = r#"'put greeting "hello, world"'"#;
+    assert!(run(&sandbox, "raft", &script(r#"put greeting "hello, world""#), 2).contains(fixed));
+    run(&sandbox, "raft", &script(fixed), 0);
+}
+
+#[test]
+fn clocks_without_any_event_do_not_pass() {
+    let sandbox = Sandbox::new();
+    let scenario = "{ protocol: clocks, nodes: 3, run: { for: 10s, seeds: 2 }, expect: { always: [lamport_order] } }";
+    sandbox.write("idle.yaml", scenario);
+    let output = sandbox.sim(&["run", "idle.yaml"]).assert_code(3);
+    assert!(output.words().contains("the nodes had nothing to do"), "{}", output.out);
+    sandbox.sim(&["run", "idle.yaml", "--set=clients={ count: 1, rate: 5/s }"]).assert_code(0);
+}

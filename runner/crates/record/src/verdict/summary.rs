@@ -99,6 +99,8 @@ pub(crate) struct VerdictContext {
     pub(crate) required_actions: Vec<&'static str>,
     /// Whether a run ends early when it reaches a certain coverage point (`run.until`).
     pub(crate) may_end_early: bool,
+    /// Whether nodes that never get any input have done no work. A program can do its work as it starts.
+    pub(crate) awaits_requests: bool,
     /// Whether only some seeds check liveness.
     pub(crate) samples_liveness: bool,
     /// Which seeds have each kind of run.

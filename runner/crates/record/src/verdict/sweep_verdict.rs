@@ -336,19 +336,27 @@ impl SweepSummary {
         })
     }
 
-    /// Whether the runs were so short that the nodes only started. Nodes that stay idle for a second or more may be meant
-    /// to do all their work when they start. A single run is exempt, because it may be a shrunk case.
-    fn ended_before_any_input(&self) -> bool {
+    /// Describes runs in which the nodes only started. Nodes that stay idle for a second or more may be meant to do all
+    /// their work when they start, unless they wait for requests. A single run is exempt, because it may be a shrunk case.
+    fn ended_before_any_input(&self) -> Option<VerdictReason> {
         let totals = &self.totals;
         let is_short = self.simulated_ns
             < u128::from(self.ran) * u128::from(Duration::from_secs(1).as_nanos());
         let has_input = totals.timers + totals.delivered + totals.syncs > 0
             || totals.faults.iter().any(|count| *count > 0);
-        self.ran > 1
-            && is_short
-            && !has_input
-            && !self.expectations.has_clients
-            && self.reached.is_empty()
+        if self.ran <= 1 || has_input || self.expectations.has_clients || !self.reached.is_empty() {
+            return None;
+        }
+        if is_short {
+            return Some(EndedEarly.with_text(
+                "every run ended before a timer fired or a message arrived; make the runs longer",
+            ));
+        }
+        self.conditions.awaits_requests.then(|| {
+            NothingToCheck.with_text(
+                "the nodes had nothing to do; send requests with `clients` or a `script`",
+            )
+        })
     }
 
     /// Checks whether the runs exercised too little of the protocol to count as a pass, for example because no request
@@ -361,10 +369,8 @@ impl SweepSummary {
         }
         if self.totals.steps == 0 {
             reasons.push(NoProgress.with_text("no process took a step"));
-        } else if self.ended_before_any_input() {
-            reasons.push(EndedEarly.with_text(
-                "every run ended before a timer fired or a message arrived; make the runs longer",
-            ));
+        } else {
+            reasons.extend(self.ended_before_any_input());
         }
         if self.expectations.has_clients && self.latencies.count() == 0 {
             reasons.push(NoProgress.with_text("no request was answered"));

@@ -181,11 +181,13 @@ impl<'a> Diagnostics<'a> {
         let drift = given.value?;
         let written = self.text.get(given.span.clone()).unwrap_or_default();
         let bounds = written.trim_matches(['"', '\'']).split("..").map(str::trim);
-        for size in bounds.map(|bound| bound.trim_start_matches(['+', '-'])) {
+        for bound in bounds {
+            let size = bound.trim_start_matches(['+', '-']);
             if let Ok(rounded) = size.parse::<PartsPerMillion>()
                 && PartsPerMillion::is_rounded(size)
             {
-                let what = format!("`{size}` is rounded up to {rounded}");
+                let sign = &bound[..bound.len() - size.len()];
+                let what = format!("`{bound}` is rounded up to {sign}{rounded}");
                 let help = "a drift is a whole number of parts per million, and 1ppm is 86.4ms/day";
                 self.warn(&given.span, what, help);
             }

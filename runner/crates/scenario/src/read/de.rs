@@ -439,8 +439,10 @@ impl<'de, 's> YamlMapAccess<'de, 's> {
             || is_digits(&whole.replace([',', ' '], ""))
         {
             write(format!("[{whole}]"))
+        } else if whole.contains('"') {
+            write(format!("'{}'", whole.replace('\'', "''")))
         } else {
-            write(format!("\"{}\"", whole.replace('"', "")))
+            write(format!("\"{whole}\""))
         };
         let problem = ScenarioDiagnostic::at(
             value.span.start..end,

@@ -258,6 +258,9 @@ impl RunnableScenario {
             fault_windows: crate::run::scenario::fault_windows::of(self),
             required_actions: faults.actions.iter().copied().collect(),
             may_end_early: !self.outline().world.until.is_empty(),
+            awaits_requests: !self.facts.runs_programs
+                && !self.facts.operations.is_empty()
+                && evidence.work != RequiredWork::Nothing,
             samples_liveness: self.scenario.samples_liveness(),
             run_kinds: self.scenario.run_kinds(),
             tests_administration: self.scenario.tests_administration(),
