@@ -151,6 +151,9 @@ fn lost_data_fails_a_run_unless_the_scenario_allows_it() {
     assert_eq!(lenient["reasons"][0]["kind"], "data_loss");
     let exempt = ["expect.always=[well_formed, not durable]", "clients.mix.elements=1"];
     sweep(&Sandbox::new(), scenario, &exempt, 0);
+    // A program need not implement reads that nothing checks, so the report can only say what was left out.
+    let unread = sweep(&Sandbox::new(), scenario, &["expect.always=[no_panic]"], 0);
+    assert!(unread["facts"].to_string().contains("durable (list it"), "{}", unread["facts"]);
     sweep(&Sandbox::new(), scenario, &["config.flaw=~"], 0);
 }
 

@@ -144,6 +144,44 @@ fn a_written_fault_on_all_links_covers_the_nodes_that_a_seed_draws() {
 }
 
 #[test]
+fn what_a_seed_has_drawn_is_not_validated_like_a_written_scenario() {
+    for swarm in [
+        // A seed can leave no quorum, strike a node before it has started, or stop a scripted client.
+        "protocol: bracha\nswarm: { extends: all, majority_remains: 100% }",
+        "protocol: paxos\nswarm: all\nnodes: [A, B, C, { name: D, start: later }]\nfaults: [{ start: D, at: 4s }]",
+        "protocol: primary_backup\nswarm: all\nclients: { count: 1 }\nscript: [{ at: 1s, by: c1, do: get x }]",
+    ] {
+        let source = ScenarioSource::new("swarm.yaml", swarm);
+        let is_refused_as_written = |seed| {
+            let standalone = ScenarioSource::new("alone.yaml", check(&source, seed));
+            let as_written = standalone.with_overrides(&["rules=~".into()]).unwrap();
+            Catalogue::standard().prepare(&as_written).is_err()
+        };
+        assert!((0..25).any(is_refused_as_written), "{swarm}");
+    }
+}
+
+#[test]
+fn the_links_within_a_region_can_be_written() {
+    let nodes = "[{ name: A, region: eu }, { name: B, region: eu }, { name: C, region: us }]";
+    let network = "{ regions: { eu -> eu: 2ms, eu -> us: 20ms } }";
+    let text = format!("protocol: raft\nswarm: all\nnodes: {nodes}\nnetwork: {network}\n");
+    let source = ScenarioSource::new("regions.yaml", text);
+    assert!((1..8).any(|seed| check(&source, seed).contains("A,B -> A,B")));
+}
+
+#[test]
+fn a_written_byzantine_node_counts_towards_those_of_the_swarm() {
+    let text = "protocol: bracha\nswarm: { extends: all, node_count: [4] }\nfaults: [{ byzantine: A, how: equivocate, at: 0s }]";
+    let source = ScenarioSource::new("one_more.yaml", text);
+    let scenario = prepare(&source);
+    for seed in 0..60 {
+        assert_eq!(scenario.as_scenario(text, seed, None).matches("byzantine:").count(), 1);
+    }
+    assert!(scenario.worker().report(48).has_passed());
+}
+
+#[test]
 fn a_schedule_and_overrides_stay_in_place() {
     let schedule = "schedule=[{ message: A -> B AppendEntries#3, delay: 120ms }, \
                     { choice: A Election#2, is: 180ms }, \

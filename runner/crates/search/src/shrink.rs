@@ -277,8 +277,7 @@ impl<'a> Shrinker<'a> {
         let earlier_regression = scenario.as_ref().and_then(|it| it.regression().cloned());
         let original_ending = scenario.as_ref().and_then(|it| it.ending_section());
         let original = server_ending::with_written_mix(original, scenario.as_deref());
-        // `rules` only describes the original's faults, and cannot affect a violation.
-        let bare = original.with("regression", None).with("rules", None);
+        let bare = without_rules(original.with("regression", None), options.catalogue);
         let mut first = ending::for_candidates(&bare, options);
         let ShrinkOptions { property, has_drawn_faults, .. } = *options;
         // Preconditions stop the shrinker from producing a scenario that even a correct system would fail. Skip them if
@@ -574,6 +573,16 @@ impl ShrinkResult {
         let plan = self.regression.as_ref().filter(|_| !is_lesson);
         let draft = draft.with("regression", plan.map(|plan| plan.settings.section()));
         draft.tidied().with_current_names().text()
+    }
+}
+
+/// Removes `rules`, which cannot affect a violation, so that candidates are validated like scenarios that a user has written.
+/// If the seed has drawn something that a user may not write, the key that allows it stays.
+fn without_rules(draft: CandidateScenario, catalogue: &Catalogue) -> CandidateScenario {
+    let bare = draft.with("rules", None);
+    match !draft.has("rules") || bare.prepare(catalogue).is_some() {
+        true => bare,
+        false => draft.with("rules", Some(map([("required_faults", scalar("0"))]))),
     }
 }
 

@@ -320,6 +320,7 @@ fn run(scenario: &dyn PreparedScenario, seed: u64) -> RunReport {
         .report(seed)
 }
 
-fn bug(wrong: WrongStandalone) -> anyhow::Error {
-    anyhow::anyhow!("{wrong}\nhelp: `replay` still shows the original run")
+/// Describes a wrong standalone scenario as the error of a command.
+pub(super) fn bug(wrong: WrongStandalone) -> anyhow::Error {
+    anyhow::anyhow!("{wrong:#}\nhelp: `replay` still shows the original run")
 }

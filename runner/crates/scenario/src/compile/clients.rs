@@ -170,7 +170,7 @@ fn scripted_pace(
         // The ending draws its requests from the mix.
         ("mix", span(&spec.mix).filter(|_| !super::ending::is_mentioned(document))),
         ("from", span(&spec.from)),
-        ("until", span(&spec.until)),
+        ("until", span(&spec.until).filter(|_| !super::rules::is_drawn(document))),
     ];
     for (key, span) in others {
         if let Some(span) = span {

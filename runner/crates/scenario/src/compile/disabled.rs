@@ -1,12 +1,15 @@
 //! Lists the checks that a scenario switches off, so that every report can name them.
 
+use sim_core::engine::{PropertyKind, ProtocolMetadata};
 use sim_core::subject::Renames;
 use sim_yaml::{Node, Value};
 
 use super::diagnostics::{given, section};
 use super::expect::listed_properties;
+use crate::ExpectedProperties;
 use crate::compile::swarm_all::at;
 use crate::read::schema::ScenarioDocument;
+use crate::rules::RunRules;
 
 /// Returns the settings of the `written` scenario that switch off a check, as the user would look for them.
 pub(super) fn checks(written: &Node, document: &ScenarioDocument, renames: Renames) -> Vec<String> {
@@ -19,7 +22,7 @@ pub(super) fn checks(written: &Node, document: &ScenarioDocument, renames: Renam
         ("run.ending.strict: false", ending.is_some_and(|it| given(&it.strict) == Some(false))),
         ("run.ending.ignore", ending.is_some_and(|it| it.ignore.is_some())),
         ("run.ending.only_listed", ending.is_some_and(|it| given(&it.only_listed) == Some(true))),
-        ("rules.required_faults", rules.is_some_and(|it| it.required_faults.is_some())),
+        ("rules.required_faults", super::rules::is_drawn(document)),
         ("rules.required_script_lines", rules.is_some_and(|it| it.required_script_lines.is_some())),
         (
             "rules.needs_coverage: false",
@@ -40,4 +43,18 @@ pub(super) fn checks(written: &Node, document: &ScenarioDocument, renames: Renam
     let removed =
         removed.filter_map(|(name, _)| Some(format!("{}: ~", renames.property(name.text()?))));
     settings.map(String::from).chain(excluded).chain(removed).collect()
+}
+
+/// Names `durable` if the ending reads no data back, because a program need not implement reads unless they are checked.
+pub(super) fn unread_data(
+    rules: &RunRules,
+    expect: &ExpectedProperties,
+    facts: &ProtocolMetadata,
+) -> Option<String> {
+    let ending = rules.ending.as_ref()?;
+    let mut of_history = facts.properties.iter().filter(|it| it.tense == PropertyKind::History);
+    let is_decided = ending.lists_durable
+        || ending.allows_data_loss
+        || of_history.any(|it| expect.judges(it.name));
+    (!is_decided).then(|| "durable (list it to read the data back)".into())
 }

@@ -127,7 +127,7 @@ impl FaultEntryCompiler<'_, '_> {
     pub(super) fn link(&mut self) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
         let FaultOperand::Link(arrow) = &self.named.value else { unreachable!("{OPERAND}") };
         let word = self.diagnostics.word(&self.named.span, &section(arrow)?.0);
-        self.topology.arrow(self.diagnostics, &word)
+        self.topology.arrow(self.diagnostics, &word, self.named.kind.family == FaultCategory::Link)
     }
 
     /// Builds one fault for each named `buggify` site, which is a place where the protocol can take an unlikely path.

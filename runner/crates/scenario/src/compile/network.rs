@@ -31,7 +31,8 @@ pub(super) fn network(
     network.regions = regions(diagnostics, topology, spec);
     for (arrow, link) in section(&spec.links).map_or(&[][..], |links| &links.0) {
         let Some(text) = arrow.value.as_deref() else { continue };
-        let Some((from, to)) = topology.arrow(diagnostics, &diagnostics.word(&arrow.span, text))
+        let Some((from, to)) =
+            topology.arrow(diagnostics, &diagnostics.word(&arrow.span, text), false)
         else {
             continue;
         };

@@ -28,6 +28,12 @@ pub(super) fn required_faults(
     }
 }
 
+/// Whether the scenario stands for a seed of a swarm. The checks that catch mistakes in written faults and times are then
+/// skipped, because it must accept whatever that seed has drawn.
+pub(super) fn is_drawn(document: &ScenarioDocument) -> bool {
+    section(&document.rules).is_some_and(|rules| rules.required_faults.is_some())
+}
+
 /// Returns how many lines of the script must take effect, counted from the first.
 pub(super) fn required_script_lines(document: &ScenarioDocument) -> usize {
     required_entries(document, &document.script, |it| &it.required_script_lines)

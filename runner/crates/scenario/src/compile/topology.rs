@@ -387,11 +387,13 @@ impl Topology {
         all
     }
 
-    /// Resolves both ends of a link such as `A,B -> C`.
+    /// Resolves both ends of a link such as `A,B -> C`. With `allows_group`, they may share nodes, so that `A,B -> A,B`
+    /// stands for the links within that group.
     pub(super) fn arrow(
         &self,
         diagnostics: &mut Diagnostics<'_>,
         word: &SpannedStr<'_>,
+        allows_group: bool,
     ) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
         let sides = word.split("->");
         let [from, to] = &sides[..] else {
@@ -414,7 +416,8 @@ impl Topology {
             );
         }
         let (from, to) = (self.endpoints(diagnostics, from), self.endpoints(diagnostics, to));
-        if let Some(both) = from.iter().find(|end| to.contains(end)) {
+        let is_group = allows_group && from.iter().any(|one| to.iter().any(|other| one != other));
+        if let Some(both) = from.iter().find(|end| to.contains(end) && !is_group) {
             let what = format!("`{}` appears at both ends of the link", self.name(*both));
             return diagnostics.reject(&word.span, what, "a link must connect two different nodes");
         }

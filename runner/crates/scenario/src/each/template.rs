@@ -192,7 +192,7 @@ impl RowTemplate {
         }
         set(&mut tree, &["run", "for"], time(calm + self.tail));
         let rules = RunRules { facts_from: Some(serving), ..self.rules.clone() };
-        self.rules_writer.write(&mut tree, &rules);
+        self.rules_writer.write(&mut tree, &rules, false);
         match injection {
             Some(Injection::Fault(fault)) => tree.set("faults", Some(list(vec![fault]))),
             Some(Injection::Action { name, definition, line }) => {

@@ -96,7 +96,7 @@ pub fn standalone_scenario(
     builder.run(*end, seed);
     // Any other scenario still has all the keys from which its rules derive.
     if has_swarm {
-        RulesWriter::new(scenario).write(&mut builder.tree, rules);
+        RulesWriter::new(scenario).write(&mut builder.tree, rules, true);
     }
     builder.expect();
     spelling::to_current(&mut builder.tree, facts.renames);

@@ -29,8 +29,9 @@ impl RulesWriter {
         }
     }
 
-    /// Sets `run.ending` and `rules` in a scenario without a swarm, that has its `run` section and all that a seed has drawn.
-    pub(crate) fn write(&self, tree: &mut Node, rules: &RunRules) {
+    /// Sets `run.ending` and `rules` in a scenario without a swarm, that has its `run` section. `is_drawn` says
+    /// whether it stands for a seed of a swarm. Otherwise, all of its faults must occur.
+    pub(crate) fn write(&self, tree: &mut Node, rules: &RunRules, is_drawn: bool) {
         let RunRules { evidence, ending, facts_from, faults } = rules;
         let EvidenceRules {
             work,
@@ -52,13 +53,11 @@ impl RulesWriter {
         let ending = ending.as_ref().map_or_else(disabled_section, |it| self.ending(it, work));
         tree.get_mut("run").expect("a scenario has `run`").set("ending", Some(ending));
 
-        let unless_all = |key, required: usize| {
-            let has_more = tree.get(key).is_some_and(|it| it.items().len() > required);
-            has_more.then(|| scalar(required.to_string()))
-        };
+        let lines = tree.get("script").map_or(0, |it| it.items().len());
+        let number = |number: &usize| scalar(number.to_string());
         let stated = [
-            ("required_faults", unless_all("faults", *entries)),
-            ("required_script_lines", unless_all("script", *script_lines)),
+            ("required_faults", is_drawn.then(|| number(entries))),
+            ("required_script_lines", (lines > *script_lines).then(|| number(script_lines))),
             ("needs_messages", unless_default(needs_messages, false)),
             ("needs_coverage", unless_default(needs_coverage, true)),
             ("sample_control_runs", unless_default(samples_control_runs, true)),

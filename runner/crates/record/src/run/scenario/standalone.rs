@@ -51,7 +51,7 @@ impl RunIdentity {
     }
 }
 
-/// A bug in `sim`: the scenario that it has written for a seed is another run.
+/// A bug in `sim`: the scenario that it has written for a seed is another run. The format `{:#}` also shows its errors.
 #[derive(Debug)]
 pub struct WrongStandalone {
     seed: u64,
@@ -77,7 +77,8 @@ impl fmt::Display for WrongStandalone {
             self.seed
         )?;
         match &self.difference {
-            Difference::Invalid(errors) => write!(f, "is invalid:\n{errors}"),
+            Difference::Invalid(errors) if f.alternate() => write!(f, "is invalid:\n{errors}"),
+            Difference::Invalid(_) => f.write_str("is invalid"),
             Difference::Rules(part) => write!(f, "has other rules for {part}"),
             Difference::Run { original, standalone } => {
                 write!(f, "has {standalone}, but the seed has {original}")
