@@ -154,9 +154,65 @@ run: { for: 9s }
 expect: { always: all, eventually: { replicas_converge: 3s } }
 ";
     let text = run(sandbox, scenario, &["--set=faults=each"]).assert_code(0).words();
-    assert!(text.contains("warning: `faults: each` ignores `script` PASSED"), "{text}");
+    assert!(
+        text.contains("ignores `script` and the time limits in `expect.eventually` PASSED"),
+        "{text}"
+    );
     let text = run(sandbox, scenario, &["--set=faults=each", "--for=1s"]).assert_code(0).words();
-    assert!(text.contains("ignores `script` and `run.for`"), "{text}");
+    assert!(text.contains("ignores `script`, `run.for` and"), "{text}");
+}
+
+/// Returns the scenario of the first row, from its liveness properties on.
+fn limits(sandbox: &Sandbox) -> String {
+    let row = sandbox.read("results/s/001-all-no-fault.yaml");
+    row.split_once("eventually:").map_or("", |(_, limits)| limits).into()
+}
+
+#[test]
+fn the_time_limits_of_a_script_are_dropped_with_it() {
+    let sandbox = &Sandbox::new();
+    let scenario = "
+protocol: crdt
+nodes: 3
+script: [{ at: 1s, through: A, do: increment 5, expect: done }]
+faults: each
+expect: { always: all, answered_within: 50ms, eventually: { reply: 100ms } }
+";
+    let text = run(sandbox, scenario, &[]).assert_code(0).words();
+    assert!(text.contains("`expect.answered_within` and the time limits in"), "{text}");
+    let limits = limits(sandbox);
+    assert!(limits.contains("reply") && !limits.contains("replicas_converge"), "{limits}");
+
+    // Without a script, the limits were written for the clients.
+    let flags = ["--set=script=~", "--set=expect.answered_within=~"];
+    let text = run(sandbox, scenario, &flags).assert_code(1).words();
+    assert!(text.contains("reply violated"), "{text}");
+}
+
+#[test]
+fn a_property_that_only_held_for_the_script_is_named_and_left_out() {
+    let arguments = ["run", "lock_service/deadlock", "--seeds=1", "--set=faults=each"];
+    let text = Sandbox::new().sim(&arguments).assert_code(0).words();
+    assert!(text.contains("so `faults: each` does not check reply"), "{text}");
+}
+
+#[test]
+fn an_expected_violation_fails_no_row() {
+    let sandbox = &Sandbox::new();
+    let scenario = "
+protocol: two_phase_commit
+faults: each
+expect: { always: all, answered_within: 1s, violated: [answered_within] }
+";
+    let text = run(sandbox, scenario, &[]).assert_code(0).words();
+    assert!(text.contains("ignores `expect.violated`"), "{text}");
+
+    let flags = ["--set=expect={ always: all, eventually: { reply: 1ms }, violated: [reply] }"];
+    run(sandbox, "protocol: two_phase_commit\nfaults: each\n", &flags).assert_code(0);
+    assert!(!limits(sandbox).contains("reply"), "{}", limits(sandbox));
+
+    let output = sandbox.sim(&["run", "double-spend", "--set=faults=each"]).assert_code(2);
+    assert!(output.err.contains("lists no other property"), "{}", output.err);
 }
 
 #[test]

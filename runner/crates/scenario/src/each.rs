@@ -12,6 +12,7 @@ mod template;
 
 use std::ops::Range;
 
+use sim_core::check::builtin;
 use sim_core::time::Duration;
 use sim_text::suggest;
 use sim_text::words::listed;
@@ -19,7 +20,7 @@ use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
 pub use self::rows::{FaultTable, NodePresence, ObservedNode, Rehearsal};
 pub use self::template::RowTemplate;
-use crate::compile::swarm_all::{ALL, EXTENDS, Requester};
+use crate::compile::swarm_all::{ALL, EXTENDS, Requester, requested as requested_swarm};
 use crate::error::suggestion::{cut, limit, write};
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 use crate::read::splice::follow;
@@ -68,7 +69,7 @@ impl<'s> EachFault<'s> {
     /// Returns `None` if the scenario does not have `faults: each`.
     ///
     /// # Errors
-    /// Fails if the length of the faults is invalid.
+    /// Fails if the length of the faults is invalid, or if the rows would have no property to check.
     pub fn of(source: &'s ScenarioSource) -> Result<Option<Self>, ScenarioErrors> {
         // Syntax errors are reported when the scenario is compiled.
         let Ok(written) = ParsedScenario::new(source) else { return Ok(None) };
@@ -79,7 +80,14 @@ impl<'s> EachFault<'s> {
         for (key, value) in faults {
             length = Some(parse_length(key, value).map_err(|it| source.errors(vec![it]))?);
         }
-        Ok(Some(Self { written, span, length }))
+        let each = Self { written, span, length };
+        if each.only_expects_violations() {
+            return Err(each.error(
+                "`faults: each` does not check an expected violation, and this scenario lists no other property",
+                "list the properties that must hold under `expect.always`",
+            ));
+        }
+        Ok(Some(each))
     }
 
     /// Returns the scenario from which the rows take everything but their faults and times. Its errors point to the
@@ -87,7 +95,11 @@ impl<'s> EachFault<'s> {
     #[must_use]
     pub fn base(&self) -> ParsedScenario<'s> {
         let mut tree = self.written.tree.clone();
-        check_violated_properties(&mut tree);
+        exclude_violated_properties(&mut tree);
+        let replaces_load = self.replaces_load();
+        if replaces_load {
+            remove(&mut tree, &["expect", builtin::ANSWERED_WITHIN]);
+        }
         for path in IGNORED.iter().chain(&REPLACED) {
             remove(&mut tree, path);
         }
@@ -107,7 +119,30 @@ impl<'s> EachFault<'s> {
             entries.extend(startup.map(|(key, value)| (key.clone(), value.clone())));
         }
         tree.set("swarm", Some(swarm));
-        ParsedScenario { tree, requester: Requester::Table, ..self.written.clone() }
+        ParsedScenario {
+            tree,
+            requester: Requester::Table { replaces_load },
+            ..self.written.clone()
+        }
+    }
+
+    /// Whether the scenario's requests are those of its script, so that the table has to generate others.
+    fn replaces_load(&self) -> bool {
+        let has = |path| follow(&self.written.tree, path).is_some_and(has_value);
+        has(&["script"])
+            && !has(&["clients", "mix"])
+            && requested_swarm(&self.written.tree).is_none()
+    }
+
+    /// Whether the scenario expects a violation, and lists no property that must hold.
+    fn only_expects_violations(&self) -> bool {
+        let base = self.base().tree;
+        let is_property = |name: &Node| name.text().is_some_and(|it| !it.starts_with("not "));
+        !listed_under(&self.written.tree, "violated").is_empty()
+            && !listed_under(&base, "always").iter().any(is_property)
+            && !["eventually", builtin::ANSWERED_WITHIN]
+                .into_iter()
+                .any(|key| follow(&base, &["expect", key]).is_some_and(has_value))
     }
 
     /// Names the keys of the scenario that have no effect on the table.
@@ -128,7 +163,14 @@ impl<'s> EachFault<'s> {
         let ranges = ["node_count", "config", "network", "disk", "clock", "clients"];
         let has_range = |key: &&str| follow(tree, &["swarm", key]).is_some_and(has_value);
         keys.extend(ranges.into_iter().filter(has_range).map(|key| format!("swarm.{key}")));
-        let keys = Vec::from_iter(keys.iter().map(|key| format!("`{key}`")));
+        let mut keys = Vec::from_iter(keys.iter().map(|key| format!("`{key}`")));
+        let limits = [
+            (builtin::ANSWERED_WITHIN, "`expect.answered_within`"),
+            ("eventually", "the time limits in `expect.eventually`"),
+        ];
+        let is_dropped =
+            |key| self.replaces_load() && follow(tree, &["expect", key]).is_some_and(has_value);
+        keys.extend(limits.into_iter().filter(|it| is_dropped(it.0)).map(|it| it.1.into()));
         (!keys.is_empty()).then(|| format!("`faults: each` ignores {}", listed(&keys)))
     }
 
@@ -180,24 +222,37 @@ fn parse_length(key: &Node, value: &Node) -> Result<Duration, ScenarioDiagnostic
     }
 }
 
-/// Adds the invariants under `expect.violated` to `expect.always`, so that the table shows which fault violates them.
-fn check_violated_properties(tree: &mut Node) {
-    let Some(expect) = tree.get_mut("expect") else { return };
-    let names = |key| match expect.get(key) {
+/// Returns the names under a key of `expect`, which may have one name or a list.
+fn listed_under(tree: &Node, key: &str) -> Vec<Node> {
+    match follow(tree, &["expect", key]) {
         Some(name) if name.text().is_some() => vec![name.clone()],
         names => names.map_or_else(Vec::new, |names| names.items().to_vec()),
-    };
-    let (mut always, violated) = (names("always"), names("violated"));
-    let is_invariant = |name: &Node| {
-        name.text().is_some_and(|name| {
-            follow(expect, &["eventually", name]).is_none() && expect.get(name).is_none()
-        })
-    };
-    let added = Vec::from_iter(violated.into_iter().filter(is_invariant));
-    if let Some(first) = added.first() {
-        let span = first.span.clone();
-        always.extend(added);
-        expect.set("always", Some(Node { span, ..list(always) }));
+    }
+}
+
+/// Stops checking the properties under `expect.violated`. A row can neither require such a violation, which may need
+/// another fault, nor fail because of it.
+fn exclude_violated_properties(tree: &mut Node) {
+    let mut always = listed_under(tree, "always");
+    let has_all = always.iter().any(|it| it.text() == Some(ALL));
+    for violated in listed_under(tree, "violated") {
+        let Some(name) = violated.text() else { continue };
+        let expect = tree.get_mut("expect").expect("it has the key `violated`");
+        if let Some(limit) = expect.get_mut("eventually").and_then(|it| it.get_mut(name)) {
+            // An absent limit would get its default.
+            limit.value = Value::Null;
+        } else if name == builtin::ANSWERED_WITHIN {
+            expect.set(name, None);
+        } else if name == builtin::DURABLE || has_all && name != builtin::SCRIPT {
+            // The ending checks `durable` even if it is not listed.
+            let exclusion = format!("not {name}");
+            if always.iter().all(|it| it.text() != Some(&exclusion)) {
+                always.push(with_span(scalar(exclusion), &violated.span));
+            }
+        }
+        always.retain(|it| it.text() != Some(name));
+        let names = Node { span: violated.span.clone(), ..list(always.clone()) };
+        expect.set("always", Some(names));
     }
 }
 

@@ -125,7 +125,9 @@ impl RowTemplate {
             _ => load.saturating_add(timeout.unwrap_or_default()),
         };
         // A scenario that lists its properties, and has not asked for any defaults, misses none.
-        let wants_defaults = requested(&each.written.tree).is_some() || !preset.lists_properties;
+        let wants_defaults = requested(&each.written.tree).is_some()
+            || each.replaces_load()
+            || !preset.lists_properties;
         let warnings = preset.warnings.iter().filter(|_| wants_defaults).cloned();
         Ok(Self {
             tree,

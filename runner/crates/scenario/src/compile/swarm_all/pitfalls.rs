@@ -26,7 +26,7 @@ pub(super) fn warnings(inputs: &Inputs<'_>, timing: &Timing) -> Vec<String> {
                 "a client may send no request in the {chaos} of faults; lower `clients.think`, or raise `run.chaos`"
             ),
             // A table ignores `run.chaos`, and its faults have another length.
-            Requester::Table => "a client may send no request during a fault; lower `clients.think`".into(),
+            Requester::Table { .. } => "a client may send no request during a fault; lower `clients.think`".into(),
         });
     }
     warnings.extend(mismatched_reads(inputs));

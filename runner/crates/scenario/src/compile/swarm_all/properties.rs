@@ -22,6 +22,8 @@ pub(super) struct DefaultProperties {
     pub(super) liveness: Vec<&'static str>,
     /// The liveness properties whose time limit counts from the last request.
     pub(super) undone_by_requests: Vec<&'static str>,
+    /// The liveness properties whose written time limit does not apply.
+    replaced: Vec<&'static str>,
     /// Whether the scenario lists all of its properties itself.
     pub(super) is_explicit: bool,
     /// Whether the liveness properties only hold if the administrative requests in `clients.mix` stop with the faults.
@@ -72,6 +74,7 @@ impl DefaultProperties {
             opted_in: Vec::new(),
             liveness: Vec::new(),
             undone_by_requests: model.undone_by_requests.clone(),
+            replaced: Vec::new(),
             is_explicit,
             need_admin_to_stop: false,
             warnings: Vec::new(),
@@ -89,8 +92,18 @@ impl DefaultProperties {
         let mut limits = target.section(key!(eventually));
         let known = facts.properties.iter().map(|it| it.name).chain([builtin::REPLY]);
         let removed: Vec<&str> = known.filter(|name| limits.take_removal(name)).collect();
+        let keeps_list = inputs.requester.replaces_limits()
+            && expect.is_some_and(|it| it.always.is_some() || it.eventually.is_some());
+        if keeps_list {
+            liveness.clear();
+            defaults.replace_limits(inputs);
+        }
         liveness.retain(|name| !removed.contains(name) && !is_named(name));
 
+        if is_explicit && keeps_list {
+            defaults.fit(inputs);
+            return defaults;
+        }
         if is_explicit {
             invariants.retain(|name| !has_all || is_early(name));
             let left_out = invariants.into_iter().chain(liveness).filter(|it| model.guarantees(it));
@@ -111,10 +124,36 @@ impl DefaultProperties {
             }
         }
         liveness.retain(|name| model.guarantees(name));
-        defaults.liveness = liveness;
-        defaults.fit_to_cluster(inputs);
-        defaults.fit_to_workload(inputs);
+        defaults.liveness.extend(liveness);
+        defaults.fit(inputs);
         defaults
+    }
+
+    /// Treats the listed liveness properties like defaults, because a script may satisfy one that other requests do not.
+    fn replace_limits(&mut self, Inputs { document, facts, model, .. }: &Inputs<'_>) {
+        let own = facts.properties.iter().filter(|it| it.tense == PropertyKind::Eventually);
+        let known = std::iter::once(builtin::REPLY).chain(own.map(|it| it.name));
+        let is_listed = |name: &&str| written_limits(document).any(|(listed, _)| listed == *name);
+        self.replaced = known.filter(is_listed).collect();
+        self.liveness.clone_from(&self.replaced);
+        self.leave_out(
+            |it| !model.guarantees(it),
+            "the protocol guarantees less for generated requests",
+        );
+    }
+
+    /// Returns the time limits under `expect.eventually` that apply as they are written.
+    pub(super) fn kept_limits<'d>(
+        &self,
+        document: &'d ScenarioDocument,
+    ) -> impl Iterator<Item = (&'d str, Duration)> {
+        written_limits(document).filter(|(name, _)| !self.replaced.contains(name))
+    }
+
+    /// Leaves out the liveness properties that a correct protocol may violate in this scenario.
+    fn fit(&mut self, inputs: &Inputs<'_>) {
+        self.fit_to_cluster(inputs);
+        self.fit_to_workload(inputs);
     }
 
     /// Leaves out the liveness properties if a correct protocol need not make progress in the scenario's cluster.
@@ -132,7 +171,7 @@ impl DefaultProperties {
         {
             let contrast = match self.requester {
                 Requester::Swarm => ", unlike `swarm.network.loss`,",
-                Requester::Table => "",
+                Requester::Table { .. } => "",
             };
             let reason =
                 format!("`network.loss` exceeds {MAX_LASTING_LOSS} and{contrast} never ends");
@@ -209,6 +248,10 @@ impl DefaultProperties {
             written.0.extend(added.0);
         } else {
             expect.fill_if(!self.always.is_empty(), key!(always), added);
+        }
+        if let Some(limits) = expect.value(key!(eventually)) {
+            let is_kept = |name: &str| !self.replaced.contains(&name);
+            limits.0.retain(|(name, _)| name.value.as_deref().is_none_or(is_kept));
         }
         for &name in &self.liveness {
             let limit = match name {

@@ -12,7 +12,7 @@ use sim_core::subject::{FaultModel, PermanentCrashTolerance};
 use sim_core::time::Duration;
 
 use super::percent;
-use super::properties::{DefaultProperties, written_limits};
+use super::properties::DefaultProperties;
 use crate::compile::{given, section};
 use crate::read::schema::ScenarioDocument;
 
@@ -80,7 +80,8 @@ impl Timing {
             calm => calm.map_or(usual, |calm| calm.max(usual)),
         };
         let margin = percent(whole, 10);
-        let written_reply = written_limits(document).find(|(name, _)| *name == builtin::REPLY);
+        let written_reply =
+            properties.kept_limits(document).find(|(name, _)| *name == builtin::REPLY);
         let written_reply = written_reply.map(|(_, limit)| limit);
         let reply = written_reply.unwrap_or_else(|| percent(whole, 25));
 
@@ -101,7 +102,7 @@ impl Timing {
             _ => settled.saturating_add(margin),
         };
         let calm = written_calm.unwrap_or_else(|| {
-            let ends = written_limits(document).map(|(name, limit)| match name {
+            let ends = properties.kept_limits(document).map(|(name, limit)| match name {
                 builtin::REPLY => clients_stop.saturating_add(patience.min(limit)),
                 _ if properties.undone_by_requests.contains(&name) => {
                     last_request.saturating_add(limit).saturating_add(margin)
