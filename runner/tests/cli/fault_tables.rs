@@ -118,6 +118,14 @@ fn a_test_that_fails_without_faults_gets_none() {
 }
 
 #[test]
+fn a_test_that_is_inconclusive_without_faults_gets_none() {
+    let sandbox = &Sandbox::new();
+    let output = run(sandbox, RAFT, &["--set=clients.think=1h"]).assert_code(3);
+    assert!(output.words().contains("the test does not pass without faults"), "{}", output.out);
+    assert_eq!(labels(sandbox), ["all, no fault"]);
+}
+
+#[test]
 fn nodes_that_differ_have_rows_of_their_own() {
     let sandbox = &Sandbox::new();
     let nodes = "--set=nodes=[{ name: A, no_random_faults: true }, { name: B, config: { fanout: 1 } }, C, D]";

@@ -183,8 +183,12 @@ pub(super) fn run(
         }
         progress.seen(&labels);
         let kind = grid.rows[place].verdict.kind();
-        grid.has_stopped =
-            faults.is_some() && kind == VerdictKind::Failed && (place == 0 || args.fail_fast);
+        let ends_table = match kind {
+            VerdictKind::Passed | VerdictKind::Interrupted => false,
+            VerdictKind::Failed => place == 0 || args.fail_fast,
+            VerdictKind::Unmet | VerdictKind::Inconclusive => place == 0,
+        };
+        grid.has_stopped = faults.is_some() && ends_table;
         if grid.has_stopped || kind == VerdictKind::Interrupted {
             break;
         }
@@ -233,7 +237,7 @@ struct MatrixResults<'a> {
     about: &'a str,
     matrix: &'a Matrix,
     faults: Option<&'a FaultTable>,
-    /// Whether a failure has made the remaining rows of `faults` unnecessary.
+    /// Whether the verdict of a row has made the remaining rows of `faults` unnecessary.
     has_stopped: bool,
     rows: Vec<MatrixRow<'a>>,
     /// The reports for cells that did not pass.

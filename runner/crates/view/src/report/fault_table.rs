@@ -21,12 +21,11 @@ use super::{facts, human};
 const NODE_WIDTH: usize = 21;
 const UNKNOWN: &str = "–";
 
-/// Combines the verdicts of the rows. `has_stopped` says that a failure made the remaining rows unnecessary.
+/// Combines the verdicts of the rows. `has_stopped` says that one of them made the remaining rows unnecessary.
 pub fn verdict(table: &FaultTable, rows: &[MatrixRow<'_>], has_stopped: bool) -> Verdict {
     let is_complete = rows.len() == table.matrix.cells.len();
     let mut verdict = grid::combined(&table.matrix, rows, "row", has_stopped || is_complete);
-    if fails_without_faults(rows) {
-        let text = "the test fails without faults, so no fault was tried";
+    if let Some(text) = problem_without_faults(rows) {
         verdict.add_reasons([Combined.with_text(text)]);
     } else if is_complete && verdict.kind() == VerdictKind::Passed {
         if rows.len() == 1 {
@@ -40,9 +39,15 @@ pub fn verdict(table: &FaultTable, rows: &[MatrixRow<'_>], has_stopped: bool) ->
     verdict.with_warnings(&table.remarks)
 }
 
-/// Whether the first row, which has no fault, has failed.
-fn fails_without_faults(rows: &[MatrixRow<'_>]) -> bool {
-    rows.first().is_some_and(|row| row.verdict.kind() == VerdictKind::Failed)
+/// Says why no fault was tried, if the reason is the verdict of the first row.
+fn problem_without_faults(rows: &[MatrixRow<'_>]) -> Option<&'static str> {
+    match rows.first()?.verdict.kind() {
+        VerdictKind::Passed | VerdictKind::Interrupted => None,
+        VerdictKind::Failed => Some("the test fails without faults, so no fault was tried"),
+        VerdictKind::Unmet | VerdictKind::Inconclusive => {
+            Some("the test does not pass without faults, so no fault was tried")
+        }
+    }
 }
 
 fn unreached_assertions(rows: &[MatrixRow<'_>]) -> Option<String> {
