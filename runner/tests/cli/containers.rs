@@ -322,7 +322,7 @@ fn a_table_of_faults_tells_a_kill_from_a_power_cut_under_ptrace() {
         sandbox,
         &overrides,
         1,
-        "kill passed 2.00s power cut FAILED 2.00s pause passed 0s restart passed 2.00s",
+        "kill passed 2.00s power cut FAILED 2.00s pause passed none restart passed 2.00s",
     );
 
     let synced = script("first_write", "touch /etc/note; sync");
@@ -330,5 +330,5 @@ fn a_table_of_faults_tells_a_kill_from_a_power_cut_under_ptrace() {
     expect(sandbox, &[each, &check, &synced], 0, "PASSED");
     // A run has only one final command, and a row has only one run.
     expect(sandbox, &[each, &check, &synced, &other], 3, "no row reached");
-    expect(sandbox, &[each, "config.test={ on: db, run: sleep 2 }"], 3, "skipped db (spared");
+    expect(sandbox, &[each, "config.test={ on: db, run: sleep 2 }"], 3, "not tried db (spared");
 }

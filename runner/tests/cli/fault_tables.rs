@@ -50,6 +50,53 @@ fn raft_is_out_for_an_election_if_it_loses_its_leader() {
 }
 
 #[test]
+fn the_counts_are_of_the_requests_that_ended_during_the_fault() {
+    let sandbox = &Sandbox::new();
+    let text = run(sandbox, RAFT, &[]).assert_code(0).words();
+    let rows = rows(sandbox);
+    let counts = |row: &Value| {
+        ["succeeded", "ended"]
+            .map(|key| row["facts"]["during_fault"][key].as_u64().expect("a count"))
+    };
+    assert!(rows[0]["facts"]["during_fault"].is_null());
+
+    // Only the replies that were already on their way can arrive: one for each of four clients in two seeds.
+    let [succeeded, ended] = counts(&rows[11]);
+    assert!(succeeded <= 8 && succeeded < ended, "{succeeded} of {ended}");
+    assert!(text.contains(&format!("all power cut passed {succeeded} of {ended} 4.")), "{text}");
+    assert!(sandbox.read("results/s/matrix.csv").ends_with(&format!(",{succeeded},{ended}\n")));
+    assert!(rows[11]["facts"]["succeeded"].as_u64() > Some(100), "this covers the whole load");
+
+    let [succeeded, ended] = counts(&rows[1]);
+    assert!(succeeded > 100);
+    let without_outage = format!("follower kill passed {succeeded} of {ended} none none");
+    assert!(text.contains(&without_outage), "{text}");
+}
+
+#[test]
+fn the_report_states_the_setup_and_what_was_not_tried() {
+    let flags = [
+        "--set=network.latency=2ms",
+        "--set=clients.mix={ put: 1, get: 1 }",
+        "--set=expect.answered_within=1ms",
+    ];
+    let text = run(&Sandbox::new(), RAFT, &flags).assert_code(1).words();
+    assert!(
+        text.contains("setup 3 nodes; latency 2ms; 4 clients sending put and get until"),
+        "{text}"
+    );
+    assert!(text.contains("not tried 11 more rows (the table ended early); losing a"), "{text}");
+}
+
+#[test]
+fn long_names_are_clipped_to_fit_the_terminal() {
+    let nodes = "--set=nodes=[{ name: the_longest_of_names, config: { fanout: 1 } }, B]";
+    let output = run(&Sandbox::new(), "protocol: gossip\nfaults: each\n", &[nodes]).assert_code(0);
+    assert!(output.out.contains("the_longest_") && output.out.contains('…'), "{}", output.out);
+    assert!(output.out.lines().all(|line| line.chars().count() <= 80), "{}", output.out);
+}
+
+#[test]
 fn one_key_sets_the_length_of_the_faults() {
     let sandbox = &Sandbox::new();
     run(sandbox, RAFT, &["--set=faults.each=700ms"]).assert_code(0);
@@ -133,7 +180,7 @@ fn nodes_that_differ_have_rows_of_their_own() {
     let mut paused = labels(sandbox);
     paused.retain(|label| label.ends_with("pause"));
     assert_eq!(paused, ["node B, pause", "node C, pause"]);
-    assert!(output.words().contains("skipped A (spared from faults)"), "{}", output.out);
+    assert!(output.words().contains("not tried A (spared from faults)"), "{}", output.out);
     assert!(sandbox.read("results/s/012-all-power-cut.yaml").contains("crash: B,C,D\n"));
 
     run(sandbox, "protocol: gossip\nfaults: each\n", &[]).assert_code(0);

@@ -8,6 +8,7 @@
 //!    the moments.
 
 mod rows;
+mod setup;
 mod template;
 
 use std::ops::Range;

@@ -110,6 +110,8 @@ pub struct RunService {
     pub outage: Outage,
     /// The time until the service resumed. Only the rows of `faults: each` measure this.
     pub recovery: Option<Recovery>,
+    /// The requests that ended during the fault. Only the rows of `faults: each` that have a fault count them.
+    pub during_fault: Option<ClassCounts>,
     /// The requests whose reply reports a failure, and those that were declined without a reply.
     pub exceptions: Vec<RequestId>,
     /// How long the run and its faults lasted. Only swarms of nodes within this process measure that.
@@ -181,6 +183,9 @@ pub struct SweepService {
     /// The worst [recovery](RunService::recovery). A table is never divided into shards, so they do not store it.
     #[serde(skip)]
     pub recovery: Option<Recovery>,
+    /// The requests that ended [during the fault](RunService::during_fault).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub during_fault: Option<ClassCounts>,
     /// The nodes that stopped serving.
     pub stopped: Option<NodeSighting>,
     /// The nodes whose reads did not become current.
@@ -204,6 +209,7 @@ impl SweepService {
         self.extent.merge(&report.service.extent);
         self.recovery = self.recovery.max(*recovery);
         self.requests.merge(*requests);
+        add_counts(&mut self.during_fault, report.service.during_fault);
         let notable = notable_outage(report).unwrap_or_default();
         keep_longer(&mut self.notable_outage, Some((notable, report.seed)));
         let outage = Some((*outage, report.seed)).filter(|_| !outage.length().is_zero());
@@ -224,6 +230,7 @@ impl SweepService {
         self.runs += later.runs;
         self.extent.merge(&later.extent);
         self.requests.merge(later.requests);
+        add_counts(&mut self.during_fault, later.during_fault);
         self.notable_outage = self.notable_outage.or(self.outage);
         keep_longer(&mut self.notable_outage, later.notable_outage.or(later.outage));
         keep_longer(&mut self.outage, later.outage);
@@ -232,6 +239,12 @@ impl SweepService {
         if self.successes.is_some() || later.successes.is_some() {
             self.successes.get_or_insert(replies.0).merge(&later.successes.unwrap_or(replies.1));
         }
+    }
+}
+
+fn add_counts(known: &mut Option<ClassCounts>, later: Option<ClassCounts>) {
+    if let Some(later) = later {
+        known.get_or_insert_default().merge(later);
     }
 }
 

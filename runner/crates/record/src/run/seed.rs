@@ -3,6 +3,7 @@
 pub(crate) mod chained;
 mod checker;
 pub(crate) mod checks;
+mod fault_period;
 pub mod history;
 pub mod inspection;
 pub(crate) mod meter;

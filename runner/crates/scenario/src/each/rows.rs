@@ -59,6 +59,8 @@ pub struct FaultTable {
     pub length: Duration,
     /// Whether clients send requests.
     pub has_clients: bool,
+    /// A description of the cluster, the network and the load.
+    pub setup: String,
     /// The faults and nodes that have no rows, each with the reason.
     pub skipped: Vec<String>,
     /// The settings that have no effect, and the properties that are left out.
@@ -174,6 +176,11 @@ impl RowTemplate {
                 rows.push(self.row(serving, &system.all(&eligible), SingleFault::PowerCut));
             }
         }
+        let mut missing = vec!["losing a node forever".into()];
+        missing.extend(
+            system.model.tolerates(FaultClass::Byzantine).then(|| "Byzantine behaviour".into()),
+        );
+        skip(missing, "not part of the table");
 
         let (labels, scenarios): (Vec<_>, Vec<_>) = rows.into_iter().unzip();
         let cells = labels.into_iter().map(|labels| MatrixCell::labelled(labels.into()));
@@ -182,6 +189,7 @@ impl RowTemplate {
             scenarios,
             length: self.length,
             has_clients: self.has_clients(),
+            setup: self.setup.clone(),
             skipped,
             remarks: self.remarks.clone(),
             disabled_checks: self.disabled_checks.clone(),

@@ -15,7 +15,7 @@ use sim_core::time::{Duration, Time};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, document, list, map, scalar};
 
-use super::EachFault;
+use super::{EachFault, setup};
 use crate::compile::swarm_all::{AdminSource, Preset, percent, requested};
 use crate::error::ScenarioErrors;
 use crate::read::spelling;
@@ -54,6 +54,8 @@ pub struct RowTemplate {
     load: Duration,
     /// How long the run continues after the fault.
     tail: Duration,
+    /// A description of the cluster, the network and the load.
+    pub(super) setup: String,
     /// The settings that have no effect, and the properties that are left out.
     pub(super) remarks: Vec<String>,
     pub(super) disabled_checks: Vec<String>,
@@ -142,6 +144,7 @@ impl RowTemplate {
                 .saturating_add(scenario.startup.unwrap_or_default()),
             load,
             tail,
+            setup: setup::describe(scenario, facts, load),
             remarks: each.remark_on_ignored_keys().into_iter().chain(warnings).collect(),
             disabled_checks: scenario.disabled_checks.clone(),
             too_large: each.error(

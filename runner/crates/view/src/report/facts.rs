@@ -166,6 +166,8 @@ pub(super) struct JsonFacts {
     longest_outage: Option<JsonOutage>,
     #[serde(skip_serializing_if = "Option::is_none")]
     recovery: Option<JsonRecovery>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    during_fault: Option<JsonDuringFault>,
     stopped_serving: Option<JsonNodes>,
     stayed_behind: Option<JsonNodes>,
     disabled: Vec<String>,
@@ -185,6 +187,12 @@ struct JsonOutage {
     seed: String,
     start_ns: u64,
     length_ns: u64,
+}
+
+#[derive(Serialize)]
+struct JsonDuringFault {
+    succeeded: u64,
+    ended: u64,
 }
 
 #[derive(Serialize)]
@@ -220,6 +228,10 @@ impl JsonFacts {
                 let (Recovery::After(length) | Recovery::NotWithin(length)) = recovery;
                 let has_ended = matches!(recovery, Recovery::After(_));
                 JsonRecovery { length_ns: length.as_nanos(), has_ended }
+            }),
+            during_fault: service.and_then(|it| it.during_fault).map(|counts| JsonDuringFault {
+                succeeded: counts.succeeded,
+                ended: counts.total(),
             }),
             stopped_serving: service.and_then(|it| it.stopped.as_ref()).map(nodes),
             stayed_behind: service.and_then(|it| it.behind.as_ref()).map(nodes),

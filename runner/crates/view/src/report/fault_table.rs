@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use anstream::adapter::strip_str;
 use serde::Serialize;
 use sim_core::Duration;
-use sim_record::measures::service::Recovery;
+use sim_record::measures::service::{ClassCounts, Recovery};
 use sim_record::verdict::VerdictReasonKind::{AssertionUnreached, Combined, Precondition};
 use sim_record::verdict::assertions::list_messages;
 use sim_record::verdict::{Verdict, VerdictKind};
@@ -12,13 +13,13 @@ use sim_scenario::each::FaultTable;
 use sim_text::durations::{rough, spent};
 use sim_text::paths;
 use sim_text::table::{Cell, aligned};
-use sim_text::words::{clipped, many};
+use sim_text::words::{WIDTH, clipped, grouped, many};
 
 use super::grid::{self, MatrixRow};
 use super::{facts, human};
 
-/// The greatest width of a node's label with which the table fits the terminal.
-const NODE_WIDTH: usize = 21;
+/// The width to which a node's label may be clipped, so that the table fits the terminal.
+const LEAST_NODE_WIDTH: usize = 12;
 const UNKNOWN: &str = "–";
 
 /// Combines the verdicts of the rows. `has_stopped` says that one of them made the remaining rows unnecessary.
@@ -71,6 +72,9 @@ pub struct FaultTableView {
     /// Says how long the faults last, and what the times mean.
     caption: String,
     has_clients: bool,
+    /// The cluster, the network and the load.
+    setup: String,
+    /// What was not tried.
     skipped: Vec<String>,
     rows: Vec<RowView>,
 }
@@ -95,36 +99,46 @@ struct ShownTime {
 
 impl ShownTime {
     fn new(prefix: &str, length: Duration) -> Self {
-        let text = if length.is_zero() { "0s".into() } else { rough(length) };
-        Self { text: format!("{prefix}{text}"), length_ns: length.as_nanos() }
+        Self { text: format!("{prefix}{}", rough(length)), length_ns: length.as_nanos() }
+    }
+
+    fn none() -> Self {
+        Self { text: "none".into(), length_ns: 0 }
     }
 }
 
 impl RowView {
-    fn new(row: &MatrixRow<'_>) -> Self {
+    fn new(row: &MatrixRow<'_>, has_clients: bool) -> Self {
         let [node, fault] = &row.cell.labels[..] else { unreachable!("a table has two axes") };
         let requests = row.facts.as_ref();
-        let outage = requests.filter(|facts| facts.outage.is_some()).map(|facts| {
-            let none = || ShownTime { text: "none".into(), length_ns: 0 };
-            facts.notable_outage().map_or_else(none, |(it, _)| ShownTime::new("", it.length()))
-        });
+        let notable = requests.and_then(|facts| Some(facts.notable_outage()?.0.length()));
+        let outage = requests
+            .filter(|facts| facts.outage.is_some())
+            .map(|_| notable.map_or_else(ShownTime::none, |length| ShownTime::new("", length)));
+        // The row without a fault has all of its requests, for comparison.
+        let counts = requests.map(|facts| facts.during_fault.unwrap_or(facts.requests));
         Self {
             node: node.clone(),
             fault: fault.clone(),
             verdict: row.verdict.kind().name(),
             kind: row.verdict.kind(),
-            succeeded: requests.and_then(|facts| facts.requests.share()),
+            succeeded: counts
+                .map(|it| format!("{} of {}", grouped(it.succeeded), grouped(it.total()))),
             outage,
             recovery: recovery(row).map(|recovery| match recovery {
+                // Without an outage, this is only the time until some client's next request.
+                Recovery::After(length) if length.is_zero() || has_clients && notable.is_none() => {
+                    ShownTime::none()
+                }
                 Recovery::After(length) => ShownTime::new("", length),
                 Recovery::NotWithin(length) => ShownTime::new(">", length),
             }),
         }
     }
 
-    fn cells(&self, has_clients: bool, above: Option<&Self>) -> Vec<Cell> {
+    fn cells(&self, has_clients: bool, above: Option<&Self>, node_width: usize) -> Vec<Cell> {
         let is_repeated = above.is_some_and(|above| above.node == self.node);
-        let node = if is_repeated { String::new() } else { clipped(&self.node, NODE_WIDTH) };
+        let node = if is_repeated { String::new() } else { clipped(&self.node, node_width) };
         let verdict = match human::word(self.kind) {
             _ if self.kind == VerdictKind::Passed => Cell::from(self.verdict),
             (word, style) => Cell::styled(word, style),
@@ -142,18 +156,45 @@ impl FaultTableView {
     /// Collects what is shown of the rows that have run.
     pub fn new(table: &FaultTable, rows: &[MatrixRow<'_>]) -> Self {
         let mut caption = format!("Each fault lasts {}.", table.length);
-        if !table.has_clients {
-            caption += " The recovery ends when all services are ready.";
-        }
+        caption += match table.has_clients {
+            true => " The counts are of the requests that ended during it.",
+            false => " The recovery ends when all services are ready.",
+        };
         if rows.iter().any(|row| row.seeds > 1) {
             caption += " Each time is the longest of all seeds.";
         }
+        let unrun = table.matrix.cells.len() - rows.len();
+        let unrun = (unrun > 0)
+            .then(|| format!("{} (the table ended early)", many(unrun as u64, "more row")));
         Self {
             caption,
             has_clients: table.has_clients,
-            skipped: table.skipped.clone(),
-            rows: rows.iter().map(RowView::new).collect(),
+            setup: table.setup.clone(),
+            skipped: unrun.into_iter().chain(table.skipped.iter().cloned()).collect(),
+            rows: rows.iter().map(|row| RowView::new(row, table.has_clients)).collect(),
         }
+    }
+
+    /// Formats the headings and the rows. The labels of the nodes get the room that the other columns leave.
+    fn lines(&self) -> Vec<String> {
+        let widest = self.rows.iter().map(|row| row.node.chars().count()).max().unwrap_or(0);
+        let widths = self
+            .aligned(widest)
+            .into_iter()
+            .map(|line| strip_str(&line).to_string().chars().count());
+        let excess = widths.max().unwrap_or(0).saturating_sub(WIDTH);
+        self.aligned(widest.saturating_sub(excess).max(LEAST_NODE_WIDTH))
+    }
+
+    fn aligned(&self, node_width: usize) -> Vec<String> {
+        let figures: &[&str] =
+            if self.has_clients { &["succeeded", "outage", "recovery"] } else { &["recovery"] };
+        let headings = ["node", "fault", "verdict"].iter().chain(figures);
+        let mut cells = vec![Vec::from_iter(headings.map(|heading| Cell::from(*heading)))];
+        let above = std::iter::once(None).chain(self.rows.iter().map(Some));
+        let rows = self.rows.iter().zip(above);
+        cells.extend(rows.map(|(row, above)| row.cells(self.has_clients, above, node_width)));
+        aligned(&cells)
     }
 }
 
@@ -171,19 +212,12 @@ pub fn terminal_report(
         vec![format!("{}: {count}, {seeds} in {}", paths::visible(path), spent(elapsed))];
     lines.push(String::new());
     lines.extend(human::about(&view.caption));
+    lines.extend(view.lines());
 
-    let figures: &[&str] =
-        if view.has_clients { &["succeeded", "outage", "recovery"] } else { &["recovery"] };
-    let headings = ["node", "fault", "verdict"].iter().chain(figures);
-    let mut cells = vec![Vec::from_iter(headings.map(|heading| Cell::from(*heading)))];
-    let above = std::iter::once(None).chain(view.rows.iter().map(Some));
-    cells
-        .extend(view.rows.iter().zip(above).map(|(row, above)| row.cells(view.has_clients, above)));
-    lines.extend(aligned(&cells));
-
-    let mut notes = human::labelled("skipped", &view.skipped.join("; "));
+    let mut notes = human::labelled("setup", &view.setup);
+    notes.extend(human::labelled("not tried", &view.skipped.join("; ")));
     notes.extend(facts::disabled_in_grid(rows).map(|fact| fact.to_string()));
-    lines.extend((!notes.is_empty()).then(String::new));
+    lines.push(String::new());
     lines.iter().chain(&notes).map(|line| format!("{line}\n")).collect()
 }
 
@@ -191,12 +225,18 @@ pub fn terminal_report(
 pub fn csv(table: &FaultTable, rows: &[MatrixRow<'_>]) -> anyhow::Result<String> {
     let mut file = csv::Writer::from_writer(Vec::new());
     let counts = ["succeeded", "failed", "unanswered"];
-    let headings =
-        [&["node", "fault", "verdict", "seeds"][..], &counts, &["outage_ns", "recovery_ns"]];
+    let during_fault = ["succeeded_during_fault", "ended_during_fault"];
+    let headings = [
+        &["node", "fault", "verdict", "seeds"][..],
+        &counts,
+        &["outage_ns", "recovery_ns"],
+        &during_fault,
+    ];
     file.write_record(headings.concat())?;
     for row in rows {
         let requests = row.facts.as_ref().filter(|_| table.has_clients);
         let counts = requests.map(|facts| facts.requests);
+        let during_fault = requests.and_then(|facts| facts.during_fault);
         let numbers = [
             Some(row.seeds),
             counts.map(|counts| counts.succeeded),
@@ -207,6 +247,8 @@ pub fn csv(table: &FaultTable, rows: &[MatrixRow<'_>]) -> anyhow::Result<String>
                 Some(Recovery::After(length)) => Some(length.as_nanos()),
                 Some(Recovery::NotWithin(_)) | None => None,
             },
+            during_fault.map(|counts| counts.succeeded),
+            during_fault.map(ClassCounts::total),
         ];
         let numbers = numbers.map(|number| number.map(|it| it.to_string()).unwrap_or_default());
         let words = row.cell.labels.iter().cloned().chain([row.verdict.kind().name().into()]);

@@ -19,8 +19,8 @@ use crate::run::programs::{Machines, reports};
 use crate::run::report::{DetectionPoint, RunReport};
 use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 use crate::run::seed::checks::{CheckedRun, PropertyChecks};
-use crate::run::seed::recovery;
 use crate::run::seed::statistics::Statistics;
+use crate::run::seed::{fault_period, recovery};
 
 /// Checks the runs of one scenario.
 pub(super) struct RunChecker<'a> {
@@ -94,6 +94,7 @@ impl<'a> RunChecker<'a> {
             let mut report = self.statistics.measure(simulation, seed);
             if runs.rules().facts_from.is_some() {
                 report.service.recovery = recovery::measure(simulation, &machines);
+                report.service.during_fault = fault_period::requests(simulation, &machines);
             }
             let has_reply = !report.operations.latencies.is_empty();
             let mut checked = self.checks.check(simulation, place, has_reply);

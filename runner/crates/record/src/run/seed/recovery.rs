@@ -3,6 +3,7 @@
 use sim_core::Time;
 use sim_core::engine::Simulator;
 
+use super::fault_period;
 use crate::measures::service::Recovery;
 use crate::run::programs::Machines;
 use crate::run::report::RunReport;
@@ -10,11 +11,7 @@ use crate::run::report::RunReport;
 /// With clients, the service resumes with the first success. Otherwise, it resumes when all servers are ready. Returns `None`
 /// if the run had no fault, or stopped before that was over.
 pub(super) fn measure(run: &dyn Simulator, machines: &Machines) -> Option<Recovery> {
-    let restarts = machines.reports().filter_map(|(_, report)| report.server.restarted);
-    let calm = restarts.fold(run.world().last_fault(), Time::max);
-    if calm == Time::ZERO || run.now() <= calm {
-        return None;
-    }
+    let calm = fault_period::end(run, machines).filter(|calm| *calm < run.now())?;
     let resumed = match run.world().clients.count {
         0 => all_ready(machines),
         _ => first_success(run, calm),

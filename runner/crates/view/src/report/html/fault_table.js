@@ -4,7 +4,7 @@
 // Draws the table of `faults: each`, with a bar for each outage and recovery.
 
 /** @param {HTMLElement} parent @param {FaultTable} table @param {string} failures */
-function showFaultTable(parent, { caption, has_clients: hasClients, skipped, rows }, failures) {
+function showFaultTable(parent, { caption, has_clients: hasClients, setup, skipped, rows }, failures) {
   // Both kinds of bars share one scale, so that they can be compared.
   const longest = rows.reduce((most, row) => Math.max(most, row.outage?.length_ns ?? 0, row.recovery?.length_ns ?? 0), 1);
   /** @param {ShownTime | null} time @param {string} className */
@@ -19,6 +19,7 @@ function showFaultTable(parent, { caption, has_clients: hasClients, skipped, row
     bar(row.recovery, "length")));
   const table = make("table", {}, make("tr", {}, ...headings.map((heading) => make("th", { scope: "col" }, heading))), ...lines);
   parent.append(section("One fault at a time", hint(caption), make("div", { className: "grid-table fault-table" }, table)));
-  if (skipped.length) parent.append(hint("Skipped: " + skipped.join("; ")));
+  parent.append(hint("Setup: " + setup));
+  if (skipped.length) parent.append(hint("Not tried: " + skipped.join("; ")));
   if (failures) parent.append(section("Rows that did not pass", make("pre", { className: "text" }, failures)));
 }

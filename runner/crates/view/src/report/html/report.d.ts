@@ -33,6 +33,7 @@ interface Grid {
 interface FaultTable {
   caption: string;
   has_clients: boolean;
+  setup: string;
   skipped: string[];
   rows: FaultRow[];
 }
