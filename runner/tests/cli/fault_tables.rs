@@ -89,6 +89,13 @@ fn the_report_states_the_setup_and_what_was_not_tried() {
 }
 
 #[test]
+fn the_default_cluster_can_survive_a_loss() {
+    let scenario = "protocol: lock_service\nfaults: each\n";
+    let text = run(&Sandbox::new(), scenario, &[]).assert_code(0).words();
+    assert!(text.contains("setup 4 nodes;"), "a store and three managers: {text}");
+}
+
+#[test]
 fn long_names_are_clipped_to_fit_the_terminal() {
     let nodes = "--set=nodes=[{ name: the_longest_of_names, config: { fanout: 1 } }, B]";
     let output = run(&Sandbox::new(), "protocol: gossip\nfaults: each\n", &[nodes]).assert_code(0);

@@ -198,7 +198,7 @@ struct Inputs<'a> {
 impl Inputs<'_> {
     fn fill_environment(&self, root: &mut Section<'_, ScenarioDocument>, timing: &Timing) {
         let model = &self.model.faults;
-        root.fill(key!(nodes), NodesSpec::Count(self.model.sizes[0]));
+        root.fill(key!(nodes), NodesSpec::Count(self.default_size()));
         root.section(key!(network)).fill(key!(latency), uniform(model.latency, 1, 10));
         root.section(key!(disk)).fill(key!(fsync), DelayDistribution::Fixed(self.disk_time(2)));
         root.fill_if(self.document.ties.is_none(), key!(resume), "seeded".into());
@@ -209,6 +209,13 @@ impl Inputs<'_> {
         if self.has_clients {
             self.fill_clients(&mut root.section(key!(clients)), timing);
         }
+    }
+
+    /// A table has only one cluster, so it takes one that can survive a loss. Whether several copies of a program form a
+    /// cluster is unknown.
+    fn default_size(&self) -> u32 {
+        let wants_spare_node = self.requester != Requester::Swarm && !self.facts.runs_programs;
+        self.model.redundant_size.filter(|_| wants_spare_node).unwrap_or(self.model.sizes[0])
     }
 
     fn fill_clients(&self, clients: &mut Section<'_, ClientsSpec>, timing: &Timing) {

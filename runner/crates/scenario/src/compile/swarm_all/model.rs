@@ -18,6 +18,8 @@ pub(super) struct ConfiguredModel {
     pub(super) faults: FaultModel,
     /// The default cluster sizes, in ascending order.
     pub(super) sizes: Vec<u32>,
+    /// The smallest of those sizes at which the protocol does not need every node.
+    pub(super) redundant_size: Option<u32>,
     /// The liveness properties whose time limit counts from the last request.
     pub(super) undone_by_requests: Vec<&'static str>,
     /// Whether the smallest cluster has no node for one of the protocol's roles.
@@ -96,8 +98,13 @@ impl ConfiguredModel {
             let remarks = terms.review(&configs.cluster(size));
             remarks.iter().any(|it| matches!(it.finding, ConfigDiagnosticKind::MissingRole { .. }))
         });
+        let has_spare_node = |size: &u32| {
+            let cluster = configs.first().map(|configs| configs.cluster(*size));
+            cluster.is_some_and(|cluster| terms.quorum(&cluster) < cluster.len())
+        };
         Self {
             faults,
+            redundant_size: sizes.iter().copied().find(has_spare_node),
             sizes,
             lacks_role,
             loses_needed_node,
