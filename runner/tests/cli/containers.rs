@@ -310,6 +310,17 @@ fn a_table_measures_a_recovery_that_outlasts_its_run_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn each_failing_row_quotes_the_last_line_of_its_command_under_ptrace() {
+    let sandbox = &project(
+        "command: [sh, -c, 'mkdir /once || touch /again; sync; exec sleep 999'], init: true",
+    );
+    let check =
+        script("finally_check", "set +x; if [ -e /again ]; then echo started again; exit 1; fi");
+    expect(sandbox, &["faults.each=1s", &check], 1, "code 1 … started again");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn a_table_of_faults_tells_a_kill_from_a_power_cut_under_ptrace() {
     let sandbox = &project(
         "command: [sh, -c, 'trap exit TERM; rm -f /tmp/up; sleep 1.5; touch /tmp/up; sleep 999 & wait'], \

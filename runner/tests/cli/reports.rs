@@ -66,16 +66,15 @@ fn a_grid_shows_its_throughput_and_its_expected_violations() {
 }
 
 #[test]
-fn a_grid_describes_each_violation_once() {
+fn a_grid_describes_one_violation_in_full_and_gives_the_cause_of_each_other() {
     let sandbox = Sandbox::new();
     let grid = "run raft/lost_vote --seeds 10 --set config.flaw=vote_not_durable --set matrix={config.max_batch:\t[1,2,3]}";
     let report = sim(&sandbox, grid, 1).out;
-    assert_eq!(report.matches(" violated on ").count(), 1, "{report}");
-    assert!(report.contains("violated in 2 more cells"), "{report}");
-    assert_eq!(
-        sim(&sandbox, &format!("{grid} --verbose"), 1).out.matches(" violated on ").count(),
-        3
-    );
+    let count = |report: &str| {
+        [" violated on ", " explain ", " shrink "].map(|it| report.matches(it).count())
+    };
+    assert_eq!(count(&report), [3, 3, 1], "{report}");
+    assert_eq!(count(&sim(&sandbox, &format!("{grid} --verbose"), 1).out), [3, 3, 3]);
 }
 
 #[test]

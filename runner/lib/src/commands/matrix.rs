@@ -1,7 +1,6 @@
 //! Implements `sim run` for a scenario that has a `matrix`. It runs each combination of settings (called a cell) and
 //! presents the results in a table.
 
-use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
@@ -22,6 +21,7 @@ use sim_search::progress::{TaskProgress, so_far};
 use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent, describe_slow_seeds};
 use sim_text::paths;
 use sim_text::words::many;
+use sim_view::report::cell_report::{self, CellReport};
 use sim_view::report::fault_table::{self, FaultTableView};
 use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::{self, MatrixRow};
@@ -94,6 +94,8 @@ pub(super) fn run(
         let labels = cell.labels.join(", ");
         let folder = &folders[place];
         let first = FirstFailures::new(args.max_failures, scenario.runs_natively());
+        // A table can take long although each of its rows is quick.
+        let first = if faults.is_some() { first.counting_from(clock) } else { first };
         let ended = |conclusion: &Conclusion| {
             let Conclusion { summary, unfinished, .. } = conclusion;
             let mut report = SweepReport {
@@ -113,11 +115,10 @@ pub(super) fn run(
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
             let session =
                 ExecutionDetails { elapsed, jobs: sweep.settings.jobs, invocation, results };
-            let cell_reports = (word != VerdictKind::Passed).then(|| CellReport {
-                violated: (word == VerdictKind::Failed)
-                    .then(|| summary.failures.keys().copied().collect()),
-                text: format!("{labels}:\n{}", human::brief(&report, &session, args.verbose)),
-            });
+            let text = (word != VerdictKind::Passed)
+                .then(|| human::brief(&report, &session, args.verbose));
+            let causes = human::causes(&labels, &report, &session);
+            let cell_report = CellReport { label: labels.clone(), text, causes };
             let broken = scenario_report::broken(&report, &session, written);
             let seeds =
                 |point: &&'static str| summary.reached.get(point).map_or(0, |hits| hits.seeds);
@@ -144,7 +145,7 @@ pub(super) fn run(
                     file: faults.map(|_| paths::anywhere(&source.path)),
                     renames: summary.renames(),
                 },
-                cell_reports,
+                cell_report,
                 broken,
             ))
         };
@@ -208,27 +209,6 @@ fn about(labels: &str, summary: &SweepSummary, running: &[SeedProgress]) -> Stri
     format!("now running ({labels}): {}{long}", so_far(summary))
 }
 
-/// The report of a cell that did not pass.
-struct CellReport {
-    /// If the cell failed, the properties that it violated.
-    violated: Option<Vec<&'static str>>,
-    text: String,
-}
-
-/// Joins the reports. Of the cells that violate the same properties, only the first is shown, unless `is_verbose`.
-fn distinct_reports(reports: &[CellReport], noun: &str, is_verbose: bool) -> String {
-    let mut seen = BTreeSet::new();
-    let (shown, omitted): (Vec<_>, Vec<_>) = reports.iter().partition(|&report| {
-        is_verbose || report.violated.as_ref().is_none_or(|it| seen.insert(it))
-    });
-    let mut text: String = shown.iter().map(|report| format!("{}\n", report.text)).collect();
-    if !omitted.is_empty() {
-        let cells = many(omitted.len() as u64, &format!("more {noun}"));
-        text += &format!("The same properties were violated in {cells} (see --verbose).\n\n");
-    }
-    text
-}
-
 /// The results of the matrix cells so far, with the context needed to report them.
 struct MatrixResults<'a> {
     args: &'a RunArgs,
@@ -240,7 +220,7 @@ struct MatrixResults<'a> {
     /// Whether the verdict of a row has made the remaining rows of `faults` unnecessary.
     has_stopped: bool,
     rows: Vec<MatrixRow<'a>>,
-    /// The reports for cells that did not pass.
+    /// The report of each cell.
     cell_reports: Vec<CellReport>,
     /// The expectations that at least one cell did not meet, without duplicates.
     broken: Vec<UnmetExpectation>,
@@ -248,10 +228,10 @@ struct MatrixResults<'a> {
 }
 
 impl<'a> MatrixResults<'a> {
-    /// Adds the results of one matrix cell. If the cell did not pass, its report is stored as well.
+    /// Adds the results of one matrix cell.
     fn add(
         &mut self,
-        (row, cell_reports, broken): (MatrixRow<'a>, Option<CellReport>, Vec<UnmetExpectation>),
+        (row, cell_report, broken): (MatrixRow<'a>, CellReport, Vec<UnmetExpectation>),
     ) {
         for one in broken {
             if self.broken.iter().all(|known| known.line != one.line) {
@@ -261,7 +241,7 @@ impl<'a> MatrixResults<'a> {
             }
         }
         self.rows.push(row);
-        self.cell_reports.extend(cell_reports);
+        self.cell_reports.push(cell_report);
     }
 
     fn verdict(&self) -> Verdict {
@@ -294,7 +274,7 @@ impl<'a> MatrixResults<'a> {
         let (verdict, noun) = (self.verdict(), noun(self.faults));
         let path = paths::shown(&source.path);
         let last_lines = human::verdict(&verdict, self.args.verbose).join("\n");
-        let cell_reports = distinct_reports(cell_reports, noun, self.args.verbose);
+        let cell_reports = cell_report::joined(cell_reports, self.args.verbose);
         let elapsed = clock.elapsed();
         let seeds = rows.iter().map(|row| row.seeds).sum();
         let results = human::results_folder(&folder);

@@ -16,6 +16,7 @@ use anstyle::Style;
 
 use self::activity::{exercised, unapplied_decisions};
 use self::coverage::{coverage, unchecked_replies, untested};
+pub use self::failures::causes;
 use self::failures::{difference, failures, undecided};
 pub(super) use self::failures::{example, kinds};
 use self::layout::Layout;

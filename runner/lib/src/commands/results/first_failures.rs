@@ -42,6 +42,11 @@ impl FirstFailures {
         }
     }
 
+    /// Measures the delay with the clock of a longer task, of which this sweep is a part.
+    pub(crate) fn counting_from(self, clock: Stopwatch) -> Self {
+        Self { clock, ..self }
+    }
+
     /// Whether [`save`](Self::save) has anything to do.
     pub(crate) fn are_due(&self, summary: &SweepSummary) -> bool {
         !self.unannounced(summary).is_empty() && self.clock.elapsed() >= self.delay

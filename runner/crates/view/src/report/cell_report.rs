@@ -1,0 +1,27 @@
+//! Describes the cells of a grid, or the rows of a table, that did not pass.
+
+/// The report of one cell.
+#[derive(Clone)]
+pub struct CellReport {
+    /// The cell's value on each axis.
+    pub label: String,
+    /// Its [brief report](super::human::brief), unless it passed.
+    pub text: Option<String>,
+    /// The [causes](super::human::causes) of its violations. This is empty if it has none.
+    pub causes: String,
+}
+
+/// Joins the reports of the cells that did not pass. After the first cell with a violation, the others only get their
+/// causes, unless `is_verbose`.
+pub fn joined(reports: &[CellReport], is_verbose: bool) -> String {
+    let (mut joined, mut has_example) = (String::new(), false);
+    for CellReport { label, text, causes } in reports {
+        let Some(text) = text else { continue };
+        joined += &match has_example && !is_verbose && !causes.is_empty() {
+            true => format!("{causes}\n"),
+            false => format!("{label}:\n{text}\n"),
+        };
+        has_example |= !causes.is_empty();
+    }
+    joined
+}
