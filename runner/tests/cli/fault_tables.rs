@@ -127,6 +127,25 @@ fn a_failing_row_is_an_ordinary_scenario() {
     sandbox.sim(&["replay", saved]).assert_code(1);
 }
 
+#[test]
+fn the_reports_for_ci_have_every_row() {
+    let sandbox = &Sandbox::new();
+    let formats = ["--format=markdown=summary.md", "--format=junit=junit.xml"];
+    run(sandbox, RAFT, &formats).assert_code(0);
+    let (summary, junit) = (sandbox.read("summary.md"), sandbox.read("junit.xml"));
+    assert_eq!(summary.matches("held messages  passed").count(), 2, "{summary}");
+    assert_eq!(junit.matches("<testcase ").count(), 13, "{junit}");
+    assert!(junit.contains(r#"tests="13" failures="0""#), "{junit}");
+
+    let strict = ["--set=expect.answered_within=1ms"];
+    run(sandbox, RAFT, &[&formats[..], &strict].concat()).assert_code(1);
+    let junit = sandbox.read("junit.xml");
+    let case = |name| junit.lines().find(|line| line.contains(name)).expect("the row has a case");
+    assert!(junit.contains(r#"tests="13" failures="2""#), "{junit}");
+    assert!(case(r#"name="all, no fault""#).contains("<failure "), "{junit}");
+    assert!(case(r#"name="leader, kill""#).contains("<skipped/>"), "{junit}");
+}
+
 /// Runs a protocol's table, and then the file of each row. Returns the number of rows, or 0 if the table is refused.
 fn compare_rows_with_their_files(protocol: &str) -> usize {
     let sandbox = &Sandbox::new();

@@ -27,7 +27,7 @@ use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::{self, MatrixRow};
 use sim_view::report::html::GridDetails;
 use sim_view::report::plot::{self, Plot};
-use sim_view::report::scenario_report::{self, ScenarioReport, UnmetExpectation};
+use sim_view::report::scenario_report::{self, ScenarioReport, TableReport, UnmetExpectation};
 use sim_view::report::service::ServiceMetrics;
 use sim_view::report::{ExecutionDetails, SweepReport, human};
 
@@ -118,7 +118,13 @@ pub(super) fn run(
             let text = (word != VerdictKind::Passed)
                 .then(|| human::brief(&report, &session, args.verbose));
             let causes = human::causes(&labels, &report, &session);
-            let cell_report = CellReport { label: labels.clone(), text, causes };
+            let cell_report = CellReport {
+                label: labels.clone(),
+                verdict: report.verdict.clone(),
+                elapsed,
+                text,
+                causes,
+            };
             let broken = scenario_report::broken(&report, &session, written);
             let seeds =
                 |point: &&'static str| summary.reached.get(point).map_or(0, |hits| hits.seeds);
@@ -300,6 +306,11 @@ impl<'a> MatrixResults<'a> {
             broken: broken.clone(),
             details: None,
             grid: Some(details),
+            table: self.faults.map(|_| TableReport {
+                text: table,
+                rows: self.cell_reports.clone(),
+                not_run: matrix.cells[rows.len()..].iter().map(|it| it.labels.join(", ")).collect(),
+            }),
             verdict,
             path,
         })

@@ -1,10 +1,17 @@
-//! Describes the cells of a grid, or the rows of a table, that did not pass.
+//! The reports of the single cells of a grid, or rows of a table.
+
+use sim_core::Duration;
+use sim_record::verdict::Verdict;
 
 /// The report of one cell.
 #[derive(Clone)]
 pub struct CellReport {
     /// The cell's value on each axis.
     pub label: String,
+    /// Its verdict.
+    pub verdict: Verdict,
+    /// The elapsed wall-clock time.
+    pub elapsed: Duration,
     /// Its [brief report](super::human::brief), unless it passed.
     pub text: Option<String>,
     /// The [causes](super::human::causes) of its violations. This is empty if it has none.
@@ -15,7 +22,7 @@ pub struct CellReport {
 /// causes, unless `is_verbose`.
 pub fn joined(reports: &[CellReport], is_verbose: bool) -> String {
     let (mut joined, mut has_example) = (String::new(), false);
-    for CellReport { label, text, causes } in reports {
+    for CellReport { label, text, causes, .. } in reports {
         let Some(text) = text else { continue };
         joined += &match has_example && !is_verbose && !causes.is_empty() {
             true => format!("{causes}\n"),

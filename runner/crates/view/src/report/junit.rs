@@ -13,12 +13,13 @@ use sim_text::paths;
 
 use super::scenario_report::ScenarioReport;
 use super::suite::SuiteReport;
-use sim_record::verdict::VerdictKind;
 use sim_record::verdict::lines::{ListLength, remark_entries};
+use sim_record::verdict::{Verdict, VerdictKind};
 
 pub(super) fn text(suite: &SuiteReport<'_>) -> String {
-    let words = || suite.reports.iter().map(|report| report.verdict.kind());
-    let cases: String = suite.reports.iter().map(case).collect();
+    let all = Vec::from_iter(suite.reports.iter().flat_map(cases));
+    let words = || all.iter().filter_map(|case| Some(case.result?.0.kind()));
+    let cases: String = all.iter().map(TestCase::xml).collect();
     let remarks = remark_entries(suite.verdict().remarks(), ListLength::Bounded);
     let facts = suite
         .reports
@@ -37,7 +38,7 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
          </testsuite>\n\
          </testsuites>\n",
         date = suite.date,
-        tests = suite.reports.len(),
+        tests = all.len(),
         failures = words().filter(|word| element(*word) == Some("failure")).count(),
         errors = words().filter(|word| element(*word) == Some("error")).count(),
         time = seconds(suite.elapsed),
@@ -54,20 +55,52 @@ const fn element(word: VerdictKind) -> Option<&'static str> {
     }
 }
 
-fn case(report: &ScenarioReport) -> String {
-    // JUnit viewers treat everything before the last dot as the package.
-    let class = escaped(&report.name.replace('/', "."));
+/// A scenario, or a row of its table.
+struct TestCase<'a> {
+    scenario: &'a str,
+    name: String,
+    elapsed: Duration,
+    /// The verdict and the report, unless it has not run.
+    result: Option<(&'a Verdict, &'a str)>,
+}
+
+/// Returns the case of a scenario, and one for each row of its table. A table keeps its own case, because it may not pass
+/// although all of its rows do.
+fn cases(report: &ScenarioReport) -> Vec<TestCase<'_>> {
+    let case = |name, elapsed, result| TestCase { scenario: &report.name, name, elapsed, result };
     // A renamed scenario keeps its test name, so that CI servers keep its history.
     let path = paths::shown(&path_under(report.path.as_ref(), &report.name));
-    let (name, time) = (escaped(&path), seconds(report.elapsed));
-    let word = report.verdict.kind();
-    let result = element(word).map(|element| {
-        let (kind, message) = (word.name(), escaped(&report.verdict.headline()));
-        let text = escaped(&strip_str(&report.brief).to_string());
-        format!("<{element} type=\"{kind}\" message=\"{message}\">{text}</{element}>")
-    });
-    let result = result.unwrap_or_default();
-    format!("<testcase classname=\"{class}\" name=\"{name}\" time=\"{time}\">{result}</testcase>\n")
+    let mut cases = vec![case(path, report.elapsed, Some((&report.verdict, &*report.brief)))];
+    if let Some(table) = &report.table {
+        cases.extend(table.rows.iter().map(|row| {
+            let text = row.text.as_deref().unwrap_or_default();
+            case(row.label.clone(), row.elapsed, Some((&row.verdict, text)))
+        }));
+        cases.extend(table.not_run.iter().map(|label| case(label.clone(), Duration::ZERO, None)));
+    }
+    cases
+}
+
+impl TestCase<'_> {
+    fn xml(&self) -> String {
+        // JUnit viewers treat everything before the last dot as the package.
+        let class = escaped(&self.scenario.replace('/', "."));
+        let (name, time) = (escaped(&self.name), seconds(self.elapsed));
+        let result = self
+            .result
+            .map_or_else(|| "<skipped/>".into(), |(verdict, text)| problem(verdict, text));
+        format!(
+            "<testcase classname=\"{class}\" name=\"{name}\" time=\"{time}\">{result}</testcase>\n"
+        )
+    }
+}
+
+/// Returns the element that reports a verdict. A pass has none.
+fn problem(verdict: &Verdict, text: &str) -> String {
+    let Some(element) = element(verdict.kind()) else { return String::new() };
+    let (kind, message) = (verdict.kind().name(), escaped(&verdict.headline()));
+    let text = escaped(&strip_str(text).to_string());
+    format!("<{element} type=\"{kind}\" message=\"{message}\">{text}</{element}>")
 }
 
 fn seconds(length: Duration) -> String {

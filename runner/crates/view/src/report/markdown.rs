@@ -8,9 +8,12 @@ use super::suite::SuiteReport;
 use sim_record::verdict::lines::{ListLength, remark_entries};
 use sim_text::durations::spent;
 use sim_text::paths::visible;
+use sim_text::words::many;
 
 /// The maximum number of failures to show in full. GitHub rejects summaries larger than a megabyte.
 const MAX_FAILURES: usize = 50;
+/// The maximum number of tables of `faults: each` to show, for the same reason.
+const MAX_TABLES: usize = 50;
 
 pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     let verdict = suite.verdict();
@@ -23,6 +26,13 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     let remarks = remark_entries(verdict.remarks(), ListLength::Bounded);
     if !remarks.is_empty() {
         text += &format!("{}\n\n", block(&remarks.join("\n")));
+    }
+    let mut tables = suite.reports.iter().filter_map(|report| report.table.as_ref());
+    for table in tables.by_ref().take(MAX_TABLES) {
+        text += &format!("{}\n\n", block(&strip_str(&table.text).to_string()));
+    }
+    if let more @ 1.. = tables.count() {
+        text += &format!("The results folder has {}.\n\n", many(more as u64, "more table"));
     }
     for ScenarioReport { path, brief, .. } in suite.failed().take(MAX_FAILURES) {
         text += &format!("#### {}\n\n{}\n\n", code(path), block(&strip_str(brief).to_string()));

@@ -50,6 +50,7 @@ pub fn report(
         broken: vec![UnmetExpectation { line: 1, title: verdict.kind().name().into(), text: why }],
         details: None,
         grid: None,
+        table: None,
         verdict,
     }
 }

@@ -3,6 +3,7 @@
 
 use sim_core::Duration;
 
+use super::cell_report::CellReport;
 use super::html::{GridDetails, SweepStatistics};
 use super::json::JsonSweepReport;
 use super::{ExecutionDetails, SweepReport, human};
@@ -54,6 +55,18 @@ pub struct ScenarioReport {
     pub details: Option<SweepStatistics>,
     /// The tables and plots for the HTML report of a scenario matrix.
     pub grid: Option<GridDetails>,
+    /// The rows, if the scenario has `faults: each`.
+    pub table: Option<TableReport>,
+}
+
+/// The rows of `faults: each`, for the reports that CI shows.
+pub struct TableReport {
+    /// The table, as the terminal shows it.
+    pub text: String,
+    /// The rows that have run.
+    pub rows: Vec<CellReport>,
+    /// The labels of the remaining rows.
+    pub not_run: Vec<String>,
 }
 
 impl ScenarioReport {
@@ -86,6 +99,7 @@ impl ScenarioReport {
             broken: broken(&report, session, written),
             details: Some(SweepStatistics::of(&report, session, options)),
             grid: None,
+            table: None,
             verdict: report.verdict,
         })
     }
