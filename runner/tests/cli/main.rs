@@ -69,6 +69,7 @@ mod summaries;
 mod sweeps;
 mod test_api;
 mod test_coverage;
+mod test_tables;
 mod textbooks;
 mod torn_writes;
 mod unit_test_races;

@@ -9,6 +9,7 @@ mod orphans;
 mod regressions;
 mod run_files;
 mod session;
+mod table;
 mod variables;
 
 use std::panic::Location;
@@ -75,7 +76,8 @@ impl Test {
     }
 
     /// Uses this YAML as the scenario. It may be indented, and needs no `protocol`. `swarm: all` is added unless it has
-    /// `swarm`, `faults`, `script`, `schedule` or `run.for`.
+    /// `swarm`, `faults`, `script`, `schedule` or `run.for`. With `faults: each`, the test sweeps each row of that table,
+    /// and stops at the first that does not pass.
     pub fn scenario(self, yaml: &str) -> Self {
         Self { scenario: ScenarioInput::Inline(unindented(yaml)), ..self }
     }

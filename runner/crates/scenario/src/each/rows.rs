@@ -69,6 +69,15 @@ pub struct FaultTable {
     pub disabled_checks: Vec<String>,
 }
 
+impl FaultTable {
+    /// Returns the reason why the table cannot pass, if no row has a fault.
+    #[must_use]
+    pub fn lack_of_faults(&self) -> Option<&'static str> {
+        (self.scenarios.len() == 1)
+            .then_some("every fault was skipped; to try one anyway, list it under `faults`")
+    }
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum SingleFault {
     Kill,

@@ -29,8 +29,7 @@ pub fn verdict(table: &FaultTable, rows: &[MatrixRow<'_>], has_stopped: bool) ->
     if let Some(text) = problem_without_faults(rows) {
         verdict.add_reasons([Combined.with_text(text)]);
     } else if is_complete && verdict.kind() == VerdictKind::Passed {
-        if rows.len() == 1 {
-            let text = "every fault was skipped; to try one anyway, list it under `faults`";
+        if let Some(text) = table.lack_of_faults() {
             verdict.prevent_pass(Precondition.with_text(text));
         }
         if let Some(text) = unreached_assertions(rows) {

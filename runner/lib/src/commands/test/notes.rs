@@ -65,6 +65,13 @@ impl Notes {
         Self { shown, complete }
     }
 
+    /// Says which of a test's several scenarios the notes are about.
+    pub(super) fn name_scenario(&mut self, title: &str) {
+        if let Some(heading) = self.shown.first_mut() {
+            *heading += &format!(" of {title}");
+        }
+    }
+
     pub(super) fn print(&self) {
         print(&self.shown);
         print_captured(&self.complete);

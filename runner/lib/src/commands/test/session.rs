@@ -18,7 +18,7 @@ use sim_text::words::{WIDTH, wrapped};
 use super::alerts::Alerts;
 use super::location::TestLocation;
 use super::variables::TestVariables;
-use super::{Test, TestError, TestErrorKind, notes};
+use super::{Test, TestError, TestErrorKind, notes, table};
 use crate::commands::{cells, variations};
 
 /// The number of seeds that run twice, in addition to a failing one. One run may happen not to depend on a hash map.
@@ -70,7 +70,10 @@ impl TestSession<'_> {
                 TestResult::VariationViolated(variation, failure) => {
                     return Err(self.diagnose_variation(&variation, failure));
                 }
-                TestResult::Finished { verdict, notes, undecided_seed } => {
+                TestResult::Finished { verdict, mut notes, undecided_seed } => {
+                    if scenarios.len() > 1 {
+                        notes.name_scenario(&title(source));
+                    }
                     notes.print();
                     if let Some(seed) = self.variables.seed {
                         notes::print(&self.show_passing(source, &**scenario, seed));
@@ -104,7 +107,7 @@ impl TestSession<'_> {
         Ok(None)
     }
 
-    /// Prepares the test's scenario, or each configuration of its `matrix`.
+    /// Prepares the test's scenario, each configuration of its `matrix`, or each row of its table.
     fn scenarios(&self) -> Result<Vec<Configuration>, TestError> {
         if self.test.seeds == Some(0) {
             return Err(TestError::new(TestErrorKind::InvalidInput, "`seeds` must be at least 1"));
@@ -114,7 +117,12 @@ impl TestSession<'_> {
             let scenario = variations::prepare(&self.test.catalogue, &source, runs_variations)?;
             Ok((source, scenario))
         };
-        cells(self.test.source()?)?.into_iter().map(prepare).collect()
+        let source = self.test.source()?;
+        let sources = match table::rows(&self.test.catalogue, &source)? {
+            Some(rows) => rows,
+            None => cells(source)?,
+        };
+        sources.into_iter().map(prepare).collect()
     }
 
     /// Runs the seeds that the test, its scenario and the environment choose.
