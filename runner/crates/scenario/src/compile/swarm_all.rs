@@ -72,6 +72,8 @@ pub(crate) struct Preset {
     pub(crate) recovery: Duration,
     /// Whether the cluster is too small for a correct protocol to make progress.
     pub(crate) lacks_role: bool,
+    /// Whether the nodes are the hosts of a service, which need not run the same code.
+    pub(crate) is_service: bool,
     /// Whether the scenario lists all of its properties itself.
     pub(crate) lists_properties: bool,
     /// The liveness properties whose time limits allow for the requests of the calm phase.
@@ -172,6 +174,7 @@ impl Preset {
             model,
             recovery,
             lacks_role,
+            is_service: terms.is_service(),
             lists_properties: properties.is_explicit,
             allow_for_load: [properties.liveness, properties.undone_by_requests].concat(),
             pinned,

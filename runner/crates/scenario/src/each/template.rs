@@ -228,6 +228,8 @@ impl System {
         };
         // The first role of a program is the one that it has if it reports none.
         let roles = facts.roles.iter().copied().skip(facts.runs_programs.into());
+        // The hosts of a service are different programs, unless they declare roles that say otherwise.
+        let has_roles = !preset.is_service || facts.roles.len() > 1;
         let is_shadowed = |role: &str| {
             names.find(role).is_some() || follow(&preset.tree, &["groups", role]).is_some()
         };
@@ -241,7 +243,7 @@ impl System {
             has_crash_limit: scenario.crash_limit.is_some(),
             spared: spared.chain(scenario.config_usage.test_nodes.iter().copied()).collect(),
             special: (0..world.nodes).map(NodeId).filter(is_special).collect(),
-            roles: roles.filter(|role| !is_shadowed(role)).collect(),
+            roles: roles.filter(|role| has_roles && !is_shadowed(role)).collect(),
         }
     }
 }
