@@ -223,6 +223,38 @@ fn faults_outside_the_model_are_skipped_and_cannot_make_a_pass() {
 }
 
 #[test]
+fn rows_can_be_removed_and_added() {
+    let sandbox = &Sandbox::new();
+    let scenario = "
+protocol: raft
+nodes: [A, B, C]
+faults: { each: default, remove: [power cut, held messages, follower pause], add: [B pause, kill] }
+";
+    let text = run(sandbox, scenario, &[]).assert_code(0).words();
+    let expected = [
+        "all, no fault",
+        "follower, kill",
+        "follower, isolation",
+        "leader, kill",
+        "leader, pause",
+        "leader, isolation",
+        "B, pause",
+    ];
+    assert_eq!(labels(sandbox), expected);
+    assert!(text.contains("Each fault lasts 4s."), "{text}");
+    assert!(text.contains("not tried power cut, held messages and follower pause (in"), "{text}");
+    assert!(sandbox.read("results/s/007-B-pause.yaml").contains("pause: B\n"));
+}
+
+#[test]
+fn a_fault_outside_the_model_can_be_added() {
+    let sandbox = &Sandbox::new();
+    let output = run(sandbox, "protocol: ben_or\nfaults: { each: default, add: isolation }\n", &[]);
+    assert!(labels(sandbox).iter().any(|label| label.ends_with("isolation")), "{}", output.out);
+    assert!(!output.words().contains("isolation (outside"), "{}", output.out);
+}
+
+#[test]
 fn it_replaces_the_faults_of_any_scenario_and_names_what_it_ignores() {
     let sandbox = &Sandbox::new();
     let scenario = "
@@ -329,6 +361,15 @@ fn mistakes_are_refused_where_they_are() {
         (
             "protocol: raft\nfaults: each\nclients: { cuont: 3 }\n",
             "s.yaml:3:12: unknown key `cuont`",
+        ),
+        ("protocol: raft\nfaults: { each: 1s, remove: [kil] }\n", "s.yaml:2:30: expected a fault"),
+        (
+            "protocol: raft\nfaults: { each: 1s, remove: [Z kill] }\n",
+            "s.yaml:2:30: this table has no such row",
+        ),
+        (
+            "protocol: raft\nfaults: { each: 1s, add: [restart] }\n",
+            "s.yaml:2:27: this table has no such row",
         ),
         ("protocol: raft\nfaults: [each]\n", "s.yaml:2:9: a list is not allowed here"),
         ("protocol: swim\nfaults: each\n", "s.yaml:2:9: `faults: each` needs clients"),

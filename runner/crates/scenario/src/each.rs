@@ -8,7 +8,9 @@
 //!    the moments.
 
 mod rows;
+mod selection;
 mod setup;
+mod single_fault;
 mod template;
 
 use std::ops::Range;
@@ -20,6 +22,8 @@ use sim_text::words::listed;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
 pub use self::rows::{FaultTable, NodePresence, ObservedNode, Rehearsal};
+use self::selection::RowSelection;
+pub(crate) use self::selection::{ADD, REMOVE};
 pub use self::template::RowTemplate;
 use crate::compile::swarm_all::{ALL, EXTENDS, Requester, requested as requested_swarm};
 use crate::error::suggestion::{cut, limit, write};
@@ -29,6 +33,9 @@ use crate::{ParsedScenario, ScenarioSource};
 
 /// The value of `faults` that asks for the table, and the key under `faults` that also sets the length of a fault.
 pub(crate) const EACH: &str = "each";
+
+/// The length with which a scenario that needs the other keys under `faults` leaves the choice to the table.
+const DEFAULT_LENGTH: &str = "default";
 
 const LONGEST_FAULT: Duration = Duration::from_secs(24 * 60 * 60);
 
@@ -64,24 +71,35 @@ pub struct EachFault<'s> {
     span: Range<usize>,
     /// How long each fault lasts, if the scenario says so.
     length: Option<Duration>,
+    selection: RowSelection,
 }
 
 impl<'s> EachFault<'s> {
     /// Returns `None` if the scenario does not have `faults: each`.
     ///
     /// # Errors
-    /// Fails if the length of the faults is invalid, or if the rows would have no property to check.
+    /// Fails if a key under `faults` is invalid, or if the rows would have no property to check.
     pub fn of(source: &'s ScenarioSource) -> Result<Option<Self>, ScenarioErrors> {
         // Syntax errors are reported when the scenario is compiled.
         let Ok(written) = ParsedScenario::new(source) else { return Ok(None) };
         let Some(word) = requested(&written.tree) else { return Ok(None) };
         let span = word.span.clone();
         let faults = written.tree.get("faults").map_or(&[][..], Node::entries);
-        let mut length = None;
+        let (mut length, mut selection) = (None, RowSelection::default());
         for (key, value) in faults {
-            length = Some(parse_length(key, value).map_err(|it| source.errors(vec![it]))?);
+            match key.text() {
+                Some(EACH) => length = parse_length(value).map_err(|it| source.errors(vec![it]))?,
+                Some(ADD) => selection.added = selection::parse(source, value)?,
+                Some(REMOVE) => selection.removed = selection::parse(source, value)?,
+                _ => {
+                    let what = "`each` allows no other key than `add` and `remove`";
+                    let help = cut().because("`each` chooses the faults and their times itself");
+                    let problem = ScenarioDiagnostic::at(key.span.clone(), what).help(help);
+                    return Err(source.errors(vec![problem]));
+                }
+            }
         }
-        let each = Self { written, span, length };
+        let each = Self { written, span, length, selection };
         if each.only_expects_violations() {
             return Err(each.error(
                 "`faults: each` does not check an expected violation, and this scenario lists no other property",
@@ -206,19 +224,16 @@ pub(crate) fn refusal(tree: &Node) -> Option<ScenarioDiagnostic> {
     Some(ScenarioDiagnostic::at(faults.span.clone(), what).help(write(EACH)))
 }
 
-fn parse_length(key: &Node, value: &Node) -> Result<Duration, ScenarioDiagnostic> {
-    if key.text() != Some(EACH) {
-        let help = cut().because("`each` chooses the faults and their times itself");
-        return Err(
-            ScenarioDiagnostic::at(key.span.clone(), "`each` allows no other key").help(help)
-        );
+fn parse_length(value: &Node) -> Result<Option<Duration>, ScenarioDiagnostic> {
+    if value.text() == Some(DEFAULT_LENGTH) {
+        return Ok(None);
     }
     let error = |what| ScenarioDiagnostic::at(value.span.clone(), what);
     match value.text().and_then(|text| text.parse::<Duration>().ok()) {
         Some(length) if length > LONGEST_FAULT => {
             Err(error("this fault is too long").help(limit("24h")))
         }
-        Some(length) if length >= Duration::from_millis(1) => Ok(length),
+        Some(length) if length >= Duration::from_millis(1) => Ok(Some(length)),
         _ => Err(error("expected the length of a fault, of at least 1ms").help(write("30s"))),
     }
 }

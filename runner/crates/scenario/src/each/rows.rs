@@ -6,6 +6,8 @@ use sim_core::time::{Duration, Time};
 use sim_text::words::listed;
 use sim_yaml::{map, scalar};
 
+use super::selection::RowSelector;
+use super::single_fault::SingleFault;
 use super::template::{Injection, RowTemplate, System, time};
 use crate::error::ScenarioErrors;
 use crate::read::matrix::{MAX_CELLS, Matrix, MatrixCell};
@@ -74,50 +76,11 @@ impl FaultTable {
     #[must_use]
     pub fn lack_of_faults(&self) -> Option<&'static str> {
         (self.scenarios.len() == 1)
-            .then_some("every fault was skipped; to try one anyway, list it under `faults`")
+            .then_some("every fault was skipped; to try one anyway, list it under `faults.add`")
     }
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum SingleFault {
-    Kill,
-    PowerCut,
-    Pause,
-    Isolation,
-    HeldMessages,
-    Restart,
 }
 
 impl SingleFault {
-    const ALL: [Self; 6] = [
-        Self::Kill,
-        Self::PowerCut,
-        Self::Pause,
-        Self::Isolation,
-        Self::HeldMessages,
-        Self::Restart,
-    ];
-
-    const fn label(self) -> &'static str {
-        match self {
-            Self::Kill => "kill",
-            Self::PowerCut => "power cut",
-            Self::Pause => "pause",
-            Self::Isolation => "isolation",
-            Self::HeldMessages => "held messages",
-            Self::Restart => "restart",
-        }
-    }
-
-    const fn class(self) -> FaultClass {
-        match self {
-            Self::Kill | Self::PowerCut | Self::Restart => FaultClass::Restarts,
-            Self::Pause => FaultClass::Pauses,
-            Self::Isolation => FaultClass::Partitions,
-            Self::HeldMessages => FaultClass::LongDelays,
-        }
-    }
-
     /// Whether the fault can have an effect of its own on the target.
     fn applies(self, system: &System, target: &Target) -> bool {
         let has_peers = system.names.len() > 1;
@@ -133,6 +96,7 @@ impl SingleFault {
 }
 
 /// The nodes that a row's fault hits.
+#[derive(Clone)]
 struct Target {
     label: String,
     /// A role, or the names of nodes.
@@ -142,11 +106,23 @@ struct Target {
     at: Time,
 }
 
+impl Target {
+    /// Whether an entry selects the row with this target and `fault`. It can name the node, its role, or both.
+    fn is_selected(&self, fault: SingleFault, by: &RowSelector) -> bool {
+        let is_named =
+            |name: &str| self.label == name || self.label.split(' ').any(|it| it == name);
+        by.fault == fault && by.node.as_deref().is_none_or(is_named)
+    }
+}
+
+/// A row that has a fault.
+type Row = (Target, SingleFault);
+
 impl RowTemplate {
     /// Builds the table. `rehearsal` must be that of the [first row](Self::first_row) for the same `serving`.
     ///
     /// # Errors
-    /// Fails if there would be more rows than a grid can have.
+    /// Fails if there would be more rows than a grid can have, or if the scenario adds or removes a row that cannot exist.
     pub fn table(
         &self,
         serving: Time,
@@ -157,33 +133,44 @@ impl RowTemplate {
         let (present, absent): (Vec<_>, Vec<_>) =
             nodes.partition(|(_, it)| it.presence != NodePresence::Nothing);
         let (spared, eligible): (Vec<_>, Vec<_>) =
-            present.into_iter().partition(|(node, _)| system.spared.contains(node));
+            present.iter().copied().partition(|(node, _)| system.spared.contains(node));
         let targets = system.targets(&eligible);
+        let all = (eligible.len() > 1).then(|| system.all(&eligible));
         let (allowed, mut forbidden): (Vec<_>, Vec<_>) =
             SingleFault::ALL.into_iter().partition(|fault| system.model.tolerates(fault.class()));
         forbidden.retain(|fault| targets.iter().any(|target| fault.applies(system, target)));
 
-        let mut rows = vec![([ALL_NODES.into(), "no fault".into()], self.first_row(serving).0)];
-        let pairs = targets.iter().flat_map(|target| allowed.iter().map(move |it| (target, *it)));
-        let pairs = Vec::from_iter(pairs.filter(|(target, fault)| fault.applies(system, target)));
-        // The first and the last row are not about a single node.
-        if pairs.len() + 2 > MAX_CELLS {
+        let pairs =
+            targets.iter().flat_map(|target| allowed.iter().map(|it| (target.clone(), *it)));
+        let mut chosen =
+            Vec::from_iter(pairs.filter(|(target, fault)| fault.applies(system, target)));
+        let outage = all.clone().filter(|_| allowed.contains(&SingleFault::PowerCut));
+        let is_beyond_limit = outage.is_some() && system.has_crash_limit;
+        chosen.extend(outage.filter(|_| !is_beyond_limit).map(|all| (all, SingleFault::PowerCut)));
+        self.add_rows(&mut chosen, (&targets, all.as_ref()), &present)?;
+        forbidden.retain(|fault| {
+            !self.selection.added.iter().any(|it| it.fault == *fault && it.node.is_none())
+        });
+        let lacks_outage =
+            is_beyond_limit && chosen.iter().all(|(target, _)| target.label != ALL_NODES);
+        let removed = self.remove_rows(&mut chosen)?;
+        // The first row has no fault.
+        if chosen.len() + 1 > MAX_CELLS {
             return Err(self.too_large.clone());
         }
-        rows.extend(pairs.into_iter().map(|(target, fault)| self.row(serving, target, fault)));
+        let mut rows = vec![([ALL_NODES.into(), "no fault".into()], self.first_row(serving).0)];
+        rows.extend(chosen.iter().map(|(target, fault)| self.row(serving, target, *fault)));
+
         let mut skipped = Vec::new();
         let mut skip = |what: Vec<String>, why: &str| {
             skipped.extend((!what.is_empty()).then(|| format!("{} ({why})", listed(&what))));
         };
+        skip(removed, "in `faults.remove`");
         skip(forbidden.iter().map(|it| it.label().into()).collect(), "outside the fault model");
         skip(system.names_of(&spared), "spared from faults");
         skip(system.names_of(&absent), "not running");
-        if eligible.len() > 1 && allowed.contains(&SingleFault::PowerCut) {
-            if system.has_crash_limit {
-                skip(vec!["the power cut of all nodes".into()], "beyond the limit of `down`");
-            } else {
-                rows.push(self.row(serving, &system.all(&eligible), SingleFault::PowerCut));
-            }
+        if lacks_outage {
+            skip(vec!["the power cut of all nodes".into()], "beyond the limit of `down`");
         }
         let mut missing = vec!["losing a node forever".into()];
         missing.extend(
@@ -203,6 +190,53 @@ impl RowTemplate {
             remarks: self.remarks.clone(),
             disabled_checks: self.disabled_checks.clone(),
         })
+    }
+
+    /// Appends the rows under `faults.add`. An entry can name one of the usual targets, `all`, or any running node.
+    fn add_rows(
+        &self,
+        rows: &mut Vec<Row>,
+        (targets, all): (&[Target], Option<&Target>),
+        present: &[(NodeId, ObservedNode)],
+    ) -> Result<(), ScenarioErrors> {
+        let system = &self.system;
+        for entry in &self.selection.added {
+            let fault = entry.fault;
+            let all = all.filter(|_| entry.node.is_some() && fault == SingleFault::PowerCut);
+            let candidates = targets.iter().chain(all);
+            let mut selected =
+                Vec::from_iter(candidates.filter(|it| it.is_selected(fault, entry)).cloned());
+            if selected.is_empty() {
+                let nodes = present.iter().map(|(node, observed)| system.single(*node, observed));
+                selected.extend(nodes.filter(|it| entry.node.as_ref() == Some(&it.label)));
+            }
+            selected.retain(|target| fault.applies(system, target));
+            if selected.is_empty() {
+                return Err(entry.unmatched.clone());
+            }
+            selected
+                .retain(|new| !rows.iter().any(|(old, it)| old.label == new.label && *it == fault));
+            rows.extend(selected.into_iter().map(|target| (target, fault)));
+        }
+        Ok(())
+    }
+
+    /// Removes the rows under `faults.remove`, and returns the entries of that list.
+    fn remove_rows(&self, rows: &mut Vec<Row>) -> Result<Vec<String>, ScenarioErrors> {
+        let removed = &self.selection.removed;
+        let selects =
+            |entry: &RowSelector, (target, fault): &Row| target.is_selected(*fault, entry);
+        if let Some(entry) =
+            removed.iter().find(|entry| !rows.iter().any(|row| selects(entry, row)))
+        {
+            return Err(entry.unmatched.clone());
+        }
+        rows.retain(|row| !removed.iter().any(|entry| selects(entry, row)));
+        let describe = |entry: &RowSelector| match &entry.node {
+            Some(node) => format!("{node} {}", entry.fault.label()),
+            None => entry.fault.label().into(),
+        };
+        Ok(removed.iter().map(describe).collect())
     }
 
     /// Returns the labels and the scenario of a row.
@@ -268,6 +302,17 @@ impl System {
             targets.sort_by_key(|target| self.roles.iter().position(|it| *it == target.operand));
         }
         targets
+    }
+
+    fn single(&self, node: NodeId, observed: &ObservedNode) -> Target {
+        let name = self.names.node(node);
+        Target {
+            label: name.clone(),
+            operand: name,
+            is_role: false,
+            presence: observed.presence,
+            at: observed.busy_at,
+        }
     }
 
     fn all(&self, eligible: &[(NodeId, ObservedNode)]) -> Target {

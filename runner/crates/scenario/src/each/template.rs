@@ -15,6 +15,7 @@ use sim_core::time::{Duration, Time};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, document, list, map, scalar};
 
+use super::selection::RowSelection;
 use super::{EachFault, setup};
 use crate::compile::swarm_all::{AdminSource, Preset, percent, requested};
 use crate::error::ScenarioErrors;
@@ -44,6 +45,7 @@ pub struct RowTemplate {
     rules: RunRules,
     rules_writer: RulesWriter,
     pub(super) system: System,
+    pub(super) selection: RowSelection,
     /// How long each fault lasts.
     pub(super) length: Duration,
     /// The clients' timeout, unless the workload consists of test commands alone.
@@ -137,6 +139,7 @@ impl RowTemplate {
             rules: rules_of_rows(scenario, facts),
             rules_writer: RulesWriter::new(scenario),
             system: System::new(scenario, facts, preset),
+            selection: each.selection.clone(),
             length: each.length.unwrap_or(usual_length),
             timeout,
             startup_limit: preset

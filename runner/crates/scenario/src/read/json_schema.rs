@@ -10,7 +10,7 @@ use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 use sim_core::subject::{NameKind, Renames};
 
 use crate::compile::swarm_all;
-use crate::each::EACH;
+use crate::each::{ADD, EACH, REMOVE};
 use crate::read::schema::ScenarioDocument;
 use crate::read::shape::{InferredSchema, config_shape, shape_of};
 use crate::read::spelling::keys_at;
@@ -45,9 +45,12 @@ pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item 
     // inherited from `extends: all`.
     schema["properties"]["swarm"] = json!({ "anyOf": [everything, or_null(swarm)] });
     let each = one_of(&[[EACH, "a table of single faults"]]);
-    let length = json!({ "type": "string", "description": "how long each fault lasts" });
+    let length =
+        json!({ "type": "string", "description": "how long each fault lasts, or `default`" });
+    let rows = |description| json!({ "type": ["string", "array", "null"], "items": { "type": "string" }, "description": description });
+    let keys = json!({ EACH: length, ADD: rows("further rows, such as `isolation` or `db kill`"), REMOVE: rows("the rows to leave out") });
     let each_with_length =
-        json!({ "type": "object", "properties": { EACH: length }, "additionalProperties": false });
+        json!({ "type": "object", "properties": keys, "additionalProperties": false });
     let list = schema["properties"]["faults"].take();
     schema["properties"]["faults"] = json!({ "anyOf": [list, each, each_with_length] });
     let (mut all, mut definitions) = (Vec::new(), Map::new());
