@@ -102,4 +102,9 @@ fn a_table_of_faults_has_a_bar_for_each_outage() {
         "{no_fault} {leader_killed} {all_down}"
     );
     assert_eq!(browser.errors(), [""; 0]);
+
+    let phone = &mut Chromium::open(&page.file, 390, 800);
+    let edge =
+        phone.number("document.querySelector('.fault-table table').getBoundingClientRect().right");
+    assert!(edge <= 390.0, "the table ends at {edge}");
 }
