@@ -179,7 +179,7 @@ fn the_rows_of_every_protocol_have_the_verdicts_and_the_facts_of_their_files() {
     let catalogue = sim_runner::Catalogue::standard();
     let protocols = catalogue.entries().map(|entry| entry.name());
     let refused = Vec::from_iter(protocols.filter(|it| compare_rows_with_their_files(it) == 0));
-    assert_eq!(refused, ["maelstrom", "linux"], "only these need a workload");
+    assert_eq!(refused, ["swim", "maelstrom", "linux"], "only these need a workload");
 }
 
 #[test]
