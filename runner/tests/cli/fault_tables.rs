@@ -155,7 +155,7 @@ fn compare_rows_with_their_files(protocol: &str) -> usize {
     let rows = rows(sandbox);
     for row in &rows {
         let file = row["scenario"].as_str().expect("a row has a file");
-        sandbox.sim(&["run", file, "--seeds=2", "--out=alone"]);
+        sandbox.sim(&["run", file, "--out=alone"]);
         let folder = file.strip_suffix(".yaml").expect("a scenario is YAML");
         let name = folder.rsplit('/').next().expect("a path has a last part");
         let [in_table, alone] = [folder.into(), format!("alone/{name}")]

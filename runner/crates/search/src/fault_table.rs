@@ -35,7 +35,7 @@ impl TablePlan {
         Ok(Some(Self { startup: (prepare(catalogue, source, text)?, limit), template }))
     }
 
-    /// A scenario that has the same seeds as every row.
+    /// A scenario that has the default seeds of a row.
     #[must_use]
     pub fn sample(&self) -> &dyn PreparedScenario {
         &*self.startup.0
@@ -65,7 +65,7 @@ impl TablePlan {
 
         let (text, period) = self.template.first_row(serving);
         let rehearsal = rehearse(&*prepare(catalogue, source, text)?, seeds.start, period);
-        self.template.table(serving, &rehearsal)
+        self.template.with_seeds(&seeds).table(serving, &rehearsal)
     }
 }
 

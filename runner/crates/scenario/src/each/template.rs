@@ -37,6 +37,7 @@ const WAIT_FOR_TESTS: Duration = Duration::from_secs(3);
 const SEEDS: u64 = 20;
 
 /// What all rows of a table have in common.
+#[derive(Clone)]
 pub struct RowTemplate {
     /// The scenario, without faults and times.
     tree: Node,
@@ -66,6 +67,7 @@ pub struct RowTemplate {
 }
 
 /// What determines the faults that a system gets.
+#[derive(Clone)]
 pub(super) struct System {
     pub(super) names: NodeNames,
     /// The names of the clients.
@@ -155,6 +157,18 @@ impl RowTemplate {
                 "use fewer nodes, or report their roles, so that nodes with the same role share their rows",
             ),
         })
+    }
+
+    /// Returns a template whose rows have these seeds, so that the file of a row runs what the table has run.
+    #[must_use]
+    pub fn with_seeds(&self, seeds: &Range<u64>) -> Self {
+        let mut template = self.clone();
+        set(
+            &mut template.tree,
+            &["run", "seeds"],
+            scalar(format!("{}..{}", seeds.start, seeds.end)),
+        );
+        template
     }
 
     /// Whether clients send requests, so that the start-up and the outages can be measured.
