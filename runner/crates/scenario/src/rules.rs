@@ -103,18 +103,21 @@ impl RunRules {
 impl CompiledScenario {
     /// Draws the run of a seed.
     pub fn case(&self, seed: u64, facts: &ProtocolMetadata) -> Case {
-        let (plan, mut rules) = (self.draw(seed), self.rules.clone());
-        let may_be_stuck = may_stop_serving(plan.admin.as_ref(), facts)
-            || plan.world.safety_only && !facts.runs_programs;
-        rules.ending = rules.ending.and_then(|mut ending| {
-            ending.is_only_listed |= may_be_stuck;
-            ending.limit = ending.limit.saturating_add(LongOutage::grace(&plan.plan));
-            for nodes in ending.served_by.iter_mut().flat_map(|it| it.values_mut()) {
-                nodes.retain(|node| node.0 < plan.world.nodes);
-            }
-            ending.has_task(self.kind()).then_some(ending)
-        });
+        let plan = self.draw(seed);
+        let rules = RunRules { ending: self.ending_of(&plan, facts), ..self.rules.clone() };
         Case { plan, rules }
+    }
+
+    /// Returns the ending of a drawn run, which is the only rule that differs between seeds.
+    pub fn ending_of(&self, plan: &DrawnRun, facts: &ProtocolMetadata) -> Option<EndingRules> {
+        let mut ending = self.rules.ending.clone()?;
+        ending.is_only_listed |= may_stop_serving(plan.admin.as_ref(), facts)
+            || plan.world.safety_only && !facts.runs_programs;
+        ending.limit = ending.limit.saturating_add(LongOutage::grace(&plan.plan));
+        for nodes in ending.served_by.iter_mut().flat_map(|it| it.values_mut()) {
+            nodes.retain(|node| node.0 < plan.world.nodes);
+        }
+        ending.has_task(self.kind()).then_some(ending)
     }
 
     /// Returns the kinds of faults of which a sweep must inject at least one, if there are any.

@@ -83,7 +83,7 @@ impl<'a> RunChecker<'a> {
         let run = simulation.continuation().filter(|_| runs.facts.runs_programs);
         let machines = run.map(|run| Machines::of(run)).unwrap_or_default();
         // The results are large, so they are not passed back through each layer of the session.
-        let mut finished = None;
+        let (mut measured, mut finished) = (None, None);
         let ((), mut warnings) = watch::session(simulation, |simulation| {
             let finish_event = |now| machines.finish_event(now);
             let after_event = runs.scenario.kind().is_linux().then_some(&finish_event as _);
@@ -91,7 +91,7 @@ impl<'a> RunChecker<'a> {
             if is_enough() {
                 return;
             }
-            let mut report = self.statistics.measure(simulation, seed);
+            let report = measured.insert(self.statistics.measure(simulation, seed));
             if runs.rules().facts_from.is_some() {
                 report.service.recovery = recovery::measure(simulation, &machines);
                 report.service.during_fault = fault_period::requests(simulation, &machines);
@@ -102,9 +102,10 @@ impl<'a> RunChecker<'a> {
             machines.order(|orders| orders.stage = Stage::Ending);
             let run = simulation.continuation();
             let ending = run.and_then(|run| results.conclude(runs, rule, (run, &machines)));
-            finished = Some((report, checked, ending));
+            finished = Some((checked, ending));
         });
-        let (mut report, CheckedRun { results, origin, verified }, ending) = finished?;
+        let (report, (CheckedRun { results, origin, verified }, ending)) =
+            (measured.as_mut()?, finished?);
         (self.place, self.ended) = (origin.panic, report.ended);
         report.results = results;
         report.evidence.set_verified(verified);
@@ -123,23 +124,23 @@ impl<'a> RunChecker<'a> {
         let (outcome, findings) = ending.unzip();
         let mut findings = findings.unwrap_or_default();
         if runs.outline().world.clients.count == 0 {
-            recovery::continue_into_ending(&mut report, findings.readiness);
+            recovery::continue_into_ending(report, findings.readiness);
         }
         if let Some((outcome, rule)) = outcome.as_ref().zip(rule) {
-            outcome.record(runs, rule, &mut report, &mut findings);
+            outcome.record(runs, rule, report, &mut findings);
         }
         findings.add_escapes(&report.warnings);
         if runs.facts.runs_programs {
-            reports::read(&machines, runs, &mut report, &mut findings);
+            reports::read(&machines, runs, report, &mut findings);
             let has_ended = outcome.is_some_and(|it| !it.was_stopped);
             let run =
                 FinishedRun { scenario: runs, simulation, machines: &machines, rule, has_ended };
-            run.examine_stalls(&report, &mut findings);
+            run.examine_stalls(report, &mut findings);
             if self.has_control_runs {
-                run.challenge_pass(&mut report, &mut findings);
+                run.challenge_pass(report, &mut findings);
             }
         }
-        weigh(&mut report, &findings, runs, rule);
+        weigh(report, &findings, runs, rule);
 
         // The reason already describes the call.
         if report.undecided().is_some_and(|(_, reason)| reason.kind == ReasonKind::Escape) {
@@ -158,7 +159,7 @@ impl<'a> RunChecker<'a> {
         }
         let culprit = report.violated().and(origin.machine);
         report.culprit = culprit.map(|machine| runs.names().seat(machine, simulation.world()));
-        Some(report)
+        measured
     }
 }
 

@@ -9,7 +9,6 @@ use sim_core::engine::{RunPlan, Simulator};
 use sim_core::events::Observer;
 use sim_core::schedule::DecisionSchedule;
 use sim_scenario::ending::EndingRules;
-use sim_scenario::rules::Case;
 
 use super::RunnableScenario;
 use crate::run::files::recording::Recording;
@@ -75,21 +74,21 @@ impl RunnableScenario {
     ) -> T {
         let _seed_guard = panics::enter_seed(seed);
         let mut attempt = || {
-            let Case { plan, rules, .. } = self.scenario.case(seed, &self.facts);
+            let drawn = self.scenario.draw(seed);
             let mut setup = RunSetup {
-                plan: self.plan(seed, plan),
-                ending: rules.ending,
+                ending: self.scenario.ending_of(&drawn, &self.facts),
+                plan: self.plan(seed, drawn),
                 schedule: self.schedule_with(&[]),
                 decider: None,
                 observer: None,
                 cutoff: Time::MAX,
             };
             let attached = adjust(&mut setup);
-            let RunSetup { mut plan, schedule, decider, observer, cutoff, .. } = setup;
-            plan.decider = chained(schedule.map(|schedule| schedule as SharedDecider), decider);
-            plan.world.end = plan.world.end.min(cutoff);
-            simulation.begin(plan);
-            if let Some(observer) = observer {
+            let schedule = setup.schedule.map(|schedule| schedule as SharedDecider);
+            setup.plan.decider = chained(schedule, setup.decider);
+            setup.plan.world.end = setup.plan.world.end.min(setup.cutoff);
+            simulation.begin(setup.plan);
+            if let Some(observer) = setup.observer {
                 simulation.follow(observer);
             }
             drive(&mut **simulation, attached)
