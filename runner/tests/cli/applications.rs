@@ -295,8 +295,8 @@ fn a_saved_failure_keeps_the_limit_with_which_it_ran_under_ptrace() {
 fn a_saved_failure_records_the_latest_kernel_under_ptrace() {
     let sandbox = &sandbox(&ONE_DOWN.replace("[n1 start 3]", "[n1 start 3, n2 start 3]"));
     expect(sandbox, "run", &[], 1, &[]);
-    assert!(sandbox.read("results/a/failures/assertions-0.json").contains("kernel: 3"));
-    expect(sandbox, "run", &["config.kernel=4"], 2, &["revisions 1 to 3"]);
+    assert!(sandbox.read("results/a/failures/assertions-0.json").contains("kernel: 4"));
+    expect(sandbox, "run", &["config.kernel=5"], 2, &["revisions 1 to 4"]);
 }
 
 #[test]

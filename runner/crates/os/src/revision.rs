@@ -85,6 +85,16 @@ pub enum Rule {
 
     /// A buffered write of more than a page happens in two parts, between which a fault can fall. Before, it was atomic.
     DividedWrites,
+
+    /// Only running services have names, and a service can return with a new address. Before, every name always resolved.
+    RunningNames,
+
+    /// A container restarts through its stop signal, its grace period and a kill that empties its tmpfs, and a restart
+    /// policy backs off. Before, the delay was fixed and a tmpfs survived.
+    ContainerLifeCycle,
+
+    /// A pause freezes the processes, while their kernel still accepts connections and data. Before, it froze both.
+    FrozenProcesses,
 }
 
 impl Rule {
@@ -112,6 +122,7 @@ impl Rule {
             | Self::PrioritySchedules
             | Self::LoopTraps
             | Self::DividedWrites => 3,
+            Self::RunningNames | Self::ContainerLifeCycle | Self::FrozenProcesses => 4,
         }
     }
 }
@@ -121,7 +132,7 @@ impl KernelRevision {
     pub const FIRST: Self = Self(1);
 
     /// The revision of scenarios that name none.
-    pub const LATEST: Self = Self(3);
+    pub const LATEST: Self = Self(4);
 
     /// Whether the rule applies in this revision.
     #[must_use]

@@ -8,7 +8,7 @@ use crate::read::splice::{edit_configs, has_config, holds_anywhere};
 use crate::{NodeKind, ParsedScenario, ScenarioSource};
 
 /// The latest revision of `sim-os`, on which this crate does not depend. A test of the binary compares the two.
-pub const LATEST: u32 = 3;
+pub const LATEST: u32 = 4;
 
 /// Adds the latest revision to a scenario that runs programs, unless it names a revision.
 pub fn with_latest_kernel(text: &str) -> String {
@@ -130,7 +130,7 @@ mod tests {
     fn only_programs_without_a_revision_get_one() {
         let of_one_node = "protocol: maelstrom\nnodes: [{ name: A, config: { program: a } }]\n";
         for text in ["protocol: linux\nconfig: { command: a }\n", of_one_node] {
-            assert!(with_latest_kernel(text).contains("kernel: 3"), "{text}");
+            assert!(with_latest_kernel(text).contains("kernel: 4"), "{text}");
         }
         let named = "protocol: linux\nconfig: { kernel: 1 }\n";
         for text in [named, "protocol: maelstrom\n", "protocol: own\nconfig: { program: a }\n"] {
