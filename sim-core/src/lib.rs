@@ -137,6 +137,8 @@ mod values;
 
 // Re-export at the crate root, so that public paths do not depend on the folder structure.
 pub use contract::{choice, client, context, decide, files, process, protocol, signed};
+#[doc(hidden)]
+pub use environment::timing;
 pub use environment::{adversary, fault, schedule, swarm, trap, world};
 pub use observe::{events, history, trace};
 pub use run::{counters, scheduler, sim};

@@ -2,6 +2,7 @@
 
 use std::fmt::{self, Debug};
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::admin::AdminRequests;
 use crate::check::durability::Exemption;
@@ -9,6 +10,7 @@ use crate::contract::client::{ScriptExpectations, ScriptedTask};
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
 use crate::environment::fault::FaultPlan;
+use crate::environment::timing::TimingPlan;
 use crate::environment::world::{EnvironmentSettings, TrafficLimits};
 use crate::run::sim::{CrashLimit, SeedChange};
 use crate::values::id::RequestId;
@@ -125,6 +127,9 @@ pub struct RunPlan {
     /// The requests that stop early, and that are exempt from `reply_within`.
     #[doc(hidden)]
     pub admin: Option<AdminRequests>,
+    /// The times that the run decides by itself.
+    #[doc(hidden)]
+    pub timing: Option<Arc<TimingPlan>>,
 }
 
 /// The former name of [`RunPlan`], kept for backward compatibility.
@@ -234,6 +239,7 @@ impl RunPlan {
             seeds_hash_maps: false,
             crash_limit: None,
             admin: None,
+            timing: None,
         }
     }
 }

@@ -16,6 +16,7 @@ use crate::check::durability::{RestoreAudit, TwinChecker};
 use crate::check::{CheckLimits, HistoryVerdict, Verified, Violation, builtin};
 use crate::contract::client::ErrorReply;
 use crate::contract::protocol::Protocol;
+use crate::environment::timing::TimingLog;
 use crate::environment::world::EnvironmentSettings;
 use crate::observe::events::{Observer, ObserverAdapter};
 use crate::observe::history::{DataFlow, GenericOperation, HistoryTimestamp, Outcome};
@@ -139,6 +140,11 @@ pub trait Simulator {
     /// Whether a fault was still active when the run reached its end.
     fn has_lasting_fault(&self) -> bool {
         false
+    }
+    /// What became of the run's [`timing`](RunPlan::timing), if it has any.
+    #[doc(hidden)]
+    fn timing(&self) -> Option<&TimingLog> {
+        None
     }
 
     /// Calls `show` with each client operation, in invocation order.
@@ -461,6 +467,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         self.hash_seed = plan.seeds_hash_maps.then_some(plan.seed);
         let (seeded_resume, tries_every_node) = (plan.seeded_resume, plan.tries_every_node);
         let crash_limit = plan.crash_limit.take();
+        let (timing, seed) = (plan.timing.take(), plan.seed);
         let traffic = std::mem::take(&mut plan.traffic);
         let (begins_when_free, swaps_a_reply) = (plan.begins_when_free, plan.swaps_a_reply);
         let faults = plan.faults.take();
@@ -501,6 +508,9 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         }
         if let Some(limit) = crash_limit {
             simulation.limit_crashes(limit);
+        }
+        if let Some(timing) = timing {
+            simulation.follow_timing(timing, seed, S::is_failure);
         }
         if seeded_resume {
             simulation.resume_in_seeded_order();
@@ -598,6 +608,10 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         for index in 0..self.operation_count() {
             show(&self.operation(index));
         }
+    }
+
+    fn timing(&self) -> Option<&TimingLog> {
+        self.simulation().timing_log()
     }
 
     fn continuation(&mut self) -> Option<&mut dyn Continuation> {

@@ -4,6 +4,8 @@ pub mod adversary;
 pub mod fault;
 pub mod schedule;
 pub mod swarm;
+#[doc(hidden)]
+pub mod timing;
 pub mod trap;
 pub mod world;
 

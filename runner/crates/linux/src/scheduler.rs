@@ -133,6 +133,8 @@ pub(crate) struct Scheduler {
     yields: bool,
     /// The number of futex waits so far, which is used to wake waiters in FIFO order.
     pub(crate) futex_waits: u64,
+    /// Whether a step ends as soon as the machine has had an effect.
+    stops_after_effect: bool,
 }
 
 impl Scheduler {
@@ -150,6 +152,7 @@ impl Scheduler {
             call_window: if is_server { SERVER_CALL_WINDOW } else { 1 },
             yields: false,
             futex_waits: 0,
+            stops_after_effect: false,
         }
     }
 
@@ -229,7 +232,7 @@ impl Guest {
                 }
             }
             self.settle()?;
-            if self.is_in_write() {
+            if self.is_in_write() || self.scheduler.stops_after_effect && self.has_effects() {
                 break;
             }
         }
@@ -239,10 +242,19 @@ impl Guest {
         // Copy changes in memory-mapped files to the file system, because they must survive if the process is killed.
         // This can be put off until the machine has an externally visible effect. Until then, losing the changes is
         // indistinguishable from the process having been killed slightly earlier.
-        if self.machine.has_effects() || !self.sockets.outgoing.is_empty() {
+        if self.has_effects() {
             self.write_back_mappings()?;
         }
         Ok(exit)
+    }
+
+    /// Sets whether [`run`](Self::run) returns after each system call that has an effect, so that a fault can fall between any two.
+    pub const fn stop_after_each_effect(&mut self, stops: bool) {
+        self.scheduler.stops_after_effect = stops;
+    }
+
+    fn has_effects(&self) -> bool {
+        self.machine.has_effects() || !self.sockets.outgoing.is_empty()
     }
 
     /// Brings sockets, event files and shared memory up to date after a system call, an incoming packet or a timer

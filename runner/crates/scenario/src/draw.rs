@@ -3,6 +3,7 @@
 pub(crate) mod actions;
 mod adjustments;
 mod all_links;
+pub(crate) mod behaviours;
 pub(crate) mod clock_jumps;
 pub(crate) mod config_variations;
 mod exemptions;
@@ -24,6 +25,7 @@ use sim_core::world::EnvironmentSettings;
 
 use self::Generator::{Always, Swarm, SwarmAll};
 use self::actions::Actions;
+use self::behaviours::BehaviourCycle;
 use self::clock_jumps::JumpSettings;
 use self::tactics::{SwarmRandomizer, Tactics};
 use crate::CompiledScenario;
@@ -55,6 +57,7 @@ const GENERATORS: &[(&str, Generator)] = &[
     ("exemptions", Always(exemptions::apply)),
     ("calm run", SwarmAll(tactics::calm_down)),
     ("busy run", SwarmAll(tactics::fit_busy_run)),
+    ("behaviours", Always(behaviours::take_turns)),
     ("clocks of twins", Always(adjustments::keep_twins_on_time)),
     ("all links", Always(all_links::extend)),
 ];
@@ -76,6 +79,7 @@ pub(crate) struct GeneratorSettings {
     pub(crate) actions: Actions,
     /// The written faults that are meant for every link.
     pub(crate) all_links: Vec<FaultKind>,
+    pub(crate) behaviours: Vec<BehaviourCycle>,
 }
 
 /// What the generators read.

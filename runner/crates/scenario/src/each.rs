@@ -7,10 +7,14 @@
 //! 3. The caller runs the template without a fault. From that [`Rehearsal`], [`RowTemplate::table`] chooses the nodes and
 //!    the moments.
 
+mod moments;
+mod rehearsal;
+mod row;
 mod rows;
 mod selection;
 mod setup;
 mod single_fault;
+mod targets;
 mod template;
 
 use std::ops::Range;
@@ -21,7 +25,8 @@ use sim_text::suggest;
 use sim_text::words::listed;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
-pub use self::rows::{FaultTable, NodePresence, ObservedNode, Rehearsal};
+pub use self::rehearsal::{NodePresence, ObservedNode, Rehearsal};
+pub use self::rows::FaultTable;
 use self::selection::RowSelection;
 pub(crate) use self::selection::{ADD, REMOVE};
 pub use self::template::RowTemplate;
@@ -55,10 +60,11 @@ const IGNORED: [&[&str]; 11] = [
 ];
 
 /// The keys that each row sets for itself.
-const REPLACED: [&[&str]; 6] = [
+const REPLACED: [&[&str]; 7] = [
     &["clients", "from"],
     &["clients", "until"],
     &["run", "for"],
+    &["run", "after_recovery"],
     &["run", "chaos"],
     &["run", "calm"],
     &["run", "seeds"],

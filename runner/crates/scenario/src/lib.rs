@@ -55,6 +55,7 @@ pub use self::compile::declared::with_declared_names;
 pub use self::compile::published_state::required_point;
 pub use self::compile::search_keys::ignored_by_search;
 use self::compile::swarm_all::{Preset, Requester};
+pub use self::compile::timing::empty_timing;
 pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles, parse_expectation};
 use self::compile::{empty_keys, warnings};
 pub use self::config_usage::ConfigUsage;
@@ -172,6 +173,8 @@ pub struct CompiledScenario {
     pub tries_every_node: bool,
     /// The limit on the number of nodes that crashes may take down.
     pub crash_limit: Option<CrashLimit>,
+    /// The times that each run decides by itself, if there are any.
+    pub timing: Option<std::sync::Arc<sim_core::timing::TimingPlan>>,
     /// The settings under `clients.admin`.
     pub(crate) admin: Option<AdminRequests>,
     /// The faults and actions that the scenario lists, in chronological order.

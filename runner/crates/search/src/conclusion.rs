@@ -12,7 +12,7 @@ use std::ops::{ControlFlow, Range};
 use std::sync::atomic::Ordering;
 
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::VerdictReasonKind::{
     Budget, Interrupted, NoViolation, Nondeterministic, UncountedViolation,
 };
@@ -27,7 +27,8 @@ pub use self::variations::VariationPolicy;
 use crate::budget::TimeBudget;
 use crate::progress::so_far;
 use crate::sweep::{
-    Reruns, SeedProgress, SummaryDetail, SweepEvent, SweepSettings, describe_slow_seeds, within,
+    FinishedRun, Reruns, SeedProgress, SummaryDetail, SweepEvent, SweepSettings,
+    describe_slow_seeds, within,
 };
 use crate::unfinished::UnfinishedSeeds;
 
@@ -133,6 +134,24 @@ impl<'a> Sweep<'a> {
         &self,
         budget: TimeBudget,
         detail: SummaryDetail,
+        on_event: impl FnMut(&SweepSummary, SweepEvent<'_>) -> ControlFlow<()>,
+    ) -> SweepResult {
+        self.run_after(Vec::new(), budget, detail, on_event)
+    }
+
+    /// What each run has to record.
+    pub(crate) fn notes(&self) -> WorkerOptions {
+        let mut notes = self.settings.notes;
+        notes.coverage |= log_patterns::need_coverage(self.scenario);
+        notes
+    }
+
+    /// Like [`run`](Self::run), if the runs of the first seeds are already `finished`.
+    pub(crate) fn run_after(
+        &self,
+        finished: Vec<FinishedRun>,
+        budget: TimeBudget,
+        detail: SummaryDetail,
         mut on_event: impl FnMut(&SweepSummary, SweepEvent<'_>) -> ControlFlow<()>,
     ) -> SweepResult {
         let mut on_event = |summary: &SweepSummary, event: SweepEvent<'_>| {
@@ -141,20 +160,26 @@ impl<'a> Sweep<'a> {
             }
             on_event(summary, event)
         };
-        let mut settings = SweepSettings { seeds: self.settings.seeds.clone(), ..self.settings };
-        settings.notes.coverage |= log_patterns::need_coverage(self.scenario);
+        let (seeds, notes) = (self.settings.seeds.clone(), self.notes());
+        let settings = SweepSettings { seeds, notes, ..self.settings };
         let repeated = self.verified_seeds.unwrap_or(0).max((!self.trusts_determinism).into());
         let mut fingerprints = Vec::new();
         let reruns = Reruns::new(repeated, self.saved_failures);
-        let (mut summary, unfinished) =
-            within(budget, &reruns, self.scenario, &settings, detail, |summary, event| {
+        let (mut summary, unfinished) = within(
+            budget,
+            (&reruns, finished),
+            self.scenario,
+            &settings,
+            detail,
+            |summary, event| {
                 if let SweepEvent::Counted(run) = event
                     && summary.ran <= repeated
                 {
                     fingerprints.push(run.fingerprint);
                 }
                 on_event(summary, event)
-            });
+            },
+        );
         let further_seeds = self.add_further_seeds(
             &mut summary,
             (&settings, budget, &reruns, detail),
@@ -262,6 +287,12 @@ impl SweepResult {
             further_seeds: None,
             limits: (TimeBudget::new(None), SummaryDetail::OverTime),
         }
+    }
+
+    /// Skips the second run of the first seed, as [`Sweep::trusts_determinism`] does for a sweep that runs here.
+    #[must_use]
+    pub fn trusting_determinism(self) -> Self {
+        Self { fingerprints: Vec::new(), ..self }
     }
 
     /// The aggregated results of the runs.

@@ -1,4 +1,4 @@
-//! Expands `faults: each`. Two rehearsals without faults measure when the system is serving, and when each node is busy.
+//! Expands `faults: each`. Two rehearsals without faults measure when the system is serving, and what each node does during a request.
 
 use std::ops::{ControlFlow, Range};
 
@@ -41,7 +41,7 @@ impl TablePlan {
         &*self.startup.0
     }
 
-    /// Runs the rehearsals, and returns the rows. `on_progress` is called as they run. If it breaks, the table has only the
+    /// Runs the rehearsals, and returns the rows, which have these `seeds` or else their own. `on_progress` is called as they run. If it breaks, the table has only the
     /// row without a fault, and so cannot pass.
     ///
     /// # Errors
@@ -50,7 +50,7 @@ impl TablePlan {
         &self,
         catalogue: &Catalogue,
         source: &ScenarioSource,
-        seeds: Range<u64>,
+        seeds: Option<Range<u64>>,
         on_progress: impl Fn() -> ControlFlow<()> + Clone + 'static,
     ) -> Result<FaultTable, ScenarioErrors> {
         let rehearse = |scenario: &dyn PreparedScenario, seed, period| {
@@ -59,13 +59,23 @@ impl TablePlan {
             watch::watched_adaptively(move |_| on_progress(), run).flatten().unwrap_or_default()
         };
         let (scenario, limit) = &self.startup;
+        let (template, seeds) =
+            (self.template.with_seeds(seeds.clone()), seeds.unwrap_or_else(|| scenario.seeds()));
         let measured = seeds.clone().take(MEASURED_SEEDS).filter(|_| self.template.has_clients());
         let times = measured.map(|seed| rehearse(&**scenario, seed, Time::ZERO..*limit).serving);
         let serving = times.max().unwrap_or(Time::ZERO);
 
         let (text, period) = self.template.first_row(serving);
-        let rehearsal = rehearse(&*prepare(catalogue, source, text)?, seeds.start, period);
-        self.template.with_seeds(&seeds).table(serving, &rehearsal)
+        let first_row = prepare(catalogue, source, text)?;
+        let mut rehearsal = rehearse(&*first_row, seeds.start, period.clone());
+        // If all the work is over by then, the faults have to begin with the first request.
+        if rehearsal.only_has_replies() && !first_row.runs_programs() {
+            let whole = rehearse(&*first_row, seeds.start, Time::ZERO..period.end);
+            if !whole.only_has_replies() {
+                rehearsal = whole.of_single_decision();
+            }
+        }
+        template.table(serving, &rehearsal)
     }
 }
 

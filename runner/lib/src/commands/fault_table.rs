@@ -1,58 +1,69 @@
-//! Implements `sim run` for a scenario that has `faults: each`. It saves the scenario of each row, and runs them as a grid.
+//! Expands a scenario that has `faults: each` into a grid, and saves the scenario of each row.
 
 use std::cell::RefCell;
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
+use std::path::Path;
 use std::rc::Rc;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_scenario::ScenarioSource;
 use sim_scenario::each::FaultTable;
 use sim_search::fault_table::TablePlan;
 use sim_search::progress::StatusLine;
 use sim_view::report::grid;
 
-use super::matrix;
+use super::args::RunArgs;
+use super::matrix::{Cell, Grid};
 use super::results::{self, ResultsFolder};
-use super::run::{ScenarioJob, seeds};
 
-pub(super) fn run(task: &ScenarioJob<'_>, plan: &TablePlan) -> anyhow::Result<()> {
-    let clock = Stopwatch::start();
-    let out = ResultsFolder::new(&task.args.out, &task.planned.source);
-    let prepared = expand(task, plan).and_then(|table| Ok((save_rows(task, &out, &table)?, table)));
-    let (rows, table) = prepared.inspect_err(|_| results::withdraw_pass(&out))?;
-    matrix::run(task, &table.matrix, &rows, Some(&table), clock)
+/// A table whose rows are ready to run.
+pub(super) struct SavedTable {
+    table: FaultTable,
+    rows: Vec<Cell>,
 }
 
-fn expand(task: &ScenarioJob<'_>, plan: &TablePlan) -> anyhow::Result<FaultTable> {
-    let ScenarioJob { catalogue, args, planned, stop, .. } = *task;
-    let status = Rc::new(RefCell::new(StatusLine::new(args.quiet)));
-    let line = Rc::clone(&status);
-    let on_progress = move || {
-        line.borrow_mut().update(|_| "running without faults, to choose their times".into());
-        match stop.load(Ordering::Relaxed) {
-            true => ControlFlow::Break(()),
-            false => ControlFlow::Continue(()),
-        }
-    };
-    let table = plan.expand(catalogue, &planned.source, seeds(args, plan.sample()), on_progress);
-    status.borrow().over();
-    Ok(table?)
-}
-
-/// Writes the scenario of each row, and prepares it to run.
-fn save_rows(
-    task: &ScenarioJob<'_>,
-    out: &ResultsFolder,
-    table: &FaultTable,
-) -> anyhow::Result<Vec<(ScenarioSource, Box<dyn PreparedScenario>)>> {
-    let mut rows = Vec::new();
-    for (place, (cell, text)) in table.matrix.cells.iter().zip(&table.scenarios).enumerate() {
-        let folder = out.cell(&grid::folder(&task.planned.source.name, place, &cell.labels));
-        let row = ScenarioSource::new(results::write_row_scenario(&folder, text)?, text);
-        let scenario = task.catalogue.prepare(&row)?;
-        rows.push((row, scenario));
+impl SavedTable {
+    /// Runs the rehearsals, and saves the rows under `out`. They have these `seeds`, or else their own.
+    pub(super) fn new(
+        catalogue: &Catalogue,
+        (source, plan): (&ScenarioSource, &TablePlan),
+        (seeds, out): (Option<Range<u64>>, &Path),
+        (is_quiet, stop): (bool, &'static AtomicBool),
+    ) -> anyhow::Result<Self> {
+        let status = Rc::new(RefCell::new(StatusLine::new(is_quiet)));
+        let line = Rc::clone(&status);
+        let on_progress = move || {
+            line.borrow_mut().update(|_| "running without faults, to choose their moments".into());
+            match stop.load(Ordering::Relaxed) {
+                true => ControlFlow::Break(()),
+                false => ControlFlow::Continue(()),
+            }
+        };
+        let table = plan.expand(catalogue, source, seeds, on_progress);
+        status.borrow().over();
+        let out = ResultsFolder::new(out, source);
+        let save = |table: FaultTable| {
+            let mut rows = Vec::new();
+            for (place, (cell, text)) in table.matrix.cells.iter().zip(&table.scenarios).enumerate()
+            {
+                let folder = out.cell(&grid::folder(&source.name, place, &cell.labels));
+                let row = ScenarioSource::new(results::write_row_scenario(&folder, text)?, text);
+                let scenario = catalogue.prepare(&row)?;
+                rows.push((row, scenario));
+            }
+            anyhow::Ok(Self { table, rows })
+        };
+        table.map_err(Into::into).and_then(save).inspect_err(|_| results::withdraw_pass(&out))
     }
-    Ok(rows)
+
+    pub(super) fn grid(&self) -> Grid<'_> {
+        Grid { matrix: &self.table.matrix, cells: &self.rows, faults: Some(&self.table) }
+    }
+}
+
+/// Returns the seeds that the command line gives every row, or `None` if each row keeps its own.
+pub(super) fn seeds(args: &RunArgs, plan: &TablePlan) -> Option<Range<u64>> {
+    let seeds = super::run::seeds(args, plan.sample());
+    (args.seeds().is_some() || seeds != plan.sample().seeds()).then_some(seeds)
 }

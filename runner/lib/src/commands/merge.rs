@@ -1,5 +1,7 @@
-//! The `sim merge` command, which combines the shards of a sweep. It writes the same result files as if the whole sweep
+//! The `sim merge` command, which combines the shards of a sweep or a grid. It writes the same result files as if the whole sweep
 //! had run on one machine.
+
+mod grid;
 
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
@@ -14,14 +16,15 @@ use sim_core::Duration;
 use super::args::{FormatArg, FormatArgParser};
 use super::reports::ReportWriter;
 use crate::commands::results::{self, ResultsFolder};
+use sim_record::run::files::file_parts::ScenarioIdentity;
 use sim_record::run::files::shards::{self, Shard, SweepParameters};
 use sim_record::run::process::signals;
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::summary::SweepSummary;
-use sim_record::verdict::{VerdictKind, VerdictReasonKind};
+use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
-use sim_search::conclusion::{NondeterministicSeed, Sweep, SweepResult};
+use sim_search::conclusion::{Conclusion, NondeterministicSeed, Sweep, SweepResult};
 use sim_search::sweep::SweepSettings;
 use sim_text::words::many;
 use sim_view::invocation::{CommandPrefix, quoted};
@@ -70,47 +73,29 @@ pub(super) fn merge(
 ) -> anyhow::Result<u8> {
     let ends = signals::exit_on_signal(String::from("the merge"));
     let reports = ReportWriter::new(&args.formats, args.quiet, color, 1).verbose(args.verbose);
-    let (sweep, source, files) = collect(args)?;
+    let (source, mut sweeps) = collect(args)?;
     let invocation = CommandPrefix::of_this_process();
-    let shard = files.values().next().expect("the sweep was read from a shard");
+    let first = sweeps.first_entry().expect("the scenario was read from a shard");
+    let shard = first.get().files.values().next().expect("the sweep was read from a shard");
     let folder = ResultsFolder::of_shard(&args.out, &source, shard);
     results::ensure_writable(&folder)?;
+    let merge =
+        Merge { catalogue, args, reports: &reports, invocation: &invocation, source: &source };
+    if first.get().sweep.cell.is_some() {
+        return grid::merge(&merge, (sweeps, folder), ends);
+    }
+    let Shards { sweep, files } = first.remove();
     let scenario = super::variations::prepare(catalogue, &source, true)?;
     let scenario = scenario.as_ref();
-    let MergedShards { mut summary, first, elapsed, jobs } =
-        merge_shards(scenario, &sweep, files.values())?;
+    let merged = merge_shards(scenario, &sweep, files.values())?;
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
-        // An argument can also be a shard file, which cannot take the results of further shards.
-        let out = args.folders.iter().find(|path| path.is_dir()).unwrap_or(&args.out);
-        let mut why = describe_missing_shards(&sweep, &missing, &invocation, out);
-        why.extend(describe_failures(&sweep, &summary, &invocation));
-        let code = VerdictKind::Inconclusive.exit_code();
-        let (kind, found) = (VerdictReasonKind::ShardsMissing, summary.violation_reason());
-        reports.add(no_result::report(&sweep.scenario.path, kind, &why.join("\n"), found, code))?;
-        return reports.finish();
+        let failures = describe_failures(&sweep.scenario, &merged.summary, &invocation);
+        return merge.report_missing(&sweep, &missing, failures, merged.summary.violation_reason());
     }
-    let is_own_build = sweep.program == shards::program();
-    let first = match is_own_build || args.any_build {
-        true => first,
-        false => first.map(|stored| own_first_fingerprint(scenario, &mut summary, stored)),
-    };
-    let settings = SweepSettings {
-        seeds: sweep.seeds.clone(),
-        jobs: 1,
-        fail_fast: false,
-        remembered: sweep.remembered,
-        notes: WorkerOptions { signatures: true, coverage: sweep.coverage },
-        stop: &AtomicBool::new(false),
-    };
-    let mut merged = Sweep::new(catalogue, (&source, scenario), settings);
-    merged.saved_failures = sweep.max_failures;
-    let conclusion = merged.conclude(SweepResult::of_shards(summary, first), |_, _| {})?;
+    let (elapsed, jobs) = (merged.elapsed, merged.jobs);
+    let conclusion = merge.conclude((&source, scenario), &sweep, merged, false)?;
     let mut report = SweepReport::new(&sweep.scenario.path, &source, scenario, &conclusion);
-    // If this build ran the shards, then a difference is nondeterminism, which the verdict reports.
-    if !is_own_build || conclusion.difference().is_none() {
-        check_failures(report.prepared, &report, sweep.max_failures)?;
-    }
     drop(ends);
     let results = results::write(
         catalogue,
@@ -125,6 +110,82 @@ pub(super) fn merge(
     let options = reports.options(catalogue, report.summary);
     reports.add(ScenarioReport::of_sweep(report, &session, &sweep.text, seeds, options)?)?;
     reports.finish()
+}
+
+/// The shards of one sweep, which may be a cell of a grid.
+struct Shards {
+    sweep: SweepParameters,
+    /// The file of each slice of the seeds.
+    files: BTreeMap<u64, PathBuf>,
+}
+
+/// A merge in progress.
+struct Merge<'a> {
+    catalogue: &'a Catalogue,
+    args: &'a MergeArgs,
+    reports: &'a ReportWriter<'a>,
+    invocation: &'a CommandPrefix,
+    source: &'a ScenarioSource,
+}
+
+impl Merge<'_> {
+    /// Reports that there is no verdict without the `missing` shards. The others have these `failures`.
+    fn report_missing(
+        &self,
+        sweep: &SweepParameters,
+        missing: &[u64],
+        failures: Vec<String>,
+        found: Option<VerdictReason>,
+    ) -> anyhow::Result<u8> {
+        // An argument can also be a shard file, which cannot take the results of further shards.
+        let out = self.args.folders.iter().find(|path| path.is_dir()).unwrap_or(&self.args.out);
+        let why =
+            [describe_missing_shards(sweep, missing, self.invocation, out), failures].concat();
+        let (kind, code) =
+            (VerdictReasonKind::ShardsMissing, VerdictKind::Inconclusive.exit_code());
+        self.reports.add(no_result::report(
+            &sweep.scenario.path,
+            kind,
+            &why.join("\n"),
+            found,
+            code,
+        ))?;
+        self.reports.finish()
+    }
+
+    /// Decides the verdict of a sweep whose shards are complete.
+    fn conclude(
+        &self,
+        (source, scenario): (&ScenarioSource, &dyn PreparedScenario),
+        sweep: &SweepParameters,
+        MergedShards { mut summary, first, .. }: MergedShards,
+        trusts_determinism: bool,
+    ) -> anyhow::Result<Conclusion> {
+        let is_own_build = sweep.program == shards::program();
+        let first = match is_own_build || self.args.any_build || trusts_determinism {
+            true => first,
+            false => first.map(|stored| own_first_fingerprint(scenario, &mut summary, stored)),
+        };
+        let settings = SweepSettings {
+            seeds: sweep.seeds.clone(),
+            jobs: 1,
+            fail_fast: false,
+            remembered: sweep.remembered,
+            notes: WorkerOptions { signatures: true, coverage: sweep.coverage },
+            stop: &AtomicBool::new(false),
+        };
+        let mut merged = Sweep::new(self.catalogue, (source, scenario), settings);
+        merged.saved_failures = sweep.max_failures;
+        let result = SweepResult::of_shards(summary, first);
+        let result = if trusts_determinism { result.trusting_determinism() } else { result };
+        let conclusion = merged.conclude(result, |_, _| {})?;
+        // If this build ran the shards, then a difference is nondeterminism, which the verdict reports.
+        if !is_own_build || conclusion.difference().is_none() {
+            let report = SweepReport::new(&sweep.scenario.path, source, scenario, &conclusion);
+            check_failures(report.prepared, &report, sweep.max_failures)?;
+        }
+        Ok(conclusion)
+    }
 }
 
 /// Runs the first seed of shards that another build wrote. Comparing a repetition with the `stored` fingerprint would be
@@ -144,17 +205,25 @@ fn own_first_fingerprint(
     own
 }
 
-/// Finds the shard files and checks that they all belong to the same sweep.
-fn collect(
-    args: &MergeArgs,
-) -> anyhow::Result<(SweepParameters, ScenarioSource, BTreeMap<u64, PathBuf>)> {
-    let mut sweep: Option<(SweepParameters, ScenarioSource, PathBuf)> = None;
-    let mut files = BTreeMap::new();
+/// Finds the shard files and checks that they all belong to the same scenario. Returns that, and the shards of each of its
+/// cells. A single sweep counts as the first cell.
+fn collect(args: &MergeArgs) -> anyhow::Result<(ScenarioSource, BTreeMap<usize, Shards>)> {
+    let mut first: Option<(SweepParameters, ScenarioSource, PathBuf)> = None;
+    let mut cells = BTreeMap::new();
+    let check = |(one, known): (&Path, &SweepParameters),
+                 (other, sweep): (&Path, &SweepParameters)| {
+        let Some(why) = known.difference(sweep, args.any_build) else { return Ok(()) };
+        let (one, other) = (one.display(), other.display());
+        bail!(
+            "{one} and {other} are shards of different sweeps; {why}\n\
+             help: name only the folders or shard files of one sweep"
+        );
+    };
     for folder in &args.folders {
         let found = shards::find(folder);
         for path in found.with_context(|| format!("cannot read {}", folder.display()))? {
             let (header, _) = shards::open(&path)?;
-            let (sweep, _, first) = sweep.get_or_insert_with(|| {
+            let (known, _, first) = first.get_or_insert_with(|| {
                 // From here on, any error would leave the result of an earlier merge in place.
                 results::withdraw_pass(&ResultsFolder::of_shard(
                     &args.out,
@@ -163,24 +232,24 @@ fn collect(
                 ));
                 (header.sweep.clone(), header.source(), path.clone())
             });
-            if let Some(why) = sweep.difference(&header.sweep, args.any_build) {
-                let (one, other) = (first.display(), path.display());
-                bail!(
-                    "{one} and {other} are shards of different sweeps; {why}\n\
-                     help: name only the folders or shard files of one sweep"
-                );
+            check((first, known), (&path, &header.sweep))?;
+            known.inputs.extend(header.sweep.inputs.clone());
+            let index = header.sweep.cell.as_ref().map_or(0, |cell| cell.index);
+            let new = || Shards { sweep: header.sweep.clone(), files: BTreeMap::new() };
+            let Shards { sweep, files } = cells.entry(index).or_insert_with(new);
+            if let Some(sibling) = files.values().next() {
+                check((sibling, sweep), (&path, &header.sweep))?;
             }
-            sweep.inputs.extend(header.sweep.inputs);
             match files.entry(header.shard) {
                 Entry::Vacant(none) => drop(none.insert(path)),
                 Entry::Occupied(known) => compare(known.get(), &path)?,
             }
         }
     }
-    let Some((sweep, source, _)) = sweep else {
+    let Some((_, source, _)) = first else {
         bail!("these folders contain no shards; create one with: sim run SCENARIO --shard 1/100");
     };
-    Ok((sweep, source, files))
+    Ok((source, cells))
 }
 
 /// Compares two result files for the same shard, and returns an error if their runs differ.
@@ -189,7 +258,8 @@ fn compare(one: &Path, other: &Path) -> anyhow::Result<()> {
     let shard = Shard { number: header.shard, of: header.sweep.of };
     for (seed, (run, other_run)) in (shard.seeds(&header.sweep.seeds)).zip(runs.zip(others)) {
         if run? != other_run? {
-            let (one, other) = (one.display(), other.display());
+            let (one, other, shard) =
+                (one.display(), other.display(), header.sweep.shard_of(shard.number));
             bail!(
                 "shard {shard} ran twice, and seed {seed} differs between {one} and {other}: \
                  either the protocol is not deterministic, or the machines behave differently"
@@ -208,12 +278,14 @@ fn describe_missing_shards(
 ) -> Vec<String> {
     let scenario = &sweep.scenario;
     let command = |&number: &u64| {
-        let mut options = vec![
-            format!("--seeds {}..{}", sweep.seeds.start, sweep.seeds.end),
+        let seeds = sweep.cell.as_ref().map_or(Some(&sweep.seeds), |cell| cell.seeds.as_ref());
+        let mut options =
+            Vec::from_iter(seeds.map(|it| format!("--seeds {}..{}", it.start, it.end)));
+        options.extend([
             format!("--shard {}", Shard { number, of: sweep.of }),
             format!("--max-failures {}", sweep.max_failures),
             format!("--out {}", quoted(&folder.display().to_string())),
-        ];
+        ]);
         options.extend(sweep.coverage.then(|| String::from("--coverage")));
         format!("  {}", sim.run(&scenario.path, &options, &scenario.overrides))
     };
@@ -226,7 +298,7 @@ fn describe_missing_shards(
 
 /// Lists the unexpected failures in an incomplete set of shards, each with a command that replays it.
 fn describe_failures(
-    sweep: &SweepParameters,
+    scenario: &ScenarioIdentity,
     summary: &SweepSummary,
     sim: &CommandPrefix,
 ) -> Vec<String> {
@@ -234,13 +306,13 @@ fn describe_failures(
     for (property, failures) in &summary.failures {
         if let Some(failure) = summary.shown(property).filter(|_| !summary.is_lesson(property)) {
             let runs = many(failures.count, "run");
-            let replay = sim.replay(&sweep.scenario.path, failure.seed, &sweep.scenario.overrides);
+            let replay = sim.replay(&scenario.path, failure.seed, &scenario.overrides);
             let property = summary.renames().property(property);
             lines.push(format!("The other shards violate {property} in {runs}:\n  {replay}"));
         }
     }
     for (seed, reason) in summary.system_failures() {
-        let replay = sim.replay(&sweep.scenario.path, seed, &sweep.scenario.overrides);
+        let replay = sim.replay(&scenario.path, seed, &scenario.overrides);
         lines.push(format!("In the other shards, {}\n  {replay}", reason.text));
     }
     lines

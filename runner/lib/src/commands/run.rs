@@ -1,5 +1,6 @@
 //! `sim run`: runs each scenario on many seeds (a sweep), and reports the results.
 
+use std::cell::OnceCell;
 use std::ops::{ControlFlow, Range};
 use std::sync::atomic::AtomicBool;
 
@@ -7,6 +8,8 @@ use sim_core::Duration;
 use sim_core::hash::content;
 use sim_core::subject::Flaw;
 
+use super::fault_table::SavedTable;
+use super::matrix::Grid;
 use super::planned::{self, PlannedScenario, SweepPlan};
 use super::reports::ReportWriter;
 use super::{exit_code, fault_table, matrix, shard, threads};
@@ -42,18 +45,19 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
     for PlannedScenario { source, work, .. } in &scenarios {
         match work {
             SweepPlan::Sweep(_) => {}
-            SweepPlan::Grid(..) => matrix::check(args, "a `matrix`", "matrix")?,
-            SweepPlan::EachFault(_) => matrix::check(args, "`faults: each`", "faults")?,
+            SweepPlan::Grid(..) => {
+                matrix::check(args, "a `matrix`", "remove it with --set matrix=null")?
+            }
+            SweepPlan::EachFault(_) => {
+                matrix::check(args, "`faults: each`", "run the saved scenario of a row")?
+            }
         }
         results::ensure_writable(&ResultsFolder::new(&args.out, source))?;
     }
-    if let Some(shard) = args.shard {
-        let [PlannedScenario { source, work: SweepPlan::Sweep(scenario), .. }] = &scenarios[..]
-        else {
-            anyhow::bail!("--shard works on a single scenario: name only one");
-        };
-        return shard::run(catalogue, args, shard, (source, scenario.as_ref()), color);
-    }
+    anyhow::ensure!(
+        args.shard.is_none() || scenarios.len() == 1,
+        "--shard works on a single scenario: name only one"
+    );
     let reports =
         ReportWriter::new(&args.formats, args.quiet, color, scenarios.len()).verbose(args.verbose);
     reports.announce()?;
@@ -72,12 +76,27 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
             stop,
             invocation: &invocation,
         };
-        match &planned.work {
-            SweepPlan::Sweep(scenario) => sweep(&task, scenario.as_ref())?,
-            SweepPlan::Grid(grid, cells) => {
-                matrix::run(&task, grid, cells, None, Stopwatch::start())?
+        let (clock, table) = (Stopwatch::start(), OnceCell::new());
+        let grid = match (&planned.work, args.shard) {
+            (SweepPlan::Sweep(scenario), Some(shard)) => {
+                return shard::of_sweep(&task, shard, scenario.as_ref());
             }
-            SweepPlan::EachFault(plan) => fault_table::run(&task, plan)?,
+            (SweepPlan::Sweep(scenario), None) => {
+                sweep(&task, scenario.as_ref())?;
+                None
+            }
+            (SweepPlan::Grid(matrix, cells), _) => Some(Grid { matrix, cells, faults: None }),
+            (SweepPlan::EachFault(plan), _) => {
+                let rows = (fault_table::seeds(args, plan), args.out.as_path());
+                let saved =
+                    SavedTable::new(catalogue, (&planned.source, plan), rows, (args.quiet, stop))?;
+                Some(table.get_or_init(|| saved).grid())
+            }
+        };
+        match (grid, args.shard) {
+            (Some(grid), Some(shard)) => return shard::of_grid(&task, shard, grid),
+            (Some(grid), None) => matrix::run(&task, grid, clock)?,
+            (None, _) => {}
         }
         if reports.should_stop(args.fail_fast) {
             break;

@@ -104,16 +104,33 @@ impl Deadlines {
 
     /// Restarts all deadlines from `now`. Called when a fault that was not scheduled in advance begins or ends.
     pub(super) fn fault_changed(&mut self, now: Time) {
-        if now <= self.last_fault {
-            return;
+        if now > self.last_fault {
+            self.count_from(now);
         }
-        self.last_fault = now;
+    }
+
+    /// Restarts all deadlines from the time of the last fault.
+    pub(super) fn count_from(&mut self, last_fault: Time) {
+        self.last_fault = last_fault;
         (self.answered, self.given_up) = (false, None);
         for watched in &mut self.goals {
-            watched.deadline = now.saturating_add(watched.within);
+            watched.deadline = last_fault.saturating_add(watched.within);
             (watched.reached, watched.window) = (false, LivenessWindow::First);
             (watched.last_request, watched.unmet_precondition) = (None, None);
         }
+        self.open_goals();
+    }
+
+    /// Returns the earliest end of the run at which every property can be checked.
+    pub(super) fn last(&self) -> Time {
+        let reply = self.reply_within.map(|within| self.calm_after(within));
+        let last = self.goals.iter().map(|watched| watched.deadline).chain(reply).max();
+        last.map_or(Time::ZERO, |last| last.saturating_add(Duration::from_nanos(1)))
+    }
+
+    /// Moves the end of the run, and with it the final windows.
+    pub(super) fn end_at(&mut self, end: Time) {
+        self.end = end;
         self.open_goals();
     }
 

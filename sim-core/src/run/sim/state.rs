@@ -12,6 +12,7 @@ use std::rc::Rc;
 
 use super::continuation::EndingState;
 use super::deadlines::Deadlines;
+use super::moments::TimingState;
 use super::request_log::RequestLog;
 use super::shared_clocks::SharedClocks;
 use super::swap::ReplySwapper;
@@ -78,6 +79,7 @@ pub(super) struct RunState {
     pub(super) seeded_resume: bool,
     /// Whether retrying clients also try the nodes that redirects keep them from.
     pub(super) tries_every_node: bool,
+    pub(super) timing: Option<Box<TimingState>>,
     pub(super) crash_limit: Option<Box<CrashLimit>>,
     pub(super) admin_tasks: Option<Rc<AdminTasks>>,
     pub(super) supervisions: Supervisions,
@@ -160,6 +162,7 @@ impl RunState {
             armed: ArmedTraps::default(),
             seeded_resume: false,
             tries_every_node: true,
+            timing: None,
             crash_limit: None,
             admin_tasks: None,
             supervisions: Supervisions::default(),

@@ -43,6 +43,8 @@ struct TriggeredFaultState {
     sprung: u32,
     /// The end of the cooldown, after which the fault can be triggered again.
     ready: Time,
+    /// Whether an [`EffectTrigger`](crate::timing::EffectTrigger) fires the fault instead of its own trigger.
+    is_replaced: bool,
 }
 
 /// A protocol event that may trigger a fault.
@@ -75,6 +77,11 @@ impl TriggeredFaultStates {
             states: vec![TriggeredFaultState::default(); world.traps.len()],
             roles: vec![(u32::MAX, ""); seats],
         }
+    }
+
+    /// Switches off the trigger of a fault, so that only [`RunState::fire`] starts it.
+    pub(super) fn replace_trigger(&mut self, number: usize) {
+        self.states[number].is_replaced = true;
     }
 
     /// Returns the role of the process on machine `seat` if its role has changed or it has restarted since the last
@@ -203,7 +210,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Queues the triggered faults that were just appended to the fault schedule, and reports them to the trace.
     /// `first` is the index of the first new fault.
     #[cold]
-    fn queue_trap_faults(&mut self, seat: MachineId, first: usize) {
+    pub(super) fn queue_trap_faults(&mut self, seat: MachineId, first: usize) {
         for index in first..self.state.world.faults.len() {
             let fault = &self.state.world.faults[index];
             if let Some(trace) = &mut self.trace {
@@ -238,11 +245,22 @@ impl RunState {
         Some(it)
     }
 
+    /// Appends a triggered fault to the fault schedule, as if its trigger had occurred on the machine `it`.
+    pub(super) fn fire(&mut self, number: usize, it: MachineId) {
+        if let Some(draw) = self.try_fire(number) {
+            let targets = TriggeredFaultTargets { it, receiver: None, seats: self.world.seats() };
+            self.inject_fault(number, targets, draw);
+        }
+    }
+
     /// Appends all faults that are triggered by a protocol event to the fault schedule.
     fn fire_all(&mut self, it: MachineId, receiver: Option<MachineId>, what: TriggerEvent<'_>) {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
-            if !matches!(trap.blow, TriggeredAction::Fault(_)) || !what.matches(&trap.when) {
+            if !matches!(trap.blow, TriggeredAction::Fault(_))
+                || !what.matches(&trap.when)
+                || self.traps.states[number].is_replaced
+            {
                 continue;
             }
             if let Some(draw) = self.try_fire(number) {

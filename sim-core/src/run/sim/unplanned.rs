@@ -21,7 +21,17 @@ pub(super) enum InputKind<T> {
     Disk,
 }
 
-impl<T: Copy> InputKind<T> {
+impl<T: Copy + std::fmt::Debug> InputKind<T> {
+    pub(super) fn cause(&self) -> StepCause<'_> {
+        match self {
+            Self::Start => StepCause::Start,
+            Self::Message(kind) => StepCause::Message(*kind),
+            Self::Timer(timer) => StepCause::Timer(timer),
+            Self::Request => StepCause::Request,
+            Self::Disk => StepCause::Disk,
+        }
+    }
+
     pub(super) fn of<P: Protocol<Timer = T>>(input: &Input<P>, timer: Option<T>) -> Self {
         match input {
             Input::Start => Self::Start,
@@ -46,13 +56,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         effects: &[Effect<P>],
         planned: Option<usize>,
     ) -> Option<usize> {
-        let cause = match input {
-            InputKind::Start => StepCause::Start,
-            InputKind::Message(kind) => StepCause::Message(*kind),
-            InputKind::Timer(timer) => StepCause::Timer(timer),
-            InputKind::Request => StepCause::Request,
-            InputKind::Disk => StepCause::Disk,
-        };
+        let cause = input.cause();
         let trapped = self.notice_step(seat, &cause, effects);
         if trapped.is_none() && self.state.decider.is_none() {
             return planned;

@@ -140,6 +140,8 @@ pub(crate) struct Server {
     wake_time: Option<Time>,
     action_key: RngKey,
     has_disk_error: bool,
+    /// Whether a test began a request in the last step.
+    has_begun_request: bool,
     /// How often the server has failed after a fault of its disk.
     excused_failures: u32,
     unexpected_exit: Option<String>,
@@ -153,6 +155,7 @@ impl Protocol for Server {
     type Reply = Request;
     type Record = FileOperation;
     const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
+    const DIVIDES_STEPS: bool = true;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let installation = ClusterInstallation::of(cluster).unwrap_or_else(|it| it.end_run());
@@ -168,6 +171,7 @@ impl Protocol for Server {
             wake_time: None,
             action_key: RngKey::new(cluster.seed(me)),
             has_disk_error: false,
+            has_begun_request: false,
             excused_failures: 0,
             unexpected_exit: None,
         }
@@ -220,6 +224,10 @@ impl Protocol for Server {
 
     fn is_stopped_by_action(&self) -> bool {
         self.host().is_some_and(|host| host.is_stopped_by_action())
+    }
+
+    fn has_begun_request(&self) -> bool {
+        self.has_begun_request
     }
 
     fn reply_when_killed(packet: &Packet) -> Option<Packet> {
@@ -308,6 +316,7 @@ impl Server {
         if cx.has_had_fault() {
             host.note_disturbance();
         }
+        host.divide_steps(cx.counts_effects());
         // Shift the wall clock forward to a time after the installation finished, so that the installed files do not
         // have timestamps in the future.
         let head_start = host.head_start;
@@ -320,6 +329,7 @@ impl Server {
             .unwrap_or_else(|it| it.end_run());
         host.publish_stalls(cx.me(), &events);
         host.publish_progress();
+        self.has_begun_request = host.take_begun_request(&events);
         let deadline = host.deadline().map(|at| at.max(Time::ZERO + head_start) - head_start);
         self.has_disk_error = host.has_bad_disk();
         drop(host);

@@ -1,5 +1,7 @@
 //! The facts that every report prints: how many requests succeeded, and when and where they did not.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 use sim_core::client::ErrorReply;
 use sim_core::engine::OperationView;
@@ -92,12 +94,34 @@ impl ClassCounts {
 }
 
 /// How long a system took to serve again after its last fault. A greater value is worse.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[serde(from = "StoredRecovery", into = "StoredRecovery")]
 pub enum Recovery {
     /// The service resumed after this time.
     After(Duration),
     /// The service had not resumed when the run ended, this long after the fault.
     NotWithin(Duration),
+}
+
+/// The form of a [`Recovery`] in a shard.
+#[derive(Serialize, Deserialize)]
+struct StoredRecovery {
+    length_ns: u64,
+    has_ended: bool,
+}
+
+impl From<Recovery> for StoredRecovery {
+    fn from(recovery: Recovery) -> Self {
+        let (Recovery::After(length) | Recovery::NotWithin(length)) = recovery;
+        Self { length_ns: length.as_nanos(), has_ended: matches!(recovery, Recovery::After(_)) }
+    }
+}
+
+impl From<StoredRecovery> for Recovery {
+    fn from(StoredRecovery { length_ns, has_ended }: StoredRecovery) -> Self {
+        let length = Duration::from_nanos(length_ns);
+        if has_ended { Self::After(length) } else { Self::NotWithin(length) }
+    }
 }
 
 /// The service that the clients of one run received.
@@ -112,6 +136,8 @@ pub struct RunService {
     pub recovery: Option<Recovery>,
     /// The requests that ended during the fault. Only the rows of `faults: each` that have a fault count them.
     pub during_fault: Option<ClassCounts>,
+    /// The number of the effect after which the first fault with `when.effect` began, if it did.
+    pub moment: Option<u32>,
     /// The requests whose reply reports a failure, and those that were declined without a reply.
     pub exceptions: Vec<RequestId>,
     /// How long the run and its faults lasted. Only swarms of nodes within this process measure that.
@@ -180,12 +206,15 @@ pub struct SweepService {
     /// did not record it.
     #[serde(default)]
     notable_outage: Option<(Outage, u64)>,
-    /// The worst [recovery](RunService::recovery). A table is never divided into shards, so they do not store it.
-    #[serde(skip)]
+    /// The worst [recovery](RunService::recovery).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery: Option<Recovery>,
     /// The requests that ended [during the fault](RunService::during_fault).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub during_fault: Option<ClassCounts>,
+    /// The [moments](RunService::moment) that some run has reached.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub moments: BTreeSet<u32>,
     /// The nodes that stopped serving.
     pub stopped: Option<NodeSighting>,
     /// The nodes whose reads did not become current.
@@ -208,6 +237,9 @@ impl SweepService {
         self.runs += 1;
         self.extent.merge(&report.service.extent);
         self.recovery = self.recovery.max(*recovery);
+        if let Some(moment) = report.service.moment {
+            self.moments.insert(moment);
+        }
         self.requests.merge(*requests);
         add_counts(&mut self.during_fault, report.service.during_fault);
         let notable = notable_outage(report).unwrap_or_default();
@@ -230,6 +262,8 @@ impl SweepService {
         self.runs += later.runs;
         self.extent.merge(&later.extent);
         self.requests.merge(later.requests);
+        self.recovery = self.recovery.max(later.recovery);
+        self.moments.extend(later.moments);
         add_counts(&mut self.during_fault, later.during_fault);
         self.notable_outage = self.notable_outage.or(self.outage);
         keep_longer(&mut self.notable_outage, later.notable_outage.or(later.outage));

@@ -428,7 +428,7 @@ pub(super) fn script(
 }
 
 /// Returns the operator's action that a script line names, if any.
-fn action_name(task: &Spanned<String>, terms: &dyn ValueStore) -> Option<&'static str> {
+pub(super) fn action_name(task: &Spanned<String>, terms: &dyn ValueStore) -> Option<&'static str> {
     let (name, _) = terms.declarations()?.actions.get_key_value(task.value.as_deref()?.trim())?;
     Some(name)
 }

@@ -341,10 +341,10 @@ impl FaultEntryCompiler<'_, '_> {
         let how =
             byzantine::how(self.diagnostics, &self.vocabulary.forgeries, &self.named.span, keys);
         let towards = self.nodes(&keys.towards).map(|nodes| nodes.into_iter().collect());
-        let how = how?;
-        if let (Some(span), ByzantineBehaviour::Twins | ByzantineBehaviour::Amnesia) =
-            (span(&keys.towards), how)
-        {
+        let all = how?;
+        let is_whole =
+            |how: &&_| matches!(how, ByzantineBehaviour::Twins | ByzantineBehaviour::Amnesia);
+        if let Some((span, how)) = span(&keys.towards).zip(all.iter().find(is_whole)) {
             let what = format!("`{}` does not support `towards`", how.name());
             self.diagnostics.error(
                 &span,
@@ -352,7 +352,7 @@ impl FaultEntryCompiler<'_, '_> {
                 remove("towards").because("this behaviour affects all nodes in the same way"),
             );
         }
-        Some(FaultKind::Corrupt { seats: seats?, lie: ByzantineAttack { how, towards } })
+        Some(FaultKind::Corrupt { seats: seats?, lie: ByzantineAttack { how: all[0], towards } })
     }
 }
 

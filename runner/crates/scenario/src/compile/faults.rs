@@ -8,6 +8,7 @@ use sim_core::fault::{
 };
 use sim_core::id::{Endpoint, NodeId};
 use sim_core::time::{Duration, Time};
+use sim_core::timing::{EffectTrigger, Triggered};
 use sim_core::trap::TriggeredFault;
 use sim_core::world::NetworkSettings;
 use sim_yaml::Node;
@@ -17,7 +18,8 @@ use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section,
 use super::fault_entry::{FaultEntryCompiler, triggered_kind};
 use super::kinds::{FaultTypeDefinition, KINDS};
 use super::topology::Topology;
-use super::traps;
+use super::{byzantine, timing, traps};
+use crate::draw::behaviours::BehaviourCycle;
 use crate::error::suggestion::{SuggestedFix, cut_entry, remove, set, write};
 use crate::read::de::Spanned;
 use crate::read::fault_spec::{FaultClause, FaultOperand, FaultSpec};
@@ -41,6 +43,10 @@ pub(super) struct CompiledFaults {
     pub(super) ambiguous: Vec<AmbiguousName>,
     /// The faults that are written as `link: all`, whether timed or triggered.
     pub(super) all_links: Vec<FaultKind>,
+    /// The triggers of the faults in `traps` that wait for an effect.
+    pub(super) effect_triggers: Vec<EffectTrigger>,
+    /// The Byzantine faults that list several behaviours.
+    pub(super) behaviours: Vec<BehaviourCycle>,
 }
 
 /// Where an event-triggered fault is defined in the scenario file, and the name to display for it.
@@ -111,12 +117,18 @@ pub(super) fn faults(
         };
         if keys.when.is_some() {
             let has_receiver = section(&keys.when).is_some_and(|when| when.message.is_some());
-            let topology = &topology.with_placeholders(has_receiver);
             let trap = traps::trap(diagnostics, vocabulary, named, (at, keys), calm);
+            let by_effect = (trap.as_ref())
+                .and_then(|trap| timing::of_fault(diagnostics, (topology, vocabulary), keys, trap));
+            let topology = &topology.with_placeholders(has_receiver);
             let mut compiler =
                 FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys };
             plan.all_links.extend(compiler.on_all_links());
             for blow in compiler.actions() {
+                plan.effect_triggers.extend(by_effect.clone().map(|mut trigger| {
+                    trigger.starts = Triggered::Fault(plan.traps.len());
+                    trigger
+                }));
                 plan.traps.extend(trap.clone().map(|trap| TriggeredFault { blow, ..trap }));
                 plan.entries.push(triggered("when"));
             }
@@ -148,6 +160,8 @@ pub(super) fn faults(
             }
             let planned = PlannedFault::new(at, until, FaultOrigin::Written, effect);
             let fault = planned.to_released().expect("`faults` cannot list an action");
+            let behaviours = byzantine::behaviours(&vocabulary.forgeries, keys);
+            plan.behaviours.extend(BehaviourCycle::of(&planned, behaviours));
             plan.written.entries.push(planned);
             let regardless = given(&keys.regardless).unwrap_or(false);
             plan.faults.push(SpannedFault { fault, span: span.clone(), entry, regardless });

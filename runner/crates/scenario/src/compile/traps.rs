@@ -237,10 +237,18 @@ fn trigger(
         ("step", &spec.step),
     ];
     let mut said = keys.into_iter().filter_map(|(key, field)| Some((key, field.as_ref()?)));
+    if spec.effect.is_some() {
+        if let Some((key, field)) = said.find(|(key, _)| *key != "role") {
+            let what = format!("one fault cannot be triggered by both `effect` and `{key}`");
+            diagnostics.error(&field.span, what, remove(key).or("start a separate entry"));
+        }
+        // An effect trigger replaces this one, which is the closest that observers of the released type can see.
+        return Some(Trigger::Step(StepKind::Request));
+    }
     let Some((key, field)) = said.next() else {
         if !diagnostics.has_error_in(&at.span) {
             let role = vocabulary.roles.first().copied().unwrap_or("…");
-            let help = set("role", role).or("add `reached`, `message` or `step`");
+            let help = set("role", role).or("add `reached`, `message`, `step` or `effect`");
             diagnostics.error(&at.span, "`when` does not specify a trigger", help);
         }
         return None;
@@ -284,7 +292,7 @@ fn message_kind(
 }
 
 /// Finds `text` in `known`, and reports an error if it is not there.
-fn named(
+pub(super) fn named(
     diagnostics: &mut Diagnostics<'_>,
     field: &Spanned<String>,
     text: &str,

@@ -1,55 +1,17 @@
-//! Chooses the rows of a table: which node gets which fault, and when.
+//! Chooses the rows of a table: which node gets which fault.
 
 use sim_core::id::NodeId;
-use sim_core::subject::FaultClass;
 use sim_core::time::{Duration, Time};
-use sim_text::words::listed;
-use sim_yaml::{map, scalar};
+use sim_text::words::{listed, many};
 
+use super::rehearsal::{NodePresence, Rehearsal};
+use super::row::WrittenRow;
 use super::selection::RowSelector;
 use super::single_fault::SingleFault;
-use super::template::{Injection, RowTemplate, System, time};
+use super::targets::{ALL_NODES, Observation, Target};
+use super::template::RowTemplate;
 use crate::error::ScenarioErrors;
 use crate::read::matrix::{MAX_CELLS, Matrix, MatrixCell};
-
-/// The action that restarts a Linux program by its stop signal.
-const RESTART_ACTION: &str = "graceful_restart";
-/// How long that program may take to shut down. `docker compose restart` waits as long by default.
-const GRACE: Duration = Duration::from_secs(10);
-
-/// The label of the rows that are not about a single node.
-const ALL_NODES: &str = "all";
-
-/// What a run without a fault has shown about a period of time.
-#[derive(Clone, Default, Debug)]
-pub struct Rehearsal {
-    /// The time by which each node had served each kind of request that it served at all.
-    pub serving: Time,
-    /// Each node, in order.
-    pub nodes: Vec<ObservedNode>,
-}
-
-/// One node in a [`Rehearsal`].
-#[derive(Clone, Copy, Debug)]
-pub struct ObservedNode {
-    /// A moment at which the node was working on a request, or else the start of the period.
-    pub busy_at: Time,
-    /// The node's role at that moment.
-    pub role: &'static str,
-    /// What was running on the node.
-    pub presence: NodePresence,
-}
-
-/// What is running on a node.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum NodePresence {
-    /// The node has not started, or its program has finished for good.
-    Nothing,
-    /// A process that cannot receive a signal.
-    Process,
-    /// A Linux program.
-    Server,
-}
 
 /// The rows into which `faults: each` expands.
 pub struct FaultTable {
@@ -57,6 +19,8 @@ pub struct FaultTable {
     pub matrix: Matrix,
     /// The scenario of each row.
     pub scenarios: Vec<String>,
+    /// The number of moments that the seeds of each row take in turn.
+    pub moments: Vec<usize>,
     /// How long each fault lasts.
     pub length: Duration,
     /// Whether clients send requests.
@@ -80,46 +44,11 @@ impl FaultTable {
     }
 }
 
-impl SingleFault {
-    /// Whether the fault can have an effect of its own on the target.
-    fn applies(self, system: &System, target: &Target) -> bool {
-        let has_peers = system.names.len() > 1;
-        match self {
-            // Without a disk, a kill is the same as a power cut.
-            Self::Kill => system.has_disk,
-            Self::PowerCut | Self::Pause => true,
-            Self::Isolation => has_peers,
-            Self::HeldMessages => has_peers || !system.clients.is_empty(),
-            Self::Restart => target.presence == NodePresence::Server,
-        }
-    }
-}
-
-/// The nodes that a row's fault hits.
-#[derive(Clone)]
-struct Target {
-    label: String,
-    /// A role, or the names of nodes.
-    operand: String,
-    is_role: bool,
-    presence: NodePresence,
-    at: Time,
-}
-
-impl Target {
-    /// Whether an entry selects the row with this target and `fault`. It can name the node, its role, or both.
-    fn is_selected(&self, fault: SingleFault, by: &RowSelector) -> bool {
-        let is_named =
-            |name: &str| self.label == name || self.label.split(' ').any(|it| it == name);
-        by.fault == fault && by.node.as_deref().is_none_or(is_named)
-    }
-}
-
 /// A row that has a fault.
 type Row = (Target, SingleFault);
 
 impl RowTemplate {
-    /// Builds the table. `rehearsal` must be that of the [first row](Self::first_row) for the same `serving`.
+    /// Builds the table for a system whose start-up is over at `serving`. The faults begin in the period of `rehearsal`.
     ///
     /// # Errors
     /// Fails if there would be more rows than a grid can have, or if the scenario adds or removes a row that cannot exist.
@@ -129,28 +58,24 @@ impl RowTemplate {
         rehearsal: &Rehearsal,
     ) -> Result<FaultTable, ScenarioErrors> {
         let system = &self.system;
-        let nodes = (0..).map(NodeId).zip(rehearsal.nodes.iter().copied());
+        let nodes = (0..).map(NodeId).zip(&rehearsal.nodes);
         let (present, absent): (Vec<_>, Vec<_>) =
             nodes.partition(|(_, it)| it.presence != NodePresence::Nothing);
         let (spared, eligible): (Vec<_>, Vec<_>) =
             present.iter().copied().partition(|(node, _)| system.spared.contains(node));
         let targets = system.targets(&eligible);
         let all = (eligible.len() > 1).then(|| system.all(&eligible));
-        let (allowed, mut forbidden): (Vec<_>, Vec<_>) =
-            SingleFault::ALL.into_iter().partition(|fault| system.model.tolerates(fault.class()));
-        forbidden.retain(|fault| targets.iter().any(|target| fault.applies(system, target)));
 
-        let pairs =
-            targets.iter().flat_map(|target| allowed.iter().map(|it| (target.clone(), *it)));
-        let mut chosen =
-            Vec::from_iter(pairs.filter(|(target, fault)| fault.applies(system, target)));
-        let outage = all.clone().filter(|_| allowed.contains(&SingleFault::PowerCut));
+        let pairs = targets.iter().flat_map(|it| SingleFault::ALL.map(|fault| (it.clone(), fault)));
+        let (mut chosen, mut forbidden): (Vec<Row>, Vec<Row>) = pairs
+            .filter(|(target, fault)| system.can_have(target, *fault))
+            .partition(|(target, fault)| system.tolerates(target, *fault));
+        let outage = all.clone().filter(|all| system.tolerates(all, SingleFault::PowerCut));
         let is_beyond_limit = outage.is_some() && system.has_crash_limit;
         chosen.extend(outage.filter(|_| !is_beyond_limit).map(|all| (all, SingleFault::PowerCut)));
         self.add_rows(&mut chosen, (&targets, all.as_ref()), &present)?;
-        forbidden.retain(|fault| {
-            !self.selection.added.iter().any(|it| it.fault == *fault && it.node.is_none())
-        });
+        forbidden.retain(|row| !contains(&chosen, row));
+        let forbidden = describe(&forbidden, &chosen);
         let lacks_outage =
             is_beyond_limit && chosen.iter().all(|(target, _)| target.label != ALL_NODES);
         let removed = self.remove_rows(&mut chosen)?;
@@ -158,31 +83,35 @@ impl RowTemplate {
         if chosen.len() + 1 > MAX_CELLS {
             return Err(self.too_large.clone());
         }
-        let mut rows = vec![([ALL_NODES.into(), "no fault".into()], self.first_row(serving).0)];
-        rows.extend(chosen.iter().map(|(target, fault)| self.row(serving, target, *fault)));
+        let labels = [ALL_NODES.into(), "no fault".into()];
+        let mut rows = vec![WrittenRow { labels, scenario: self.first_row(serving).0, moments: 0 }];
+        let times = (serving.min(rehearsal.from), rehearsal.from);
+        rows.extend(chosen.iter().map(|(target, fault)| self.row(times, target, *fault)));
 
         let mut skipped = Vec::new();
         let mut skip = |what: Vec<String>, why: &str| {
             skipped.extend((!what.is_empty()).then(|| format!("{} ({why})", listed(&what))));
         };
+        let names =
+            |nodes: &[Observation<'_>]| nodes.iter().map(|it| system.names.node(it.0)).collect();
         skip(removed, "in `faults.remove`");
-        skip(forbidden.iter().map(|it| it.label().into()).collect(), "outside the fault model");
-        skip(system.names_of(&spared), "spared from faults");
-        skip(system.names_of(&absent), "not running");
+        skip(forbidden, "outside the fault model");
+        skip(names(&spared), "spared from faults");
+        skip(names(&absent), "not running");
         if lacks_outage {
             skip(vec!["the power cut of all nodes".into()], "beyond the limit of `down`");
         }
-        let mut missing = vec!["losing a node forever".into()];
-        missing.extend(
-            system.model.tolerates(FaultClass::Byzantine).then(|| "Byzantine behaviour".into()),
-        );
-        skip(missing, "not part of the table");
+        let seeds = self.seeds_of(0);
+        let untried = (self.behaviours().len() as u64).saturating_sub(seeds.end - seeds.start);
+        if untried > 0 && chosen.iter().any(|(_, fault)| *fault == SingleFault::Byzantine) {
+            skip(vec![many(untried, "Byzantine behaviour")], "each needs a seed");
+        }
 
-        let (labels, scenarios): (Vec<_>, Vec<_>) = rows.into_iter().unzip();
-        let cells = labels.into_iter().map(|labels| MatrixCell::labelled(labels.into()));
+        let cells = rows.iter().map(|row| MatrixCell::labelled(row.labels.clone().into()));
         Ok(FaultTable {
             matrix: Matrix { axes: vec!["node".into(), "fault".into()], cells: cells.collect() },
-            scenarios,
+            moments: rows.iter().map(|row| row.moments).collect(),
+            scenarios: rows.into_iter().map(|row| row.scenario).collect(),
             length: self.length,
             has_clients: self.has_clients(),
             setup: self.setup.clone(),
@@ -197,7 +126,7 @@ impl RowTemplate {
         &self,
         rows: &mut Vec<Row>,
         (targets, all): (&[Target], Option<&Target>),
-        present: &[(NodeId, ObservedNode)],
+        present: &[Observation<'_>],
     ) -> Result<(), ScenarioErrors> {
         let system = &self.system;
         for entry in &self.selection.added {
@@ -207,16 +136,18 @@ impl RowTemplate {
             let mut selected =
                 Vec::from_iter(candidates.filter(|it| it.is_selected(fault, entry)).cloned());
             if selected.is_empty() {
-                let nodes = present.iter().map(|(node, observed)| system.single(*node, observed));
+                let nodes = present.iter().map(|it| system.single(*it));
                 selected.extend(nodes.filter(|it| entry.node.as_ref() == Some(&it.label)));
             }
-            selected.retain(|target| fault.applies(system, target));
+            selected.retain(|target| system.can_have(target, fault));
             if selected.is_empty() {
                 return Err(entry.unmatched.clone());
             }
-            selected
-                .retain(|new| !rows.iter().any(|(old, it)| old.label == new.label && *it == fault));
-            rows.extend(selected.into_iter().map(|target| (target, fault)));
+            for row in selected.into_iter().map(|target| (target, fault)) {
+                if !contains(rows, &row) {
+                    rows.push(row);
+                }
+            }
         }
         Ok(())
     }
@@ -238,104 +169,23 @@ impl RowTemplate {
         };
         Ok(removed.iter().map(describe).collect())
     }
-
-    /// Returns the labels and the scenario of a row.
-    fn row(&self, serving: Time, target: &Target, fault: SingleFault) -> ([String; 2], String) {
-        let Target { label, operand, at, .. } = target;
-        let until = *at + self.length;
-        let entry = |key, operand: &str| {
-            let entry = map([(key, scalar(operand)), ("at", time(*at)), ("until", time(until))]);
-            (Injection::Fault(entry), until)
-        };
-        let (injection, calm) = match fault {
-            SingleFault::Kill => entry("kill", operand),
-            SingleFault::PowerCut => entry("crash", operand),
-            SingleFault::Pause => entry("pause", operand),
-            SingleFault::Isolation => entry("isolate", operand),
-            SingleFault::HeldMessages => {
-                entry("clog", &format!("{operand} -> {}", self.system.receivers(target)))
-            }
-            SingleFault::Restart => {
-                let [down, grace] = [self.length, GRACE].map(|it| scalar(it.to_string()));
-                let line = [
-                    ("at", time(*at)),
-                    ("through", scalar(operand)),
-                    ("do", scalar(RESTART_ACTION)),
-                ];
-                let definition = map([("restart", down), ("grace", grace)]);
-                let action =
-                    Injection::Action { name: RESTART_ACTION, definition, line: map(line) };
-                (action, until + GRACE)
-            }
-        };
-        let about = format!("The row \"{label}, {}\" of `faults: each`.", fault.label());
-        ([label.clone(), fault.label().into()], self.write(&about, Some(injection), serving..calm))
-    }
 }
 
-impl System {
-    /// Returns one target for each role of the nodes that are interchangeable, and one for each other node.
-    fn targets(&self, eligible: &[(NodeId, ObservedNode)]) -> Vec<Target> {
-        // A fault that names a role could hit any node. An action cannot name a role at all.
-        let targets_roles =
-            self.special.is_empty() && self.spared.is_empty() && !self.kind.is_linux();
-        let (mut targets, mut covered) = (Vec::new(), Vec::new());
-        for &(node, ObservedNode { busy_at: at, role, presence }) in eligible {
-            let has_role = self.roles.contains(&role);
-            if has_role && !self.special.contains(&node) {
-                if covered.contains(&role) {
-                    continue;
-                }
-                covered.push(role);
-            }
-            let name = self.names.node(node);
-            let is_role = has_role && targets_roles;
-            let (label, operand) = match has_role {
-                true if is_role => (role.into(), role.into()),
-                true => (format!("{role} {name}"), name),
-                false => (name.clone(), name),
-            };
-            targets.push(Target { label, operand, is_role, presence, at });
-        }
-        // The order must not depend on which node has won an election.
-        if targets_roles {
-            targets.sort_by_key(|target| self.roles.iter().position(|it| *it == target.operand));
-        }
-        targets
-    }
+fn contains(rows: &[Row], (target, fault): &Row) -> bool {
+    rows.iter().any(|(other, its)| other.label == target.label && its == fault)
+}
 
-    fn single(&self, node: NodeId, observed: &ObservedNode) -> Target {
-        let name = self.names.node(node);
-        Target {
-            label: name.clone(),
-            operand: name,
-            is_role: false,
-            presence: observed.presence,
-            at: observed.busy_at,
-        }
-    }
-
-    fn all(&self, eligible: &[(NodeId, ObservedNode)]) -> Target {
-        let moments = eligible.iter().map(|(_, node)| node.busy_at);
-        Target {
-            label: ALL_NODES.into(),
-            operand: self.names_of(eligible).join(","),
-            is_role: false,
-            presence: NodePresence::Process,
-            at: moments.max().expect("there are several nodes"),
-        }
-    }
-
-    /// Lists the other nodes and the clients, as the end of a link.
-    fn receivers(&self, target: &Target) -> String {
-        let others: Vec<&str> = match target.is_role {
-            true => Vec::from_iter((self.names.len() > 1).then_some("rest")),
-            false => self.names.iter().filter(|name| *name != target.operand).collect(),
+/// Names the `missing` rows as an entry of `faults.add` would. A fault that no `chosen` row has needs no node.
+fn describe(missing: &[Row], chosen: &[Row]) -> Vec<String> {
+    let mut names = Vec::new();
+    for (target, fault) in missing {
+        let name = match chosen.iter().any(|(_, other)| other == fault) {
+            true => format!("{} {}", target.label, fault.label()),
+            false => fault.label().into(),
         };
-        Vec::from_iter(others.into_iter().chain(self.clients.iter().map(String::as_str))).join(",")
+        if !names.contains(&name) {
+            names.push(name);
+        }
     }
-
-    fn names_of(&self, nodes: &[(NodeId, ObservedNode)]) -> Vec<String> {
-        nodes.iter().map(|(node, _)| self.names.node(*node)).collect()
-    }
+    names
 }

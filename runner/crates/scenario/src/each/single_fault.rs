@@ -10,16 +10,20 @@ pub(super) enum SingleFault {
     Isolation,
     HeldMessages,
     Restart,
+    Loss,
+    Byzantine,
 }
 
 impl SingleFault {
-    pub(super) const ALL: [Self; 6] = [
+    pub(super) const ALL: [Self; 8] = [
         Self::Kill,
         Self::PowerCut,
         Self::Pause,
         Self::Isolation,
         Self::HeldMessages,
         Self::Restart,
+        Self::Loss,
+        Self::Byzantine,
     ];
 
     pub(super) const fn label(self) -> &'static str {
@@ -30,15 +34,20 @@ impl SingleFault {
             Self::Isolation => "isolation",
             Self::HeldMessages => "held messages",
             Self::Restart => "restart",
+            Self::Loss => "lost for good",
+            Self::Byzantine => "byzantine",
         }
     }
 
-    pub(super) const fn class(self) -> FaultClass {
+    /// The class that the fault model must tolerate. A loss depends on the node instead.
+    pub(super) const fn class(self) -> Option<FaultClass> {
         match self {
-            Self::Kill | Self::PowerCut | Self::Restart => FaultClass::Restarts,
-            Self::Pause => FaultClass::Pauses,
-            Self::Isolation => FaultClass::Partitions,
-            Self::HeldMessages => FaultClass::LongDelays,
+            Self::Kill | Self::PowerCut | Self::Restart => Some(FaultClass::Restarts),
+            Self::Pause => Some(FaultClass::Pauses),
+            Self::Isolation => Some(FaultClass::Partitions),
+            Self::HeldMessages => Some(FaultClass::LongDelays),
+            Self::Byzantine => Some(FaultClass::Byzantine),
+            Self::Loss => None,
         }
     }
 }

@@ -1,9 +1,11 @@
 //! Writes the scenario of a row.
 //!
 //! ```text
-//! | start-up | warm-up | fault | recovery | the replicas settle |
-//!            ^ `serving`       ^ `calm`   ^ the clients stop
+//! | start-up | warm-up | wait | fault | recovery | the replicas settle |
+//!            ^ `serving`              ^ `calm`   ^ the clients stop
 //! ```
+//!
+//! These are the latest times. A run moves on as soon as it has reached its moment, and again when its service has resumed.
 
 use std::ops::Range;
 
@@ -12,6 +14,7 @@ use sim_core::engine::ProtocolMetadata;
 use sim_core::id::{Endpoint, MachineId, NodeId};
 use sim_core::subject::{FaultModel, Renames};
 use sim_core::time::{Duration, Time};
+use sim_core::world::{ClientSettings, RequestPacing};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, document, list, map, scalar};
 
@@ -30,11 +33,15 @@ use crate::{CompiledScenario, NodeKind};
 const WARM_UP_OF_TESTS: Duration = Duration::from_secs(1);
 const FAULT_OF_TESTS: Duration = Duration::from_secs(10);
 const RECOVERY_OF_TESTS: Duration = Duration::from_secs(10);
-/// How long the rehearsal waits for a test command to reach a node. By default, one starts at least once a second.
-const WAIT_FOR_TESTS: Duration = Duration::from_secs(3);
+/// The longest interval between test commands that a run draws.
+const INTERVAL_OF_TESTS: Duration = Duration::from_secs(1);
 
-/// The number of seeds of a row, unless the nodes are Linux programs. Those take seconds for each run, and get one seed.
-const SEEDS: u64 = 20;
+/// How long the clients continue once each of them has succeeded again.
+const LOAD_AFTER_RECOVERY: Duration = Duration::from_secs(2);
+
+/// The number of seeds of a row, unless the nodes are Linux programs. Those take seconds for each run, and get one seed for
+/// each moment.
+pub(super) const SEEDS: u64 = 20;
 
 /// What all rows of a table have in common.
 #[derive(Clone)]
@@ -49,6 +56,10 @@ pub struct RowTemplate {
     pub(super) selection: RowSelection,
     /// How long each fault lasts.
     pub(super) length: Duration,
+    /// How long a fault waits for its moment.
+    pub(super) wait: Duration,
+    /// The seeds of every row, unless they have their default.
+    seeds: Option<Range<u64>>,
     /// The clients' timeout, unless the workload consists of test commands alone.
     timeout: Option<Duration>,
     /// The time that the start-up may take.
@@ -82,12 +93,20 @@ pub(super) struct System {
     pub(super) special: Vec<NodeId>,
     /// The roles that tell nodes apart, and that a fault can target.
     pub(super) roles: Vec<&'static str>,
+    /// Whether the fault model has Byzantine nodes, and the cluster is large enough for one.
+    pub(super) tolerates_byzantine_node: bool,
+    /// The protocol's own Byzantine behaviours.
+    pub(super) forgeries: Vec<&'static str>,
 }
 
 /// The fault of a row, as it is written in a scenario.
 pub(super) enum Injection {
-    /// An entry of `faults`.
-    Fault(Node),
+    /// An entry of `faults` that has an end.
+    Temporary(Node),
+    /// An entry of `faults` that takes a node away for good.
+    Loss(Node),
+    /// An entry of `faults` that makes a node Byzantine for the rest of the run.
+    Byzantine(Node),
     /// An entry of `config.actions`, and the line of the script that runs it.
     Action { name: &'static str, definition: Node, line: Node },
 }
@@ -143,6 +162,8 @@ impl RowTemplate {
             system: System::new(scenario, facts, preset),
             selection: each.selection.clone(),
             length: each.length.unwrap_or(usual_length),
+            wait: wait_for_moment(each, clients, has_tests),
+            seeds: None,
             timeout,
             startup_limit: preset
                 .recovery
@@ -159,16 +180,17 @@ impl RowTemplate {
         })
     }
 
-    /// Returns a template whose rows have these seeds, so that the file of a row runs what the table has run.
+    /// Returns a template whose rows have these seeds, so that the file of a row runs what the table has run. With `None`,
+    /// each row has its default.
     #[must_use]
-    pub fn with_seeds(&self, seeds: &Range<u64>) -> Self {
-        let mut template = self.clone();
-        set(
-            &mut template.tree,
-            &["run", "seeds"],
-            scalar(format!("{}..{}", seeds.start, seeds.end)),
-        );
-        template
+    pub fn with_seeds(&self, seeds: Option<Range<u64>>) -> Self {
+        Self { seeds, ..self.clone() }
+    }
+
+    /// Returns the seeds of a row that has this many moments.
+    pub(super) fn seeds_of(&self, moments: usize) -> Range<u64> {
+        let count = if self.system.kind.is_linux() { moments.max(1) as u64 } else { SEEDS };
+        self.seeds.clone().unwrap_or(0..count)
     }
 
     /// Whether clients send requests, so that the start-up and the outages can be measured.
@@ -181,7 +203,7 @@ impl RowTemplate {
     #[must_use]
     pub fn startup_scenario(&self) -> (String, Time) {
         let limit = Time::ZERO + self.startup_limit;
-        (self.write("", None, Time::ZERO..limit), limit)
+        (self.write("", None, Time::ZERO..limit, 0), limit)
     }
 
     /// Returns the scenario of the first row, and the period in which the faults of the other rows may begin. `serving`
@@ -190,17 +212,21 @@ impl RowTemplate {
     pub fn first_row(&self, serving: Time) -> (String, Range<Time>) {
         // The ending compares each node with what it did before the fault, so a single success is not enough.
         let earliest = serving + self.timeout.unwrap_or(WARM_UP_OF_TESTS);
-        let latest = earliest + self.timeout.unwrap_or(WAIT_FOR_TESTS);
         let about = "The row of `faults: each` that has no fault.";
-        (self.write(about, None, serving..earliest + self.length), earliest..latest)
+        (
+            self.write(about, None, serving..earliest + self.length, 0),
+            earliest..earliest + self.wait,
+        )
     }
 
-    /// Writes a scenario whose system is serving at the start of `period`, and must recover from its end on.
+    /// Writes a scenario whose system is serving at the start of `period`, and must recover from its end on. Its fault
+    /// has this many `moments`.
     pub(super) fn write(
         &self,
         about: &str,
         injection: Option<Injection>,
         period: Range<Time>,
+        moments: usize,
     ) -> String {
         let Range { start: serving, end: calm } = period;
         let calm = Time::ZERO + Duration::from_millis(calm.as_nanos().div_ceil(1_000_000));
@@ -213,10 +239,27 @@ impl RowTemplate {
             }
         }
         set(&mut tree, &["run", "for"], time(calm + self.tail));
+        // A Byzantine node need not interrupt the service, and only has as many chances as there are requests.
+        if injection.as_ref().is_some_and(|it| !matches!(it, Injection::Byzantine(_))) {
+            let load =
+                if self.has_clients() { self.load.min(LOAD_AFTER_RECOVERY) } else { self.load };
+            set(&mut tree, &["run", "after_recovery"], scalar(load.to_string()));
+        }
+        let Range { start, end } = self.seeds_of(moments);
+        set(&mut tree, &["run", "seeds"], scalar(format!("{start}..{end}")));
         let rules = RunRules { facts_from: Some(serving), ..self.rules.clone() };
         self.rules_writer.write(&mut tree, &rules, false);
         match injection {
-            Some(Injection::Fault(fault)) => tree.set("faults", Some(list(vec![fault]))),
+            Some(Injection::Temporary(fault)) => tree.set("faults", Some(list(vec![fault]))),
+            Some(Injection::Loss(fault)) => {
+                tree.set("faults", Some(list(vec![fault])));
+                // A liveness property may be about every replica, and `reply` also covers requests to the lost node.
+                super::remove(&mut tree, &["expect", "eventually"]);
+            }
+            Some(Injection::Byzantine(fault)) => {
+                tree.set("faults", Some(list(vec![fault])));
+                case::lengthen_limits(&mut tree, self.length, |_| true);
+            }
             Some(Injection::Action { name, definition, line }) => {
                 set(&mut tree, &["config", "actions", name], definition);
                 tree.set("script", Some(list(vec![line])));
@@ -250,6 +293,7 @@ impl System {
         let is_shadowed = |role: &str| {
             names.find(role).is_some() || follow(&preset.tree, &["groups", role]).is_some()
         };
+        let byzantine = scenario.outline.swarm.as_ref().and_then(|swarm| swarm.corrupt.as_ref());
         let spared = scenario.spared.iter().map(|machine| NodeId(machine.0));
         Self {
             names: names.clone(),
@@ -261,8 +305,27 @@ impl System {
             spared: spared.chain(scenario.config_usage.test_nodes.iter().copied()).collect(),
             special: (0..world.nodes).map(NodeId).filter(is_special).collect(),
             roles: roles.filter(|role| has_roles && !is_shadowed(role)).collect(),
+            tolerates_byzantine_node: byzantine
+                .is_some_and(|it| it.at_most.iter().any(|(_, most)| *most > 0)),
+            forgeries: facts.forgeries.iter().map(|[name, _]| *name).collect(),
         }
     }
+}
+
+/// Returns a time within which a request begins, and has its effects.
+fn wait_for_moment(each: &EachFault<'_>, clients: &ClientSettings, has_tests: bool) -> Duration {
+    let interval = follow(&each.written.tree, &["config", "test_interval"]);
+    let interval = interval.and_then(|it| it.text()?.parse().ok()).unwrap_or(INTERVAL_OF_TESTS);
+    // A command is due at any time within its interval, so two can be twice that far apart. It then gets a third.
+    let of_tests = percent(interval.max(INTERVAL_OF_TESTS), 300);
+    let pause = match clients.pace {
+        RequestPacing::Closed { think } => {
+            think.shortest().max(think.longest().min(clients.timeout))
+        }
+        RequestPacing::Open { every } => every,
+    };
+    let of_clients = (clients.count > 0).then(|| pause.saturating_add(clients.timeout));
+    of_clients.max(has_tests.then_some(of_tests)).unwrap_or_default()
 }
 
 /// Returns the rules of the base, as they apply to a single fault.
@@ -292,9 +355,7 @@ fn shared_tree(
         tree.set("resume", Some(scalar("seeded")));
     }
 
-    let is_linux = scenario.kind().is_linux();
-    let seeds = scalar(if is_linux { 1 } else { SEEDS }.to_string());
-    tree.set("run", Some(map([("for", scalar("")), ("seeds", seeds)])));
+    tree.set("run", Some(map([("for", scalar(""))])));
 
     if facts.runs_programs {
         // For programs, the model's config switches on random pauses of threads, which are faults too.
@@ -303,7 +364,7 @@ fn shared_tree(
             super::remove(&mut tree, &["config", key]);
         }
     }
-    if is_linux {
+    if scenario.kind().is_linux() {
         // The first row is the control run of all others.
         set(&mut tree, &["config", "control_runs"], scalar("none"));
     }

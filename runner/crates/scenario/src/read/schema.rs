@@ -203,6 +203,15 @@ pub(crate) struct ScriptedRequestSpec {
     #[serde(rename = "do")]
     pub(crate) task: OptionalField<String>,
     pub(crate) expect: OptionalField<String>,
+    pub(crate) when: OptionalField<ActionTriggerSpec>,
+}
+
+/// The `when` section of a line of the script, which runs an action before its time.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ActionTriggerSpec {
+    pub(crate) effect: OptionalField<OneOrMore<Spanned<u32>>>,
+    pub(crate) from: OptionalField<Duration>,
 }
 
 /// The keys of a fault entry other than its type. The `KINDS` table lists the keys that each fault type accepts.
@@ -218,7 +227,7 @@ pub(crate) struct FaultOptions {
     pub(crate) by: OptionalField<ClockJump>,
     pub(crate) fsync: OptionalField<DelayDistribution>,
     pub(crate) place: OptionalField<Probability>,
-    pub(crate) how: OptionalField<String>,
+    pub(crate) how: OptionalField<OneOrMore<Spanned<String>>>,
     pub(crate) towards: OptionalField<NodeList>,
     pub(crate) late: OptionalField<Duration>,
     /// Parsed separately by `config::ConfigReader`, using the protocol's config type.
@@ -229,8 +238,8 @@ pub(crate) struct FaultOptions {
     pub(crate) reorder: OptionalField<Probability>,
 }
 
-/// The `when` section of a fault. Exactly one of the first four keys selects the triggering event, and the others
-/// control when and how often it causes the fault.
+/// The `when` section of a fault. One of the first five keys selects the triggering event, and the others control
+/// when and how often it causes the fault. With `effect`, `role` or `node` says whose effects count.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct TriggerSpec {
@@ -238,6 +247,8 @@ pub(crate) struct TriggerSpec {
     pub(crate) reached: OptionalField<String>,
     pub(crate) message: OptionalField<String>,
     pub(crate) step: OptionalField<String>,
+    pub(crate) effect: OptionalField<OneOrMore<Spanned<u32>>>,
+    pub(crate) node: OptionalField<String>,
     pub(crate) nth: OptionalField<u64>,
     pub(crate) after: OptionalField<DelayDistribution>,
     pub(crate) chance: OptionalField<Probability>,
@@ -489,6 +500,7 @@ pub(crate) struct RunSpec {
     pub(crate) chaos: OptionalField<Duration>,
     pub(crate) calm: OptionalField<Duration>,
     pub(crate) until: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(crate) after_recovery: OptionalField<Duration>,
     pub(crate) seeds: OptionalField<SeedRange>,
     pub(crate) ending: OptionalField<EndingSpec>,
 }

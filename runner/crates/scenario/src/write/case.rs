@@ -232,6 +232,7 @@ impl ScenarioBuilder<'_> {
         let entries = [
             ("for", Some(scalar(end.since(Time::ZERO).to_string()))),
             ("until", written("until")),
+            ("after_recovery", written("after_recovery")),
             ("seeds", Some(scalar(seeds))),
             ("ending", written("ending")),
         ];

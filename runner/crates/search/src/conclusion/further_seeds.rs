@@ -41,12 +41,18 @@ impl Sweep<'_> {
         let seed = summary.seeds.start;
         let most = if self.scenario.runs_natively() { MAX_NATIVE_SEEDS } else { MAX_SEEDS };
         let settings = SweepSettings { seeds: seed..seed.saturating_add(most), ..*settings };
-        let (mut longer, _) =
-            within(budget, reruns, self.scenario, &settings, detail, |longer, event| match event {
+        let (mut longer, _) = within(
+            budget,
+            (reruns, Vec::new()),
+            self.scenario,
+            &settings,
+            detail,
+            |longer, event| match event {
                 SweepEvent::Counted(_) if only_lacks_evidence(longer) => ControlFlow::Continue(()),
                 SweepEvent::Counted(_) => ControlFlow::Break(()),
                 SweepEvent::Overdue(_) | SweepEvent::Waits(_) => on_event(summary, event),
-            });
+            },
+        );
         longer.seeds.end = seed + longer.ran;
         let added = many(longer.ran.checked_sub(1)?, "more seed");
         let text = if longer.conclusion().kind() == VerdictKind::Passed {

@@ -3,6 +3,8 @@
 use sim_core::Duration;
 use sim_record::verdict::Verdict;
 
+use super::html::Violations;
+
 /// The report of one cell.
 #[derive(Clone)]
 pub struct CellReport {
@@ -16,6 +18,8 @@ pub struct CellReport {
     pub text: Option<String>,
     /// The [causes](super::human::causes) of its violations. This is empty if it has none.
     pub causes: String,
+    /// What the HTML report shows of the violations in a row of a table.
+    pub violations: Option<Violations>,
 }
 
 /// Joins the reports of the cells that did not pass. After the first cell with a violation, the others only get their

@@ -48,6 +48,7 @@ pub(super) fn of_sweep(summary: &SweepSummary) -> Vec<Fact> {
     let extent = summary.extent().filter(|_| !summary.has_failed());
     present([
         ("requests", service.and_then(requests)),
+        ("fault", service.and_then(during_fault)),
         ("nodes", service.and_then(nodes)),
         ("longest", extent.map(longest)),
         ("timers", extent.and_then(unfired_timers)),
@@ -110,6 +111,20 @@ fn requests(service: &SweepService) -> Option<String> {
     ])
 }
 
+/// Gives the figures of a table's row, when its scenario runs by itself.
+fn during_fault(service: &SweepService) -> Option<String> {
+    let counts = service.during_fault.filter(|counts| counts.total() > 0).map(|counts| {
+        format!(
+            "{} of {} requests succeeded during it",
+            grouped(counts.succeeded),
+            grouped(counts.total())
+        )
+    });
+    let moments = service.moments.len() as u64;
+    let moments = (moments > 0).then(|| format!("tried at {}", many(moments, "moment")));
+    [moments, counts].into_iter().flatten().reduce(|one, other| format!("{one}; {other}"))
+}
+
 fn nodes(service: &SweepService) -> Option<String> {
     let sightings = [(&service.stopped, "stopped serving"), (&service.behind, "fell behind")];
     let describe = |has_details: bool| {
@@ -168,6 +183,8 @@ pub(super) struct JsonFacts {
     recovery: Option<JsonRecovery>,
     #[serde(skip_serializing_if = "Option::is_none")]
     during_fault: Option<JsonDuringFault>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    moments: Vec<u32>,
     stopped_serving: Option<JsonNodes>,
     stayed_behind: Option<JsonNodes>,
     disabled: Vec<String>,
@@ -233,6 +250,7 @@ impl JsonFacts {
                 succeeded: counts.succeeded,
                 ended: counts.total(),
             }),
+            moments: service.iter().flat_map(|it| it.moments.iter().copied()).collect(),
             stopped_serving: service.and_then(|it| it.stopped.as_ref()).map(nodes),
             stayed_behind: service.and_then(|it| it.behind.as_ref()).map(nodes),
             disabled: disabled.to_vec(),

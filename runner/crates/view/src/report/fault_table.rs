@@ -39,6 +39,12 @@ pub fn verdict(table: &FaultTable, rows: &[MatrixRow<'_>], has_stopped: bool) ->
     verdict.with_warnings(&table.remarks)
 }
 
+/// Whether the `rows` so far make the others unnecessary.
+pub fn has_stopped(rows: &[MatrixRow<'_>], fail_fast: bool) -> bool {
+    let has_failed = rows.last().is_some_and(|row| row.verdict.kind() == VerdictKind::Failed);
+    problem_without_faults(rows).is_some() || fail_fast && has_failed
+}
+
 /// Says why no fault was tried, if the reason is the verdict of the first row.
 fn problem_without_faults(rows: &[MatrixRow<'_>]) -> Option<&'static str> {
     match rows.first()?.verdict.kind() {
@@ -85,6 +91,8 @@ struct RowView {
     verdict: &'static str,
     #[serde(skip)]
     kind: VerdictKind,
+    /// How many of its moments the row has tried.
+    moments: Option<String>,
     succeeded: Option<String>,
     outage: Option<ShownTime>,
     recovery: Option<ShownTime>,
@@ -107,7 +115,7 @@ impl ShownTime {
 }
 
 impl RowView {
-    fn new(row: &MatrixRow<'_>, has_clients: bool) -> Self {
+    fn new(row: &MatrixRow<'_>, has_clients: bool, moments: usize) -> Self {
         let [node, fault] = &row.cell.labels[..] else { unreachable!("a table has two axes") };
         let requests = row.facts.as_ref();
         let notable = requests.and_then(|facts| Some(facts.notable_outage()?.0.length()));
@@ -121,6 +129,10 @@ impl RowView {
             fault: fault.clone(),
             verdict: row.verdict.kind().name(),
             kind: row.verdict.kind(),
+            moments: requests.filter(|_| moments > 0).map(|facts| match facts.moments.len() {
+                tried if tried == moments => tried.to_string(),
+                tried => format!("{tried}/{moments}"),
+            }),
             succeeded: counts
                 .map(|it| format!("{} of {}", grouped(it.succeeded), grouped(it.total()))),
             outage,
@@ -146,6 +158,7 @@ impl RowView {
             [&self.outage, &self.recovery].map(|time| Some(time.as_ref()?.text.as_str()));
         let figures = [self.succeeded.as_deref(), outage, recovery];
         let figures = figures.into_iter().skip(if has_clients { 0 } else { 2 });
+        let figures = [self.moments.as_deref()].into_iter().chain(figures);
         let figures = figures.map(|figure| Cell::from(figure.unwrap_or(UNKNOWN)));
         [node.into(), self.fault.as_str().into(), verdict].into_iter().chain(figures).collect()
     }
@@ -154,7 +167,10 @@ impl RowView {
 impl FaultTableView {
     /// Collects what is shown of the rows that have run.
     pub fn new(table: &FaultTable, rows: &[MatrixRow<'_>]) -> Self {
-        let mut caption = format!("Each fault lasts {}.", table.length);
+        let mut caption = format!(
+            "Each fault lasts {}, and is tried at several moments of a request.",
+            table.length
+        );
         caption += match table.has_clients {
             true => " The counts are of the requests that ended during it.",
             false => " The recovery ends when all services are ready.",
@@ -170,7 +186,9 @@ impl FaultTableView {
             has_clients: table.has_clients,
             setup: table.setup.clone(),
             skipped: unrun.into_iter().chain(table.skipped.iter().cloned()).collect(),
-            rows: rows.iter().map(|row| RowView::new(row, table.has_clients)).collect(),
+            rows: (rows.iter().zip(&table.moments))
+                .map(|(row, moments)| RowView::new(row, table.has_clients, *moments))
+                .collect(),
         }
     }
 
@@ -188,7 +206,7 @@ impl FaultTableView {
     fn aligned(&self, node_width: usize) -> Vec<String> {
         let figures: &[&str] =
             if self.has_clients { &["succeeded", "outage", "recovery"] } else { &["recovery"] };
-        let headings = ["node", "fault", "verdict"].iter().chain(figures);
+        let headings = ["node", "fault", "verdict", "moments"].iter().chain(figures);
         let mut cells = vec![Vec::from_iter(headings.map(|heading| Cell::from(*heading)))];
         let above = std::iter::once(None).chain(self.rows.iter().map(Some));
         let rows = self.rows.iter().zip(above);
@@ -214,7 +232,9 @@ pub fn terminal_report(
     lines.extend(view.lines());
 
     let mut notes = human::labelled("setup", &view.setup);
-    notes.extend(human::labelled("not tried", &view.skipped.join("; ")));
+    if !view.skipped.is_empty() {
+        notes.extend(human::labelled("not tried", &view.skipped.join("; ")));
+    }
     notes.extend(facts::disabled_in_grid(rows).map(|fact| fact.to_string()));
     lines.push(String::new());
     lines.iter().chain(&notes).map(|line| format!("{line}\n")).collect()
@@ -230,9 +250,10 @@ pub fn csv(table: &FaultTable, rows: &[MatrixRow<'_>]) -> anyhow::Result<String>
         &counts,
         &["outage_ns", "recovery_ns"],
         &during_fault,
+        &["moments_tried", "moments"],
     ];
     file.write_record(headings.concat())?;
-    for row in rows {
+    for (row, moments) in rows.iter().zip(&table.moments) {
         let requests = row.facts.as_ref().filter(|_| table.has_clients);
         let counts = requests.map(|facts| facts.requests);
         let during_fault = requests.and_then(|facts| facts.during_fault);
@@ -248,6 +269,8 @@ pub fn csv(table: &FaultTable, rows: &[MatrixRow<'_>]) -> anyhow::Result<String>
             },
             during_fault.map(|counts| counts.succeeded),
             during_fault.map(ClassCounts::total),
+            row.facts.as_ref().map(|facts| facts.moments.len() as u64),
+            Some(*moments as u64),
         ];
         let numbers = numbers.map(|number| number.map(|it| it.to_string()).unwrap_or_default());
         let words = row.cell.labels.iter().cloned().chain([row.verdict.kind().name().into()]);

@@ -17,7 +17,7 @@ use sim_record::verdict::Verdict;
 use sim_record::verdict::lines::ListLength;
 use sim_text::durations::spent;
 
-pub use details::SweepStatistics;
+pub use details::{SweepStatistics, Violations};
 pub use grid::GridDetails;
 
 const STYLES: [&str; 1] = [include_str!("html/report.css")];

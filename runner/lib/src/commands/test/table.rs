@@ -19,8 +19,7 @@ pub(super) fn rows(
     let plan = TablePlan::of(catalogue, source)?.filter(|plan| !plan.sample().runs_programs());
     let Some(plan) = plan else { return Ok(None) };
     // The rows must not depend on `SIM_SEED`, or that would not repeat a failure.
-    let seeds = plan.sample().seeds();
-    let table = plan.expand(catalogue, source, seeds, || ControlFlow::Continue(()))?;
+    let table = plan.expand(catalogue, source, None, || ControlFlow::Continue(()))?;
     notes::print(&remarks(&table));
     if let Some(reason) = table.lack_of_faults() {
         return Err(TestError::new(TestErrorKind::Inconclusive, format!("INCONCLUSIVE: {reason}")));
@@ -35,9 +34,10 @@ pub(super) fn rows(
 }
 
 fn remarks(table: &FaultTable) -> Vec<String> {
-    let facts =
-        [format!("setup: {}", table.setup), format!("not tried: {}", table.skipped.join("; "))];
+    let skipped =
+        (!table.skipped.is_empty()).then(|| format!("not tried: {}", table.skipped.join("; ")));
+    let facts = [format!("setup: {}", table.setup)].into_iter().chain(skipped);
     let disabled = table.disabled_checks.iter().map(|setting| format!("disabled: {setting}"));
     let warnings = table.remarks.iter().map(|remark| format!("warning: {remark}"));
-    facts.into_iter().chain(disabled).chain(warnings).flat_map(|it| wrapped(&it, WIDTH)).collect()
+    facts.chain(disabled).chain(warnings).flat_map(|it| wrapped(&it, WIDTH)).collect()
 }

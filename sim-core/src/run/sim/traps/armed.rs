@@ -45,7 +45,7 @@ impl RunState {
         mid_step.clear();
         let mut armed = ArmedTraps { mid_step, expires: Time::MAX, ..ArmedTraps::default() };
         for (number, (trap, state)) in self.world.traps.iter().zip(&self.traps.states).enumerate() {
-            if state.is_finished(trap, self.now) {
+            if state.is_replaced || state.is_finished(trap, self.now) {
                 continue;
             }
             armed.watch_roles |= matches!(trap.when, Trigger::Role(_));
@@ -64,6 +64,9 @@ impl RunState {
                 (_, Trigger::Message(_)) => armed.watch_messages = true,
                 _ => {}
             }
+        }
+        if let Some(timing) = &self.timing {
+            timing.arm(self.now, &mut armed);
         }
         self.armed = armed;
     }

@@ -13,6 +13,7 @@ mod exits;
 mod interface;
 mod interruptions;
 mod logs;
+mod moments;
 mod progress;
 mod readiness;
 mod service;

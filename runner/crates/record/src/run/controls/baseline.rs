@@ -34,6 +34,7 @@ pub(crate) fn serves_workload(
         plan.faults = None;
         plan.world.faults = faults.to_vec();
         plan.world.traps.clear();
+        plan.timing = None;
         plan.restore_check = None;
     };
     scenario.hidden_session(rule.seed, adjust, |run, _| {

@@ -19,7 +19,7 @@ const FALLBACK_DELAY: Duration = Duration::from_millis(1);
 /// The settings of one run's ending.
 pub(crate) struct EndingRule {
     pub(crate) seed: u64,
-    /// The scheduled end. A run that `run.until` stops earlier is short by design.
+    /// The scheduled end, which `run.after_recovery` can move. A run that `run.until` stops earlier is short by design.
     pub(crate) end: Time,
     /// The time after which a command is no longer interested in the run.
     pub(crate) cutoff: Time,
@@ -97,7 +97,8 @@ impl EndingRule {
         rules: &EndingRules,
         cutoff: Time,
     ) -> Option<Box<Self>> {
-        if cutoff <= plan.world.end {
+        let may_end_early = plan.timing.as_ref().is_some_and(|timing| timing.early_end.is_some());
+        if cutoff <= plan.world.end && !may_end_early {
             return None;
         }
         let facts = &scenario.facts;
@@ -154,6 +155,16 @@ impl EndingRule {
             awaits_programs: rules.awaits_programs,
             served_by: rules.served_by.clone(),
         }))
+    }
+
+    /// Returns the time from which the ending requires the system to survive the loss of a node, if it ever does.
+    pub(crate) fn earliest_loss(&self, node: NodeId) -> Option<Time> {
+        let left = self.nodes as usize - 1;
+        let are_enough = matches!(&self.needs, Needs::Nodes { count, named, .. }
+            if left >= (*count).max(self.quorum).max(1) && !named.contains(&node));
+        let declared = self.sole_loss.as_ref().filter(|loss| loss.nodes.contains(&node));
+        let from = if are_enough { Some(Time::ZERO) } else { declared.map(|loss| loss.from) };
+        from.filter(|_| !self.may_be_stuck)
     }
 
     /// Whether the cluster is too small for a correct protocol to make progress.

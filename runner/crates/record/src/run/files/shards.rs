@@ -61,6 +61,13 @@ impl Shard {
         cut(self.number - 1)..cut(self.number)
     }
 
+    /// Returns the shard that comes `steps` later, where the first follows the last. The shards of a grid take that slice of the
+    /// cell with the index `steps`. A cell may have fewer seeds than there are shards, and some shards would otherwise get none.
+    #[must_use]
+    pub const fn shifted(self, steps: u64) -> Self {
+        Self { number: (self.number - 1 + steps % self.of) % self.of + 1, of: self.of }
+    }
+
     /// The shard's file name.
     pub(crate) fn file(self) -> String {
         format!("{}-of-{}.{EXTENSION}", self.number, self.of)
@@ -115,9 +122,38 @@ pub struct SweepParameters {
     /// The hash of each host file that this shard read, such as a program, a library or an image.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub inputs: BTreeMap<String, String>,
+    /// If the scenario is a grid, the cell that this sweep ran. The seeds above are then those of that cell.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cell: Option<GridCell>,
+}
+
+/// One cell of a matrix, or one row of a table. Each shard of the grid writes a file for each of its cells.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct GridCell {
+    /// The position of the cell, counted from 0.
+    pub index: usize,
+    /// The number of cells.
+    pub of: usize,
+    /// A hash of the cell's scenario, which `sim merge` derives from that of the grid again.
+    pub text: String,
+    /// The seeds of every cell, unless each has its own.
+    pub seeds: Option<Range<u64>>,
+}
+
+impl GridCell {
+    /// Returns the value of [`text`](Self::text) for a cell's scenario.
+    pub fn hash(scenario: &ScenarioSource) -> String {
+        hex(content(&scenario.text))
+    }
 }
 
 impl SweepParameters {
+    /// Returns the number that `--shard` had when it ran the given slice of this sweep.
+    pub fn shard_of(&self, slice: u64) -> Shard {
+        let index = self.cell.as_ref().map_or(0, |cell| cell.index as u64);
+        Shard { number: slice, of: self.of }.shifted(self.of - index % self.of)
+    }
+
     /// Explains why shards of the two sweeps cannot be merged, or returns `None` if they can.
     pub fn difference(&self, other: &Self, any_build: bool) -> Option<String> {
         let (one, two) = (&self.scenario, &other.scenario);
@@ -128,14 +164,23 @@ impl SweepParameters {
         let range = |seeds: &Range<u64>| format!("{}..{}", seeds.start, seeds.end);
         let differ =
             |what: &str, one: String, two: String| Some(format!("{what}: {one} and {two}"));
+        let cell = |sweep: &Self| sweep.cell.clone();
+        let requested =
+            |sweep: &Self| cell(sweep).map_or_else(|| Some(sweep.seeds.clone()), |it| it.seeds);
         if (&one.name, &one.path) != (&two.name, &two.path) {
             differ("their scenarios differ", one.path.clone(), two.path.clone())
         } else if one.overrides != two.overrides {
             differ("their scenarios differ", set(&one.overrides), set(&two.overrides))
         } else if self.text != other.text {
             Some(format!("{} changed between the two runs", one.path))
-        } else if self.seeds != other.seeds {
-            differ("their seeds differ", range(&self.seeds), range(&other.seeds))
+        } else if requested(self) != requested(other) {
+            let seeds =
+                |sweep| requested(sweep).map_or_else(|| "the default".into(), |it| range(&it));
+            differ("their seeds differ", seeds(self), seeds(other))
+        } else if cell(self).zip(cell(other)).is_some_and(|(one, two)| {
+            one.of != two.of || one.index == two.index && (one != two || self.seeds != other.seeds)
+        }) {
+            Some(String::from("their grids have different cells"))
         } else if self.of != other.of {
             differ(
                 "their total numbers of shards differ",
@@ -173,7 +218,7 @@ pub fn program() -> String {
 #[derive(Serialize, Deserialize)]
 pub struct ShardHeader {
     schema: u32,
-    /// The number of this shard, counted from 1.
+    /// The slice of the seeds that this shard ran, counted from 1. See [`SweepParameters::shard_of`].
     pub shard: u64,
     /// The sweep that the shard belongs to.
     pub sweep: SweepParameters,
@@ -249,7 +294,8 @@ impl ShardWriter {
         (elapsed_ms, jobs): (u64, usize),
     ) -> anyhow::Result<PathBuf> {
         let Self { runs, failed } = self;
-        let path = folder.join(shard.file());
+        let cell = sweep.cell.as_ref().map(|cell| format!("{:03}.", cell.index + 1));
+        let path = folder.join(cell.unwrap_or_default() + &sweep.shard_of(shard.number).file());
         // Only a repetition of the same runs makes a shard obsolete.
         let origin = format!("shard {}..{} {}", sweep.seeds.start, sweep.seeds.end, sweep.text);
         let shard = shard.number;
@@ -355,6 +401,9 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(ShardHeader, ShardReader
     }
     let SweepParameters { seeds: all, of, .. } = &header.sweep;
     let shard = format!("{}/{of}", header.shard).parse::<Shard>().map_err(anyhow::Error::msg)?;
+    if header.sweep.cell.as_ref().is_some_and(|cell| cell.index >= cell.of) {
+        bail!("its cell is not a part of its grid");
+    }
     if all.start > all.end {
         bail!("its seed range {}..{} is invalid", all.start, all.end);
     }

@@ -1,120 +1,75 @@
-//! Watches a run without faults, to find out when its system is serving and when each node is busy.
+//! Runs a seed without faults, to find out when its system is serving and what each node does during a request.
 
 use std::ops::Range;
+use std::sync::Arc;
 
-use sim_core::events::{Effect, Event, Input, Message, Observer};
-use sim_core::process::host::PACKET_KINDS;
+use sim_core::engine::Simulator;
+use sim_core::timing::TimingLog;
 use sim_core::{Duration, MachineId, NodeId, ProcessStatus, Time};
 use sim_probe::server::ServerState;
 use sim_scenario::each::{NodePresence, ObservedNode, Rehearsal};
 
 use super::runnable::{RunSetup, RunnableScenario};
 use super::startup;
+use crate::run::ending::EndingRule;
 use crate::run::programs::Machines;
-
-/// The packets that a program sees. The kernel sends the others by itself.
-const PAYLOADS: [&str; 2] = ["Data", "Datagram"];
 
 /// Runs a seed until the end of `period`. No property is checked, because the first row of the table does that.
 pub(super) fn rehearse(runs: &RunnableScenario, seed: u64, period: Range<Time>) -> Rehearsal {
-    let watch = |setup: &mut RunSetup| {
+    let survey = |setup: &mut RunSetup| {
         setup.cutoff = period.end;
-        setup.observe(ActivityWatcher {
-            from: period.start,
-            has_packets: runs.facts.messages == PACKET_KINDS,
-            has_clients: setup.plan.world.clients.count > 0,
-            pending: 0,
-            nodes: vec![Activity::default(); setup.plan.world.nodes as usize],
-        })
+        let mut timing = sim_scenario::empty_timing(&runs.facts);
+        timing.survey_from = Some(period.start);
+        setup.plan.timing = Some(Arc::new(timing));
+        setup.ending.as_ref().and_then(|rules| EndingRule::of(runs, &setup.plan, rules, Time::MAX))
     };
-    runs.run_unchecked(seed, watch, |run, watcher| {
+    runs.run_unchecked(seed, survey, |run, ending| {
         let is_linux = runs.scenario.kind().is_linux();
         let machines = run.continuation().filter(|_| is_linux).map(|run| Machines::of(run));
-        let machines = machines.unwrap_or_default();
-        let observed = |(node, activity): (u32, &Activity)| ObservedNode {
-            busy_at: activity.moment().unwrap_or(period.start),
-            role: activity.role,
-            presence: match machines.report(NodeId(node)).map(|report| report.server.state) {
-                _ if run.status(MachineId(node)) != ProcessStatus::Up => NodePresence::Nothing,
-                Some(ServerState::Completed) => NodePresence::Nothing,
-                Some(ServerState::Absent) | None => NodePresence::Process,
-                Some(_) => NodePresence::Server,
-            },
+        let (machines, run) = (machines.unwrap_or_default(), &*run);
+        let log = run.timing().expect("the run has a survey");
+        let slowest = slowest_request(run, period.start);
+        let observed = |node: NodeId| {
+            let machine = MachineId(node.0);
+            let effects = log.effects.iter().filter(|(_, own, _)| *own == machine);
+            let times = Vec::from_iter(effects.clone().map(|(time, ..)| *time));
+            let role = log.roles.get(node.index()).copied().unwrap_or_else(|| run.role(machine));
+            ObservedNode {
+                effects: effects.map(|(.., class)| *class).collect(),
+                of_first_request: count_of_first_request(&times, log, slowest),
+                role: role.unwrap_or_default(),
+                presence: match machines.report(node).map(|report| report.server.state) {
+                    _ if run.status(machine) != ProcessStatus::Up => NodePresence::Nothing,
+                    Some(ServerState::Completed) => NodePresence::Nothing,
+                    Some(ServerState::Absent) | None => NodePresence::Process,
+                    Some(_) => NodePresence::Server,
+                },
+                may_be_lost_from: ending.as_ref().and_then(|rule| rule.earliest_loss(node)),
+            }
         };
-        let nodes = (0..).zip(&watcher.borrow().nodes).map(observed).collect();
-        Rehearsal { serving: startup::serving(run).unwrap_or(Time::ZERO), nodes }
+        Rehearsal {
+            from: period.start,
+            serving: startup::serving(run).unwrap_or(Time::ZERO),
+            nodes: (0..run.world().nodes).map(NodeId).map(observed).collect(),
+        }
     })
 }
 
-/// Finds the first input of each node while a request is in progress, and what that node sends next.
-struct ActivityWatcher {
-    from: Time,
-    /// Whether the messages are the packets of a simulated kernel.
-    has_packets: bool,
-    /// Without clients, any payload counts as a part of a request.
-    has_clients: bool,
-    /// The number of requests in progress.
-    pending: usize,
-    nodes: Vec<Activity>,
-}
-
-#[derive(Clone, Default)]
-struct Activity {
-    received: Option<Time>,
-    sent: Option<Time>,
-    /// The role after the input, or the latest one if there was none.
-    role: &'static str,
-}
-
-impl Activity {
-    /// Halfway between the input and the output, the node has begun its work, but nobody knows the result. If both are in
-    /// one step, the output is on its way just afterwards.
-    fn moment(&self) -> Option<Time> {
-        let received = self.received?;
-        let work = self.sent.map_or(Duration::ZERO, |sent| sent.since(received));
-        let micros = (received.as_nanos() + work.as_nanos() / 2) / 1_000 + 1;
-        Some(Time::ZERO + Duration::from_micros(micros))
-    }
-}
-
-impl ActivityWatcher {
-    fn is_payload(&self, message: &Message<'_>) -> bool {
-        !self.has_packets || PAYLOADS.contains(&PACKET_KINDS[usize::from(message.kind.0)])
-    }
-}
-
-impl Observer for ActivityWatcher {
-    fn happened(&mut self, time: Time, event: &Event<'_>) {
-        match event {
-            Event::Invoked { .. } => self.pending += 1,
-            Event::Completed { .. } => self.pending -= 1,
-            Event::Input { seat, input, .. } if time >= self.from => {
-                let is_work = match input {
-                    Input::Request { .. } => true,
-                    Input::Message { message, .. } => self.is_payload(message),
-                    _ => false,
-                };
-                if is_work && (self.pending > 0 || !self.has_clients) {
-                    self.nodes[seat.index()].received.get_or_insert(time);
-                }
-            }
-            Event::Effect { seat, effect } if self.nodes[seat.index()].received.is_some() => {
-                let is_output = match effect {
-                    Effect::Reply { .. } | Effect::Redirect { .. } => true,
-                    Effect::Send { message, .. } => self.is_payload(message),
-                    _ => false,
-                };
-                if is_output {
-                    self.nodes[seat.index()].sent.get_or_insert(time);
-                }
-            }
-            Event::Stepped { seat, process } => {
-                let node = &mut self.nodes[seat.index()];
-                if node.received.is_none_or(|received| received == time) {
-                    node.role = process.role;
-                }
-            }
-            _ => {}
+/// Returns the longest time that a client's request took from `from` on.
+fn slowest_request(run: &dyn Simulator, from: Time) -> Duration {
+    let mut slowest = Duration::ZERO;
+    run.operations(&mut |operation| {
+        if let Some(ended) = operation.ended.filter(|_| operation.invoked.time >= from) {
+            slowest = slowest.max(ended.time.since(operation.invoked.time));
         }
-    }
+    });
+    slowest
+}
+
+/// Counts the effects at `times` that belong to the first request which reaches their node. The node may go on working after
+/// the reply, so this includes everything up to the next request.
+fn count_of_first_request(times: &[Time], log: &TimingLog, slowest: Duration) -> usize {
+    let Some(&first) = times.first() else { return 0 };
+    let next = log.requests.iter().copied().find(|start| *start > first).unwrap_or(Time::MAX);
+    times.partition_point(|time| *time < next || *time <= first + slowest)
 }

@@ -171,6 +171,7 @@ impl RunnableScenario {
             }
         }
         plan.admin = drawn.admin;
+        plan.timing.clone_from(&self.scenario.timing);
         let must_serve = !drawn.skips_liveness
             && !sim_scenario::may_stop_serving(plan.admin.as_ref(), &self.facts);
         plan.reply_within = limit(builtin::REPLY).filter(|_| must_serve);

@@ -36,6 +36,7 @@ pub(super) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<Mea
         world.traps.clear();
         world.until.clear();
         plan.faults = None;
+        plan.timing = None;
         plan.script.clear();
         plan.expectations.clear();
         *schedule = None;

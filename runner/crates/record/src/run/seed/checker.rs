@@ -76,10 +76,10 @@ impl<'a> RunChecker<'a> {
     pub(super) fn finish_unless(
         &mut self,
         simulation: &mut dyn Simulator,
-        begun: &BegunRun,
+        mut begun: BegunRun,
         is_enough: &dyn Fn() -> bool,
     ) -> Option<RunReport> {
-        let (runs, seed, rule) = (self.runs, begun.seed, begun.ending.as_deref());
+        let (runs, seed) = (self.runs, begun.seed);
         let run = simulation.continuation().filter(|_| runs.facts.runs_programs);
         let machines = run.map(|run| Machines::of(run)).unwrap_or_default();
         // The results are large, so they are not passed back through each layer of the session.
@@ -92,6 +92,12 @@ impl<'a> RunChecker<'a> {
                 return;
             }
             let report = measured.insert(self.statistics.measure(simulation, seed));
+            if let Some(timing) = simulation.timing() {
+                report.service.moment = timing.reached.first().copied().flatten();
+                if let Some((rule, end)) = begun.ending.as_mut().zip(timing.early_end) {
+                    rule.end = end;
+                }
+            }
             if runs.rules().facts_from.is_some() {
                 report.service.recovery = recovery::measure(simulation, &machines);
                 report.service.during_fault = fault_period::requests(simulation, &machines);
@@ -100,7 +106,7 @@ impl<'a> RunChecker<'a> {
             let mut checked = self.checks.check(simulation, place, has_reply);
             let results = RunResults::new(&self.checks, &mut checked);
             machines.order(|orders| orders.stage = Stage::Ending);
-            let run = simulation.continuation();
+            let (run, rule) = (simulation.continuation(), begun.ending.as_deref());
             let ending = run.and_then(|run| results.conclude(runs, rule, (run, &machines)));
             finished = Some((checked, ending));
         });
@@ -121,7 +127,7 @@ impl<'a> RunChecker<'a> {
             machine: origin.machine,
         };
 
-        let (outcome, findings) = ending.unzip();
+        let (rule, (outcome, findings)) = (begun.ending.as_deref(), ending.unzip());
         let mut findings = findings.unwrap_or_default();
         if runs.outline().world.clients.count == 0 {
             recovery::continue_into_ending(report, findings.readiness);

@@ -9,9 +9,10 @@ use crate::run::programs::Machines;
 use crate::run::report::RunReport;
 
 /// With clients, the service resumes with the first success. Otherwise, it resumes when all servers are ready. Returns `None`
-/// if the run had no fault, or stopped before that was over.
+/// if the run had no fault, or stopped before that was over, as it does if the fault has no end.
 pub(super) fn measure(run: &dyn Simulator, machines: &Machines) -> Option<Recovery> {
-    let calm = fault_period::end(run, machines).filter(|calm| *calm < run.now())?;
+    let calm = fault_period::end(run, machines);
+    let calm = calm.filter(|calm| *calm < run.now() && !run.has_lasting_fault())?;
     let resumed = match run.world().clients.count {
         0 => all_ready(machines),
         _ => first_success(run, calm),

@@ -129,7 +129,7 @@ impl<'a> SeedRunner<'a> {
             (BegunRun::of(runs, setup), attached)
         };
         runs.start(simulation, seed, adjust, |simulation, (begun, attached)| {
-            (checker.finish_unless(simulation, &begun, &|| is_enough(&attached)), attached)
+            (checker.finish_unless(simulation, begun, &|| is_enough(&attached)), attached)
         })
     }
 

@@ -21,7 +21,7 @@ const MAX_TIMELINE_EVENTS: u64 = 30_000;
 const MAX_TIMELINE_BYTES: usize = 4 << 20;
 
 /// What the report shows of one failing run.
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 pub(super) struct DrawnRun {
     /// The operations that the checker gave as evidence, in order of invocation.
     operations: Vec<OffendingOperation>,
@@ -31,7 +31,7 @@ pub(super) struct DrawnRun {
     timeline: Option<String>,
 }
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 struct OffendingOperation {
     id: String,
     request: String,
@@ -43,7 +43,7 @@ struct OffendingOperation {
 }
 
 /// The time of an event in nanoseconds, and its index, which also orders simultaneous events.
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 struct Moment {
     time: u64,
     event: usize,

@@ -3,6 +3,8 @@
 use anstream::adapter::strip_str;
 use serde::Serialize;
 
+use super::Violations;
+use crate::report::cell_report::CellReport;
 use crate::report::fault_table::FaultTableView;
 use crate::report::grid::{MatrixRow, Table, rounding_note, tables};
 use crate::report::plot::Plot;
@@ -17,6 +19,8 @@ pub struct GridDetails {
     note: Option<&'static str>,
     /// The table of `faults: each`, which replaces the sections.
     faults: Option<FaultTableView>,
+    /// For each of its rows, the violations.
+    violations: Vec<Option<Violations>>,
 }
 
 /// A table, and the plots of the same quantity.
@@ -42,13 +46,28 @@ impl GridDetails {
             table,
         });
         let failures = plain(failures);
-        Self { about: about.into(), failures, sections: sections.collect(), note, faults: None }
+        Self {
+            about: about.into(),
+            failures,
+            sections: sections.collect(),
+            note,
+            faults: None,
+            violations: Vec::new(),
+        }
     }
 
     /// Like [`new`](Self::new), for the table of `faults: each`.
-    pub fn of_faults(table: FaultTableView, failures: &str) -> Self {
+    pub fn of_faults(table: FaultTableView, failures: &str, rows: &[CellReport]) -> Self {
         let (failures, faults) = (plain(failures), Some(table));
-        Self { about: String::new(), failures, sections: Vec::new(), note: None, faults }
+        let violations = rows.iter().map(|row| row.violations.clone()).collect();
+        Self {
+            about: String::new(),
+            failures,
+            sections: Vec::new(),
+            note: None,
+            faults,
+            violations,
+        }
     }
 }
 

@@ -28,6 +28,7 @@ interface Grid {
   sections: { table: GridTable; plots: GridPlot[] }[];
   note: string | null;
   faults: FaultTable | null;
+  violations: (Violated[] | null)[];
 }
 
 interface FaultTable {
@@ -42,6 +43,7 @@ interface FaultRow {
   node: string;
   fault: string;
   verdict: string;
+  moments: string | null;
   succeeded: string | null;
   outage: ShownTime | null;
   recovery: ShownTime | null;

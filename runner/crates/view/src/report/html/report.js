@@ -55,9 +55,9 @@ function hint(words) {
 }
 
 /** @param {HTMLElement} parent @param {Scenario} scenario @param {Grid} grid */
-function showGrid(parent, { ran, elapsed }, { about, failures, sections, note, faults }) {
+function showGrid(parent, { ran, elapsed }, { about, failures, sections, note, faults, violations }) {
   parent.append(hint(`${ran} in ${elapsed}`));
-  if (faults) return showFaultTable(parent, faults, failures);
+  if (faults) return showFaultTable(parent, faults, failures, violations);
   parent.append(make("p", { className: "about" }, about));
   if (failures) parent.append(section("Cells that did not pass", make("pre", { className: "text" }, failures)));
   parent.append(...sections.map(({ table, plots }) => section(table.title, ...plots.map(gridPlot), gridTable(table))));

@@ -28,6 +28,8 @@ pub(super) struct MachineTests {
     next: Option<(Time, Test)>,
     /// When the machine next looks at the stage of the run. It does not during the start-up.
     next_poll: Option<Time>,
+    /// Whether a command has started since this was last reset.
+    pub(super) has_started_command: bool,
 }
 
 struct RunningTest {
@@ -47,6 +49,13 @@ impl MachineTests {
 
     pub(super) fn channel_of(&self, job: JobId) -> Option<u8> {
         self.running.iter().find(|(_, it)| it.job == job).map(|(channel, _)| *channel)
+    }
+
+    /// Whether a command is running that is the whole workload.
+    pub(super) fn has_single_driver(&self) -> bool {
+        self.running
+            .values()
+            .any(|it| matches!(it.test.kind, TestKind::Singleton | TestKind::Plain))
     }
 
     pub(super) fn deadline(&self) -> Option<Time> {
@@ -194,6 +203,7 @@ impl Host {
         let channel = channel.expect("only a few commands run at once");
         let job = self.start_logged(&test.command, channel)?;
         self.tests.shared().on_start(test.node, job, test.kind);
+        self.tests.has_started_command = true;
         self.log_test(format!("{} starts", test.name));
         let log = LogExcerpt::of_test(QUOTED_LINES);
         self.tests.running.insert(

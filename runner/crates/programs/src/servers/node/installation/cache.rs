@@ -5,9 +5,8 @@
 //! and is only used if all answers are still the same.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::os::unix::fs::MetadataExt as _;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::{env, fs};
 
 use serde::{Deserialize, Serialize};
@@ -57,8 +56,10 @@ pub(super) fn load_or_install(
 }
 
 fn key(plans: &[Arc<LaunchPlan>]) -> Option<String> {
-    let sim = fs::metadata("/proc/self/exe").ok()?;
-    let build = (sim.dev(), sim.ino(), sim.len(), sim.ctime(), sim.ctime_nsec());
+    // A copy of `sim` is the same build. CI often restores the cache beside one that it has just unpacked.
+    static BUILD: LazyLock<Option<u64>> =
+        LazyLock::new(|| fs::read("/proc/self/exe").ok().map(|file| content(&file)));
+    let build = (*BUILD)?;
     let processors = fs::read_to_string("/proc/cpuinfo").ok()?;
     let features = processors.lines().find(|line| line.starts_with("flags"))?;
     // `Debug` covers every field that a plan will ever have, but may abbreviate the bytes of a write.

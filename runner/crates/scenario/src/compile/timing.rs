@@ -1,0 +1,179 @@
+//! Compiles the times that only a run can decide: `when.effect` and `run.after_recovery`.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use sim_core::chance::DelayDistribution;
+use sim_core::engine::{ProtocolMetadata, ValueStore};
+use sim_core::process::host::PACKET_KINDS;
+use sim_core::protocol::MessageKindId;
+use sim_core::time::{Duration, Time};
+use sim_core::timing::{CountedNode, EarlyEnd, EffectTrigger, TimingPlan, Triggered};
+use sim_core::trap::TriggeredFault;
+use sim_core::world::EnvironmentSettings;
+
+use super::clients::action_name;
+use super::diagnostics::{Diagnostics, given, section, span};
+use super::topology::Topology;
+use super::traps;
+use crate::error::suggestion::{remove, set, write};
+use crate::read::de::{OneOrMore, Spanned};
+use crate::read::schema::{
+    ActionTriggerSpec, FaultOptions, ScenarioDocument, ScriptedRequestSpec, TriggerSpec,
+};
+use crate::vocabulary::ProtocolVocabulary;
+
+/// The packets that a program sees. The kernel sends the others by itself.
+const PAYLOADS: [&str; 2] = ["Data", "Datagram"];
+
+/// Returns a plan that decides nothing yet, and knows which of the protocol's messages are effects.
+#[must_use]
+pub fn empty_timing(facts: &ProtocolMetadata) -> TimingPlan {
+    let mut plan = TimingPlan::default();
+    if facts.messages == PACKET_KINDS {
+        let kinds = (0..).map(MessageKindId).zip(PACKET_KINDS);
+        plan.kernel_messages.extend(kinds.filter(|it| !PAYLOADS.contains(it.1)).map(|it| it.0));
+    }
+    plan
+}
+
+/// Combines the `triggers` of the faults with those of the script, and with `run.after_recovery`. Returns `None` if the
+/// scenario has none of these.
+pub(super) fn timing(
+    diagnostics: &mut Diagnostics<'_>,
+    (topology, facts, terms): (&Topology, &ProtocolMetadata, &dyn ValueStore),
+    document: &ScenarioDocument,
+    world: &EnvironmentSettings,
+    mut triggers: Vec<EffectTrigger>,
+) -> Option<Arc<TimingPlan>> {
+    let lines = section(&document.script).into_iter().flatten().filter_map(|it| it.value.as_ref());
+    triggers.extend(lines.filter_map(|line| of_action(diagnostics, topology, terms, line)));
+    let early_end = early_end(diagnostics, document, world);
+    (!triggers.is_empty() || early_end.is_some()).then(|| {
+        let mut plan = empty_timing(facts);
+        (plan.triggers, plan.early_end) = (triggers, early_end);
+        Arc::new(plan)
+    })
+}
+
+/// Compiles `when.effect` for a fault whose other keys have given `trap`. The caller sets the index of that.
+pub(super) fn of_fault(
+    diagnostics: &mut Diagnostics<'_>,
+    (topology, vocabulary): (&Topology, &ProtocolVocabulary),
+    keys: &FaultOptions,
+    trap: &TriggeredFault,
+) -> Option<EffectTrigger> {
+    let at = keys.when.as_ref()?;
+    let when = at.value.as_ref()?;
+    let Some(effect) = &when.effect else {
+        let what = "`node` only applies together with `effect`";
+        return diagnostics.reject(&span(&when.node)?, what, remove("node"));
+    };
+    let unused = [
+        ("nth", span(&when.nth)),
+        ("times", span(&when.times)),
+        ("every", span(&when.every)),
+        ("mid_step", span(&keys.mid_step)),
+    ];
+    for (key, span) in unused.into_iter().filter_map(|(key, span)| Some((key, span?))) {
+        let help = remove(key).because("`effect` starts the fault once, right after that effect");
+        diagnostics.error(&span, format!("cannot specify both `effect` and `{key}`"), help);
+    }
+    let numbers = numbers(diagnostics, effect);
+    let node = counted_node(diagnostics, (topology, vocabulary), when, &at.span);
+    // The fault begins just after its effect, and must be over just before `until`.
+    let length = trap.lasting.map_or(Duration::ZERO, DelayDistribution::shortest);
+    let needed =
+        length.as_nanos().saturating_add(trap.after.shortest().as_nanos()).saturating_add(3);
+    let latest = Time::from_nanos(trap.until.as_nanos().saturating_sub(needed));
+    if latest <= trap.from {
+        let what = format!(
+            "this fault cannot begin after {:?} and be over by {:?}",
+            trap.from, trap.until
+        );
+        let later = (trap.from + length + Duration::from_secs(2)).since(Time::ZERO);
+        return diagnostics.reject(&at.span, what, set("until", later.to_string()));
+    }
+    Some(EffectTrigger::new(node?, numbers?, trap.from..latest, Triggered::Fault(0)))
+}
+
+fn counted_node(
+    diagnostics: &mut Diagnostics<'_>,
+    (topology, vocabulary): (&Topology, &ProtocolVocabulary),
+    when: &TriggerSpec,
+    section: &Range<usize>,
+) -> Option<CountedNode> {
+    match (&when.node, &when.role) {
+        (Some(node), None) => {
+            let word = diagnostics.word(&node.span, node.value.as_deref()?);
+            topology.node(diagnostics, &word).map(CountedNode::Named)
+        }
+        (None, Some(role)) => {
+            traps::named(diagnostics, role, role.value.as_deref()?, vocabulary.roles, "role")
+                .map(CountedNode::Role)
+        }
+        (Some(_), Some(role)) => {
+            let help = remove("role").or(remove("node"));
+            diagnostics.reject(&role.span, "cannot specify both `node` and `role`", help)
+        }
+        (None, None) => {
+            let help = set("node", topology.first()).or("name its `role`");
+            diagnostics.reject(section, "`effect` needs the node whose effects count", help)
+        }
+    }
+}
+
+/// Compiles the `when` of a line of the script. Errors in its other keys are reported with the script.
+fn of_action(
+    diagnostics: &mut Diagnostics<'_>,
+    topology: &Topology,
+    terms: &dyn ValueStore,
+    line: &ScriptedRequestSpec,
+) -> Option<EffectTrigger> {
+    let at = line.when.as_ref()?;
+    let ActionTriggerSpec { effect, from } = at.value.as_ref()?;
+    if line.by.is_some() || action_name(line.task.as_ref()?, terms).is_none() {
+        let what = "`when` only applies to an action that goes `through` a node";
+        return diagnostics.reject(&at.span, what, remove("when"));
+    }
+    let Some(effect) = effect else {
+        return diagnostics.reject(
+            &at.span,
+            "`when` is missing the key `effect`",
+            set("effect", "1"),
+        );
+    };
+    let numbers = numbers(diagnostics, effect)?;
+    let from = diagnostics.instant(from).unwrap_or(Time::ZERO);
+    let latest = Time::ZERO.saturating_add(given(&line.at)?);
+    if latest <= from {
+        let help = "set a later `at`, which is the time of the action if the effect does not occur";
+        return diagnostics.reject(&at.span, "`from` must be earlier than `at`", help);
+    }
+    let node = CountedNode::Named(topology.find(section(&line.through)?)?);
+    Some(EffectTrigger::new(node, numbers, from..latest, Triggered::ScriptLine))
+}
+
+fn numbers(
+    diagnostics: &mut Diagnostics<'_>,
+    list: &Spanned<OneOrMore<Spanned<u32>>>,
+) -> Option<Vec<u32>> {
+    match &list.value.as_ref()?.0[..] {
+        [] => diagnostics.reject(&list.span, "expected at least one number", write("[0, 1, 2]")),
+        numbers => numbers.iter().map(|number| number.value).collect(),
+    }
+}
+
+fn early_end(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+    world: &EnvironmentSettings,
+) -> Option<EarlyEnd> {
+    let field = &section(&document.run)?.after_recovery;
+    if let Some(span) = span(field).filter(|_| document.swarm.is_some()) {
+        let help = remove("after_recovery").because("`run.calm` sets the time after its faults");
+        return diagnostics.reject(&span, "`after_recovery` cannot be used with a `swarm`", help);
+    }
+    let load = diagnostics.positive(field, "`after_recovery`", write("2s"))?;
+    Some(EarlyEnd::new(load, world.end.since(world.clients.until.min(world.end))))
+}

@@ -1,0 +1,63 @@
+//! What a run without a fault tells the table about the nodes.
+
+use sim_core::time::Time;
+use sim_core::timing::EffectClass;
+
+/// What a run without a fault has shown about a period of time.
+#[derive(Clone, Default, Debug)]
+pub struct Rehearsal {
+    /// The start of the period.
+    pub from: Time,
+    /// The time by which each node had served each kind of request that it served at all.
+    pub serving: Time,
+    /// Each node, in order.
+    pub nodes: Vec<ObservedNode>,
+}
+
+impl Rehearsal {
+    /// Whether the nodes served requests without exchanging a message or writing anything, as they do once a protocol has made
+    /// its only decision.
+    #[must_use]
+    pub fn only_has_replies(&self) -> bool {
+        let mut effects = self.nodes.iter().flat_map(|node| &node.effects).peekable();
+        effects.peek().is_some() && effects.all(|class| *class == EffectClass::Request)
+    }
+
+    /// Treats all the work of each node as a part of the first request, together with one request that follows it.
+    #[must_use]
+    pub fn of_single_decision(mut self) -> Self {
+        const REQUEST_AND_REPLY: usize = 2;
+        for ObservedNode { effects, of_first_request, .. } in &mut self.nodes {
+            let work = effects.iter().rposition(|class| *class != EffectClass::Request);
+            *of_first_request =
+                effects.len().min(work.map_or(0, |last| last + 1) + REQUEST_AND_REPLY);
+        }
+        self
+    }
+}
+
+/// One node in a [`Rehearsal`].
+#[derive(Clone, Debug)]
+pub struct ObservedNode {
+    /// The node's effects since the first request of the period began.
+    pub effects: Vec<EffectClass>,
+    /// How many of them it had during one request.
+    pub of_first_request: usize,
+    /// The node's role when that request began.
+    pub role: &'static str,
+    /// What was running on the node.
+    pub presence: NodePresence,
+    /// The time from which the system has to survive the loss of this node, if it ever has to.
+    pub may_be_lost_from: Option<Time>,
+}
+
+/// What is running on a node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NodePresence {
+    /// The node has not started, or its program has finished for good.
+    Nothing,
+    /// A process that cannot receive a signal.
+    Process,
+    /// A Linux program.
+    Server,
+}

@@ -1,0 +1,138 @@
+//! Writes the fault of a row, and the moments at which it begins.
+
+use sim_core::adversary::ByzantineBehaviour;
+use sim_core::id::NodeId;
+use sim_core::time::{Duration, Time};
+use sim_yaml::{Node, list, map, scalar};
+
+use super::moments;
+use super::single_fault::SingleFault;
+use super::targets::{Target, TargetNodes};
+use super::template::{Injection, RowTemplate, System, time};
+
+/// The action that restarts a Linux program by its stop signal.
+const RESTART_ACTION: &str = "graceful_restart";
+/// How long that program may take to shut down. `docker compose restart` waits as long by default.
+const GRACE: Duration = Duration::from_secs(10);
+
+/// The scenario of a row.
+pub(super) struct WrittenRow {
+    pub(super) labels: [String; 2],
+    pub(super) scenario: String,
+    /// How many moments its seeds take in turn.
+    pub(super) moments: usize,
+}
+
+impl RowTemplate {
+    /// Writes a row whose facts count from `serving`, and whose fault waits for the first request from `from` on.
+    pub(super) fn row(
+        &self,
+        (serving, from): (Time, Time),
+        target: &Target,
+        fault: SingleFault,
+    ) -> WrittenRow {
+        let system = &self.system;
+        let from = match fault {
+            SingleFault::Loss => from.max(target.may_be_lost_from.unwrap_or(from)),
+            _ => from,
+        };
+        let (latest, over) = (from + self.wait, from + self.wait + self.length);
+        let mut numbers = moments::choose(fault, &target.effects, system.kind.is_linux());
+        let effect = ("effect", list(numbers.iter().map(|it| scalar(it.to_string())).collect()));
+        let name = system.names.node(target.node);
+        let (counted, operand) = match &target.nodes {
+            TargetNodes::One => (("node", scalar(&name)), name.clone()),
+            TargetNodes::Role(role) => (("role", scalar(*role)), "it".into()),
+            TargetNodes::Several(nodes) => (("node", scalar(&name)), system.listed(nodes)),
+        };
+        let when = |until| {
+            map([effect.clone(), counted.clone(), ("from", time(from)), ("until", time(until))])
+        };
+        let temporary = |key, operand: &str| {
+            let lasting = scalar(self.length.to_string());
+            let entry = map([(key, scalar(operand)), ("when", when(over)), ("lasting", lasting)]);
+            (Injection::Temporary(entry), over)
+        };
+        let (injection, calm) = match fault {
+            SingleFault::Kill => temporary("kill", &operand),
+            SingleFault::PowerCut => temporary("crash", &operand),
+            SingleFault::Pause => temporary("pause", &operand),
+            SingleFault::Isolation => {
+                let side = [&operand].into_iter().chain(system.clients.first());
+                let side = Vec::from_iter(side.map(String::as_str)).join(",");
+                temporary("partition", &format!("{side} | {}", system.others(target).join(",")))
+            }
+            SingleFault::HeldMessages => {
+                let receivers = [system.others(target), system.clients.clone()].concat();
+                temporary("clog", &format!("{operand} -> {}", receivers.join(",")))
+            }
+            SingleFault::Loss => {
+                (Injection::Loss(map([("crash", scalar(&operand)), ("when", when(latest))])), over)
+            }
+            SingleFault::Restart => {
+                let when = map([effect.clone(), ("from", time(from))]);
+                let line = [
+                    ("at", time(latest)),
+                    ("through", scalar(&name)),
+                    ("do", scalar(RESTART_ACTION)),
+                    ("when", when),
+                ];
+                let [down, grace] = [self.length, GRACE].map(|it| scalar(it.to_string()));
+                let definition = map([("restart", down), ("grace", grace)]);
+                (
+                    Injection::Action { name: RESTART_ACTION, definition, line: map(line) },
+                    over + GRACE,
+                )
+            }
+            SingleFault::Byzantine => {
+                numbers.clear();
+                (Injection::Byzantine(self.byzantine(&name, from)), from + self.length)
+            }
+        };
+        let Target { label, .. } = target;
+        let about = format!("The row \"{label}, {}\" of `faults: each`.", fault.label());
+        WrittenRow {
+            labels: [label.clone(), fault.label().into()],
+            scenario: self.write(&about, Some(injection), serving..calm, numbers.len()),
+            moments: numbers.len(),
+        }
+    }
+
+    /// A second process needs its machine from the start of the run, so this names a node even if the target is a role.
+    fn byzantine(&self, node: &str, at: Time) -> Node {
+        let how = self.behaviours().into_iter().map(|how| scalar(how.name()));
+        map([
+            ("byzantine", scalar(node)),
+            ("at", time(at)),
+            ("how", list(how.collect())),
+            ("late", scalar(self.lateness().to_string())),
+        ])
+    }
+
+    /// The behaviours that the seeds of a Byzantine row take in turn.
+    pub(super) fn behaviours(&self) -> Vec<ByzantineBehaviour> {
+        let forged = self.system.forgeries.iter().map(|name| ByzantineBehaviour::Forge(name));
+        let late = ByzantineBehaviour::Late(self.lateness());
+        ByzantineBehaviour::PLAIN.into_iter().chain([late]).chain(forged).collect()
+    }
+
+    const fn lateness(&self) -> Duration {
+        Duration::from_nanos(self.length.as_nanos() / 4)
+    }
+}
+
+impl System {
+    /// Names the nodes other than the target, as they appear in a partition or a link.
+    fn others(&self, target: &Target) -> Vec<String> {
+        let name = self.names.node(target.node);
+        let others = self.names.iter().filter(|other| *other != name).map(String::from);
+        match target.nodes {
+            TargetNodes::Role(_) => others.take(1).map(|_| "rest".into()).collect(),
+            TargetNodes::One | TargetNodes::Several(_) => others.collect(),
+        }
+    }
+
+    fn listed(&self, nodes: &[NodeId]) -> String {
+        Vec::from_iter(nodes.iter().map(|node| self.names.node(*node))).join(",")
+    }
+}

@@ -1,0 +1,132 @@
+//! Groups the nodes into the targets of rows, and decides which faults each target can have.
+
+use sim_core::id::NodeId;
+use sim_core::time::Time;
+use sim_core::timing::EffectClass;
+
+use super::rehearsal::{NodePresence, ObservedNode};
+use super::selection::RowSelector;
+use super::single_fault::SingleFault;
+use super::template::System;
+
+/// The label of the rows that are not about a single node.
+pub(super) const ALL_NODES: &str = "all";
+
+/// A node, and what the rehearsal has seen of it.
+pub(super) type Observation<'r> = (NodeId, &'r ObservedNode);
+
+/// The nodes that a row's fault hits.
+#[derive(Clone)]
+pub(super) struct Target {
+    pub(super) label: String,
+    /// The node whose effects the rehearsal has counted.
+    pub(super) node: NodeId,
+    pub(super) nodes: TargetNodes,
+    pub(super) presence: NodePresence,
+    /// The effects of `node` during one request.
+    pub(super) effects: Vec<EffectClass>,
+    /// The time from which the system has to survive the loss of the node.
+    pub(super) may_be_lost_from: Option<Time>,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub(super) enum TargetNodes {
+    /// Only the observed node.
+    One,
+    /// Whichever node has this role.
+    Role(&'static str),
+    /// All of these nodes.
+    Several(Vec<NodeId>),
+}
+
+impl Target {
+    /// Whether an entry selects the row with this target and `fault`. It can name the node, its role, or both.
+    pub(super) fn is_selected(&self, fault: SingleFault, by: &RowSelector) -> bool {
+        let is_named =
+            |name: &str| self.label == name || self.label.split(' ').any(|it| it == name);
+        by.fault == fault && by.node.as_deref().is_none_or(is_named)
+    }
+}
+
+impl System {
+    /// Whether the fault can have an effect of its own on the target.
+    pub(super) fn can_have(&self, target: &Target, fault: SingleFault) -> bool {
+        let has_peers = self.names.len() > 1;
+        match fault {
+            // Without a disk, a kill is the same as a power cut.
+            SingleFault::Kill => self.has_disk,
+            SingleFault::PowerCut | SingleFault::Pause => true,
+            SingleFault::Isolation | SingleFault::Loss => has_peers,
+            SingleFault::HeldMessages => has_peers || !self.clients.is_empty(),
+            SingleFault::Restart => target.presence == NodePresence::Server,
+            SingleFault::Byzantine => self.tolerates_byzantine_node,
+        }
+    }
+
+    /// Whether the system is declared to survive the fault on the target.
+    pub(super) fn tolerates(&self, target: &Target, fault: SingleFault) -> bool {
+        fault.class().map_or(target.may_be_lost_from.is_some(), |class| self.model.tolerates(class))
+    }
+
+    /// Returns one target for each role of the nodes that are interchangeable, and one for each other node.
+    pub(super) fn targets(&self, eligible: &[Observation<'_>]) -> Vec<Target> {
+        // A fault that names a role could hit any node. An action cannot name a role at all.
+        let targets_roles =
+            self.special.is_empty() && self.spared.is_empty() && !self.kind.is_linux();
+        let (mut targets, mut covered) = (Vec::new(), Vec::new());
+        for &(node, observed) in eligible {
+            let (mut target, role) = (self.single((node, observed)), observed.role);
+            if !self.roles.contains(&role) {
+                targets.push(target);
+                continue;
+            }
+            if !self.special.contains(&node) {
+                if covered.contains(&role) {
+                    continue;
+                }
+                covered.push(role);
+            }
+            if targets_roles {
+                // In another seed, any node may have the role.
+                let holders = eligible.iter().filter(|(_, other)| other.role == role);
+                let times: Option<Vec<_>> = holders.map(|(_, it)| it.may_be_lost_from).collect();
+                target.may_be_lost_from = times.and_then(|times| times.into_iter().max());
+                (target.label, target.nodes) = (role.into(), TargetNodes::Role(role));
+            } else {
+                target.label = format!("{role} {}", target.label);
+            }
+            targets.push(target);
+        }
+        // The order must not depend on which node has won an election.
+        targets.sort_by_key(|it| {
+            self.roles.iter().position(|role| it.nodes == TargetNodes::Role(role))
+        });
+        targets
+    }
+
+    pub(super) fn single(&self, (node, observed): Observation<'_>) -> Target {
+        Target {
+            label: self.names.node(node),
+            node,
+            nodes: TargetNodes::One,
+            presence: observed.presence,
+            effects: observed.effects[..observed.of_first_request].to_vec(),
+            may_be_lost_from: observed.may_be_lost_from,
+        }
+    }
+
+    /// Returns the target with all nodes. Its moments are those of the node that writes the most.
+    pub(super) fn all(&self, eligible: &[Observation<'_>]) -> Target {
+        let work = |target: &Target| {
+            let writes = target.effects.iter().filter(|class| **class == EffectClass::Write);
+            (writes.count(), target.effects.len())
+        };
+        let busiest = eligible.iter().map(|it| self.single(*it)).max_by_key(work);
+        Target {
+            label: ALL_NODES.into(),
+            nodes: TargetNodes::Several(eligible.iter().map(|(node, _)| *node).collect()),
+            presence: NodePresence::Process,
+            ..busiest.expect("there are several nodes")
+        }
+    }
+}

@@ -1,0 +1,303 @@
+//! Runs the cells of a grid on one set of threads, whose unit of work is a cell and a seed.
+//!
+//! The threads run ahead of the caller, which still gets the result of each cell from that cell's own sweep, in order. That
+//! sweep begins with the runs that are finished, and does the others itself. Nothing that happens here can therefore change a
+//! result. The threads last as long as the grid, so they keep their snapshots of programs from one cell to the next.
+
+use std::collections::BTreeMap;
+use std::ops::{ControlFlow, Range};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::mpsc::{self, Receiver, Sender};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::thread;
+
+use sim_core::Duration;
+use sim_record::run::process::signals;
+use sim_record::run::process::stopwatch::{Stopwatch, real};
+use sim_record::run::process::watch;
+use sim_record::run::scenario::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
+use sim_record::verdict::summary::SweepSummary;
+use sim_text::host;
+
+use super::{
+    AHEAD, FinishedRun, SeedProgress, SetOnDrop, SummaryDetail, SweepEvent, TICK, ThreadStatus,
+    describe_slow_seeds, under_way,
+};
+use crate::budget::TimeBudget;
+use crate::conclusion::{Sweep, SweepResult};
+
+/// A progress notification while the caller waits for a cell.
+pub enum GridEvent<'a> {
+    /// An event of that cell's sweep, and its summary so far.
+    Own(&'a SweepSummary, SweepEvent<'a>),
+    /// The cell with this index has failed before its turn. Holds the summary of its first runs.
+    Failure(usize, &'a SweepSummary),
+    /// The threads have finished this many runs of any cell, and these seeds are still running.
+    Waits(u64, &'a [SeedProgress]),
+}
+
+/// The threads of a grid.
+pub struct GridWorkers<'w> {
+    sweeps: &'w [Sweep<'w>],
+    shared: &'w Shared<'w>,
+    units: Sender<Unit>,
+    results: Receiver<(Unit, Option<FinishedRun>)>,
+    cells: Vec<CellProgress>,
+    /// The number of units that the threads have not answered.
+    pending: u64,
+    finished: u64,
+    /// Whether a failure makes the later cells unnecessary.
+    stops_at_failure: bool,
+}
+
+#[derive(Clone, Copy)]
+struct Unit {
+    cell: usize,
+    seed: u64,
+}
+
+#[derive(Default)]
+struct CellProgress {
+    /// The seeds that the threads may run, and have not been given yet.
+    unqueued: Range<u64>,
+    pending: u64,
+    runs: BTreeMap<u64, FinishedRun>,
+    has_reported_failure: bool,
+}
+
+/// What the threads read.
+struct Shared<'w> {
+    cells: Vec<SharedCell<'w>>,
+    units: Mutex<Receiver<Unit>>,
+    running: Vec<ThreadStatus>,
+    budget: TimeBudget,
+    clock: Stopwatch,
+    stop: &'w AtomicBool,
+    /// Aborts the runs that are in progress.
+    is_over: Arc<AtomicBool>,
+}
+
+struct SharedCell<'w> {
+    scenario: &'w dyn PreparedScenario,
+    notes: WorkerOptions,
+    /// The first seed that is no longer wanted.
+    end: AtomicU64,
+}
+
+/// Calls `work` with the threads for these sweeps, which must have the same number of jobs. `budget` is that of all of them.
+/// With `stops_at_failure`, the threads skip the cells after one that has failed.
+///
+/// # Panics
+/// Panics if there are no sweeps.
+pub fn with_workers<T>(
+    sweeps: &[Sweep<'_>],
+    budget: TimeBudget,
+    stops_at_failure: bool,
+    work: impl FnOnce(&mut GridWorkers<'_>) -> T,
+) -> T {
+    let settings = &sweeps.first().expect("a grid has a cell").settings;
+    let ((units, unit_queue), (result_queue, results)) = (mpsc::channel(), mpsc::channel());
+    let cells = sweeps.iter().map(|sweep| SharedCell {
+        scenario: sweep.scenario,
+        notes: sweep.notes(),
+        end: AtomicU64::new(u64::MAX),
+    });
+    let shared = &Shared {
+        cells: cells.collect(),
+        units: Mutex::new(unit_queue),
+        running: (0..settings.jobs).map(|_| ThreadStatus::idle()).collect(),
+        budget,
+        clock: Stopwatch::start(),
+        stop: settings.stop,
+        is_over: Arc::default(),
+    };
+    thread::scope(|threads| {
+        for status in &shared.running {
+            let results = result_queue.clone();
+            host::spawn(threads, "worker of a grid", move || shared.serve(status, &results));
+        }
+        drop(result_queue);
+        let _is_over = SetOnDrop(&shared.is_over);
+        let cells = sweeps.iter().map(|_| CellProgress::default()).collect();
+        let (pending, finished) = (0, 0);
+        work(&mut GridWorkers {
+            sweeps,
+            shared,
+            units,
+            results,
+            cells,
+            pending,
+            finished,
+            stops_at_failure,
+        })
+    })
+}
+
+impl GridWorkers<'_> {
+    /// Lets the threads work on these cells. The first seed of each runs before any other.
+    pub fn start(&mut self, cells: Range<usize>) {
+        for cell in cells {
+            let Range { start, end } = self.sweeps[cell].settings.seeds;
+            // With more seeds, a cell keeps all threads busy by itself. With a budget, only its sweep knows how many fit.
+            let is_small = end - start <= AHEAD && self.shared.budget.left().is_none();
+            self.cells[cell].unqueued = start..if is_small { end } else { end.min(start + 1) };
+            self.queue(cell, 1);
+        }
+    }
+
+    /// Returns the runs of a cell, as [`Sweep::run`] would. Call this for the cells in order.
+    pub fn run(
+        &mut self,
+        cell: usize,
+        detail: SummaryDetail,
+        mut on_event: impl FnMut(GridEvent<'_>) -> ControlFlow<()>,
+    ) -> SweepResult {
+        let sweep = &self.sweeps[cell];
+        self.wait_for(cell, &mut |event| _ = on_event(event));
+        let count = self.first_runs(cell).count();
+        let finished = std::mem::take(&mut self.cells[cell].runs).into_values().take(count);
+        let budget = self.shared.budget.share(self.sweeps.len() - cell);
+        sweep.run_after(finished.collect(), budget, detail, |summary, event| {
+            on_event(GridEvent::Own(summary, event))
+        })
+    }
+
+    fn queue(&mut self, cell: usize, most: u64) {
+        let progress = &mut self.cells[cell];
+        for seed in progress.unqueued.by_ref().take(most as usize) {
+            self.units.send(Unit { cell, seed }).expect("the queue outlives the workers");
+            progress.pending += 1;
+            self.pending += 1;
+        }
+    }
+
+    fn wait_for(&mut self, cell: usize, on_event: &mut dyn FnMut(GridEvent<'_>)) {
+        // Finished runs wait in memory, so only the next few cells get all their seeds.
+        let (mut ahead, most) = (0, AHEAD * self.shared.running.len() as u64);
+        for next in cell..self.cells.len() {
+            self.queue(next, AHEAD);
+            ahead += self.cells[next].pending + self.cells[next].runs.len() as u64;
+            if ahead >= most {
+                break;
+            }
+        }
+        // A sweep that has seeds left starts threads of its own, which must not compete with these.
+        let has_seeds_left = self.cells[cell].unqueued.end < self.sweeps[cell].settings.seeds.end;
+        let (mut reported, mut interrupted_at) = (self.shared.clock.elapsed(), None);
+        while self.cells[cell].pending > 0 || has_seeds_left && self.pending > 0 {
+            if let Ok((unit, run)) = self.results.recv_timeout(real(TICK)) {
+                self.add(unit, run, on_event);
+            }
+            // This is only set here if a thread has panicked. The end of the scope passes that on.
+            if self.shared.is_over.load(Ordering::Relaxed) {
+                break;
+            }
+            let now = self.shared.clock.elapsed();
+            if now < reported.saturating_add(TICK) {
+                continue;
+            }
+            reported = now;
+            let running = under_way(&self.shared.running, now);
+            signals::set_slow_seeds(describe_slow_seeds(&running));
+            if !self.shared.stop.load(Ordering::Relaxed) {
+                on_event(GridEvent::Waits(self.finished, &running));
+            } else if now >= interrupted_at.get_or_insert(now).saturating_add(signals::GRACE) {
+                on_event(GridEvent::Own(&self.summary(cell), SweepEvent::Overdue(&running)));
+            }
+        }
+        signals::set_slow_seeds(String::new());
+    }
+
+    fn add(
+        &mut self,
+        unit: Unit,
+        run: Option<FinishedRun>,
+        on_event: &mut dyn FnMut(GridEvent<'_>),
+    ) {
+        let Unit { cell, seed } = unit;
+        let progress = &mut self.cells[cell];
+        progress.pending -= 1;
+        self.pending -= 1;
+        self.finished += u64::from(run.is_some());
+        progress.runs.extend(run.map(|run| (seed, run)));
+        if progress.has_reported_failure
+            || !self.first_runs(cell).any(|run| run.report.violated().is_some())
+        {
+            return;
+        }
+        // If the violation is expected, a real failure is only reported in the cell's turn.
+        self.cells[cell].has_reported_failure = true;
+        let summary = self.summary(cell);
+        if !summary.has_failed() {
+            return;
+        }
+        if self.sweeps[cell].settings.fail_fast {
+            self.shared.cells[cell].end.store(summary.seeds.start + summary.ran, Ordering::Relaxed);
+        }
+        for later in self.shared.cells.iter().skip(cell + 1).filter(|_| self.stops_at_failure) {
+            later.end.store(0, Ordering::Relaxed);
+        }
+        on_event(GridEvent::Failure(cell, &summary));
+    }
+
+    /// Returns the finished runs of a cell, up to the first seed that is missing.
+    fn first_runs(&self, cell: usize) -> impl Iterator<Item = &FinishedRun> {
+        let runs = self.cells[cell].runs.iter().zip(self.sweeps[cell].settings.seeds.clone());
+        runs.map_while(|((seed, run), expected)| (*seed == expected).then_some(run))
+    }
+
+    fn summary(&self, cell: usize) -> SweepSummary {
+        let Sweep { scenario, settings, .. } = &self.sweeps[cell];
+        let mut summary = scenario.summary(settings.seeds.clone(), settings.remembered);
+        self.first_runs(cell).for_each(|run| summary.add_report(&run.report));
+        summary
+    }
+}
+
+impl<'w> Shared<'w> {
+    /// The main loop of a thread.
+    fn serve(&self, status: &ThreadStatus, results: &Sender<(Unit, Option<FinishedRun>)>) {
+        let stops_others = SetOnDrop(&self.is_over);
+        let mut current: Option<(usize, Box<dyn SimulationWorker + 'w>)> = None;
+        let next = || self.units.lock().unwrap_or_else(PoisonError::into_inner).recv();
+        while let Ok(unit) = next() {
+            let SharedCell { scenario, notes, end } = &self.cells[unit.cell];
+            let is_stopped = [self.stop, &self.is_over].iter().any(|it| it.load(Ordering::Relaxed));
+            let is_wanted = !is_stopped && unit.seed < end.load(Ordering::Relaxed);
+            let run = is_wanted.then(|| {
+                current.take_if(|(cell, _)| *cell != unit.cell);
+                let (_, worker) =
+                    current.get_or_insert_with(|| (unit.cell, scenario.worker_noting(*notes)));
+                self.run(&mut **worker, unit, status)
+            });
+            // The receiver is gone once the grid is over.
+            let _ = results.send((unit, run.flatten()));
+        }
+        std::mem::forget(stops_others);
+    }
+
+    /// Returns `None` if the run has been aborted.
+    fn run(
+        &self,
+        worker: &mut dyn SimulationWorker,
+        unit: Unit,
+        status: &ThreadStatus,
+    ) -> Option<FinishedRun> {
+        let budget = self.budget.share(self.cells.len() - unit.cell);
+        let (is_over, position) = (Arc::clone(&self.is_over), Arc::clone(&status.position));
+        let watch = move |at| {
+            position.store(at);
+            match is_over.load(Ordering::Relaxed) || budget.ends_after(0) {
+                true => ControlFlow::Break(()),
+                false => ControlFlow::Continue(()),
+            }
+        };
+        let began = self.clock.elapsed().as_nanos();
+        status.since.store(began, Ordering::Relaxed);
+        status.seed.store(unit.seed, Ordering::Relaxed);
+        let report = watch::watched_adaptively(watch, || worker.report(unit.seed));
+        status.seed.store(ThreadStatus::NONE, Ordering::Relaxed);
+        let took = Duration::from_nanos(self.clock.elapsed().as_nanos() - began);
+        Some(FinishedRun { report: report?, took })
+    }
+}

@@ -1,0 +1,122 @@
+//! The times that only a run can decide: the moment of a fault within a request, and the end of the load after a recovery.
+//! This interface is internal to `sim`.
+
+use crate::contract::protocol::MessageKindId;
+use crate::values::id::{MachineId, NodeId};
+use crate::values::time::{Duration, Time};
+
+/// What a run decides about its own times.
+#[non_exhaustive]
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub struct TimingPlan {
+    /// The faults and actions that wait for an effect.
+    pub triggers: Vec<EffectTrigger>,
+    /// The kinds of messages that a kernel exchanges by itself, and that therefore do not count as effects.
+    pub kernel_messages: Vec<MessageKindId>,
+    /// If set, the run lists its requests and effects from this time on.
+    pub survey_from: Option<Time>,
+    /// If set, the run ends early once its service has resumed.
+    pub early_end: Option<EarlyEnd>,
+}
+
+/// Starts a fault or an action after a number of a node's effects, which are counted from the beginning of a request.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct EffectTrigger {
+    /// The node whose effects count.
+    pub node: CountedNode,
+    /// The numbers that seeds take in turn. With 0, the request has had no effect yet.
+    pub numbers: Vec<u32>,
+    /// The request is the first one from this time on.
+    pub from: Time,
+    /// The latest time of the effect.
+    pub until: Time,
+    /// What the trigger starts.
+    pub starts: Triggered,
+}
+
+impl EffectTrigger {
+    /// Creates a trigger that is active during `period`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if there are no numbers.
+    #[must_use]
+    pub fn new(
+        node: CountedNode,
+        numbers: Vec<u32>,
+        period: std::ops::Range<Time>,
+        starts: Triggered,
+    ) -> Self {
+        assert!(!numbers.is_empty(), "each seed needs a number");
+        Self { node, numbers, from: period.start, until: period.end, starts }
+    }
+}
+
+/// The node whose effects an [`EffectTrigger`] counts.
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CountedNode {
+    /// This node.
+    Named(NodeId),
+    /// A node that has this role when the request begins.
+    Role(&'static str),
+}
+
+/// What an [`EffectTrigger`] starts.
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Triggered {
+    /// The [triggered fault](crate::trap::TriggeredFault) with this index, whose own trigger then does not apply.
+    Fault(usize),
+    /// The line of the script that goes through the node at the trigger's latest time.
+    ScriptLine,
+}
+
+/// Ends the load after the last fault, once each client has succeeded again.
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct EarlyEnd {
+    /// How long the load continues after that.
+    pub load: Duration,
+    /// How long the run continues after the load.
+    pub tail: Duration,
+}
+
+impl EarlyEnd {
+    /// Creates the setting.
+    #[must_use]
+    pub const fn new(load: Duration, tail: Duration) -> Self {
+        Self { load, tail }
+    }
+}
+
+/// What became of a [`TimingPlan`].
+#[non_exhaustive]
+#[derive(Clone, Default, Debug)]
+pub struct TimingLog {
+    /// For each trigger, the number of its effect, if the run has reached that.
+    pub reached: Vec<Option<u32>>,
+    /// The new end of the run, if that has moved.
+    pub early_end: Option<Time>,
+    /// When each request of the survey began.
+    pub requests: Vec<Time>,
+    /// The role of each running node when the first of them began.
+    pub roles: Vec<Option<&'static str>>,
+    /// The effects since then, in order.
+    pub effects: Vec<(Time, MachineId, EffectClass)>,
+}
+
+/// A kind of effect that an [`EffectTrigger`] counts.
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EffectClass {
+    /// The node receives a request, or replies to one.
+    Request,
+    /// The node receives or sends a message.
+    Message,
+    /// The node changes a file, or writes a record.
+    Write,
+    /// The node syncs its disk.
+    Sync,
+}
