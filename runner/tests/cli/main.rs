@@ -10,6 +10,7 @@ mod check_evidence;
 mod checks;
 mod checks_in_depth;
 mod compose_projects;
+mod connections;
 mod containers;
 mod ending;
 mod ending_scenarios;

@@ -93,6 +93,7 @@ use std::hash::Hash;
 use std::rc::Rc;
 
 pub use self::channel::{Receiver, Sender, channel};
+use self::host::ConnectionBreak;
 pub use self::node::Node;
 pub use self::race::{Either, race};
 use self::shared::SharedState;
@@ -209,6 +210,8 @@ pub trait Program: Sized + 'static {
 pub struct Process<A: Program> {
     shared: Rc<SharedState<A>>,
     tasks: Executor,
+    /// The faults that the next step must pass on, because no task may be woken between steps.
+    connection_breaks: Vec<ConnectionBreak>,
 }
 
 /// The single timer that a [`Process`] uses for all of its sleeps and timeouts. It fires at the earliest of their
@@ -262,6 +265,9 @@ impl<A: Program> Process<A> {
         }
         let _in_step = self.tasks.begin_step();
         self.shared.enter(cx);
+        if Self::IS_SERVICE && !self.connection_breaks.is_empty() {
+            self.connection_breaks.drain(..).for_each(|how| self.shared.connection_breaks.put(how));
+        }
         input(&self.shared);
         self.tasks.run(&self.shared.commands, || self.shared.has_halted());
         self.shared.leave(cx);
@@ -281,7 +287,11 @@ impl<A: Program> Protocol for Process<A> {
     const RECOVERS_IN_RESTORE: bool = false;
 
     fn new(me: NodeId, cluster: &Cluster<A::Config>) -> Self {
-        Self { shared: SharedState::new(me, cluster), tasks: Executor::new() }
+        Self {
+            shared: SharedState::new(me, cluster),
+            tasks: Executor::new(),
+            connection_breaks: Vec::new(),
+        }
     }
 
     fn restore(&mut self, found: RecoveredRecords<A::Record>) {
@@ -294,6 +304,14 @@ impl<A: Program> Protocol for Process<A> {
         self.shared.supervision.replace(cx.supervision.clone());
         let node = Node::new(Rc::clone(&self.shared));
         self.step(cx, |shared| drop(shared.commands.spawn(A::run(node))));
+    }
+
+    fn on_connection_break(&mut self, how: ConnectionBreak) -> Option<Sleep> {
+        Self::IS_SERVICE.then(|| {
+            self.connection_breaks.push(how);
+            self.shared.sleepers.borrow_mut().disarm();
+            Sleep
+        })
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: A::Message) {

@@ -14,6 +14,8 @@ pub use self::disk_fault::DiskFault;
 #[doc(hidden)]
 pub use self::plan::{FaultEffect, FaultOrigin, FaultPlan, PlannedFault};
 use self::released::KILL;
+#[doc(hidden)]
+pub use crate::contract::process::host::ConnectionBreak;
 
 /// The former name of [`DiskFault`], kept for backward compatibility.
 #[doc(hidden)]

@@ -27,6 +27,7 @@
 //! | `debug` | stack traces and core files |
 //! | `sdk` | the library and the files through which Antithesis's SDKs report |
 //! | `sockets` | the sockets of a guest, on the network stack of [`sim_os::net`] |
+//! | `kernel_network` | what that stack does without any process: during a pause, or when connections break |
 //! | `calls`, `names` | the system calls, and the names of their options |
 //! | `procfs` | the files of `/proc` and `/sys` |
 //! | `cpu`, `rewriting`, `vdso` | the trapped instructions, and the clock that needs no system call |
@@ -50,6 +51,7 @@ mod debug;
 mod executable;
 mod guest;
 mod image;
+mod kernel_network;
 mod loader;
 mod names;
 mod notices;

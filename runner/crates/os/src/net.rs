@@ -9,6 +9,7 @@
 //! invalid handle.
 
 mod addresses;
+mod breaks;
 mod connection;
 mod name_server;
 mod packet;
@@ -25,6 +26,7 @@ use slab::Slab;
 
 use self::addresses::{LOOPBACK, NAME_SERVER, PATHS};
 pub use self::addresses::{PeerAddress, address};
+use self::breaks::SilencedConnections;
 use self::connection::ConnectionKey;
 pub use self::connection::{Connection, KeepaliveSettings, TcpTimeouts};
 pub use self::name_server::NAME_SERVER_ADDRESS;
@@ -102,6 +104,7 @@ struct ConnectionContext {
     /// Packets from the node to itself, each with its sender. They do not use the simulated network.
     loopback: VecDeque<(NodeId, Packet)>,
     events: VecDeque<NetworkEvent>,
+    silenced: SilencedConnections,
 }
 
 impl ConnectionContext {
@@ -114,7 +117,7 @@ impl ConnectionContext {
     fn send(&mut self, to: NodeId, packet: Packet) {
         if self.node_of(to) == self.me {
             self.loopback.push_back((to, packet));
-        } else {
+        } else if !self.silenced.drops_outgoing(to, &packet) {
             self.report(NetworkEvent::Send(to, packet));
         }
     }
@@ -145,6 +148,7 @@ impl NetworkStack {
                 recovers_fast: false,
                 loopback: VecDeque::new(),
                 events: VecDeque::new(),
+                silenced: SilencedConnections::default(),
             },
             nodes,
             hosts: hosts.iter().map(|&host| host.to_owned()).collect(),

@@ -178,7 +178,7 @@ pub struct CompiledScenario {
     /// The settings under `clients.admin`.
     pub(crate) admin: Option<AdminRequests>,
     /// The faults and actions that the scenario lists, in chronological order.
-    pub(crate) written_faults: FaultPlan,
+    pub written_faults: FaultPlan,
     /// The time and the task of each scripted request to which a real server must respond. Operators' actions can correctly
     /// take longer than a client's timeout, and generated requests may meet any fault.
     pub required_requests: BTreeSet<(Time, TaskId)>,

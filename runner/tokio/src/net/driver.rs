@@ -137,17 +137,23 @@ pub(super) fn wait_unless(is_ready: bool) -> sim_os::Result<()> {
     if is_ready { Ok(()) } else { Err(Errno::Again.into()) }
 }
 
-/// A background task that delivers incoming packets to the network stack and fires its timer.
+/// A background task that delivers incoming packets and faults to the network stack and fires its timer.
 pub(crate) async fn network_task<A>(node: Node<A>, kernel: Rc<Kernel>)
 where
     A: Program<Message = Packet, Record = FileOperation>,
 {
     let mut packet = node.receive();
+    let mut fault = node.connection_break();
     let mut armed: Option<(Time, BoxedFuture<()>)> = None;
     let mut has_yielded = false;
     poll_fn(move |cx| {
         let (network, now) = (&mut *kernel.driver.network.borrow_mut(), node.now());
         loop {
+            if let Poll::Ready(how) = Pin::new(&mut fault).poll(cx) {
+                fault = node.connection_break();
+                kernel.drive(network, now, |network| network.break_connections(how));
+                continue;
+            }
             if let Poll::Ready((from, arrived)) = Pin::new(&mut packet).poll(cx) {
                 packet = node.receive();
                 kernel.drive(network, now, |network| network.on_packet(from, arrived));

@@ -104,6 +104,34 @@ expect: { always: [fresh_reads, still_works] }";
 }
 
 #[test]
+fn a_connection_that_breaks_before_the_reply_causes_a_retry() {
+    for node in HOSTS {
+        for silently in [false, true] {
+            let run = |repeats_retries: bool| {
+                let scenario = format!(
+                    "
+protocol: service
+nodes: [service, client]
+config: {{ repeats_retries: {repeats_retries} }}
+network: {{ latency: 1ms }}
+disk: {{ fsync: 20ms }}
+script: [{{ at: 1s, through: client, do: add 1 }}, {{ at: 4s, through: client, do: read }}]
+clients: {{ timeout: 2s }}
+faults: [{{ break_connections: {node}, at: 1010ms, silently: {silently} }}]
+run: {{ for: 6s, seeds: 0..1 }}
+expect: {{ always: [fresh_reads] }}"
+                );
+                test(&tempfile::tempdir().unwrap()).scenario(&scenario).try_run().map(drop)
+            };
+            run(false).unwrap();
+            let report = run(true).unwrap_err().to_string();
+            let how = if silently { "silently dropped" } else { "reset" };
+            assert!(report.contains(&format!("connections of {node} are {how}")), "{report}");
+        }
+    }
+}
+
+#[test]
 fn a_retry_does_not_get_a_reply_that_a_crash_has_cancelled() {
     let scenario = "
 protocol: service

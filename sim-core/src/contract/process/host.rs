@@ -82,6 +82,23 @@ impl HostEnvironment {
 /// so a protocol does not need to declare it.
 pub const TASK_DELAY: &str = "Sleep(TaskDelay)";
 
+/// How a fault breaks the established TCP connections of a machine.
+///
+/// ```
+/// use sim_core::fault::{ConnectionBreak, FaultEffect};
+///
+/// let (machine, how) = (sim_core::MachineId(0), ConnectionBreak::Silent);
+/// assert_eq!(FaultEffect::BreakConnections { machine, how }.name(), "break_connections");
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ConnectionBreak {
+    /// Both ends get a reset.
+    Reset,
+    /// All further packets of the connections are lost, as when a NAT has forgotten them. Neither end is told.
+    Silent,
+}
+
 /// The packet types of the simulated TCP and UDP stack. A service that declares these has no message types of its own.
 #[doc(hidden)]
 pub const PACKET_KINDS: &[&str] =

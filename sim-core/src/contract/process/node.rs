@@ -10,7 +10,7 @@ use std::task::Poll;
 use rand_chacha::ChaCha8Rng;
 
 use super::Program;
-use super::host::TASK_DELAY;
+use super::host::{ConnectionBreak, TASK_DELAY};
 use super::mailbox::ReceiveFuture;
 use super::shared::SharedState;
 use super::sleepers::SleepFuture;
@@ -186,6 +186,12 @@ impl<A: Program> Node<A> {
     /// [`redirect`](Self::redirect).
     pub fn request(&self) -> impl Future<Output = (RequestId, A::Request)> + Unpin + use<A> {
         NextItemFuture(self.shared.requests.take())
+    }
+
+    /// Waits for the next fault that breaks the node's TCP connections. The network stack must carry it out.
+    #[doc(hidden)]
+    pub fn connection_break(&self) -> impl Future<Output = ConnectionBreak> + Unpin + use<A> {
+        NextItemFuture(self.shared.connection_breaks.take())
     }
 
     /// Sleeps for `delay`, as measured by the node's own clock. If `delay` is a range, a random duration is chosen from

@@ -4,6 +4,7 @@ use std::cell::{Cell, RefCell, RefMut};
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::host::ConnectionBreak;
 use super::mailbox::Mailbox;
 use super::sleepers::{SleepQueue, TimerUpdate};
 use super::syncs::PendingSyncs;
@@ -35,6 +36,7 @@ pub(super) struct SharedState<A: Program> {
     pub(super) has_failed_sync: Cell<bool>,
     pub(super) messages: Rc<Mailbox<(NodeId, A::Message)>>,
     pub(super) requests: Rc<Mailbox<(RequestId, A::Request)>>,
+    pub(super) connection_breaks: Rc<Mailbox<ConnectionBreak>>,
     pub(super) sleepers: Rc<RefCell<SleepQueue>>,
     pub(super) syncs: Rc<RefCell<PendingSyncs>>,
     pub(super) commands: Rc<CommandQueue>,
@@ -65,6 +67,7 @@ impl<A: Program> SharedState<A> {
             has_failed_sync: Cell::new(false),
             messages: Mailbox::new(),
             requests: Mailbox::new(),
+            connection_breaks: Mailbox::new(),
             sleepers: Rc::default(),
             syncs: Rc::default(),
             commands: Rc::default(),

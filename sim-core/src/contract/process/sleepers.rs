@@ -61,6 +61,11 @@ impl SleepQueue {
         }
     }
 
+    /// Records that the timer has been moved for another purpose, so that its firing completes no sleep early.
+    pub(super) const fn disarm(&mut self) {
+        self.armed = None;
+    }
+
     /// Returns how the timer must be updated so that it fires at the earliest pending deadline, or `None` if no update
     /// is needed.
     pub(super) fn rearm(&mut self) -> Option<TimerUpdate> {

@@ -1,6 +1,6 @@
 //! The fault plan of a run: what happens when, and where each fault came from. This interface is internal to `sim`.
 
-use super::{FaultKind, FaultTargets};
+use super::{ConnectionBreak, FaultKind, FaultTargets};
 use crate::values::id::MachineId;
 use crate::values::time::Time;
 
@@ -121,6 +121,14 @@ pub enum FaultEffect {
         /// The machine of the process.
         machine: MachineId,
     },
+    /// Breaks the TCP connections that are established between a machine and the others. This is instantaneous, and new
+    /// connections work.
+    BreakConnections {
+        /// The affected machine.
+        machine: MachineId,
+        /// What the ends of each connection see.
+        how: ConnectionBreak,
+    },
     /// An operator's action. The node carries it out and reports an outcome, so the run's script must have its request.
     Action {
         /// The name under which the config declares the action.
@@ -137,6 +145,7 @@ impl FaultEffect {
         match self {
             Self::Basic { kind } => kind.name(),
             Self::Kill { .. } => "kill",
+            Self::BreakConnections { .. } => "break_connections",
             Self::Action { name, .. } => name,
         }
     }
@@ -146,7 +155,9 @@ impl FaultEffect {
     pub fn targets(&self) -> FaultTargets<'_> {
         match self {
             Self::Basic { kind } => kind.targets(),
-            Self::Kill { machine } => FaultTargets::Nodes(std::slice::from_ref(machine)),
+            Self::Kill { machine } | Self::BreakConnections { machine, .. } => {
+                FaultTargets::Nodes(std::slice::from_ref(machine))
+            }
             Self::Action { machine, .. } => FaultTargets::Nodes(machine.as_slice()),
         }
     }
@@ -165,7 +176,7 @@ impl FaultEffect {
                 FaultKind::Crash { .. } | FaultKind::Upgrade { .. } | FaultKind::Pause { .. }
             ),
             Self::Kill { .. } => true,
-            Self::Action { .. } => false,
+            Self::BreakConnections { .. } | Self::Action { .. } => false,
         }
     }
 }

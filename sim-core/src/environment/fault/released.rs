@@ -1,7 +1,7 @@
 //! Converts between a [`FaultPlan`] and the released [`Fault`] and [`FaultKind`], which cannot grow.
 
 use super::{Fault, FaultEffect, FaultKind, FaultOrigin, FaultPlan, PlannedFault};
-use crate::values::id::MachineId;
+use crate::values::id::{Endpoint, MachineId};
 
 /// What a run's released schedule shows in place of a fault that was skipped, so that the others keep their indices.
 pub(crate) const SKIPPED: FaultKind = FaultKind::Crash { seats: Vec::new(), mid_step: false };
@@ -47,11 +47,16 @@ impl From<FaultKind> for FaultEffect {
 
 impl FaultEffect {
     /// Returns the fault that observers see. Only an action has none, because they see its request.
+    ///
+    /// Broken connections appear as a cut that takes no link away. [`FaultPlan::effect_of`] finds the exact effect.
     #[must_use]
     pub fn to_released(&self) -> Option<FaultKind> {
         match self {
             Self::Basic { kind } => Some(kind.clone()),
             Self::Kill { machine } => Some(FaultKind::Upgrade { seat: *machine, to: KILL }),
+            Self::BreakConnections { machine, .. } => {
+                Some(FaultKind::Cut { from: vec![Endpoint::Seat(*machine)], to: Vec::new() })
+            }
             Self::Action { .. } => None,
         }
     }
@@ -67,7 +72,10 @@ impl PlannedFault {
     /// See [`FaultEffect::to_released`].
     #[must_use]
     pub fn to_released(&self) -> Option<Fault> {
-        Some(Fault { at: self.at, until: self.until, kind: self.effect.to_released()? })
+        // A cut without an end would count as a permanent outage.
+        let is_instant_cut = matches!(self.effect, FaultEffect::BreakConnections { .. });
+        let until = if is_instant_cut { Some(self.at) } else { self.until };
+        Some(Fault { at: self.at, until, kind: self.effect.to_released()? })
     }
 }
 
@@ -82,6 +90,13 @@ impl FaultPlan {
     #[must_use]
     pub fn to_released(&self) -> Vec<Fault> {
         self.entries.iter().filter_map(PlannedFault::to_released).collect()
+    }
+
+    /// Returns the effect of the first entry that observers see as `fault`.
+    #[must_use]
+    pub fn effect_of(&self, fault: &Fault) -> Option<&FaultEffect> {
+        let mut simultaneous = self.entries.iter().filter(|entry| entry.at == fault.at);
+        Some(&simultaneous.find(|entry| entry.to_released().as_ref() == Some(fault))?.effect)
     }
 }
 

@@ -124,7 +124,9 @@ impl Allowance {
                 !seats.is_empty()
             }
             FaultEffect::Kill { machine } => self.take(*machine),
-            FaultEffect::Basic { .. } | FaultEffect::Action { .. } => true,
+            FaultEffect::Basic { .. }
+            | FaultEffect::BreakConnections { .. }
+            | FaultEffect::Action { .. } => true,
         }
     }
 }

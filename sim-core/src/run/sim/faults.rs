@@ -32,6 +32,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             FaultEffect::Kill { machine } => {
                 self.begin_crash(number, *machine, false, PageCacheRetention::Kept);
             }
+            FaultEffect::BreakConnections { machine, how } => {
+                self.break_connections(*machine, *how)
+            }
             FaultEffect::Action { .. } => unreachable!("an action runs as a request"),
         }
         self.state.faults[number as usize] = Some(fault);
@@ -47,6 +50,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         match &fault.effect {
             FaultEffect::Basic { kind } => self.end_basic_fault(number, kind),
             FaultEffect::Kill { machine } => self.release(*machine, FaultCause::Fault(number)),
+            FaultEffect::BreakConnections { .. } => {}
             FaultEffect::Action { .. } => unreachable!("an action runs as a request"),
         }
         self.state.faults[number as usize] = Some(fault);
@@ -251,6 +255,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if node.status.is_alive() {
             node.paused_by.hold(FaultCause::Fault(fault));
             node.status = ProcessStatus::Paused;
+            node.process.iter_mut().for_each(P::on_pause);
         }
         up
     }
@@ -261,6 +266,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         node.paused_by.clear();
         if paused {
             node.status = ProcessStatus::Up;
+            if let Some(timer) = node.process.as_mut().and_then(P::on_resume) {
+                self.fire_at_once(seat, timer);
+            }
             if self.state.seeded_resume {
                 self.shuffle_sources(seat);
             }

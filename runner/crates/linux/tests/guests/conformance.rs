@@ -1,4 +1,6 @@
 //! Tests that the programs in `conformance/` produce the same output in the simulation as on the real kernel.
+//!
+//! `stopped.c` needs two nodes and a fault, so `runner/tests/cli/connections.rs` runs it.
 
 use std::os::unix::process::ExitStatusExt as _;
 use std::process::{Command, Stdio};

@@ -542,7 +542,7 @@ impl Connection {
         self.close(interface);
     }
 
-    fn reset(&mut self, interface: &mut ConnectionContext) {
+    pub(super) fn reset(&mut self, interface: &mut ConnectionContext) {
         self.send(interface, PacketType::Reset, self.outgoing.next, None);
         self.fail(interface, Errno::ConnReset);
     }

@@ -222,6 +222,9 @@ impl NetworkStack {
 impl NetworkStack {
     pub(super) fn on_segment(&mut self, from: NodeId, packet: Packet) {
         let route = ConnectionKey { peer: from, local: packet.to, remote: packet.from };
+        if self.interface.silenced.contains(route, packet.connection) {
+            return;
+        }
         let known = self.routes.get(&route).copied();
         if let Some(stream) = known.filter(|it| self.connection(*it).number == packet.connection) {
             self.with_connection(stream, |connection, interface| {

@@ -2,6 +2,7 @@
 //! the conformance tests of `sim-tokio`.
 
 use sim_core::Duration;
+use sim_core::fault::ConnectionBreak;
 
 use super::*;
 
@@ -132,5 +133,51 @@ fn a_connection_to_a_silent_peer_ends_at_its_timeout() {
         nodes[1].write(client, bytes.as_bytes()).unwrap();
         assert_eq!(std::iter::from_fn(|| fire(&mut nodes[1])).last(), Some(end));
         assert_eq!(nodes[1].take_error(client), Some(Errno::TimedOut));
+    }
+}
+
+#[test]
+fn a_break_resets_both_ends_and_spares_new_and_local_connections() {
+    for target in 0..2 {
+        let mut nodes = pair();
+        let ends = connect(&mut nodes);
+        let own = SocketAddr::new(address(NodeId(target as u32)), 81);
+        nodes[target].listen(own, 1).unwrap();
+        let local = nodes[target].connect(0, nodes[target].route(own).unwrap()).unwrap();
+        while nodes[target].deliver_local_packet() {}
+        let opening =
+            nodes[1].connect(0, nodes[1].route(([10, 0, 0, 1], 80).into()).unwrap()).unwrap();
+
+        nodes[target].break_connections(ConnectionBreak::Reset);
+        exchange(&mut nodes);
+        for (node, end) in nodes.iter_mut().zip(ends) {
+            assert_eq!(node.read(end, 1, |_| {}), Err(Errno::ConnReset.into()));
+        }
+        assert!(nodes[target].connection(local).is_established());
+        assert!(nodes[1].connection(opening).is_established());
+    }
+}
+
+#[test]
+fn each_end_of_a_silenced_connection_can_only_time_out() {
+    for (target, first) in [(0, 0), (0, 1), (1, 0), (1, 1)] {
+        let mut nodes = pair();
+        let ends = connect(&mut nodes);
+        nodes[target].break_connections(ConnectionBreak::Silent);
+        assert!(exchange(&mut nodes).iter().all(Vec::is_empty));
+        // The second end gets no reset either, although its peer has forgotten the connection by then.
+        for end in [first, 1 - first] {
+            assert_eq!(nodes[end].read(ends[end], 1, |_| {}), Err(Errno::Again.into()));
+            assert_eq!(nodes[end].write(ends[end], b"x"), Ok(1));
+            while fire(&mut nodes[end]).is_some() {
+                exchange(&mut nodes);
+            }
+            assert_eq!(nodes[end].take_error(ends[end]), Some(Errno::TimedOut));
+            nodes[end].close(ends[end]);
+        }
+        let server = nodes[1].route(([10, 0, 0, 1], 80).into()).unwrap();
+        let again = nodes[1].connect(0, server).unwrap();
+        exchange(&mut nodes);
+        assert!(nodes[1].connection(again).is_established());
     }
 }

@@ -18,6 +18,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use sim_core::check::fail_assertion;
+use sim_core::fault::ConnectionBreak;
 use sim_core::files::FileOperation;
 use sim_core::hash;
 use sim_core::protocol::{MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
@@ -222,6 +223,24 @@ impl Protocol for Server {
         self.host.take().map(|host| host.borrow_mut().kill()).unwrap_or_default()
     }
 
+    fn on_pause(&mut self) {
+        self.host.iter().for_each(|host| host.borrow_mut().freeze());
+    }
+
+    fn runs_only_kernel(&self) -> bool {
+        self.host().is_some_and(|host| host.is_frozen())
+    }
+
+    fn on_resume(&mut self) -> Option<Wake> {
+        let was_frozen = self.host.as_ref()?.borrow_mut().thaw();
+        was_frozen.then(|| self.give_up_timer())
+    }
+
+    fn on_connection_break(&mut self, how: ConnectionBreak) -> Option<Wake> {
+        self.host.as_ref()?.borrow_mut().break_connections(how);
+        Some(self.give_up_timer())
+    }
+
     fn is_stopped_by_action(&self) -> bool {
         self.host().is_some_and(|host| host.is_stopped_by_action())
     }
@@ -284,6 +303,12 @@ impl Server {
         self.host.as_ref().map(|host| host.borrow())
     }
 
+    /// Returns the timer for the engine to move. The next step then sets it again.
+    const fn give_up_timer(&mut self) -> Wake {
+        self.wake_time = None;
+        Wake
+    }
+
     /// Returns a description of how the server exited. Returns `None` if it has not exited, or if it exited after a
     /// disk error.
     pub(super) fn unexpected_exit(&self) -> Option<&str> {
@@ -320,17 +345,20 @@ impl Server {
         // Shift the wall clock forward to a time after the installation finished, so that the installed files do not
         // have timestamps in the future.
         let head_start = host.head_start;
-        let events = host
-            .step(
-                cx.now() + head_start,
-                cx.wall() + installation::time_limit(&self.plan) + head_start,
-                input,
-            )
-            .unwrap_or_else(|it| it.end_run());
+        let now = cx.now() + head_start;
+        let wall = cx.wall() + installation::time_limit(&self.plan) + head_start;
+        let to_engine_time = |at: Time| at.max(Time::ZERO + head_start) - head_start;
+        if host.is_frozen() {
+            self.has_begun_request = false;
+            let (packets, deadline) = host.step_kernel(now, wall, input);
+            packets.into_iter().for_each(|(to, packet)| cx.send(to, packet));
+            return Wake::reschedule(cx, &mut self.wake_time, deadline.map(to_engine_time));
+        }
+        let events = host.step(now, wall, input).unwrap_or_else(|it| it.end_run());
         host.publish_stalls(cx.me(), &events);
         host.publish_progress();
         self.has_begun_request = host.take_begun_request(&events);
-        let deadline = host.deadline().map(|at| at.max(Time::ZERO + head_start) - head_start);
+        let deadline = host.deadline().map(to_engine_time);
         self.has_disk_error = host.has_bad_disk();
         drop(host);
         events.into_iter().for_each(|event| self.apply(cx, event));

@@ -8,7 +8,7 @@ use sim_core::chance::Probability;
 use sim_core::client::NodeResponse;
 use sim_core::context::Destination;
 use sim_core::events::{Effect, ErasedRecords, Event, Input};
-use sim_core::fault::{DiskFault, Fault, FaultKind, FaultTargets};
+use sim_core::fault::{ConnectionBreak, DiskFault, Fault, FaultEffect, FaultKind, FaultTargets};
 use sim_core::protocol::{RecoveredEntry, SyncOutcome};
 use sim_core::trace::NonDeliveryReason;
 use sim_core::world::LinkSettings;
@@ -178,6 +178,22 @@ pub(crate) fn undelivered(to: &str, why: NonDeliveryReason) -> String {
 /// Describes the start of a fault.
 pub(crate) fn fault_begins(environment: &EnvironmentWithNames, kind: &FaultKind) -> String {
     fill_template(environment, kind, FaultTypeDefinition::of(kind).beginning)
+}
+
+/// Like [`fault_begins`], for a fault of the run, whose kind may only approximate its effect.
+pub(crate) fn exact_fault_begins(environment: &EnvironmentWithNames, fault: &Fault) -> String {
+    let Some(effect @ FaultEffect::BreakConnections { machine, how }) =
+        environment.faults.effect_of(fault)
+    else {
+        return fault_begins(environment, &fault.kind);
+    };
+    let definition =
+        FaultTypeDefinition::called(effect.name()).expect("the fault has a definition");
+    let how = if *how == ConnectionBreak::Silent { "silently dropped" } else { "reset" };
+    definition
+        .beginning
+        .replace("{settings}", how)
+        .replace("{targets}", &environment.seat(*machine))
 }
 
 /// Describes the end of a fault.

@@ -18,6 +18,8 @@ pub(crate) struct EnvironmentWithNames {
     pub(crate) world: EnvironmentSettings,
     /// The operators' actions, which `world` cannot list among its faults.
     pub(crate) actions: Vec<PlannedFault>,
+    /// The exact effects of the faults in `world`.
+    pub(crate) faults: FaultPlan,
     /// The current names of coverage points and properties.
     pub(crate) renames: Renames,
     /// Whether long values are printed in full rather than abbreviated.
@@ -25,13 +27,14 @@ pub(crate) struct EnvironmentWithNames {
 }
 
 impl EnvironmentWithNames {
-    pub(crate) const fn new(names: NodeNames, world: EnvironmentSettings) -> Self {
-        Self { names, world, actions: Vec::new(), renames: Renames::NONE, in_full: false }
+    pub(crate) fn new(names: NodeNames, world: EnvironmentSettings) -> Self {
+        let (actions, faults) = Default::default();
+        Self { names, world, actions, faults, renames: Renames::NONE, in_full: false }
     }
 
-    pub(crate) fn with_actions_of(self, plan: FaultPlan) -> Self {
-        let actions = plan.entries.into_iter().filter(|fault| fault.effect.is_action()).collect();
-        Self { actions, ..self }
+    pub(crate) fn with_plan(self, mut faults: FaultPlan) -> Self {
+        let actions = faults.entries.extract_if(.., |fault| fault.effect.is_action()).collect();
+        Self { actions, faults, ..self }
     }
 
     pub(crate) fn with_renames(self, renames: Renames) -> Self {

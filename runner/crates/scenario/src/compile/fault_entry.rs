@@ -3,8 +3,9 @@
 
 use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::{DiskFault, FaultCategory, FaultEffect, FaultKind};
+use sim_core::fault::{ConnectionBreak, DiskFault, FaultCategory, FaultEffect, FaultKind};
 use sim_core::id::{ClientId, MachineId, NodeId};
+use sim_core::process::host::PACKET_KINDS;
 use sim_core::trap::{self, TriggeredAction};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
 
@@ -286,6 +287,24 @@ impl FaultEntryCompiler<'_, '_> {
             self.error(what, "write a separate entry for each node");
         }
         seats.into_iter().map(|machine| FaultEffect::Kill { machine }).collect()
+    }
+
+    /// Builds one `break_connections` fault per node.
+    pub(super) fn connection_breaks(&mut self) -> Vec<FaultEffect> {
+        if self.vocabulary.messages != PACKET_KINDS {
+            let what = format!(
+                "`{}` needs TCP, but the nodes of `{}` exchange plain messages",
+                self.named.kind.name(),
+                self.vocabulary.protocol
+            );
+            let help = "use `isolate` or `cut` to lose messages; a tokio service that does use TCP must declare \
+                        `messages = Packet`";
+            self.error(what, help);
+        }
+        let is_silent = given(&self.keys.silently).unwrap_or(false);
+        let how = if is_silent { ConnectionBreak::Silent } else { ConnectionBreak::Reset };
+        let machines = self.seats().unwrap_or_default().into_iter();
+        machines.map(|machine| FaultEffect::BreakConnections { machine, how }).collect()
     }
 
     /// Builds one `upgrade` fault per node, because each node's new config depends on its old one.

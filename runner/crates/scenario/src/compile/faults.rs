@@ -100,7 +100,13 @@ pub(super) fn faults(
             );
             continue;
         }
-        let names = kind.family.may_wait().then(|| names_at(named));
+        // The checks of a trigger only know what the fault's category allows.
+        if keys.when.is_some() && kind.family.may_wait() && !kind.may_wait {
+            let what = format!("`{}` does not support `when`", kind.name());
+            diagnostics.error(span, what, suggest_fixed_time("2s"));
+            continue;
+        }
+        let names = kind.may_wait.then(|| names_at(named));
         if let Some(names) = &names {
             plan.ambiguous.extend(ambiguous::names(
                 diagnostics,
@@ -263,7 +269,7 @@ fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultTypeDefinitio
     }
     // Skip faults that tamper with a single message. These faults must have a `when` key, and the validation of `when`
     // already rejects `until`.
-    if !kind.family.has_an_end() && !kind.tampers() {
+    if kind.is_instant && !kind.tampers() {
         reject("until", "this fault is instantaneous");
     }
 }

@@ -2,11 +2,12 @@
 //!
 //! The parser, JSON schema, error messages, triggers, traces and `shrink` all use this table. Each row describes how to
 //! convert a fault in a scenario into one or more faults for the simulation engine. The row's [`FaultCategory`]
-//! determines whether the fault has a duration, can be triggered, and counts as an outage.
+//! determines whether the fault counts as an outage and, by default, whether it has a duration and can be triggered.
 
 use sim_core::fault::{DiskFault, FaultCategory, FaultEffect, FaultKind};
 use sim_core::id::{Endpoint, MachineId};
 use sim_core::trap::{IT, MessageTampering, REST};
+use sim_yaml::Node;
 
 use self::FaultCompileFn::{Effects, Many, One, Tamper};
 use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};
@@ -39,6 +40,18 @@ pub(crate) static KINDS: &[FaultTypeDefinition] = &[
         .with(&["latency", "loss", "duplicate", "reorder"])
         .begins("{targets}: {settings}")
         .ends("{targets}: as before"),
+    FaultTypeDefinition {
+        key: "break_connections",
+        is_instant: true,
+        may_wait: false,
+        ..FaultTypeDefinition::new(
+            FaultCategory::Cut,
+            Nodes,
+            Effects(|entry| entry.connection_breaks()),
+        )
+    }
+    .with(&["silently"])
+    .begins("the TCP connections of {targets} are {settings}"),
     FaultTypeDefinition::new(FaultCategory::Crash, Nodes, One(|entry| entry.crash()))
         .with(&["mid_step"])
         .begins("crash {targets}{settings}")
@@ -187,6 +200,10 @@ pub struct FaultTypeDefinition {
     pub(crate) key: &'static str,
     /// The category of the engine faults that this type produces.
     pub(crate) family: FaultCategory,
+    /// Whether the fault has no duration, and so no `until`.
+    pub(super) is_instant: bool,
+    /// Whether the fault accepts `when` and roles. A trigger can only hold an effect that has an exact released form.
+    pub(super) may_wait: bool,
     /// The type of value that follows `key` in a scenario, such as a list of nodes for `crash: A,B`.
     pub operand: FaultOperandKind,
     /// The additional keys that only this fault type accepts.
@@ -231,7 +248,18 @@ pub(super) enum FaultCompileFn {
 impl FaultTypeDefinition {
     const fn new(family: FaultCategory, operand: FaultOperandKind, build: FaultCompileFn) -> Self {
         let (key, beginning) = (family.name(), "{key} {targets}");
-        Self { key, family, operand, extra_keys: &[], build, beginning, end: None }
+        let (is_instant, may_wait) = (!family.has_an_end(), family.may_wait());
+        Self {
+            key,
+            family,
+            is_instant,
+            may_wait,
+            operand,
+            extra_keys: &[],
+            build,
+            beginning,
+            end: None,
+        }
     }
 
     const fn with(self, extra_keys: &'static [&'static str]) -> Self {
@@ -255,6 +283,13 @@ impl FaultTypeDefinition {
     /// example, is described as a `partition`.
     pub fn of(fault: &FaultKind) -> &'static Self {
         Self::called(fault.name()).expect("every fault family has a definition")
+    }
+
+    /// Whether an entry of `faults` names an instantaneous fault, in either spelling.
+    pub fn is_instant_entry(entry: &Node) -> bool {
+        let is_named =
+            |kind: &Self| entry.get(kind.key).or_else(|| entry.get(kind.name())).is_some();
+        KINDS.iter().any(|kind| kind.is_instant && is_named(kind))
     }
 
     /// The current name of the key.

@@ -223,6 +223,7 @@ pub(crate) struct FaultOptions {
     pub(crate) at: OptionalField<Duration>,
     pub(crate) until: OptionalField<Duration>,
     pub(crate) mid_step: OptionalField<bool>,
+    pub(crate) silently: OptionalField<bool>,
     pub(crate) regardless: OptionalField<bool>,
     pub(crate) by: OptionalField<ClockJump>,
     pub(crate) fsync: OptionalField<DelayDistribution>,

@@ -4,7 +4,8 @@ use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::Probability;
 use sim_core::engine::ProtocolMetadata;
 use sim_core::fault::{
-    AvailabilityChange, DiskFault, Fault, FaultCategory, FaultEffect, FaultKind, FaultTargets,
+    AvailabilityChange, ConnectionBreak, DiskFault, Fault, FaultCategory, FaultEffect, FaultKind,
+    FaultTargets,
 };
 use sim_core::id::MachineId;
 use sim_core::time::Time;
@@ -106,7 +107,9 @@ impl FaultWriter<'_> {
         let since_start = |time: Time| scalar(time.since(Time::ZERO).to_string());
         let (what, extras) = self.effect(effect);
         let mut entries = vec![what, ("at", since_start(fault.at))];
-        entries.extend(fault.until.map(|until| ("until", since_start(until))));
+        let is_instant = matches!(effect, FaultEffect::BreakConnections { .. });
+        entries
+            .extend(fault.until.filter(|_| !is_instant).map(|until| ("until", since_start(until))));
         entries.extend(extras);
         let meets = self.may_overlap(fault);
         entries.extend(meets.then(|| ("regardless", scalar("true"))));
@@ -128,7 +131,10 @@ impl FaultWriter<'_> {
         };
         let extra_keys = match effect {
             FaultEffect::Basic { kind, .. } => self.extra_keys(kind),
-            FaultEffect::Kill { .. } => Vec::new(),
+            FaultEffect::BreakConnections { how: ConnectionBreak::Silent, .. } => {
+                vec![("silently", scalar("true"))]
+            }
+            FaultEffect::Kill { .. } | FaultEffect::BreakConnections { .. } => Vec::new(),
             _ => unreachable!("`{}` cannot be written under `faults`", effect.name()),
         };
         ((effect.name(), targets), extra_keys)

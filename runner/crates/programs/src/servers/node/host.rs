@@ -10,6 +10,7 @@ mod deadlocks;
 mod disk_errors;
 mod effects;
 mod exits;
+mod freezing;
 mod interface;
 mod interruptions;
 mod logs;
@@ -26,6 +27,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
+use sim_core::fault::ConnectionBreak;
 use sim_core::files::FileOperation;
 use sim_core::{Duration, RequestId, Time};
 use sim_linux::{Command, Guest, JobId, Termination};
@@ -37,6 +39,7 @@ pub(super) use self::actions::ActionRun;
 use self::actions::RunningActions;
 use self::crash_test::CrashTestPhase;
 use self::disk_errors::DiskErrors;
+use self::freezing::FreezeState;
 pub(super) use self::interface::{HostInput, HostOutput};
 use self::logs::LogLine;
 use self::progress::Progress;
@@ -146,6 +149,7 @@ pub(super) struct Host {
     pending_requests: BTreeSet<RequestId>,
     is_installing: bool,
     is_killed: bool,
+    freeze: FreezeState,
     /// Whether the machine is in the run's start-up, or is waiting for it.
     pub(super) is_starting_up: bool,
     pub(super) is_setup_complete: bool,
@@ -191,6 +195,7 @@ impl Host {
             events: Vec::new(),
             is_installing: false,
             is_killed: false,
+            freeze: FreezeState::Running,
             is_starting_up: false,
             is_setup_complete: false,
             head_start: Duration::ZERO,
@@ -244,7 +249,7 @@ impl Host {
         wall: Time,
         input: HostInput,
     ) -> Result<Vec<HostOutput>, ConfigError> {
-        let was_node_paused = self.was_paused(now);
+        let was_node_paused = self.take_thaw() || self.was_paused(now);
         self.progress.was_paused = was_node_paused || self.now < self.actions.paused_until;
         if was_node_paused {
             self.excuse_pause_of_shutdown(now);
@@ -372,6 +377,10 @@ impl Host {
     /// Returns a snapshot of the disk, as if all files had been synced.
     pub(super) fn disk(&mut self) -> Snapshot {
         self.guest.machine().fs().to_snapshot()
+    }
+
+    pub(super) fn break_connections(&mut self, how: ConnectionBreak) {
+        self.guest.break_connections(how);
     }
 
     pub(super) fn pause_only(&mut self, pauses: &[sim_probe::Pause]) {

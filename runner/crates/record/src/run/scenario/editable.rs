@@ -2,14 +2,12 @@
 
 use sim_core::Duration;
 use sim_core::check::builtin;
-use sim_core::fault::FaultCategory;
 use sim_yaml::{Node, in_brackets, scalar};
 
 use crate::run::scenario::catalogue::Catalogue;
 use crate::run::scenario::prepared::PreparedScenario;
 use crate::trace::run_trace::RunTrace;
-use sim_scenario::spelling::KEYS;
-use sim_scenario::{AddedScenarioEntry, ScenarioErrors, ScenarioSource};
+use sim_scenario::{AddedScenarioEntry, FaultTypeDefinition, ScenarioErrors, ScenarioSource};
 
 /// How long a fault lasts unless the user makes it permanent.
 pub const FAULT_DURATION: Duration = Duration::from_secs(2);
@@ -160,13 +158,7 @@ fn time_of(entry: &Node, key: &str) -> Option<Duration> {
 /// If `change` adds a permanent fault, returns a copy in which the fault has an end time. Otherwise returns `None`.
 fn ending(change: &AddedScenarioEntry) -> Option<AddedScenarioEntry> {
     let mut entry = entry_of(change).filter(|_| change.to == "faults")?;
-    let is_instant = |family: &FaultCategory| {
-        !family.has_an_end()
-            && [family.name(), KEYS.setting(family.name())]
-                .iter()
-                .any(|key| entry.get(key).is_some())
-    };
-    if entry.get("until").is_some() || FaultCategory::ALL.iter().any(is_instant) {
+    if entry.get("until").is_some() || FaultTypeDefinition::is_instant_entry(&entry) {
         return None;
     }
     let until = time_of(&entry, "at")?.saturating_add(FAULT_DURATION);

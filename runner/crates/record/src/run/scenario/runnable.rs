@@ -99,7 +99,7 @@ impl RunnableScenario {
     pub(crate) fn named_environment(&self, seed: u64) -> EnvironmentWithNames {
         let drawn = self.scenario.draw(seed);
         EnvironmentWithNames::drawn(self.names(), drawn.to_released())
-            .with_actions_of(drawn.plan)
+            .with_plan(drawn.plan)
             .with_renames(self.facts.renames)
     }
 

@@ -118,8 +118,9 @@ fn describe_random_settings(
 /// Returns the start time and a description of each fault and action that is scheduled for this run.
 fn faults(environment: &EnvironmentWithNames) -> Vec<(Time, String)> {
     let faults = environment.world.faults.iter().map(|fault| {
-        let what = descriptions::fault_begins(environment, &fault.kind);
+        let what = descriptions::exact_fault_begins(environment, fault);
         let until = match fault.until {
+            Some(until) if until == fault.at => String::new(),
             Some(until) => format!(", until {until}"),
             None if matches!(fault.kind, FaultKind::Heal) => String::new(),
             None if fault.kind.has_an_end() => ", permanently".into(),

@@ -149,6 +149,8 @@ fn endless_faults(document: &ScenarioDocument) -> Vec<FaultCategory> {
         .filter_map(|entry| entry.value.as_ref())
         .filter(|fault| fault.keys.until.is_none() && fault.keys.lasting.is_none())
         .flat_map(|fault| &fault.kinds)
+        // Broken connections count as a cut, but the link remains.
+        .filter(|it| !(it.kind.is_instant && it.kind.family.has_an_end()))
         .map(|it| it.kind.family)
         .collect()
 }

@@ -25,7 +25,7 @@ impl TraceRecorder {
             self.in_flight.release_held(time);
         }
         let text = match begins {
-            true => descriptions::fault_begins(&self.environment, &fault.kind),
+            true => descriptions::exact_fault_begins(&self.environment, fault),
             false => descriptions::fault_ends(&self.environment, fault),
         };
         self.write_cause(time, None, line("", &text));

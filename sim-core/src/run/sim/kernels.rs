@@ -1,0 +1,38 @@
+//! Handles the faults that treat a node's operating system differently from its processes.
+
+use super::{Event, Simulation};
+use crate::contract::client::Client;
+use crate::contract::protocol::Protocol;
+use crate::environment::fault::{ConnectionBreak, FaultCategory};
+use crate::run::node::{Input, Node};
+use crate::values::id::MachineId;
+
+impl<P: Protocol> Node<P> {
+    /// Whether the operating system of this paused node handles `input` now. Requests and the results of syncs are
+    /// meant for its processes, so they wait.
+    pub(super) fn kernel_takes(&self, input: &Input<P>) -> bool {
+        matches!(input, Input::Message { .. } | Input::Timer { .. })
+            && self.suspended.is_none()
+            && self.process.as_ref().is_some_and(P::runs_only_kernel)
+    }
+}
+
+impl<P: Protocol, C: Client<P>> Simulation<P, C> {
+    pub(super) fn break_connections(&mut self, seat: MachineId, how: ConnectionBreak) {
+        let process = self.nodes[seat.index()].process.as_mut();
+        if let Some(timer) = process.and_then(|process| process.on_connection_break(how)) {
+            self.state.counters.fault(FaultCategory::Cut);
+            self.fire_at_once(seat, timer);
+        }
+    }
+
+    /// Moves a timer to the present. This gives its node an ordinary step, which traces and checkers see.
+    pub(super) fn fire_at_once(&mut self, seat: MachineId, timer: P::Timer) {
+        let node = &mut self.nodes[seat.index()];
+        let (slot, named) = node.timers.slot(timer, node.key);
+        let (now, place) = (self.state.now, self.queue.arrive());
+        if named.expiry.set((now, place)) {
+            self.queue.push_as(now, place, || Event::Timer { seat, slot });
+        }
+    }
+}
