@@ -2,6 +2,8 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+mod life_cycle;
+
 use super::containers::{CRASH, expect, project};
 use super::sandbox::Sandbox;
 

@@ -4,6 +4,7 @@ use std::fmt::Display;
 
 use crate::contract::protocol::Cluster;
 use crate::values::id::NodeId;
+use crate::values::time::Duration;
 
 /// Collects a protocol's warnings and errors about a cluster's configuration. The runner shows each one at the relevant
 /// line of the scenario, and repeats it in the verdict.
@@ -140,6 +141,9 @@ pub enum ConfigDiagnosticKind {
     /// The node is a Linux machine with these kinds of programs.
     #[doc(hidden)]
     Machine(MachinePrograms),
+    /// The node is a service, which gets this long to shut down unless an action has its own `grace`.
+    #[doc(hidden)]
+    StopGracePeriod(Duration),
 }
 
 /// The kinds of programs on one or several Linux machines.

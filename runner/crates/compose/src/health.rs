@@ -68,9 +68,12 @@ impl HealthCheck {
 }
 
 fn read_duration(item: &Item) -> Result<Option<Duration>, Diagnostic> {
-    let nanoseconds = nanoseconds(item.text()?)
-        .ok_or_else(|| item.expected("a duration such as `500ms` or `1m30s`"))?;
-    Ok((nanoseconds > 0).then(|| Duration::from_nanos(nanoseconds)))
+    Ok(Some(duration(item)?).filter(|it| !it.is_zero()))
+}
+
+pub(crate) fn duration(item: &Item) -> Result<Duration, Diagnostic> {
+    let duration = nanoseconds(item.text()?).map(Duration::from_nanos);
+    duration.ok_or_else(|| item.expected("a duration such as `500ms` or `1m30s`"))
 }
 
 fn nanoseconds(mut text: &str) -> Option<u64> {

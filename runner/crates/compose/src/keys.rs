@@ -63,7 +63,8 @@ pub(crate) const SERVICE: Keys = Keys {
     read: "command configs container_name depends_on deploy device_cgroup_rules devices \
            entrypoint env_file environment expose extends extra_hosts gpus healthcheck hostname \
            image init links networks ports privileged profiles provider read_only restart scale \
-           secrets stop_signal tmpfs use_api_socket user volumes volumes_from working_dir",
+           secrets stop_grace_period stop_signal tmpfs use_api_socket user volumes volumes_from \
+           working_dir",
     ignored: "annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent \
               cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares \
               cpus cpuset credential_spec develop dns dns_opt dns_search domainname \
@@ -71,7 +72,7 @@ pub(crate) const SERVICE: Keys = Keys {
               mem_limit mem_reservation mem_swappiness memswap_limit models network_mode \
               oom_kill_disable oom_score_adj pid pids_limit platform post_start pre_start \
               pre_stop pull_policy pull_refresh_after runtime security_opt shm_size stdin_open \
-              stop_grace_period storage_opt sysctls tty ulimits userns_mode uts",
+              storage_opt sysctls tty ulimits userns_mode uts",
 };
 pub(crate) const EXTENDS: Keys = Keys { prefix: "extends.", read: "file service", ignored: "" };
 pub(crate) const ENV_FILE: Keys =

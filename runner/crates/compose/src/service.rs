@@ -47,6 +47,8 @@ pub struct Service {
     pub published_ports: BTreeMap<u16, u16>,
     /// Replaces the signal with which the image asks to be stopped.
     pub stop_signal: Option<String>,
+    /// How long it may take to obey that signal.
+    pub stop_grace_period: Option<std::time::Duration>,
     /// Whether Compose builds its image.
     pub is_built: bool,
     /// Changes to the image's health check.
@@ -90,6 +92,10 @@ impl Service {
             has_ports: definition.items("ports")?.len() + definition.items("expose")?.len() > 0,
             published_ports: ports::read(cx, definition)?,
             stop_signal: definition.text("stop_signal")?,
+            stop_grace_period: definition
+                .get("stop_grace_period")
+                .map(crate::health::duration)
+                .transpose()?,
             is_built,
             health_check: HealthCheck::read(cx, definition)?,
             restart: RestartPolicy::read(cx, definition)?,

@@ -4,6 +4,8 @@ mod root;
 mod tree;
 mod users;
 
+use std::net::Ipv4Addr;
+
 use sim_os::{Caller, Disk, FileKind, FileSystem, InodeId, Owner, SharedVolume};
 
 pub use self::root::ContainerRoot;
@@ -64,6 +66,12 @@ impl Guest {
                 format!("a file of a shared volume cannot be read ({error})")
             })
         })
+    }
+
+    /// Replaces the addresses that a container can send to, and the records of its name server. The peer of a packet is the
+    /// index of its address, so each known address must keep its place.
+    pub fn update_network(&mut self, addresses: Vec<Ipv4Addr>, names: Vec<(String, Ipv4Addr)>) {
+        self.sockets.network.update_peers(addresses, names);
     }
 
     pub(crate) fn has_project_network(&self) -> bool {

@@ -50,6 +50,8 @@ pub struct GuestOptions {
     pub hosts: Vec<String>,
     /// The addresses of all nodes, or nothing if they have their usual ones.
     pub addresses: Vec<Ipv4Addr>,
+    /// The indices of the hosts that are left out of `/etc/hosts`, because only the name server knows whether they exist.
+    pub unlisted_hosts: BTreeSet<u32>,
     /// Further entries of `/etc/hosts`.
     pub aliases: Vec<(String, Ipv4Addr)>,
     /// The machine's name for itself, if other machines know it by another.
@@ -102,8 +104,8 @@ impl GuestOptions {
     }
 
     fn names(&self) -> impl Iterator<Item = (String, Ipv4Addr)> {
-        let hosts =
-            (0..).zip(&self.hosts).map(|(node, name)| (name.clone(), self.address_of(node)));
+        let hosts = (0..).zip(&self.hosts).filter(|(node, _)| !self.unlisted_hosts.contains(node));
+        let hosts = hosts.map(|(node, name)| (name.clone(), self.address_of(node)));
         hosts.chain(self.aliases.iter().cloned())
     }
 

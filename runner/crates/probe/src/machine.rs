@@ -136,6 +136,10 @@ pub struct MachineReport {
     pub idleness: Option<Idleness>,
     /// For each driver that has tried to open TCP connections, the address that it first tried, until any was established.
     pub unreached_addresses: BTreeMap<String, Option<SocketAddrV4>>,
+    /// For each driver that has asked for names, the first one, until it has resolved any or established a connection.
+    pub unresolved_names: BTreeMap<String, Option<String>>,
+    /// The latest delay of a restart policy that backs off.
+    pub restart_delay: Duration,
     /// Whether the check of a crash test asked for the workload's output, and found none.
     pub has_check_without_input: bool,
     /// The deadline of an unfinished check that may be waiting for another node. The machine does not enforce it.

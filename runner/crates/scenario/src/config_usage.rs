@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::id::NodeId;
 use sim_core::subject::{ConfigDiagnostic, ConfigDiagnosticKind};
+use sim_core::time::Duration;
 use sim_text::suggest;
 use sim_yaml::Node;
 
@@ -23,6 +24,8 @@ pub struct ConfigUsage {
     pub point_patterns: BTreeSet<&'static str>,
     /// The nodes that run `config.test`, which checks nothing if it is killed.
     pub(crate) test_nodes: BTreeSet<NodeId>,
+    /// How long each service of a compose file gets to shut down, unless an action has its own `grace`.
+    pub(crate) grace_periods: BTreeMap<NodeId, Duration>,
     /// For each config key that holds variables, the variables that each node uses.
     variables: BTreeMap<&'static str, BTreeSet<(NodeId, String)>>,
 }
@@ -37,6 +40,10 @@ impl ConfigUsage {
                 self.kind = NodeKind::Linux(self.kind.programs().with(*programs));
                 let has_plain_test = programs.has_awaited_test && !programs.has_scheduled_tests;
                 self.test_nodes.extend(has_plain_test.then_some(remark.node));
+            }
+            ConfigDiagnosticKind::StopGracePeriod(period) => {
+                let longest = self.grace_periods.entry(remark.node).or_default();
+                *longest = (*longest).max(*period);
             }
             ConfigDiagnosticKind::LogPatterns { roles, points } => {
                 self.role_patterns.extend(roles);

@@ -290,7 +290,8 @@ impl Guest {
                 Ok(self.machine.write_at(handle, offset, bytes).map(|()| bytes.len())?)
             }
             None if self.sockets.contains(handle) => {
-                self.sockets.send(&mut self.machine, handle, bytes, options.to, self.process.pid)
+                let sender = (self.process.pid, self.process.job);
+                self.sockets.send(&mut self.machine, handle, bytes, options.to, sender)
             }
             None => Ok(self.machine.write(handle, bytes)?),
         }

@@ -1,9 +1,10 @@
-//! Records whether the TCP connections that a job has tried to open have ever been established.
+//! Records whether a job has ever established a TCP connection that it tried to open, or resolved a name that it asked for.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddrV4;
 
 use sim_os::FileHandle;
+use sim_os::net::PeerAddress;
 
 use super::{SocketState, SocketTable};
 use crate::guest::{Guest, JobId};
@@ -20,6 +21,8 @@ pub enum ConnectionAttempts {
 
 #[derive(Default)]
 pub(super) struct AttemptLog {
+    /// The first name that each job has asked for, until it has resolved any.
+    lookups: BTreeMap<JobId, Result<(), String>>,
     by_job: BTreeMap<JobId, ConnectionAttempts>,
     /// The sockets whose handshake may be in progress.
     pending: BTreeMap<FileHandle, JobId>,
@@ -30,6 +33,15 @@ impl SocketTable {
         let known = self.attempts.by_job.entry(job).or_insert(ConnectionAttempts::Failed(to));
         if *known != ConnectionAttempts::Succeeded {
             self.attempts.pending.insert(handle, job);
+        }
+    }
+
+    /// Call this for each datagram that a job has sent.
+    pub(super) fn note_lookup(&mut self, job: JobId, to: PeerAddress, datagram: &[u8]) {
+        let Some((name, is_found)) = self.network.name_lookup(to, datagram) else { return };
+        let known = self.attempts.lookups.entry(job).or_insert(Err(name));
+        if is_found {
+            *known = Ok(());
         }
     }
 
@@ -53,5 +65,11 @@ impl Guest {
     /// Removes and returns what has become of the TCP connections that a job has tried to open, if it has tried any.
     pub fn take_connection_attempts(&mut self, job: JobId) -> Option<ConnectionAttempts> {
         self.sockets.attempts.by_job.remove(&job)
+    }
+
+    /// Removes and returns what has become of a job's queries to the name server, if it has sent any. If no name has
+    /// resolved, the error is the first one.
+    pub fn take_name_lookups(&mut self, job: JobId) -> Option<Result<(), String>> {
+        self.sockets.attempts.lookups.remove(&job)
     }
 }

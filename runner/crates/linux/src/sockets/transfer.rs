@@ -5,6 +5,7 @@ use std::net::SocketAddrV4;
 use sim_os::{FileHandle, Machine, Readiness, Rule};
 
 use super::{SocketAddress, SocketProtocol, SocketState, SocketTable};
+use crate::guest::JobId;
 use crate::termination::{SyscallResult, fail, unsupported};
 use crate::thread::Tid;
 
@@ -26,7 +27,7 @@ impl SocketTable {
         handle: FileHandle,
         bytes: &[u8],
         to: Option<Destination>,
-        process: Tid,
+        (process, job): (Tid, JobId),
     ) -> SyscallResult<usize> {
         let socket = self.change(handle)?;
         match (socket.protocol, &socket.state) {
@@ -53,7 +54,9 @@ impl SocketTable {
                     Some(Destination::Internet(to)) => self.route(to)?,
                     _ => self.network.udp_peer(binding).or(fail(libc::EDESTADDRREQ))?,
                 };
-                Ok(self.network.send(binding, peer, bytes).map(|()| bytes.len())?)
+                self.network.send(binding, peer, bytes)?;
+                self.note_lookup(job, peer, bytes);
+                Ok(bytes.len())
             }
             (SocketProtocol::Tcp, _) => fail(libc::EPIPE),
             _ => fail(libc::ENOTCONN),

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use sim_core::NodeId;
 
-use super::{NAME_SERVER_ADDRESS, NetworkStack};
+use super::{NAME_SERVER_ADDRESS, NetworkStack, name_server};
 use crate::{Errno, Result};
 
 /// A reserved node ID for traffic to `127.0.0.1`.
@@ -54,6 +54,20 @@ impl NetworkStack {
     #[must_use]
     pub fn with_name_server(self, names: Vec<(String, Ipv4Addr)>) -> Self {
         Self { names: Some(names), ..self }
+    }
+
+    /// Replaces the [addresses](Self::with_addresses) and the [records of the name server](Self::with_name_server). Each
+    /// known address must keep its index, because that identifies a peer. There can be more addresses than nodes.
+    #[doc(hidden)]
+    pub fn update_peers(&mut self, addresses: Vec<Ipv4Addr>, names: Vec<(String, Ipv4Addr)>) {
+        (self.addresses, self.names) = (addresses, Some(names));
+    }
+
+    /// If a datagram asks the name server for an address, returns the name and whether it has one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn name_lookup(&self, to: PeerAddress, datagram: &[u8]) -> Option<(String, bool)> {
+        name_server::lookup(datagram, self.names.as_ref().filter(|_| to.node == NAME_SERVER)?)
     }
 
     /// Returns a peer's address as a program sees it.

@@ -18,19 +18,33 @@ const QUESTION_NAME: u16 = 0xc000 | HEADER_LENGTH as u16;
 /// The time to live that Docker gives its records, in seconds.
 const TIME_TO_LIVE: u32 = 600;
 
-/// Returns the reply to a query, or `None` if that is malformed. A name can have several addresses, and the first name of an
-/// address answers its reverse lookup.
-pub(super) fn reply(query: &[u8], names: &[(String, Ipv4Addr)]) -> Option<Vec<u8>> {
+fn word(bytes: &[u8], at: usize) -> Option<u16> {
+    Some(u16::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
+}
+
+/// Returns the name and the type that a query asks for, and the bytes of its question.
+fn question(query: &[u8]) -> Option<(String, u16, &[u8])> {
     let (header, body) = query.split_at_checked(HEADER_LENGTH)?;
-    let word = |bytes: &[u8], at: usize| Some(u16::from_be_bytes(*bytes.get(at..)?.first_chunk()?));
     let (mut labels, mut rest) = (Vec::new(), body);
     while let length @ 1.. = *rest.split_off_first()? {
         labels.push(str::from_utf8(rest.split_off(..usize::from(length))?).ok()?);
     }
-    let (name, kind) = (labels.join("."), word(rest, 0)?);
     let question =
         body.get(..body.len() - rest.len() + 4).filter(|_| word(header, 4) == Some(1))?;
+    Some((labels.join("."), word(rest, 0)?, question))
+}
 
+/// If a query asks for the address of a name, returns that name and whether it has one.
+pub(super) fn lookup(query: &[u8], names: &[(String, Ipv4Addr)]) -> Option<(String, bool)> {
+    let (name, ..) = question(query).filter(|(_, kind, _)| *kind == A)?;
+    let is_found = names.iter().any(|(known, _)| known.eq_ignore_ascii_case(&name));
+    Some((name, is_found))
+}
+
+/// Returns the reply to a query, or `None` if that is malformed. A name can have several addresses, and the first name of an
+/// address answers its reverse lookup.
+pub(super) fn reply(query: &[u8], names: &[(String, Ipv4Addr)]) -> Option<Vec<u8>> {
+    let (name, kind, question) = question(query)?;
     let is_asked = |(known, address): &&(String, Ipv4Addr)| {
         known.eq_ignore_ascii_case(&name) || reverse_name(*address).eq_ignore_ascii_case(&name)
     };
@@ -43,8 +57,8 @@ pub(super) fn reply(query: &[u8], names: &[(String, Ipv4Addr)]) -> Option<Vec<u8
         _ => Vec::new(),
     };
     let status = if found.is_empty() { NO_SUCH_NAME } else { 0 };
-    let flags = REPLY | word(header, 2)? & RECURSION_DESIRED | status;
-    let counts = [word(header, 0)?, flags, 1, records.len() as u16, 0, 0];
+    let flags = REPLY | word(query, 2)? & RECURSION_DESIRED | status;
+    let counts = [word(query, 0)?, flags, 1, records.len() as u16, 0, 0];
     let mut reply = Vec::from_iter(counts.into_iter().flat_map(u16::to_be_bytes));
     reply.extend(question);
     for data in records {
@@ -89,6 +103,14 @@ mod tests {
         assert_eq!(ask("1.0.0.10.in-addr.arpa", 12), (0, 1, b"web\0".into()));
         assert!(matches!(ask("web", 28), (0, 0, _)));
         assert!(matches!(ask("example.org", 1), (3, 0, _)));
+    }
+
+    #[test]
+    fn only_a_query_for_an_address_is_a_lookup() {
+        let names = [("web".into(), Ipv4Addr::new(10, 0, 0, 1))];
+        assert_eq!(lookup(&query("WEB", 1), &names), Some(("WEB".into(), true)));
+        assert_eq!(lookup(&query("wbe", 1), &names), Some(("wbe".into(), false)));
+        assert_eq!(lookup(&query("1.0.0.10.in-addr.arpa", 12), &names), None);
     }
 
     #[test]

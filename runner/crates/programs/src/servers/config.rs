@@ -144,9 +144,17 @@ impl Config {
         self.done.is_some() || self.progress.is_some() || !self.forbid.is_empty()
     }
 
+    /// Returns each action, and how long it can keep the server from running.
+    pub(super) fn longest_outages(&self) -> impl Iterator<Item = (Name, &ActionConfig, Duration)> {
+        // The compose files are only read if an action depends on them.
+        let is_needed = self.actions.values().any(|it| it.restart.is_some() && it.grace.is_none());
+        let period = is_needed.then(|| super::node::stop_grace_period(self)).flatten();
+        self.actions.iter().map(move |(name, it)| (*name, it, it.longest_outage(period)))
+    }
+
     /// Returns how long an action, a crash test's check and the restart of a container can keep a correct node from being ready.
     pub(super) fn longest_wait(&self) -> Duration {
-        let outage = self.actions.values().map(ActionConfig::longest_outage).max();
+        let outage = self.longest_outages().map(|(_, _, outage)| outage).max();
         let check = if self.check.is_some() { CHECK_LIMIT } else { Duration::ZERO };
         let restart = if self.compose.is_some() { PROJECT_RECOVERY } else { Duration::ZERO };
         outage.unwrap_or_default().saturating_add(check + restart)
@@ -310,11 +318,16 @@ impl ActionConfig {
         self.grace.unwrap_or(Duration::from_secs(2))
     }
 
-    pub(super) fn longest_outage(&self) -> Duration {
+    /// Returns how long the shutdown may take. `period` is the node's own grace period, if it has one.
+    pub(super) fn shutdown_grace(&self, period: Option<Duration>) -> Duration {
+        self.grace.or(period).unwrap_or_else(|| self.grace())
+    }
+
+    pub(super) fn longest_outage(&self, period: Option<Duration>) -> Duration {
+        let shutdown = self.shutdown_grace(period);
         let script = if self.run.is_some() { self.grace() } else { Duration::ZERO };
-        let restart = self
-            .restart
-            .map(|down| down.longest().saturating_add(self.grace()).saturating_add(script));
+        let restart =
+            self.restart.map(|down| down.longest().saturating_add(shutdown).saturating_add(script));
         restart.or_else(|| self.pause.map(DelayDistribution::longest)).unwrap_or_default()
     }
 }

@@ -41,9 +41,9 @@ impl Extension<Config, Operation> for ServerExtension {
     fn declare(&self, config: &Config, declared: &mut Declarations) {
         declared.operations.extend(config.operations.iter().map(|name| name.0));
         declared.points.extend(config.points.keys().map(|name| intern(name)));
-        for (name, action) in &config.actions {
+        for (name, action, outage) in config.longest_outages() {
             let disruption = declared.actions.entry(name.0).or_default();
-            disruption.lasting = disruption.lasting.max(action.longest_outage());
+            disruption.lasting = disruption.lasting.max(outage);
             disruption.is_permanent |= action.damage.is_some();
         }
         if config.check.is_some() {

@@ -5,6 +5,7 @@ mod host;
 mod ideal_network;
 mod installation;
 mod plan;
+mod project_state;
 mod start_order;
 mod startup;
 mod templates;
@@ -36,6 +37,8 @@ use self::host::{ActionRun, Host, HostInput, HostOutput, SharedHost};
 use self::installation::ClusterInstallation;
 use self::plan::LaunchPlan;
 pub(crate) use self::plan::review_project;
+pub(super) use self::plan::stop_grace_period;
+use self::project_state::ProjectState;
 use self::test_schedule::TestSchedule;
 use super::config::ScheduledTest;
 use super::{Config, EXITED};
@@ -184,6 +187,10 @@ impl Protocol for Server {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         self.link = RunLink::of(&cx.supervision());
+        let project = cx.supervision().of_run::<ProjectState>();
+        let installation = self.installation.keeping_addresses(&project.first_addresses());
+        self.installation = installation.unwrap_or_else(|it| it.end_run());
+        self.plan = self.installation.plan(cx.me());
         let disk = match self.recovered.take() {
             Some(files) => Disk::with_files(cx.mount_point(), files),
             None => {
@@ -199,6 +206,7 @@ impl Protocol for Server {
             volumes.get_or_init(|| self.installation.volumes().unwrap_or_else(|it| it.end_run()));
         let host = Host::boot(self.plan.clone(), (&disk, volumes), outside, cx.entropy());
         let mut host = host.unwrap_or_else(|it| it.end_run());
+        host.join_project(&project, self.installation.plans());
         self.pause_only.0.iter().for_each(|pauses| host.pause_only(pauses));
         self.plan.warnings.iter().for_each(|text| warn(Warning::new(text, text)));
         host.is_starting_up = self.plan.cluster.has_startup() && !host.resume_tests(cx.now());

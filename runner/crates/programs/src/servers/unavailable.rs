@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use sim_core::protocol::Never;
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, Readiness};
-use sim_core::{Cluster, Context, NodeId, Protocol};
+use sim_core::{Cluster, Context, Duration, NodeId, Protocol};
 
 use super::Config;
 use crate::node::Request;
@@ -45,6 +45,10 @@ pub(super) fn review(review: &mut ConfigDiagnostics<'_, Config>) {
     let fix = "run `sim` in an x86-64 virtual machine, or in CI".into();
     let finding = ConfigDiagnosticKind::Unusable { key: "command", fix };
     review.remark(NodeId(0), finding, "`sim` can only run real servers on x86-64 Linux");
+}
+
+pub(super) const fn stop_grace_period(_: &Config) -> Option<Duration> {
+    None
 }
 
 pub(crate) const fn complete(_: &mut sim_yaml::Node) {}

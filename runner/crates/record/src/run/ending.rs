@@ -418,11 +418,14 @@ impl<'a> Ending<'a> {
     pub(crate) fn await_readiness(&mut self, nodes: &[NodeId]) -> Result<Option<Symptom>, Stopped> {
         // A service may take at least twice as long to recover as its first start took.
         let first_start = self.machines.final_check().map(|it| it.first_start).unwrap_or_default();
-        let earliest = self.prober.run.now().saturating_add(first_start + first_start);
+        let start = self.prober.run.now();
+        let earliest = start.saturating_add(first_start + first_start);
         loop {
             let before = self.prober.run.now();
             let (symptom, now) = (self.await_readiness_once(nodes)?, self.prober.run.now());
-            if symptom.is_none() || now >= earliest || now == before {
+            // A service cannot recover while its restart policy makes it wait, so that time does not count.
+            let has_waited = before >= start.saturating_add(self.machines.restart_delays());
+            if symptom.is_none() || now >= earliest && has_waited || now == before {
                 self.findings.readiness.get_or_insert_with(|| (now, symptom.is_none()));
                 return Ok(symptom);
             }

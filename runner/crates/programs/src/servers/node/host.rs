@@ -13,9 +13,11 @@ mod exits;
 mod freezing;
 mod interface;
 mod interruptions;
+mod life_cycle;
 mod logs;
 mod moments;
 mod progress;
+mod project;
 mod readiness;
 mod service;
 mod shared;
@@ -274,6 +276,7 @@ impl Host {
         self.guest.update_volumes().map_err(|end| not_simulated(&self.plan, &end))?;
         self.kill_if_overdue(now)?;
         self.accept(now, input)?;
+        self.update_project();
         let exit = self.guest.run();
         // What the programs did after a conflict proves nothing, so this precedes their effects.
         self.check_volume_conflict()?;
@@ -298,7 +301,7 @@ impl Host {
         let key = if self.phase == ServerPhase::SettingUp { "setup" } else { "command" };
         let exit =
             exit.map_err(|end| with_stack(ConfigError { key, ..not_simulated(&self.plan, &end) }))?;
-        let packets = self.guest.take_packets();
+        let packets = self.take_packets();
         if !packets.is_empty() {
             self.supervisor().has_sent = true;
             self.excuse_network_of_check();
@@ -397,6 +400,7 @@ impl Host {
                 Some(_) => self.phase = ServerPhase::SettingUp,
                 None => self.start_server()?,
             },
+            HostInput::Start if self.postpone_start(now) => {}
             HostInput::Start => {
                 self.crash_test = CrashTestPhase::Waiting;
                 let has_started = self.supervisor().has_started;
@@ -416,7 +420,7 @@ impl Host {
                 self.start_server()?
             }
             HostInput::Timer => {}
-            HostInput::Packet(from, packet) => self.guest.on_packet(from, packet),
+            HostInput::Packet(from, packet) => self.receive_packet(from, packet),
             HostInput::Request(id, request) => {
                 let (from, body) = request.sent_as(id);
                 let admitted = self.handshake.admit(from, body);

@@ -10,7 +10,9 @@ mod cache;
 mod monitor;
 
 use std::collections::BTreeSet;
+use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
@@ -40,11 +42,12 @@ use crate::servers::{Config, READY};
 const READY_LIMIT: Duration = Duration::from_secs(50);
 /// The simulated time that is reserved for shutting them down.
 const STOP_LIMIT: Duration = Duration::from_secs(10);
-/// A project's services may have a longer `stop_grace_period`, and waiting for one that ignores its signal costs little.
+/// The same for a project, unless a service has a longer grace period. Waiting for one that ignores its signal costs little.
 const PROJECT_STOP_LIMIT: Duration = Duration::from_secs(60);
 
-const fn stop_limit(plan: &LaunchPlan) -> Duration {
-    if plan.cluster.reuses_first_start { PROJECT_STOP_LIMIT } else { STOP_LIMIT }
+fn stop_limit(plan: &LaunchPlan) -> Duration {
+    let grace = plan.cluster.longest_grace_period.map_or(Duration::ZERO, |it| RETRY + it);
+    if plan.cluster.reuses_first_start { PROJECT_STOP_LIMIT.max(grace) } else { STOP_LIMIT }
 }
 
 /// Returns the total simulated time allowed for the installation of a node's cluster.
@@ -94,7 +97,6 @@ impl ClusterInstallation {
     /// Returns the `ClusterInstallation` for `cluster`. Installations are cached so that they can be reused by the
     /// hundreds of scenarios that `sim shrink` compiles.
     pub(super) fn of(cluster: &Cluster<Config>) -> Result<Arc<Self>, ConfigError> {
-        static KNOWN: Mutex<Vec<Arc<ClusterInstallation>>> = Mutex::new(Vec::new());
         if cluster.len() > MAX_NODES {
             let what = format!("a cluster of real servers can have at most {MAX_NODES} nodes");
             return Err(ConfigError::new(NodeId(0), "command", what, "list fewer under `nodes`"));
@@ -106,7 +108,28 @@ impl ClusterInstallation {
             test_schedule: None,
             ..cluster.config(node).clone()
         };
-        let configs: Vec<Config> = nodes.map(config).collect();
+        Self::of_configs(nodes.map(config).collect())
+    }
+
+    /// Returns the installation in which each node without an `address` has the one with which it began the run. Otherwise, an
+    /// upgrade of one node's address would renumber the others. `first` is empty if the run has only just begun.
+    pub(super) fn keeping_addresses(
+        self: &Arc<Self>,
+        first: &[Ipv4Addr],
+    ) -> Result<Arc<Self>, ConfigError> {
+        let addresses =
+            || self.configs.iter().zip(first).map(|(it, old)| it.address.unwrap_or(*old));
+        if addresses().zip(&self.plans).all(|(address, plan)| address == plan.address()) {
+            return Ok(self.clone());
+        }
+        let configs = self.configs.iter().cloned().zip(addresses());
+        Self::of_configs(
+            configs.map(|(it, address)| Config { address: Some(address), ..it }).collect(),
+        )
+    }
+
+    fn of_configs(configs: Vec<Config>) -> Result<Arc<Self>, ConfigError> {
+        static KNOWN: Mutex<Vec<Arc<ClusterInstallation>>> = Mutex::new(Vec::new());
         let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(installation) = known.iter().find(|it| it.configs == configs) {
             return Ok(installation.clone());
@@ -216,7 +239,9 @@ impl ClusterInstaller {
                 ChaCha8Rng::seed_from_u64(node as u64),
             )
         };
-        let hosts = (0..).zip(plans).map(boot).collect::<Result<_, _>>()?;
+        let mut hosts: Vec<Host> = (0..).zip(plans).map(boot).collect::<Result<_, _>>()?;
+        let project = Rc::default();
+        hosts.iter_mut().for_each(|host| host.join_project(&project, plans));
         Ok(Self {
             hosts,
             order: StartOrder::new(plans.len()),

@@ -12,6 +12,7 @@ mod test_commands;
 mod volumes;
 
 use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use minijinja::value::merge_maps;
@@ -33,8 +34,8 @@ pub(super) use self::container::open_image;
 use self::patterns::SlashedPattern;
 pub(super) use self::programs::installation_advice;
 pub(crate) use self::project::review_project;
-pub(super) use self::service::HealthCheck;
-use self::service::ServicePlan;
+pub(in crate::servers) use self::service::stop_grace_period;
+pub(super) use self::service::{HealthCheck, ServicePlan};
 pub(super) use self::test_commands::{TEMPLATES, TESTER, TestCommand};
 use super::ConfigError;
 use super::templates::Templates;
@@ -74,6 +75,8 @@ pub(super) struct CrashTest {
 pub(super) struct LaunchPlan {
     pub(super) image: HostFileSystemView,
     pub(super) machine: GuestOptions,
+    /// The names under which a name server knows the node, starting with its host name.
+    pub(super) names: Vec<String>,
     /// The files that are on the disk before the set-up script runs.
     pub(super) files: Vec<FileOperation>,
     pub(super) setup: Option<Command>,
@@ -215,6 +218,7 @@ impl LaunchPlan {
         Ok(Self {
             image,
             machine,
+            names: layout.names_of(node),
             files,
             setup,
             prepare,
@@ -264,6 +268,14 @@ impl LaunchPlan {
 
     pub(super) fn host(&self) -> &str {
         &self.machine.hosts[self.machine.node as usize]
+    }
+
+    pub(super) fn address(&self) -> Ipv4Addr {
+        self.machine.address_of(self.machine.node)
+    }
+
+    pub(super) fn stop_grace_period(&self) -> Option<Duration> {
+        self.service.as_ref()?.stop_grace_period
     }
 
     pub(super) fn error(&self, key: &'static str, what: String, fix: &str) -> ConfigError {
@@ -355,7 +367,7 @@ impl<'a> LaunchPlanBuilder<'a> {
         // A crash test looks for missing syncs, many of which ext4 would hide.
         let usual_model =
             if config.check.is_some() { FsyncSemantics::Ext4Strict } else { FsyncSemantics::Ext4 };
-        let mut network = self.layout.network.clone();
+        let mut network = self.layout.network_of(self.node);
         network.aliases.extend(
             self.layout.service(self.node).into_iter().flat_map(|it| it.extra_hosts.clone()),
         );

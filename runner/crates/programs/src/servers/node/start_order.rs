@@ -34,6 +34,7 @@ impl StartOrder {
                 && host.plan.service.iter().flat_map(|it| &it.dependencies).all(is_met)
             {
                 self.has_started[node] = true;
+                host.announce_start();
                 startable.push(node);
             }
         }

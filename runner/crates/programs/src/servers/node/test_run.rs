@@ -78,13 +78,20 @@ impl TestRun {
 
     /// Forgets the commands of a node, which have been killed.
     pub(super) fn on_kill(&mut self, node: NodeId) {
-        self.running.retain(|(owner, _), kind| {
-            if *owner == node && *kind == TestKind::Plain {
+        self.on_kill_of(|owner, _| owner == node);
+    }
+
+    /// Forgets the commands that have been killed.
+    pub(super) fn on_kill_of(&mut self, was_killed: impl Fn(NodeId, JobId) -> bool) {
+        self.running.retain(|&(node, job), kind| {
+            if !was_killed(node, job) {
+                return true;
+            }
+            if *kind == TestKind::Plain {
                 warn(Warning::new("killed test", KILLED_TEST));
             }
-            self.was_driver_killed |=
-                *owner == node && (kind.is_driver() || *kind == TestKind::Plain);
-            *owner != node
+            self.was_driver_killed |= kind.is_driver() || *kind == TestKind::Plain;
+            false
         });
     }
 

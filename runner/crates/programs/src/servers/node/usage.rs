@@ -1,8 +1,9 @@
 //! Tells the runner what a server takes from its config, and which settings are probably mistakes.
 
 use regex_lite::Regex;
-use sim_core::NodeId;
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, MachinePrograms};
+use sim_core::{NodeId, hash};
+use sim_os::Rule;
 use sim_probe::test_kind::TestKind;
 
 use super::LaunchPlan;
@@ -37,6 +38,16 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
         ConfigDiagnosticKind::NativeProgram { path: program.into() },
     ] {
         review.remark(node, fact, "");
+    }
+    if let Some(period) = plan.stop_grace_period() {
+        review.remark(node, ConfigDiagnosticKind::StopGracePeriod(period), "");
+    }
+    if plan.service.is_none() && config.kernel.has(Rule::RunningNames) {
+        review.remark(
+            node,
+            ConfigDiagnosticKind::SetOnce { key: "address", hash: hash::content(&config.address) },
+            "only a service of a compose file can return with a new address; remove this key",
+        );
     }
 
     review.remark(

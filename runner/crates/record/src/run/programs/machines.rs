@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use sim_core::engine::Continuation;
 use sim_core::id::ClientId;
-use sim_core::{NodeId, Time};
+use sim_core::{Duration, NodeId, Time};
 use sim_probe::machine::{FinalCheck, MachineReport, Orders, RunLink};
 use sim_probe::programs::{Interruption, Program, Role, RunningMachine};
 use sim_probe::stalls::RunStalls;
@@ -93,6 +93,11 @@ impl Machines {
     /// Is set if the run has test commands or services, which the ending checks last.
     pub(crate) fn final_check(&self) -> Option<FinalCheck> {
         self.reports().find_map(|(_, report)| report.final_check)
+    }
+
+    /// Returns how long restart policies can delay a recovery. Each service may only succeed once another has.
+    pub(crate) fn restart_delays(&self) -> Duration {
+        self.reports().fold(Duration::ZERO, |sum, (_, it)| sum.saturating_add(it.restart_delay))
     }
 
     /// Whether there are servers that only other programs test, all of which had finished before `time`.

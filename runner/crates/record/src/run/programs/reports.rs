@@ -52,13 +52,18 @@ fn idleness(machines: &Machines) -> Option<&'static str> {
     })
 }
 
-/// A driver must ignore failed requests, so it also passes if it has the wrong address.
+/// A driver must ignore failed requests, so it also passes if it has the wrong address or name.
 fn unconnected_driver(machines: &Machines) -> Option<&'static str> {
     machines.reports().find_map(|(_, report)| {
-        let mut drivers = report.unreached_addresses.iter();
-        let (driver, address) =
-            drivers.find_map(|(driver, address)| Some((driver, (*address)?)))?;
-        Some(intern(&format!("{driver} never connected to a service; it tried {address}")))
+        let addresses = report
+            .unreached_addresses
+            .iter()
+            .filter_map(|(driver, address)| Some((driver, format!("it tried {}", (*address)?))));
+        let names = report.unresolved_names.iter().filter_map(|(driver, name)| {
+            Some((driver, format!("the name `{}` did not resolve", name.as_ref()?.escape_debug())))
+        });
+        let (driver, why) = addresses.chain(names).next()?;
+        Some(intern(&format!("{driver} never connected to a service; {why}")))
     })
 }
 

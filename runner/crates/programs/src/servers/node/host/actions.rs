@@ -123,7 +123,7 @@ impl Host {
                     config.signal.map_or(plan.stop_signal, StopSignal::number),
                 );
                 self.phase = ServerPhase::Stopping;
-                let grace = config.grace();
+                let grace = config.shutdown_grace(plan.stop_grace_period());
                 // A program that is the test must shut down in time, which it cannot do during a pause.
                 let start = if self.is_command_the_test() {
                     now.max(self.actions.paused_until)
@@ -169,8 +169,15 @@ impl Host {
             return Ok(());
         };
         let (server, name, grace) = (shutdown.server, shutdown.run.name, shutdown.grace);
-        let text = format!("`{name}` killed a server that had not shut down within its `grace`");
-        warn(Warning::new(format!("grace of {name}"), &text));
+        let has_own_grace = self.plan.actions[name].config.grace.is_some();
+        let (key, text) = if self.plan.stop_grace_period().is_some() && !has_own_grace {
+            let host = self.plan.host();
+            let why = format!("it had not shut down within its `stop_grace_period` of {grace}");
+            (host, format!("{host} was killed, because {why}"))
+        } else {
+            (name, format!("`{name}` killed a server that had not shut down within its `grace`"))
+        };
+        warn(Warning::new(format!("grace of {key}"), &text));
         self.on_action_log(text);
         if self.is_command_the_test() {
             self.note_failed_shutdown(format!(
@@ -186,6 +193,7 @@ impl Host {
     pub(super) fn on_server_stopped(&mut self, now: Time) -> Result<(), ConfigError> {
         self.phase = ServerPhase::Stopped;
         self.drop_incomplete_lines();
+        self.end_container();
         self.events.push(HostOutput::Role(ROLES[0]));
         self.actions.shutdown.take().map_or(Ok(()), |shutdown| self.work(now, shutdown.run))
     }

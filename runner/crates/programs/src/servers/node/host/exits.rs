@@ -135,9 +135,15 @@ impl Host {
                 } else if let Termination::Exited(code @ 1..) = end
                     && !self.reports_stop_signal(&end)
                 {
-                    let text =
-                        format!("a server exited with code {code} when an action asked it to stop");
-                    warn(Warning::new("failed shutdown", text));
+                    warn(if self.plan.service.is_some() {
+                        let text = format!("{host} exited with code {code} after its stop signal");
+                        Warning::new(format!("failed shutdown of {host}"), text)
+                    } else {
+                        let text = format!(
+                            "a server exited with code {code} when an action asked it to stop"
+                        );
+                        Warning::new("failed shutdown", text)
+                    });
                     self.note_failed_shutdown(format!(
                         "exited with code {code} when an action asked it to stop; if that is no failure, let it exit \
                          with 0"

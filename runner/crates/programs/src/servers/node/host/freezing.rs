@@ -55,11 +55,11 @@ impl Host {
     ) -> (Vec<(NodeId, Packet)>, Option<Time>) {
         self.guest.set_clocks(now, wall.saturating_add(self.plan.date_offset));
         match input {
-            HostInput::Packet(from, packet) => self.guest.on_packet(from, packet),
+            HostInput::Packet(from, packet) => self.receive_packet(from, packet),
             HostInput::Timer => {}
             _ => unreachable!("other inputs wait for the end of a pause"),
         }
         self.guest.run_network();
-        (self.guest.take_packets(), self.guest.network_deadline())
+        (self.take_packets(), self.guest.network_deadline())
     }
 }

@@ -18,7 +18,7 @@ impl Host {
         }
         self.is_killed = true;
         self.guest.kill_all();
-        self.guest.take_packets()
+        self.take_packets()
     }
 
     /// Call this while the programs are still running.
@@ -57,6 +57,7 @@ impl Drop for Host {
             self.note_interruption();
             self.report_cut_off_line();
             self.forget_deadline_of_check();
+            self.leave_project();
         }
     }
 }

@@ -6,6 +6,8 @@ use sim_core::{Duration, Time};
 use sim_linux::{JobExit, JobId, Termination};
 use sim_probe::machine::Stage;
 
+use super::life_cycle::{PostponedStart, RestartBackoff, TIME_TO_STAY_UP};
+use super::project::ProjectView;
 use super::{ConfigError, HEALTH_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase};
 use crate::log::LogExcerpt;
 use crate::servers::EXITED;
@@ -14,17 +16,14 @@ use crate::servers::node::plan::HealthCheck;
 /// A service without a health check that does not listen within this time is taken to be a worker, and counts as ready.
 const TIME_TO_LISTEN: Duration = Duration::from_secs(5);
 
-/// After a failure, a service must stay up for this long to count as ready. Docker's restart policies use the same time.
-const TIME_TO_STAY_UP: Duration = Duration::from_secs(10);
-
 /// After the start-up, a health check only tells `sim` when to go on, so it need not wait for a long interval.
 const LONGEST_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The same for the start-up, whose length is limited.
 const LONGEST_FIRST_INTERVAL: Duration = Duration::from_secs(30);
 
-/// This many exits leave the other services half of the ending to recover.
-const MAX_DOUBTFUL_EXITS: u32 = 30;
+/// Restarting a service for this long leaves the others half of the ending to recover.
+const LONGEST_DOUBTFUL_DELAY: Duration = Duration::from_secs(30);
 
 /// What is known about a service across its crashes.
 #[derive(Default)]
@@ -52,8 +51,12 @@ pub(super) struct ServiceState {
     has_seen_recovery: bool,
     /// Whether the service is a job that its policy restarts after each success.
     pub(super) is_periodic: bool,
-    /// The exits in the ending that followed a declined call.
-    doubtful_exits: u32,
+    /// The total delay of the restarts in the ending that followed a declined call.
+    doubtful_delay: Duration,
+    pub(super) backoff: RestartBackoff,
+    pub(super) postponed: Option<PostponedStart>,
+    /// It is `None` in the kernel revisions in which names and addresses are fixed.
+    pub(super) project: Option<ProjectView>,
 }
 
 impl Host {
@@ -70,6 +73,7 @@ impl Host {
         (self.service.started, self.service.failed_checks) = (now, 0);
         let has_failed = self.supervisor().service.has_failed;
         self.service.deadline = Some(match self.health_check() {
+            // After a failure, it is only ready once its restart policy would regard it as stable.
             _ if has_failed => now + TIME_TO_STAY_UP,
             Some(check) => self.next_check(now, check),
             None => now + TIME_TO_LISTEN,
@@ -92,6 +96,13 @@ impl Host {
     }
 
     pub(super) fn advance_service(&mut self, now: Time) -> Result<(), ConfigError> {
+        self.resume_start(now)?;
+        self.check_readiness(now)?;
+        self.update_project();
+        Ok(())
+    }
+
+    fn check_readiness(&mut self, now: Time) -> Result<(), ConfigError> {
         let plan = self.plan.clone();
         let Some(service) = &plan.service else { return Ok(()) };
         let is_due = self.service.deadline.take_if(|at| *at <= now).is_some();
@@ -176,6 +187,9 @@ impl Host {
 
     /// Completes a sentence that starts with the name of a service that is not ready.
     pub(super) fn why_service_waits(&self) -> String {
+        if let Some((project, other)) = self.service.project.as_ref().zip(self.unmet_dependency()) {
+            return format!("is waiting for {}", project.state.describe(other));
+        }
         let (log, check_log) = (&self.server_log, &self.service.check_log);
         match &self.service.failure {
             _ if self.service.failed_checks > 0 => {
@@ -219,19 +233,20 @@ impl Host {
         self.cancel_health_check();
         let may_be_declined =
             exit.end != exit.status && self.link.orders().stage > Stage::Scheduled;
-        self.service.doubtful_exits += u32::from(may_be_declined);
+        let backs_off = self.has_container_life_cycle();
         let mut supervisor = self.supervisor();
         let (history, has_succeeded) =
             (&mut supervisor.service, exit.status == Termination::Exited(0));
         let is_server = !service.is_one_off
             && (history.has_listened || service.has_ports || service.health_check.is_some());
+        let attempts = if backs_off { self.service.backoff.attempts } else { history.restarts };
         let restarts = match service.restart {
             _ if exit.status.is_crash() => false,
             // Otherwise the service would be blamed for not recovering, although a declined call may be the cause.
-            _ if self.service.doubtful_exits > MAX_DOUBTFUL_EXITS => false,
+            _ if may_be_declined && self.service.doubtful_delay >= LONGEST_DOUBTFUL_DELAY => false,
             RestartPolicy::Never => false,
             RestartPolicy::OnFailure(limit) => {
-                !has_succeeded && limit.is_none_or(|limit| history.restarts < limit)
+                !has_succeeded && limit.is_none_or(|limit| attempts < limit)
             }
             RestartPolicy::Always => true,
         };
@@ -245,7 +260,15 @@ impl Host {
             self.service.failure = (is_server || !has_succeeded).then(|| exit.end.clone());
             self.service.is_periodic = self.service.failure.is_none();
             self.events.push(HostOutput::Reached(EXITED));
-            self.phase = ServerPhase::RestartsAt(now + RESTART_DELAY);
+            let mut delay = RESTART_DELAY;
+            if backs_off {
+                delay = self.service.backoff.next_delay(now.since(self.service.started));
+                self.link.report().restart_delay = delay;
+            }
+            if may_be_declined {
+                self.service.doubtful_delay = self.service.doubtful_delay + delay;
+            }
+            self.phase = ServerPhase::RestartsAt(now + delay);
         }
         let is_accepted = restarts || self.has_completed();
         if is_accepted && !self.is_starting_up {

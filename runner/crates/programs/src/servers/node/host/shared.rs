@@ -41,7 +41,9 @@ impl RunningMachine for SharedHost {
     }
 
     fn forget_replies_to(&self, peer: NodeId) {
-        self.borrow_mut().guest.forget_replies_to(peer);
+        let mut host = self.borrow_mut();
+        let peer = host.peer_of(peer);
+        host.guest.forget_replies_to(peer);
     }
 
     fn detect_dead_connections(&self) {

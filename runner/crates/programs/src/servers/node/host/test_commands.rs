@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use sim_core::report::ReasonKind;
 use sim_core::{Duration, Time};
 use sim_linux::{ConnectionAttempts, JobId, Termination};
+use sim_os::Rule;
 use sim_probe::Observation;
 use sim_probe::assertions::{AssertionKind, AssertionOutcome};
 use sim_probe::machine::{Idleness, POLL_INTERVAL, Stage};
@@ -280,18 +281,42 @@ impl Host {
         )
     }
 
-    /// Records whether a driver that has ended could connect to anything. Returns `true` if it tried, and could not.
+    /// Records whether a driver that has ended could reach anything. Returns `true` if it tried, and could not.
     fn note_connections(&mut self, test: &Test, job: JobId) -> bool {
         let attempts = self.guest.take_connection_attempts(job);
+        let lookups = self.guest.take_name_lookups(job);
         // Shrinking may leave only a driver that runs during an outage.
-        let is_checked = test.kind.is_driver() && !self.tests.shared().schedule.is_listed;
-        let Some(attempts) = attempts.filter(|_| is_checked) else { return false };
-        let address =
-            if let ConnectionAttempts::Failed(address) = attempts { Some(address) } else { None };
-        let mut report = self.link.report();
-        let known = report.unreached_addresses.entry(test.name.clone()).or_insert(address);
-        *known = address.and(*known);
-        address.is_some()
+        if !test.kind.is_driver() || self.tests.shared().schedule.is_listed {
+            return false;
+        }
+        let (mut report, driver) = (self.link.report(), test.name.as_str());
+        let lacks_address = match attempts {
+            Some(ConnectionAttempts::Failed(address)) => {
+                note_attempt(&mut report.unreached_addresses, driver, Some(address))
+            }
+            Some(_) => {
+                note_attempt(&mut report.unresolved_names, driver, None);
+                return note_attempt(&mut report.unreached_addresses, driver, None);
+            }
+            None => false,
+        };
+        let lacks_name = self.plan.machine.revision.has(Rule::RunningNames)
+            && lookups
+                .is_some_and(|it| note_attempt(&mut report.unresolved_names, driver, it.err()));
+        lacks_address || lacks_name
+    }
+
+    /// Kills the commands that run as with `docker exec`, because their container has been stopped.
+    pub(super) fn kill_tests_in_container(&mut self) {
+        let running = std::mem::take(&mut self.tests.running).into_iter();
+        let (inside, others): (BTreeMap<_, _>, _) =
+            running.partition(|(_, it)| it.test.command.executable.is_in_container());
+        self.tests.running = others;
+        for RunningTest { job, test, .. } in inside.into_values() {
+            self.guest.kill_job(job);
+            self.tests.shared().on_kill_of(|node, other| (node, other) == (test.node, job));
+            self.log_test(format!("{} ends with its container", test.name));
+        }
     }
 
     fn fail_test(&mut self, test: &Test, name: String, text: String) -> Result<(), ConfigError> {
@@ -316,6 +341,19 @@ impl Host {
         let is_optional = self.tests.shared().schedule.is_listed;
         self.tally(assertion_of(test), outcome, is_optional);
     }
+}
+
+/// Keeps what a driver has first failed to reach, until any of its attempts succeeds. Returns whether this one has failed.
+fn note_attempt<T>(
+    drivers: &mut BTreeMap<String, Option<T>>,
+    driver: &str,
+    failure: Option<T>,
+) -> bool {
+    let has_failed = failure.is_some();
+    if !has_failed || !drivers.contains_key(driver) {
+        drivers.insert(driver.into(), failure);
+    }
+    has_failed
 }
 
 fn assertion_of(test: &Test) -> (String, AssertionKind) {

@@ -117,7 +117,7 @@ fn mistake(config: &ActionConfig) -> Option<(&'static str, &'static str)> {
         ("does several things", "split it; only `restart` can be combined, with `run` or `damage`")
     } else if upgrade.as_ref() == Some(&UpgradeConfig::default()) {
         ("has an `upgrade` that changes nothing", "give that a `path` or a `command`")
-    } else if config.longest_outage() > LONGEST_OUTAGE {
+    } else if config.longest_outage(None) > LONGEST_OUTAGE {
         ("can last for more than a day", "write a range such as `100ms..2s`")
     } else {
         return None;

@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 use std::path::PathBuf;
 
 use sim_compose::{Project, Service};
-use sim_core::NodeId;
+use sim_core::{Duration, NodeId};
 use sim_linux::GuestOptions;
 use sim_os::Rule;
 use sim_probe::test_kind::TestKind;
@@ -29,6 +29,8 @@ pub(crate) struct ClusterFacts {
     pub(crate) reuses_first_start: bool,
     /// The number of the project's volumes, whether or not they are shared.
     pub(crate) volumes: usize,
+    /// The longest time that any service may take to obey its stop signal.
+    pub(crate) longest_grace_period: Option<Duration>,
     /// Whether the start-up lasts until a program has reported `setup_complete`.
     pub(crate) awaits_setup_complete: bool,
     /// The files from which the project was read.
@@ -117,8 +119,9 @@ impl<'a> ClusterLayout<'a> {
                     "set it in the top-level `config`",
                 ));
             }
+            let differs = |rule| config.kernel.has(rule) != first.kernel.has(rule);
             if config.compose.is_some()
-                && config.kernel.has(Rule::ProjectVolumes) != first.kernel.has(Rule::ProjectVolumes)
+                && (differs(Rule::ProjectVolumes) || differs(Rule::RunningNames))
             {
                 let what = "the nodes of a project must have the same kernel revision";
                 return Err(ConfigError::new(
@@ -234,6 +237,28 @@ impl<'a> ClusterLayout<'a> {
         self.network.further_names = further;
     }
 
+    /// Returns the names that a name server has for a node, starting with its host name.
+    pub(super) fn names_of(&self, node: NodeId) -> Vec<String> {
+        let GuestOptions { hosts, aliases, further_names, .. } = &self.network;
+        let address = self.network.address_of(node.0);
+        let others = aliases.iter().chain(further_names).filter(|(_, it)| *it == address);
+        [&hosts[node.index()]].into_iter().chain(others.map(|(name, _)| name)).cloned().collect()
+    }
+
+    /// Returns the network as a node finds it when it boots. The `/etc/hosts` of a service has no other service, as in
+    /// `buildHostsFile` of Moby's `daemon/libnetwork/sandbox_dns_unix.go`.
+    pub(super) fn network_of(&self, node: NodeId) -> GuestOptions {
+        let mut network = self.network.clone();
+        if self.service(node).is_some() && self.configs[node.index()].kernel.has(Rule::RunningNames)
+        {
+            for (other, _) in self.nodes().filter(|(other, _)| self.service(*other).is_some()) {
+                network.aliases.retain(|(_, address)| *address != self.network.address_of(other.0));
+                network.unlisted_hosts.extend((other != node).then_some(other.0));
+            }
+        }
+        network
+    }
+
     /// Returns where each published port leads.
     pub(super) fn published_ports(&self) -> BTreeMap<u16, SocketAddrV4> {
         let mut ports = BTreeMap::new();
@@ -281,6 +306,7 @@ impl LaunchPlan {
             is_project: layout.project.is_some(),
             reuses_first_start: layout.project.is_some() && configs[0].reuse_first_start,
             volumes: layout.project.as_ref().map_or(0, |it| it.volumes.len()),
+            longest_grace_period: plans.iter().filter_map(Self::stop_grace_period).max(),
             awaits_setup_complete: configs
                 .iter()
                 .find_map(|it| it.setup_complete)

@@ -1,17 +1,22 @@
-//! Resolves when a service of a compose file starts, when it is healthy, and whether it restarts.
+//! Resolves when a service of a compose file starts, when it is healthy, how it stops, and whether it restarts.
 
 use sim_compose::{Condition, RestartPolicy, Service};
 use sim_core::{Duration, NodeId};
 use sim_linux::Command;
+use sim_os::Rule;
 
 use super::container::Container;
 use super::{ConfigError, LaunchPlanBuilder};
+use crate::servers::Config;
 
 // The defaults of Docker's `HEALTHCHECK`.
 const INTERVAL: Duration = Duration::from_secs(30);
 const TIMEOUT: Duration = Duration::from_secs(30);
 const START_INTERVAL: Duration = Duration::from_secs(5);
 const RETRIES: u32 = 3;
+
+/// `defaultStopTimeout` in Moby's `daemon/config/config_linux.go`.
+const STOP_GRACE_PERIOD: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// Longer times are cut to this, so that adding them to a clock cannot overflow.
 const LONGEST: std::time::Duration = std::time::Duration::from_secs(86_400);
@@ -21,6 +26,10 @@ pub(crate) struct ServicePlan {
     pub(crate) dependencies: Vec<(NodeId, Condition)>,
     pub(crate) health_check: Option<HealthCheck>,
     pub(crate) restart: RestartPolicy,
+    /// How long it may take to obey its stop signal. Earlier kernel revisions have no such period.
+    pub(crate) stop_grace_period: Option<Duration>,
+    /// Whether another service depends on this one.
+    pub(crate) has_dependants: bool,
     /// Whether the compose file says that it listens.
     pub(crate) has_ports: bool,
     /// Whether another service waits for this one to end.
@@ -62,6 +71,10 @@ impl LaunchPlanBuilder<'_> {
                 .collect(),
             health_check: health_check(service, container).filter(|_| self.config.ready.is_none()),
             restart: service.restart,
+            stop_grace_period: grace_period_of(service, self.config),
+            has_dependants: [Condition::Started, Condition::Healthy, Condition::Completed]
+                .into_iter()
+                .any(is_awaited),
             has_ports: service.has_ports,
             is_one_off: is_awaited(Condition::Completed),
             must_be_healthy: is_awaited(Condition::Healthy),
@@ -76,6 +89,19 @@ impl LaunchPlanBuilder<'_> {
         }
         Ok(Some(plan))
     }
+}
+
+/// Returns the grace period of the service that a node runs, without building its plan.
+pub(in crate::servers) fn stop_grace_period(config: &Config) -> Option<Duration> {
+    let (name, files) = config.service.as_ref().zip(config.compose.as_ref())?;
+    let project = files.inspect(&config.vars).project?;
+    grace_period_of(project.services.iter().find(|it| it.name == *name)?, config)
+}
+
+/// Compose rounds the period down to whole seconds; see `ToSeconds` in its `pkg/compose/convert.go`.
+fn grace_period_of(service: &Service, config: &Config) -> Option<Duration> {
+    let period = service.stop_grace_period.unwrap_or(STOP_GRACE_PERIOD).min(LONGEST);
+    config.kernel.has(Rule::ContainerLifeCycle).then(|| Duration::from_secs(period.as_secs()))
 }
 
 /// Each setting comes from the service, or else from the image. Zero means that it is not set.
