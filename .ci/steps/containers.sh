@@ -6,8 +6,8 @@ build_image() { # its tag in the layout, and the files
     umoci new --image "$image"
     umoci unpack --rootless --image "$image" bundle
     cp -rL --parents "${@:2}" $files
-    { find "${@:2}" \( -name '*.so' -o -path '*/bin/*' \) -exec ldd {} + || true; } | grep -oP '\s\K/\S+' | sort -u |
-        xargs cp --parents --target-directory $files
+    { find "${@:2}" \( -name '*.so' -o -path '*/bin/*' \) -exec ldd {} + || true; } |
+        { grep -oP '\s\K/\S+' || true; } | sort -u | xargs --no-run-if-empty cp --parents --target-directory $files
     if [ "$1" = busybox ]; then for tool in sh sleep timeout wget; do ln -s busybox "$files/bin/$tool"; done; fi
     touch $files/removed
     umoci repack --refresh-bundle --image "$image" bundle
