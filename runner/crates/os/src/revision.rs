@@ -86,6 +86,9 @@ pub enum Rule {
     /// A buffered write of more than a page happens in two parts, between which a fault can fall. Before, it was atomic.
     DividedWrites,
 
+    /// Servers are installed without the settings that only apply to runs. Before, each such variant had its own installation.
+    SharedInstallation,
+
     /// Only running services have names, and a service can return with a new address. Before, every name always resolved.
     RunningNames,
 
@@ -122,7 +125,10 @@ impl Rule {
             | Self::PrioritySchedules
             | Self::LoopTraps
             | Self::DividedWrites => 3,
-            Self::RunningNames | Self::ContainerLifeCycle | Self::FrozenProcesses => 4,
+            Self::SharedInstallation
+            | Self::RunningNames
+            | Self::ContainerLifeCycle
+            | Self::FrozenProcesses => 4,
         }
     }
 }

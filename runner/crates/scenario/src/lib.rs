@@ -173,6 +173,8 @@ pub struct CompiledScenario {
     pub tries_every_node: bool,
     /// The limit on the number of nodes that crashes may take down.
     pub crash_limit: Option<CrashLimit>,
+    /// How many Byzantine nodes the protocol tolerates in the scenario's cluster.
+    pub(crate) tolerated_byzantine_nodes: usize,
     /// The times that each run decides by itself, if there are any.
     pub timing: Option<std::sync::Arc<sim_core::timing::TimingPlan>>,
     /// The settings under `clients.admin`.

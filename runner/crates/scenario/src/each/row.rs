@@ -12,7 +12,7 @@ use super::template::{Injection, RowTemplate, System, time};
 
 /// The action that restarts a Linux program by its stop signal.
 const RESTART_ACTION: &str = "graceful_restart";
-/// How long that program may take to shut down. `docker compose restart` waits as long by default.
+/// How long that program may take to shut down, unless it is a service. `docker compose restart` waits as long by default.
 const GRACE: Duration = Duration::from_secs(10);
 
 /// The scenario of a row.
@@ -77,11 +77,13 @@ impl RowTemplate {
                     ("do", scalar(RESTART_ACTION)),
                     ("when", when),
                 ];
-                let [down, grace] = [self.length, GRACE].map(|it| scalar(it.to_string()));
-                let definition = map([("restart", down), ("grace", grace)]);
+                let own = system.grace_periods.get(&target.node).copied();
+                let grace = own.is_none().then(|| ("grace", scalar(GRACE.to_string())));
+                let down = ("restart", scalar(self.length.to_string()));
+                let definition = map([down].into_iter().chain(grace));
                 (
                     Injection::Action { name: RESTART_ACTION, definition, line: map(line) },
-                    over + GRACE,
+                    over + own.unwrap_or(GRACE),
                 )
             }
             SingleFault::Byzantine => {

@@ -9,7 +9,7 @@ use sim_text::words::{listed, many};
 
 use crate::CompiledScenario;
 
-/// Describes the base of a table, whose clients continue for `load` after the fault.
+/// Describes the base of a table, whose clients continue for `load` after the recovery.
 pub(super) fn describe(
     scenario: &CompiledScenario,
     facts: &ProtocolMetadata,
@@ -18,7 +18,11 @@ pub(super) fn describe(
     let world = &scenario.outline.world;
     let mut parts = vec![many(world.nodes.into(), "node"), network(scenario)];
     if world.clients.count > 0 {
-        parts.push(format!("{} until {} after the fault", clients(scenario, facts), length(load)));
+        parts.push(format!(
+            "{} until {} after the recovery",
+            clients(scenario, facts),
+            length(load)
+        ));
         parts.push(pace(world.clients.pace));
         parts.push(format!("timeout {}", length(world.clients.timeout)));
     }

@@ -7,6 +7,7 @@
 //!
 //! These are the latest times. A run moves on as soon as it has reached its moment, and again when its service has resumed.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use sim_core::check::builtin;
@@ -86,6 +87,8 @@ pub(super) struct System {
     pub(super) model: FaultModel,
     pub(super) kind: NodeKind,
     pub(super) has_disk: bool,
+    /// How long each service of a compose file may take to shut down.
+    pub(super) grace_periods: BTreeMap<NodeId, Duration>,
     /// Whether only some nodes may be down at once.
     pub(super) has_crash_limit: bool,
     pub(super) spared: Vec<NodeId>,
@@ -93,7 +96,7 @@ pub(super) struct System {
     pub(super) special: Vec<NodeId>,
     /// The roles that tell nodes apart, and that a fault can target.
     pub(super) roles: Vec<&'static str>,
-    /// Whether the fault model has Byzantine nodes, and the cluster is large enough for one.
+    /// Whether the protocol tolerates a Byzantine node in a cluster of this size.
     pub(super) tolerates_byzantine_node: bool,
     /// The protocol's own Byzantine behaviours.
     pub(super) forgeries: Vec<&'static str>,
@@ -170,7 +173,7 @@ impl RowTemplate {
                 .saturating_add(scenario.startup.unwrap_or_default()),
             load,
             tail,
-            setup: setup::describe(scenario, facts, load),
+            setup: setup::describe(scenario, facts, load.min(LOAD_AFTER_RECOVERY)),
             remarks: each.remark_on_ignored_keys().into_iter().chain(warnings).collect(),
             disabled_checks: scenario.disabled_checks.clone(),
             too_large: each.error(
@@ -211,7 +214,7 @@ impl RowTemplate {
     #[must_use]
     pub fn first_row(&self, serving: Time) -> (String, Range<Time>) {
         // The ending compares each node with what it did before the fault, so a single success is not enough.
-        let earliest = serving + self.timeout.unwrap_or(WARM_UP_OF_TESTS);
+        let earliest = whole_millis(serving + self.timeout.unwrap_or(WARM_UP_OF_TESTS));
         let about = "The row of `faults: each` that has no fault.";
         (
             self.write(about, None, serving..earliest + self.length, 0),
@@ -229,7 +232,7 @@ impl RowTemplate {
         moments: usize,
     ) -> String {
         let Range { start: serving, end: calm } = period;
-        let calm = Time::ZERO + Duration::from_millis(calm.as_nanos().div_ceil(1_000_000));
+        let calm = whole_millis(calm);
         let mut tree = self.tree.clone();
         tree.set("about", Some(scalar(about)));
         if self.has_clients() {
@@ -293,7 +296,6 @@ impl System {
         let is_shadowed = |role: &str| {
             names.find(role).is_some() || follow(&preset.tree, &["groups", role]).is_some()
         };
-        let byzantine = scenario.outline.swarm.as_ref().and_then(|swarm| swarm.corrupt.as_ref());
         let spared = scenario.spared.iter().map(|machine| NodeId(machine.0));
         Self {
             names: names.clone(),
@@ -301,12 +303,12 @@ impl System {
             model: preset.model,
             kind: scenario.kind(),
             has_disk: facts.has_disk,
+            grace_periods: scenario.config_usage.grace_periods.clone(),
             has_crash_limit: scenario.crash_limit.is_some(),
             spared: spared.chain(scenario.config_usage.test_nodes.iter().copied()).collect(),
             special: (0..world.nodes).map(NodeId).filter(is_special).collect(),
             roles: roles.filter(|role| has_roles && !is_shadowed(role)).collect(),
-            tolerates_byzantine_node: byzantine
-                .is_some_and(|it| it.at_most.iter().any(|(_, most)| *most > 0)),
+            tolerates_byzantine_node: scenario.tolerated_byzantine_nodes > 0,
             forgeries: facts.forgeries.iter().map(|[name, _]| *name).collect(),
         }
     }
@@ -385,11 +387,11 @@ fn set(tree: &mut Node, path: &[&str], value: Node) {
     tree.set(key, Some(child));
 }
 
-/// Writes a time exactly, and in milliseconds if it is not a round number.
+/// Rounds a time up.
+fn whole_millis(time: Time) -> Time {
+    Time::ZERO + Duration::from_millis(time.as_nanos().div_ceil(1_000_000))
+}
+
 pub(super) fn time(time: Time) -> Node {
-    let (millis, nanos) = (time.as_nanos() / 1_000_000, time.as_nanos() % 1_000_000);
-    scalar(match nanos {
-        0 => time.since(Time::ZERO).to_string(),
-        _ => format!("{millis}.{}ms", format!("{nanos:06}").trim_end_matches('0')),
-    })
+    scalar(time.since(Time::ZERO).to_string())
 }

@@ -21,7 +21,7 @@ use serde_json::json;
 use sim_core::id::ClientId;
 use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_linux::Executable;
-use sim_os::{Disk, SharedVolume, Snapshot};
+use sim_os::{Disk, PauseMode, Rule, SharedVolume, Snapshot};
 use sim_probe::assertions::RunAssertions;
 use sim_probe::machine::{MachineReport, RunLink};
 use sim_probe::{Observation, Probe, endless};
@@ -79,6 +79,8 @@ pub(super) struct ClusterInstallation {
     configs: Vec<Config>,
     plans: Vec<Arc<LaunchPlan>>,
     installed: OnceLock<Result<InstalledDisks, ConfigError>>,
+    /// The same cluster without the settings that only apply to runs, if it has any. Its disks are used instead.
+    base: Option<Arc<Self>>,
 }
 
 /// The contents of each node's disk after installation.
@@ -130,14 +132,30 @@ impl ClusterInstallation {
 
     fn of_configs(configs: Vec<Config>) -> Result<Arc<Self>, ConfigError> {
         static KNOWN: Mutex<Vec<Arc<ClusterInstallation>>> = Mutex::new(Vec::new());
+        let plain = Vec::from_iter(configs.iter().map(without_run_settings));
         let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(installation) = known.iter().find(|it| it.configs == configs) {
             return Ok(installation.clone());
         }
-        let plans = LaunchPlan::of_cluster(&configs)?.into_iter().map(Arc::new).collect();
-        let installation = Arc::new(Self { configs, plans, installed: OnceLock::new() });
+        // An error has to be about the settings as they were written.
+        let installation = Self::new(configs.clone())?;
+        let base = match known.iter().find(|it| it.configs == plain) {
+            _ if plain == configs => None,
+            Some(base) => Some(base.clone()),
+            None => {
+                let base = Arc::new(Self::new(plain)?);
+                known.push(base.clone());
+                Some(base)
+            }
+        };
+        let installation = Arc::new(Self { base, ..installation });
         known.push(installation.clone());
         Ok(installation)
+    }
+
+    fn new(configs: Vec<Config>) -> Result<Self, ConfigError> {
+        let plans = LaunchPlan::of_cluster(&configs)?.into_iter().map(Arc::new).collect();
+        Ok(Self { configs, plans, installed: OnceLock::new(), base: None })
     }
 
     pub(super) fn plan(&self, node: NodeId) -> Arc<LaunchPlan> {
@@ -180,6 +198,9 @@ impl ClusterInstallation {
     }
 
     fn installed(&self) -> Result<&InstalledDisks, ConfigError> {
+        if let Some(base) = &self.base {
+            return base.installed();
+        }
         let installed = self.installed.get_or_init(|| {
             if self.plans[0].cluster.is_project && !self.plans[0].cluster.reuses_first_start {
                 let disks = vec![Snapshot::default(); self.plans.len()];
@@ -202,6 +223,20 @@ impl ClusterInstallation {
         let MachineReport { assertions, ambiguous_line, .. } = std::mem::take(&mut *link.report());
         Ok(InstalledDisks { disks: disks?, volumes, inputs, assertions, ambiguous_line })
     }
+}
+
+/// Removes the settings in which a swarm and the rows of a table differ, so that they all share one installation.
+fn without_run_settings(config: &Config) -> Config {
+    let mut config = config.clone();
+    if config.kernel.has(Rule::SharedInstallation) {
+        (config.pauses, config.control_runs) = (PauseMode::Off, None);
+        config.test_interval = None;
+        // The other actions bring programs, which the set-up may rely on.
+        config
+            .actions
+            .retain(|_, it| it.run.is_some() || it.damage.is_some() || it.upgrade.is_some());
+    }
+    config
 }
 
 /// Runs a cluster's hosts with a network and disks that never fail.
