@@ -93,7 +93,7 @@ check_etcd() {
     passes_twice
     sabotage_server n0,n1
     released_starter_passes etcd
-    expect_sim 0 '^leader n. +kill +passed +[0-9,]+ of [0-9,]+ +[12]\.[0-9]+s ' run swarm.yaml --set faults=each
+    expect_sim 0 '^leader n. +kill +passed +[0-9/]+ +[0-9,]+ of [0-9,]+ +[12]\.[0-9]+s ' run swarm.yaml --set faults=each
     expect_sim 0 '^PASSED' run members.yaml
     expect_sim 0 '^PASSED' run snapshots.yaml
     violates linearizable swarm.yaml --set config.env.READS=serializable
@@ -120,7 +120,7 @@ check_postgres() {
     sabotage_server n0
     released_starter_passes postgres
     survives_empty_lock_file
-    expect_sim 0 '^leader n0 +kill +passed +[0-9,]+ of [0-9,]+ +4\.[0-9]+s ' run swarm.yaml --set faults=each
+    expect_sim 0 '^leader n0 +kill +passed +[0-9/]+ +[0-9,]+ of [0-9,]+ +4\.[0-9]+s ' run swarm.yaml --set faults=each
     violates linearizable swarm.yaml --set config.vars.synchronous_commit=off
 }
 

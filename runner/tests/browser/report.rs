@@ -96,7 +96,7 @@ fn a_table_of_faults_has_a_bar_for_each_outage() {
     assert_eq!(browser.texts("h2"), json!(["One fault at a time"]));
     let mut width =
         |row| browser.number(&format!("document.querySelectorAll('.outage')[{row}].offsetWidth"));
-    let [no_fault, leader_killed, all_down] = [0, 6, 11].map(&mut width);
+    let [no_fault, leader_killed, all_down] = [0, 7, 13].map(&mut width);
     assert!(
         no_fault < leader_killed && leader_killed < all_down,
         "{no_fault} {leader_killed} {all_down}"
@@ -107,4 +107,20 @@ fn a_table_of_faults_has_a_bar_for_each_outage() {
     let edge =
         phone.number("document.querySelector('.fault-table table').getBoundingClientRect().right");
     assert!(edge <= 390.0, "the table ends at {edge}");
+}
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn a_failing_row_links_to_its_timeline() {
+    let flaw = "--set=config.flaw=needs_every_vote";
+    let page = HtmlPage::of_sweep(&["partition", "--seeds=1", "--set=faults=each", flaw]);
+    let browser = &mut Chromium::open(&page.file, 1280, 400);
+    let section = "[...document.querySelectorAll('section')].at(-1)";
+    let top = format!("{section}.getBoundingClientRect().top");
+    assert!(browser.number(&top) > 400.0);
+    let click = "[...document.querySelectorAll('.fault-table a')].at(-1).click()";
+    assert!(browser.number(&format!("({click}, {top})")) < 400.0);
+    let timelines = format!("Number({section}.textContent.includes('timeline'))");
+    assert!(browser.number(&timelines) > 0.0);
+    assert_eq!(browser.errors(), [""; 0]);
 }

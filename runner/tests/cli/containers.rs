@@ -305,7 +305,23 @@ fn a_table_measures_a_recovery_that_outlasts_its_run_under_ptrace() {
         "command: [sh, -c, 'rm -f /tmp/up; mkdir /once || sleep 14; sync; touch /tmp/up; exec sleep 999'], \
          tmpfs: /tmp, healthcheck: { test: [CMD, ls, /tmp/up], interval: 1s }",
     );
-    expect(sandbox, &["faults.each=1s", &script("finally_list", "ls")], 0, "kill passed 14.1s");
+    expect(sandbox, &["faults.each=1s", &script("finally_list", "ls")], 0, "kill passed 1 14.1s");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_kill_falls_between_a_truncation_and_a_write_under_ptrace() {
+    let sandbox = &project("command: [sleep, '999'], init: true");
+    let table = |save: &str, code, part| {
+        let (first, save) =
+            (script("first_note", "echo 1 >/note; sync"), script("serial_driver_save", save));
+        let check = script("eventually_read", "test -s /note");
+        let rows = "faults={ each: 1s, add: db kill }";
+        // The start-up must not repair the file, so the drivers stop at the first sign of damage.
+        expect(sandbox, &[rows, &first, &save, &check], code, part);
+    };
+    table("test -s /note || exit 0; echo 2 >/note", 1, "db kill FAILED");
+    table("test -s /note || exit 0; echo 2 >/new; mv /new /note", 0, "db kill passed");
 }
 
 #[test]
@@ -333,7 +349,7 @@ fn a_table_of_faults_tells_a_kill_from_a_power_cut_under_ptrace() {
         sandbox,
         &overrides,
         1,
-        "kill passed 2.00s power cut FAILED 2.00s pause passed none restart passed 2.00s",
+        "kill passed 1 2.00s power cut FAILED 1 2.00s pause passed 1 none restart passed 1 2.00s",
     );
 
     let synced = script("first_write", "touch /etc/note; sync");

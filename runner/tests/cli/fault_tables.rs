@@ -35,7 +35,7 @@ fn raft_is_out_for_an_election_if_it_loses_its_leader() {
     let output = run(sandbox, RAFT, &["--set=config.election_timeout=300ms..400ms"]).assert_code(0);
     assert!(output.out.lines().all(|line| line.chars().count() <= 80), "{}", output.out);
 
-    let faults = ["kill", "power cut", "pause", "isolation", "held messages"];
+    let faults = ["kill", "power cut", "pause", "isolation", "held messages", "lost for good"];
     let each = ["follower", "leader"].map(|role| faults.map(|fault| format!("{role}, {fault}")));
     let expected = [vec!["all, no fault".into()], each.concat(), vec!["all, power cut".into()]];
     assert_eq!(labels(sandbox), expected.concat());
@@ -61,15 +61,20 @@ fn the_counts_are_of_the_requests_that_ended_during_the_fault() {
     assert!(rows[0]["facts"]["during_fault"].is_null());
 
     // Only the replies that were already on their way can arrive: one for each of four clients in two seeds.
-    let [succeeded, ended] = counts(&rows[11]);
+    let [succeeded, ended] = counts(&rows[13]);
     assert!(succeeded <= 8 && succeeded < ended, "{succeeded} of {ended}");
-    assert!(text.contains(&format!("all power cut passed {succeeded} of {ended} 4.")), "{text}");
-    assert!(sandbox.read("results/s/matrix.csv").ends_with(&format!(",{succeeded},{ended}\n")));
-    assert!(rows[11]["facts"]["succeeded"].as_u64() > Some(100), "this covers the whole load");
+    assert!(
+        text.contains(&format!("all power cut passed 2/20 {succeeded} of {ended} 4.")),
+        "{text}"
+    );
+    assert!(
+        sandbox.read("results/s/matrix.csv").ends_with(&format!(",{succeeded},{ended},2,20\n"))
+    );
+    assert!(rows[13]["facts"]["succeeded"].as_u64() > Some(100), "this covers the whole load");
 
     let [succeeded, ended] = counts(&rows[1]);
     assert!(succeeded > 100);
-    let without_outage = format!("follower kill passed {succeeded} of {ended} none none");
+    let without_outage = format!("follower kill passed 2/20 {succeeded} of {ended} none none");
     assert!(text.contains(&without_outage), "{text}");
 }
 
@@ -85,7 +90,7 @@ fn the_report_states_the_setup_and_what_was_not_tried() {
         text.contains("setup 3 nodes; latency 2ms; 4 clients sending put and get until"),
         "{text}"
     );
-    assert!(text.contains("not tried 11 more rows (the table ended early); losing a"), "{text}");
+    assert!(text.contains("not tried 13 more rows (the table ended early)"), "{text}");
 }
 
 #[test]
@@ -101,6 +106,103 @@ fn long_names_are_clipped_to_fit_the_terminal() {
     let output = run(&Sandbox::new(), "protocol: gossip\nfaults: each\n", &[nodes]).assert_code(0);
     assert!(output.out.contains("the_longest_") && output.out.contains('…'), "{}", output.out);
     assert!(output.out.lines().all(|line| line.chars().count() <= 80), "{}", output.out);
+}
+
+#[test]
+fn a_protocol_that_needs_every_node_fails_the_loss_of_one() {
+    for (protocol, flaw, row) in [
+        ("raft", "needs_every_vote", "leader, lost for good"),
+        ("pbft", "no_view_change_timer", "primary, lost for good"),
+        // This only shows if the node is lost before the single decision.
+        ("paxos", "waits_for_all", "listening, lost for good"),
+    ] {
+        let (sandbox, flaw) = (&Sandbox::new(), format!("--set=config.flaw={flaw}"));
+        run(sandbox, &format!("protocol: {protocol}\nfaults: each\n"), &[&flaw]).assert_code(1);
+        let failed = rows(sandbox).into_iter().filter(|row| row["verdict"] == "failed");
+        assert!(failed.map(|it| label(&it)).any(|it| it == row), "{protocol}");
+    }
+}
+
+#[test]
+fn only_a_loss_that_is_declared_gets_a_row() {
+    let sandbox = &Sandbox::new();
+    let scenario = "protocol: raft\nfaults: each\nrun: { ending: { needs: all } }\n";
+    let text = run(sandbox, scenario, &[]).assert_code(0).words();
+    assert!(text.contains("not tried lost for good (outside the fault model)"), "{text}");
+}
+
+#[test]
+fn the_seeds_of_a_byzantine_row_take_the_behaviours_in_turn() {
+    let sandbox = &Sandbox::new();
+    let text = run(sandbox, "protocol: bracha\nfaults: each\n", &[]).assert_code(0).words();
+    assert!(text.contains("Byzantine behaviours (each needs a seed)"), "{text}");
+    let row = rows(sandbox).into_iter().find(|row| label(row).ends_with("byzantine"));
+    let file = row.expect("the model has such nodes")["scenario"].clone();
+    let file = file.as_str().expect("a row has a file");
+    let faults = [0, 1].map(|seed| {
+        let trace = sandbox.sim(&["replay", file, &format!("--seed={seed}")]).assert_code(0).out;
+        let line = trace.lines().find(|line| line.contains("permanently"));
+        line.expect("the trace lists the fault").to_owned()
+    });
+    assert_ne!(faults[0], faults[1]);
+}
+
+#[test]
+fn an_isolated_node_keeps_one_client() {
+    let sandbox = &Sandbox::new();
+    run(sandbox, RAFT, &[]).assert_code(0);
+    let counts = |wanted: &str| {
+        let row = rows(sandbox).into_iter().find(|row| label(row) == wanted).expect("a row");
+        ["succeeded", "ended"]
+            .map(|key| row["facts"]["during_fault"][key].as_u64().expect("a count"))
+    };
+    let ([served, ended], [served_in_pause, ended_in_pause]) =
+        (counts("follower, isolation"), counts("follower, pause"));
+    assert!(served < ended && served_in_pause == ended_in_pause, "{served} of {ended}");
+}
+
+#[test]
+fn a_table_is_the_same_on_any_number_of_threads_and_from_shards() {
+    let sandbox = &Sandbox::new();
+    let scenario = format!("{RAFT}config: {{ flaw: needs_every_vote }}\n");
+    let results = |code| {
+        let files = ["matrix.json", "matrix.csv", "013-leader-lost-for-good/summary.json"];
+        (code, files.map(|file| sandbox.read(&format!("results/s/{file}"))))
+    };
+    let alone = results(run(sandbox, &scenario, &["--jobs=1"]).assert_code(1).code);
+    assert_eq!(results(run(sandbox, &scenario, &["--jobs=5"]).code), alone);
+
+    for shard in ["--shard=3/3", "--shard=1/3"] {
+        run(sandbox, &scenario, &[shard, "--out=night"]).assert_code(0);
+    }
+    let text = sandbox.sim(&["merge", "night"]).assert_code(3).words();
+    assert!(text.contains("shard 2 of 3 is missing") && text.contains("--shard 2/3"), "{text}");
+    run(sandbox, &scenario, &["--shard=2/3", "--out=night"]).assert_code(0);
+    assert_eq!(results(sandbox.sim(&["merge", "night"]).code), alone);
+}
+
+#[test]
+fn a_matrix_is_the_same_from_shards() {
+    let sandbox = &Sandbox::new();
+    let scenario = "
+protocol: raft
+clients: { count: 2, think: 50ms }
+run: { for: 2s }
+expect: { always: all }
+matrix: { nodes: [3, 5], network.latency: [1ms, 9ms] }
+";
+    run(sandbox, scenario, &[]).assert_code(0);
+    let results = || ["json", "csv"].map(|kind| sandbox.read(&format!("results/s/matrix.{kind}")));
+    let alone = results();
+    for shard in ["--shard=1/2", "--shard=2/2"] {
+        run(sandbox, scenario, &[shard, "--out=night"]).assert_code(0);
+    }
+    sandbox.sim(&["merge", "night"]).assert_code(0);
+    assert_eq!(results(), alone);
+
+    sandbox.sim(&["run", "s.yaml", "--seeds=3", "--shard=2/2", "--out=other"]).assert_code(0);
+    let output = sandbox.sim(&["merge", "night", "other"]).assert_code(2);
+    assert!(output.err.contains("their seeds differ"), "{}", output.err);
 }
 
 #[test]
@@ -120,7 +222,7 @@ fn a_failing_row_is_an_ordinary_scenario() {
     let file = "results/s/002-coordinator-kill.yaml";
     assert!(output.words().contains(&format!("replay {file} --seed 0")), "{}", output.out);
     assert_eq!(rows(sandbox)[1]["scenario"], file);
-    assert!(sandbox.read(file).contains("faults:\n  - kill: coordinator\n"));
+    assert!(sandbox.read(file).contains("faults:\n  - kill: it\n"));
     sandbox.sim(&["replay", file, "--seed=0"]).assert_code(1);
     sandbox.sim(&["run", file, "--seeds=2", "--set=faults=~"]).assert_code(0);
     let saved = "results/s/002-coordinator-kill/failures/answered_within-0.json";
@@ -134,14 +236,14 @@ fn the_reports_for_ci_have_every_row() {
     run(sandbox, RAFT, &formats).assert_code(0);
     let (summary, junit) = (sandbox.read("summary.md"), sandbox.read("junit.xml"));
     assert_eq!(summary.matches("held messages  passed").count(), 2, "{summary}");
-    assert_eq!(junit.matches("<testcase ").count(), 13, "{junit}");
-    assert!(junit.contains(r#"tests="13" failures="0""#), "{junit}");
+    assert_eq!(junit.matches("<testcase ").count(), 15, "{junit}");
+    assert!(junit.contains(r#"tests="15" failures="0""#), "{junit}");
 
     let strict = ["--set=expect.answered_within=1ms"];
     run(sandbox, RAFT, &[&formats[..], &strict].concat()).assert_code(1);
     let junit = sandbox.read("junit.xml");
     let case = |name| junit.lines().find(|line| line.contains(name)).expect("the row has a case");
-    assert!(junit.contains(r#"tests="13" failures="2""#), "{junit}");
+    assert!(junit.contains(r#"tests="15" failures="2""#), "{junit}");
     assert!(case(r#"name="all, no fault""#).contains("<failure "), "{junit}");
     assert!(case(r#"name="leader, kill""#).contains("<skipped/>"), "{junit}");
 }
@@ -170,7 +272,7 @@ fn compare_rows_with_their_files(protocol: &str) -> usize {
 
 #[test]
 fn a_row_has_the_verdict_and_the_facts_of_its_file() {
-    assert_eq!(compare_rows_with_their_files("raft"), 12);
+    assert_eq!(compare_rows_with_their_files("raft"), 14);
 }
 
 #[test]
@@ -218,7 +320,8 @@ fn faults_outside_the_model_are_skipped_and_cannot_make_a_pass() {
     let sandbox = &Sandbox::new();
     let output = run(sandbox, "protocol: ben_or\nfaults: each\n", &[]).assert_code(0);
     assert!(output.words().contains("isolation (outside the fault model)"), "{}", output.out);
-    let output = run(sandbox, "protocol: byzantine_generals\nfaults: each\n", &[]).assert_code(3);
+    let scenario = "protocol: byzantine_generals\nfaults: { each: default, remove: [byzantine, lost for good] }\n";
+    let output = run(sandbox, scenario, &[]).assert_code(3);
     assert!(output.words().contains("every fault was skipped"), "{}", output.out);
 }
 
@@ -235,15 +338,17 @@ faults: { each: default, remove: [power cut, held messages, follower pause], add
         "all, no fault",
         "follower, kill",
         "follower, isolation",
+        "follower, lost for good",
         "leader, kill",
         "leader, pause",
         "leader, isolation",
+        "leader, lost for good",
         "B, pause",
     ];
     assert_eq!(labels(sandbox), expected);
     assert!(text.contains("Each fault lasts 4s."), "{text}");
     assert!(text.contains("not tried power cut, held messages and follower pause (in"), "{text}");
-    assert!(sandbox.read("results/s/007-B-pause.yaml").contains("pause: B\n"));
+    assert!(sandbox.read("results/s/009-B-pause.yaml").contains("pause: B\n"));
 }
 
 #[test]
@@ -378,7 +483,7 @@ fn mistakes_are_refused_where_they_are() {
         let output = run(sandbox, scenario, &[]).assert_code(2);
         assert!(output.err.contains(error), "{}", output.err);
     }
-    let output = run(sandbox, RAFT, &["--shard=1/2"]).assert_code(2);
+    let output = run(sandbox, RAFT, &["--coverage"]).assert_code(2);
     assert!(output.err.contains("`faults: each`"), "{}", output.err);
     let output = sandbox.sim(&["replay", "s.yaml", "--seed=0"]).assert_code(2);
     assert!(output.err.contains("stands for many scenarios"), "{}", output.err);
@@ -390,8 +495,6 @@ fn every_protocol_with_clients_survives_each_fault() {
     let sandbox = &Sandbox::new();
     let protocols = sim_protocols::engines().into_iter().map(|engine| engine.facts());
     for facts in protocols.filter(|it| !it.operations.is_empty() && !it.runs_programs) {
-        // The fault model of this protocol rules out every fault of the table.
-        let code = if facts.name == "byzantine_generals" { 3 } else { 0 };
-        run(sandbox, &format!("protocol: {}\nfaults: each\n", facts.name), &[]).assert_code(code);
+        run(sandbox, &format!("protocol: {}\nfaults: each\n", facts.name), &[]).assert_code(0);
     }
 }

@@ -1,5 +1,6 @@
 //! End-to-end tests of the command line: its output, the files that it writes, and its exit codes.
 
+mod moments;
 mod sandbox;
 
 mod anywhere;

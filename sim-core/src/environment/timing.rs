@@ -59,7 +59,7 @@ impl EffectTrigger {
 pub enum CountedNode {
     /// This node.
     Named(NodeId),
-    /// A node that has this role when the request begins.
+    /// The first node with this role that has an effect during the request.
     Role(&'static str),
 }
 

@@ -25,7 +25,7 @@ pub(super) struct TimingState {
     counts: Vec<Count>,
     /// The lines of the script that a trigger has sent before their time.
     early_lines: Vec<u32>,
-    /// Picks among the nodes that have a role.
+    /// Picks among the nodes that have a role, for a moment without an effect.
     pick: u64,
 }
 
@@ -38,6 +38,8 @@ struct Count {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Phase {
     AwaitsRequest,
+    /// The request has begun. Some holders of a role may take no part in it, so the first one with an effect is counted.
+    AwaitsHolder(&'static str),
     Counting {
         seat: MachineId,
         left: u32,
@@ -48,6 +50,14 @@ enum Phase {
         incarnation: u32,
     },
     Over,
+}
+
+/// The process that has an effect.
+#[derive(Clone, Copy)]
+struct Process {
+    seat: MachineId,
+    incarnation: u32,
+    role: &'static str,
 }
 
 impl TimingState {
@@ -78,13 +88,16 @@ impl TimingState {
     }
 
     /// Counts an effect, and returns whether a trigger has been waiting for it.
-    fn count(&mut self, now: Time, process: (MachineId, u32), class: EffectClass) -> bool {
-        let (seat, incarnation) = process;
+    fn count(&mut self, now: Time, process: Process, class: EffectClass) -> bool {
+        let Process { seat, incarnation, role } = process;
         if !self.log.requests.is_empty() {
             self.log.effects.push((now, seat, class));
         }
         let mut is_due = false;
-        for Count { phase, .. } in &mut self.counts {
+        for Count { phase, number } in &mut self.counts {
+            if *phase == Phase::AwaitsHolder(role) {
+                *phase = Phase::Counting { seat, left: *number };
+            }
             match phase {
                 Phase::Counting { seat: counted, left: 1 } if *counted == seat => {
                     (*phase, is_due) = (Phase::Due { seat, incarnation }, true);
@@ -98,7 +111,7 @@ impl TimingState {
 }
 
 impl RunState {
-    /// Returns the node whose effects a trigger counts, if there is one now.
+    /// Returns a node that a trigger is about, if there is one now.
     fn counted_node(&self, node: CountedNode, roles: &[Option<&str>]) -> Option<MachineId> {
         let role = match node {
             CountedNode::Named(node) => {
@@ -127,7 +140,12 @@ impl RunState {
             let count = &mut self.timing_mut().counts[index];
             match (seat.filter(|_| count.phase == Phase::AwaitsRequest), count.number) {
                 (Some(seat), 0) => reached.push((index, seat)),
-                (Some(seat), left) => count.phase = Phase::Counting { seat, left },
+                (Some(seat), left) => {
+                    count.phase = match trigger.node {
+                        CountedNode::Named(_) => Phase::Counting { seat, left },
+                        CountedNode::Role(role) => Phase::AwaitsHolder(role),
+                    };
+                }
                 (None, _) => {}
             }
         }
@@ -234,7 +252,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         effects: &[Effect<P>],
     ) -> Option<usize> {
         let node = &self.nodes[seat.index()];
-        let process = (seat, node.incarnation);
+        let role = node.process.as_ref().map_or("", P::role);
+        let process = Process { seat, incarnation: node.incarnation, role };
         if P::DIVIDES_STEPS && node.process.as_ref().is_some_and(P::has_begun_request) {
             self.notice_request();
         }

@@ -1,13 +1,15 @@
 //! What a run without a fault tells the table about the nodes.
 
+use std::ops::Range;
+
 use sim_core::time::Time;
 use sim_core::timing::EffectClass;
 
 /// What a run without a fault has shown about a period of time.
 #[derive(Clone, Default, Debug)]
 pub struct Rehearsal {
-    /// The start of the period.
-    pub from: Time,
+    /// The period.
+    pub period: Range<Time>,
     /// The time by which each node had served each kind of request that it served at all.
     pub serving: Time,
     /// Each node, in order.

@@ -1,5 +1,7 @@
 //! Writes the fault of a row, and the moments at which it begins.
 
+use std::ops::Range;
+
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::id::NodeId;
 use sim_core::time::{Duration, Time};
@@ -24,19 +26,19 @@ pub(super) struct WrittenRow {
 }
 
 impl RowTemplate {
-    /// Writes a row whose facts count from `serving`, and whose fault waits for the first request from `from` on.
+    /// Writes a row whose facts count from `serving`, and whose fault waits for its moment during `period`.
     pub(super) fn row(
         &self,
-        (serving, from): (Time, Time),
+        (serving, period): (Time, &Range<Time>),
         target: &Target,
         fault: SingleFault,
     ) -> WrittenRow {
-        let system = &self.system;
+        let (system, from, wait) = (&self.system, period.start, period.end.since(period.start));
         let from = match fault {
             SingleFault::Loss => from.max(target.may_be_lost_from.unwrap_or(from)),
             _ => from,
         };
-        let (latest, over) = (from + self.wait, from + self.wait + self.length);
+        let (latest, over) = (from + wait, from + wait + self.length);
         let mut numbers = moments::choose(fault, &target.effects, system.kind.is_linux());
         let effect = ("effect", list(numbers.iter().map(|it| scalar(it.to_string())).collect()));
         let name = system.names.node(target.node);

@@ -85,7 +85,7 @@ impl RowTemplate {
         }
         let labels = [ALL_NODES.into(), "no fault".into()];
         let mut rows = vec![WrittenRow { labels, scenario: self.first_row(serving).0, moments: 0 }];
-        let times = (serving.min(rehearsal.from), rehearsal.from);
+        let times = (serving.min(rehearsal.period.start), &rehearsal.period);
         rows.extend(chosen.iter().map(|(target, fault)| self.row(times, target, *fault)));
 
         let mut skipped = Vec::new();

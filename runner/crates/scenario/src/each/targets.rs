@@ -19,11 +19,11 @@ pub(super) type Observation<'r> = (NodeId, &'r ObservedNode);
 #[derive(Clone)]
 pub(super) struct Target {
     pub(super) label: String,
-    /// The node whose effects the rehearsal has counted.
+    /// The node whose effects count, or the first that has the role.
     pub(super) node: NodeId,
     pub(super) nodes: TargetNodes,
     pub(super) presence: NodePresence,
-    /// The effects of `node` during one request.
+    /// The effects of such a node during one request.
     pub(super) effects: Vec<EffectClass>,
     /// The time from which the system has to survive the loss of the node.
     pub(super) may_be_lost_from: Option<Time>,
@@ -89,6 +89,8 @@ impl System {
             if targets_roles {
                 // In another seed, any node may have the role.
                 let holders = eligible.iter().filter(|(_, other)| other.role == role);
+                let busiest = holders.clone().max_by_key(|(_, it)| it.of_first_request);
+                target.effects = self.single(*busiest.expect("this node has the role")).effects;
                 let times: Option<Vec<_>> = holders.map(|(_, it)| it.may_be_lost_from).collect();
                 target.may_be_lost_from = times.and_then(|times| times.into_iter().max());
                 (target.label, target.nodes) = (role.into(), TargetNodes::Role(role));

@@ -58,7 +58,7 @@ pub struct RowTemplate {
     /// How long each fault lasts.
     pub(super) length: Duration,
     /// How long a fault waits for its moment.
-    pub(super) wait: Duration,
+    wait: Duration,
     /// The seeds of every row, unless they have their default.
     seeds: Option<Range<u64>>,
     /// The clients' timeout, unless the workload consists of test commands alone.

@@ -48,7 +48,7 @@ pub(super) fn rehearse(runs: &RunnableScenario, seed: u64, period: Range<Time>) 
             }
         };
         Rehearsal {
-            from: period.start,
+            period: period.clone(),
             serving: startup::serving(run).unwrap_or(Time::ZERO),
             nodes: (0..run.world().nodes).map(NodeId).map(observed).collect(),
         }

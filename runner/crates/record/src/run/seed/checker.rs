@@ -98,7 +98,9 @@ impl<'a> RunChecker<'a> {
                     rule.end = end;
                 }
             }
-            if runs.rules().facts_from.is_some() {
+            let has_missed_fault =
+                simulation.timing().is_some_and(|timing| timing.reached.contains(&None));
+            if runs.rules().facts_from.is_some() && !has_missed_fault {
                 report.service.recovery = recovery::measure(simulation, &machines);
                 report.service.during_fault = fault_period::requests(simulation, &machines);
             }
