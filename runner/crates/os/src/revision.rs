@@ -98,6 +98,22 @@ pub enum Rule {
 
     /// A pause freezes the processes, while their kernel still accepts connections and data. Before, it froze both.
     FrozenProcesses,
+
+    /// Compose files are merged by all of Compose's rules. Before, an entry of `depends_on` was replaced as a whole, and a
+    /// repeated `env_file` was read again.
+    ComposeMerging,
+
+    /// `F_GETLK` on a shared file that another machine has locked makes the run inconclusive. Before, it found no lock.
+    LockQueries,
+
+    /// An entry of `known_failures` must match a whole message. Before, it could match any part.
+    WholeKnownFailures,
+
+    /// Bind mounts hide every folder of results. Before, they only hid `results`.
+    HiddenResults,
+
+    /// The wall clock of a program can show a date before the start of the run. Before, it stood still until it reached that.
+    EarlyDates,
 }
 
 impl Rule {
@@ -126,6 +142,11 @@ impl Rule {
             | Self::LoopTraps
             | Self::DividedWrites => 3,
             Self::SharedInstallation
+            | Self::ComposeMerging
+            | Self::LockQueries
+            | Self::WholeKnownFailures
+            | Self::HiddenResults
+            | Self::EarlyDates
             | Self::RunningNames
             | Self::ContainerLifeCycle
             | Self::FrozenProcesses => 4,
