@@ -14,9 +14,7 @@ pub(crate) fn read(
     definition: &Definition,
     key: &str,
 ) -> Result<Option<Vec<String>>, Diagnostic> {
-    // A null value cancels an inherited command.
-    let item = definition.layers.iter().rev().find_map(|layer| layer.entry(key));
-    let Some(item) = item.filter(|item| !item.is_null()) else { return Ok(None) };
+    let Some(item) = definition.get(key) else { return Ok(None) };
     if item.is_list() {
         return item.texts().map(Some);
     }

@@ -2,16 +2,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
-use crate::item::Item;
+use crate::document::Document;
 use crate::source::{Decoding, Position, read_text};
-use crate::{Diagnostic, Project};
+use crate::{Diagnostic, MergeRules, Project};
 
 #[derive(Default)]
 pub(crate) struct Context {
     pub(crate) variables: BTreeMap<String, String>,
-    /// The files that `extends` has named, so that each is parsed once.
-    pub(crate) documents: BTreeMap<PathBuf, Item>,
+    pub(crate) merge_rules: MergeRules,
+    /// The files that `extends` has named, so that each is parsed once for each set of [variables](Position::variables).
+    pub(crate) documents: BTreeMap<(PathBuf, Rc<BTreeMap<String, String>>), Document>,
+    pub(crate) included_projects: usize,
     /// The absolute path of the project's folder, and the path by which the project was named.
     pub(crate) folder: (PathBuf, PathBuf),
     /// The problems after which reading could continue.
@@ -33,8 +36,9 @@ impl Context {
         at: &Position,
     ) -> Result<Option<String>, Diagnostic> {
         self.used_variables.insert(name.into());
-        self.charge(self.variables.get(name).map_or(0, String::len), at)?;
-        Ok(self.variables.get(name).cloned())
+        let value = self.variables.get(name).or_else(|| at.variables.get(name)).cloned();
+        self.charge(value.as_ref().map_or(0, String::len), at)?;
+        Ok(value)
     }
 
     /// Records why the project cannot run. Reading continues, so that the user learns all reasons at once.

@@ -76,20 +76,18 @@ fn read(
     definition: &Definition,
 ) -> Result<BTreeMap<String, Dependency>, Diagnostic> {
     let mut dependencies = BTreeMap::new();
-    for item in [definition.items("links")?, definition.items("volumes_from")?].concat() {
+    for item in definition.items("links")?.iter().chain(definition.items("volumes_from")?) {
         let name = item.text()?.split(':').next().unwrap_or_default();
         let dependency =
             Dependency { condition: Condition::Started, is_required: true, at: item.at.clone() };
         dependencies.insert(name.into(), dependency);
     }
-    for list in definition.all("depends_on") {
-        for entry in list.named()? {
-            keys::DEPENDENCY.check(cx, &entry)?;
-            let condition = entry.get("condition").map_or(Ok(Condition::Started), condition)?;
-            let is_required = entry.get("required").map_or(Ok(true), Item::boolean)?;
-            dependencies
-                .insert(entry.key.to_string(), Dependency { condition, is_required, at: entry.at });
-        }
+    for entry in definition.named("depends_on")? {
+        keys::DEPENDENCY.check(cx, &entry)?;
+        let condition = entry.get("condition").map_or(Ok(Condition::Started), condition)?;
+        let is_required = entry.get("required").map_or(Ok(true), Item::boolean)?;
+        dependencies
+            .insert(entry.key.to_string(), Dependency { condition, is_required, at: entry.at });
     }
     Ok(dependencies)
 }

@@ -14,12 +14,10 @@ pub(crate) fn read(
     definition: &Definition,
 ) -> Result<BTreeMap<String, String>, Diagnostic> {
     let mut listed = BTreeMap::new();
-    for environment in definition.all("environment") {
-        for entry in environment.named()? {
-            let (name, value) = assignment(cx, &entry)?;
-            cx.charge(name.len() + value.as_ref().map_or(0, String::len), &entry.at)?;
-            listed.insert(name.to_owned(), value);
-        }
+    for entry in definition.named("environment")? {
+        let (name, value) = assignment(cx, &entry)?;
+        cx.charge(name.len() + value.as_ref().map_or(0, String::len), &entry.at)?;
+        listed.insert(name.to_owned(), value);
     }
     let explicit =
         listed.iter().filter_map(|(name, value)| Some((name.clone(), value.clone()?))).collect();
@@ -57,14 +55,19 @@ fn assignment<'a>(
         return Err(entry.at.diagnostic("this variable has no name", "write `NAME=value`"));
     }
     if !entry.is_null() {
-        let text = entry.text()?;
-        let canonical = if entry.is_plain() { canonical(text) } else { None };
-        return Ok((&entry.key, canonical.or_else(|| Some(text.into()))));
+        return Ok((&entry.key, Some(value(entry)?)));
     }
     Ok(match entry.key.split_once('=') {
         Some((name, value)) => (name, Some(value.into())),
         None => (&entry.key, cx.variable(&entry.key, &entry.at)?),
     })
+}
+
+/// Returns the text that a variable gets from a value of a map.
+pub(crate) fn value(item: &Item) -> Result<String, Diagnostic> {
+    let text = item.text()?;
+    let canonical = if item.is_plain() { canonical(text) } else { None };
+    Ok(canonical.unwrap_or_else(|| text.into()))
 }
 
 /// Formats an unquoted boolean or number as Compose does, which turns `True` into `true` and `1.10` into `1.1`.

@@ -32,10 +32,8 @@ impl HealthCheck {
         cx: &mut Context,
         definition: &Definition,
     ) -> Result<Option<Self>, Diagnostic> {
-        if definition.get("healthcheck").is_none() {
-            return Ok(None);
-        }
-        definition.all("healthcheck").try_for_each(|map| keys::HEALTH_CHECK.check(cx, map))?;
+        let Some(map) = definition.get("healthcheck") else { return Ok(None) };
+        keys::HEALTH_CHECK.check(cx, map)?;
         let duration = |path| definition.get(path).map_or(Ok(None), read_duration);
         let retries = definition.get("healthcheck.retries").map(Item::number).transpose()?;
         let mut check = Self {

@@ -8,7 +8,6 @@ use crate::Diagnostic;
 use crate::context::Context;
 use crate::diagnostic::suggest;
 use crate::interpolation::interpolate;
-use crate::refusals::FLATTEN;
 use crate::source::Position;
 
 /// A value and its key. The items of a list have the key of that list.
@@ -26,24 +25,6 @@ enum Content {
     Scalar { text: Rc<str>, is_plain: bool },
     List(Rc<[Item]>),
     Map(Rc<[Item]>),
-}
-
-pub(crate) fn parse_yaml(file: &Position) -> Result<Node, Diagnostic> {
-    let node = sim_yaml::read(file.file_text()).map_err(|error| {
-        // The YAML reader words its messages for scenarios.
-        let fix = if error.error.contains("tags") || error.help.contains("only one scenario") {
-            FLATTEN
-        } else if error.help.contains("scenario") {
-            "check the file with `docker compose config`"
-        } else {
-            &error.help
-        };
-        file.at(error.span.start).diagnostic(error.error.replace("scenario", "compose file"), fix)
-    })?;
-    if node.entries().is_empty() {
-        return Err(file.diagnostic("this is not a compose file", "start it with `services:`"));
-    }
-    Ok(node)
 }
 
 impl Item {
@@ -85,16 +66,45 @@ impl Item {
         Ok(Self { key, at, content })
     }
 
-    /// Adds the entries of a later file. Maps are merged, and any other value but null replaces the earlier one.
-    pub(crate) fn merged(&self, later: &Self) -> Self {
-        let (Content::Map(earlier), Content::Map(entries)) = (&self.content, &later.content) else {
-            return if later.is_null() { self } else { later }.clone();
-        };
-        let merge =
-            |it: &Self| later.entry(&it.key).map_or_else(|| it.clone(), |new| it.merged(new));
-        let added = entries.iter().filter(|it| self.entry(&it.key).is_none()).cloned();
-        let content = Content::Map(earlier.iter().map(merge).chain(added).collect());
-        Self { content, ..self.clone() }
+    /// Creates a string that no file contains in this form.
+    pub(crate) fn scalar(key: &str, text: &str, at: &Position) -> Self {
+        let content = Content::Scalar { text: text.into(), is_plain: false };
+        Self { key: key.into(), at: at.clone(), content }
+    }
+
+    /// Returns a list with the same key and position.
+    pub(crate) fn with_items(&self, items: Vec<Self>) -> Self {
+        Self { content: Content::List(items.into()), ..self.clone() }
+    }
+
+    /// Returns a map with the same key and position.
+    pub(crate) fn with_entries(&self, entries: Vec<Self>) -> Self {
+        Self { content: Content::Map(entries.into()), ..self.clone() }
+    }
+
+    /// Returns this map without a key.
+    pub(crate) fn without(&self, key: &str) -> Self {
+        let Content::Map(entries) = &self.content else { return self.clone() };
+        self.with_entries(entries.iter().filter(|it| *it.key != *key).cloned().collect())
+    }
+
+    /// Replaces each entry of this map.
+    pub(crate) fn map_entries(
+        &self,
+        replace: impl FnMut(&Self) -> Result<Self, Diagnostic>,
+    ) -> Result<Self, Diagnostic> {
+        Ok(self.with_entries(self.entries()?.iter().map(replace).collect::<Result<_, _>>()?))
+    }
+
+    /// Replaces each service of this document.
+    pub(crate) fn map_services(
+        &self,
+        mut replace: impl FnMut(&Self) -> Result<Self, Diagnostic>,
+    ) -> Result<Self, Diagnostic> {
+        self.map_entries(|section| match &*section.key {
+            "services" => section.map_entries(&mut replace),
+            _ => Ok(section.clone()),
+        })
     }
 
     pub(crate) fn is_null(&self) -> bool {

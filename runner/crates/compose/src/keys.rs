@@ -74,6 +74,8 @@ pub(crate) const SERVICE: Keys = Keys {
               pre_stop pull_policy pull_refresh_after runtime security_opt shm_size stdin_open \
               storage_opt sysctls tty ulimits userns_mode uts",
 };
+pub(crate) const INCLUDE: Keys =
+    Keys { prefix: "include.", read: "env_file path project_directory", ignored: "" };
 pub(crate) const EXTENDS: Keys = Keys { prefix: "extends.", read: "file service", ignored: "" };
 pub(crate) const ENV_FILE: Keys =
     Keys { prefix: "env_file.", read: "format path required", ignored: "" };

@@ -52,13 +52,49 @@ pub(crate) fn read(
         let (target, options) = text.split_once(':').unwrap_or((text, ""));
         claims.push(claim(item, target, MountSource::Memory, reader.options(item, options))?);
     }
-    for (section, folder) in [("configs", ""), ("secrets", "/run/secrets")] {
+    for section in ["configs", "secrets"] {
         for item in definition.items(section)? {
-            let claim = reader.config_or_secret(item, folder);
+            let claim = reader.config_or_secret(item);
             claims.extend(reader.cx.or_refuse(claim));
         }
     }
     Ok(claims)
+}
+
+/// Returns the path at which an item of `volumes`, `configs` or `secrets` is mounted, unless the item is invalid.
+pub(crate) fn target(item: &Item) -> Option<String> {
+    let target = match &*item.key {
+        "volumes" if item.is_map() => item.get("target")?.text().ok()?.into(),
+        "volumes" => split_short(item.text().ok()?).1.into(),
+        _ => {
+            let name = item.get("target").or_else(|| item.get("source")).unwrap_or(item);
+            granted_path(item, name.text().ok()?)
+        }
+    };
+    target.starts_with('/').then(|| normalise(&target))
+}
+
+/// Returns the absolute path for the target of an item of `configs` or `secrets`.
+fn granted_path(item: &Item, target: &str) -> String {
+    let is_relative_secret = &*item.key == "secrets" && !target.starts_with('/');
+    format!("{}/{target}", if is_relative_secret { "/run/secrets" } else { "" })
+}
+
+/// Splits `[SOURCE:]TARGET[:OPTIONS]`.
+fn split_short(text: &str) -> (Option<&str>, &str, &str) {
+    let skipped = if has_drive(text) { 2 } else { 0 };
+    let Some(colon) = text[skipped..].find(':').map(|index| index + skipped) else {
+        return (None, text, "");
+    };
+    let rest = &text[colon + 1..];
+    let (target, options) = rest.split_once(':').unwrap_or((rest, ""));
+    (Some(&text[..colon]), target, options)
+}
+
+/// Whether the first colon follows a drive letter, as in `C:\data:/data`, and so is part of the source.
+fn has_drive(text: &str) -> bool {
+    matches!(text.as_bytes(), [letter, b':', b'/' | b'\\', ..] if letter.is_ascii_alphabetic())
+        && text[2..].contains(":/")
 }
 
 struct Reader<'a> {
@@ -70,22 +106,16 @@ struct Reader<'a> {
 impl Reader<'_> {
     fn short(&mut self, item: &Item) -> Result<Claim, Diagnostic> {
         let text = item.text()?;
-        // The colon after a drive letter, as in `C:\data:/data`, is part of the source.
-        let has_drive = matches!(text.as_bytes(), [letter, b':', b'/' | b'\\', ..] if letter.is_ascii_alphabetic())
-            && text[2..].contains(":/");
-        let skipped = if has_drive { 2 } else { 0 };
-        let Some(colon) = text[skipped..].find(':').map(|index| index + skipped) else {
+        let (Some(source), target, options) = split_short(text) else {
             return self.volume(item, "", text, false);
         };
-        let (source, rest) = (&text[..colon], &text[colon + 1..]);
-        let (target, options) = rest.split_once(':').unwrap_or((rest, ""));
         if source.is_empty() || options.contains(':') {
             return Err(
                 item.expected("`SOURCE:TARGET` or `SOURCE:TARGET:ro`, and set any variables in it")
             );
         }
         let is_read_only = self.options(item, options);
-        if has_drive || source.starts_with(['.', '/', '~', '\\']) {
+        if has_drive(text) || source.starts_with(['.', '/', '~', '\\']) {
             claim(item, target, self.bind(item, source)?, is_read_only)
         } else {
             self.volume(item, source, target, is_read_only)
@@ -174,7 +204,7 @@ impl Reader<'_> {
         })
     }
 
-    fn config_or_secret(&mut self, item: &Item, folder: &str) -> Result<Claim, Diagnostic> {
+    fn config_or_secret(&mut self, item: &Item) -> Result<Claim, Diagnostic> {
         let name = if item.is_map() {
             keys::GRANT.check(self.cx, item)?;
             item.require("source")?.text()?
@@ -182,9 +212,7 @@ impl Reader<'_> {
             item.text()?
         };
         let source = self.contents(self.root.declaration(&item.key, name, &item.at)?)?;
-        let target = item.get_text("target")?.unwrap_or(name);
-        let folder = if target.starts_with('/') { "" } else { folder };
-        claim(item, &format!("{folder}/{target}"), source, true)
+        claim(item, &granted_path(item, item.get_text("target")?.unwrap_or(name)), source, true)
     }
 
     fn contents(&mut self, declaration: &Item) -> Result<MountSource, Diagnostic> {

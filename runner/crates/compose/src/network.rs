@@ -16,35 +16,30 @@ pub(crate) fn read(
 ) -> Result<(), Diagnostic> {
     service.add_alias(&definition.text("container_name")?.unwrap_or_default());
     let mut addressed_network = None;
-    for networks in definition.all("networks") {
-        for network in networks.named()? {
-            if &*network.key != "default" {
-                root.declaration("networks", &network.key, &network.at)?;
-            }
-            keys::ATTACHMENT.check(cx, &network)?;
-            if let Some(aliases) = network.get("aliases") {
-                aliases.texts()?.iter().for_each(|alias| service.add_alias(alias));
-            }
-            let Some(item) = network.get("ipv4_address").filter(|item| item.text() != Ok(""))
-            else {
-                continue;
-            };
-            let address = item.text()?.parse().map_err(|_| item.expected(ADDRESS))?;
-            if *addressed_network.get_or_insert_with(|| network.key.clone()) == network.key {
-                service.address = Some(address);
-            } else {
-                cx.warn(
-                    &item.at,
-                    "only the first `ipv4_address` of a service is used",
-                    "connect to that address, or by name",
-                );
-            }
+    for network in definition.named("networks")? {
+        if &*network.key != "default" {
+            root.declaration("networks", &network.key, &network.at)?;
+        }
+        keys::ATTACHMENT.check(cx, &network)?;
+        if let Some(aliases) = network.get("aliases") {
+            aliases.texts()?.iter().for_each(|alias| service.add_alias(alias));
+        }
+        let Some(item) = network.get("ipv4_address").filter(|item| item.text() != Ok("")) else {
+            continue;
+        };
+        let address = item.text()?.parse().map_err(|_| item.expected(ADDRESS))?;
+        if *addressed_network.get_or_insert_with(|| network.key.clone()) == network.key {
+            service.address = Some(address);
+        } else {
+            cx.warn(
+                &item.at,
+                "only the first `ipv4_address` of a service is used",
+                "connect to that address, or by name",
+            );
         }
     }
-    for hosts in definition.all("extra_hosts") {
-        for entry in hosts.named()? {
-            read_host(cx, &entry, &mut service.extra_hosts)?;
-        }
+    for entry in definition.named("extra_hosts")? {
+        read_host(cx, &entry, &mut service.extra_hosts)?;
     }
     Ok(())
 }

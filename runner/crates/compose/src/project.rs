@@ -3,14 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use sim_yaml::Node;
-
 use crate::context::Context;
 use crate::definition::Definition;
+use crate::document::{ParsedFile, not_a_compose_file};
 use crate::env_file::{self, Format};
-use crate::item::{Item, parse_yaml};
+use crate::item::Item;
 use crate::source::{Decoding, Position, real_path};
-use crate::{Diagnostic, Service, Volume, dependencies, keys, network, refusals, volumes};
+use crate::{
+    Diagnostic, MergeRules, Service, Volume, dependencies, keys, loader, network, overrides,
+    volumes,
+};
 
 /// The services of a compose file.
 #[derive(Clone, Debug, Default)]
@@ -43,7 +45,7 @@ pub struct Inspection {
 }
 
 impl Project {
-    /// Reads a compose file, and the [override file](Self::usual_override) that Compose would add to it.
+    /// Reads a compose file, and the [override files](Self::implied_overrides) that Compose would add to it.
     ///
     /// Variables come from `variables`, then from `.env` beside the file, never from the process's environment.
     /// `COMPOSE_PROFILES` among them selects profiles.
@@ -52,8 +54,8 @@ impl Project {
     ///
     /// Returns the first reason why the project is invalid or cannot be simulated.
     pub fn read(file: &Path, variables: &BTreeMap<String, String>) -> Result<Self, Diagnostic> {
-        let Inspection { project, refusals } =
-            Self::inspect(file, Self::usual_override(file).as_slice(), variables);
+        let overrides = Self::implied_overrides(MergeRules::Compose, file, variables);
+        let Inspection { project, refusals } = Self::inspect(file, &overrides, variables);
         match refusals.into_iter().next() {
             Some(refusal) => Err(refusal),
             None => Ok(project.expect("only a refusal keeps a project from being read")),
@@ -63,9 +65,23 @@ impl Project {
     /// Returns the file that Compose merges into one with a default name, such as `compose.override.yaml`, if that exists.
     #[must_use]
     pub fn usual_override(file: &Path) -> Option<PathBuf> {
-        DEFAULT_NAMES.iter().find(|name| file.ends_with(name))?;
-        let names = DEFAULT_NAMES.map(|name| name.replace('.', ".override."));
-        names.iter().map(|name| file.with_file_name(name)).find(|path| path.is_file())
+        overrides::usual(MergeRules::Compose, file)
+    }
+
+    /// Returns the files that Compose merges into one with a default name: those that follow it in `COMPOSE_FILE`, or else the
+    /// [usual one](Self::usual_override).
+    #[must_use]
+    pub fn implied_overrides(
+        rules: MergeRules,
+        file: &Path,
+        variables: &BTreeMap<String, String>,
+    ) -> Vec<PathBuf> {
+        let (mut cx, start) = (Context::default(), Position::start(file, ""));
+        cx.variables.clone_from(variables);
+        // An error occurs again when the project is read.
+        let listed =
+            read_variables(&mut cx, &start).and_then(|()| overrides::listed(&mut cx, &start));
+        overrides::implied(rules, file, &listed.unwrap_or_default())
     }
 
     /// Reads a compose file and its override files as `docker compose -f FILE -f OVERRIDE` does, and lists every refusal.
@@ -75,7 +91,19 @@ impl Project {
         overrides: &[PathBuf],
         variables: &BTreeMap<String, String>,
     ) -> Inspection {
+        Self::inspect_with(MergeRules::Compose, file, overrides, variables)
+    }
+
+    /// Like [`inspect`](Self::inspect), with a choice of rules.
+    #[must_use]
+    pub fn inspect_with(
+        rules: MergeRules,
+        file: &Path,
+        overrides: &[PathBuf],
+        variables: &BTreeMap<String, String>,
+    ) -> Inspection {
         let mut cx = Context::default();
+        cx.merge_rules = rules;
         cx.variables.clone_from(variables);
         let project = read_project(&mut cx, file, overrides);
         let project = cx.or_refuse(project).flatten();
@@ -91,30 +119,27 @@ fn read_project(
     overrides: &[PathBuf],
 ) -> Result<Option<Project>, Diagnostic> {
     let start = cx.open(file, &Position::start(file, ""), Decoding::Strict)?;
-    let mut files = vec![(parse_yaml(&start)?, start.clone())];
+    let mut files = vec![ParsedFile::new(start.clone())?];
     for file in overrides {
-        let position =
-            cx.open(file, &Position::start(file, ""), Decoding::Strict)?.relative_to(&start);
-        files.push((parse_yaml(&position)?, position));
+        let position = cx.open(file, &Position::start(file, ""), Decoding::Strict)?;
+        files.push(ParsedFile::new(position.relative_to(&start.resolve(".")))?);
     }
-    cx.folder = (real_path(&start.resolve(".")), start.resolve("."));
-    let folder = cx.folder.0.display().to_string();
-    cx.variables.entry("PWD".into()).or_insert(folder);
-    read_dot_env(cx, &start)?;
+    read_variables(cx, &start)?;
+    overrides::check_listed(cx, &start, file, overrides)?;
     let name = project_name(cx, &files)?;
     cx.variables.insert(PROJECT_NAME.into(), name.clone());
-    let documents = files.into_iter().map(|(node, at)| Item::new(cx, "".into(), &node, at));
+    let documents = files.into_iter().map(|file| file.substitute(cx));
     let documents = documents.collect::<Result<Vec<_>, _>>()?;
     if !cx.refusals.is_empty() {
         return Ok(None);
     }
-    for document in &documents {
-        refusals::check_document(cx, document)?;
-        check_sections(cx, document)?;
+    let root = loader::combine(cx, &documents, 0)?;
+    if root.entries()?.is_empty() {
+        return Err(not_a_compose_file(&start));
     }
-    let root = documents[1..].iter().fold(documents[0].clone(), |root, it| root.merged(it));
+    check_sections(cx, &root)?;
 
-    let definitions = enabled_services(cx, &root, &documents)?;
+    let definitions = enabled_services(cx, &root)?;
     let mut services = Vec::new();
     for definition in &definitions {
         let service = Service::read(cx, &root, &name, definition);
@@ -127,26 +152,27 @@ fn read_project(
     Ok(Some(Project { name, services, start_order, volumes, ..Project::default() }))
 }
 
-fn read_dot_env(cx: &mut Context, start: &Position) -> Result<(), Diagnostic> {
+/// Adds `PWD` and the variables of `.env`.
+fn read_variables(cx: &mut Context, start: &Position) -> Result<(), Diagnostic> {
+    cx.folder = (real_path(&start.resolve(".")), start.resolve("."));
+    let folder = cx.folder.0.display().to_string();
+    cx.variables.entry("PWD".into()).or_insert(folder);
     let path = start.resolve(".env");
     if path.exists() && !path.is_dir() {
         let file = cx.open(&path, start, Decoding::MarkInvalid)?;
         let mut values = BTreeMap::new();
         env_file::parse(cx, &file, Format::Interpolated, &BTreeMap::new(), &mut values)?;
-        if values.contains_key("COMPOSE_FILE") {
-            cx.warn(&file, "`COMPOSE_FILE` is ignored", "list its files under `config.compose`");
-        }
         values.append(&mut cx.variables);
         cx.variables = values;
     }
     Ok(())
 }
 
-fn project_name(cx: &mut Context, files: &[(Node, Position)]) -> Result<String, Diagnostic> {
-    let mut name = cx.variable(PROJECT_NAME, &files[0].1)?.unwrap_or_default();
+fn project_name(cx: &mut Context, files: &[ParsedFile]) -> Result<String, Diagnostic> {
+    let mut name = cx.variable(PROJECT_NAME, &files[0].start)?.unwrap_or_default();
     if name.is_empty()
         && let Some((node, start)) =
-            files.iter().rev().find_map(|(root, at)| Some((root.get("name")?, at)))
+            files.iter().rev().find_map(|it| Some((it.root.get("name")?, &it.start)))
     {
         name = Item::new(cx, "name".into(), node, start.at(node.span.start))?.text()?.into();
     }
@@ -177,15 +203,11 @@ fn check_sections(cx: &mut Context, root: &Item) -> Result<(), Diagnostic> {
     Ok(())
 }
 
-fn enabled_services(
-    cx: &mut Context,
-    root: &Item,
-    documents: &[Item],
-) -> Result<Vec<Definition>, Diagnostic> {
+fn enabled_services(cx: &mut Context, root: &Item) -> Result<Vec<Definition>, Diagnostic> {
     let profiles = cx.variable("COMPOSE_PROFILES", &root.at)?.unwrap_or_default();
     let mut definitions = Vec::new();
     for service in root.get("services").map_or(Ok(&[][..]), Item::entries)? {
-        let definition = Definition::new(cx, documents, service)?;
+        let definition = Definition::new(service)?;
         if definition.is_enabled(&profiles)? {
             definitions.push(definition);
         }
@@ -198,5 +220,3 @@ fn enabled_services(
 }
 
 const PROJECT_NAME: &str = "COMPOSE_PROJECT_NAME";
-const DEFAULT_NAMES: [&str; 4] =
-    ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];

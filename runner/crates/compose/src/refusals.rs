@@ -5,17 +5,7 @@ use std::path::Path;
 use crate::Diagnostic;
 use crate::context::Context;
 use crate::definition::Definition;
-use crate::item::Item;
 use crate::source::Position;
-
-pub(crate) fn check_document(cx: &mut Context, root: &Item) -> Result<(), Diagnostic> {
-    if let Some(include) = root.get("include")
-        && !include.items()?.is_empty()
-    {
-        cx.refuse(include.at.diagnostic("`include` is not supported", FLATTEN));
-    }
-    Ok(())
-}
 
 pub(crate) fn check_service(cx: &mut Context, definition: &Definition) -> Result<(), Diagnostic> {
     for path in ["scale", "deploy.replicas"] {
@@ -85,8 +75,6 @@ fn unsupported(at: &Position, feature: &str) -> Diagnostic {
     )
 }
 
-pub(crate) const FLATTEN: &str =
-    "write a single file with `docker compose config > merged.yaml`, and use that";
 const ENGINE_SOCKETS: [&str; 5] =
     ["docker.sock", "docker.sock.raw", "docker_engine", "podman.sock", "containerd.sock"];
 /// Docker's default capabilities, and those that servers request for tuning or debugging.

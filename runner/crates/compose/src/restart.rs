@@ -20,12 +20,8 @@ pub enum RestartPolicy {
 impl RestartPolicy {
     pub(crate) fn read(cx: &mut Context, definition: &Definition) -> Result<Self, Diagnostic> {
         let policy = definition.get("restart").map_or(Ok(Self::Never), Self::parse)?;
-        if definition.get("deploy.restart_policy").is_none() {
-            return Ok(policy);
-        }
-        definition
-            .all("deploy.restart_policy")
-            .try_for_each(|map| keys::RESTART_POLICY.check(cx, map))?;
+        let Some(map) = definition.get("deploy.restart_policy") else { return Ok(policy) };
+        keys::RESTART_POLICY.check(cx, map)?;
         let policy = definition
             .get("deploy.restart_policy.condition")
             .map_or(Ok(Self::Always), Self::parse)?;

@@ -69,8 +69,8 @@ impl Service {
         project: &str,
         definition: &Definition,
     ) -> Result<Self, Diagnostic> {
-        definition.layers.iter().try_for_each(|layer| keys::SERVICE.check(cx, layer))?;
-        definition.all("deploy").try_for_each(|deploy| keys::DEPLOY.check(cx, deploy))?;
+        keys::SERVICE.check(cx, &definition.keys)?;
+        definition.get("deploy").map_or(Ok(()), |deploy| keys::DEPLOY.check(cx, deploy))?;
         refusals::check_service(cx, definition)?;
         let name = definition.name.clone();
         let built = definition.get("build").map(|_| format!("{project}-{name}"));

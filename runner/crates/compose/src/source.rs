@@ -1,5 +1,6 @@
 //! Text files, positions in them, and paths relative to them.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Component, Path, PathBuf};
@@ -11,20 +12,23 @@ use crate::Diagnostic;
 #[derive(Clone)]
 pub(crate) struct Position {
     file: Rc<Path>,
-    /// The file beside which relative paths start.
-    base: Rc<Path>,
+    /// The folder in which relative paths start.
+    folder: Rc<Path>,
+    /// The variables that an included file has in addition to those of the project.
+    pub(crate) variables: Rc<BTreeMap<String, String>>,
     text: Rc<str>,
     offset: usize,
 }
 
 impl Position {
     pub(crate) fn start(file: &Path, text: &str) -> Self {
-        Self { file: file.into(), base: file.into(), text: text.into(), offset: 0 }
+        let folder = file.parent().unwrap_or_else(|| Path::new("")).into();
+        Self { file: file.into(), folder, variables: Rc::default(), text: text.into(), offset: 0 }
     }
 
-    /// Makes relative paths start in the folder of another file.
-    pub(crate) fn relative_to(self, other: &Self) -> Self {
-        Self { base: other.base.clone(), ..self }
+    /// Makes relative paths start in another folder.
+    pub(crate) fn relative_to(self, folder: &Path) -> Self {
+        Self { folder: folder.into(), ..self }
     }
 
     pub(crate) fn at(&self, offset: usize) -> Self {
@@ -37,7 +41,7 @@ impl Position {
 
     /// Joins `path` to the folder of this file.
     pub(crate) fn resolve(&self, path: &str) -> PathBuf {
-        let joined = self.base.parent().map_or_else(|| path.into(), |folder| folder.join(path));
+        let joined = self.folder.join(path);
         let path: PathBuf = joined.components().filter(|part| *part != Component::CurDir).collect();
         if path.as_os_str().is_empty() { ".".into() } else { path }
     }

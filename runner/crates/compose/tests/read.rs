@@ -99,7 +99,7 @@ fn refusals_name_the_problem() {
         ("extends: a", "cycle"),
         ("user: '${EMPTY:?why}'", "no value: why"),
         ("user: '${Aé}'", "invalid reference"),
-        ("user: !reset null", "docker compose config"),
+        ("user: !rest null", "unknown tag `!rest`"),
         ("env_file: absent", "cannot read"),
         ("networks: {default: {ipv4_address: 10.0.0.2}}", "both have the address"),
         ("volumes: ['./docker.sock:/s:ro']", "socket"),
@@ -110,7 +110,9 @@ fn refusals_name_the_problem() {
         let error = read(project(keys), &[]).unwrap_err();
         assert!(error.what.contains(expected) || error.fix.contains(expected), "{error:?}");
     }
-    assert!(read("include: [a]", &[]).unwrap_err().fix.contains("docker compose config"));
+    assert!(read("include: [compose.yaml]", &[]).unwrap_err().what.contains("cycle"));
+    assert!(read("services:", &[]).unwrap_err().what.contains("`services` is empty"));
+    assert!(read("# nothing", &[]).unwrap_err().what.contains("not a compose file"));
 }
 
 #[test]

@@ -11,11 +11,11 @@ mod write;
 pub use locate::locate;
 #[doc(hidden)]
 pub use read::{Edit, Mistake};
-pub use read::{TextEdit, YamlSyntaxError, read};
+pub use read::{Tag, TextEdit, YamlSyntaxError, read, read_with_tags};
 #[doc(hidden)]
 pub use released::Problem;
 pub use released::{LegacySyntaxError, parse};
 #[doc(hidden)]
 pub use tree::with_span;
-pub use tree::{Node, Value};
+pub use tree::{Node, Value, boolean};
 pub use write::{document, in_brackets, list, map, scalar};

@@ -12,7 +12,7 @@ use std::thread;
 
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_saphyr::options::{AliasLimits, NonFiniteFloatPolicy};
-use serde_saphyr::{Location, Spanned};
+use serde_saphyr::{Location, Spanned, Tagged};
 
 use self::errors::explain;
 use crate::tree::{Node, Value};
@@ -52,26 +52,52 @@ impl YamlSyntaxError {
     }
 }
 
-/// Parses one document. The parser is recursive, so it runs on a thread with a large stack.
+/// A tag that the application defines, such as `!reset`, on a value of a list or a map.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Tag {
+    /// The tag, with its exclamation mark.
+    pub name: String,
+    /// The index of each item or entry on the way from the root to the value.
+    pub path: Vec<usize>,
+    /// The [position](Node::span) of the value.
+    pub span: Range<usize>,
+}
+
+/// Parses one document.
+///
+/// # Errors
+///
+/// Returns an error if the text is not valid YAML, has a [`Tag`], or exceeds the limits on size or nesting depth.
+pub fn read(text: &str) -> Result<Node, YamlSyntaxError> {
+    on_large_stack(text, false).map(|(node, _)| node)
+}
+
+/// Like [`read`], but accepts tags, and lists them in the order of the tree. The tag of a collection precedes those inside it.
 ///
 /// # Errors
 ///
 /// Returns an error if the text is not valid YAML, or if it exceeds the limits on size or nesting depth.
-pub fn read(text: &str) -> Result<Node, YamlSyntaxError> {
+pub fn read_with_tags(text: &str) -> Result<(Node, Vec<Tag>), YamlSyntaxError> {
+    on_large_stack(text, true)
+}
+
+/// The parser is recursive, so it runs on a thread with a large stack.
+fn on_large_stack(text: &str, allows_tags: bool) -> Result<(Node, Vec<Tag>), YamlSyntaxError> {
     thread::scope(|scope| {
         let reader = thread::Builder::new().stack_size(STACK);
-        match reader.spawn_scoped(scope, || tree(text)) {
+        match reader.spawn_scoped(scope, || tree(text, allows_tags)) {
             Ok(reader) => reader.join().unwrap_or_else(|panic| resume_unwind(panic)),
-            Err(_) => tree(text),
+            Err(_) => tree(text, allows_tags),
         }
     })
 }
 
-fn tree(text: &str) -> Result<Node, YamlSyntaxError> {
+fn tree(text: &str, allows_tags: bool) -> Result<(Node, Vec<Tag>), YamlSyntaxError> {
     let options = serde_saphyr::options! {
         strict_booleans: true,
         with_snippet: false,
-        reject_unsupported_tags: true,
+        reject_unsupported_tags: !allows_tags,
         // Treat `.inf` and `.nan` as strings.
         non_finite_float_policy: NonFiniteFloatPolicy::AsString,
         // A compose file can refer to one anchor many times. The limit on nodes bounds that.
@@ -80,7 +106,8 @@ fn tree(text: &str) -> Result<Node, YamlSyntaxError> {
     };
     let raw = serde_saphyr::from_str_with_options::<Spanned<RawValue>>(text, options)
         .map_err(|error| explain(text, &error))?;
-    to_node(text, raw)
+    let mut builder = TreeBuilder { text, path: Vec::new(), tags: Vec::new() };
+    Ok((builder.node(raw)?, builder.tags))
 }
 
 fn alias_limits() -> AliasLimits {
@@ -93,37 +120,63 @@ enum RawValue {
     Null,
     Plain,
     Text(String),
-    List(Vec<Spanned<Self>>),
-    Map(Vec<(Spanned<Self>, Spanned<Self>)>),
+    List(Vec<RawChild>),
+    Map(Vec<(Spanned<Self>, RawChild)>),
 }
 
-fn to_node(text: &str, raw: Spanned<RawValue>) -> Result<Node, YamlSyntaxError> {
-    let span = bytes(text, &raw.referenced);
-    let written = text.get(bytes(text, &raw.defined)).unwrap_or_default();
-    let value = match raw.value {
-        RawValue::Null => Value::Null,
-        RawValue::Plain => Value::Scalar { text: written.into(), quoted: false },
-        RawValue::Text(text) => {
-            let quoted = written != text;
-            Value::Scalar { text, quoted }
-        }
-        RawValue::List(items) => Value::List(
-            items.into_iter().map(|item| to_node(text, item)).collect::<Result<_, _>>()?,
-        ),
-        RawValue::Map(entries) => {
-            let mut placed = Vec::with_capacity(entries.len());
-            for (key, value) in entries {
-                let key = to_node(text, key)?;
-                if key.text().is_none() {
-                    let help = "a key must be a plain word, as in `key: value`";
-                    return Err(YamlSyntaxError::new(key.span, "invalid key", help));
-                }
-                placed.push((key, to_node(text, value)?));
+type RawChild = Tagged<Spanned<RawValue>>;
+
+/// Converts raw values to nodes, and collects their tags.
+struct TreeBuilder<'a> {
+    text: &'a str,
+    path: Vec<usize>,
+    tags: Vec<Tag>,
+}
+
+impl TreeBuilder<'_> {
+    fn node(&mut self, raw: Spanned<RawValue>) -> Result<Node, YamlSyntaxError> {
+        let span = bytes(self.text, &raw.referenced);
+        let written = self.text.get(bytes(self.text, &raw.defined)).unwrap_or_default();
+        let value = match raw.value {
+            RawValue::Null => Value::Null,
+            RawValue::Plain => Value::Scalar { text: written.into(), quoted: false },
+            RawValue::Text(text) => {
+                let quoted = written != text;
+                Value::Scalar { text, quoted }
             }
-            Value::Map(placed)
+            RawValue::List(items) => {
+                let items = items.into_iter().enumerate();
+                Value::List(
+                    items.map(|(index, item)| self.child(index, item)).collect::<Result<_, _>>()?,
+                )
+            }
+            RawValue::Map(entries) => {
+                let mut placed = Vec::with_capacity(entries.len());
+                for (key, value) in entries {
+                    let key = self.node(key)?;
+                    if key.text().is_none() {
+                        let help = "a key must be a plain word, as in `key: value`";
+                        return Err(YamlSyntaxError::new(key.span, "invalid key", help));
+                    }
+                    placed.push((key, self.child(placed.len(), value)?));
+                }
+                Value::Map(placed)
+            }
+        };
+        Ok(Node { value, span, borrowed: raw.referenced != raw.defined })
+    }
+
+    fn child(&mut self, index: usize, Tagged(raw, tag): RawChild) -> Result<Node, YamlSyntaxError> {
+        self.path.push(index);
+        // YAML's own tags are `!` and those that start with `tag:`.
+        if let Some(name) = tag.filter(|name| name.starts_with('!') && name != "!") {
+            let span = bytes(self.text, &raw.referenced);
+            self.tags.push(Tag { name, path: self.path.clone(), span });
         }
-    };
-    Ok(Node { value, span, borrowed: raw.referenced != raw.defined })
+        let node = self.node(raw);
+        self.path.pop();
+        node
+    }
 }
 
 fn bytes(text: &str, location: &Location) -> Range<usize> {
@@ -241,6 +294,20 @@ mod tests {
         assert_eq!(texts, [Some("1_000"), Some("q' r"), Some("0x10"), Some("ä")]);
         assert_eq!(tree.get("b").and_then(Node::text), Some("two lines\n"));
         assert_eq!(tree.get("c").map(|node| &node.value), Some(&Value::Null));
+    }
+
+    #[test]
+    fn tags_are_listed_on_request_also_behind_aliases_and_merge_keys() {
+        let text = "a: &a {b: !x [!y 1.0, !!str 2]}\nc: {<<: *a}\nd: !z null\ne: !z\n";
+        let (tree, tags) = read_with_tags(text).expect("YAML");
+        let tags = Vec::from_iter(tags.iter().map(|tag| format!("{} {:?}", tag.name, tag.path)));
+        assert_eq!(
+            tags,
+            ["!x [0, 0]", "!y [0, 0, 0]", "!x [1, 0]", "!y [1, 0, 0]", "!z [2]", "!z [3]"]
+        );
+        let untagged = read("{a: {b: [1.0, 2]}, c: {b: [1.0, 2]}, d: ~, e: ~}").expect("YAML");
+        assert!(tree.says_the_same_as(&untagged), "{tree:?}");
+        assert_eq!(read(text).expect_err("a tag").error, "tags are not supported");
     }
 
     #[test]

@@ -86,6 +86,11 @@ impl Node {
         }
     }
 
+    /// Returns the [`boolean`] that this scalar stands for.
+    pub fn boolean(&self) -> Option<bool> {
+        self.text().and_then(boolean)
+    }
+
     /// Whether two nodes have the same value, regardless of position and quotes.
     pub fn says_the_same_as(&self, other: &Self) -> bool {
         match (&self.value, &other.value) {
@@ -103,6 +108,14 @@ impl Node {
             _ => false,
         }
     }
+}
+
+/// Returns the boolean that a word such as `true`, `False` or `off` stands for.
+#[must_use]
+pub fn boolean(word: &str) -> Option<bool> {
+    let is_one_of = |words: [&str; 3]| words.iter().any(|it| word.eq_ignore_ascii_case(it));
+    let is_true = is_one_of(["true", "yes", "on"]);
+    (is_true || is_one_of(["false", "no", "off"])).then_some(is_true)
 }
 
 /// Recursively sets the source position of a generated value to `span`, so that errors in it point at its cause.
