@@ -1,7 +1,7 @@
 //! Advisory locks: `flock` for whole files, and `fcntl` for byte ranges. As on Linux, the two kinds are independent.
 
 use crate::machine::{KernelObject, OpenFileDescription};
-use crate::{Errno, FileHandle, InodeId, Machine, Result, VolumeUse};
+use crate::{Errno, FileHandle, InodeId, Machine, Result};
 
 /// The mode of a lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -48,7 +48,6 @@ impl Machine {
     /// Acquires, converts or releases the `flock` lock of an open file.
     pub fn lock(&mut self, handle: FileHandle, wanted: Option<LockMode>) -> Result<()> {
         let file = self.ino(handle).ok_or(Errno::Inval)?;
-        self.fs().note_use(file, VolumeUse::Lock);
         let conflicts =
             |(other, description): (&FileHandle, &OpenFileDescription)| match description.object {
                 KernelObject::File { ino, lock: Some(held), .. }
@@ -65,6 +64,7 @@ impl Machine {
             let old = std::mem::replace(lock, wanted.filter(|_| !is_refused));
             self.changes += u64::from(old.is_some());
         }
+        self.report_locks(file);
         if is_refused { Err(Errno::Again.into()) } else { Ok(()) }
     }
 
@@ -78,7 +78,6 @@ impl Machine {
 
     /// Locks or unlocks a range. The owner's other locks are split or merged as fcntl(2) describes.
     pub fn lock_range(&mut self, file: InodeId, mut wanted: RecordLock) -> Result<()> {
-        self.fs().note_use(file, VolumeUse::Lock);
         if self.conflicting_lock(file, wanted).is_some() {
             return Err(Errno::Again.into());
         }
@@ -100,12 +99,34 @@ impl Machine {
         parts.retain(|part| part.mode.is_some() && part.start < part.end);
         self.record_locks.extend(parts.into_iter().map(|part| (file, part)));
         self.changes += 1;
+        self.report_locks(file);
         Ok(())
     }
 
+    /// Call this whenever a descriptor or an open file has been closed.
     pub(crate) fn drop_record_locks(&mut self, file: InodeId, owner: LockOwner) {
         let dropped =
             self.record_locks.extract_if(.., |(ino, held)| (*ino, held.owner) == (file, owner));
         self.changes += dropped.count() as u64;
+        self.report_locks(file);
+    }
+
+    /// Like [`conflicting_lock`](Self::conflicting_lock), for a program's query. The answer cannot include the locks of other
+    /// machines, so any such lock is a [`VolumeConflict`](crate::VolumeConflict).
+    pub fn query_lock(&mut self, file: InodeId, wanted: RecordLock) -> Option<RecordLock> {
+        self.fs().set_locked(file, true);
+        self.report_locks(file);
+        self.conflicting_lock(file, wanted)
+    }
+
+    /// Tells the shared volume of a file, if it has one, whether this machine holds a lock on it.
+    fn report_locks(&mut self, file: InodeId) {
+        if file.volume().is_none() {
+            return;
+        }
+        let has_lock = |it: &OpenFileDescription| matches!(it.object, KernelObject::File { ino, lock: Some(_), .. } if ino == file);
+        let is_locked = self.descriptions.values().any(has_lock)
+            || self.record_locks.iter().any(|(ino, _)| *ino == file);
+        self.fs().set_locked(file, is_locked);
     }
 }

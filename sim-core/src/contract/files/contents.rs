@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
+use std::sync::Arc;
 
 use super::{FileOperation, put};
 
@@ -21,8 +22,9 @@ const PAGE: usize = 4_096;
 /// ```
 #[derive(Clone, Default, Debug)]
 pub struct SparseFileContents {
-    /// The allocated pages, keyed by page number. Each is stored only up to its last written byte.
-    pages: BTreeMap<usize, Vec<u8>>,
+    /// The allocated pages, keyed by page number. Each is stored only up to its last written byte. A clone shares
+    /// the pages that neither side has changed.
+    pages: BTreeMap<usize, Arc<Vec<u8>>>,
     length: usize,
 }
 
@@ -74,7 +76,7 @@ impl SparseFileContents {
         self.length = self.length.max(at + bytes.len());
         while !bytes.is_empty() {
             let (now, rest) = bytes.split_at(bytes.len().min(PAGE - at % PAGE));
-            put(self.pages.entry(at / PAGE).or_default(), at % PAGE, now);
+            put(Arc::make_mut(self.pages.entry(at / PAGE).or_default()), at % PAGE, now);
             (at, bytes) = (at + now.len(), rest);
         }
     }
@@ -83,9 +85,28 @@ impl SparseFileContents {
     pub fn set_len(&mut self, length: usize) {
         self.pages.split_off(&length.div_ceil(PAGE));
         if let Some(page) = self.pages.get_mut(&(length / PAGE)) {
-            page.truncate(length % PAGE);
+            Arc::make_mut(page).truncate(length % PAGE);
         }
         self.length = length;
+    }
+
+    /// Returns the offset of each page within this file that may differ from that of `other`. It is quick if one is a clone
+    /// of the other.
+    ///
+    /// ```
+    /// # use sim_core::files::SparseFileContents;
+    /// let mut old = SparseFileContents::default();
+    /// old.write(0, &[1; 5 * 4_096]);
+    /// let mut new = old.clone();
+    /// new.set_len(4_100);
+    /// new.set_len(3 * 4_096);
+    /// assert_eq!(Vec::from_iter(new.differing_pages(&old)), [4_096, 8_192]);
+    /// ```
+    pub fn differing_pages<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = usize> + 'a {
+        let changed = self.pages.iter().filter(|(at, page)| other.pages.get(at) != Some(page));
+        let holes = other.pages.range(..self.length.div_ceil(PAGE));
+        let holes = holes.filter(|(at, _)| !self.pages.contains_key(at));
+        changed.chain(holes).map(|(number, _)| number * PAGE)
     }
 
     /// Returns file operations that recreate this file under `name`, with one write for each contiguous range of pages.
@@ -97,7 +118,7 @@ impl SparseFileContents {
                 runs.push((number * PAGE, Vec::new()));
             }
             let (at, bytes) = runs.last_mut().expect("there is a first run");
-            bytes.extend(page);
+            bytes.extend(&page[..]);
             bytes.resize(number * PAGE + self.length_of(number) - *at, 0);
         }
         let ends_with_hole = runs.last().is_some_and(|(at, bytes)| at + bytes.len() < self.length);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use sim_core::files::{FileOperation, SparseFileContents};
 
+use super::volumes::VolumeChange;
 use super::{FileSystem, Inode, InodeData, InodeId, Location};
 use crate::disk::{Change, FileEvent, PAGE, pages_of};
 use crate::{Errno, ResourceLimit, Result};
@@ -147,11 +148,17 @@ impl FileSystem {
     }
 
     fn edit(&mut self, ino: InodeId, edit: impl FnOnce(&mut SparseFileContents)) -> Result<()> {
+        if ino.volume().is_some() {
+            self.contents(ino)?;
+            self.withdraw_contents(ino);
+        }
         let contents = Arc::make_mut(self.contents(ino)?);
         let old = contents.allocated() as u64;
         edit(contents);
         let (new, date) = (contents.allocated() as u64, self.journal.date);
         self.inode_mut(ino).attributes.touch(date);
+        self.publish_contents(ino);
+        self.publish(ino, || VolumeChange::Modified(date));
         self.disk_usage.bytes = self.disk_usage.bytes - old + new;
         Ok(self.journal.usage.check(ResourceLimit::DiskBytes, self.disk_usage.bytes)?)
     }

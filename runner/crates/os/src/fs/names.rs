@@ -53,7 +53,7 @@ impl FileSystem {
                 let date = self.journal.date;
                 self.inode_mut(ino).attributes.touch(date);
                 self.store_event(ino, FileEvent::Emptied);
-                self.publish(ino, || VolumeChange::Length(0));
+                self.publish(ino, || VolumeChange::Modified(date));
                 Ok(ino)
             }
             _ => Ok(ino),
@@ -220,6 +220,7 @@ impl FileSystem {
         self.detach(from.parent, &from.name);
         self.detach(to.parent, &to.name);
         self.attach(to.parent, &to.name, ino);
+        to.ino.into_iter().for_each(|old| self.publish_removal(old, to.link()));
         self.store_name(ino, Some(from.link()), Some(to.link()))?;
         to.ino.into_iter().for_each(|old| self.free_if_unused(old));
         Ok(())

@@ -63,20 +63,9 @@ impl FileSystem {
         change: Change,
         operation: impl FnOnce(String) -> FileOperation,
     ) -> Result<Sequence> {
-        if change.ino().volume().is_some() {
-            // The log of a shared volume keeps every write.
-            if let Change::Write { bytes, .. } = &change {
-                self.journal.usage.add(ResourceLimit::WrittenBytes, bytes.len() as u64)?;
-            }
-            self.publish(change.ino(), || match &change {
-                Change::Write { at, bytes, .. } => {
-                    VolumeChange::Write { at: *at, bytes: bytes[..].into() }
-                }
-                Change::Length { length, .. } => VolumeChange::Length(*length),
-                Change::Attributes { .. } | Change::Name { .. } => {
-                    unreachable!("the contents change")
-                }
-            });
+        // The limit ends a loop that writes to a shared volume without letting time pass.
+        if let (Change::Write { bytes, .. }, Some(_)) = (&change, change.ino().volume()) {
+            self.journal.usage.add(ResourceLimit::WrittenBytes, bytes.len() as u64)?;
         }
         match self.stored_name(change.ino()) {
             Some(name) => self.store(change, Some(operation(name))),
@@ -106,14 +95,7 @@ impl FileSystem {
         let parents = from.into_iter().chain(to).map(|(parent, _)| parent);
         parents.for_each(|parent| self.inode_mut(parent).attributes.touch(date));
         self.inode_mut(ino).attributes.changed = date;
-        self.publish(ino, || {
-            let [from, to] = [from, to].map(|it| it.map(|(parent, name)| (parent, name.into())));
-            match (from, to) {
-                (Some(from), to) => VolumeChange::Unlink(from, to),
-                (None, Some(to)) => VolumeChange::Link(to, self.inodes[&ino].to_stored().into()),
-                (None, None) => unreachable!("a name is added or removed"),
-            }
-        });
+        self.publish_name(ino, from, to);
         if self.inodes[&ino].location != Location::Disk {
             return Ok(());
         }

@@ -1,20 +1,21 @@
 //! Directory trees that several machines share, like the volumes of containers on one host.
 //!
-//! Each machine has a replica of the tree in memory, with the same inode numbers. It appends its changes to the tree's
-//! [log](SharedVolume), and applies those of the others before each of its steps. Only one machine runs at a time, so every
-//! call sees all earlier changes. Nothing reaches a disk, so no fault loses any.
+//! Each machine has a replica of the tree in memory, with the same inode numbers, and all replicas share the pages of the files.
+//! A machine appends its changes to the tree's [log], and applies those of the others before each of its steps. Only one machine
+//! runs at a time, so every call sees all earlier changes. Nothing reaches a disk, so no fault loses any.
 //!
 //! Locks, sockets, pipes and mapped pages live in the kernel of one machine. If two machines use them at once, that is a
 //! [`VolumeConflict`], and the run must not continue.
 
 mod log;
 mod replica;
+mod subscription;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use self::log::{FIRST_NEW_NUMBER, Subscription};
-pub use self::log::{SharedVolume, VolumeUse};
-pub(super) use self::log::{VolumeChange, VolumeName};
+pub(super) use self::log::VolumeChange;
+use self::subscription::{FIRST_NEW_NUMBER, Subscription};
+pub use self::subscription::{SharedVolume, VolumeUse};
 use super::{Directory, FileSystem, InodeData, InodeId, LayerEntry, LayerKind, Location, Owner};
 use crate::disk::Attributes;
 use crate::{Errno, Result};
@@ -97,7 +98,7 @@ impl InodeId {
         Self((volume as u64 + 1) << NUMBER_BITS | number)
     }
 
-    pub(super) const fn volume(self) -> Option<u16> {
+    pub(crate) const fn volume(self) -> Option<u16> {
         ((self.0 >> NUMBER_BITS) as u16).checked_sub(1)
     }
 
@@ -221,25 +222,29 @@ impl FileSystem {
         InodeId::in_volume(volume, self.volumes.subscriptions[&volume].next_number())
     }
 
-    /// Tells the other machines about a change of `ino`, if that is shared.
-    pub(super) fn publish(&self, ino: InodeId, change: impl FnOnce() -> VolumeChange) {
-        if let Some(volume) = ino.volume() {
-            self.volumes.subscriptions[&volume].publish(ino, self.journal.date, change());
-        }
+    /// Returns the subscription to the volume of an inode, if that is shared.
+    fn subscription(&self, ino: InodeId) -> Option<&Subscription> {
+        ino.volume().map(|volume| &self.volumes.subscriptions[&volume])
     }
 
     /// Records that this machine uses a file in this way, until it has closed that file. Does nothing unless it is shared.
     pub fn note_use(&mut self, ino: InodeId, kind: VolumeUse) {
-        let Some(volume) = ino.volume() else { return };
-        if let Some((kind, other)) = self.volumes.subscriptions[&volume].begin_use(ino, kind) {
+        if let Some((kind, other)) = self.subscription(ino).and_then(|it| it.begin_use(ino, kind)) {
             let path = self.path_of(ino).unwrap_or_else(|| "a removed file".into());
             self.volumes.conflict.get_or_insert(VolumeConflict { path, kind, other });
         }
     }
 
     pub(super) fn end_use(&self, ino: InodeId) {
-        if let Some(volume) = ino.volume() {
-            self.volumes.subscriptions[&volume].end_use(ino);
+        self.subscription(ino).inspect(|it| it.end_uses(ino, |_| true));
+    }
+
+    /// Records whether this machine holds any lock on a file.
+    pub(crate) fn set_locked(&mut self, ino: InodeId, is_locked: bool) {
+        if is_locked {
+            self.note_use(ino, VolumeUse::Lock);
+        } else if let Some(subscription) = self.subscription(ino) {
+            subscription.end_uses(ino, |kind| kind == VolumeUse::Lock);
         }
     }
 

@@ -1,207 +1,178 @@
-//! The part of a shared volume that its machines have in common: the changes so far, and who is using which file.
+//! The changes that lead from the initial entries of a shared volume to its present state.
+//!
+//! A change states a new value, so it replaces the earlier one about the same [`Subject`]. A reader that applies the remaining
+//! changes in order reaches the same state as if it had applied all. The log therefore grows with the files, and not with time.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use sim_core::files::SparseFileContents;
 
 use crate::InodeId;
 use crate::disk::encoding::{Reader, Writer};
-use crate::disk::{Attributes, StoredInode};
+use crate::disk::{Attributes, Body, StoredInode};
 
-/// New inodes have numbers from this one on, and initial entries lower ones.
-pub(super) const FIRST_NEW_NUMBER: u64 = 1 << 32;
+/// The number of a change. A reader's position is that of the first change that it has not seen.
+pub(super) type Position = u64;
 
-/// A tree of files that outlives the machines that [mount](crate::FileSystem::mount_volumes) it. A clone refers to the same
-/// volume.
-#[derive(Clone)]
-pub struct SharedVolume {
-    number: u16,
-    state: Arc<Mutex<State>>,
-}
+/// The position of a reader that only knows the initial entries. No change has it.
+pub(super) const START: Position = 0;
 
-#[derive(Default)]
-struct State {
-    log: Vec<Arc<LogEntry>>,
-    created: u64,
-    /// The name of the machine of each subscription so far.
-    subscribers: Vec<String>,
-    uses: BTreeMap<InodeId, BTreeSet<(usize, VolumeUse)>>,
-}
-
-/// A way in which a machine uses a file.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[non_exhaustive]
-pub enum VolumeUse {
-    /// The file is open. This only conflicts with a `Mapping`.
-    Open,
-    /// The file has been locked.
-    Lock,
-    /// It is a Unix socket.
-    Socket,
-    /// It is a named pipe.
-    Pipe,
-    /// It has a shared mapping that can be written.
-    Mapping,
-}
-
-pub(super) struct LogEntry {
-    /// The subscription that made the change, or `None` if that belonged to the volume of which this one is a copy.
-    author: Option<usize>,
-    pub(super) ino: InodeId,
-    pub(super) date: u64,
-    pub(super) change: VolumeChange,
-}
-
-/// A directory, and the name of one of its entries.
-pub(in crate::fs) type VolumeName = (InodeId, String);
-
+/// A new value of some part of an inode.
 #[derive(Clone)]
 pub(in crate::fs) enum VolumeChange {
-    Write {
-        at: usize,
-        bytes: Arc<[u8]>,
-    },
-    Length(usize),
-    Attributes(Box<Attributes>),
-    /// Gives the inode a name, and creates it for the machines that do not have it.
-    Link(VolumeName, Box<StoredInode>),
-    /// Removes the first name, and adds the second in place of any entry that has it.
-    Unlink(VolumeName, Option<VolumeName>),
+    /// The inode has got its first name. The body of a file is empty.
+    Created(Arc<StoredInode>),
+    /// The log and all machines refer to the same pages.
+    Contents(Arc<SparseFileContents>),
+    Attributes(Arc<Attributes>),
+    /// The date of a modification, which is also that of a change.
+    Modified(u64),
+    /// The date of a change of the inode's names.
+    Changed(u64),
+    /// An entry of this directory now leads to an inode, or has been removed.
+    Entry(String, Option<InodeId>),
 }
 
-impl SharedVolume {
-    /// Creates a volume without changes. Those that one machine mounts must have different numbers.
-    #[must_use]
-    pub fn new(number: u16) -> Self {
-        Self { number, state: Arc::default() }
-    }
+/// The part of an inode that a change is about.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Subject {
+    Existence,
+    Contents,
+    Attributes,
+    Modified,
+    Changed,
+    Entry(String),
+}
 
-    /// Returns an independent volume with the same changes, which no machine has mounted.
-    #[must_use]
-    pub fn copy(&self) -> Self {
-        let state = self.state();
-        let copy = |it: &Arc<LogEntry>| match it.author {
-            None => it.clone(),
-            Some(_) => Arc::new(LogEntry { author: None, change: it.change.clone(), ..**it }),
-        };
-        Self::with_log(self.number, state.log.iter().map(copy).collect(), state.created)
-    }
-
-    fn with_log(number: u16, log: Vec<Arc<LogEntry>>, created: u64) -> Self {
-        Self { number, state: Arc::new(Mutex::new(State { log, created, ..State::default() })) }
-    }
-
-    pub(super) const fn number(&self) -> u16 {
-        self.number
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(super) fn subscribe(&self, machine: &str) -> Subscription {
-        let mut state = self.state();
-        state.subscribers.push(machine.into());
-        Subscription { volume: self.clone(), id: state.subscribers.len() - 1, applied: 0 }
-    }
-
-    /// Appends the changes to `bytes`, in a form that only this build may read.
-    pub fn encode(&self, bytes: &mut Vec<u8>) {
-        fn name<'a, 'b>(out: &'a mut Writer<'b>, name: &VolumeName) -> &'a mut Writer<'b> {
-            out.word(name.0.0).bytes(&name.1)
+impl VolumeChange {
+    fn subject(&self) -> Subject {
+        match self {
+            Self::Created(_) => Subject::Existence,
+            Self::Contents(_) => Subject::Contents,
+            Self::Attributes(_) => Subject::Attributes,
+            Self::Modified(_) => Subject::Modified,
+            Self::Changed(_) => Subject::Changed,
+            Self::Entry(name, _) => Subject::Entry(name.clone()),
         }
-        let state = self.state();
-        Writer(bytes).word(self.number.into()).word(state.created).list(
-            &state.log,
-            |out, entry| {
-                let out = out.word(entry.ino.0).word(entry.date);
-                match &entry.change {
-                    VolumeChange::Write { at, bytes } => out.word(0).size(*at).bytes(bytes),
-                    VolumeChange::Length(length) => out.word(1).size(*length),
-                    VolumeChange::Attributes(attributes) => out.word(2).attributes(attributes),
-                    VolumeChange::Link(to, inode) => {
-                        name(out.word(3), to).body(&inode.body).attributes(&inode.attributes)
-                    }
-                    VolumeChange::Unlink(from, to) => name(out.word(4), from).list(to, name),
-                }
-            },
-        );
+    }
+}
+
+#[derive(Clone)]
+struct Record {
+    ino: InodeId,
+    change: VolumeChange,
+    /// A reader at an earlier position knows nothing about the subject.
+    known_from: Position,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Log {
+    records: BTreeMap<Position, Record>,
+    positions: BTreeMap<(InodeId, Subject), Position>,
+    last: Position,
+    /// The number of records after the last [compaction](Self::compact).
+    compacted_length: usize,
+}
+
+impl Log {
+    /// Returns the position of a reader that has seen all changes.
+    pub(super) const fn end(&self) -> Position {
+        self.last + 1
     }
 
-    /// Reads what [`encode`](Self::encode) wrote, and advances `bytes` past it. The caller must detect damaged bytes.
-    pub fn decode(bytes: &mut &[u8]) -> Option<Self> {
-        let name = |input: &mut Reader<'_>| Some((InodeId(input.word()?), input.text()?));
-        let mut input = Reader(bytes);
-        let (number, created) = (input.word()?.try_into().ok()?, input.word()?);
-        let log = input.list(|it| {
-            let (ino, date) = (InodeId(it.word()?), it.word()?);
+    pub(super) fn since(&self, position: Position) -> Vec<(InodeId, VolumeChange)> {
+        self.records.range(position..).map(|(_, it)| (it.ino, it.change.clone())).collect()
+    }
+
+    /// Whether a reader can have this inode. It cannot if the inode has never had a name.
+    pub(super) fn has_inode(&self, ino: InodeId) -> bool {
+        ino.is_initial_entry() || self.positions.contains_key(&(ino, Subject::Existence))
+    }
+
+    /// Appends the change of a writer that is at the position `author`.
+    pub(super) fn append(&mut self, ino: InodeId, change: VolumeChange, author: Position) {
+        self.last += 1;
+        let earlier = self.positions.insert((ino, change.subject()), self.last);
+        let known_from = match (earlier.and_then(|it| self.records.remove(&it)), &change) {
+            (Some(earlier), _) => earlier.known_from,
+            // No change has added this entry, so the volume began with it.
+            (None, VolumeChange::Entry(_, None)) => START,
+            (None, _) => author,
+        };
+        self.records.insert(self.last, Record { ino, change, known_from });
+    }
+
+    pub(super) fn remove(&mut self, ino: InodeId, subject: Subject) {
+        self.positions.remove(&(ino, subject)).and_then(|it| self.records.remove(&it));
+    }
+
+    /// Removes the changes of an inode that nothing can reach. A reader may still need to remove its entries.
+    pub(super) fn forget(&mut self, ino: InodeId) {
+        use Subject::{Attributes, Changed, Contents, Existence, Modified};
+        for subject in [Existence, Contents, Attributes, Modified, Changed] {
+            self.remove(ino, subject);
+        }
+    }
+
+    /// Whether the log has grown enough to pay for a compaction.
+    pub(super) fn needs_compaction(&self) -> bool {
+        self.records.len() > 2 * self.compacted_length
+    }
+
+    /// Drops the removals of entries that neither one of these readers nor a new one has.
+    pub(super) fn compact(&mut self, readers: &[Position]) {
+        self.records.retain(|&position, Record { ino, change, known_from }| {
+            let mut readers = readers.iter().chain([&START]);
+            let is_needed = !matches!(change, VolumeChange::Entry(_, None))
+                || readers.any(|reader| (*known_from..=position).contains(reader));
+            if !is_needed {
+                self.positions.remove(&(*ino, change.subject()));
+            }
+            is_needed
+        });
+        self.compacted_length = self.records.len();
+    }
+
+    pub(super) fn encode(&self, out: &mut Writer<'_>) {
+        out.word(self.last).list(&self.records, |out, (position, record)| {
+            let out = out.word(*position).word(record.ino.0).word(record.known_from);
+            match &record.change {
+                VolumeChange::Created(it) => out.word(0).body(&it.body).attributes(&it.attributes),
+                VolumeChange::Contents(contents) => out.word(1).body(&Body::File(contents.clone())),
+                VolumeChange::Attributes(attributes) => out.word(2).attributes(attributes),
+                VolumeChange::Modified(date) => out.word(3).word(*date),
+                VolumeChange::Changed(date) => out.word(4).word(*date),
+                VolumeChange::Entry(name, ino) => {
+                    out.word(5).bytes(name).list(ino, |out, ino| out.word(ino.0))
+                }
+            }
+        });
+    }
+
+    pub(super) fn decode(input: &mut Reader<'_>) -> Option<Self> {
+        let last = input.word()?;
+        let records: BTreeMap<Position, Record> = input.list(|it| {
+            let (position, ino, known_from) = (it.word()?, InodeId(it.word()?), it.word()?);
             let change = match it.word()? {
-                0 => VolumeChange::Write { at: it.size()?, bytes: it.bytes()?.into() },
-                1 => VolumeChange::Length(it.size()?),
-                2 => VolumeChange::Attributes(it.attributes()?.into()),
-                3 => VolumeChange::Link(
-                    name(it)?,
+                0 => VolumeChange::Created(
                     StoredInode { body: it.body()?, attributes: it.attributes()? }.into(),
                 ),
-                _ => VolumeChange::Unlink(name(it)?, it.list::<_, Vec<_>>(name)?.pop()),
+                1 => match it.body()? {
+                    Body::File(contents) => VolumeChange::Contents(contents),
+                    _ => return None,
+                },
+                2 => VolumeChange::Attributes(it.attributes()?.into()),
+                3 => VolumeChange::Modified(it.word()?),
+                4 => VolumeChange::Changed(it.word()?),
+                _ => VolumeChange::Entry(
+                    it.text()?,
+                    it.list::<_, Vec<_>>(Reader::word)?.pop().map(InodeId),
+                ),
             };
-            Some(Arc::new(LogEntry { author: None, ino, date, change }))
+            Some((position, Record { ino, change, known_from }))
         })?;
-        *bytes = input.0;
-        Some(Self::with_log(number, log, created))
-    }
-}
-
-/// The connection of one boot of a machine to a volume. Its uses of files end with it.
-pub(super) struct Subscription {
-    volume: SharedVolume,
-    id: usize,
-    /// The number of log entries that the machine has seen.
-    applied: usize,
-}
-
-impl Subscription {
-    pub(super) fn next_number(&self) -> u64 {
-        let mut state = self.volume.state();
-        state.created += 1;
-        FIRST_NEW_NUMBER + state.created
-    }
-
-    pub(super) fn publish(&self, ino: InodeId, date: u64, change: VolumeChange) {
-        self.volume.state().log.push(LogEntry { author: Some(self.id), ino, date, change }.into());
-    }
-
-    /// Returns the changes of other subscriptions since the last call.
-    pub(super) fn take_changes(&mut self) -> Vec<Arc<LogEntry>> {
-        let state = self.volume.state();
-        let new = &state.log[std::mem::replace(&mut self.applied, state.log.len())..];
-        new.iter().filter(|it| it.author != Some(self.id)).cloned().collect()
-    }
-
-    /// Returns what cannot be shared, and the name of the other machine, if one uses the file in a way that conflicts.
-    pub(super) fn begin_use(&self, ino: InodeId, kind: VolumeUse) -> Option<(VolumeUse, String)> {
-        let State { uses, subscribers, .. } = &mut *self.volume.state();
-        let uses = uses.entry(ino).or_default();
-        uses.insert((self.id, kind));
-        uses.iter().filter(|(user, _)| *user != self.id).find_map(|&(user, other)| {
-            let conflict = kind.max(other);
-            (conflict == VolumeUse::Mapping || kind == other && kind != VolumeUse::Open)
-                .then(|| (conflict, subscribers[user].clone()))
-        })
-    }
-
-    pub(super) fn end_use(&self, ino: InodeId) {
-        let mut state = self.volume.state();
-        let Some(uses) = state.uses.get_mut(&ino) else { return };
-        uses.retain(|(user, _)| *user != self.id);
-        if uses.is_empty() {
-            state.uses.remove(&ino);
-        }
-    }
-}
-
-impl Drop for Subscription {
-    fn drop(&mut self) {
-        let used = Vec::from_iter(self.volume.state().uses.keys().copied());
-        used.into_iter().for_each(|ino| self.end_use(ino));
+        let positions = records.iter().map(|(at, it)| ((it.ino, it.change.subject()), *at));
+        Some(Self { positions: positions.collect(), compacted_length: 0, last, records })
     }
 }

@@ -5,8 +5,8 @@ use rand_chacha::rand_core::{Rng as _, SeedableRng as _};
 
 use super::*;
 use crate::{
-    BuiltinFsEntry, CrashModel, Disk, EmptyImage, FileKind, FileSystemSettings, MountMode,
-    OpenFlags, OpenOptions,
+    BuiltinFsEntry, CrashModel, Disk, EmptyImage, FileKind, FileSystemSettings, LockMode,
+    LockOwner, Machine, MountMode, OpenFlags, OpenOptions, RecordLock,
 };
 
 const ROOT: InodeId = InodeId::ROOT;
@@ -60,11 +60,12 @@ fn all_machines_see_the_same_tree_after_random_calls_and_reboots() {
         let mut below = |count: u32| (random.next_u32() % count) as usize;
         let mut machines = [(); 3].map(|()| boot(&volume, "", false));
         let mut open = [None; 3];
-        for date in 0..200 {
+        for date in 0..400 {
             let [one, other] = [(); 2].map(|()| {
                 format!("/v/{}{}", ["", "d/", "a/"][below(3)], ["a", "b", "d"][below(3)])
             });
-            let (index, choice) = (below(3), below(11));
+            // The last machine is often many changes behind.
+            let (index, choice) = (below(21) / 10, below(11));
             let fs = &mut machines[index];
             fs.set_date(date);
             fs.apply_shared_changes().unwrap();
@@ -99,6 +100,84 @@ fn all_machines_see_the_same_tree_after_random_calls_and_reboots() {
         }
     }
     assert!(successes > 1_000, "{successes}");
+}
+
+#[test]
+fn the_log_does_not_grow_with_time_even_if_a_machine_is_idle() {
+    let volume = SharedVolume::new(0);
+    let (mut writer, mut idle) = (boot(&volume, "", false), boot(&volume, "", false));
+    let kept = create(&mut writer, "/v/kept").unwrap();
+    create(&mut writer, "/v/old").unwrap();
+    idle.apply_shared_changes().unwrap();
+    writer.remove_file(ROOT, "/v/old").unwrap();
+    for round in 0..1_000 {
+        let path = format!("/v/{round}");
+        let file = create(&mut writer, &path).unwrap();
+        writer.retain(file);
+        writer.write(file, 0, b"temporary").unwrap();
+        match round % 2 {
+            0 => writer.remove_file(ROOT, &path).unwrap(),
+            _ => writer.rename((ROOT, &path), (ROOT, "/v/latest"), true).unwrap(),
+        }
+        writer.write(file, 0, b"late").unwrap();
+        writer.release(file);
+        writer.write(kept, 0, path.as_bytes()).unwrap();
+        assert!(volume.changes().len() < 50, "round {round}");
+    }
+    idle.apply_shared_changes().unwrap();
+    assert_eq!(describe(&mut idle, "/v"), describe(&mut writer, "/v"));
+    assert!(Arc::ptr_eq(idle.contents(kept).unwrap(), writer.contents(kept).unwrap()));
+    assert_eq!(idle.inodes.len(), writer.inodes.len());
+}
+
+#[test]
+fn a_removed_file_is_shared_for_as_long_as_it_is_open() {
+    let volume = SharedVolume::new(0);
+    let (mut writer, mut reader) = (boot(&volume, "", false), boot(&volume, "", false));
+    let file = create(&mut writer, "/v/file").unwrap();
+    reader.apply_shared_changes().unwrap();
+    reader.retain(file);
+    writer.write(file, 0, b"last").unwrap();
+    writer.remove_file(ROOT, "/v/file").unwrap();
+    reader.apply_shared_changes().unwrap();
+    assert_eq!(reader.read(file, 0, 9).unwrap(), b"last");
+    drop(reader);
+    assert!(volume.changes().iter().all(|(ino, _)| *ino != file));
+}
+
+#[test]
+fn a_lock_is_in_use_until_it_is_released() {
+    let volume = SharedVolume::new(0);
+    let [(mut one, handle), (mut other, other_handle)] = [(); 2].map(|()| {
+        let mut machine = Machine::new(boot(&volume, "", false), ChaCha8Rng::seed_from_u64(0));
+        let options = OpenOptions { create: Some(0o644), ..OpenOptions::default() };
+        let handle = machine.open(ROOT, "/v/file", options).unwrap();
+        (machine, handle)
+    });
+    let (file, owner, mode) =
+        (one.ino(handle).unwrap(), LockOwner::Process(1), LockMode::Exclusive);
+    let range = |mode, start, end| RecordLock { owner, mode, start, end };
+    let mut conflicts = || {
+        other.query_lock(file, range(Some(mode), 0, 9));
+        let when_asking = other.fs().take_volume_conflict();
+        other.lock(other_handle, Some(mode)).unwrap();
+        assert_eq!(other.fs().take_volume_conflict(), when_asking);
+        other.lock(other_handle, None).unwrap();
+        assert_eq!(other.fs().take_volume_conflict(), None);
+        when_asking.is_some()
+    };
+    one.lock(handle, Some(mode)).unwrap();
+    assert!(conflicts());
+    one.lock(handle, None).unwrap();
+    assert!(!conflicts());
+    one.lock_range(file, range(Some(mode), 0, 9)).unwrap();
+    one.lock_range(file, range(None, 0, 5)).unwrap();
+    assert!(conflicts());
+    one.lock_range(file, range(None, 5, 9)).unwrap();
+    assert!(!conflicts());
+    one.lock_range(file, range(Some(mode), 0, 9)).unwrap();
+    one.drop_record_locks(file, owner);
+    assert!(!conflicts());
 }
 
 #[test]
