@@ -68,8 +68,16 @@ impl Clock {
     #[inline(never)]
     fn read_skewed(&self, time: Time) -> (Time, Time) {
         let now = self.now(time);
-        // The wall clock never shows a time before the start of the run.
         (now, Time::from_nanos(now.as_nanos().saturating_add_signed(self.offset_nanos)))
+    }
+
+    /// Returns how far the wall clock is before the start of the run, in which case [`read`](Self::read) returns zero for it.
+    pub(crate) fn wall_deficit(&self, time: Time) -> Duration {
+        if self.offset_nanos >= 0 {
+            return Duration::ZERO;
+        }
+        let behind = self.offset_nanos.unsigned_abs();
+        Duration::from_nanos(behind.saturating_sub(self.now(time).as_nanos()))
     }
 
     /// Returns what the monotonic clock shows at the simulated time `time`.
@@ -227,6 +235,8 @@ mod tests {
         assert_eq!(clock.now(time), time);
         assert_eq!(clock.read(time).1, Time::from_nanos(7_000_000_000));
         assert_eq!(clock.read(Time::ZERO).1, Time::ZERO);
+        let deficits = [Time::ZERO + SECOND, time].map(|time| clock.wall_deficit(time));
+        assert_eq!(deficits, [Duration::from_secs(2), Duration::ZERO]);
     }
 
     #[test]

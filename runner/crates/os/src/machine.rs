@@ -7,9 +7,9 @@ use std::ops::Range;
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng as _;
-use sim_core::Time;
 use sim_core::hash::content;
 use sim_core::rng::RngKey;
+use sim_core::{Duration, Time};
 
 use self::reopening::NamedEnd;
 use crate::console::{ConsoleLineBuffers, OutputStream};
@@ -142,6 +142,7 @@ pub struct Machine {
     pub(crate) console: ConsoleLineBuffers,
     pub(crate) has_separate_server_streams: bool,
     random: ChaCha8Rng,
+    wall_deficit: Duration,
     pub(crate) descriptions: BTreeMap<FileHandle, OpenFileDescription>,
     pub(crate) record_locks: Vec<(InodeId, RecordLock)>,
     /// The external files and sockets that have been closed but not yet returned by `next_closed`.
@@ -169,6 +170,7 @@ impl Machine {
             console: ConsoleLineBuffers::default(),
             has_separate_server_streams: false,
             random,
+            wall_deficit: Duration::ZERO,
             descriptions: BTreeMap::new(),
             record_locks: Vec::new(),
             closed: Vec::new(),
@@ -186,7 +188,14 @@ impl Machine {
     pub fn set_clocks(&mut self, monotonic: Time, wall: Time) {
         self.journal().usage.advance(monotonic.as_nanos());
         self.journal().now = monotonic.as_nanos();
-        self.fs.set_date(START_DATE.saturating_add(wall.as_nanos()));
+        let date = START_DATE.saturating_add(wall.as_nanos());
+        self.fs.set_date(date.saturating_sub(self.wall_deficit.as_nanos()));
+    }
+
+    /// Makes [`set_clocks`](Self::set_clocks) subtract this much from the wall clock, because a `Time` cannot be before the start
+    /// of the run.
+    pub const fn set_wall_deficit(&mut self, deficit: Duration) {
+        self.wall_deficit = deficit;
     }
 
     /// Appends a line to standard input.

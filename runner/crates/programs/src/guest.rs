@@ -9,8 +9,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
-use sim_core::Time;
-use sim_os::{BuiltinFsEntry, Disk, Effect, FileSystem, FileSystemSettings, Machine, SyncTicket};
+use sim_core::{Duration, Time};
+use sim_os::{
+    BuiltinFsEntry, Disk, Effect, FileSystem, FileSystemSettings, Machine, Rule, SyncTicket,
+};
 
 use crate::config::{Config, ProgramOptions};
 use crate::limits::WasmLimit;
@@ -60,6 +62,7 @@ impl TryFrom<String> for Runtime {
 pub(crate) struct WasiProcess {
     system: SharedWasiState,
     instance: Box<dyn Instance>,
+    has_early_dates: bool,
 }
 
 /// A WebAssembly module that has been instantiated by either the interpreter or the compiler.
@@ -116,13 +119,14 @@ impl WasiProcess {
             #[cfg(feature = "compiler")]
             Runtime::Compiler => program.compiled.instance(system.clone()),
         };
-        Ok(Self { system, instance })
+        Ok(Self { system, instance, has_early_dates: options.kernel.has(Rule::EarlyDates) })
     }
 }
 
 impl RunningProgram for WasiProcess {
-    fn set_clocks(&mut self, monotonic: Time, wall: Time) {
-        self.system.lock().set_clocks(monotonic, wall);
+    fn set_clocks(&mut self, monotonic: Time, wall: Time, wall_deficit: Duration) {
+        let wall_deficit = if self.has_early_dates { wall_deficit } else { Duration::ZERO };
+        self.system.lock().set_clocks(monotonic, wall, wall_deficit);
     }
 
     fn push_input(&mut self, line: &str) {

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use rand_chacha::ChaCha8Rng;
-use sim_core::Time;
 use sim_core::report::{Warning, warn};
+use sim_core::{Duration, Time};
 use sim_linux::{Command, Guest, JobId, Notice, SDK_VARIABLES, StartKind};
 use sim_os::{Disk, Effect, Rule, SyncTicket};
 use sim_probe::assertions::AssertionOutcome;
@@ -107,7 +107,8 @@ impl std::fmt::Debug for LinuxProcess {
 }
 
 impl RunningProgram for LinuxProcess {
-    fn set_clocks(&mut self, monotonic: Time, wall: Time) {
+    fn set_clocks(&mut self, monotonic: Time, wall: Time, wall_deficit: Duration) {
+        self.guest.set_wall_deficit(wall_deficit);
         self.guest.set_clocks(monotonic, wall);
     }
 

@@ -311,7 +311,7 @@ impl Node {
         let mut messages: Vec<(String, String)> = messages.into_iter().collect();
         loop {
             let NodeBackend::Program(guest) = &mut self.process else { return };
-            guest.set_clocks(cx.now(), cx.wall());
+            guest.set_clocks(cx.now(), cx.wall(), cx.wall_deficit());
             for (from, body) in messages {
                 guest.push_input(&envelope(&from, &self.names[self.me.index()], &body));
             }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use sim_core::Time;
+use sim_core::{Duration, Time};
 use sim_os::{Effect, SyncTicket};
 
 use crate::limits::WasmLimit;
@@ -10,8 +10,8 @@ use crate::log::LogExcerpt;
 
 /// A program that has been started.
 pub(crate) trait RunningProgram: fmt::Debug {
-    /// Sets the node's clocks at the start of a step.
-    fn set_clocks(&mut self, monotonic: Time, wall: Time);
+    /// Sets the node's clocks at the start of a step. The wall clock shows `wall` less `wall_deficit`.
+    fn set_clocks(&mut self, monotonic: Time, wall: Time, wall_deficit: Duration);
 
     /// Appends a line to the program's standard input.
     fn push_input(&mut self, line: &str);

@@ -12,7 +12,7 @@ mod input;
 mod memory;
 mod polling;
 
-use sim_core::Time;
+use sim_core::{Duration, Time};
 use sim_os::{
     DescriptorTable, Effect, InodeId, Machine, OpenFlags, OpenOptions, START_DATE, SyncTicket,
 };
@@ -97,9 +97,10 @@ pub(crate) struct WasiState {
     /// The arguments and environment variables, as NUL-terminated strings.
     arguments: Vec<Vec<u8>>,
     environment: Vec<Vec<u8>>,
-    /// The node's clocks, in nanoseconds since the start of the run.
+    /// The node's monotonic clock, in nanoseconds since the start of the run.
     monotonic: u64,
-    wall: u64,
+    /// Its wall clock, in nanoseconds since 1970.
+    date: u64,
     usage: SyscallCounts,
     /// The number of consecutive zero-timeout polls that found no input.
     empty_polls: u32,
@@ -127,7 +128,7 @@ impl WasiState {
             arguments: arguments.iter().map(ended).collect(),
             environment: environment.iter().map(ended).collect(),
             monotonic: 0,
-            wall: 0,
+            date: START_DATE,
             usage: SyscallCounts::default(),
             empty_polls: 0,
             input: StdinState::new(is_blocking),
@@ -139,12 +140,13 @@ impl WasiState {
     }
 
     /// Sets the clocks at the beginning of a step.
-    pub(crate) fn set_clocks(&mut self, monotonic: Time, wall: Time) {
+    pub(crate) fn set_clocks(&mut self, monotonic: Time, wall: Time, wall_deficit: Duration) {
         // Never move the monotonic clock backwards. Each read advances it slightly, so it may already be ahead of the
         // simulation's time.
         self.monotonic = self.monotonic.max(monotonic.as_nanos());
-        self.wall = wall.as_nanos();
+        self.date = (START_DATE + wall.as_nanos()).saturating_sub(wall_deficit.as_nanos());
         self.usage = SyscallCounts::default();
+        self.machine.set_wall_deficit(wall_deficit);
         self.machine.set_clocks(monotonic, wall);
     }
 
@@ -251,9 +253,9 @@ impl WasiState {
 
     fn clock(&mut self, clock: u64) -> Option<u64> {
         self.monotonic += CLOCK_READ_NS;
-        self.wall += CLOCK_READ_NS;
+        self.date += CLOCK_READ_NS;
         match clock {
-            0 => Some(START_DATE + self.wall),
+            0 => Some(self.date),
             // These IDs are the monotonic clock and the two CPU-time clocks. CPU time is not simulated, so all three
             // return the monotonic time.
             1..=3 => Some(self.monotonic),

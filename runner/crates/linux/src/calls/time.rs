@@ -1,7 +1,7 @@
 //! Clocks and sleeping.
 
-use sim_core::Time;
-use sim_os::START_DATE;
+use sim_core::{Duration, Time};
+use sim_os::{Rule, START_DATE};
 
 use crate::abi::{CStructBuilder, MICROSECOND, SECOND};
 use crate::guest::Guest;
@@ -22,6 +22,8 @@ pub(crate) struct GuestClock {
     pub(crate) now: u64,
     /// The difference between the wall-clock time and the monotonic time, in nanoseconds, modulo 2^64.
     wall_offset: u64,
+    /// See [`Guest::set_wall_deficit`].
+    wall_deficit: u64,
     /// The node's monotonic time when the machine was switched on.
     pub(crate) booted_at: Option<u64>,
     /// How far the clocks of the current process are behind, modulo 2^64; see [`Self::set_back`].
@@ -58,6 +60,7 @@ impl GuestClock {
     pub(crate) const fn date(&self) -> u64 {
         START_DATE
             .saturating_add(self.now.wrapping_add(self.wall_offset))
+            .saturating_sub(self.wall_deficit)
             .wrapping_sub(self.date_lag)
     }
 }
@@ -70,6 +73,15 @@ pub(super) enum CpuClock {
 }
 
 impl Guest {
+    /// Subtracts this much from the wall clock that [`set_clocks`](Self::set_clocks) sets next, because a `Time` cannot be before
+    /// the start of the run.
+    pub fn set_wall_deficit(&mut self, deficit: Duration) {
+        if self.options.revision.has(Rule::EarlyDates) {
+            self.machine.set_wall_deficit(deficit);
+            self.clock.wall_deficit = deficit.as_nanos();
+        }
+    }
+
     /// Decodes the ID of a clock, if it is one of processor time.
     pub(super) fn cpu_clock(&self, clock: i32) -> Option<CpuClock> {
         // A negative ID is the processor clock of a particular process, or with this bit, of a thread.

@@ -127,7 +127,7 @@ fn calls_and_yields_are_limited_between_two_waits() {
         let twice = format!("{} {READS} {}", calls(limit.maximum() - 1), calls(limit.maximum()));
         for (mut guest, end) in started(&twice) {
             assert_eq!(end, None);
-            guest.set_clocks(Time::ZERO, Time::ZERO);
+            guest.set_clocks(Time::ZERO, Time::ZERO, Duration::ZERO);
             guest.push_input("seven");
             assert_eq!(guest.run(), Some(Termination::Exited(0)));
         }
@@ -157,9 +157,9 @@ fn a_program_sleeps_in_simulated_time() {
     for (mut guest, end) in started(&format!("{sleeps} {SAYS_HELLO}")) {
         let wakes = Time::ZERO + Duration::from_secs(2);
         assert_eq!((end, guest.deadline()), (None, Some(wakes)));
-        guest.set_clocks(Time::ZERO + Duration::from_secs(1), Time::ZERO);
+        guest.set_clocks(Time::ZERO + Duration::from_secs(1), Time::ZERO, Duration::ZERO);
         assert_eq!(guest.run(), None);
-        guest.set_clocks(wakes, Time::ZERO);
+        guest.set_clocks(wakes, Time::ZERO, Duration::ZERO);
         assert_eq!(guest.run(), Some(Termination::Exited(0)));
     }
 }
@@ -174,7 +174,7 @@ fn a_program_that_busy_waits_for_input_lets_time_pass() {
     for (mut guest, end) in started(spins) {
         let after = |millis| Time::ZERO + Duration::from_millis(millis);
         assert_eq!((end, guest.deadline()), (None, Some(after(1))));
-        guest.set_clocks(after(1), Time::ZERO);
+        guest.set_clocks(after(1), Time::ZERO, Duration::ZERO);
         assert_eq!(guest.run(), None);
         assert_eq!(guest.deadline(), Some(after(2)));
         guest.push_input("seven");
@@ -261,7 +261,7 @@ fn standard_input_can_be_made_non_blocking() {
     for (mut guest, end) in started(&format!("{} (loop (br_if 0 {read})) {SAYS_HELLO}", sets(4))) {
         let after = |millis| Time::ZERO + Duration::from_millis(millis);
         assert_eq!((end, guest.deadline()), (None, Some(after(1))));
-        guest.set_clocks(after(1), Time::ZERO);
+        guest.set_clocks(after(1), Time::ZERO, Duration::ZERO);
         assert_eq!((guest.run(), guest.deadline()), (None, Some(after(2))));
         guest.push_input("seven");
         assert_eq!(guest.run(), Some(Termination::Exited(0)));

@@ -209,6 +209,7 @@ impl Protocol for Server {
         host.join_project(&project, self.installation.plans());
         self.pause_only.0.iter().for_each(|pauses| host.pause_only(pauses));
         self.plan.warnings.iter().for_each(|text| warn(Warning::new(text, text)));
+        host.set_wall_deficit(cx.wall_deficit());
         host.is_starting_up = self.plan.cluster.has_startup() && !host.resume_tests(cx.now());
         let host = self.host.insert(Rc::new(host.into()));
         self.link.report().boot = Some(Rc::<SharedHost>::downgrade(host));
@@ -350,6 +351,7 @@ impl Server {
             host.note_disturbance();
         }
         host.divide_steps(cx.counts_effects());
+        host.set_wall_deficit(cx.wall_deficit());
         // Shift the wall clock forward to a time after the installation finished, so that the installed files do not
         // have timestamps in the future.
         let head_start = host.head_start;

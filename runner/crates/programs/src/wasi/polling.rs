@@ -1,7 +1,6 @@
 //! Implements the WASI `poll_oneoff` call, which waits for a timeout or for input.
 
 use sim_core::Time;
-use sim_os::START_DATE;
 
 use super::errno::{BADF, Errno, INVAL, OK};
 use super::memory::Memory;
@@ -117,7 +116,7 @@ impl WasiState {
                     }
                     // Convert an absolute wall-clock deadline to the monotonic clock.
                     (0, true) => {
-                        let ahead = timeout.saturating_sub(START_DATE + self.wall);
+                        let ahead = timeout.saturating_sub(self.date);
                         SubscriptionKind::Clock { at: self.monotonic.saturating_add(ahead) }
                     }
                     (1, true) => SubscriptionKind::Clock { at: timeout },

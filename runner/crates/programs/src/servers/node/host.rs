@@ -244,6 +244,11 @@ impl Host {
         self.guest.machine().fs().disk().with_notes(access)
     }
 
+    /// Sets how far the node's wall clock is before the start of the run.
+    pub(super) fn set_wall_deficit(&mut self, deficit: Duration) {
+        self.guest.set_wall_deficit(deficit);
+    }
+
     /// Sets the clocks, handles an input, and runs the programs.
     pub(super) fn step(
         &mut self,
