@@ -93,7 +93,7 @@ pub(crate) struct Config {
     pub(super) antithesis: Option<bool>,
     /// Regular expressions for the messages of those assertions that a sweep need not reach.
     pub(super) optional_assertions: Vec<String>,
-    /// Regular expressions for the messages of those assertions whose failures are only counted.
+    /// The whole messages or names, or regular expressions for them, of the assertions and test commands whose failures are only counted.
     pub(super) known_failures: Vec<String>,
     /// This released key has no effect.
     pub(super) allowed_lock_waits: Vec<String>,

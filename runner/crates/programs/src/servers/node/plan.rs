@@ -245,7 +245,7 @@ impl LaunchPlan {
             progress,
             control_runs: config.control_runs,
             optional_assertions,
-            known_failures: list("known_failures", &config.known_failures)?,
+            known_failures: planner.known_failures()?,
             slashed_forbidden: forbidden.iter().filter_map(SlashedPattern::of).collect(),
             forbidden,
             ready,

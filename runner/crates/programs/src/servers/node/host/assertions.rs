@@ -10,7 +10,7 @@ use sim_text::intern::intern;
 use super::{ConfigError, Host, HostOutput};
 use crate::log::clipped;
 use crate::reports::{Report, SdkAssertion, is_setup_complete};
-use crate::servers::node::plan::{SDK_CHANNEL, SDK_OUTPUT};
+use crate::servers::node::plan::{SDK_CHANNEL, SDK_OUTPUT, TestCommand};
 
 /// The names of coverage points are never freed, so a program must not put its data into them.
 const MAX_POINTS: usize = 10_000;
@@ -45,7 +45,7 @@ impl Host {
         self.tally((message.clone(), assertion.kind()), outcome, false);
         match outcome {
             AssertionOutcome::Violated
-                if self.accept_known_failure((message.clone(), assertion.kind())) =>
+                if self.accept_known_failure((message.clone(), assertion.kind()), None) =>
             {
                 self.point(message).map(drop)
             }
@@ -73,9 +73,22 @@ impl Host {
         self.link.report().assertions.add(key, outcome, is_optional);
     }
 
-    /// Counts the failure of an assertion if the config lists it as known, and returns whether it does.
-    pub(super) fn accept_known_failure(&self, key: (String, AssertionKind)) -> bool {
-        let is_known = is_listed(&self.plan.known_failures, &key.0);
+    /// Whether `known_failures` has one of the names of a test command.
+    pub(super) fn is_known_test(&self, test: &TestCommand) -> bool {
+        let mut names = test.short_names.iter().chain([&test.name]);
+        self.plan.machine.revision.has(Rule::WholeKnownFailures)
+            && names.any(|name| is_listed(&self.plan.known_failures, name))
+    }
+
+    /// Counts the failure of an assertion if the config lists it as known, and returns whether it does. `test` is the test
+    /// command whose success it asserts.
+    pub(super) fn accept_known_failure(
+        &self,
+        key: (String, AssertionKind),
+        test: Option<&TestCommand>,
+    ) -> bool {
+        let is_known = is_listed(&self.plan.known_failures, &key.0)
+            || test.is_some_and(|test| self.is_known_test(test));
         if is_known {
             let text = format!("a known failure occurred: {:?}", clipped(&key.0));
             warn(Warning::new(&text, &text));

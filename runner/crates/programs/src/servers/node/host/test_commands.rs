@@ -268,7 +268,7 @@ impl Host {
                 .error(test.key(), failure, "correct the command")
                 .with_kind(ReasonKind::Undecided));
         }
-        if self.accept_known_failure(assertion_of(&test)) {
+        if self.accept_known_failure(assertion_of(&test), Some(&test)) {
             // The command has ended, but is no evidence.
             self.tests.shared().on_pass(test.node, job);
             return Ok(());
@@ -339,7 +339,7 @@ impl Host {
 
     fn tally_test(&self, test: &Test, outcome: AssertionOutcome) {
         let is_optional = self.tests.shared().schedule.is_listed;
-        self.tally(assertion_of(test), outcome, is_optional);
+        self.tally(assertion_of(test), outcome, is_optional || self.is_known_test(test));
     }
 }
 

@@ -33,13 +33,8 @@ impl SlashedPattern {
 
 impl LaunchPlanBuilder<'_> {
     pub(super) fn pattern(&self, key: &'static str, template: &str) -> Result<Regex, ConfigError> {
-        let mut pattern = self.render(key, template)?;
-        // Within double quotes, YAML turns the word boundary `\b` into a backspace, which would never match.
-        if self.config.kernel.has(Rule::LineBuffering) {
-            pattern = pattern.replace('\x08', r"\b");
-        }
-        // Strip the trailing newline of a YAML block scalar, which would stop the pattern from matching any log line.
-        Regex::new(pattern.trim_end_matches('\n')).map_err(|error| {
+        let pattern = self.pattern_text(key, template)?;
+        Regex::new(&pattern).map_err(|error| {
             let what = format!("`{template}` is not a regular expression: {error}");
             self.error(
                 key,
@@ -47,6 +42,35 @@ impl LaunchPlanBuilder<'_> {
                 "put a backslash before a bracket or other symbol to match it literally",
             )
         })
+    }
+
+    fn pattern_text(&self, key: &'static str, template: &str) -> Result<String, ConfigError> {
+        let mut pattern = self.render(key, template)?;
+        // Within double quotes, YAML turns the word boundary `\b` into a backspace, which would never match.
+        if self.config.kernel.has(Rule::LineBuffering) {
+            pattern = pattern.replace('\x08', r"\b");
+        }
+        // Strip the trailing newline of a YAML block scalar, which would stop the pattern from matching any log line.
+        Ok(pattern.trim_end_matches('\n').into())
+    }
+
+    /// Compiles `known_failures`. An entry excuses failures, so it must not match more than its author can have meant.
+    pub(super) fn known_failures(&self) -> Result<Vec<Regex>, ConfigError> {
+        const KEY: &str = "known_failures";
+        let compile = |template: &String| {
+            let entry = self.pattern_text(KEY, template)?;
+            if entry.starts_with('^') || !self.config.kernel.has(Rule::WholeKnownFailures) {
+                return self.pattern(KEY, template);
+            }
+            let refuse = |what| {
+                self.error(KEY, what, "write the message of an assertion, or the name of a test")
+            };
+            if entry.is_empty() {
+                return Err(refuse(format!("an entry of `{KEY}` is empty")));
+            }
+            whole_match(&entry).map_err(|error| refuse(format!("an entry is invalid: {error}")))
+        };
+        self.config.known_failures.iter().map(compile).collect()
     }
 
     /// Compiles the pattern of a line that a run needs in order to pass.
@@ -113,5 +137,36 @@ impl LaunchPlanBuilder<'_> {
         patterns
             .map(|(name, pattern)| Ok((intern(name), self.pattern("points", pattern)?)))
             .collect()
+    }
+}
+
+/// Returns a pattern for the texts that equal `entry`, or that it matches as a whole if it is a regular expression.
+fn whole_match(entry: &str) -> Result<Regex, regex_lite::Error> {
+    let literal = regex_lite::escape(entry);
+    // An entry such as `a)|(b` is only an expression once it is in parentheses.
+    Regex::new(entry)
+        .and_then(|_| Regex::new(&format!("^(?:{literal}|(?:{entry}))$")))
+        .or_else(|_| Regex::new(&format!("^{literal}$")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::whole_match;
+
+    #[test]
+    fn a_known_failure_matches_a_whole_message() {
+        for (entry, message, other) in [
+            ("anytime_read", "anytime_read", "anytime_read_own_write"),
+            ("read|write", "write", "read_own_write"),
+            ("(?i)READ.*", "read_own_write", "anytime_read"),
+            ("a || b", "a || b", "c"),
+            ("size(queue <= 10", "size(queue <= 10", "size(queue <= 100"),
+            ("*ptr is valid", "*ptr is valid", "ptr is valid"),
+            ("len(x) > 0", "len(x) > 0", "len(x) > 0\nand more"),
+            ("a)|(b", "a)|(b", "a"),
+        ] {
+            let pattern = whole_match(entry).unwrap();
+            assert!(pattern.is_match(message) && !pattern.is_match(other), "{entry}");
+        }
     }
 }

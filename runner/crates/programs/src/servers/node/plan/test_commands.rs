@@ -29,6 +29,8 @@ pub(crate) const TESTER: &str = "sim-tests";
 pub(crate) struct TestCommand {
     /// A name that is unique in the cluster, such as `main/finally_count on db`.
     pub(crate) name: String,
+    /// That name without the host, and also without the template.
+    pub(crate) short_names: [String; 2],
     /// The template, unless the scenario lists the command. It then belongs to every template.
     pub(crate) template: Option<String>,
     pub(crate) kind: TestKind,
@@ -140,9 +142,10 @@ impl LaunchPlanBuilder<'_> {
         command: Command,
     ) -> TestCommand {
         let prefix = template.map(|it| format!("{it}/")).unwrap_or_default();
+        let short_names = [format!("{prefix}{name}"), name.into()];
         let name = format!("{prefix}{name} on {}", self.layout.network.hosts[self.node.index()]);
         let template = template.map(String::from);
-        TestCommand { name, template, kind, node: self.node, command, done: None }
+        TestCommand { name, short_names, template, kind, node: self.node, command, done: None }
     }
 
     fn kind_of(&self, key: &'static str, name: &str) -> Result<TestKind, ConfigError> {
