@@ -83,6 +83,30 @@ fn two_services_cannot_lock_the_same_file_at_once_under_ptrace() {
 }
 
 #[test]
+#[ignore = "needs ptrace"]
+fn a_bind_mount_hides_results_but_not_the_files_beside_them_under_ptrace() {
+    let sandbox = &project("command: sleep 999, volumes: ['./src:/src']");
+    sandbox.shell("mkdir -p src/empty src/night src/own; touch src/own/note").assert_code(0);
+    let list = r#"cd /src; test "$(echo $(ls -A) $(ls -A own))" = "empty own note""#;
+    let list = script("db", "finally_list", list);
+    for out in ["src/night", "src/new/deep", "src/own", "src/night"] {
+        sandbox.sim(&["run", "a.yaml", "--set", &list, "--out", out]).assert_code(0);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_wall_clock_steps_back_to_before_the_start_under_ptrace() {
+    let sandbox = &project("command: sleep 999");
+    let jump = "faults=[{ clock_jump: db, by: -48h, at: 1s }]";
+    let check = "a=$(date +%s); sleep 1; touch /tmp/f; test $(($(date +%s) - a)) = 1; \
+                 test $(date +%F):$(date -r /tmp/f +%F) = 2025-12-30:2025-12-30";
+    let check = script("db", "finally_date", check);
+    expect(sandbox, &[jump, &check], 0, "PASSED");
+    expect(sandbox, &[jump, &check, "config.kernel=3"], 1, "finally_date on db failed");
+}
+
+#[test]
 #[ignore = "needs ptrace and cc"]
 fn published_ports_names_and_ipv6_sockets_work_under_ptrace() {
     let sandbox = &two_services(
@@ -189,8 +213,10 @@ fn the_conventions_of_antithesis_apply_under_ptrace() {
             r#"echo '{{"antithesis_assert":{{"assert_type":"always","message":"{message}","must_hit":true,"hit":true,"condition":{condition}}}}}' >>$ANTITHESIS_OUTPUT_DIR/other.jsonl"#
         )
     };
-    let (check, known) =
-        ("config.tests.finally_a={ on: db, run: sh /check }", "config.known_failures=[old]");
+    let (check, known) = (
+        "config.tests.finally_a={ on: db, run: sh /check }",
+        "config.known_failures=['(.*_)?old']",
+    );
     sandbox.write("check", &format!("{}\n{}\n", always("old", false), always("new", true)));
     expect(sandbox, &[check], 1, "an assertion failed on db: old");
     expect(sandbox, &[check, known], 0, "1 failed as known");
@@ -199,6 +225,15 @@ fn the_conventions_of_antithesis_apply_under_ptrace() {
     let (failing, other) = (script("db", "anytime_old", "false"), script("db", "finally_b", "ls"));
     expect(sandbox, &[&failing, &other], 1, "anytime_old on db failed");
     expect(sandbox, &[&failing, &other, known], 0, "1 failed as known");
+    let with = |overrides: &[&str], code, part| {
+        expect(sandbox, &[&[&*failing, &*other], overrides].concat(), code, part);
+    };
+    with(&["config.known_failures=[anytime_old]"], 0, "1 failed as known");
+    with(&["config.known_failures=[anytime_old on db]"], 0, "1 failed as known");
+    with(&["config.known_failures=[anytime_o]"], 1, "anytime_old on db failed");
+    with(&["config.known_failures=[anytime_o]", "config.kernel=3"], 0, "1 failed as known");
+    with(&["config.known_failures=[^anytime_o]"], 0, "1 failed as known");
+    with(&["config.known_failures=['']"], 2, "is empty");
     expect(
         sandbox,
         &[&script("db", "finally_old", "false"), known],

@@ -162,6 +162,19 @@ fn a_matrix_has_a_verdict_and_leaves_no_outdated_cells_or_charts() {
 }
 
 #[test]
+fn a_withdrawn_matrix_leaves_no_pass_and_is_still_cleared_up() {
+    let sandbox = sandbox();
+    sandbox.write("grid.yaml", &format!("{RAFT}matrix: {{ about: [a, b] }}\nmeasure: [latency]"));
+    sim(&sandbox, "run grid.yaml --seeds 2", 0);
+    sim(&sandbox, "run grid.yaml --set nodse=3", 2);
+    let left = files(&sandbox.at("results"));
+    assert!(left.iter().all(|(name, _)| name.extension() == Some("svg".as_ref())), "{left:?}");
+    sandbox.write("grid.yaml", &format!("{RAFT}matrix: {{ about: [c] }}"));
+    sim(&sandbox, "run grid.yaml --seeds 2", 0);
+    assert_eq!(files(&sandbox.at("results")).len(), 3, "two tables and one summary");
+}
+
+#[test]
 fn a_description_is_not_a_workflow_command() {
     for about in ["::error::x", "a##[error]x"] {
         let output =

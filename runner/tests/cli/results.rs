@@ -134,10 +134,9 @@ fn a_full_disk_changes_the_exit_code_but_not_the_verdict() {
     assert!(files(&sandbox.at("results")).is_empty(), "no partial file is left");
 
     let _ = sandbox.sim(&["run", AGREE]).assert_code(0);
-    let whole = files(&sandbox.at("results"));
     let again = format!("ulimit -f 1; exec \"$SIM\" run {AGREE} --seeds 3..9");
     let _ = sandbox.shell(&again).assert_code(2);
-    assert_eq!(files(&sandbox.at("results")), whole, "earlier results are intact");
+    assert!(files(&sandbox.at("results")).is_empty(), "the earlier pass is withdrawn");
 }
 
 #[test]

@@ -211,7 +211,8 @@ fn a_killed_sweep_leaves_what_it_had_and_says_that_it_did_not_end() {
     assert_eq!(summary()["verdict"], "passed");
     let flaw = ["--set", "config.flaw=acknowledged_before_committed"];
     let child = start_sweep(&sandbox, &[&LONG[..], &flaw].concat());
-    while summary()["verdict"] == "passed" {
+    // The earlier pass has been withdrawn before the workers started.
+    while !sandbox.at("results/small/agree/summary.json").exists() {
         std::thread::yield_now();
     }
     send("-KILL", &child);

@@ -16,6 +16,33 @@ use crate::{inputs, paths};
 /// The name of the hidden folder.
 const FOLDER: &str = ".sim-stamps";
 
+/// The name of the [record](read_record) with which a scenario claims a folder for its results.
+pub const OWNER: &str = "owner";
+
+/// Returns whether a path is a folder that only exists for results: a scenario has claimed it, it holds stamps, or it contains
+/// such folders and nothing else. Symbolic links are not followed.
+pub fn is_results_folder(path: &Path) -> bool {
+    if !path.symlink_metadata().is_ok_and(|it| it.is_dir()) {
+        return false;
+    }
+    let has_only_results = |entries: fs::ReadDir| {
+        let mut entries = entries.peekable();
+        entries.peek().is_some()
+            && entries.all(|entry| entry.is_ok_and(|it| is_results_folder(&it.path())))
+    };
+    path.ends_with(FOLDER)
+        || path.join(FOLDER).join(OWNER).exists()
+        || fs::read_dir(path).is_ok_and(has_only_results)
+}
+
+/// Makes an empty folder a [folder of results](is_results_folder), as it will be once it has the first of them.
+pub fn reserve_if_empty(folder: &Path) {
+    if fs::read_dir(folder).is_ok_and(|mut entries| entries.next().is_none()) {
+        // An error will occur again when the results are written.
+        let _ = StampFolder::lock(folder);
+    }
+}
+
 /// Returns whether `sim` has written a file at this path. The file may have changed since.
 pub fn is_stamped(file: &Path) -> bool {
     stamps_of(file).is_some()

@@ -29,6 +29,7 @@ use sim_record::verdict::summary::Failure;
 use sim_record::verdict::{VerdictKind, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
 use sim_text::files::ensure_folder_writable;
+use sim_text::stamps::StampFolder;
 use sim_text::{outputs, paths, stamps};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::json::JsonSweepReport;
@@ -39,17 +40,40 @@ pub(crate) fn ensure_writable(folder: &ResultsFolder) -> anyhow::Result<()> {
     ensure_folder_writable(&folder.find())
 }
 
-/// Removes an earlier summary that says that the scenario passed, because the current command has no result to replace
-/// it with. Other summaries stay, since they list failing seeds.
-pub(crate) fn withdraw_pass(folder: &ResultsFolder) {
-    let folder = folder.find();
-    for file in [SUMMARY, MATRIX].map(|file| folder.join(file)) {
-        if read_report(&file).is_some_and(|report| report["verdict"] == VerdictKind::Passed.name())
-        {
-            // The caller is about to report a more important problem.
-            let _ = outputs::remove(&file, ORIGIN);
-        }
+/// Removes the earlier results that say that the scenario or one of its cells passed, because the current command may end
+/// without replacing them. Other summaries stay, since they list failing seeds.
+pub(crate) fn withdraw_pass(results: &ResultsFolder) {
+    let folder = results.find();
+    let has_passed = |file: &Path| {
+        read_report(file).is_some_and(|it| it["verdict"] == VerdictKind::Passed.name())
+    };
+    let matrix = previous_matrix(&folder);
+    if has_passed(&folder.join(MATRIX)) {
+        let record = |stamps: StampFolder| stamps.write_record(WITHDRAWN, &matrix.to_string());
+        let _ = StampFolder::lock(&folder).and_then(record);
     }
+    let cells = cells_of(&matrix, &results.name);
+    let summaries = cells.map(|(name, _)| results.cell(&name).find().join(SUMMARY));
+    let reports = [SUMMARY, MATRIX].map(|file| folder.join(file)).into_iter().chain(summaries);
+    for file in reports.filter(|file| has_passed(file)).chain([folder.join(MATRIX_TABLE)]) {
+        // An error will occur again when the new results are written.
+        let _ = outputs::remove(&file, ORIGIN);
+    }
+}
+
+/// Returns the last report of a matrix, even if it has been withdrawn, because it lists the other files of that run.
+fn previous_matrix(folder: &Path) -> Value {
+    let withdrawn = || serde_json::from_str(&stamps::read_record(folder, WITHDRAWN)?).ok();
+    read_report(&folder.join(MATRIX)).or_else(withdrawn).unwrap_or_default()
+}
+
+/// Returns the name and the report of each cell in the report of a matrix.
+fn cells_of<'a>(matrix: &'a Value, name: &'a str) -> impl Iterator<Item = (String, &'a Value)> {
+    matrix["cells"].as_array().into_iter().flatten().enumerate().map(move |(place, cell)| {
+        let labels: Vec<String> =
+            serde_json::from_value(cell["values"].clone()).unwrap_or_default();
+        (grid::folder(name, place, &labels), cell)
+    })
 }
 
 fn read_report(file: &Path) -> Option<Value> {
@@ -85,6 +109,11 @@ const SUMMARY: &str = "summary.json";
 
 /// The name of the JSON report of a scenario that has a `matrix`.
 pub(crate) const MATRIX: &str = "matrix.json";
+
+const MATRIX_TABLE: &str = "matrix.csv";
+
+/// The name of the record among a folder's stamps that holds its withdrawn [`MATRIX`].
+const WITHDRAWN: &str = "withdrawn-matrix";
 
 /// Decides when to write interim results: after the first run, and then every few seconds.
 #[derive(Default)]
@@ -197,24 +226,20 @@ pub(crate) fn clear_previous_matrix(
     prune: bool,
 ) -> anyhow::Result<()> {
     let folder = results.find();
-    let previous = read_report(&folder.join(MATRIX)).unwrap_or_default();
+    let previous = previous_matrix(&folder);
     let remove = |file: PathBuf| outputs::remove(&file, ORIGIN);
-    for (place, cell) in previous["cells"].as_array().into_iter().flatten().enumerate() {
+    for (name, cell) in cells_of(&previous, &source.name) {
         let measured = cell["measured"].as_array().into_iter().flatten();
         for chart in
             measured.filter_map(|measure| measure["name"].as_str()).flat_map(plot::file_names)
         {
             remove(folder.join(sanitise_name(&chart)))?;
         }
-        let labels: Vec<String> =
-            serde_json::from_value(cell["values"].clone()).unwrap_or_default();
-        let is_saved = cell["scenario"].is_string();
-        let cell = grid::folder(&source.name, place, &labels);
-        if !cells.contains(&cell) {
-            let folder = results.cell(&cell).find();
+        if !cells.contains(&name) {
+            let folder = results.cell(&name).find();
             FailureStore::lock(&folder, results)?.finish(prune, &source.overrides)?;
             remove(folder.join(SUMMARY))?;
-            if is_saved {
+            if cell["scenario"].is_string() {
                 remove(row_scenario(&folder))?;
             }
             stamps::remove_folder_if_empty(&folder);

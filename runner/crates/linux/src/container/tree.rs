@@ -47,15 +47,19 @@ impl FileTree {
         };
         while let Some((path, source, metadata)) = pending.pop() {
             let (kind, contents) = if metadata.is_dir() {
-                let mut children = fs::read_dir(&source)?.collect::<io::Result<Vec<_>>>()?;
+                let children = fs::read_dir(&source).and_then(Iterator::collect);
+                let mut children: Vec<fs::DirEntry> =
+                    children.map_err(|it| naming(&source, &it))?;
                 children.sort_by_key(fs::DirEntry::file_name);
                 for child in children.iter().filter(|child| !is_hidden(&child.path())) {
                     let name = as_text(child.file_name().as_ref())?;
-                    pending.push((format!("{path}/{name}"), child.path(), child.metadata()?));
+                    let metadata = child.metadata().map_err(|it| naming(&child.path(), &it))?;
+                    pending.push((format!("{path}/{name}"), child.path(), metadata));
                 }
                 (LayerKind::Directory, None)
             } else if metadata.is_symlink() {
-                (LayerKind::Symlink(as_text(&fs::read_link(source)?)?), None)
+                let target = fs::read_link(&source).map_err(|it| naming(&source, &it))?;
+                (LayerKind::Symlink(as_text(&target)?), None)
             } else if metadata.is_file() {
                 (LayerKind::File(metadata.len()), Some(Contents::Bound(source)))
             } else {
@@ -133,6 +137,12 @@ impl FileTree {
         self.order.push(path.clone());
         self.entries.insert(path, entry);
     }
+}
+
+/// Adds the path of an entry to an error. `NotFound` is reserved for a missing root.
+fn naming(path: &Path, error: &io::Error) -> io::Error {
+    let kind = Some(error.kind()).filter(|it| *it != io::ErrorKind::NotFound);
+    io::Error::new(kind.unwrap_or(io::ErrorKind::Other), format!("{}: {error}", path.display()))
 }
 
 /// The key of a cached installation includes this text, so it covers all entries.

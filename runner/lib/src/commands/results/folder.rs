@@ -20,7 +20,7 @@ use sim_text::stamps::{self, StampFolder};
 pub(crate) struct ResultsFolder {
     /// The scenario's folder, unless another scenario owns it.
     usual: PathBuf,
-    name: String,
+    pub(super) name: String,
     scenario: Owner,
     /// The overrides from the command line, without those of a cell.
     overrides: Vec<String>,
@@ -157,10 +157,9 @@ struct Owner {
 }
 
 impl Owner {
-    const RECORD: &str = "owner";
-
     fn recorded_in(folder: &Path) -> Option<Self> {
-        let owner: Self = serde_json::from_str(&stamps::read_record(folder, Self::RECORD)?).ok()?;
+        let owner: Self =
+            serde_json::from_str(&stamps::read_record(folder, stamps::OWNER)?).ok()?;
         let folder = folder.canonicalize().ok()?;
         Some(Self { file: owner.file.map(|file| paths::absolute(&folder.join(file))), ..owner })
     }
@@ -180,7 +179,7 @@ impl Owner {
         let file = self.file.as_ref().map(|file| paths::relative(&folder, file));
         // JSON cannot hold a path that is not Unicode.
         let owner = Self { path: self.path.clone(), file: file.filter(|it| it.to_str().is_some()) };
-        Ok(stamps.write_record(Self::RECORD, &serde_json::to_string(&owner)?)?)
+        Ok(stamps.write_record(stamps::OWNER, &serde_json::to_string(&owner)?)?)
     }
 }
 

@@ -7,7 +7,8 @@ use std::sync::Arc;
 use sim_compose::{Mount, MountSource, Project, VolumePart};
 use sim_core::NodeId;
 use sim_linux::{ContainerRoot, FileTree};
-use sim_os::{MountMode, Owner, Rule};
+use sim_os::{KernelRevision, MountMode, Owner, Rule};
+use sim_text::stamps;
 
 use super::container::{Container, absolute_path};
 use super::{ClusterLayout, ConfigError, LaunchPlanBuilder};
@@ -23,14 +24,15 @@ pub(super) struct InitialVolumes {
 impl InitialVolumes {
     pub(super) fn of(layout: &ClusterLayout<'_>) -> Result<Self, ConfigError> {
         let Some(project) = &layout.project else { return Ok(Self::default()) };
-        if !layout.configs[0].kernel.has(Rule::ProjectVolumes) {
+        let kernel = layout.configs[0].kernel;
+        if !kernel.has(Rule::ProjectVolumes) {
             return refuse_shared_folders(project).map(|()| Self::default());
         }
         let (mut trees, mut warnings) = (Vec::new(), Vec::new());
         for volume in &project.volumes {
             trees.push(match &volume.host_path {
                 Some(path) if volume.is_shared => {
-                    Some(read_bind(path, &mut warnings)?.unwrap_or_else(FileTree::empty))
+                    Some(read_bind(path, kernel, &mut warnings)?.unwrap_or_else(FileTree::empty))
                 }
                 Some(_) => None,
                 None => Some(FileTree::empty()),
@@ -121,11 +123,17 @@ fn refuse_shared_folders(project: &Project) -> Result<(), ConfigError> {
 }
 
 /// Reads the source of a bind mount. Returns `None` if it does not exist, in which case Docker creates a directory.
-fn read_bind(source: &Path, warnings: &mut Vec<String>) -> Result<Option<FileTree>, ConfigError> {
+fn read_bind(
+    source: &Path,
+    kernel: KernelRevision,
+    warnings: &mut Vec<String>,
+) -> Result<Option<FileTree>, ConfigError> {
     // A sweep must not change what later runs see.
     let results = Path::new("results").canonicalize().ok();
     let is_hidden = |path: &Path| {
-        path.ends_with(".git") || path.ends_with("results") && path.canonicalize().ok() == results
+        path.ends_with(".git")
+            || path.ends_with("results") && path.canonicalize().ok() == results
+            || kernel.has(Rule::HiddenResults) && stamps::is_results_folder(path)
     };
     match FileTree::of_host(source, is_hidden) {
         Ok(tree) => Ok(Some(tree)),
@@ -138,7 +146,13 @@ fn read_bind(source: &Path, warnings: &mut Vec<String>) -> Result<Option<FileTre
         }
         Err(cause) => {
             let what = format!("{} cannot be mounted: {cause}", source.display());
-            Err(error(what, "mount only the files that the service needs"))
+            let fix = match cause.kind() {
+                ErrorKind::PermissionDenied => {
+                    "let this user read it, or move it out of the mounted folder"
+                }
+                _ => "mount only the files that the service needs",
+            };
+            Err(error(what, fix))
         }
     }
 }
@@ -209,7 +223,7 @@ impl LaunchPlanBuilder<'_> {
             (MountSource::Volume, None) => root.add_directory(target, Owner::ROOT),
             (MountSource::Text(text), None) => root.add_text(target, text.clone(), owner),
             (MountSource::Bind(source), None) => {
-                match read_bind(source, &mut container.warnings)? {
+                match read_bind(source, self.config.kernel, &mut container.warnings)? {
                     Some(tree) => root.add_tree(target, &tree, Some(owner)),
                     None => root.add_directory(target, owner),
                 }
