@@ -30,7 +30,26 @@ fn a_hard_limit_ends_a_sweep_or_shard_and_a_soft_one_is_raised_under_ptrace() {
     assert_names(sandbox.shell("ulimit -v 4000000; $SIM run s.yaml"), "ulimit -v");
     assert_names(sandbox.shell("ulimit -v 4000000; $SIM run s.yaml --shard 1/2"), "ulimit -v");
     sandbox.shell("ulimit -Sv 4000000; $SIM run s.yaml").assert_code(0);
+    assert!(sandbox.at("results/s/summary.json").exists());
     assert_names(sandbox.shell("ulimit -n 10; $SIM run s.yaml"), "ulimit -Hn");
+    assert!(!sandbox.at("results/s/summary.json").exists(), "the earlier pass is withdrawn");
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_denied_call_or_a_limit_on_files_is_named_under_ptrace() {
+    let sandbox = with_script("true");
+    sandbox.write("deny.c", include_str!("host_failures/deny.c"));
+    let mut commands = vec![("ulimit -f 2; $SIM run s.yaml".to_owned(), "`ulimit -f`")];
+    for call in ["process_vm_readv", "process_vm_writev", "memfd_create"] {
+        let command = format!("cc -DCALL=SYS_{call} -o deny deny.c && ./deny $SIM run s.yaml");
+        commands.push((command, call));
+    }
+    for (command, name) in commands {
+        let run = sandbox.shell(&command);
+        assert!(run.err.contains(name) && !run.err.contains("chmod"), "{run:?}");
+        assert_names(run, name);
+    }
 }
 
 #[test]

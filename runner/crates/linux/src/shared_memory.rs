@@ -22,6 +22,7 @@ use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::calls::segments::SharedMemorySegment;
 use crate::guest::Guest;
 use crate::termination::{SyscallError, SyscallResult, Termination};
+use crate::tracee::failed_call;
 
 /// The shared memory of a guest.
 #[derive(Default)]
@@ -45,9 +46,8 @@ pub(crate) struct MemfdPages {
 
 impl MemfdPages {
     pub(crate) fn new() -> Self {
-        let file = memfd_create("sim-shared", MFdFlags::MFD_CLOEXEC)
-            .unwrap_or_else(|error| HostFailure::of("create shared memory", error).exit());
-        Self { file: file.into(), is_writable: false.into() }
+        let file = memory_file("sim-shared").unwrap_or_else(|failure| failure.exit());
+        Self { file, is_writable: false.into() }
     }
 
     /// Returns the path through which a traced process can open the file.
@@ -56,8 +56,16 @@ impl MemfdPages {
     }
 }
 
-/// These methods panic instead of returning errors because, like memory allocation, they only fail if the host is out
-/// of memory.
+/// Creates an empty file in the host's memory.
+pub(crate) fn memory_file(name: &str) -> Result<File, HostFailure> {
+    let file = memfd_create(name, MFdFlags::MFD_CLOEXEC);
+    file.map(File::from).map_err(|error| failed_call(syscalls::Sysno::memfd_create, error))
+}
+
+pub(crate) fn no_shared_memory(error: std::io::Error) -> HostFailure {
+    HostFailure::of("create shared memory", error)
+}
+
 impl SharedPages for MemfdPages {
     fn read(&self, offset: u64, length: usize) -> Vec<u8> {
         let mut bytes = vec![0; length];
@@ -66,11 +74,13 @@ impl SharedPages for MemfdPages {
     }
 
     fn write(&self, offset: u64, bytes: &[u8]) {
-        self.file.write_all_at(bytes, offset).expect("the host has room for the shared memory");
+        self.file
+            .write_all_at(bytes, offset)
+            .unwrap_or_else(|error| no_shared_memory(error).exit());
     }
 
     fn set_len(&self, length: u64) {
-        self.file.set_len(length).expect("the host has room for the shared memory");
+        self.file.set_len(length).unwrap_or_else(|error| no_shared_memory(error).exit());
     }
 
     fn changeable(&self) -> Vec<Range<u64>> {

@@ -35,6 +35,7 @@ use sim_text::host::HostFailure;
 use syscalls::Sysno;
 
 use self::clock_page::ClockPage;
+pub(crate) use self::host::failed_call;
 pub(crate) use self::mappings::Mapping;
 use self::pinning::PinnedCore;
 use self::recording::{Request, Start, fatal};
@@ -115,14 +116,14 @@ impl Tracee {
         let refused = |end: Termination| host::no_ptrace(&end.to_string());
         host::raise_soft_limits();
         let core = PinnedCore::of_this_thread();
-        let clock_page = ClockPage::of_this_thread()
-            .map_err(|error| HostFailure::of("create shared memory", error))?;
+        let clock_page = ClockPage::of_this_thread()?;
         let pid = raw::spawn_traced().map_err(host::cannot_trace)?;
         let mut tracee =
             Self::adopt(pid, raw::zeroed_registers(), Vec::new(), clock_page).map_err(refused)?;
         tracee.core = core;
         let options = Options::PTRACE_O_EXITKILL | Options::PTRACE_O_TRACESYSGOOD;
         ptrace::setoptions(pid, options).map_err(host::cannot_trace)?;
+        host::check_memory_access()?;
         tracee.prepare().map_err(fatal).map_err(refused)?;
         Ok(tracee)
     }
@@ -386,10 +387,8 @@ impl Tracee {
         let mut bytes = vec![0; length];
         let remote = [RemoteIoVec { base: address as usize, len: length }];
         if length > 0 {
-            self.complete(
-                process_vm_readv(self.pid()?, &mut [IoSliceMut::new(&mut bytes)], &remote),
-                length,
-            )?;
+            let read = process_vm_readv(self.pid()?, &mut [IoSliceMut::new(&mut bytes)], &remote);
+            self.complete(Sysno::process_vm_readv, read, length)?;
         }
         Ok(bytes)
     }
@@ -402,7 +401,8 @@ impl Tracee {
         if bytes.is_empty() {
             return Ok(());
         }
-        self.complete(process_vm_writev(self.pid()?, &[IoSlice::new(bytes)], &remote), bytes.len())
+        let written = process_vm_writev(self.pid()?, &[IoSlice::new(bytes)], &remote);
+        self.complete(Sysno::process_vm_writev, written, bytes.len())
     }
 
     /// Writes a structure to `address` in the guest's memory, unless `address` is null. Returns `Ok(0)`, so that the
@@ -464,11 +464,17 @@ impl Tracee {
         fail(libc::ENAMETOOLONG)
     }
 
-    fn complete(&self, transferred: nix::Result<usize>, length: usize) -> SyscallResult<()> {
+    fn complete(
+        &self,
+        call: Sysno,
+        transferred: nix::Result<usize>,
+        length: usize,
+    ) -> SyscallResult<()> {
         match transferred {
             Ok(transferred) if transferred == length => Ok(()),
             Ok(_) | Err(Errno::EFAULT) => fail(libc::EFAULT),
-            Err(error) => Err(self.lost(error).into()),
+            Err(Errno::ESRCH) => Err(self.lost(Errno::ESRCH).into()),
+            Err(error) => failed_call(call, error).exit(),
         }
     }
 }

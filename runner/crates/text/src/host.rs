@@ -50,6 +50,9 @@ impl HostFailure {
             ErrorKind::PermissionDenied => {
                 "give this user permission, for example with `chmod -R a+rX`"
             }
+            ErrorKind::FileTooLarge => {
+                "raise the limit on the size of a file (`ulimit -f`), which also applies to shared memory"
+            }
             ErrorKind::NotFound | ErrorKind::UnexpectedEof => {
                 "do not change or rebuild a program's files while `sim` is running"
             }

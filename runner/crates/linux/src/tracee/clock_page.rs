@@ -12,10 +12,11 @@ use std::path::PathBuf;
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use nix::sys::memfd::{MFdFlags, memfd_create};
+use sim_text::host::HostFailure;
 
 use crate::abi::PAGE;
 use crate::calls::memory::READ_WRITE;
+use crate::shared_memory::{memory_file, no_shared_memory};
 
 type Words = [AtomicU64; PAGE as usize / 8];
 
@@ -29,23 +30,23 @@ pub(crate) struct ClockPage {
 }
 
 impl ClockPage {
-    pub(super) fn of_this_thread() -> io::Result<Rc<Self>> {
+    pub(super) fn of_this_thread() -> Result<Rc<Self>, HostFailure> {
         CURRENT.with(|current| match current.get() {
             Some(page) => Ok(page.clone()),
             None => Self::new().map(|page| current.get_or_init(|| Rc::new(page)).clone()),
         })
     }
 
-    fn new() -> io::Result<Self> {
-        let file = File::from(memfd_create("sim-clock", MFdFlags::MFD_CLOEXEC)?);
-        file.set_len(PAGE)?;
+    fn new() -> Result<Self, HostFailure> {
+        let file = memory_file("sim-clock")?;
+        file.set_len(PAGE).map_err(no_shared_memory)?;
         let (anywhere, size) = (std::ptr::null_mut(), size_of::<Words>());
         // SAFETY: The kernel chooses an unused address, so no existing memory is affected.
         let address = unsafe {
             libc::mmap(anywhere, size, READ_WRITE, libc::MAP_SHARED, file.as_raw_fd(), 0)
         };
         if address == libc::MAP_FAILED {
-            return Err(io::Error::last_os_error());
+            return Err(no_shared_memory(io::Error::last_os_error()));
         }
         Ok(Self { file, words: address.cast() })
     }

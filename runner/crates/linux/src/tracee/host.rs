@@ -7,6 +7,8 @@ use std::sync::Once;
 
 use nix::errno::Errno;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
+use nix::sys::uio::{process_vm_readv, process_vm_writev};
+use nix::unistd::Pid;
 use sim_text::host::HostFailure;
 use syscalls::Sysno;
 
@@ -43,6 +45,33 @@ pub(super) fn no_ptrace(error: &str) -> HostFailure {
         "use a real x86-64 kernel, not an amd64 container on ARM; set `kernel.yama.ptrace_scope` to 0 or 1; allow the call \
          in seccomp profiles; and do not run `sim` under `strace -f`",
     )
+}
+
+/// Describes the failure of a system call that a seccomp profile may deny.
+pub(crate) fn failed_call(call: Sysno, error: impl Into<io::Error>) -> HostFailure {
+    let error = error.into();
+    let remedy = match call {
+        // See `DefaultProfile` in Moby's `profiles/seccomp/default_linux.go`.
+        Sysno::process_vm_readv | Sysno::process_vm_writev => {
+            "allow that call in seccomp profiles; Docker before version 23 needs `--cap-add SYS_PTRACE`"
+        }
+        _ => "allow that call in seccomp profiles",
+    };
+    match error.raw_os_error().map(Errno::from_raw) {
+        Some(Errno::EPERM | Errno::EACCES | Errno::ENOSYS) => {
+            HostFailure::new(format!("this system does not allow `{call}` ({error})"), remedy)
+        }
+        _ => HostFailure::of(format_args!("call `{call}`"), error),
+    }
+}
+
+/// Checks that the calls that access a guest's memory are allowed, by letting them transfer nothing.
+pub(super) fn check_memory_access() -> Result<(), HostFailure> {
+    process_vm_readv(Pid::this(), &mut [], &[])
+        .map_err(|error| failed_call(Sysno::process_vm_readv, error))?;
+    process_vm_writev(Pid::this(), &[], &[])
+        .map_err(|error| failed_call(Sysno::process_vm_writev, error))?;
+    Ok(())
 }
 
 pub(super) fn killed_from_outside() -> HostFailure {
