@@ -13,7 +13,7 @@ use anstyle::Style;
 use sim_core::subject::{Flaw, Renames};
 use sim_core::{Duration, Time};
 
-use self::layout::{Detail, hanging};
+use self::layout::{Detail, hanging, wrapped};
 use crate::chain_title::chain_title;
 use crate::terminal::{BAD, DOUBTFUL};
 use sim_record::trace::run_trace::RunTrace;
@@ -21,7 +21,7 @@ use sim_search::explain::{
     CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureRateCurve, StepText,
 };
 use sim_text::durations::rough;
-use sim_text::words::{WIDTH, wrapped};
+use sim_text::words::WIDTH;
 
 const HEADING: Style = Style::new().bold();
 

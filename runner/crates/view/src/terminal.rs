@@ -87,6 +87,11 @@ impl Write for BufferedStdout {
     }
 }
 
+/// Replaces control characters other than line breaks, which could disturb a terminal.
+pub(crate) fn visible(text: &str) -> String {
+    text.replace(|letter: char| letter.is_control() && letter != '\n', " ")
+}
+
 /// Reports a problem on standard error.
 pub fn print_error(color: ColorMode, text: &str) {
     let mut stderr = AutoStream::new(io::stderr(), choice(color));

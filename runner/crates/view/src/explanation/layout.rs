@@ -1,10 +1,11 @@
-//! Wraps the lines of an explanation, and shortens its lists.
+//! Wraps the lines of an explanation, and shortens its lists. A text may come from a program, so it loses its control characters here.
 
 use std::collections::BTreeSet;
 
 use super::{INDENT, with_short_durations};
+use crate::terminal;
 use sim_search::explain::{RankedText, SourcePosition};
-use sim_text::words::{WIDTH, many};
+use sim_text::words::{self, WIDTH, many};
 
 /// A list with a limit on its lines considers only this many of its best items.
 const MAX_ITEMS: usize = 24;
@@ -77,9 +78,15 @@ fn columns(text: &str) -> usize {
     text.chars().count()
 }
 
+/// Wraps a text at its spaces.
+pub(super) fn wrapped(text: &str, width: usize) -> Vec<String> {
+    words::wrapped(&terminal::visible(text), width)
+}
+
 /// Writes `text` after `head`, and continues on further lines with a deeper indentation. Spaces within a line are
 /// preserved, so that a table keeps its columns.
 pub(super) fn hanging(head: &str, text: &str) -> Vec<String> {
+    let text = terminal::visible(text);
     let indent = columns(head) + text.len() - text.trim_start_matches(' ').len() + INDENT.len();
     let (mut lines, mut head) = (Vec::new(), head.to_owned());
     for mut rest in text.split('\n') {
@@ -150,7 +157,7 @@ fn packed<'a>(head: &str, indent: usize, texts: impl Iterator<Item = &'a str>) -
         match lines.last_mut() {
             None => lines = hanging(head, text),
             Some(last) if columns(last) + 2 + columns(text) <= WIDTH && !text.contains('\n') => {
-                *last = format!("{last}; {text}");
+                *last = format!("{last}; {}", terminal::visible(text));
             }
             Some(_) => lines.extend(hanging(&" ".repeat(indent), text)),
         }
@@ -161,6 +168,13 @@ fn packed<'a>(head: &str, indent: usize, texts: impl Iterator<Item = &'a str>) -
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn control_characters_become_spaces() {
+        let text = "a\rb\u{9b}c\u{1b}d";
+        assert_eq!([hanging("", text), wrapped(text, WIDTH)], [["a b c d"]; 2]);
+        assert_eq!(packed("", 0, [text; 2].into_iter()), ["a b c d; a b c d"]);
+    }
 
     #[test]
     fn a_shortened_change_keeps_its_path_its_arrow_and_its_end() {

@@ -3,9 +3,10 @@
 use std::cmp::Reverse;
 use std::ops::Range;
 
+use super::layout::wrapped;
 use sim_core::Time;
 use sim_search::explain::lost_data::{Loss, LostData, LostFile, OffendingRequest, RerunResult};
-use sim_text::words::{WIDTH, clipped, grouped, many, wrapped};
+use sim_text::words::{WIDTH, clipped, grouped, many};
 
 /// How many losses, files of a loss, writes and so on the short explanation lists.
 const FEW: usize = 3;

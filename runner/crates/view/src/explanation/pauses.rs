@@ -4,9 +4,9 @@ use sim_core::Duration;
 use sim_search::explain::lost_data::RerunResult;
 use sim_search::explain::pauses::{PausedThread, Pauses, ThreadCall};
 use sim_text::durations::rough;
-use sim_text::words::{WIDTH, many, wrapped};
+use sim_text::words::{WIDTH, many};
 
-use super::layout::{Detail, hanging, limited, more};
+use super::layout::{Detail, hanging, limited, more, wrapped};
 use super::{INDENT, time};
 
 /// The lines that the short explanation has for the calls during all pauses, and for those after them.
