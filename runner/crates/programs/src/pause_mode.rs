@@ -24,10 +24,28 @@ impl Visitor<'_> for ModeVisitor {
 
     fn visit_str<E: Error>(self, word: &str) -> Result<PauseMode, E> {
         match word {
-            "true" | "false" => self.visit_bool(word == "true"),
             "atomics" => Ok(PauseMode::Atomics),
             "memory" => Ok(PauseMode::Memory),
-            _ => Err(E::invalid_value(Unexpected::Str(word), &self)),
+            _ => match sim_yaml::boolean(word) {
+                Some(is_on) => self.visit_bool(is_on),
+                None => Err(E::invalid_value(Unexpected::Str(word), &self)),
+            },
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::{PauseMode, parse};
+
+    #[test]
+    fn every_spelling_of_a_boolean_is_a_mode() {
+        let modes = ["False", "off", "TRUE", "Memory"].map(|word| parse(json!(word)).ok());
+        assert_eq!(
+            modes,
+            [Some(PauseMode::Off), Some(PauseMode::Off), Some(PauseMode::Drawn), None]
+        );
     }
 }

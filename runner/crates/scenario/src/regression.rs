@@ -95,8 +95,7 @@ pub(crate) fn is_shrunk_race(tree: &Node) -> bool {
     let has_variations_of_race = |regression: &Node| {
         has_config(tree, "pauses", |it| match it.text() {
             Some("atomics" | "memory") => true,
-            Some("true") => regression.get("first_seed").is_some(),
-            _ => false,
+            _ => it.boolean() == Some(true) && regression.get("first_seed").is_some(),
         })
     };
     has_config_key(tree, "pause_only") || tree.get("regression").is_some_and(has_variations_of_race)

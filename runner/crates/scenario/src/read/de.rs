@@ -234,10 +234,9 @@ impl<'de> de::Deserializer<'de> for NodeDeserializer<'de, '_> {
         deserialize_byte_buf deserialize_identifier);
 
     fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        match self.node.text() {
-            Some(text) if is_one_of(text, &TRUE) => visitor.visit_bool(true),
-            Some(text) if is_one_of(text, &FALSE) => visitor.visit_bool(false),
-            _ => Err(self.mismatch(&visitor)),
+        match self.node.boolean() {
+            Some(value) => visitor.visit_bool(value),
+            None => Err(self.mismatch(&visitor)),
         }
     }
 
@@ -549,14 +548,6 @@ impl<'de> MapAccess<'de> for SpannedAccess<'de, '_> {
         }
         Err(de::Error::custom("the value is invalid"))
     }
-}
-
-/// The accepted spellings of boolean values. They are matched case-insensitively.
-const TRUE: [&str; 3] = ["true", "yes", "on"];
-const FALSE: [&str; 3] = ["false", "no", "off"];
-
-fn is_one_of(text: &str, words: &[&str]) -> bool {
-    words.iter().any(|word| text.eq_ignore_ascii_case(word))
 }
 
 /// Passes an unquoted scalar to `visitor` as a boolean, number or string. Numbers may contain underscores: `1_000`.

@@ -72,7 +72,7 @@ impl ModelLimits {
 }
 
 fn has_unordered_links(draft: &CandidateScenario) -> bool {
-    draft.text_at(&path(&["network", "ordered"])) != Some("true")
+    draft.at(&path(&["network", "ordered"])).and_then(Node::boolean) != Some(true)
 }
 
 fn loses_unsynced_writes(draft: &CandidateScenario) -> bool {

@@ -108,7 +108,7 @@ pub(super) fn removed_modes(
             let index = shrunk.nodes().iter().position(|it| *it == name)?;
             Some(format!("nodes.{index}.config.{MODE}={mode}"))
         });
-    let is_on = |path: &Vec<_>| original.at(path).and_then(Node::text) != Some("false");
+    let is_on = |path: &Vec<_>| original.at(path).and_then(Node::boolean) != Some(false);
     let is_lost = shrunk.config_paths(MODE).is_empty() || count(shrunk) > 0 && count(original) == 0;
     if !is_lost || !original.config_paths(MODE).iter().any(is_on) {
         return Vec::new();
@@ -137,7 +137,7 @@ pub(super) fn unpinned(draft: CandidateScenario) -> CandidateScenario {
 /// Replaces the mode wherever pauses are switched on.
 fn with_mode(draft: CandidateScenario, mode: &str) -> CandidateScenario {
     let mut paths = draft.config_paths(MODE);
-    paths.retain(|path| draft.at(path).and_then(Node::text) != Some("false"));
+    paths.retain(|path| draft.at(path).and_then(Node::boolean) != Some(false));
     paths.iter().fold(draft, |draft, path| draft.with_at(path, Some(scalar(mode))))
 }
 
