@@ -231,7 +231,8 @@ fn the_conventions_of_antithesis_apply_under_ptrace() {
     with(&["config.known_failures=[anytime_old]"], 0, "1 failed as known");
     with(&["config.known_failures=[anytime_old on db]"], 0, "1 failed as known");
     with(&["config.known_failures=[anytime_o]"], 1, "anytime_old on db failed");
-    with(&["config.known_failures=[anytime_o]", "config.kernel=3"], 0, "1 failed as known");
+    // The earlier rule accepts the failure, but the control run on the latest kernel does not.
+    with(&["config.known_failures=[anytime_o]", "config.kernel=3"], 3, "1 failed as known");
     with(&["config.known_failures=[^anytime_o]"], 0, "1 failed as known");
     with(&["config.known_failures=['']"], 2, "is empty");
     expect(
