@@ -66,9 +66,9 @@ impl LaunchPlanBuilder<'_> {
                 self.error(KEY, what, "write the message of an assertion, or the name of a test")
             };
             if entry.is_empty() {
-                return Err(refuse(format!("an entry of `{KEY}` is empty")));
+                return Err(refuse(format!("`{template}` is empty, so it names no failure")));
             }
-            whole_match(&entry).map_err(|error| refuse(format!("an entry is invalid: {error}")))
+            whole_match(&entry).map_err(|error| refuse(format!("`{template}` is invalid: {error}")))
         };
         self.config.known_failures.iter().map(compile).collect()
     }
