@@ -41,7 +41,7 @@ pub use self::tracer::TracedNodes;
 pub use self::tracer::{StateReconstructor, tracer};
 pub use self::value_store::{TypedValueStore, ValueStore};
 #[doc(hidden)]
-pub use crate::contract::supervision::Supervision;
+pub use crate::contract::supervision::{SleepSites, Supervision};
 pub use crate::observe::tracer::TraceCodec;
 #[doc(hidden)]
 pub use crate::observe::tracer::Tracer;

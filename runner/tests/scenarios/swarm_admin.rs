@@ -119,7 +119,7 @@ fn mistakes_are_reported() {
     for (given, message) in [
         ("clients.admin={ operations: [ad] }", "unknown operation `ad`"),
         ("clients.admin={ until: 1s }", "required key `operations`"),
-        ("swarm.version=4", "has no version `4`"),
+        ("swarm.version=5", "has no version `5`"),
     ] {
         assert!(error(&source("raft", &[given])).contains(message), "{given}");
     }

@@ -17,6 +17,7 @@ use std::task::{Context, Poll};
 
 use futures_util::FutureExt as _;
 use pin_project_lite::pin_project;
+use sim_core::engine::SleepSites;
 use sim_core::files::FileOperation;
 use sim_core::hash::content;
 use sim_core::process::{Node, Program, SyncError};
@@ -48,6 +49,9 @@ thread_local! {
 /// `hosts` gives the nodes' host names in order, so that the program can connect to `"server:80"`. Every node is also
 /// reachable by its [`address`](crate::address). This function takes over the node's disk and messages, so nothing else
 /// may call [`Node::recover`], [`Node::receive`] or [`Node::write`].
+///
+/// If `program` or its caller panics in the step in which it receives the error of a failed sync, that counts as
+/// [`Node::exit_with_error`]. Every other panic fails the run.
 pub async fn run<A, F>(node: Node<A>, hosts: &[&str], program: F) -> F::Output
 where
     A: Program<Message = Packet, Record = FileOperation>,
@@ -128,6 +132,7 @@ pub(crate) struct Kernel {
     pub(crate) machine: Box<dyn DynNode>,
     pub(crate) sleeps: RefCell<Slab<BoxedFuture<()>>>,
     pub(crate) syncs: RefCell<Slab<BoxedFuture<Result<(), SyncError>>>>,
+    pub(crate) sleep_sites: Rc<SleepSites>,
     pub(crate) driver: NetworkDriver,
     /// The simulated streams on which `TcpStream::into_std` was called, keyed by the file descriptor of the placeholder
     /// socket that the call returned.
@@ -178,6 +183,7 @@ impl Kernel {
             machine: Box::new(node.clone()),
             sleeps: RefCell::default(),
             syncs: RefCell::default(),
+            sleep_sites: node.supervision().of_run(),
             driver: NetworkDriver::new(NetworkStack::new(node.me(), nodes, hosts, salt)),
             #[cfg(unix)]
             placeholder_streams: RefCell::default(),

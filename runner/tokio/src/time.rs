@@ -3,6 +3,7 @@
 use std::fmt;
 use std::future::{Future, IntoFuture, poll_fn};
 use std::ops::{Add, AddAssign, Sub, SubAssign};
+use std::panic::Location;
 use std::pin::Pin;
 use std::sync::LazyLock;
 use std::task::{Context, Poll};
@@ -12,6 +13,7 @@ use sim_core::Time;
 
 pub use std::time::Duration;
 
+use crate::caller::Caller;
 use crate::kernel::{ResourceHandle, try_with, with};
 use crate::system::beginning;
 use crate::task::delay::is_delayed;
@@ -153,16 +155,20 @@ pub struct Sleep {
     deadline: Instant,
     /// The kernel's timer, which is registered on the first poll.
     timer: Option<ResourceHandle>,
+    /// The code that created the sleep. A passing sweep names it if none of its sleeps has ended.
+    caller: Caller,
 }
 
 /// Waits until `duration` has elapsed.
+#[track_caller]
 pub fn sleep(duration: Duration) -> Sleep {
     sleep_until(Instant::after(duration))
 }
 
 /// Waits until `deadline` is reached.
+#[track_caller]
 pub const fn sleep_until(deadline: Instant) -> Sleep {
-    Sleep { deadline, timer: None }
+    Sleep { deadline, timer: None, caller: Location::caller() }
 }
 
 impl Sleep {
@@ -201,12 +207,16 @@ impl Future for Sleep {
             Some(timer) => timer,
             None if this.is_elapsed() => return Poll::Ready(()),
             None => with(|kernel| {
+                kernel.sleep_sites.add(this.caller, false);
                 let sleep = kernel.machine.sleep_until(this.deadline.tick());
                 ResourceHandle::new(kernel, kernel.sleeps.borrow_mut().insert(sleep))
             }),
         };
         this.timer = Some(timer);
-        timer.with(|kernel, slot| Pin::new(&mut kernel.sleeps.borrow_mut()[slot]).poll(cx))
+        timer.with(|kernel, slot| {
+            let polled = Pin::new(&mut kernel.sleeps.borrow_mut()[slot]).poll(cx);
+            polled.map(|()| kernel.sleep_sites.add(this.caller, true))
+        })
     }
 }
 
@@ -228,11 +238,13 @@ pin_project! {
 }
 
 /// Requires a future to complete within `duration`. Otherwise, returns an error and drops the future.
+#[track_caller]
 pub fn timeout<F: IntoFuture>(duration: Duration, future: F) -> Timeout<F::IntoFuture> {
     timeout_at(Instant::after(duration), future)
 }
 
 /// Requires a future to complete by `deadline`. Otherwise, returns an error and drops the future.
+#[track_caller]
 pub fn timeout_at<F: IntoFuture>(deadline: Instant, future: F) -> Timeout<F::IntoFuture> {
     Timeout { future: future.into_future(), limit: sleep_until(deadline) }
 }
@@ -297,6 +309,7 @@ pub struct Interval {
 /// # Panics
 /// Panics if the period is zero.
 #[must_use]
+#[track_caller]
 pub fn interval(period: Duration) -> Interval {
     interval_at(Instant::now(), period)
 }
@@ -306,6 +319,7 @@ pub fn interval(period: Duration) -> Interval {
 /// # Panics
 /// Panics if the period is zero.
 #[must_use]
+#[track_caller]
 pub fn interval_at(start: Instant, period: Duration) -> Interval {
     assert!(!period.is_zero(), "`period` must be non-zero.");
     Interval { next: sleep_until(start), period, missed: MissedTickBehavior::Burst }

@@ -4,6 +4,8 @@ use std::any::Any;
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use crate::contract::context::SourceLocation;
+
 /// The values that stand outside one simulated machine, so that no fault touches them. They last for one run.
 ///
 /// Each value is identified by its type, and is created when it is first asked for. The engine never reads them.
@@ -53,5 +55,34 @@ impl Values {
             self.0.borrow_mut().push(Rc::<T>::clone(&value));
             value
         })
+    }
+}
+
+/// The positions at which the nodes of a service have waited for a timer. All sleeps of a process share one timer of the
+/// engine, so its runtime keeps this value [of the run](Supervision::of_run) to tell them apart.
+///
+/// ```
+/// let (sites, here) = (sim_core::engine::SleepSites::default(), std::panic::Location::caller());
+/// sites.add(here, true);
+/// sites.add(here, false);
+/// assert_eq!(sites.all(), [(here, true)]);
+/// ```
+#[derive(Default, Debug)]
+pub struct SleepSites(RefCell<Vec<(SourceLocation, bool)>>);
+
+impl SleepSites {
+    /// Records that a wait at `site` has begun, or has ended.
+    pub fn add(&self, site: SourceLocation, has_ended: bool) {
+        let mut sites = self.0.borrow_mut();
+        match sites.iter_mut().find(|(known, _)| std::ptr::eq(*known, site)) {
+            Some((_, any_has_ended)) => *any_has_ended |= has_ended,
+            None => sites.push((site, has_ended)),
+        }
+    }
+
+    /// Returns each position, and whether a wait there has ended. One in generic code can be listed more than once.
+    #[must_use]
+    pub fn all(&self) -> Vec<(SourceLocation, bool)> {
+        self.0.borrow().clone()
     }
 }

@@ -4,6 +4,7 @@ mod continuation;
 
 use std::cell::{Cell, Ref, RefCell};
 use std::fmt::Debug;
+use std::panic::Location;
 use std::rc::Rc;
 
 pub use self::continuation::{Continuation, NodeView, ProbeRequest};
@@ -17,6 +18,7 @@ use crate::check::{CheckLimits, HistoryVerdict, Verified, Violation, builtin};
 use crate::contract::client::ErrorReply;
 use crate::contract::protocol::Protocol;
 use crate::environment::timing::TimingLog;
+use crate::contract::supervision::SleepSites;
 use crate::environment::world::EnvironmentSettings;
 use crate::observe::events::{Observer, ObserverAdapter};
 use crate::observe::history::{DataFlow, GenericOperation, HistoryTimestamp, Outcome};
@@ -120,6 +122,11 @@ pub trait Simulator {
     /// Names each kind of timer that a node has set, and says whether one of that kind has fired.
     #[doc(hidden)]
     fn timer_kinds(&self) -> Vec<(String, bool)> {
+        Vec::new()
+    }
+    /// Returns the positions at which a service has waited for a timer, and whether one of those waits has ended.
+    #[doc(hidden)]
+    fn sleep_sites(&self) -> Vec<(&'static Location<'static>, bool)> {
         Vec::new()
     }
     /// Returns a hash of all events so far.
@@ -574,6 +581,13 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
 
     fn timer_kinds(&self) -> Vec<(String, bool)> {
         self.simulation().timer_kinds()
+    }
+
+    fn sleep_sites(&self) -> Vec<(&'static Location<'static>, bool)> {
+        if !S::Protocol::IS_SERVICE {
+            return Vec::new();
+        }
+        self.simulation().supervision(NodeId(0)).of_run::<SleepSites>().all()
     }
 
     fn fingerprint(&self) -> u64 {

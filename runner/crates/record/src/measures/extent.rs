@@ -7,13 +7,15 @@ use sim_core::engine::Simulator;
 use sim_core::fault::{Fault, FaultCategory};
 use sim_core::{Duration, Time};
 
+use crate::trace::run_trace::source_locations;
+
 /// The extent of one run or of many. Shard files store this.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct Extent {
     pub(crate) runs: u64,
     longest_run_ns: u64,
     longest_fault_ns: u64,
-    /// Whether a timer fired, for each kind that was set.
+    /// Whether a timer fired, for each kind that was set. The timers of a service are named by their positions.
     timers: BTreeMap<String, bool>,
 }
 
@@ -29,7 +31,9 @@ impl Extent {
             longest_fault_ns: lengths.max().map_or(0, Duration::as_nanos),
             timers: BTreeMap::new(),
         };
-        for (kind, has_fired) in simulation.timer_kinds() {
+        let kinds =
+            if simulation.is_service() { sleeps(simulation) } else { simulation.timer_kinds() };
+        for (kind, has_fired) in kinds {
             *extent.timers.entry(kind).or_default() |= has_fired;
         }
         extent
@@ -63,6 +67,13 @@ impl Extent {
     pub fn unfired_timers(&self) -> impl Iterator<Item = &str> {
         self.timers.iter().filter(|(_, has_fired)| !**has_fired).map(|(kind, _)| kind.as_str())
     }
+}
+
+/// Returns the sleeps in the code under test. Those of its libraries are no business of its tests.
+fn sleeps(simulation: &dyn Simulator) -> Vec<(String, bool)> {
+    let sites = simulation.sleep_sites().into_iter();
+    let own = sites.filter(|(site, _)| source_locations::is_under_test(site));
+    own.map(|(site, has_ended)| (source_locations::short(site), has_ended)).collect()
 }
 
 fn silences_a_node(fault: &Fault) -> bool {

@@ -186,6 +186,10 @@ impl ScenarioSource {
         }
     }
 
+    /// The version of `swarm: all` in a scenario that names none.
+    #[doc(hidden)]
+    pub const LATEST_SWARM_VERSION: u32 = crate::compile::swarm_all::PresetVersion::LATEST;
+
     /// Makes `swarm: all` draw the runs that it drew before the key `swarm.version` existed.
     #[doc(hidden)]
     pub fn with_first_swarm_version(self) -> Self {

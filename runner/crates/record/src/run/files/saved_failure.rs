@@ -9,7 +9,7 @@
 //! 5. Retrying clients try every node.
 //! 6. In a script, `expect: ok` rejects a reply that reports a failure.
 //! 7. `swarm: all` and the simulated kernel have their second versions.
-//! 8. `swarm: all` has version 3, and the ending works node by node.
+//! 8. `swarm: all` has version 3, and the ending works node by node. A file that has a later version names it.
 
 use std::fs;
 use std::path::Path;
@@ -146,10 +146,12 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
     }
 }
 
-/// Returns a scenario as a saved failure stores it, with its program and its kernel pinned.
+/// Returns a scenario as a saved failure stores it, with its program, its kernel and its swarm pinned.
 pub fn lines_to_store(text: &str) -> Vec<String> {
     let pinned = sim_scenario::with_latest_kernel(&sim_scenario::pinned(text));
-    pinned.lines().map(String::from).collect()
+    let source =
+        ScenarioSource::new("", pinned).with_swarm_version(ScenarioSource::LATEST_SWARM_VERSION);
+    source.text.lines().map(String::from).collect()
 }
 
 /// Returns the scenario that a replay runs, given the `plan` of a saved failure.
@@ -186,7 +188,7 @@ pub(crate) fn migrated(mut source: ScenarioSource, schema: u64) -> ScenarioSourc
     if schema < 8 {
         source = source.with_swarm_version(2).with_kernel(2);
     }
-    source
+    source.with_swarm_version(3)
 }
 
 #[cfg(test)]
@@ -243,7 +245,10 @@ mod tests {
         for preset in ["swarm: all\n", "swarm:\n  extends: all\n"] {
             assert!(text(preset, 6).contains("version: 1"), "{preset}");
             assert!(text(preset, 7).contains("version: 2"), "{preset}");
-            assert_eq!(text(preset, 8), preset);
+            assert!(text(preset, 8).contains("version: 3"), "{preset}");
+            let stored = lines_to_store(preset).join("\n") + "\n";
+            assert!(stored.contains("version: 4"), "{stored}");
+            assert_eq!(text(&stored, SCHEMA.into()), stored);
         }
         assert!(text("swarm: { extends: all, version: 1 }\n", 7).contains("version: 1"));
         assert!(!text("swarm: { enable_chance: 50% }\n", 5).contains("version"));
