@@ -125,12 +125,12 @@ test_with_fingerprints() { # the profile, and further arguments
 # The debug build and the release build gave the same runs.
 compare_fingerprints() { show diff "$scratch"/fingerprints.{test,release}; }
 
-# One tokio service under `swarm: all`. It has no libraries, and nothing is optimised, so that its build is short.
+# Tokio services under `swarm: all`. They have no libraries, and nothing is optimised, so that their build is short.
 step_service() {
     is_due "the tokio service" '^(sim-core/src|runner/(tokio/(src|system|tests)|crates/(os|scenario|record|search)/src))/' || return 0
     local levels=()
     set_opt_level dev 0 sim-core rand_chacha
-    (cd runner/tokio && show cargo test --locked --target-dir ../../target/service "${levels[@]}" --package sim-tokio --test default_swarm)
+    (cd runner/tokio && show cargo test --locked --target-dir ../../target/service "${levels[@]}" --package sim-tokio --test default_swarm --test slow_and_stopping)
 }
 
 step_tokio() {

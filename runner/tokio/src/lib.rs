@@ -4,6 +4,9 @@
 //! to tokio go to this crate instead. Network traffic is sent as [`Packet`]s, so partitions, message loss, crashes,
 //! schedules, shrinking and traces all work as they do for any other protocol.
 //!
+//! To test a service, derive `Subject` for its [`Program`](sim_core::process::Program), and pass that to
+//! `sim_runner::Test`. `docs/guides/tokio.md` in the repository has the two files to copy. This example drives one run by hand:
+//!
 //! ```
 //! use sim_core::files::FileOperation;
 //! use sim_core::process::{Node, Process, Program};
@@ -71,7 +74,7 @@
 //! | [`hosts`] | lets a test define a simulation with closures, without writing a protocol or a scenario |
 //!
 //! If a task panics, the run ends and the panic is reported as a violation. Unlike in tokio, it is not returned as a
-//! `JoinError`.
+//! `JoinError`. [`run`] describes the one exception.
 
 mod caller;
 pub mod clients;
