@@ -39,6 +39,8 @@ pub(super) struct ColumnWidths {
     id: usize,
     interval: usize,
     asked: usize,
+    /// The last column of every row.
+    ends: Vec<String>,
 }
 
 impl ColumnWidths {
@@ -49,12 +51,13 @@ impl ColumnWidths {
         let (id, interval) = (widest(|row| &row.id), widest(|row| &row.interval));
         let left = COLUMNS.saturating_sub(id + interval + 8);
         let end = widest(|row| &row.end).min(left / 2);
-        Self { id, interval, asked: widest(|row| &row.asked).min(left - end) }
+        let asked = widest(|row| &row.asked).min(left - end);
+        Self { id, interval, asked, ends: rows.map(|row| row.end.clone()).collect() }
     }
 
     pub(super) fn line(&self, f: &mut impl fmt::Write, row: &OperationRow) -> fmt::Result {
-        let Self { id, interval, asked } = *self;
-        let end = fit(&row.end, COLUMNS.saturating_sub(id + interval + asked + 8));
+        let Self { id, interval, asked, ref ends } = *self;
+        let end = fit_list(&row.end, ends, COLUMNS.saturating_sub(id + interval + asked + 8));
         let text = fit(&row.asked, asked);
         writeln!(f, "  {:id$}  {:interval$}  {text:asked$}  {end}", row.id, row.interval)
     }
@@ -68,4 +71,57 @@ pub(super) fn fit(text: &str, width: usize) -> String {
         short.push('…');
     }
     short
+}
+
+/// Like [`fit`], but keeps the place where a list first differs from the most similar one in `others`. If there is no other
+/// list, it keeps the end, where the latest elements are.
+fn fit_list(text: &str, others: &[String], width: usize) -> String {
+    let length = |text: &str| text.chars().count();
+    let Some(list) = text.find('[').map(|at| at + 1).filter(|_| length(text) > width) else {
+        return fit(text, width);
+    };
+    let (head, room) = (&text[..list], width.saturating_sub(length(&text[..list]) + 1));
+    let mut elements = text.match_indices(' ').map(|(at, _)| at + 1).filter(|at| *at > list);
+    let common_prefix = |other: &String| -> usize {
+        let pairs = text.chars().zip(other.chars());
+        pairs.take_while(|(one, other)| one == other).map(|(one, _)| one.len_utf8()).sum()
+    };
+    let lists = others.iter().filter(|other| *other != text && other.starts_with(head));
+    let start = match lists.map(common_prefix).max() {
+        Some(common) => {
+            elements.rfind(|at| *at <= common && length(&text[*at..common]) >= room / 3)
+        }
+        None => elements.find(|at| length(&text[*at..]) <= room),
+    };
+    match start {
+        Some(start) => fit(&format!("{head}…{}", &text[start..]), width),
+        None => fit(text, width),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn fitted<const N: usize>(lists: [&str; N]) -> [String; N] {
+        let ends = lists.map(|list| format!("returned [{list}]"));
+        ends.each_ref().map(|end| fit_list(end, &ends, 26).replace("returned ", ""))
+    }
+
+    #[test]
+    fn long_lists_are_cut_around_their_first_difference() {
+        let swapped =
+            ["10 11 12 13 14 15 16 17 18 19 20 21", "10 11 12 13 14 15 17 16 18 19 20 21"];
+        assert_eq!(fitted(swapped), ["[…14 15 16 17 18…", "[…14 15 17 16 18…"]);
+        let prefix = ["10 11 12 13 14 15 16", "10 11 12 13 14 15 16 17"];
+        assert_eq!(fitted(prefix), ["[…15 16]", "[…15 16 17]"]);
+        let early = ["é 11 12 13 14 15 16", "è 11 12 13 14 15 16"];
+        assert_eq!(fitted(early), ["[é 11 12 13 14 1…", "[è 11 12 13 14 1…"]);
+    }
+
+    #[test]
+    fn a_single_list_keeps_its_latest_elements() {
+        assert_eq!(fitted(["10 11 12 13 14 15 16"]), ["[…12 13 14 15 16]"]);
+        assert_eq!(fitted(["10 11"]), ["[10 11]"]);
+    }
 }

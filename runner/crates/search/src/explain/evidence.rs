@@ -3,7 +3,8 @@
 //!
 //! The selection needs no knowledge of the protocol. It starts at the [symptoms], and follows the [data](data_flow)
 //! backwards: to the last step that changed each value, to the step that sent its input, and so on. The nearest steps that
-//! are not routine [rank](ranking) best, and the report shows the [details] of each.
+//! are not routine [rank](ranking) best, and the report shows the [details] of each. A [short run](short_runs) needs no
+//! selection.
 
 #![expect(
     clippy::float_arithmetic,
@@ -19,6 +20,7 @@ mod ranking;
 mod request_steps;
 mod shapes;
 mod shared_words;
+mod short_runs;
 mod symptoms;
 mod timers;
 mod transport;
@@ -151,8 +153,11 @@ impl<'a> EvidenceSelector<'a> {
         first_difference: Option<EventId>,
         decision: Option<EventId>,
     ) -> (Vec<EvidenceStep>, Vec<StepDetails>) {
-        let ranked =
-            self.ranked(passing, first_difference, decision.map(|it| step_start(self.run, it)));
+        let decision = decision.map(|it| step_start(self.run, it));
+        let mut ranked = self.ranked(passing, first_difference, decision);
+        if self.is_short_run() {
+            self.complete(&mut ranked, [first_difference, decision]);
+        }
         let details =
             |(rank, step)| self.details(step, rank, passing, Some(step) == first_difference);
         let mut steps: Vec<StepDetails> = ranked.into_iter().enumerate().map(details).collect();

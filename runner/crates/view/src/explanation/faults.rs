@@ -27,7 +27,10 @@ pub(super) fn insert(
     let active = || explanation.faults.iter().rev().take(MAX_ACTIVE);
     faults.sort_by_key(|fault| active().all(|it| it.event != fault.event));
     // Saying that one fault is missing would take as much room as showing it.
-    let most = detail.limit(MAX_FAULTS + usize::from(faults.len() == MAX_FAULTS + 1));
+    let most = match explanation.has_every_step {
+        true => usize::MAX,
+        false => detail.limit(MAX_FAULTS + usize::from(faults.len() == MAX_FAULTS + 1)),
+    };
     for fault in faults.iter().take(most) {
         let head = format!("{} {} ", fault.time(), RunTrace::place_label(&fault.who));
         let until = fault

@@ -46,6 +46,11 @@ pub(super) fn all(explanation: &Explanation) -> Vec<String> {
     lines(explanation, &vec![Size::Full; explanation.steps.len()], Detail::Full)
 }
 
+/// Formats all steps and faults of a short run, and only shortens long values.
+pub(super) fn every(explanation: &Explanation) -> Vec<String> {
+    lines(explanation, &vec![Size::Expanded; explanation.steps.len()], Detail::Brief)
+}
+
 /// Formats the best steps that fit in `room` lines, and at least one. Also returns their number.
 pub(super) fn within(explanation: &Explanation, room: usize) -> (Vec<String>, usize) {
     let fits = |sizes: &[Size]| lines(explanation, sizes, Detail::Brief).len() <= room;

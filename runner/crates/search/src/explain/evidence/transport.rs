@@ -1,4 +1,4 @@
-//! Recognises the packets and steps that only serve TCP, and so say nothing about a program or a service.
+//! Recognises the packets and steps that only serve TCP or the test, and so say nothing about a program or a service.
 
 use std::collections::BTreeSet;
 
@@ -25,6 +25,9 @@ impl EvidenceSelector<'_> {
             return false;
         }
         let event = self.run.event(step);
+        if self.recorded.is_service() && self.is_only_forwarding(step) {
+            return true;
+        }
         let is_plumbing =
             |id| has_no_data(self.run.message(id)) || self.retransmissions.contains(&id);
         let has_input = match event.what {
@@ -40,6 +43,22 @@ impl EvidenceSelector<'_> {
             && event.effects.iter().all(|effect| match effect {
                 Effect::Sent(id) => is_plumbing(*id),
                 _ => matches!(effect, Effect::SetTimer { .. } | Effect::CancelTimer { .. }),
+            })
+    }
+
+    /// Whether a step only concerns the test's own way to the service: it redirects a client to the node that forwards
+    /// requests, or it receives a request and does not act on it yet.
+    fn is_only_forwarding(&self, step: EventId) -> bool {
+        let event = self.run.event(step);
+        let has_request =
+            matches!(event.what, EventKind::Received(id) if self.run.message(id).request.is_some());
+        let is_redirect = |it: &Effect| matches!(it, Effect::Sent(id) if self.run.message(*id).kind == "redirect");
+        (has_request || event.effects.iter().any(is_redirect))
+            && self.changes.in_step(step).is_empty()
+            && event.effects.iter().all(|effect| match effect {
+                Effect::SetTimer { .. } | Effect::CancelTimer { .. } => true,
+                Effect::Note(_) => has_request,
+                _ => is_redirect(effect),
             })
     }
 
