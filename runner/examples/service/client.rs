@@ -1,11 +1,12 @@
 //! Translates each client operation in a scenario into an HTTP request to the service.
 
 use reqwest::{Client, Method, StatusCode};
+use sim_runner::prelude::RequestId;
 use sim_runner::workloads::kv::{Reply, Request};
 
 /// Sends a command. Returns `None` if the outcome is unknown: the command may have taken effect, or
 /// may still do so.
-pub(crate) async fn send(http: Client, command: Request) -> Option<Reply> {
+pub(crate) async fn send(http: Client, _: RequestId, command: Request) -> Option<Reply> {
     let request = |method| http.request(method, format!("http://service/{:?}", command.key()));
     let request = match command {
         Request::Get { .. } => request(Method::GET),

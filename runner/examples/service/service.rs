@@ -1,5 +1,5 @@
-//! A sample service that lets you try the simulation before plugging in your own. It is an HTTP key-value store that
-//! keeps its values in a file, and contains no simulation-specific code. Delete this file once `main.rs` starts your
+//! A sample service that lets you try the simulation before plugging in your own. It is an HTTP store that
+//! keeps values and lists in a file, and contains no simulation-specific code. Delete this file once `main.rs` starts your
 //! own service.
 
 use std::collections::HashMap;
@@ -11,6 +11,7 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::routing::get;
 use axum::{Json, Router};
 use serde::Deserialize;
+use serde_json::{Value, json};
 use sim_runner::prelude::*;
 use tokio::fs::{self, File};
 use tokio::io::AsyncWriteExt;
@@ -27,7 +28,7 @@ pub(crate) enum Flaw {
     Races,
 }
 
-type Values = HashMap<String, u64>;
+type Values = HashMap<String, Value>;
 
 #[derive(Clone)]
 struct Store {
@@ -45,56 +46,90 @@ pub(crate) async fn serve(flaw: Option<Flaw>) -> io::Result<()> {
         Err(_) => Values::new(),
     };
     let store = Store { values: Arc::new(Mutex::new(values)), flaw };
-    let app = Router::new().route("/{key}", get(read).put(write).delete(delete)).with_state(store);
+    let app = Router::new()
+        .route("/{key}", get(read).put(write).delete(delete))
+        .route("/lists/{key}", get(read_list).post(append))
+        .with_state(store);
     axum::serve(TcpListener::bind("0.0.0.0:80").await?, app).await
 }
 
 async fn read(
     State(store): State<Store>,
     Path(key): Path<String>,
-) -> Result<Json<u64>, StatusCode> {
-    store.values.lock().await.get(&key).copied().map(Json).ok_or(StatusCode::NOT_FOUND)
+) -> Result<Json<Value>, StatusCode> {
+    store.values.lock().await.get(&key).cloned().map(Json).ok_or(StatusCode::NOT_FOUND)
 }
 
 async fn write(
     State(store): State<Store>,
     Path(key): Path<String>,
     headers: HeaderMap,
-    Json(value): Json<u64>,
-) -> StatusCode {
-    let expected = headers.get("if-match").and_then(|value| value.to_str().ok()?.parse().ok());
-    store.change(key, Some(value), expected).await
+    Json(value): Json<Value>,
+) -> Result<StatusCode, StatusCode> {
+    let expected: Option<Value> =
+        headers.get("if-match").and_then(|value| value.to_str().ok()?.parse().ok());
+    let write = move |values: &mut Values| {
+        if expected.is_some() && values.get(&key) != expected.as_ref() {
+            return Err(StatusCode::PRECONDITION_FAILED);
+        }
+        values.insert(key, value);
+        Ok(StatusCode::NO_CONTENT)
+    };
+    store.change(write).await
 }
 
-async fn delete(State(store): State<Store>, Path(key): Path<String>) -> StatusCode {
-    store.change(key, None, None).await
+async fn delete(
+    State(store): State<Store>,
+    Path(key): Path<String>,
+) -> Result<StatusCode, StatusCode> {
+    let delete = move |values: &mut Values| {
+        values.remove(&key);
+        Ok(StatusCode::NO_CONTENT)
+    };
+    store.change(delete).await
+}
+
+async fn read_list(State(store): State<Store>, Path(key): Path<String>) -> Json<Value> {
+    Json(store.values.lock().await.get(&key).cloned().unwrap_or(json!([])))
+}
+
+/// Appends an element to a list, and returns the new list.
+async fn append(
+    State(store): State<Store>,
+    Path(key): Path<String>,
+    Json(element): Json<Value>,
+) -> Result<Json<Value>, StatusCode> {
+    let append = move |values: &mut Values| {
+        let list = values.entry(key).or_insert(json!([]));
+        list.as_array_mut().ok_or(StatusCode::CONFLICT)?.push(element);
+        Ok(Json(list.clone()))
+    };
+    store.change(append).await
 }
 
 impl Store {
-    /// Updates a value. The update runs in a separate task so that it completes even if the client disconnects, which
+    /// Edits and saves the values. This runs in a separate task so that it completes even if the client disconnects, which
     /// cancels the request handler.
-    async fn change(self, key: String, value: Option<u64>, expected: Option<u64>) -> StatusCode {
+    async fn change<T: Send + 'static>(
+        self,
+        edit: impl FnOnce(&mut Values) -> Result<T, StatusCode> + Send + 'static,
+    ) -> Result<T, StatusCode> {
+        const FAILED: StatusCode = StatusCode::INTERNAL_SERVER_ERROR;
         let changed = tokio::spawn(async move {
             let mut values = self.values.lock().await;
-            if expected.is_some() && values.get(&key).copied() != expected {
-                return Ok(StatusCode::PRECONDITION_FAILED);
-            }
             let mut new = values.clone();
-            match value {
-                Some(value) => drop(new.insert(key, value)),
-                None => drop(new.remove(&key)),
-            }
+            let reply = edit(&mut new)?;
             if self.flaw == Some(Flaw::Races) {
                 drop(values);
-                save(&new).await?;
+                save(&new).await.or(Err(FAILED))?;
                 values = self.values.lock().await;
             } else {
-                save(&new).await?;
+                save(&new).await.or(Err(FAILED))?;
             }
             *values = new;
-            io::Result::Ok(StatusCode::NO_CONTENT)
+            Ok(reply)
         });
-        changed.await.ok().and_then(Result::ok).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
+        changed.await.unwrap_or(Err(FAILED))
     }
 }
 

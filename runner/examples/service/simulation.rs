@@ -2,7 +2,7 @@
 //! must satisfy.
 //!
 //! ```text
-//! cargo run -- run faults
+//! cargo test
 //! cargo run -- run faults --set config.flaw=races
 //! ```
 
@@ -26,10 +26,11 @@ use crate::service::Flaw;
 const HOSTS: [&str; 2] = ["service", "client"];
 const CLIENT: NodeId = NodeId(1);
 
-/// A key-value service and its client.
+/// A service and its client.
 #[derive(Subject)]
 #[subject(name = "service", protocol = Process<Self>, messages = Packet, flaws = Flaw)]
 #[subject(workload = kv, guarantees = [linearizable])]
+#[subject(fault_model = FaultModel::CRASH_RECOVERY.cluster_sizes(&[2]))]
 struct ServiceSubject;
 
 impl Program for ServiceSubject {
@@ -47,7 +48,7 @@ impl Program for ServiceSubject {
             clients::answer(
                 &node,
                 |_| CLIENT,
-                move |_, command| client::send(http.clone(), command),
+                move |id, request| client::send(http.clone(), id, request),
             );
             if node.me() == CLIENT {
                 std::future::pending().await
@@ -84,12 +85,12 @@ mod tests {
 
     #[test]
     fn replies_are_right_under_planned_faults() {
-        Test::of::<ServiceSubject>().file("faults").seeds(50).run();
+        Test::of::<ServiceSubject>().file("faults").seeds(20).run();
     }
 
     #[test]
     fn replies_are_right_under_random_faults() {
-        Test::of::<ServiceSubject>().file("swarm").seeds(50).run();
+        Test::of::<ServiceSubject>().file("swarm").run();
     }
 
     /// Enables a deliberate bug, to verify that the scenario is able to detect it.

@@ -1,6 +1,19 @@
 //! Tests a distributed protocol under simulated partitions, crashes and lost messages, from `cargo test`.
 //!
 //! A [`Test`] runs many seeds. If one fails, it shrinks and explains the failure, and saves it as a regression.
+//! Add this package to `Cargo.toml`, where `URL` is its repository:
+//!
+//! ```toml
+//! [dev-dependencies]
+//! # The derives expect the name `sim-runner`. The only default feature is a terminal debugger.
+//! sim-runner = { package = "sim-runner-lib", git = "URL", default-features = false }
+//!
+//! # Without debug information for the dependencies, the first build is much quicker.
+//! [profile.dev.package."*"]
+//! debug = false
+//! ```
+//!
+//! Then write a node, a property and a test:
 //!
 //! ```
 //! # use sim_runner_lib as sim_runner;
@@ -43,13 +56,25 @@
 //! Test::of::<Node>().seeds(100).run();
 //! ```
 //!
-//! This package is the only dependency that you need. Rename it to `sim-runner` in `Cargo.toml`; the package of that
-//! name has the same API, and adds the built-in protocols and scenarios. To get the commands of `sim` for your own
-//! protocol, call [`main`].
+//! # Further reading
+//!
+//! - A **tokio** service needs no such handlers. It runs unmodified on the package `sim-tokio`, with the same [`Test`]:
+//!   see [Testing a tokio service][tokio].
+//! - [The manual][manual] is the folder `docs` of the repository. It shows how to [test an existing crate][libraries], and
+//!   describes [the YAML][scenarios] that [`Test::scenario`] and [`Test::set`] accept.
+//! - [The engine's rules](sim_core#the-contract) define steps, crashes, timers and disks. A remark such as "rule 4 in the
+//!   crate docs" refers to them.
+//! - To get the commands of `sim` for your own protocol, call [`main`]. The package `sim-runner` has the same API, and adds
+//!   the built-in protocols and scenarios.
 //!
 //! The commands are built on the internal crates in `runner/crates`. This file re-exports the items of those crates
 //! that belong to the stable API.
-
+//!
+// Cargo checks out the whole repository, so these links lead to the manual of the same version.
+#![doc = concat!("[manual]: <file://", env!("CARGO_MANIFEST_DIR"), "/../../docs/README.md>")]
+#![doc = concat!("[libraries]: <file://", env!("CARGO_MANIFEST_DIR"), "/../../docs/guides/libraries.md>")]
+#![doc = concat!("[tokio]: <file://", env!("CARGO_MANIFEST_DIR"), "/../../docs/guides/tokio.md>")]
+#![doc = concat!("[scenarios]: <file://", env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/scenarios/README.md>")]
 #![forbid(unsafe_code)]
 
 pub use sim_histories::{Specification, Value};

@@ -119,7 +119,7 @@ fn the_crate_of_every_workload_builds_and_passes_its_test() {
     let workspace =
         Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the runner is inside the workspace");
     let sandbox = Sandbox::new();
-    for workload in ["register", "kv", "counter", "set", "log", "transactions", "appends"] {
+    for workload in WORKLOADS {
         sandbox.sim(&["new", workload, "--workload", workload]).assert_code(0);
         let folder = sandbox.at(workload);
         fs::copy(workspace.join("Cargo.lock"), folder.join("Cargo.lock"))
@@ -160,22 +160,81 @@ fn a_simulation_is_written_beside_a_service() {
     }
 }
 
+const WORKLOADS: [&str; 7] = ["register", "kv", "counter", "set", "log", "transactions", "appends"];
+
+#[test]
+fn the_simulation_of_a_service_has_the_client_and_the_guarantee_of_its_workload() {
+    for workload in WORKLOADS {
+        let sandbox = Sandbox::new();
+        service(&sandbox);
+        sandbox.sim(&["new", "shop", "--tokio", "--workload", workload]).assert_code(0);
+        let read = |path| sandbox.read(&format!("shop/simulation/{path}"));
+        assert!(read("src/client.rs").contains(&format!("workloads::{workload}::")));
+        assert!(read("src/main.rs").contains(&format!("workload = {workload},")));
+        let faults = read("scenarios/faults.yaml");
+        assert_eq!(faults.contains("cas"), workload == "kv", "{faults}");
+        assert_eq!(faults.contains("linearizable"), read("src/main.rs").contains("linearizable"));
+        assert!(!sandbox.at("shop/simulation/clients").exists());
+    }
+}
+
+/// Runs `cargo test` in `shop/simulation`, with the dependency versions of `runner/tokio`.
+fn test_simulation(sandbox: &Sandbox, workspace: &Path) -> CommandOutput {
+    let lock = workspace.join("runner/tokio/Cargo.lock");
+    fs::copy(lock, sandbox.at("shop/simulation/Cargo.lock")).expect("the lock file can be copied");
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["test", "--target-dir"]).arg(workspace.join("target/starters"));
+    CommandOutput::run(cargo.current_dir(sandbox.at("shop/simulation"))).assert_code(0)
+}
+
 #[test]
 #[ignore = "builds the simulator again: `.ci/run nightly starters`"]
 fn the_simulation_of_a_service_builds_and_passes_its_tests() {
     let workspace =
         Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the runner is inside the workspace");
-    let sandbox = Sandbox::new();
-    service(&sandbox);
     let checkout = workspace.display().to_string();
-    sandbox.sim(&["new", "shop", "--tokio", "--path", &checkout]).assert_code(0);
-    let lock = workspace.join("runner/tokio/Cargo.lock");
-    fs::copy(lock, sandbox.at("shop/simulation/Cargo.lock")).expect("the lock file can be copied");
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["test", "--target-dir"]).arg(workspace.join("target/starters"));
-    let output =
-        CommandOutput::run(cargo.current_dir(sandbox.at("shop/simulation"))).assert_code(0);
-    assert!(output.out.contains("3 passed"), "{output:#?}");
+    for workload in WORKLOADS {
+        let sandbox = Sandbox::new();
+        service(&sandbox);
+        let new = ["new", "shop", "--tokio", "--workload", workload, "--path", &checkout];
+        sandbox.sim(&new).assert_code(0);
+        let output = test_simulation(&sandbox, workspace);
+        assert!(output.out.contains("3 passed"), "{output:#?}");
+    }
+}
+
+#[test]
+#[ignore = "builds the simulator again: `.ci/run nightly starters`"]
+fn the_files_of_the_tokio_guide_pass_their_test() {
+    let workspace =
+        Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the runner is inside the workspace");
+    let guide =
+        fs::read_to_string(workspace.join("docs/guides/tokio.md")).expect("the guide exists");
+    let first_block = |language: &str| {
+        let block = guide
+            .split_once(&format!("```{language}\n"))
+            .and_then(|(_, rest)| rest.split_once("```"));
+        block.expect("the guide has such a block").0
+    };
+    // A Git URL would test the last commit instead of the working copy.
+    let with_path = |line: &str| {
+        let folder = match line.split(' ').next() {
+            Some("sim-runner") => "runner/lib",
+            Some("sim-tokio") => "runner/tokio",
+            _ => "runner/tokio/patch/tokio",
+        };
+        line.replace("git = \"URL\"", &format!("path = {:?}", workspace.join(folder))) + "\n"
+    };
+    let sandbox = Sandbox::new();
+    sandbox.write("shop/Cargo.toml", "[package]\nname = \"my-service\"\nedition = \"2024\"\n");
+    sandbox.write("shop/src/lib.rs", "");
+    sandbox.write(
+        "shop/simulation/Cargo.toml",
+        &String::from_iter(first_block("toml").lines().map(with_path)),
+    );
+    sandbox.write("shop/simulation/tests/service.rs", first_block("rust"));
+    let output = test_simulation(&sandbox, workspace);
+    assert!(output.out.contains("1 passed"), "{output:#?}");
 }
 
 #[test]

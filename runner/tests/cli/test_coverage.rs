@@ -1,5 +1,7 @@
 //! Tests how many seeds a `Test` runs, the coverage that it requires, and nodes that generate their own load.
 
+mod default_limits;
+
 use sim_runner::prelude::*;
 use sim_runner::scenario::ScenarioSource;
 use sim_runner::{Catalogue, TestErrorKind, serde};
@@ -114,7 +116,8 @@ fn a_test_continues_up_to_a_limit_while_a_point_is_missing() {
 fn nodes_converge_only_if_they_stop_their_workload() {
     let test = || Test::of::<Node>().seeds(30);
     test().run();
-    test().set("config.never_stops=true").assert_violates("all_agree");
+    let kind = TestErrorKind::Violated("all_agree");
+    assert_fails(test().set("config.never_stops=true"), kind, "`should_stop_workload()`");
 }
 
 #[test]

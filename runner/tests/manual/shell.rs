@@ -12,7 +12,6 @@ const COUNTERPARTS: &[(&str, &str, &str)] = &[
     ("cargo install --locked", ".ci/steps/distribution.sh", "install_and_run git --locked"),
     ("config.flaw=early_ack", "runner/tests/cli/own.rs", "early_ack"),
     ("config.flaw=await_after_check", "runner/tests/cli/own.rs", "await_after_check"),
-    ("sim new --tokio", "runner/tests/cli/own.rs", "the_simulation_of_a_service_builds"),
     ("--bin axum", "runner/tokio/examples/src/bin/axum/main.rs", "sim_runner::assert_passes"),
     ("--bin slatedb", ".ci/steps/tests.sh", "cd runner/tokio/ecosystem && show cargo test"),
     ("--bin chitchat", "runner/tokio/ecosystem/chitchat/src/main.rs", "config.grace_period=1h"),

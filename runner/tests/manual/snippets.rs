@@ -8,7 +8,7 @@ const SOURCES: &[&str] = &[
     "protocols/libraries/tests/crdts.rs",
     "runner/examples/lock.rs",
     "runner/examples/server/main.rs",
-    "runner/examples/service/simulation.rs",
+    "runner/examples/service/first_test.rs",
     "runner/tests/manual/counter.rs",
     "runner/tests/manual/gossip.rs",
     "runner/tests/manual/stack.rs",

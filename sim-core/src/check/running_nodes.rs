@@ -72,7 +72,7 @@ impl<'a, P: Protocol> RunningNodes<'a, P> {
     /// and stay true.
     #[must_use]
     pub fn eventually(condition: ClusterCondition<P>) -> Box<dyn LivenessChecker<P>> {
-        Box::new(Eventually { condition, met_since: None, last_reason: None })
+        Box::new(Eventually { condition, met_since: None, last_reason: None, last_undone: None })
     }
 }
 
@@ -110,6 +110,7 @@ struct Eventually<P> {
     met_since: Option<Result<Time, String>>,
     /// Why the condition was false the last time, before its latest evaluation.
     last_reason: Option<String>,
+    last_undone: Option<Time>,
 }
 
 impl<P: Protocol> LivenessChecker<P> for Eventually<P> {
@@ -120,11 +121,19 @@ impl<P: Protocol> LivenessChecker<P> for Eventually<P> {
     }
 
     fn observe_cluster(&mut self, nodes: &RunningNodes<'_, P>) {
-        let since = self.met_since().unwrap_or(nodes.now);
+        let before = self.met_since();
+        let since = before.unwrap_or(nodes.now);
         if let Some(Err(reason)) = self.met_since.take() {
             self.last_reason = Some(reason);
         }
         self.met_since = nodes.iter().next().map(|_| (self.condition)(nodes).map(|()| since));
+        if before.is_some() && matches!(self.met_since, Some(Err(_))) {
+            self.last_undone = Some(nodes.now);
+        }
+    }
+
+    fn last_undone(&self) -> Option<Time> {
+        self.last_undone
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -147,10 +156,7 @@ impl<P: Protocol> LivenessChecker<P> for Eventually<P> {
         match &self.met_since {
             None => "no node is running".into(),
             Some(Ok(since)) => match &self.last_reason {
-                Some(reason) => format!(
-                    "until {since}, {reason} (if the nodes make changes on their own, stop them when \
-                     `should_stop_workload()` is true)"
-                ),
+                Some(reason) => format!("until {since}, {reason}"),
                 None => format!("no node was running until {since}"),
             },
             Some(Err(reason)) => reason.clone(),

@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::Time;
 use sim_core::engine::ProtocolMetadata;
 use sim_core::fault::FaultCategory;
+use sim_core::{Duration, Time};
 
 use crate::ending::EndingRules;
 use crate::{CompiledScenario, DrawnRun, LongOutage, may_stop_serving};
@@ -85,6 +85,31 @@ pub struct RequiredFaults {
     pub are_optional: bool,
 }
 
+/// A time limit of `swarm: all` that neither the scenario nor the fault model has chosen.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct DefaultLimit {
+    /// The property that has the limit.
+    pub property: &'static str,
+    /// The limit.
+    pub length: Duration,
+    /// What would allow more time. This is never empty.
+    pub settings: Vec<LimitSetting>,
+}
+
+/// A way to choose a time limit, with a suggested value.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LimitSetting {
+    /// The fault model's `settles_within`.
+    Settling(Duration),
+    /// The fault model's `recovers_within`.
+    Recovery(Duration),
+    /// The fault model's `answers_within`.
+    Timeout(Duration),
+    /// The scenario's `expect.eventually`, because the user of a program does not write its fault model.
+    Expectation(Duration),
+}
+
 impl RunRules {
     /// Names the first part in which two sets of rules differ.
     #[must_use]
@@ -118,6 +143,11 @@ impl CompiledScenario {
             nodes.retain(|node| node.0 < plan.world.nodes);
         }
         ending.has_task(self.kind()).then_some(ending)
+    }
+
+    /// Returns the time limits that nobody has chosen. They only serve to explain a violation.
+    pub fn default_limits(&self) -> &[DefaultLimit] {
+        self.preset.as_ref().map_or(&[], |preset| &preset.default_limits)
     }
 
     /// Returns the kinds of faults of which a sweep must inject at least one, if there are any.

@@ -1,6 +1,7 @@
 //! The result of a sweep (one scenario run on many seeds), from which all report formats are generated.
 
 pub mod cell_report;
+pub mod default_limit;
 pub mod facts;
 mod fault_counts;
 pub mod fault_table;

@@ -5,8 +5,13 @@ protocol: service
 nodes: [service, client]
 network: { latency: 1ms..20ms, loss: 1% }
 disk: { fsync: 1ms..10ms }
-# There is no `delete`, because one that times out during the crash would explain a lost key.
-clients: { count: 4, rate: 40/s, timeout: 1s, until: 8s, mix: { put: 2, get: 2, cas: 1 } }
+clients:
+  count: 4
+  rate: 40/s
+  timeout: 1s
+  until: 8s
+  # The mix has no `delete`, because one that times out during the crash would explain a lost key.
+  mix: { put: 2, get: 2, cas: 1 }
 faults:
   - { partition: "service | client", at: 1s, until: 1500ms }
   - { disk_slow: service, fsync: 50ms..200ms, at: 2s, until: 3s }

@@ -81,15 +81,7 @@ fn payments(assets: &Assets, is_async: bool, name: &str) -> Option<Files> {
 /// Returns the files of the starter crate for `--workload`. They come from the `server` example, with its register
 /// workload replaced by the chosen one.
 fn with_workload(assets: &Assets, workload: Workload, name: &str) -> Option<Files> {
-    let (module, guarantee) = match workload {
-        Workload::Register => ("register", "linearizable"),
-        Workload::Kv => ("kv", "linearizable"),
-        Workload::Counter => ("counter", "fresh_reads"),
-        Workload::Set => ("set", "fresh_reads"),
-        Workload::Log => ("log", "linearizable"),
-        Workload::Transactions => ("transactions", "strict_serializable"),
-        Workload::Appends => ("appends", "linearizable"),
-    };
+    let (module, guarantee) = workload.names();
     // Substitute the crate name last. It may contain a word such as `register`, which the other substitutions would
     // then replace by mistake.
     let adapted = |&(path, text): &File| {

@@ -4,6 +4,7 @@ mod alerts;
 mod diagnosis;
 mod error;
 mod location;
+mod lock_file;
 mod notes;
 mod orphans;
 mod regressions;
@@ -50,6 +51,7 @@ pub struct Test {
     protocol: &'static str,
     /// Whether the nodes get their clocks from a simulated operating system.
     has_own_clocks: bool,
+    is_service: bool,
     scenario: ScenarioInput,
     overrides: Vec<String>,
     seeds: Option<u64>,
@@ -68,6 +70,7 @@ impl Test {
             catalogue: Catalogue::empty().with::<S>(),
             protocol: S::NAME,
             has_own_clocks: S::Protocol::IS_SERVICE || S::RUNS_PROGRAMS,
+            is_service: S::Protocol::IS_SERVICE && !S::RUNS_PROGRAMS,
             scenario: ScenarioInput::Inline(String::new()),
             overrides: Vec::new(),
             seeds: None,
@@ -199,4 +202,30 @@ fn unindented(text: &str) -> String {
     let lines = text.lines().filter(|line| !line.trim().is_empty());
     let indent = lines.map(|line| line.len() - line.trim_start_matches(' ').len()).min();
     text.lines().flat_map(|line| [line.get(indent.unwrap_or(0)..).unwrap_or(""), "\n"]).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::lock_file::check;
+
+    #[test]
+    fn only_the_simulator_may_use_the_real_tokio() {
+        let entry = |name: &str, version: &str, uses: &str| {
+            format!(
+                "[[package]]\nname = \"{name}\"\nversion = \"{version}\"\ndependencies = [\n \"{uses}\",\n]\n"
+            )
+        };
+        let simulator =
+            entry("tokio", "1.999.0", "sim-tokio") + &entry("sim-tokio", "0.1.0", "tokio 1.54.2");
+        let [right, wrong] =
+            ["tokio 1.999.0", "tokio 1.54.2"].map(|uses| entry("axum", "0.8.1", uses));
+        assert_eq!(check(&format!("{simulator}{right}")), Ok(()));
+        let error = check(&format!("{simulator}{wrong}")).unwrap_err();
+        assert!(error.contains("cargo update axum@0.8.1\n"), "{error}");
+        assert_eq!(
+            check(&wrong),
+            Ok(()),
+            "a workspace without the patch calls `sim-tokio` by name"
+        );
+    }
 }

@@ -15,7 +15,7 @@ use sim_core::client::SingleReplyClient;
 use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::StorageFormat;
-use sim_core::subject::{OperationsOf, Property, Subject};
+use sim_core::subject::{FaultModel, OperationsOf, Property, Subject};
 use sim_core::{Duration, NodeId, RequestId};
 use sim_protocol_parts::kv::{self, Command, Key, Kv, Output};
 use sim_runner::Catalogue;
@@ -87,7 +87,7 @@ async fn answer_only_once(node: &Node<SabotagedService>) -> io::Result<()> {
     loop {
         let (id, command) = node.request().await;
         if seen.insert(id) {
-            let (node, reply) = (node.clone(), client::send(http.clone(), command));
+            let (node, reply) = (node.clone(), client::send(http.clone(), id, command));
             sim_tokio::task::spawn_local(async move {
                 if let Some(reply) = reply.await {
                     node.reply(id, reply);
@@ -126,7 +126,7 @@ impl Program for SabotagedService {
                     Sabotage::DeadKey => command.key() == Key(0),
                     _ => false,
                 };
-                let reply = client::send(http.clone(), command);
+                let reply = client::send(http.clone(), id, command);
                 async move { reply.await.filter(|_| !is_lost) }
             };
             clients::answer(&node, |_| CLIENT, send);
@@ -143,6 +143,7 @@ impl Subject for SabotagedService {
 
     const NAME: &'static str = "service";
     const PROMISE: &'static str = "the store is linearizable";
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.cluster_sizes(&[2]);
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
     const PROPERTIES: &'static [Property<Self>] =
         &[Property::of_the_history("linearizable", Self::PROMISE, Kv::linearizable)];
@@ -190,12 +191,9 @@ fn a_broken_service_fails_under_planned_faults() {
 
 #[test]
 fn a_broken_service_fails_under_random_faults() {
-    // This sabotage begins five seconds after the service starts. In one seed, only the ending is late enough to see it.
-    let sabotages = common_sabotages("FAILED: reply").map(|(name, verdict)| match name {
-        "stops_halfway" => (name, "FAILED: still_works and reply"),
-        _ => (name, verdict),
-    });
-    passes_only_intact("swarm", &["run.seeds=0..6"], &sabotages);
+    // Any 32 consecutive seeds include a run that checks liveness.
+    let sabotages = common_sabotages("FAILED: still_works and reply");
+    passes_only_intact("swarm", &["run.seeds=0..32"], &sabotages);
 }
 
 #[test]

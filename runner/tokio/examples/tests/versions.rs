@@ -6,8 +6,8 @@ use std::process::Command;
 
 const LOCK: &str = include_str!("../../Cargo.lock");
 
-#[test]
-fn the_lock_file_and_the_patches_of_the_workspace_are_copied() {
+/// Runs `sim new --tokio` for the package `shop` of a new workspace.
+fn generated() -> tempfile::TempDir {
     let folder = tempfile::tempdir().unwrap();
     let at = |path| folder.path().join(path);
     fs::create_dir_all(at("shop/src")).unwrap();
@@ -23,19 +23,30 @@ fn the_lock_file_and_the_patches_of_the_workspace_are_copied() {
     new.args(["new", "--tokio", "--path", concat!(env!("CARGO_MANIFEST_DIR"), "/../../..")]);
     let output = new.current_dir(at("shop")).output().unwrap();
     assert!(output.status.success(), "{output:?}");
+    folder
+}
+
+#[test]
+fn the_lock_file_and_the_patches_of_the_workspace_are_copied() {
+    let folder = generated();
+    let at = |path| folder.path().join(path);
     let manifest = fs::read_to_string(at("shop/simulation/Cargo.toml")).unwrap();
     assert!(manifest.contains("slab = { path = \"../../vendor/slab\" }"), "{manifest}");
     let lock = fs::read_to_string(at("shop/simulation/Cargo.lock")).unwrap();
     assert!(lock.contains("name = \"axum\"") && !lock.contains("name = \"tokio\""));
-    assert!(at("shop/simulation/build.rs").exists());
 }
 
 #[test]
 fn a_crate_on_the_real_tokio_stops_the_build() {
+    let folder = generated();
+    let folder = folder.path().join("shop/simulation");
+    let mut rustc = Command::new("rustc");
+    assert!(
+        rustc.args(["--edition=2024", "build.rs"]).current_dir(&folder).status().unwrap().success()
+    );
     let check = |lock: &str| {
-        let folder = tempfile::tempdir().unwrap();
-        fs::write(folder.path().join("Cargo.lock"), lock).unwrap();
-        Command::new(env!("CARGO_BIN_EXE_check_lock")).current_dir(&folder).output().unwrap()
+        fs::write(folder.join("Cargo.lock"), lock).unwrap();
+        Command::new(folder.join("build")).current_dir(&folder).output().unwrap()
     };
     assert!(check(LOCK).status.success());
     let output = check(&LOCK.replace("\"tokio 1.999.0\"", "\"tokio 1.54.2\""));

@@ -17,6 +17,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn set_should_stop_workload(&mut self, should_stop: bool) {
         self.cx.as_mut().expect("no step is in progress").should_stop_workload = should_stop;
     }
+
+    /// Whether the nodes were still making changes of their own, given when a liveness property last became false again.
+    /// After the end of the workload there is no fault that could have undone it, so only a client would explain that.
+    pub(super) fn has_kept_working(&self, last_undone: Option<Time>) -> bool {
+        let times = last_undone.zip(self.state.node_workload_end());
+        self.history.operations().is_empty() && times.is_some_and(|(undone, end)| undone > end)
+    }
 }
 
 impl RunState {

@@ -6,6 +6,7 @@
 //! The defaults depend on the model of the configured cluster, and are added to the typed scenario before it is compiled.
 
 mod admin;
+mod default_limits;
 mod faults;
 mod model;
 mod pitfalls;
@@ -43,6 +44,7 @@ use crate::error::ScenarioDiagnostic;
 use crate::read::de;
 use crate::read::schema::{ClientsSpec, NodesSpec, PercentOrWeight, RunSpec, ScenarioDocument};
 use crate::read::written_text::WrittenText;
+use crate::rules::DefaultLimit;
 
 /// The name of the preset that injects every tolerated fault.
 pub(crate) const ALL: &str = "all";
@@ -78,6 +80,8 @@ pub(crate) struct Preset {
     pub(crate) lists_properties: bool,
     /// The liveness properties whose time limits allow for the requests of the calm phase.
     pub(crate) allow_for_load: Vec<&'static str>,
+    /// The time limits that neither the scenario nor the fault model has chosen.
+    pub(crate) default_limits: Vec<DefaultLimit>,
     /// The keys that the preset would vary if the scenario did not set them.
     pub(crate) pinned: Vec<String>,
     /// The warnings for the verdict.
@@ -161,6 +165,7 @@ impl Preset {
             is_restricted
                 .then(|| "clients.mix (its administrative requests stop with the faults, and some runs have none)".into()),
         );
+        let default_limits = default_limits::of(written, &inputs, &properties, &timing);
         let mut warnings = properties.warnings;
         warnings.extend(pitfalls::warnings(&inputs, &timing));
         warnings.extend(fill_run(&mut root.section(key!(run)), &timing));
@@ -177,6 +182,7 @@ impl Preset {
             is_service: terms.is_service(),
             lists_properties: properties.is_explicit,
             allow_for_load: [properties.liveness, properties.undone_by_requests].concat(),
+            default_limits,
             pinned,
             warnings,
             closes_the_loop,

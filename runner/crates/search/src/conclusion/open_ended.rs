@@ -15,6 +15,8 @@ use crate::sweep::{SummaryDetail, SweepEvent};
 
 /// The number of events that a typical library handles in about ten CPU seconds without optimisation.
 const DEFAULT_WORK: u64 = 1_000_000;
+/// The number of events that a tokio service with an HTTP server and client handles in about twenty.
+const DEFAULT_WORK_OF_SERVICE: u64 = 500_000;
 /// Drawing and checking a run costs about as much as this many events.
 const WORK_PER_RUN: u64 = 200;
 /// This many seeds of `swarm: all` include several that check liveness.
@@ -25,10 +27,17 @@ const MAX_EXTENSION: u64 = 3;
 /// How many seeds a sweep runs if it lacks no coverage.
 #[derive(Clone, Copy, Debug)]
 pub enum SweepLength {
-    /// As many as fit a fixed amount of simulated work.
-    DefaultWork,
+    /// As many as fit this number of events.
+    Work(u64),
     /// This many.
     Seeds(u64),
+}
+
+impl SweepLength {
+    /// The length of a test that sets none.
+    pub const DEFAULT: Self = Self::Work(DEFAULT_WORK);
+    /// The same for a tokio service.
+    pub const DEFAULT_OF_SERVICE: Self = Self::Work(DEFAULT_WORK_OF_SERVICE);
 }
 
 impl Sweep<'_> {
@@ -75,7 +84,7 @@ impl Phase {
         let work = summary.totals.events + ran * WORK_PER_RUN;
         let limit = match *self {
             Self::Planned(SweepLength::Seeds(count)) if ran >= count => ran,
-            Self::Planned(SweepLength::DefaultWork) if ran >= MIN_SEEDS && work >= DEFAULT_WORK => {
+            Self::Planned(SweepLength::Work(enough)) if ran >= MIN_SEEDS && work >= enough => {
                 ran * MAX_EXTENSION
             }
             Self::Planned(_) => return false,
@@ -115,9 +124,10 @@ mod tests {
 
     #[test]
     fn the_length_depends_only_on_work_and_coverage() {
-        assert_eq!(seeds(SweepLength::DefaultWork, DEFAULT_WORK / 400, &[]), 400);
-        assert_eq!(seeds(SweepLength::DefaultWork, DEFAULT_WORK, &[]), 100);
-        assert_eq!(seeds(SweepLength::DefaultWork, DEFAULT_WORK, &["missing"]), 300);
+        assert_eq!(seeds(SweepLength::DEFAULT, DEFAULT_WORK / 400, &[]), 400);
+        assert_eq!(seeds(SweepLength::DEFAULT, DEFAULT_WORK, &[]), 100);
+        assert_eq!(seeds(SweepLength::DEFAULT, DEFAULT_WORK, &["missing"]), 300);
+        assert_eq!(seeds(SweepLength::DEFAULT_OF_SERVICE, DEFAULT_WORK_OF_SERVICE / 125, &[]), 125);
         assert_eq!(seeds(SweepLength::Seeds(7), DEFAULT_WORK, &[]), 7);
         assert_eq!(seeds(SweepLength::Seeds(7), DEFAULT_WORK, &["missing"]), 50);
     }

@@ -56,7 +56,7 @@ pub fn summary(
             script::script(&requests, summary.seeds.start, layout.requests),
         ];
         sections.extend(failures(report, session, layout));
-        sections.extend([undecided(report, session), difference(report)]);
+        sections.extend([default_limits(report), undecided(report, session), difference(report)]);
         let body = [
             properties(report, layout),
             assertions::assertions(summary, layout),
@@ -79,11 +79,23 @@ pub fn summary(
     joined(&render(layout, coverage(summary)))
 }
 
+/// Says how to raise each default limit that a run has missed.
+fn default_limits(report: &SweepReport<'_>) -> Vec<String> {
+    let violated = report.summary.failures.keys();
+    let mut advice =
+        Vec::from_iter(violated.map(|it| super::default_limit::advice(report.prepared, it)));
+    // `reply` and `still_works` have the same limit, and so the same declaration.
+    advice.retain(|lines| !lines.is_empty());
+    advice.dedup_by(|one, other| one.last() == other.last());
+    advice.concat()
+}
+
 /// Formats the short report for `--quiet`, which shows only the runs to examine and the verdict.
 pub fn brief(report: &SweepReport<'_>, session: &ExecutionDetails<'_>, is_verbose: bool) -> String {
     let layout = Layout { explains_groups: is_verbose, ..Layout::VERBOSE };
     let mut sections = failures(report, session, layout);
     sections.extend([
+        default_limits(report),
         undecided(report, session),
         difference(report),
         verdict(&report.verdict, false),

@@ -25,8 +25,9 @@ pub(crate) struct NewArgs {
     #[arg(long = "tokio", conflicts_with = "is_async")]
     pub(crate) is_service: bool,
 
-    /// Start from a one-file protocol whose clients and checkers are ready-made
-    #[arg(long, value_name = "NAME", conflicts_with_all = ["is_async", "is_service"])]
+    /// Start from a one-file protocol whose clients and checkers are ready-made. With --tokio, choose
+    /// the requests of your service instead of `kv`
+    #[arg(long, value_name = "NAME", conflicts_with = "is_async")]
     pub(crate) workload: Option<Workload>,
 
     /// Instead of a crate, write a test of a real server (etcd, nats, postgres, redis or sql), of a
@@ -71,4 +72,19 @@ pub(crate) enum Workload {
     Transactions,
     /// Lists with append and read, which reveal more replication bugs than a key-value store
     Appends,
+}
+
+impl Workload {
+    /// Returns the name of the workload's module, and its strongest guarantee.
+    pub(crate) const fn names(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Register => ("register", "linearizable"),
+            Self::Kv => ("kv", "linearizable"),
+            Self::Counter => ("counter", "fresh_reads"),
+            Self::Set => ("set", "fresh_reads"),
+            Self::Log => ("log", "linearizable"),
+            Self::Transactions => ("transactions", "strict_serializable"),
+            Self::Appends => ("appends", "linearizable"),
+        }
+    }
 }

@@ -1,5 +1,6 @@
 //! `sim new --tokio`: adds a `simulation/` crate to an existing service, with nodes, clients, scenarios and tests.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
@@ -10,12 +11,30 @@ use serde::Deserialize;
 
 use super::versions::{CargoPatches, without_tokio};
 use super::{DependencySource, ensure_empty};
-use crate::assets::Assets;
-use crate::commands::args::NewArgs;
+use crate::assets::{Assets, File};
+use crate::commands::args::{NewArgs, Workload};
 use sim_text::outputs;
 use sim_text::paths::{absolute, shown};
 use sim_view::invocation::quoted;
 use sim_view::terminal::{BufferedStdout, ColorMode};
+
+/// The starter's `build.rs`. A `Test` makes the same check, but a crate on the real tokio often fails to compile before that.
+const BUILD_SCRIPT: &str = concat!(
+    include_str!("../test/lock_file.rs"),
+    r#"
+fn main() {
+    println!("cargo::rerun-if-changed=Cargo.lock");
+    let lock = std::fs::read_to_string("Cargo.lock").expect("Cargo has written the lock file");
+    if let Err(error) = check(&lock) {
+        eprintln!("{error}");
+        std::process::exit(1);
+    }
+}
+"#
+);
+
+/// The folder of the template that has a replacement of `src/client.rs` for each workload but `kv`.
+const CLIENTS: &str = "clients/";
 
 pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::Result<u8> {
     let service = args.folder.as_path();
@@ -40,7 +59,9 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
     if lock.exists() {
         outputs::create(&folder.join("Cargo.lock"), &without_tokio(&read(&lock)?))?;
     }
-    for &(path, text) in files {
+    let mut texts = BTreeMap::from([("build.rs", BUILD_SCRIPT.to_owned())]);
+    texts.extend(with_workload(files, args.workload.unwrap_or(Workload::Kv)));
+    for (path, text) in texts {
         let text = match path {
             "Cargo.toml" => {
                 let text =
@@ -48,7 +69,7 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
                 patches.add_to(source.fill_in(&text))
             }
             "README.md" => text.replacen("a service", &package.name, 1),
-            _ => text.to_owned(),
+            _ => text,
         };
         outputs::create(&folder.join(path), &text)?;
     }
@@ -60,7 +81,6 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
         package.name
     )?;
     writeln!(out, "  cd {}", quoted(&folder))?;
-    writeln!(out, "  cargo run --release -- run faults")?;
     writeln!(out, "  cargo test")?;
     writeln!(out, "\nThen edit src/main.rs to start your service instead of the placeholder.")?;
     if !package.has_library() {
@@ -84,6 +104,29 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
     }
     out.flush()?;
     Ok(0)
+}
+
+/// Adapts the template, which is written for `kv`, to a workload.
+fn with_workload(
+    files: &[File],
+    workload: Workload,
+) -> impl Iterator<Item = (&'static str, String)> {
+    let (module, guarantee) = workload.names();
+    let client = files.iter().find(|(path, _)| *path == format!("{CLIENTS}{module}.rs"));
+    let adapted = move |&(path, text): &File| {
+        let text = match (path, client) {
+            ("Cargo.toml", _) | (_, None) => return (path, text.to_owned()),
+            ("src/client.rs", Some((_, client))) => return (path, (*client).to_owned()),
+            ("README.md", _) => return (path, text.replace("`kv`", &format!("`{module}`"))),
+            // Only `kv` needs a mix of its own.
+            ("scenarios/faults.yaml", _) => {
+                text.split_inclusive('\n').filter(|line| !line.contains("mix")).collect()
+            }
+            _ => text.replace("kv", module),
+        };
+        (path, text.replace("linearizable", guarantee))
+    };
+    files.iter().filter(|(path, _)| !path.starts_with(CLIENTS)).map(adapted)
 }
 
 /// A package, as `cargo metadata` describes it.

@@ -20,6 +20,7 @@ use sim_text::outputs;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::explanation::{ExplanationContext, brief};
 use sim_view::page::origin;
+use sim_view::report::default_limit;
 
 use super::run_files::indented;
 use super::session::{FailingSeed, TestSession, title};
@@ -45,7 +46,7 @@ impl TestSession<'_> {
         failure: FailingSeed,
     ) -> TestError {
         let (mut regression, deadline) = (None, self.report_deadline(failure.seed));
-        let error = self.report(source, failure, |lines| {
+        let mut error = self.report(source, failure, |lines| {
             let (text, seed) =
                 self.regression_text(source, scenario, failure.seed, deadline, lines)?;
             // The same seed can find another bug later, which must not replace this one.
@@ -63,6 +64,7 @@ impl TestSession<'_> {
             regression = Some(path);
             Ok(())
         });
+        error.add_paragraph(&default_limit::advice(scenario, failure.property));
         TestError { regression, ..error }
     }
 

@@ -29,6 +29,13 @@ pub enum TestErrorKind {
 }
 
 impl TestError {
+    /// Appends these lines to the report, if there are any.
+    pub(super) fn add_paragraph(&mut self, lines: &[String]) {
+        if !lines.is_empty() {
+            self.report += &format!("\n\n{}", lines.join("\n"));
+        }
+    }
+
     pub(super) fn new(kind: TestErrorKind, report: impl Into<String>) -> Self {
         Self { kind, report: report.into(), regression: None }
     }

@@ -9,8 +9,10 @@ use sim_scenario::{ScenarioSource, files_below};
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::{DerivedScenario, Sweep, VariationPolicy};
 use sim_text::outputs;
+use sim_text::words::{WIDTH, wrapped};
+use sim_view::report::default_limit;
 
-use super::session::{FailingSeed, TestResult, TestSession, require_pass};
+use super::session::{Configuration, FailingSeed, TestResult, TestSession, require_pass};
 use super::{TestError, TestErrorKind, orphans};
 use crate::commands::variations;
 
@@ -29,17 +31,22 @@ impl TestSession<'_> {
         })
     }
 
-    pub(super) fn run_regressions(&self, paths: &[PathBuf]) -> Result<(), TestError> {
+    /// Runs the regressions at `paths`. `own` are the scenarios that the test would sweep afterwards.
+    pub(super) fn run_regressions(
+        &self,
+        paths: &[PathBuf],
+        own: &[Configuration],
+    ) -> Result<(), TestError> {
         if self.test.regressions.is_none() {
             orphans::warn_once(&self.location.regressions);
         }
         for path in paths {
-            self.run_regression(path).map_err(|error| in_regression(error, path.clone()))?;
+            self.run_regression(path, own).map_err(|error| in_regression(error, path.clone()))?;
         }
         Ok(())
     }
 
-    fn run_regression(&self, path: &Path) -> Result<(), TestError> {
+    fn run_regression(&self, path: &Path, own: &[Configuration]) -> Result<(), TestError> {
         let catalogue = &self.test.catalogue;
         // A test has only one protocol, so another name in the file is a former name of the node's type.
         let source =
@@ -48,15 +55,18 @@ impl TestSession<'_> {
         let scenario = variations::prepare(catalogue, &source, true)?;
         let variations = VariationPolicy::WrittenOrSeeds(SEEDS_OF_OLDER_FILES);
         let run = |sweep: &Sweep<'_>| sweep.run_and_conclude(TimeBudget::new(None));
-        match self.sweep((&source, &*scenario), scenario.seeds(), variations, run)? {
-            TestResult::Violated(failure) => {
-                Err(self.diagnose_regression(&source, &*scenario, failure))
-            }
-            TestResult::VariationViolated(variation, failure) => {
-                Err(self.diagnose_variation(&variation, failure))
-            }
-            TestResult::Finished { verdict, .. } => require_pass(&source, &verdict),
-        }
+        let (mut error, failure) =
+            match self.sweep((&source, &*scenario), scenario.seeds(), variations, run)? {
+                TestResult::Violated(failure) => {
+                    (self.diagnose_regression(&source, &*scenario, failure), failure)
+                }
+                TestResult::VariationViolated(variation, failure) => {
+                    (self.diagnose_variation(&variation, failure), failure)
+                }
+                TestResult::Finished { verdict, .. } => return require_pass(&source, &verdict),
+            };
+        error.add_paragraph(&limit_advice(&*scenario, own, failure.property));
+        Err(error)
     }
 
     pub(super) fn diagnose_variation(
@@ -94,6 +104,34 @@ impl TestSession<'_> {
             };
         }
         error
+    }
+}
+
+/// Says whether a regression may fail only because of its time limit for `property`.
+///
+/// A regression keeps the limit with which it was found. It counts from the last fault, which may precede the end of a
+/// swarm's chaos phase, so a limit that is longer than the test's own is no sign of a change.
+fn limit_advice(
+    regression: &dyn PreparedScenario,
+    own: &[Configuration],
+    property: &str,
+) -> Vec<String> {
+    let limit = |scenario: &dyn PreparedScenario| {
+        let mut limits = scenario.expectations().eventually.into_iter();
+        limits
+            .find(|(name, _)| scenario.renames().property(name) == property)
+            .map(|(_, limit)| limit)
+    };
+    let declared = own.iter().filter_map(|(_, scenario)| limit(&**scenario)).min();
+    match limit(regression).zip(declared) {
+        Some((saved, declared)) if saved < declared => {
+            let sentence = format!(
+                "This regression gives {property} {saved}, but the test now allows {declared}, so delete its file \
+                 and let the test search again."
+            );
+            wrapped(&sentence, WIDTH)
+        }
+        _ => own.first().map(|(_, it)| default_limit::advice(&**it, property)).unwrap_or_default(),
     }
 }
 

@@ -1,7 +1,9 @@
 //! Runs a test's regressions and seeds, and decides its verdict.
 
 use std::ops::Range;
+use std::path::Path;
 use std::sync::atomic::AtomicBool;
+use std::{env, fs};
 
 use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::lines::ListLength;
@@ -18,7 +20,7 @@ use sim_text::words::{WIDTH, wrapped};
 use super::alerts::Alerts;
 use super::location::TestLocation;
 use super::variables::TestVariables;
-use super::{Test, TestError, TestErrorKind, notes, table};
+use super::{Test, TestError, TestErrorKind, lock_file, notes, table};
 use crate::commands::{cells, variations};
 
 /// The number of seeds that run twice, in addition to a failing one. One run may happen not to depend on a hash map.
@@ -55,7 +57,7 @@ impl TestSession<'_> {
         let scenarios = self.scenarios()?;
         let regressions = self.saved_regressions()?;
         if self.variables.seed.is_none() {
-            self.run_regressions(&regressions)?;
+            self.run_regressions(&regressions, &scenarios)?;
         }
         let budget = TimeBudget::new(self.variables.budget);
         for (index, (source, scenario)) in scenarios.iter().enumerate() {
@@ -112,6 +114,9 @@ impl TestSession<'_> {
         if self.test.seeds == Some(0) {
             return Err(TestError::new(TestErrorKind::InvalidInput, "`seeds` must be at least 1"));
         }
+        if self.test.is_service {
+            check_lock_file()?;
+        }
         let runs_variations = self.variables.seed.is_none();
         let prepare = |source| {
             let scenario = variations::prepare(&self.test.catalogue, &source, runs_variations)?;
@@ -155,7 +160,11 @@ impl TestSession<'_> {
             TestVariables { budget: Some(_), .. } => (own.start, Some(u64::MAX)),
             _ => (own.start, self.test.seeds.or(written)),
         };
-        let length = count.map_or(SweepLength::DefaultWork, SweepLength::Seeds);
+        let length = match count {
+            Some(count) => SweepLength::Seeds(count),
+            None if self.test.is_service => SweepLength::DEFAULT_OF_SERVICE,
+            None => SweepLength::DEFAULT,
+        };
         // The threads run ahead of the count, so give them no seeds that the sweep cannot need.
         let end =
             count.map_or(u64::MAX, |count| first.saturating_add(count.max(own.end - own.start)));
@@ -211,7 +220,16 @@ impl TestSession<'_> {
     }
 }
 
-type Configuration = (ScenarioSource, Box<dyn PreparedScenario>);
+pub(super) type Configuration = (ScenarioSource, Box<dyn PreparedScenario>);
+
+/// Checks the lock file of the workspace whose tests Cargo is running.
+fn check_lock_file() -> Result<(), TestError> {
+    let Some(package) = env::var_os("CARGO_MANIFEST_DIR") else { return Ok(()) };
+    let mut folders = Path::new(&package).ancestors();
+    let lock = folders.find_map(|folder| fs::read_to_string(folder.join("Cargo.lock")).ok());
+    lock_file::check(&lock.unwrap_or_default())
+        .map_err(|report| TestError::new(TestErrorKind::InvalidInput, report))
+}
 
 /// Prints a passing verdict, or turns any other into an error.
 #[expect(clippy::print_stdout, reason = "the test harness only captures the printing macros")]

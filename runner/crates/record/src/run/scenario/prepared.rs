@@ -10,7 +10,7 @@ use sim_core::subject::{FaultModel, Renames};
 use sim_core::{Duration, Time};
 use sim_scenario::each::{EachFault, Rehearsal, RowTemplate};
 use sim_scenario::regression::RegressionSettings;
-use sim_scenario::rules::RunRules;
+use sim_scenario::rules::{DefaultLimit, RunRules};
 use sim_scenario::{ConfigUsage, ScenarioErrors};
 
 use crate::run::files::recording::{Recording, ReplayResult};
@@ -133,6 +133,11 @@ pub trait PreparedScenario: Send + Sync {
     /// The keys that `swarm: all` would vary if the scenario did not set them.
     #[doc(hidden)]
     fn pinned(&self) -> &[String] {
+        &[]
+    }
+    /// The time limits that neither the scenario nor the fault model has chosen.
+    #[doc(hidden)]
+    fn default_limits(&self) -> &[DefaultLimit] {
         &[]
     }
     /// Describes the cluster size and the protocol settings that a seed draws, if they vary.

@@ -254,12 +254,7 @@ impl DefaultProperties {
             limits.0.retain(|(name, _)| name.value.as_deref().is_none_or(is_kept));
         }
         for &name in &self.liveness {
-            let limit = match name {
-                builtin::REPLY => timing.reply,
-                _ if self.undone_by_requests.contains(&name) => timing.quiet,
-                _ => timing.settled,
-            };
-            expect.section(key!(eventually)).push(name, limit);
+            expect.section(key!(eventually)).push(name, timing.limit(name, self));
         }
         if expect.value(key!(eventually)).is_some_and(|limits| limits.0.is_empty()) {
             expect.clear(key!(eventually));

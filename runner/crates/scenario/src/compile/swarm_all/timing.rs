@@ -49,6 +49,15 @@ impl Timing {
         written.unwrap_or_else(|| percent(unit(document, model), 10_000).min(longest))
     }
 
+    /// Returns the default limit of a liveness property.
+    pub(super) fn limit(&self, property: &str, properties: &DefaultProperties) -> Duration {
+        match property {
+            builtin::REPLY => self.reply,
+            _ if properties.undone_by_requests.contains(&property) => self.quiet,
+            _ => self.settled,
+        }
+    }
+
     pub(super) fn new(
         document: &ScenarioDocument,
         model: &FaultModel,

@@ -39,7 +39,7 @@ use crate::trace::text_trace_options::{LogLayout, TextTraceOptions};
 use crate::verdict::summary::{Expectations, SweepSummary};
 use sim_scenario::each::{EachFault, Rehearsal, RowTemplate};
 use sim_scenario::regression::RegressionSettings;
-use sim_scenario::rules::RunRules;
+use sim_scenario::rules::{DefaultLimit, RunRules};
 use sim_scenario::vocabulary::ProtocolVocabulary;
 use sim_scenario::{ConfigUsage, ScenarioErrors, schedule_entry};
 
@@ -144,6 +144,10 @@ impl PreparedScenario for RunnableScenario {
 
     fn pinned(&self) -> &[String] {
         self.scenario.pinned()
+    }
+
+    fn default_limits(&self) -> &[DefaultLimit] {
+        self.scenario.default_limits()
     }
 
     fn drawn(&self, seed: u64) -> Option<String> {

@@ -3,22 +3,19 @@
 //! This check is needed because, once the real tokio is in `Cargo.lock`, Cargo prefers it to the patched version
 //! whenever a dependency is added or updated.
 
-use std::process::ExitCode;
-
-fn main() -> ExitCode {
-    println!("cargo::rerun-if-changed=Cargo.lock");
-    let lock = std::fs::read_to_string("Cargo.lock").expect("Cargo has written the lock file");
+/// Checks the text of a `Cargo.lock`. The error names the command that repairs it.
+pub(crate) fn check(lock: &str) -> Result<(), String> {
     let crates: Vec<String> = lock.split("[[package]]").filter_map(on_real_tokio).collect();
-    if crates.is_empty() {
-        return ExitCode::SUCCESS;
+    if crates.is_empty() || !lock.contains("version = \"1.999.0\"") {
+        return Ok(());
     }
-    eprintln!(
-        "These crates use the real tokio instead of the simulated one: {}",
-        crates.join(", ")
-    );
-    eprintln!("To fix this, run:\n\n    cargo update {}\n", crates.join(" "));
-    eprintln!("If that does not help, a crate pins tokio with `=` or `~`: relax its requirement.");
-    ExitCode::FAILURE
+    Err(format!(
+        "These crates use the real tokio instead of the simulated one: {}\n\
+         To fix this, run:\n\n    cargo update {}\n\n\
+         If that does not help, a crate pins tokio with `=` or `~`: relax its requirement.",
+        crates.join(", "),
+        crates.join(" ")
+    ))
 }
 
 /// Returns `NAME@VERSION` for a lock file entry that wrongly depends on the real tokio, and `None` for any other entry.
