@@ -91,6 +91,8 @@ fn fit_list(text: &str, others: &[String], width: usize) -> String {
         Some(common) => {
             elements.rfind(|at| *at <= common && length(&text[*at..common]) >= room / 3)
         }
+        // A reply with several lists is cut at its end, so that no element appears under another list's name.
+        None if text[list..].contains('[') => None,
         None => elements.find(|at| length(&text[*at..]) <= room),
     };
     match start {
@@ -123,5 +125,6 @@ mod tests {
     fn a_single_list_keeps_its_latest_elements() {
         assert_eq!(fitted(["10 11 12 13 14 15 16"]), ["[…12 13 14 15 16]"]);
         assert_eq!(fitted(["10 11"]), ["[10 11]"]);
+        assert_eq!(fitted(["10 11], y [12 13 14"]), ["[10 11], y [12 1…"]);
     }
 }
