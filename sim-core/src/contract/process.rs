@@ -60,6 +60,8 @@
 //!   top of [`run`](Program::run), and reads the durable records with [`Node::recover`].
 //! - Disk syncs do not block the node. After `node.write(record)`, it is only safe to reply once `node.sync().await`
 //!   has succeeded.
+//! - A panic of `run` itself, in the step in which it receives the error of a failed sync, counts as
+//!   [`Node::exit_with_error`]. Every other panic fails the run.
 //! - All sleeps share one timer, [`Sleep`], which is set to the earliest deadline.
 //! - Spawned tasks keep running after `run` returns. A node without tasks stays up and ignores its inputs.
 //!
@@ -75,6 +77,7 @@
 //! A program cannot be [explored](crate::explore) exhaustively, because futures cannot be cloned or compared.
 
 mod channel;
+mod failed_syncs;
 #[doc(hidden)]
 pub mod host;
 mod mailbox;
@@ -269,7 +272,11 @@ impl<A: Program> Process<A> {
             self.connection_breaks.drain(..).for_each(|how| self.shared.connection_breaks.put(how));
         }
         input(&self.shared);
-        self.tasks.run(&self.shared.commands, || self.shared.has_halted());
+        if self.shared.has_failed_sync.get() {
+            failed_syncs::run_tasks(&mut self.tasks, &self.shared);
+        } else {
+            self.tasks.run(&self.shared.commands, |_| self.shared.has_halted());
+        }
         self.shared.leave(cx);
     }
 }

@@ -45,6 +45,8 @@ pub(super) struct PendingSyncs {
     /// The state of each sync whose future is still alive, keyed by tag.
     open: BTreeMap<u64, SyncState>,
     last_id: u64,
+    /// Whether a task has received an error since this was last reset.
+    pub(super) has_returned_error: bool,
 }
 
 enum SyncState {
@@ -97,7 +99,10 @@ impl Future for SyncFuture {
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Result<(), SyncError>> {
         let mut syncs = self.syncs.borrow_mut();
         match syncs.open.get_mut(&self.number).expect("the entry lives as long as this future") {
-            SyncState::Done(result) => Poll::Ready(*result),
+            &mut SyncState::Done(result) => {
+                syncs.has_returned_error |= result.is_err();
+                Poll::Ready(result)
+            }
             SyncState::InProgress(waker) => {
                 *waker = Some(cx.waker().clone());
                 Poll::Pending

@@ -32,6 +32,8 @@ type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 pub(super) struct Executor {
     tasks: BTreeMap<u64, TaskEntry>,
     owner: Arc<WakerOwner>,
+    /// The task that is being polled, or was polled last.
+    polled: u64,
 }
 
 /// A spawned task's future and waker.
@@ -86,11 +88,16 @@ impl Executor {
         static PROCESSES: AtomicU64 = AtomicU64::new(1);
         let number = PROCESSES.fetch_add(1, Ordering::Relaxed);
         let owner = Arc::new(WakerOwner { number, woken_outside_step: AtomicBool::new(false) });
-        Self { tasks: BTreeMap::new(), owner }
+        Self { tasks: BTreeMap::new(), owner, polled: 0 }
     }
 
     pub(super) fn is_empty(&self) -> bool {
         self.tasks.is_empty()
+    }
+
+    /// Whether the task that was polled last is the first one that was spawned, which runs the program's main future.
+    pub(super) const fn has_polled_main(&self) -> bool {
+        self.polled == 1
     }
 
     /// Whether a task was woken while this process was not running.
@@ -105,8 +112,12 @@ impl Executor {
         StepGuard(())
     }
 
-    /// Polls tasks until all of them are blocked or the process halts.
-    pub(super) fn run(&mut self, commands: &CommandQueue, has_ended: impl Fn() -> bool) {
+    /// Polls tasks until all of them are blocked or the process halts. `has_ended` is called after each poll.
+    pub(super) fn run(
+        &mut self,
+        commands: &CommandQueue,
+        mut has_ended: impl FnMut(&Self) -> bool,
+    ) {
         let mut polls = 0;
         loop {
             if !commands.is_empty() {
@@ -114,12 +125,13 @@ impl Executor {
             }
             let Some(task) = WOKEN.with_borrow_mut(VecDeque::pop_front) else { return };
             let Some(running) = self.tasks.get_mut(&task) else { continue };
+            self.polled = task;
             running.task_waker.is_ready.store(false, Ordering::Relaxed);
             let mut cx = Context::from_waker(&running.waker);
             if running.job.as_mut().poll(&mut cx).is_ready() {
                 self.tasks.remove(&task);
             }
-            if has_ended() {
+            if has_ended(self) {
                 return;
             }
             polls += 1;
