@@ -90,6 +90,18 @@ fn a_correct_service_passes_the_default_swarm() {
     test(&tempfile::tempdir().unwrap()).seeds(40).run();
 }
 
+/// The client gives up before the second execution, which therefore lies outside its request.
+#[test]
+fn the_default_test_shows_both_executions_of_a_retry_and_no_redirect() {
+    let folder = tempfile::tempdir().unwrap();
+    let error = test(&folder).set("config.repeats_retries=true").try_run().unwrap_err();
+    let report = error.to_string();
+    for write in ["journal at 0: 24 bytes", "journal at 24: 24 bytes"] {
+        assert!(report.contains(write), "{write} in\n{report}");
+    }
+    assert!(!report.contains("redirect to"), "{report}");
+}
+
 #[test]
 fn a_restart_of_the_forwarding_node_loses_no_later_request() {
     let scenario = "
