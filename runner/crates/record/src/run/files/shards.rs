@@ -218,6 +218,9 @@ pub fn program() -> String {
 #[derive(Serialize, Deserialize)]
 pub struct ShardHeader {
     schema: u32,
+    /// The version of `swarm: all` in a scenario that names none. Releases up to version 3 did not store it.
+    #[serde(default)]
+    swarm_version: Option<u32>,
     /// The slice of the seeds that this shard ran, counted from 1. See [`SweepParameters::shard_of`].
     pub shard: u64,
     /// The sweep that the shard belongs to.
@@ -246,7 +249,10 @@ impl ShardHeader {
             3 => crate::run::files::saved_failure::migrated(source, 5),
             4 => crate::run::files::saved_failure::migrated(source, 6),
             5 => crate::run::files::saved_failure::migrated(source, 7),
-            _ => source,
+            _ => match self.swarm_version.unwrap_or(3) {
+                ScenarioSource::LATEST_SWARM_VERSION => source,
+                earlier => source.with_swarm_version(earlier),
+            },
         }
     }
 }
@@ -299,7 +305,9 @@ impl ShardWriter {
         // Only a repetition of the same runs makes a shard obsolete.
         let origin = format!("shard {}..{} {}", sweep.seeds.start, sweep.seeds.end, sweep.text);
         let shard = shard.number;
-        let header = ShardHeader { schema: SCHEMA, shard, sweep, elapsed_ms, jobs, sums };
+        let swarm_version = Some(ScenarioSource::LATEST_SWARM_VERSION);
+        let header =
+            ShardHeader { schema: SCHEMA, swarm_version, shard, sweep, elapsed_ms, jobs, sums };
         let header = serde_json::to_string(&header)?;
         let write = |file: &mut dyn io::Write| {
             failed?;
