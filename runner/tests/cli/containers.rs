@@ -2,6 +2,8 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+mod row_failures;
+
 use super::sandbox::Sandbox;
 
 const BUILD_IMAGE: &str = r#"

@@ -12,6 +12,8 @@ pub mod explore;
 pub mod fault_table;
 pub mod fuzz_checks;
 pub mod progress;
+mod rare_words;
+pub mod service_logs;
 pub mod shrink;
 pub mod sweep;
 mod threads;

@@ -88,6 +88,7 @@ pub(super) fn run<'a>(
         fail_fast: args.fail_fast,
         is_verbose: args.verbose,
         jobs: sweeps[0].settings.jobs,
+        budget: Some((task.budget, task.stop)),
         reports,
         invocation,
     };

@@ -1,8 +1,11 @@
 //! The reports of the single cells of a grid, or rows of a table.
 
+mod program_failure;
+
 use sim_core::Duration;
 use sim_record::verdict::Verdict;
 
+pub use self::program_failure::program_failure;
 use super::html::Violations;
 
 /// The report of one cell.
@@ -14,9 +17,10 @@ pub struct CellReport {
     pub verdict: Verdict,
     /// The elapsed wall-clock time.
     pub elapsed: Duration,
-    /// Its [brief report](super::human::brief), unless it passed.
+    /// Its [brief report](super::human::brief) or its [`program_failure`], unless it passed.
     pub text: Option<String>,
-    /// The [causes](super::human::causes) of its violations. This is empty if it has none.
+    /// The [causes](super::human::causes) of its violations. This is empty if it has none, or if `text` is never to be
+    /// replaced by them.
     pub causes: String,
     /// What the HTML report shows of the violations in a row of a table.
     pub violations: Option<Violations>,

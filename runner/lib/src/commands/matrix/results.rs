@@ -1,6 +1,7 @@
 //! Collects the results of a grid's cells, and writes and reports them. `sim run` and `sim merge` both do that here.
 
 use std::path::PathBuf;
+use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
 use sim_record::run::process::stopwatch::Stopwatch;
@@ -8,6 +9,7 @@ use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::ScenarioSource;
+use sim_search::budget::TimeBudget;
 use sim_search::conclusion::Conclusion;
 use sim_text::paths;
 use sim_text::words::many;
@@ -43,6 +45,8 @@ pub(in crate::commands) struct GridOptions<'a> {
     pub(in crate::commands) fail_fast: bool,
     pub(in crate::commands) is_verbose: bool,
     pub(in crate::commands) jobs: usize,
+    /// The command's budget and its flag for interruptions, which also limit the runs that a report repeats.
+    pub(in crate::commands) budget: Option<(TimeBudget, &'a AtomicBool)>,
     pub(in crate::commands) reports: &'a ReportWriter<'a>,
     pub(in crate::commands) invocation: &'a CommandPrefix,
 }
@@ -141,11 +145,22 @@ impl<'a> GridResults<'a> {
         let has_passed = report.verdict.kind() == VerdictKind::Passed;
         let violations =
             self.timeline_options(summary).map(|it| Violations::of(&report, &session, it));
+        let GridOptions { is_verbose, budget, .. } = self.options;
+        let deadline = budget.and_then(|(budget, stop)| budget.report_deadline(stop));
+        let failure = faults
+            .and_then(|_| cell_report::program_failure(&report, &session, is_verbose, deadline));
+        let (text, causes) = match failure {
+            Some(text) => (Some(text), String::new()),
+            None => (
+                (!has_passed).then(|| human::brief(&report, &session, is_verbose)),
+                human::causes(&label, &report, &session),
+            ),
+        };
         self.cell_reports.push(CellReport {
             verdict: report.verdict.clone(),
             elapsed,
-            text: (!has_passed).then(|| human::brief(&report, &session, self.options.is_verbose)),
-            causes: human::causes(&label, &report, &session),
+            text,
+            causes,
             violations,
             label,
         });

@@ -79,6 +79,7 @@ pub(super) fn merge(
         fail_fast: false,
         is_verbose: args.verbose,
         jobs: merged.iter().map(|(.., shards)| shards.jobs).max().unwrap_or(1),
+        budget: None,
         reports,
         invocation,
     };

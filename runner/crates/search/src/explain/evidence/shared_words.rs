@@ -1,14 +1,11 @@
-//! Finds the steps of Linux programs whose messages and log lines share rare words with a failure.
-//!
-//! The state of such a program is not visible, so its data cannot be followed. But a failure usually names a key or an ID, and
-//! so does each message about it.
+//! Finds the steps of Linux programs whose messages and log lines share [rare words](crate::rare_words) with a failure.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_record::trace::run_trace::{Effect, EventId, RunTrace};
 
-/// A word is rare if at most this many different texts have it.
-const MAX_TEXTS: usize = 12;
+use crate::rare_words::{FailureWords, is_value};
+
 /// The number of steps that are returned.
 const MAX_STEPS: usize = 10;
 
@@ -58,37 +55,18 @@ fn texts(run: &RunTrace) -> Vec<Text<'_>> {
     texts.collect()
 }
 
-fn words(text: &str) -> BTreeSet<&str> {
-    text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| word.len() > 1).collect()
-}
-
 /// Returns the steps of each text that shares rare words with the failure. Texts with one of its values come first, and among
 /// those the repeated ones, because a retry is suspicious.
 fn matches(texts: &[Text<'_>], failure: &str) -> Vec<Vec<EventId>> {
-    // The indented lines are the program's own, and the others are the report's.
-    let quoted = Vec::from_iter(failure.lines().filter(|line| line.starts_with(' ')));
-    let lines = if quoted.is_empty() { vec![failure] } else { quoted };
-    let wanted = BTreeSet::from_iter(lines.iter().flat_map(|line| words(line)));
+    let failure = FailureWords::of(failure);
     let mut copies = BTreeMap::<&str, Vec<EventId>>::new();
-    // The report already quotes the failure itself.
-    for text in texts
-        .iter()
-        .filter(|it| !lines.iter().any(|line| it.is_logged && it.text.ends_with(line.trim())))
-    {
+    for text in texts.iter().filter(|it| !(it.is_logged && failure.quotes(it.text))) {
         copies.entry(text.text).or_default().push(text.step);
     }
-    let shared =
-        |text| Vec::from_iter(words(text).into_iter().filter(|word| wanted.contains(word)));
-    let mut counts = BTreeMap::<&str, usize>::new();
-    copies
-        .keys()
-        .flat_map(|text| shared(text))
-        .for_each(|word| *counts.entry(word).or_default() += 1);
-    let mut found = Vec::from_iter(copies.iter().filter_map(|(text, steps)| {
-        let rare =
-            Vec::from_iter(shared(text).into_iter().filter(|word| counts[word] <= MAX_TEXTS));
-        let has_value = rare.iter().any(|word| word.contains(|it: char| it.is_ascii_digit()));
-        (!rare.is_empty()).then_some(((!has_value, steps.len() == 1, steps[0]), steps))
+    let shared = failure.shared_with(copies.keys().copied());
+    let mut found = Vec::from_iter(shared.iter().map(|(text, words)| {
+        let (steps, has_value) = (&copies[text], words.iter().any(|word| is_value(word)));
+        ((!has_value, steps.len() == 1, steps[0]), steps)
     }));
     found.sort();
     found.into_iter().map(|(_, steps)| steps.clone()).collect()
