@@ -36,6 +36,7 @@ fn an_override_that_adds_a_name_to_a_free_form_map_is_reported() {
         ("linux", "groups.lfet=[A]", Some("did you mean `left`?")),
         ("linux", "config.env.SYNC=no", None),
         ("linux", "nodes.0.config.env.SYNC=no", None),
+        ("linux", "config.vars.FIXED=1", None),
         ("linux", "config.strace=true", None),
         ("linux", "config.actions.backup.timeout=1s", None),
     ] {

@@ -114,7 +114,11 @@ impl Guest {
             if !self.thread().signals.is_in_handler() {
                 self.notices.suspects.entry(job).or_default().insert(call.clone());
             }
-            self.notices.push(Notice::Declined(call));
+            // This is a request for huge pages. Linux refuses it too, unless an administrator has reserved some
+            // (`hugetlb_reserve_pages` in mm/hugetlb.c), so a program that carries on does so in production as well.
+            if errno != libc::ENOMEM {
+                self.notices.push(Notice::Declined(call));
+            }
         }
     }
 

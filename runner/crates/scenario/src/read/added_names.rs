@@ -43,6 +43,8 @@ fn warnings(before: &Node, after: &Node, config: impl FnOnce() -> InferredSchema
         let Some((name, map)) = path.split_last() else { continue };
         let accepts_any_name = match map {
             ["groups"] => true,
+            // It is known which variables are used, and an override of any other is an error.
+            ["config", "vars"] => false,
             ["config", _, ..] => {
                 schema_at(&config, &map[1..]).is_some_and(|it| it.any_key.is_some())
             }
