@@ -75,7 +75,8 @@ step_workflows() {
     ! is_quick || has_changed '^\.ci/|^\.github/workflows/|\.sh$' || return 0
     if has_tool shellcheck; then
         show shellcheck --external-sources --check-sourced .ci/{run,packages,release,released,swarms,if-affected} \
-            .ci/{api/check,api/rustdoc,mutants/run} sim-core/benches/{instructions,peers,swarms}.sh
+            .ci/{api/check,api/rustdoc,mutants/run,outages/run} .ci/outages/{common,apps/*}/*.sh \
+            sim-core/benches/{instructions,peers,swarms}.sh
     else
         skip "the CI scripts: shellcheck is not installed"
     fi

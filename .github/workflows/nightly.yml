@@ -30,6 +30,7 @@ jobs:
           - { step: servers }
           - { step: containers }
           - { step: bugs, container: "rust:bookworm" }
+          - { step: outages, container: "rust:bookworm" }
           - { step: races, container: "rust:bookworm" }
           - { step: learn }
           - { step: loader }

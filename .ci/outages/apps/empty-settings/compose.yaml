@@ -1,0 +1,4 @@
+services:
+  web:
+    extends: { file: services.yaml, service: web }
+    command: settings

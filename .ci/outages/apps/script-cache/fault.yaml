@@ -1,0 +1,3 @@
+# The symptom: POST web/tickets: status 500
+faults: [{ kill: db, at: 2s, until: 3s }]
+run: { for: 5s, seeds: 1 }
