@@ -19,7 +19,8 @@ impl Keys {
     pub(crate) fn check(&self, cx: &mut Context, map: &Item) -> Result<(), Diagnostic> {
         self.check_spelling(map)?;
         for entry in map.entries()? {
-            if self.ignored.split_whitespace().any(|key| *key == *entry.key) {
+            let is_in = |keys: &str| keys.split_whitespace().any(|key| *key == *entry.key);
+            if is_in(self.ignored) && !is_in(UNNOTICED) {
                 let (effect, fix) = consequence(&entry.key);
                 cx.warn(&entry.at, format!("`{}{}` {effect}", self.prefix, entry.key), fix);
             }
@@ -40,13 +41,15 @@ impl Keys {
     }
 }
 
+/// The ignored keys that no program in a container can notice. An image that has not been built is an error of its own.
+const UNNOTICED: &str = "annotations attach build develop label_file labels logging pull_policy \
+                         pull_refresh_after version";
+
 fn consequence(key: &str) -> (&'static str, &'static str) {
     match key {
-        "build" => ("is not run", "build the image first, with `docker compose build`"),
         "pre_start" | "post_start" | "pre_stop" => {
             ("is not run", "move its commands into the entrypoint or a one-off service")
         }
-        "version" => ("is obsolete and ignored", "remove it"),
         _ => ("is ignored", CHECK_RELIANCE),
     }
 }
