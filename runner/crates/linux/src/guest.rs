@@ -60,6 +60,8 @@ pub struct GuestOptions {
     pub further_names: Vec<(String, Ipv4Addr)>,
     /// The TCP ports of `localhost` that lead to other machines.
     pub forwarded_ports: BTreeMap<u16, SocketAddrV4>,
+    /// Whether the machine has the IPv6 sockets of a container, although it is none.
+    pub has_ipv6_sockets: bool,
     /// Whether [`Guest::spawn_main`] starts process 1.
     pub is_main_init: bool,
     /// This machine's index in `hosts`.

@@ -92,6 +92,9 @@ pub enum Rule {
     /// Only running services have names, and a service can return with a new address. Before, every name always resolved.
     RunningNames,
 
+    /// The node that only runs test commands has a container's IPv6 sockets. Before, they were declined.
+    TesterIpv6,
+
     /// A container restarts through its stop signal, its grace period and a kill that empties its tmpfs, and a restart
     /// policy backs off. Before, the delay was fixed and a tmpfs survived.
     ContainerLifeCycle,
@@ -148,6 +151,7 @@ impl Rule {
             | Self::HiddenResults
             | Self::EarlyDates
             | Self::RunningNames
+            | Self::TesterIpv6
             | Self::ContainerLifeCycle
             | Self::FrozenProcesses => 4,
         }

@@ -21,3 +21,18 @@ fn doing_without_huge_pages_gets_no_warning_under_ptrace() {
     let text = sandbox.sim(&["run", "a.yaml", test]).assert_code(0).words();
     assert!(text.contains("declined `inotify_init") && !text.contains("MAP_HUGETLB"), "{text}");
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_command_of_the_host_that_probes_for_ipv6_can_fail_under_ptrace() {
+    let sandbox = project("command: sleep 999");
+    let source =
+        "#include <sys/socket.h>\nint main(void) { socket(AF_INET6, SOCK_DGRAM, 0); return 7; }";
+    sandbox.write("probe.c", source);
+    sandbox.shell("cc probe.c -o probe").assert_code(0);
+    let run = ["run", "a.yaml", "--set=config.tests.finally_probe=./probe"];
+    let text = sandbox.sim(&run).assert_code(1).words();
+    assert!(text.contains("exited with code 7") && !text.contains("AF_INET6"), "{text}");
+    let text = sandbox.sim(&[&run[..], &["--set=config.kernel=3"]].concat()).assert_code(3).words();
+    assert!(text.contains("declined `socket` with AF_INET6"), "{text}");
+}

@@ -34,7 +34,8 @@ fn with_type(domain: i32, kind: i32) -> String {
 /// Creating and connecting sockets.
 impl Guest {
     pub(super) fn socket(&mut self, domain: i32, kind: i32, number: i32) -> SyscallResult {
-        let is_ipv6 = domain == libc::AF_INET6 && self.has_project_network();
+        let is_ipv6 = domain == libc::AF_INET6
+            && (self.has_project_network() || self.options.has_ipv6_sockets);
         let domain = if is_ipv6 { AF_INET } else { domain };
         let protocol = match (domain, kind & !TYPE_FLAGS, number) {
             (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => SocketProtocol::Tcp,

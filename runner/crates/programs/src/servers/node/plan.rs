@@ -375,6 +375,9 @@ impl<'a> LaunchPlanBuilder<'a> {
         if config.service.is_none() && config.kernel.has(Rule::ProjectNetwork) {
             network.forwarded_ports = self.layout.published_ports();
         }
+        // curl always probes for IPv6. If that were declined, each of its failures to connect would be inconclusive.
+        network.has_ipv6_sockets =
+            network.hosts[self.node.index()] == TESTER && config.kernel.has(Rule::TesterIpv6);
         GuestOptions {
             own_name: self.layout.ambiguous_hostname(self.node).cloned(),
             revision: config.kernel,
