@@ -65,7 +65,10 @@ impl System {
 
     /// Whether the system is declared to survive the fault on the target.
     pub(super) fn tolerates(&self, target: &Target, fault: SingleFault) -> bool {
-        fault.class().map_or(target.may_be_lost_from.is_some(), |class| self.model.tolerates(class))
+        match fault.class() {
+            Some(class) => self.model.tolerates(class),
+            None => target.may_be_lost_from.is_some(),
+        }
     }
 
     /// Returns one target for each role of the nodes that are interchangeable, and one for each other node.
