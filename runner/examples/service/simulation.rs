@@ -96,8 +96,8 @@ mod tests {
     /// Enables a deliberate bug, to verify that the scenario is able to detect it.
     #[test]
     fn a_race_is_found() {
-        // The race also makes requests fail, so `reply` would end the runs before their histories are checked.
-        let test = Test::of::<ServiceSubject>().file("faults").set("expect.eventually=~");
-        test.set("config.flaw=races").assert_violates("linearizable");
+        // Concurrent saves rename each other's file, so requests fail.
+        let test = Test::of::<ServiceSubject>().file("faults");
+        test.set("config.flaw=races").assert_violates("reply");
     }
 }
