@@ -98,13 +98,14 @@ fn the_default_cluster_can_survive_a_loss() {
     let scenario = "protocol: lock_service\nfaults: each\n";
     let text = run(&Sandbox::new(), scenario, &[]).assert_code(0).words();
     assert!(text.contains("setup 4 nodes;"), "a store and three managers: {text}");
+    assert_eq!(text.matches("lost for good passed").count(), 2, "{text}");
 }
 
 #[test]
 fn long_names_are_clipped_to_fit_the_terminal() {
     let nodes = "--set=nodes=[{ name: the_longest_of_names, config: { fanout: 1 } }, B]";
     let output = run(&Sandbox::new(), "protocol: gossip\nfaults: each\n", &[nodes]).assert_code(0);
-    assert!(output.out.contains("the_longest_") && output.out.contains('…'), "{}", output.out);
+    assert!(output.out.contains("the_lon") && output.out.contains('…'), "{}", output.out);
     assert!(output.out.lines().all(|line| line.chars().count() <= 80), "{}", output.out);
 }
 
@@ -140,8 +141,9 @@ fn the_seeds_of_a_byzantine_row_take_the_behaviours_in_turn() {
     let file = row.expect("the model has such nodes")["scenario"].clone();
     let file = file.as_str().expect("a row has a file");
     let faults = [0, 1].map(|seed| {
-        let trace = sandbox.sim(&["replay", file, &format!("--seed={seed}")]).assert_code(0).out;
-        let line = trace.lines().find(|line| line.contains("permanently"));
+        let trace =
+            sandbox.sim(&["replay", file, &format!("--seed={seed}"), "--all"]).assert_code(0).out;
+        let line = trace.lines().find(|line| line.contains("corrupt "));
         line.expect("the trace lists the fault").to_owned()
     });
     assert_ne!(faults[0], faults[1]);
@@ -309,10 +311,10 @@ fn nodes_that_differ_have_rows_of_their_own() {
     paused.retain(|label| label.ends_with("pause"));
     assert_eq!(paused, ["node B, pause", "node C, pause"]);
     assert!(output.words().contains("not tried A (spared from faults)"), "{}", output.out);
-    assert!(sandbox.read("results/s/012-all-power-cut.yaml").contains("crash: B,C,D\n"));
+    assert!(sandbox.read("results/s/014-all-power-cut.yaml").contains("crash: B,C,D\n"));
 
     run(sandbox, "protocol: gossip\nfaults: each\n", &[]).assert_code(0);
-    assert!(!sandbox.at("results/s/012-all-power-cut.yaml").exists(), "that row is gone");
+    assert!(!sandbox.at("results/s/014-all-power-cut.yaml").exists(), "that row is gone");
 }
 
 #[test]
@@ -346,7 +348,7 @@ faults: { each: default, remove: [power cut, held messages, follower pause], add
         "B, pause",
     ];
     assert_eq!(labels(sandbox), expected);
-    assert!(text.contains("Each fault lasts 4s."), "{text}");
+    assert!(text.contains("Each fault lasts 4s,"), "{text}");
     assert!(text.contains("not tried power cut, held messages and follower pause (in"), "{text}");
     assert!(sandbox.read("results/s/009-B-pause.yaml").contains("pause: B\n"));
 }

@@ -42,7 +42,7 @@ fn seeds_take_the_numbers_in_turn() {
 fn a_moment_that_is_not_reached_is_not_tried() {
     assert_eq!(summary(&[&kill("[1, 1000]"), "--seeds=4"])["facts"]["moments"], json!([1]));
     let text = sim("run", &[&kill("1000"), "--seeds=4"]).1.assert_code(3).words();
-    assert!(text.contains("was never triggered"), "{text}");
+    assert!(text.contains("no fault was injected"), "{text}");
 }
 
 #[test]
@@ -54,6 +54,16 @@ fn a_kill_falls_between_two_effects_of_a_step() {
         summary(&flags)["facts"]["unanswered"].as_u64().expect("a count")
     };
     assert_eq!(["1", "2", "3", "4"].map(unanswered), [1, 1, 1, 0]);
+}
+
+#[test]
+fn an_idle_moment_precedes_the_request_even_without_latency() {
+    let flags = [&kill("0"), "--seed=0", "--set=network.latency=0s", "--all"];
+    let trace = sim("replay", &flags).1.assert_code(0).out;
+    let lines = Vec::from_iter(trace.lines());
+    let kill = lines.iter().rposition(|line| line.contains("kill A")).expect("the fault occurs");
+    assert!(lines[kill - 3..kill].iter().all(|line| !line.contains("fsync")), "{trace}");
+    assert!(lines[kill - 3..kill].iter().any(|line| line.contains("c1")), "{trace}");
 }
 
 #[test]

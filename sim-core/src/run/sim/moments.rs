@@ -304,7 +304,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let next = self.state.now.saturating_add(Duration::from_nanos(1));
         let crash = self.state.world.faults.iter().zip(0..).skip(first).find(|(fault, _)| {
             let is_crash = fault.kind.family() == FaultCategory::Crash;
-            is_crash && fault.at == next && fault.kind.seats().contains(&seat)
+            is_crash && fault.at <= next && fault.kind.seats().contains(&seat)
         });
         match crash.filter(|_| !P::DIVIDES_STEPS && self.may_crash(seat)) {
             Some((_, fault)) => {
@@ -326,7 +326,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         match starts {
             Triggered::Fault(trap) => {
                 let first = self.state.world.faults.len();
-                self.state.fire(trap, seat);
+                // A nanosecond later, the fault follows its whole instant, as one with a fixed time would. That lets shrinking
+                // replace the trigger. Without any latency, however, the rest of the request fits into that instant.
+                let is_instant =
+                    number == 0 || self.state.world.network.link.latency.shortest().is_zero();
+                self.state.fire(trap, seat, is_instant);
                 if self.state.world.faults.len() == first {
                     return;
                 }

@@ -245,11 +245,17 @@ impl RunState {
         Some(it)
     }
 
-    /// Appends a triggered fault to the fault schedule, as if its trigger had occurred on the machine `it`.
-    pub(super) fn fire(&mut self, number: usize, it: MachineId) {
+    /// Appends a triggered fault to the fault schedule, as if its trigger had occurred on the machine `it`. With `is_instant`,
+    /// the fault need not wait for the other events of this instant.
+    pub(super) fn fire(&mut self, number: usize, it: MachineId, is_instant: bool) {
         if let Some(draw) = self.try_fire(number) {
             let targets = TriggeredFaultTargets { it, receiver: None, seats: self.world.seats() };
-            self.inject_fault(number, targets, draw);
+            self.inject_fault_after(
+                if is_instant { Duration::ZERO } else { NEXT },
+                number,
+                targets,
+                draw,
+            );
         }
     }
 
@@ -336,10 +342,20 @@ impl RunState {
     }
 
     /// Appends a triggered fault to the fault schedule. The caller must queue its start and end events.
-    fn inject_fault(&mut self, number: usize, targets: TriggeredFaultTargets, mut draw: KeyedRng) {
+    fn inject_fault(&mut self, number: usize, targets: TriggeredFaultTargets, draw: KeyedRng) {
+        self.inject_fault_after(NEXT, number, targets, draw);
+    }
+
+    fn inject_fault_after(
+        &mut self,
+        least: Duration,
+        number: usize,
+        targets: TriggeredFaultTargets,
+        mut draw: KeyedRng,
+    ) {
         let trap = &self.world.traps[number];
         let TriggeredAction::Fault(kind) = &trap.blow else { return };
-        let Some((at, until)) = interval(trap, self.now, &mut draw) else { return };
+        let Some((at, until)) = interval(trap, self.now, least, &mut draw) else { return };
         let Some(kind) = targets.resolve(kind, &mut draw) else { return };
         self.record_firing(number);
         let fault = Fault { at, until, kind };
@@ -371,10 +387,15 @@ fn effects_until_trigger<P: Protocol>(
     found.map(|index| index + 1)
 }
 
-/// Picks the start and end times of a fault that has just been triggered. Returns `None` if the fault would not start
+/// Picks the start and end times of a fault that has just been triggered, and waits at `least` this long. Returns `None` if the fault would not start
 /// before the time by which it must end.
-fn interval(trap: &TriggeredFault, now: Time, draw: &mut KeyedRng) -> Option<(Time, Option<Time>)> {
-    let at = now.saturating_add(trap.after.draw(draw).max(NEXT));
+fn interval(
+    trap: &TriggeredFault,
+    now: Time,
+    least: Duration,
+    draw: &mut KeyedRng,
+) -> Option<(Time, Option<Time>)> {
+    let at = now.saturating_add(trap.after.draw(draw).max(least));
     let last = last_moment(trap);
     if at >= last {
         return None;

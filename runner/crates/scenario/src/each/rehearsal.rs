@@ -43,7 +43,7 @@ impl Rehearsal {
 pub struct ObservedNode {
     /// The node's effects since the first request of the period began.
     pub effects: Vec<EffectClass>,
-    /// How many of them it had during one request.
+    /// How many of them it had by the end of one request, which is one with a write if there was any.
     pub of_first_request: usize,
     /// The node's role when that request began.
     pub role: &'static str,

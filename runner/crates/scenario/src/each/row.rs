@@ -34,15 +34,16 @@ impl RowTemplate {
         fault: SingleFault,
     ) -> WrittenRow {
         let (system, from, wait) = (&self.system, period.start, period.end.since(period.start));
-        let from = match fault {
-            SingleFault::Loss => from.max(target.may_be_lost_from.unwrap_or(from)),
-            _ => from,
-        };
+        let loss = target.loss.filter(|_| fault == SingleFault::Loss);
+        let from = loss.map_or(from, |loss| from.max(loss.from));
+        let only = loss.and_then(|loss| loss.only);
+        let (node, nodes) =
+            only.map_or((target.node, &target.nodes), |node| (node, &TargetNodes::One));
         let (latest, over) = (from + wait, from + wait + self.length);
         let mut numbers = moments::choose(fault, &target.effects, system.kind.is_linux());
         let effect = ("effect", list(numbers.iter().map(|it| scalar(it.to_string())).collect()));
-        let name = system.names.node(target.node);
-        let (counted, operand) = match &target.nodes {
+        let name = system.names.node(node);
+        let (counted, operand) = match nodes {
             TargetNodes::One => (("node", scalar(&name)), name.clone()),
             TargetNodes::Role(role) => (("role", scalar(*role)), "it".into()),
             TargetNodes::Several(nodes) => (("node", scalar(&name)), system.listed(nodes)),

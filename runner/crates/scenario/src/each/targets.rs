@@ -25,8 +25,16 @@ pub(super) struct Target {
     pub(super) presence: NodePresence,
     /// The effects of such a node during one request.
     pub(super) effects: Vec<EffectClass>,
-    /// The time from which the system has to survive the loss of the node.
-    pub(super) may_be_lost_from: Option<Time>,
+    pub(super) loss: Option<Loss>,
+}
+
+/// A loss that the system has to survive.
+#[derive(Clone, Copy)]
+pub(super) struct Loss {
+    /// The earliest time of the loss.
+    pub(super) from: Time,
+    /// The node to take away, if only some of those with the target's role may be lost.
+    pub(super) only: Option<NodeId>,
 }
 
 #[derive(Clone, PartialEq, Eq)]
@@ -67,7 +75,7 @@ impl System {
     pub(super) fn tolerates(&self, target: &Target, fault: SingleFault) -> bool {
         match fault.class() {
             Some(class) => self.model.tolerates(class),
-            None => target.may_be_lost_from.is_some(),
+            None => target.loss.is_some(),
         }
     }
 
@@ -94,8 +102,12 @@ impl System {
                 let holders = eligible.iter().filter(|(_, other)| other.role == role);
                 let busiest = holders.clone().max_by_key(|(_, it)| it.of_first_request);
                 target.effects = self.single(*busiest.expect("this node has the role")).effects;
-                let times: Option<Vec<_>> = holders.map(|(_, it)| it.may_be_lost_from).collect();
-                target.may_be_lost_from = times.and_then(|times| times.into_iter().max());
+                let losses =
+                    holders.clone().filter_map(|(node, it)| Some((it.may_be_lost_from?, *node)));
+                let are_all_expendable = losses.clone().count() == holders.count();
+                target.loss = losses
+                    .max()
+                    .map(|(from, node)| Loss { from, only: (!are_all_expendable).then_some(node) });
                 (target.label, target.nodes) = (role.into(), TargetNodes::Role(role));
             } else {
                 target.label = format!("{role} {}", target.label);
@@ -116,7 +128,7 @@ impl System {
             nodes: TargetNodes::One,
             presence: observed.presence,
             effects: observed.effects[..observed.of_first_request].to_vec(),
-            may_be_lost_from: observed.may_be_lost_from,
+            loss: observed.may_be_lost_from.map(|from| Loss { from, only: None }),
         }
     }
 

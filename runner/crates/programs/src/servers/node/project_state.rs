@@ -121,7 +121,9 @@ impl ProjectState {
         *version += 1;
         if is_power_cut && by_node.iter().all(|it| it.status.is_none() || !it.is_under_test()) {
             for member in by_node.iter_mut().filter(|it| it.status.is_none()) {
-                member.is_awaiting_start = member.plan.service.is_some() && !member.has_completed;
+                // `docker compose up` starts every container that is not running, including a job that has completed.
+                (member.is_awaiting_start, member.has_completed) =
+                    (member.plan.service.is_some(), false);
             }
         }
     }

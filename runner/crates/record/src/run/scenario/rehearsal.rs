@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use sim_core::engine::Simulator;
-use sim_core::timing::TimingLog;
+use sim_core::timing::{EffectClass, TimingLog};
 use sim_core::{Duration, MachineId, NodeId, ProcessStatus, Time};
 use sim_probe::server::ServerState;
 use sim_scenario::each::{NodePresence, ObservedNode, Rehearsal};
@@ -32,11 +32,11 @@ pub(super) fn rehearse(runs: &RunnableScenario, seed: u64, period: Range<Time>) 
         let observed = |node: NodeId| {
             let machine = MachineId(node.0);
             let effects = log.effects.iter().filter(|(_, own, _)| *own == machine);
-            let times = Vec::from_iter(effects.clone().map(|(time, ..)| *time));
+            let effects = Vec::from_iter(effects.map(|(time, _, class)| (*time, *class)));
             let role = log.roles.get(node.index()).copied().unwrap_or_else(|| run.role(machine));
             ObservedNode {
-                effects: effects.map(|(.., class)| *class).collect(),
-                of_first_request: count_of_first_request(&times, log, slowest),
+                effects: effects.iter().map(|(_, class)| *class).collect(),
+                of_first_request: count_of_first_request(&effects, log, slowest),
                 role: role.unwrap_or_default(),
                 presence: match machines.report(node).map(|report| report.server.state) {
                     _ if run.status(machine) != ProcessStatus::Up => NodePresence::Nothing,
@@ -66,10 +66,15 @@ fn slowest_request(run: &dyn Simulator, from: Time) -> Duration {
     slowest
 }
 
-/// Counts the effects at `times` that belong to the first request which reaches their node. The node may go on working after
-/// the reply, so this includes everything up to the next request.
-fn count_of_first_request(times: &[Time], log: &TimingLog, slowest: Duration) -> usize {
-    let Some(&first) = times.first() else { return 0 };
+/// Counts a node's effects up to the end of the first request in which it writes. If it never does, the first that reaches it
+/// counts. The node may go on working after the reply, so a request lasts until the next one begins.
+fn count_of_first_request(
+    effects: &[(Time, EffectClass)],
+    log: &TimingLog,
+    slowest: Duration,
+) -> usize {
+    let write = effects.iter().find(|(_, class)| *class == EffectClass::Write);
+    let Some(&(first, _)) = write.or_else(|| effects.first()) else { return 0 };
     let next = log.requests.iter().copied().find(|start| *start > first).unwrap_or(Time::MAX);
-    times.partition_point(|time| *time < next || *time <= first + slowest)
+    effects.partition_point(|(time, _)| *time < next || *time <= first + slowest)
 }

@@ -1,5 +1,6 @@
 //! Decides what it means when one of a machine's programs ends.
 
+use sim_compose::RestartPolicy;
 use sim_core::report::{ReasonKind, Warning, warn};
 use sim_core::{Duration, Time};
 use sim_linux::{JobExit, JobId, Leftover, Termination};
@@ -157,8 +158,13 @@ impl Host {
                 self.on_server_stopped(now)?;
             }
             _ => {
-                let hint = if self.plan.service.is_some() && !self.is_starting_up && !end.is_crash()
+                let policy = self.plan.service.as_ref().map(|service| service.restart);
+                let policy = policy.filter(|_| !self.is_starting_up && !end.is_crash());
+                let hint = if matches!(policy, Some(RestartPolicy::OnFailure(Some(_))))
+                    && end != Termination::Exited(0)
                 {
+                    "\nits `restart` policy has no attempts left"
+                } else if policy.is_some() {
                     "\nif it may exit during faults, give it a `restart` policy; if it is a set-up job, let another \
                      service depend on it with `service_completed_successfully`"
                 } else if self.plan.done.is_some() && end == Termination::Exited(0) {

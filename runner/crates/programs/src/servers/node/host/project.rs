@@ -47,6 +47,7 @@ impl Host {
     ) {
         if self.plan.service.is_some() && self.plan.machine.revision.has(Rule::RunningNames) {
             state.on_boot(self.plan.node(), plans);
+            self.supervisor().service.has_completed &= !state.is_awaiting_start(self.plan.node());
             let addresses = plans.iter().map(|plan| plan.address()).collect();
             self.service.project =
                 Some(ProjectView { state: state.clone(), addresses, version: None });

@@ -28,7 +28,7 @@ const LONGEST_DOUBTFUL_DELAY: Duration = Duration::from_secs(30);
 /// What is known about a service across its crashes.
 #[derive(Default)]
 pub(super) struct ServiceHistory {
-    /// Whether it has ended successfully, and so is never started again.
+    /// Whether it has ended successfully, and so only starts again after a power cut of all services.
     pub(super) has_completed: bool,
     has_listened: bool,
     has_failed: bool,
