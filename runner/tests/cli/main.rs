@@ -64,6 +64,7 @@ mod shards;
 mod shrinks;
 #[cfg(unix)]
 mod signals;
+mod smoke_tests;
 mod spinning;
 mod streams;
 mod suites;

@@ -22,6 +22,8 @@ pub struct TimingPlan {
     pub survey_from: Option<Time>,
     /// If set, the run ends early once its service has resumed.
     pub early_end: Option<EarlyEnd>,
+    /// The periods in which no generated request begins.
+    pub rests: Vec<std::ops::Range<Time>>,
 }
 
 /// Starts a fault or an action after a number of a node's effects, which are counted from the beginning of a request.

@@ -19,6 +19,7 @@ pub mod progress;
 pub mod server;
 pub mod stalls;
 pub mod test_kind;
+pub mod test_load;
 mod threads;
 
 use std::cell::RefCell;

@@ -18,6 +18,7 @@ use crate::assertions::RunAssertions;
 use crate::programs::{Interruption, Program, RunningMachine};
 use crate::server::ServerStatus;
 use crate::stalls::RunStalls;
+use crate::test_load::{MachineTraits, TestLoad};
 
 /// How often a machine that takes part in the later stages looks at [`Orders::stage`].
 pub const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -28,6 +29,7 @@ pub struct RunLink {
     report: Rc<RefCell<MachineReport>>,
     orders: Rc<Cell<Orders>>,
     stalls: Rc<RefCell<RunStalls>>,
+    load: Rc<RefCell<TestLoad>>,
 }
 
 impl RunLink {
@@ -38,6 +40,7 @@ impl RunLink {
             report: supervision.of_machine(),
             orders: supervision.of_run(),
             stalls: supervision.of_run(),
+            load: supervision.of_run(),
         }
     }
 
@@ -57,6 +60,15 @@ impl RunLink {
     #[must_use]
     pub fn stalls(&self) -> RefMut<'_, RunStalls> {
         self.stalls.borrow_mut()
+    }
+
+    /// Returns the load of the run's test commands.
+    ///
+    /// # Panics
+    /// See [`report`](Self::report).
+    #[must_use]
+    pub fn load(&self) -> RefMut<'_, TestLoad> {
+        self.load.borrow_mut()
     }
 
     /// Returns the current orders.
@@ -92,6 +104,8 @@ pub struct Orders {
     pub are_protected: bool,
     /// Whether the run only serves to observe retries, so that no program is ever late.
     pub ignores_deadlines: bool,
+    /// For how long a smoke test that fails is repeated in the final check.
+    pub smoke_limit: Duration,
 }
 
 /// How far a run has got.
@@ -144,6 +158,8 @@ pub struct MachineReport {
     pub has_check_without_input: bool,
     /// The deadline of an unfinished check that may be waiting for another node. The machine does not enforce it.
     pub check_deadline: Option<Time>,
+    /// This is set once the servers have become ready in a start-up.
+    pub traits: MachineTraits,
     /// Set if the machine needs the last two stages.
     pub final_check: Option<FinalCheck>,
     /// Whether the machine has seen the end of the final check.
@@ -157,8 +173,10 @@ pub struct MachineReport {
 /// The times that the ending needs in order to check services and test commands.
 #[derive(Clone, Copy, Debug)]
 pub struct FinalCheck {
-    /// How long the check can take.
+    /// How long the check can take, apart from its smoke tests.
     pub limit: Duration,
+    /// The number of smoke tests that must pass.
+    pub smoke_tests: usize,
     /// How long the services took to become ready for the first time.
     pub first_start: Duration,
 }

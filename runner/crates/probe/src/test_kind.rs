@@ -20,6 +20,8 @@ pub enum TestKind {
     Finally,
     /// Once, as soon as the start-up is over. This is `config.test`, which needs no prefix.
     Plain,
+    /// Repeatedly, as a request. It may fail during faults, but must pass before and after them.
+    Smoke,
 }
 
 impl TestKind {
@@ -38,6 +40,16 @@ impl TestKind {
     #[must_use]
     pub fn of(name: &str) -> Option<Self> {
         Self::PREFIXES.iter().find(|(prefix, _)| name.starts_with(prefix)).map(|(_, kind)| *kind)
+    }
+
+    /// Like [`of`](Self::of), for a command that a scenario lists. Antithesis's templates have no smoke tests.
+    #[must_use]
+    pub fn of_listed(name: &str) -> Option<Self> {
+        if name == "smoke" || name.starts_with("smoke_") {
+            Some(Self::Smoke)
+        } else {
+            Self::of(name)
+        }
     }
 
     /// Whether such a command is part of the workload.

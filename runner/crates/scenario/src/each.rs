@@ -25,7 +25,7 @@ use sim_text::suggest;
 use sim_text::words::listed;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
-pub use self::rehearsal::{NodePresence, ObservedNode, Rehearsal};
+pub use self::rehearsal::{NodePresence, NodeTraits, ObservedNode, Rehearsal};
 pub use self::rows::FaultTable;
 use self::selection::RowSelection;
 pub(crate) use self::selection::{ADD, REMOVE};
@@ -60,11 +60,12 @@ const IGNORED: [&[&str]; 11] = [
 ];
 
 /// The keys that each row sets for itself.
-const REPLACED: [&[&str]; 7] = [
+const REPLACED: [&[&str]; 8] = [
     &["clients", "from"],
     &["clients", "until"],
     &["run", "for"],
     &["run", "after_recovery"],
+    &["run", "rests"],
     &["run", "chaos"],
     &["run", "calm"],
     &["run", "seeds"],

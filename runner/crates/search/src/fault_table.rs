@@ -59,7 +59,7 @@ impl TablePlan {
             watch::watched_adaptively(move |_| on_progress(), run).flatten().unwrap_or_default()
         };
         let (scenario, limit) = &self.startup;
-        let (template, seeds) =
+        let (mut template, seeds) =
             (self.template.with_seeds(seeds.clone()), seeds.unwrap_or_else(|| scenario.seeds()));
         let measured = seeds.clone().take(MEASURED_SEEDS).filter(|_| self.template.has_clients());
         let times = measured.map(|seed| rehearse(&**scenario, seed, Time::ZERO..*limit).serving);
@@ -68,6 +68,13 @@ impl TablePlan {
         let (text, period) = self.template.first_row(serving);
         let first_row = prepare(catalogue, source, text)?;
         let mut rehearsal = rehearse(&*first_row, seeds.start, period.clone());
+        if let Some(length) = rehearsal.smoke_length {
+            template = template.with_smoke_test(length);
+            let (text, longer) = template.first_row(serving);
+            if longer != period {
+                rehearsal = rehearse(&*prepare(catalogue, source, text)?, seeds.start, longer);
+            }
+        }
         // If all the work is over by then, the faults have to begin with the first request.
         if rehearsal.only_has_replies() && !first_row.runs_programs() {
             let whole = rehearse(&*first_row, seeds.start, Time::ZERO..period.end);

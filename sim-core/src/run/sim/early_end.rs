@@ -96,9 +96,4 @@ impl RunState {
             self.timing_mut().log.early_end = Some(end);
         }
     }
-
-    /// Whether the load has ended since a client's next request was planned.
-    pub(super) fn has_load_ended_early(&self) -> bool {
-        self.timing.is_some() && self.now >= self.world.clients.until
-    }
 }

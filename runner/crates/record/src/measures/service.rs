@@ -142,6 +142,8 @@ pub struct RunService {
     pub exceptions: Vec<RequestId>,
     /// How long the run and its faults lasted. Only swarms of nodes within this process measure that.
     pub(crate) extent: Extent,
+    /// The lengths that count as ordinary latency, if the requests are the runs of smoke tests.
+    pub(crate) smoke_latencies: Option<Vec<Duration>>,
     /// The measurements of the successes. Without `exceptions`, they are those of the replies.
     pub(crate) successes: Option<Box<(OperationStats, Throughput)>>,
 }
@@ -149,7 +151,8 @@ pub struct RunService {
 /// Returns the longest outage of a run, unless it is [ordinary latency](Outage::is_notable).
 pub(crate) fn notable_outage(report: &RunReport) -> Option<Outage> {
     let successes = report.service.successes.as_ref().map_or(&report.operations, |own| &own.0);
-    Some(report.service.outage).filter(|outage| outage.is_notable(&successes.latencies))
+    let latencies = report.service.smoke_latencies.as_ref().unwrap_or(&successes.latencies);
+    Some(report.service.outage).filter(|outage| outage.is_notable(latencies))
 }
 
 /// The measurements of the successful requests of many runs.

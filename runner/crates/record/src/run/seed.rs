@@ -13,4 +13,5 @@ pub(crate) mod reply_deadline;
 pub(crate) mod restore_check;
 pub(crate) mod seed_runner;
 pub mod signature;
+mod smoke_requests;
 pub(crate) mod statistics;

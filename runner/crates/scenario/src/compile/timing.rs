@@ -1,4 +1,4 @@
-//! Compiles the times that only a run can decide: `when.effect` and `run.after_recovery`.
+//! Compiles the times that only a run can decide: `when.effect` and `run.after_recovery`, and with them `run.rests`.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -13,13 +13,13 @@ use sim_core::trap::TriggeredFault;
 use sim_core::world::EnvironmentSettings;
 
 use super::clients::action_name;
-use super::diagnostics::{Diagnostics, given, section, span};
+use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::topology::Topology;
 use super::traps;
 use crate::error::suggestion::{remove, set, write};
 use crate::read::de::{OneOrMore, Spanned};
 use crate::read::schema::{
-    ActionTriggerSpec, FaultOptions, ScenarioDocument, ScriptedRequestSpec, TriggerSpec,
+    ActionTriggerSpec, FaultOptions, RestSpec, ScenarioDocument, ScriptedRequestSpec, TriggerSpec,
 };
 use crate::vocabulary::ProtocolVocabulary;
 
@@ -37,7 +37,7 @@ pub fn empty_timing(facts: &ProtocolMetadata) -> TimingPlan {
     plan
 }
 
-/// Combines the `triggers` of the faults with those of the script, and with `run.after_recovery`. Returns `None` if the
+/// Combines the `triggers` of the faults with those of the script, and with the keys under `run`. Returns `None` if the
 /// scenario has none of these.
 pub(super) fn timing(
     diagnostics: &mut Diagnostics<'_>,
@@ -49,9 +49,11 @@ pub(super) fn timing(
     let lines = section(&document.script).into_iter().flatten().filter_map(|it| it.value.as_ref());
     triggers.extend(lines.filter_map(|line| of_action(diagnostics, topology, terms, line)));
     let early_end = early_end(diagnostics, document, world);
-    (!triggers.is_empty() || early_end.is_some()).then(|| {
+    let rests = section(&document.run).and_then(|run| section(&run.rests)).into_iter().flatten();
+    let rests = Vec::from_iter(rests.filter_map(|entry| rest(diagnostics, entry)));
+    (!triggers.is_empty() || early_end.is_some() || !rests.is_empty()).then(|| {
         let mut plan = empty_timing(facts);
-        (plan.triggers, plan.early_end) = (triggers, early_end);
+        (plan.triggers, plan.early_end, plan.rests) = (triggers, early_end, rests);
         Arc::new(plan)
     })
 }
@@ -162,6 +164,20 @@ fn numbers(
         [] => diagnostics.reject(&list.span, "expected at least one number", write("[0, 1, 2]")),
         numbers => numbers.iter().map(|number| number.value).collect(),
     }
+}
+
+fn rest(diagnostics: &mut Diagnostics<'_>, entry: &Spanned<RestSpec>) -> Option<Range<Time>> {
+    let RestSpec { from, until } = entry.value.as_ref()?;
+    if from.is_none() || until.is_none() {
+        let help = "write it as `{ from: 5s, until: 60s }`";
+        return diagnostics.reject(&entry.span, "a rest needs `from` and `until`", help);
+    }
+    let period = diagnostics.instant(from)?..diagnostics.instant(until)?;
+    if period.is_empty() {
+        let what = "`until` must be later than `from`";
+        return diagnostics.reject(&entry.span, what, COUNTS_FROM_THE_BEGINNING);
+    }
+    Some(period)
 }
 
 fn early_end(

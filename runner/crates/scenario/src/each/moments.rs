@@ -21,7 +21,7 @@ pub(super) fn choose(fault: SingleFault, effects: &[EffectClass], is_linux: bool
         SingleFault::PowerCut if is_linux && !writes.is_empty() => vec![writes[0]],
         // The signal takes time to arrive, and the work may be over by then.
         SingleFault::Restart => Vec::from_iter((!effects.is_empty()).then_some(1)),
-        _ if is_linux && fault != SingleFault::Kill => {
+        _ if is_linux && !matches!(fault, SingleFault::Kill | SingleFault::KilledTest) => {
             spread(&Vec::from_iter((1..).take(effects.len())), 1)
         }
         _ => {
@@ -32,6 +32,13 @@ pub(super) fn choose(fault: SingleFault, effects: &[EffectClass], is_linux: bool
         }
     };
     moments.push(IDLE);
+    match fault {
+        // These rows are about the length of their fault, and shorter ones have tried its moments.
+        SingleFault::LongOutage | SingleFault::LongPause => moments.truncate(1),
+        // The first write of the request then fails too.
+        SingleFault::FullDisk => moments = vec![IDLE],
+        _ => {}
+    }
     moments
 }
 

@@ -1,8 +1,9 @@
 //! What a run without a fault tells the table about the nodes.
 
+use std::net::Ipv4Addr;
 use std::ops::Range;
 
-use sim_core::time::Time;
+use sim_core::time::{Duration, Time};
 use sim_core::timing::EffectClass;
 
 /// What a run without a fault has shown about a period of time.
@@ -12,6 +13,10 @@ pub struct Rehearsal {
     pub period: Range<Time>,
     /// The time by which each node had served each kind of request that it served at all.
     pub serving: Time,
+    /// Whether the run stopped early, so that the first row will not pass.
+    pub has_stopped: bool,
+    /// How long the slowest smoke test takes, if there is one.
+    pub smoke_length: Option<Duration>,
     /// Each node, in order.
     pub nodes: Vec<ObservedNode>,
 }
@@ -45,12 +50,29 @@ pub struct ObservedNode {
     pub effects: Vec<EffectClass>,
     /// How many of them it had by the end of one request, which is one with a write if there was any.
     pub of_first_request: usize,
+    /// When it first sent or received a message from then on.
+    pub first_message: Option<Time>,
+    /// What the node is, if it is a Linux machine.
+    pub traits: NodeTraits,
     /// The node's role when that request began.
     pub role: &'static str,
     /// What was running on the node.
     pub presence: NodePresence,
     /// The time from which the system has to survive the loss of this node, if it ever has to.
     pub may_be_lost_from: Option<Time>,
+}
+
+/// What decides which further rows a Linux machine gets.
+#[derive(Clone, Copy, Debug)]
+pub struct NodeTraits {
+    /// Whether it runs a smoke test, and no part of the system.
+    pub is_smoke_tester: bool,
+    /// Whether it runs commands that must not fail during a fault.
+    pub has_drivers: bool,
+    /// Whether it is a service that another one depends on.
+    pub has_dependants: bool,
+    /// An unused address, if it is a service that could return with one.
+    pub spare_address: Option<Ipv4Addr>,
 }
 
 /// What is running on a node.

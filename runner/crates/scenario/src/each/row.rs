@@ -10,12 +10,24 @@ use sim_yaml::{Node, list, map, scalar};
 use super::moments;
 use super::single_fault::SingleFault;
 use super::targets::{Target, TargetNodes};
-use super::template::{Injection, RowTemplate, System, time};
+use super::template::{Injection, RowTemplate, RowTimes, System, time};
 
 /// The action that restarts a Linux program by its stop signal.
 const RESTART_ACTION: &str = "graceful_restart";
 /// How long that program may take to shut down, unless it is a service. `docker compose restart` waits as long by default.
 const GRACE: Duration = Duration::from_secs(10);
+
+/// The length of the long outage and the long pause. It exceeds the usual leases, timeouts and budgets for retries.
+const LONG_FAULT: Duration = Duration::from_secs(120);
+/// The time after which the kernel has made every write durable by itself; see `docs/reference/disk.md`.
+const WRITEBACK: Duration = Duration::from_secs(75);
+/// How long the machine of a smoke test that has been killed stays down.
+const KILLED_TEST: Duration = Duration::from_millis(100);
+
+const STEP_FORWARDS: &str = "+1h";
+const STEP_BACK: &str = "-3s";
+/// A step back only repeats timestamps if the system has already used them.
+const LOAD_BEFORE_STEP_BACK: Duration = Duration::from_secs(5);
 
 /// The scenario of a row.
 pub(super) struct WrittenRow {
@@ -39,7 +51,13 @@ impl RowTemplate {
         let only = loss.and_then(|loss| loss.only);
         let (node, nodes) =
             only.map_or((target.node, &target.nodes), |node| (node, &TargetNodes::One));
-        let (latest, over) = (from + wait, from + wait + self.length);
+        let length = match fault {
+            SingleFault::LongOutage | SingleFault::LongPause => self.long_length(),
+            SingleFault::NewAddress => self.length.max(WRITEBACK),
+            SingleFault::KilledTest => KILLED_TEST,
+            _ => self.length,
+        };
+        let (latest, over) = (from + wait, from + wait + length);
         let mut numbers = moments::choose(fault, &target.effects, system.kind.is_linux());
         let effect = ("effect", list(numbers.iter().map(|it| scalar(it.to_string())).collect()));
         let name = system.names.node(node);
@@ -52,14 +70,36 @@ impl RowTemplate {
             map([effect.clone(), counted.clone(), ("from", time(from)), ("until", time(until))])
         };
         let temporary = |key, operand: &str| {
-            let lasting = scalar(self.length.to_string());
+            let lasting = scalar(length.to_string());
             let entry = map([(key, scalar(operand)), ("when", when(over)), ("lasting", lasting)]);
-            (Injection::Temporary(entry), over)
+            (Injection::Temporary(vec![entry]), over)
         };
+        let instant = |key, at, other: Option<(&'static str, &str)>| {
+            let other = other.map(|(key, value)| (key, scalar(value)));
+            let entry = map([(key, scalar(&operand)), ("at", time(at))].into_iter().chain(other));
+            (Injection::Instant(entry), at)
+        };
+        // A break of connections cannot wait for an effect, but the first seed repeats the rehearsal until it begins.
+        let while_connected = target.first_message.map_or(from, |it| it + Duration::from_nanos(1));
         let (injection, calm) = match fault {
-            SingleFault::Kill => temporary("kill", &operand),
+            SingleFault::Kill | SingleFault::LongOutage | SingleFault::KilledTest => {
+                temporary("kill", &operand)
+            }
             SingleFault::PowerCut => temporary("crash", &operand),
-            SingleFault::Pause => temporary("pause", &operand),
+            SingleFault::Pause | SingleFault::LongPause => temporary("pause", &operand),
+            SingleFault::FullDisk => temporary("disk_full", &operand),
+            SingleFault::ConnectionReset => instant("break_connections", while_connected, None),
+            SingleFault::SilentDrop => {
+                instant("break_connections", while_connected, Some(("silently", "true")))
+            }
+            SingleFault::ClockForwards => instant("clock_jump", from, Some(("by", STEP_FORWARDS))),
+            SingleFault::ClockBack => {
+                instant("clock_jump", from + LOAD_BEFORE_STEP_BACK, Some(("by", STEP_BACK)))
+            }
+            SingleFault::NewAddress => {
+                (new_address(&name, target, from..from + length), from + length)
+            }
+            SingleFault::SlowStart => (Injection::SlowStart(target.node), from),
             SingleFault::Isolation => {
                 let side = [&operand].into_iter().chain(system.clients.first());
                 let side = Vec::from_iter(side.map(String::as_str)).join(",");
@@ -90,17 +130,35 @@ impl RowTemplate {
                 )
             }
             SingleFault::Byzantine => {
-                numbers.clear();
                 (Injection::Byzantine(self.byzantine(&name, from)), from + self.length)
             }
+        };
+        if !fault.waits_for_moment() {
+            numbers.clear();
+        }
+        // A retry that backs off can be as far away as the outage was long.
+        let is_long = matches!(
+            fault,
+            SingleFault::LongOutage | SingleFault::LongPause | SingleFault::NewAddress
+        );
+        let times = RowTimes {
+            serving,
+            calm,
+            certain: matches!(injection, Injection::Temporary(_) | Injection::Action { .. })
+                .then(|| latest..from + length),
+            grace: if is_long { length } else { Duration::ZERO },
         };
         let Target { label, .. } = target;
         let about = format!("The row \"{label}, {}\" of `faults: each`.", fault.label());
         WrittenRow {
             labels: [label.clone(), fault.label().into()],
-            scenario: self.write(&about, Some(injection), serving..calm, numbers.len()),
+            scenario: self.write(&about, Some(injection), &times, numbers.len()),
             moments: numbers.len(),
         }
+    }
+
+    pub(super) fn long_length(&self) -> Duration {
+        LONG_FAULT.max(self.length)
     }
 
     /// A second process needs its machine from the start of the run, so this names a node even if the target is a role.
@@ -124,6 +182,20 @@ impl RowTemplate {
     const fn lateness(&self) -> Duration {
         Duration::from_nanos(self.length.as_nanos() / 4)
     }
+}
+
+/// Takes a service away for `period`, and returns it with another address. An `upgrade` cuts the power, so it only comes at
+/// the end, when that can no longer lose anything.
+fn new_address(name: &str, target: &Target, period: Range<Time>) -> Injection {
+    let address = target.traits.spare_address.expect("only such a service has this row");
+    let entry = |key, at, last| {
+        map([(key, scalar(name)), ("at", time(at)), last, ("allow_overlap", scalar("true"))])
+    };
+    let config = map([("address", scalar(address.to_string()))]);
+    Injection::Temporary(vec![
+        entry("kill", period.start, ("until", time(period.end))),
+        entry("upgrade", period.end - Duration::from_millis(1), ("config", config)),
+    ])
 }
 
 impl System {

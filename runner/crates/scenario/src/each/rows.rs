@@ -1,5 +1,7 @@
 //! Chooses the rows of a table: which node gets which fault.
 
+use std::collections::BTreeMap;
+
 use sim_core::id::NodeId;
 use sim_core::time::{Duration, Time};
 use sim_text::words::{listed, many};
@@ -23,8 +25,12 @@ pub struct FaultTable {
     pub moments: Vec<usize>,
     /// How long each fault lasts.
     pub length: Duration,
-    /// Whether clients send requests.
-    pub has_clients: bool,
+    /// How long the long outage and the long pause last, if the table has such a row.
+    pub long_length: Option<Duration>,
+    /// Whether clients or smoke tests make requests, which give the table its figures.
+    pub has_requests: bool,
+    /// How many rows follow the first only to kill a smoke test. The others mean nothing unless that is harmless.
+    pub killed_tests: usize,
     /// A description of the cluster, the network and the load.
     pub setup: String,
     /// The faults and nodes that have no rows, each with the reason.
@@ -39,7 +45,7 @@ impl FaultTable {
     /// Returns the reason why the table cannot pass, if no row has a fault.
     #[must_use]
     pub fn lack_of_faults(&self) -> Option<&'static str> {
-        (self.scenarios.len() == 1)
+        (self.scenarios.len() == 1 + self.killed_tests)
             .then_some("every fault was skipped; to try one anyway, list it under `faults.add`")
     }
 }
@@ -70,15 +76,32 @@ impl RowTemplate {
         let (mut chosen, mut forbidden): (Vec<Row>, Vec<Row>) = pairs
             .filter(|(target, fault)| system.can_have(target, *fault))
             .partition(|(target, fault)| system.tolerates(target, *fault));
+        let mut optional =
+            Vec::from_iter(chosen.extract_if(.., |(it, fault)| it.why_optional(*fault).is_some()));
         let outage = all.clone().filter(|all| system.tolerates(all, SingleFault::PowerCut));
         let is_beyond_limit = outage.is_some() && system.has_crash_limit;
         chosen.extend(outage.filter(|_| !is_beyond_limit).map(|all| (all, SingleFault::PowerCut)));
-        self.add_rows(&mut chosen, (&targets, all.as_ref()), &present)?;
+        let testers = present.iter().filter(|(_, it)| it.traits.is_smoke_tester);
+        let lacks_tester = self.has_smoke_test && testers.clone().next().is_none();
+        if system.kind.is_linux() && !eligible.is_empty() {
+            chosen.splice(..0, testers.map(|it| (system.single(*it), SingleFault::KilledTest)));
+            // Containers share the clock of their host, so the tests get the same step.
+            let steps = [SingleFault::ClockForwards, SingleFault::ClockBack];
+            chosen.extend(steps.map(|fault| (system.all(&present), fault)));
+        }
+        // A rehearsal that has failed lacks rows, and an error about those would hide its failure.
+        let strict = |error| if rehearsal.has_stopped { Ok(()) } else { Err(error) };
+        self.add_rows(&mut chosen, (&targets, all.as_ref()), &present).or_else(strict)?;
         forbidden.retain(|row| !contains(&chosen, row));
+        optional.retain(|row| !contains(&chosen, row));
+        self.check_removals(&[&chosen[..], &optional].concat()).or_else(strict)?;
+        let optional = describe_optional(&optional, &chosen);
         let forbidden = describe(&forbidden, &chosen);
-        let lacks_outage =
-            is_beyond_limit && chosen.iter().all(|(target, _)| target.label != ALL_NODES);
-        let removed = self.remove_rows(&mut chosen)?;
+        let lacks_outage = is_beyond_limit
+            && !chosen.iter().any(|(target, fault)| {
+                target.label == ALL_NODES && *fault == SingleFault::PowerCut
+            });
+        let removed = self.remove_rows(&mut chosen);
         // The first row has no fault.
         if chosen.len() + 1 > MAX_CELLS {
             return Err(self.too_large.clone());
@@ -96,6 +119,13 @@ impl RowTemplate {
             |nodes: &[Observation<'_>]| nodes.iter().map(|it| system.names.node(it.0)).collect();
         skip(removed, "in `faults.remove`");
         skip(forbidden, "outside the fault model");
+        optional.into_iter().for_each(|(why, rows)| skip(rows, why));
+        if lacks_tester {
+            skip(
+                vec![SingleFault::KilledTest.label().into()],
+                "the smoke test runs beside a server",
+            );
+        }
         skip(names(&spared), "spared from faults");
         skip(names(&absent), "not running");
         if lacks_outage {
@@ -107,13 +137,17 @@ impl RowTemplate {
             skip(vec![many(untried, "Byzantine behaviour")], "each needs a seed");
         }
 
+        let count = |fault| chosen.iter().filter(|row| row.1 == fault).count();
         let cells = rows.iter().map(|row| MatrixCell::labelled(row.labels.clone().into()));
         Ok(FaultTable {
             matrix: Matrix { axes: vec!["node".into(), "fault".into()], cells: cells.collect() },
             moments: rows.iter().map(|row| row.moments).collect(),
             scenarios: rows.into_iter().map(|row| row.scenario).collect(),
             length: self.length,
-            has_clients: self.has_clients(),
+            long_length: (count(SingleFault::LongOutage) + count(SingleFault::LongPause) > 0)
+                .then(|| self.long_length()),
+            has_requests: self.has_clients() || self.has_smoke_test,
+            killed_tests: count(SingleFault::KilledTest),
             setup: self.setup.clone(),
             skipped,
             remarks: self.remarks.clone(),
@@ -140,7 +174,7 @@ impl RowTemplate {
                 selected.extend(nodes.filter(|it| entry.node.as_ref() == Some(&it.label)));
             }
             selected.retain(|target| system.can_have(target, fault));
-            if selected.is_empty() {
+            if selected.is_empty() && !rows.iter().any(|row| selects(entry, row)) {
                 return Err(entry.unmatched.clone());
             }
             for row in selected.into_iter().map(|target| (target, fault)) {
@@ -152,27 +186,40 @@ impl RowTemplate {
         Ok(())
     }
 
+    /// Fails if an entry under `faults.remove` selects none of the `rows`.
+    fn check_removals(&self, rows: &[Row]) -> Result<(), ScenarioErrors> {
+        let mut entries = self.selection.removed.iter();
+        let unmatched = entries.find(|entry| !rows.iter().any(|row| selects(entry, row)));
+        unmatched.map_or(Ok(()), |entry| Err(entry.unmatched.clone()))
+    }
+
     /// Removes the rows under `faults.remove`, and returns the entries of that list.
-    fn remove_rows(&self, rows: &mut Vec<Row>) -> Result<Vec<String>, ScenarioErrors> {
+    fn remove_rows(&self, rows: &mut Vec<Row>) -> Vec<String> {
         let removed = &self.selection.removed;
-        let selects =
-            |entry: &RowSelector, (target, fault): &Row| target.is_selected(*fault, entry);
-        if let Some(entry) =
-            removed.iter().find(|entry| !rows.iter().any(|row| selects(entry, row)))
-        {
-            return Err(entry.unmatched.clone());
-        }
         rows.retain(|row| !removed.iter().any(|entry| selects(entry, row)));
         let describe = |entry: &RowSelector| match &entry.node {
             Some(node) => format!("{node} {}", entry.fault.label()),
             None => entry.fault.label().into(),
         };
-        Ok(removed.iter().map(describe).collect())
+        removed.iter().map(describe).collect()
     }
+}
+
+fn selects(entry: &RowSelector, (target, fault): &Row) -> bool {
+    target.is_selected(*fault, entry)
 }
 
 fn contains(rows: &[Row], (target, fault): &Row) -> bool {
     rows.iter().any(|(other, its)| other.label == target.label && its == fault)
+}
+
+/// Names the `optional` rows, grouped by the reason why they were left out.
+fn describe_optional(optional: &[Row], chosen: &[Row]) -> Vec<(&'static str, Vec<String>)> {
+    let mut groups = BTreeMap::<_, Vec<Row>>::new();
+    for row in optional {
+        groups.entry(row.0.why_optional(row.1).unwrap_or_default()).or_default().push(row.clone());
+    }
+    groups.into_iter().map(|(why, rows)| (why, describe(&rows, chosen))).collect()
 }
 
 /// Names the `missing` rows as an entry of `faults.add` would. A fault that no `chosen` row has needs no node.

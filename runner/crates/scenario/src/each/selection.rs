@@ -48,7 +48,9 @@ fn parse_entry(source: &ScenarioSource, entry: &Node) -> Result<RowSelector, Sce
         "" => Some((None, fault)),
         node => Some((Some(node.strip_suffix(' ')?.trim().to_owned()), fault)),
     };
-    let Some((node, fault)) = SingleFault::ALL.into_iter().find_map(split) else {
+    // `long pause` also ends in `pause`.
+    let readings = SingleFault::ALL.into_iter().filter_map(split);
+    let Some((node, fault)) = readings.max_by_key(|(_, fault)| fault.label().len()) else {
         let faults = sim_text::suggest::list(SingleFault::ALL.map(SingleFault::label), "and");
         let problem = error("expected a fault, or a node and a fault, such as `A pause`");
         return Err(source.errors(vec![problem.help(format!("the faults are {faults}"))]));

@@ -4,7 +4,7 @@ use sim_core::id::NodeId;
 use sim_core::time::Time;
 use sim_core::timing::EffectClass;
 
-use super::rehearsal::{NodePresence, ObservedNode};
+use super::rehearsal::{NodePresence, NodeTraits, ObservedNode};
 use super::selection::RowSelector;
 use super::single_fault::SingleFault;
 use super::template::System;
@@ -25,6 +25,9 @@ pub(super) struct Target {
     pub(super) presence: NodePresence,
     /// The effects of such a node during one request.
     pub(super) effects: Vec<EffectClass>,
+    /// When the first message among them was sent or received.
+    pub(super) first_message: Option<Time>,
+    pub(super) traits: NodeTraits,
     pub(super) loss: Option<Loss>,
 }
 
@@ -54,20 +57,42 @@ impl Target {
             |name: &str| self.label == name || self.label.split(' ').any(|it| it == name);
         by.fault == fault && by.node.as_deref().is_none_or(is_named)
     }
+
+    /// Returns why the row with this target and `fault` is only run if the scenario adds it.
+    pub(super) const fn why_optional(&self, fault: SingleFault) -> Option<&'static str> {
+        match fault {
+            // A correct program without keepalive never notices it.
+            SingleFault::SilentDrop => Some("only with `faults.add`"),
+            SingleFault::ConnectionReset if self.first_message.is_none() => {
+                Some("no connection was in use")
+            }
+            SingleFault::FullDisk if self.traits.has_drivers => Some("its drivers use that disk"),
+            _ => None,
+        }
+    }
 }
 
 impl System {
     /// Whether the fault can have an effect of its own on the target.
     pub(super) fn can_have(&self, target: &Target, fault: SingleFault) -> bool {
         let has_peers = self.names.len() > 1;
+        let is_server = target.presence == NodePresence::Server;
         match fault {
             // Without a disk, a kill is the same as a power cut.
             SingleFault::Kill => self.has_disk,
             SingleFault::PowerCut | SingleFault::Pause => true,
             SingleFault::Isolation | SingleFault::Loss => has_peers,
             SingleFault::HeldMessages => has_peers || !self.clients.is_empty(),
-            SingleFault::Restart => target.presence == NodePresence::Server,
+            SingleFault::Restart
+            | SingleFault::LongOutage
+            | SingleFault::LongPause
+            | SingleFault::FullDisk => is_server,
             SingleFault::Byzantine => self.tolerates_byzantine_node,
+            SingleFault::ConnectionReset | SingleFault::SilentDrop => is_server && has_peers,
+            SingleFault::NewAddress => has_peers && target.traits.spare_address.is_some(),
+            SingleFault::SlowStart => target.traits.has_dependants,
+            // These have targets of their own.
+            SingleFault::ClockForwards | SingleFault::ClockBack | SingleFault::KilledTest => false,
         }
     }
 
@@ -128,6 +153,8 @@ impl System {
             nodes: TargetNodes::One,
             presence: observed.presence,
             effects: observed.effects[..observed.of_first_request].to_vec(),
+            first_message: observed.first_message,
+            traits: observed.traits,
             loss: observed.may_be_lost_from.map(|from| Loss { from, only: None }),
         }
     }
@@ -143,7 +170,7 @@ impl System {
             label: ALL_NODES.into(),
             nodes: TargetNodes::Several(eligible.iter().map(|(node, _)| *node).collect()),
             presence: NodePresence::Process,
-            ..busiest.expect("there are several nodes")
+            ..busiest.expect("there is a node")
         }
     }
 }

@@ -17,11 +17,12 @@ use sim_core::subject::{FaultModel, Renames};
 use sim_core::time::{Duration, Time};
 use sim_core::world::{ClientSettings, RequestPacing};
 use sim_text::names::NodeNames;
-use sim_yaml::{Node, document, list, map, scalar};
+use sim_yaml::{Node, Value, document, list, map, scalar};
 
 use super::selection::RowSelection;
 use super::{EachFault, setup};
 use crate::compile::swarm_all::{AdminSource, Preset, percent, requested};
+use crate::config_usage::configs;
 use crate::error::ScenarioErrors;
 use crate::read::spelling;
 use crate::read::splice::follow;
@@ -34,8 +35,10 @@ use crate::{CompiledScenario, NodeKind};
 const WARM_UP_OF_TESTS: Duration = Duration::from_secs(1);
 const FAULT_OF_TESTS: Duration = Duration::from_secs(10);
 const RECOVERY_OF_TESTS: Duration = Duration::from_secs(10);
-/// The longest interval between test commands that a run draws.
+/// The interval between test commands, unless the scenario has one. They take most of the real time of a row.
 const INTERVAL_OF_TESTS: Duration = Duration::from_secs(1);
+/// How long Linux programs get requests at each end of a fault, and after it. The load rests for the remaining time.
+const LOAD_AROUND_FAULT: Duration = Duration::from_secs(5);
 
 /// How long the clients continue once each of them has succeeded again.
 const LOAD_AFTER_RECOVERY: Duration = Duration::from_secs(2);
@@ -59,6 +62,9 @@ pub struct RowTemplate {
     pub(super) length: Duration,
     /// How long a fault waits for its moment.
     wait: Duration,
+    /// The time between two test commands.
+    interval: Duration,
+    pub(super) has_smoke_test: bool,
     /// The seeds of every row, unless they have their default.
     seeds: Option<Range<u64>>,
     /// The clients' timeout, unless the workload consists of test commands alone.
@@ -104,14 +110,36 @@ pub(super) struct System {
 
 /// The fault of a row, as it is written in a scenario.
 pub(super) enum Injection {
-    /// An entry of `faults` that has an end.
-    Temporary(Node),
+    /// Entries of `faults` that have an end.
+    Temporary(Vec<Node>),
+    /// An entry of `faults` that takes no time.
+    Instant(Node),
+    /// A service whose program is late in the start-up.
+    SlowStart(NodeId),
     /// An entry of `faults` that takes a node away for good.
     Loss(Node),
     /// An entry of `faults` that makes a node Byzantine for the rest of the run.
     Byzantine(Node),
     /// An entry of `config.actions`, and the line of the script that runs it.
     Action { name: &'static str, definition: Node, line: Node },
+}
+
+/// The times of a row.
+pub(super) struct RowTimes {
+    /// The end of the start-up.
+    pub(super) serving: Time,
+    /// The latest end of the fault.
+    pub(super) calm: Time,
+    /// The period in which the fault is in progress whatever its moment, if it has a length and an end.
+    pub(super) certain: Option<Range<Time>>,
+    /// The time by which the limits for the recovery grow.
+    pub(super) grace: Duration,
+}
+
+impl RowTimes {
+    const fn without_fault(serving: Time, calm: Time) -> Self {
+        Self { serving, calm, certain: None, grace: Duration::ZERO }
+    }
 }
 
 impl RowTemplate {
@@ -146,6 +174,12 @@ impl RowTemplate {
         let is_written =
             |name: &str| name != builtin::REPLY && !preset.allow_for_load.contains(&name);
         case::lengthen_limits(&mut tree, load, is_written);
+        let interval =
+            configs(&tree).find_map(|(_, it)| it.get("test_interval")?.text()?.parse().ok());
+        if interval.is_none() && programs.has_scheduled_tests {
+            set(&mut tree, &["config", "test_interval"], scalar(INTERVAL_OF_TESTS.to_string()));
+        }
+        let interval = interval.unwrap_or(INTERVAL_OF_TESTS);
         let limits = || outline.expect.eventually.iter().map(|(name, _)| *name);
         let tail = match world.end.since(world.chaos) {
             calm if limits().any(is_written) => calm.saturating_add(load),
@@ -165,7 +199,9 @@ impl RowTemplate {
             system: System::new(scenario, facts, preset),
             selection: each.selection.clone(),
             length: each.length.unwrap_or(usual_length),
-            wait: wait_for_moment(each, clients, has_tests),
+            wait: wait_for_moment(interval, clients, has_tests),
+            interval,
+            has_smoke_test: false,
             seeds: None,
             timeout,
             startup_limit: preset
@@ -190,6 +226,15 @@ impl RowTemplate {
         Self { seeds, ..self.clone() }
     }
 
+    /// Returns a template for a system whose slowest smoke test takes this long.
+    #[must_use]
+    pub fn with_smoke_test(&self, length: Duration) -> Self {
+        // One run may just have begun. The start-up has measured it on an ideal network, so each gets twice the time.
+        let needed = percent(length, 400).saturating_add(self.interval);
+        let wait = self.wait.max(whole_millis(Time::ZERO + needed).since(Time::ZERO));
+        Self { wait, has_smoke_test: true, ..self.clone() }
+    }
+
     /// Returns the seeds of a row that has this many moments.
     pub(super) fn seeds_of(&self, moments: usize) -> Range<u64> {
         let count = if self.system.kind.is_linux() { moments.max(1) as u64 } else { SEEDS };
@@ -206,7 +251,7 @@ impl RowTemplate {
     #[must_use]
     pub fn startup_scenario(&self) -> (String, Time) {
         let limit = Time::ZERO + self.startup_limit;
-        (self.write("", None, Time::ZERO..limit, 0), limit)
+        (self.write("", None, &RowTimes::without_fault(Time::ZERO, limit), 0), limit)
     }
 
     /// Returns the scenario of the first row, and the period in which the faults of the other rows may begin. `serving`
@@ -216,44 +261,57 @@ impl RowTemplate {
         // The ending compares each node with what it did before the fault, so a single success is not enough.
         let earliest = whole_millis(serving + self.timeout.unwrap_or(WARM_UP_OF_TESTS));
         let about = "The row of `faults: each` that has no fault.";
-        (
-            self.write(about, None, serving..earliest + self.length, 0),
-            earliest..earliest + self.wait,
-        )
+        let length = if self.has_smoke_test { self.length.max(self.wait) } else { self.length };
+        let times = RowTimes::without_fault(serving, earliest + length);
+        (self.write(about, None, &times, 0), earliest..earliest + self.wait)
     }
 
-    /// Writes a scenario whose system is serving at the start of `period`, and must recover from its end on. Its fault
-    /// has this many `moments`.
+    /// Writes a scenario whose fault has this many `moments`.
     pub(super) fn write(
         &self,
         about: &str,
         injection: Option<Injection>,
-        period: Range<Time>,
+        times: &RowTimes,
         moments: usize,
     ) -> String {
-        let Range { start: serving, end: calm } = period;
-        let calm = whole_millis(calm);
+        let (calm, grace) = (whole_millis(times.calm), times.grace);
         let mut tree = self.tree.clone();
         tree.set("about", Some(scalar(about)));
         if self.has_clients() {
-            set(&mut tree, &["clients", "until"], time(calm + self.load));
+            set(&mut tree, &["clients", "until"], time(calm + self.load + grace));
             if follow(&tree, &["clients", "admin", "until"]).is_some() {
                 set(&mut tree, &["clients", "admin", "until"], time(calm));
             }
         }
-        set(&mut tree, &["run", "for"], time(calm + self.tail));
+        let end = calm + self.tail + grace;
+        set(&mut tree, &["run", "for"], time(end));
         // A Byzantine node need not interrupt the service, and only has as many chances as there are requests.
         if injection.as_ref().is_some_and(|it| !matches!(it, Injection::Byzantine(_))) {
-            let load =
-                if self.has_clients() { self.load.min(LOAD_AFTER_RECOVERY) } else { self.load };
+            let load = self.time_after_recovery(grace);
             set(&mut tree, &["run", "after_recovery"], scalar(load.to_string()));
+        }
+        if self.system.kind.is_linux() {
+            self.write_rests(&mut tree, times, end);
         }
         let Range { start, end } = self.seeds_of(moments);
         set(&mut tree, &["run", "seeds"], scalar(format!("{start}..{end}")));
-        let rules = RunRules { facts_from: Some(serving), ..self.rules.clone() };
+        let mut rules = RunRules { facts_from: Some(times.serving), ..self.rules.clone() };
+        if !grace.is_zero() {
+            rules.ending.iter_mut().for_each(|it| it.limit = it.limit.saturating_add(grace));
+            case::lengthen_limits(&mut tree, grace, |_| true);
+        }
         self.rules_writer.write(&mut tree, &rules, false);
         match injection {
-            Some(Injection::Temporary(fault)) => tree.set("faults", Some(list(vec![fault]))),
+            Some(Injection::Temporary(faults)) => tree.set("faults", Some(list(faults))),
+            Some(Injection::Instant(fault)) => tree.set("faults", Some(list(vec![fault]))),
+            Some(Injection::SlowStart(node)) => {
+                let Some(Node { value: Value::List(nodes), .. }) = tree.get_mut("nodes") else {
+                    unreachable!("each service is listed as a node");
+                };
+                let delay = scalar(self.length.to_string());
+                set(&mut nodes[node.index()], &["config", "start_delay"], delay);
+                case::lengthen_limits(&mut tree, calm.since(Time::ZERO), |_| true);
+            }
             Some(Injection::Loss(fault)) => {
                 tree.set("faults", Some(list(vec![fault])));
                 // A liveness property may be about every replica, and `reply` also covers requests to the lost node.
@@ -274,6 +332,36 @@ impl RowTemplate {
         let mut entries = tree.entries().to_vec();
         entries.sort_by_key(|(key, _)| case::key_order(key));
         document(&entries)
+    }
+
+    /// Returns the value of `run.after_recovery`. Without clients, it counts from the end of the fault.
+    fn time_after_recovery(&self, grace: Duration) -> Duration {
+        if self.has_clients() {
+            self.load.min(LOAD_AFTER_RECOVERY)
+        } else if self.has_smoke_test {
+            // The ending repeats the test until it passes.
+            LOAD_AROUND_FAULT
+        } else {
+            // A final command gets only one attempt.
+            self.load.saturating_add(grace)
+        }
+    }
+
+    /// Lets the load rest in the middle of a long fault, and while a final command waits for the recovery.
+    fn write_rests(&self, tree: &mut Node, times: &RowTimes, end: Time) {
+        let Some(certain) = &times.certain else { return };
+        let margin = [self.timeout.unwrap_or_default(), self.interval].map(|it| percent(it, 200));
+        let margin = margin.into_iter().fold(LOAD_AROUND_FAULT, Duration::max);
+        let middle = certain.start + margin..certain.end.max(Time::ZERO + margin) - margin;
+        let is_measured = self.has_clients() || self.has_smoke_test;
+        let after = (!is_measured).then(|| times.calm + margin..end);
+        let rests = [middle].into_iter().chain(after).filter(|rest| !rest.is_empty());
+        let rests = Vec::from_iter(
+            rests.map(|it| map([("from", time(it.start)), ("until", time(it.end))])),
+        );
+        if !rests.is_empty() {
+            set(tree, &["run", "rests"], list(rests));
+        }
     }
 }
 
@@ -315,9 +403,7 @@ impl System {
 }
 
 /// Returns a time within which a request begins, and has its effects.
-fn wait_for_moment(each: &EachFault<'_>, clients: &ClientSettings, has_tests: bool) -> Duration {
-    let interval = follow(&each.written.tree, &["config", "test_interval"]);
-    let interval = interval.and_then(|it| it.text()?.parse().ok()).unwrap_or(INTERVAL_OF_TESTS);
+fn wait_for_moment(interval: Duration, clients: &ClientSettings, has_tests: bool) -> Duration {
     // A command is due at any time within its interval, so two can be twice that far apart. It then gets a third.
     let of_tests = percent(interval.max(INTERVAL_OF_TESTS), 300);
     let pause = match clients.pace {

@@ -502,8 +502,17 @@ pub(crate) struct RunSpec {
     pub(crate) calm: OptionalField<Duration>,
     pub(crate) until: OptionalField<OneOrMore<Spanned<String>>>,
     pub(crate) after_recovery: OptionalField<Duration>,
+    pub(crate) rests: OptionalField<Vec<Spanned<RestSpec>>>,
     pub(crate) seeds: OptionalField<SeedRange>,
     pub(crate) ending: OptionalField<EndingSpec>,
+}
+
+/// An entry of `run.rests`: a period in which no client and no repeated test command begins a request.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct RestSpec {
+    pub(crate) from: OptionalField<Duration>,
+    pub(crate) until: OptionalField<Duration>,
 }
 
 /// The `run.ending` section, which controls what a run must show after its scheduled end.

@@ -233,6 +233,7 @@ impl ScenarioBuilder<'_> {
             ("for", Some(scalar(end.since(Time::ZERO).to_string()))),
             ("until", written("until")),
             ("after_recovery", written("after_recovery")),
+            ("rests", written("rests")),
             ("seeds", Some(scalar(seeds))),
             ("ending", written("ending")),
         ];

@@ -28,6 +28,9 @@ pub fn verdict(table: &FaultTable, rows: &[MatrixRow<'_>], has_stopped: bool) ->
     let mut verdict = grid::combined(&table.matrix, rows, "row", has_stopped || is_complete);
     if let Some(text) = problem_without_faults(rows) {
         verdict.add_reasons([Combined.with_text(text)]);
+    } else if is_test_fragile(table, rows) {
+        let text = "the smoke test does not survive its own interruption, so no fault was tried";
+        verdict.add_reasons([Combined.with_text(text)]);
     } else if is_complete && verdict.kind() == VerdictKind::Passed {
         if let Some(text) = table.lack_of_faults() {
             verdict.prevent_pass(Precondition.with_text(text));
@@ -40,9 +43,17 @@ pub fn verdict(table: &FaultTable, rows: &[MatrixRow<'_>], has_stopped: bool) ->
 }
 
 /// Whether the `rows` so far make the others unnecessary.
-pub fn has_stopped(rows: &[MatrixRow<'_>], fail_fast: bool) -> bool {
+pub fn has_stopped(table: &FaultTable, rows: &[MatrixRow<'_>], fail_fast: bool) -> bool {
     let has_failed = rows.last().is_some_and(|row| row.verdict.kind() == VerdictKind::Failed);
-    problem_without_faults(rows).is_some() || fail_fast && has_failed
+    problem_without_faults(rows).is_some()
+        || is_test_fragile(table, rows)
+        || fail_fast && has_failed
+}
+
+/// Any fault can interrupt a smoke test. If that alone may break the test, its failures say nothing about the system.
+fn is_test_fragile(table: &FaultTable, rows: &[MatrixRow<'_>]) -> bool {
+    let mut killed = rows.iter().skip(1).take(table.killed_tests);
+    killed.any(|row| row.verdict.kind() == VerdictKind::Inconclusive)
 }
 
 /// Says why no fault was tried, if the reason is the verdict of the first row.
@@ -76,7 +87,8 @@ fn unreached_assertions(rows: &[MatrixRow<'_>]) -> Option<String> {
 pub struct FaultTableView {
     /// Says how long the faults last, and what the times mean.
     caption: String,
-    has_clients: bool,
+    /// Without requests, the table has no figures.
+    has_requests: bool,
     /// The cluster, the network and the load.
     setup: String,
     /// What was not tried.
@@ -115,9 +127,9 @@ impl ShownTime {
 }
 
 impl RowView {
-    fn new(row: &MatrixRow<'_>, has_clients: bool, moments: usize) -> Self {
+    fn new(row: &MatrixRow<'_>, has_requests: bool, moments: usize) -> Self {
         let [node, fault] = &row.cell.labels[..] else { unreachable!("a table has two axes") };
-        let requests = row.facts.as_ref();
+        let requests = row.facts.as_ref().filter(|_| has_requests);
         let notable = requests.and_then(|facts| Some(facts.notable_outage()?.0.length()));
         let outage = requests
             .filter(|facts| facts.outage.is_some())
@@ -129,16 +141,18 @@ impl RowView {
             fault: fault.clone(),
             verdict: row.verdict.kind().name(),
             kind: row.verdict.kind(),
-            moments: requests.filter(|_| moments > 0).map(|facts| match facts.moments.len() {
-                tried if tried == moments => tried.to_string(),
-                tried => format!("{tried}/{moments}"),
+            moments: row.facts.as_ref().filter(|_| moments > 0).map(|facts| {
+                match facts.moments.len() {
+                    tried if tried == moments => tried.to_string(),
+                    tried => format!("{tried}/{moments}"),
+                }
             }),
             succeeded: counts
                 .map(|it| format!("{} of {}", grouped(it.succeeded), grouped(it.total()))),
             outage,
-            recovery: recovery(row).map(|recovery| match recovery {
+            recovery: recovery(row).filter(|_| has_requests).map(|recovery| match recovery {
                 // Without an outage, this is only the time until some client's next request.
-                Recovery::After(length) if length.is_zero() || has_clients && notable.is_none() => {
+                Recovery::After(length) if length.is_zero() || notable.is_none() => {
                     ShownTime::none()
                 }
                 Recovery::After(length) => ShownTime::new("", length),
@@ -147,7 +161,7 @@ impl RowView {
         }
     }
 
-    fn cells(&self, has_clients: bool, above: Option<&Self>, node_width: usize) -> Vec<Cell> {
+    fn cells(&self, has_requests: bool, above: Option<&Self>, node_width: usize) -> Vec<Cell> {
         let is_repeated = above.is_some_and(|above| above.node == self.node);
         let node = if is_repeated { String::new() } else { clipped(&self.node, node_width) };
         let verdict = match human::word(self.kind) {
@@ -157,7 +171,7 @@ impl RowView {
         let [outage, recovery] =
             [&self.outage, &self.recovery].map(|time| Some(time.as_ref()?.text.as_str()));
         let figures = [self.succeeded.as_deref(), outage, recovery];
-        let figures = figures.into_iter().skip(if has_clients { 0 } else { 2 });
+        let figures = figures.into_iter().filter(|_| has_requests);
         let figures = [self.moments.as_deref()].into_iter().chain(figures);
         let figures = figures.map(|figure| Cell::from(figure.unwrap_or(UNKNOWN)));
         [node.into(), self.fault.as_str().into(), verdict].into_iter().chain(figures).collect()
@@ -167,15 +181,16 @@ impl RowView {
 impl FaultTableView {
     /// Collects what is shown of the rows that have run.
     pub fn new(table: &FaultTable, rows: &[MatrixRow<'_>]) -> Self {
+        let long = table.long_length.map(|it| format!(" (a long one {it})")).unwrap_or_default();
         let mut caption = format!(
-            "Each fault lasts {}, and is tried at several moments of a request.",
+            "Each fault lasts {}{long}, and is tried at several moments of a request.",
             table.length
         );
-        caption += match table.has_clients {
+        caption += match table.has_requests {
             true => " The counts are of the requests that ended during it.",
-            false => " The recovery ends when all services are ready.",
+            false => " To measure each outage and recovery, add a test command named `smoke`.",
         };
-        if rows.iter().any(|row| row.seeds > 1) {
+        if table.has_requests && rows.iter().any(|row| row.seeds > 1) {
             caption += " Each time is the longest of all seeds.";
         }
         let unrun = table.matrix.cells.len() - rows.len();
@@ -183,11 +198,11 @@ impl FaultTableView {
             .then(|| format!("{} (the table ended early)", many(unrun as u64, "more row")));
         Self {
             caption,
-            has_clients: table.has_clients,
+            has_requests: table.has_requests,
             setup: table.setup.clone(),
             skipped: unrun.into_iter().chain(table.skipped.iter().cloned()).collect(),
             rows: (rows.iter().zip(&table.moments))
-                .map(|(row, moments)| RowView::new(row, table.has_clients, *moments))
+                .map(|(row, moments)| RowView::new(row, table.has_requests, *moments))
                 .collect(),
         }
     }
@@ -205,12 +220,12 @@ impl FaultTableView {
 
     fn aligned(&self, node_width: usize) -> Vec<String> {
         let figures: &[&str] =
-            if self.has_clients { &["succeeded", "outage", "recovery"] } else { &["recovery"] };
+            if self.has_requests { &["succeeded", "outage", "recovery"] } else { &[] };
         let headings = ["node", "fault", "verdict", "moments"].iter().chain(figures);
         let mut cells = vec![Vec::from_iter(headings.map(|heading| Cell::from(*heading)))];
         let above = std::iter::once(None).chain(self.rows.iter().map(Some));
         let rows = self.rows.iter().zip(above);
-        cells.extend(rows.map(|(row, above)| row.cells(self.has_clients, above, node_width)));
+        cells.extend(rows.map(|(row, above)| row.cells(self.has_requests, above, node_width)));
         aligned(&cells)
     }
 }
@@ -254,7 +269,7 @@ pub fn csv(table: &FaultTable, rows: &[MatrixRow<'_>]) -> anyhow::Result<String>
     ];
     file.write_record(headings.concat())?;
     for (row, moments) in rows.iter().zip(&table.moments) {
-        let requests = row.facts.as_ref().filter(|_| table.has_clients);
+        let requests = row.facts.as_ref().filter(|_| table.has_requests);
         let counts = requests.map(|facts| facts.requests);
         let during_fault = requests.and_then(|facts| facts.during_fault);
         let numbers = [

@@ -230,7 +230,7 @@ fn without_run_settings(config: &Config) -> Config {
     let mut config = config.clone();
     if config.kernel.has(Rule::SharedInstallation) {
         (config.pauses, config.control_runs) = (PauseMode::Off, None);
-        config.test_interval = None;
+        (config.test_interval, config.start_delay) = (None, None);
         // The other actions bring programs, which the set-up may rely on.
         config
             .actions

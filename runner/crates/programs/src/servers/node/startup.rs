@@ -1,16 +1,21 @@
-//! The *start-up* of a run with a compose project or test commands: the servers start in order, and `first_` runs.
+//! The *start-up* of a run with a compose project or test commands: the servers start in order, `first_` runs, and the
+//! smoke tests pass twice.
 //!
 //! Its length is not known in advance, and no fault may occur in it. It therefore happens outside the engine, within the
 //! engine's time 0. Unlike an installation, it depends on the seed, and its processes continue into the run.
 
 use std::cell::{RefCell, RefMut};
+use std::net::Ipv4Addr;
 use std::rc::{Rc, Weak};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use sim_core::check::fail_assertion;
 use sim_core::{Duration, NodeId, Time};
 use sim_linux::host_cpu_time;
+use sim_os::Rule;
 use sim_probe::machine::{FinalCheck, Idleness};
+use sim_probe::test_kind::TestKind;
+use sim_probe::test_load::MachineTraits;
 use sim_text::inputs;
 
 use super::host::{Host, HostInput, HostOutput, SharedHost};
@@ -23,6 +28,10 @@ use super::{ConfigError, LaunchPlan};
 
 /// The time that the final check gets beyond the limits of its commands, in which the machines notice each other's progress.
 const FINAL_CHECK_MARGIN: Duration = Duration::from_secs(10);
+
+/// How long a smoke test may fail in the start-up. A service often listens before it works.
+const SMOKE_LIMIT: Duration = Duration::from_secs(60);
+const LONGEST_SMOKE_PHASE: Duration = Duration::from_secs(30 * 86_400);
 
 /// The machines of a run that are waiting for its start-up.
 #[derive(Default)]
@@ -87,7 +96,7 @@ impl Startup<'_> {
         self.hosts.iter_mut().for_each(|host| host.join_tests(&tests));
         self.start_servers();
         if !self.run_for(START_LIMIT, |it| StartOrder::are_ready(&it.hosts))? {
-            return Err(self.plans[0].failed_startup(&self.order.obstacle(&self.hosts)));
+            return Err(self.plans[0].failed_service(&self.order.obstacle(&self.hosts)));
         }
         self.request_final_check();
         // Entrypoints rarely sync what they install, because a real power cut does not come within seconds of that.
@@ -101,6 +110,14 @@ impl Startup<'_> {
                     format!("{} did not end within {limit} (`config.test_timeout`)", test.name);
                 return Err(self.plans[0].failed_startup(&what));
             }
+        }
+        shared().smoke.begin_startup(SMOKE_LIMIT);
+        for plan in self.plans.iter().filter(|plan| plan.has_smoke_test()) {
+            self.step(plan.node().index(), HostInput::Timer)?;
+        }
+        // The machines enforce the limits of their smoke tests long before this one.
+        if !self.run_for(LONGEST_SMOKE_PHASE, |_| !shared().smoke.is_awaited())? {
+            return Err(self.plans[0].failed_startup("the smoke tests did not end"));
         }
         shared().head_start = self.network.now.since(Time::ZERO);
         for (node, output) in self.deferred.into_iter().chain(self.network.into_unfinished()) {
@@ -118,12 +135,30 @@ impl Startup<'_> {
             self.plans.iter().map(|plan| plan.final_test_timeout).max().unwrap_or_default();
         // The drivers get one timeout, and the final command another.
         let limit = timeout + timeout + FINAL_CHECK_MARGIN;
+        let tests = self.plans.iter().flat_map(|plan| &plan.tests);
+        let smoke_tests = tests.filter(|test| test.kind == TestKind::Smoke).count();
+        let first_start = self.network.now.since(Time::ZERO);
         for host in &self.hosts {
             let mut report = host.link.report();
-            report.final_check =
-                Some(FinalCheck { limit, first_start: self.network.now.since(Time::ZERO) });
+            report.final_check = Some(FinalCheck { limit, smoke_tests, first_start });
             report.idleness = host.plan.cluster.has_test_commands.then_some(Idleness::NoTestEnded);
+            report.traits = self.traits_of(&host.plan);
         }
+    }
+
+    fn traits_of(&self, plan: &LaunchPlan) -> MachineTraits {
+        let mut traits = MachineTraits::default();
+        traits.has_smoke_test = plan.has_smoke_test();
+        traits.has_drivers = plan.tests.iter().any(|test| test.kind.is_timed());
+        traits.only_tests = plan.only_tests();
+        if let Some(service) = &plan.service {
+            traits.has_dependants = service.has_dependants;
+            let may_move =
+                !service.has_fixed_address && plan.machine.revision.has(Rule::RunningNames);
+            let is_free = |address: &Ipv4Addr| self.plans.iter().all(|it| it.address() != *address);
+            traits.spare_address = (plan.address()..).find(is_free).filter(|_| may_move);
+        }
+        traits
     }
 
     /// Starts the servers whose dependencies are met.
@@ -164,9 +199,9 @@ impl Startup<'_> {
                     tracing::info!(target: "start-up", "{}: {line}", plan.host());
                 }
                 Some(HostOutput::AssertionFailed(evidence)) => fail_assertion(evidence),
-                // No fault has occurred, so the project cannot work at all.
+                // Unless a start was slow, no fault has occurred, so the project cannot work at all.
                 Some(HostOutput::Exited(report)) if plan.cluster.is_project => {
-                    return Err(plan.failed_startup(&report));
+                    return Err(plan.failed_service(&report));
                 }
                 Some(output) => self.deferred.push((node, output)),
             }

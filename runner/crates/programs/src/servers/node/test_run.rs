@@ -9,6 +9,7 @@ use sim_linux::JobId;
 use sim_probe::test_kind::TestKind;
 
 use super::LaunchPlan;
+use super::smoke_tests::SmokeTests;
 use super::test_schedule::{Test, TestSchedule};
 
 /// How many drivers, and how many `anytime_` commands, can run at once.
@@ -20,6 +21,10 @@ const KILLED_TEST: &str = "a run in which `config.test` is killed checks nothing
 #[derive(Default)]
 pub(super) struct TestRun {
     pub(super) schedule: TestSchedule,
+    /// These overlap freely with all other commands, except that the final one waits for them.
+    pub(super) smoke: SmokeTests,
+    /// Whether there are smoke tests that have not got through the final check yet.
+    pub(super) awaits_smoke_tests: bool,
     /// How long the start-up took. The clocks of the machines are this far ahead of the engine's.
     pub(super) head_start: Duration,
     pub(super) has_final_check_begun: bool,
@@ -36,10 +41,12 @@ pub(super) struct TestRun {
 
 impl TestRun {
     pub(super) fn new(schedule: TestSchedule, plans: &[Arc<LaunchPlan>]) -> Self {
-        let tests = plans.iter().flat_map(|plan| &plan.tests);
-        let plain_tests = tests.filter(|test| test.kind == TestKind::Plain);
-        let waiting = BTreeMap::from_iter(plain_tests.map(|test| (test.node, test.clone())));
-        Self { schedule, unfinished: waiting.len(), waiting, ..Self::default() }
+        let of = |kind| plans.iter().flat_map(|it| &it.tests).filter(move |it| it.kind == kind);
+        let waiting = BTreeMap::from_iter(of(TestKind::Plain).map(|it| (it.node, it.clone())));
+        let interval = plans.iter().find_map(|plan| plan.test_interval);
+        let smoke = SmokeTests::new(of(TestKind::Smoke).cloned().collect(), interval);
+        let (unfinished, awaits_smoke_tests) = (waiting.len(), !smoke.is_empty());
+        Self { schedule, smoke, awaits_smoke_tests, unfinished, waiting, ..Self::default() }
     }
 
     pub(super) fn take_plain_test(&mut self, node: NodeId) -> Option<Test> {
@@ -70,10 +77,20 @@ impl TestRun {
     pub(super) fn on_pass(&mut self, node: NodeId, job: JobId) -> bool {
         let kind = self.running.remove(&(node, job)).expect("the command was started");
         self.unfinished -= usize::from(kind == TestKind::Plain);
-        // A run only counts once its plain tests and its final command have passed.
+        self.is_evidence(kind)
+    }
+
+    /// Returns whether their pass in the final check counts as evidence that the system works.
+    pub(super) fn on_smoke_tests_over(&mut self) -> bool {
+        self.awaits_smoke_tests = false;
+        self.is_evidence(TestKind::Smoke)
+    }
+
+    /// A run only counts once its plain tests, its smoke tests and its final command have passed.
+    fn is_evidence(&self, kind: TestKind) -> bool {
         let is_enough =
             kind != TestKind::First && self.schedule.last.is_none() && !self.lacks_driver();
-        self.unfinished == 0 && (kind.is_final() || is_enough)
+        self.unfinished == 0 && !self.awaits_smoke_tests && (kind.is_final() || is_enough)
     }
 
     /// Forgets the commands of a node, which have been killed.

@@ -105,6 +105,10 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
             "remove it; the first start of a server is always reused".into(),
         );
     }
+    if config.start_delay.is_some() && !plan.cluster.is_project {
+        let what = "`start_delay` has no effect, because there is no compose project";
+        warn("start_delay", what.into(), "remove it".into());
+    }
     for (key, is_set, applies) in [
         ("test_interval", config.test_interval.is_some(), plan.cluster.has_scheduled_tests),
         ("test_timeout", config.test_timeout.is_some(), plan.cluster.has_test_commands),
@@ -132,8 +136,8 @@ fn programs_of(config: &Config, plan: &LaunchPlan) -> MachinePrograms {
     programs.has_crash_test = plan.crash_test.is_some();
     programs.awaits_line = config.done.is_some() || config.progress.is_some();
     programs.has_scheduled_tests = plan.cluster.has_scheduled_tests;
-    programs.has_awaited_test =
-        plan.tests.iter().any(|it| it.kind == TestKind::Plain || it.kind.is_final());
+    programs.has_awaited_test = plan.has_smoke_test()
+        || plan.tests.iter().any(|it| it.kind == TestKind::Plain || it.kind.is_final());
     programs
 }
 

@@ -27,8 +27,14 @@ impl Ending<'_> {
         if !self.require_readiness()? && !self.rule.may_be_stuck {
             return Ok(());
         }
-        self.machines.order(|orders| orders.stage = Stage::FinalCheck);
-        let deadline = self.prober.run.now().saturating_add(check.limit);
+        let smoke_limit = self.rule.limit;
+        self.machines.order(|it| (it.stage, it.smoke_limit) = (Stage::FinalCheck, smoke_limit));
+        // The pause before the last run of a smoke test, and that run itself, can reach beyond its limit.
+        let per_test = smoke_limit.saturating_add(smoke_limit).saturating_add(check.limit);
+        let deadline = (0..check.smoke_tests)
+            .fold(self.prober.run.now().saturating_add(check.limit), |it, _| {
+                it.saturating_add(per_test)
+            });
         while !self.machines.reports().any(|(_, it)| it.is_final_check_over)
             && self.prober.run.now() < deadline
         {

@@ -9,6 +9,7 @@ use sim_core::{Duration, NodeId, Time};
 use sim_probe::machine::{FinalCheck, MachineReport, Orders, RunLink};
 use sim_probe::programs::{Interruption, Program, Role, RunningMachine};
 use sim_probe::stalls::RunStalls;
+use sim_probe::test_load::TestLoad;
 
 /// A link to each node that runs programs, in the order of the nodes. It is empty if the nodes run in process.
 ///
@@ -32,6 +33,11 @@ impl Machines {
     /// Returns what the machines know about declined calls so far.
     pub(crate) fn stalls(&self) -> RunStalls {
         self.0.first().map(|link| link.stalls().clone()).unwrap_or_default()
+    }
+
+    /// Returns the load of the test commands, which all machines share.
+    pub(crate) fn load(&self) -> Option<RefMut<'_, TestLoad>> {
+        self.0.first().map(RunLink::load)
     }
 
     pub(crate) fn report(&self, node: NodeId) -> Option<RefMut<'_, MachineReport>> {

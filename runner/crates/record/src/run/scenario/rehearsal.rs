@@ -7,7 +7,7 @@ use sim_core::engine::Simulator;
 use sim_core::timing::{EffectClass, TimingLog};
 use sim_core::{Duration, MachineId, NodeId, ProcessStatus, Time};
 use sim_probe::server::ServerState;
-use sim_scenario::each::{NodePresence, ObservedNode, Rehearsal};
+use sim_scenario::each::{NodePresence, NodeTraits, ObservedNode, Rehearsal};
 
 use super::runnable::{RunSetup, RunnableScenario};
 use super::startup;
@@ -34,7 +34,16 @@ pub(super) fn rehearse(runs: &RunnableScenario, seed: u64, period: Range<Time>) 
             let effects = log.effects.iter().filter(|(_, own, _)| *own == machine);
             let effects = Vec::from_iter(effects.map(|(time, _, class)| (*time, *class)));
             let role = log.roles.get(node.index()).copied().unwrap_or_else(|| run.role(machine));
+            let message = effects.iter().find(|(_, class)| *class == EffectClass::Message);
+            let traits = machines.report(node).map(|report| report.traits).unwrap_or_default();
             ObservedNode {
+                first_message: message.map(|(time, ..)| *time),
+                traits: NodeTraits {
+                    is_smoke_tester: traits.has_smoke_test && traits.only_tests,
+                    has_drivers: traits.has_drivers,
+                    has_dependants: traits.has_dependants,
+                    spare_address: traits.spare_address,
+                },
                 effects: effects.iter().map(|(_, class)| *class).collect(),
                 of_first_request: count_of_first_request(&effects, log, slowest),
                 role: role.unwrap_or_default(),
@@ -49,6 +58,8 @@ pub(super) fn rehearse(runs: &RunnableScenario, seed: u64, period: Range<Time>) 
         };
         Rehearsal {
             period: period.clone(),
+            has_stopped: run.violation().is_some(),
+            smoke_length: machines.load().and_then(|load| load.smoke_length),
             serving: startup::serving(run).unwrap_or(Time::ZERO),
             nodes: (0..run.world().nodes).map(NodeId).map(observed).collect(),
         }

@@ -19,8 +19,10 @@ use crate::run::programs::{Machines, reports};
 use crate::run::report::{DetectionPoint, RunReport};
 use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 use crate::run::seed::checks::{CheckedRun, PropertyChecks};
+use crate::run::seed::fault_period::FaultPeriod;
+use crate::run::seed::recovery;
+use crate::run::seed::smoke_requests::SmokeRequests;
 use crate::run::seed::statistics::Statistics;
-use crate::run::seed::{fault_period, recovery};
 
 /// Checks the runs of one scenario.
 pub(super) struct RunChecker<'a> {
@@ -83,7 +85,7 @@ impl<'a> RunChecker<'a> {
         let run = simulation.continuation().filter(|_| runs.facts.runs_programs);
         let machines = run.map(|run| Machines::of(run)).unwrap_or_default();
         // The results are large, so they are not passed back through each layer of the session.
-        let (mut measured, mut finished) = (None, None);
+        let (mut measured, mut finished, mut period) = (None, None, None);
         let ((), mut warnings) = watch::session(simulation, |simulation| {
             let finish_event = |now| machines.finish_event(now);
             let after_event = runs.scenario.kind().is_linux().then_some(&finish_event as _);
@@ -91,7 +93,7 @@ impl<'a> RunChecker<'a> {
             if is_enough() {
                 return;
             }
-            let report = measured.insert(self.statistics.measure(simulation, seed));
+            let report = measured.insert(self.statistics.measure(simulation, &machines, seed));
             if let Some(timing) = simulation.timing() {
                 report.service.moment = timing.reached.first().copied().flatten();
                 if let Some((rule, end)) = begun.ending.as_mut().zip(timing.early_end) {
@@ -101,8 +103,10 @@ impl<'a> RunChecker<'a> {
             let has_missed_fault =
                 simulation.timing().is_some_and(|timing| timing.reached.contains(&None));
             if runs.rules().facts_from.is_some() && !has_missed_fault {
-                report.service.recovery = recovery::measure(simulation, &machines);
-                report.service.during_fault = fault_period::requests(simulation, &machines);
+                let period = period.insert(FaultPeriod::of(simulation, &machines));
+                report.service.recovery =
+                    period.calm.map(|calm| recovery::measure(simulation, &machines, calm));
+                report.service.during_fault = period.count_clients(simulation);
             }
             let has_reply = !report.operations.latencies.is_empty();
             let mut checked = self.checks.check(simulation, place, has_reply);
@@ -132,7 +136,10 @@ impl<'a> RunChecker<'a> {
         let (rule, (outcome, findings)) = (begun.ending.as_deref(), ending.unzip());
         let mut findings = findings.unwrap_or_default();
         if runs.outline().world.clients.count == 0 {
-            recovery::continue_into_ending(report, findings.readiness);
+            match period.zip(SmokeRequests::of(simulation, &machines)) {
+                Some((period, smoke)) => smoke.measure_fault(&period, &mut report.service),
+                None => recovery::continue_into_ending(report, findings.readiness),
+            }
         }
         if let Some((outcome, rule)) = outcome.as_ref().zip(rule) {
             outcome.record(runs, rule, report, &mut findings);
@@ -140,6 +147,9 @@ impl<'a> RunChecker<'a> {
         findings.add_escapes(&report.warnings);
         if runs.facts.runs_programs {
             reports::read(&machines, runs, report, &mut findings);
+            // A final command may be the only one that uses the network.
+            report.evidence.has_message_in_ending =
+                simulation.counters().delivered > 0 && report.counters.delivered == 0;
             let has_ended = outcome.is_some_and(|it| !it.was_stopped);
             let run =
                 FinishedRun { scenario: runs, simulation, machines: &machines, rule, has_ended };

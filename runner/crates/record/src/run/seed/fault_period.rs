@@ -3,14 +3,56 @@
 //! A client that waits for a reply sends nothing else, so a system that hangs receives few requests. Among those of a whole
 //! run, they would hardly show.
 
+use std::ops::Range;
+
 use sim_core::Time;
 use sim_core::engine::Simulator;
 
 use crate::measures::service::{ClassCounts, RequestClass};
 use crate::run::programs::Machines;
 
+/// When a run had faults.
+pub(super) struct FaultPeriod {
+    /// A fault that has no end lasts as long as the run. This is `None` if the run had no fault.
+    times: Option<Range<Time>>,
+    /// The end of the last fault. This is `None` if the run had none, or stopped before that was over.
+    pub(super) calm: Option<Time>,
+}
+
+impl FaultPeriod {
+    /// Call this at the scheduled end.
+    pub(super) fn of(run: &dyn Simulator, machines: &Machines) -> Self {
+        let end = end(run, machines);
+        Self {
+            times: start(run).map(|start| start..end.filter(|it| *it > start).unwrap_or(Time::MAX)),
+            calm: end.filter(|calm| *calm < run.now() && !run.has_lasting_fault()),
+        }
+    }
+
+    /// Counts the requests that ended during the faults, if there were any. Each is given by its end and its class.
+    pub(super) fn count(
+        &self,
+        requests: impl IntoIterator<Item = (Time, RequestClass)>,
+    ) -> Option<ClassCounts> {
+        let (times, mut counts) = (self.times.as_ref()?, ClassCounts::default());
+        let during = requests.into_iter().filter(|(ended, _)| times.contains(ended));
+        during.for_each(|(_, class)| counts.add(class));
+        Some(counts)
+    }
+
+    /// Like [`count`](Self::count), for the requests of the clients.
+    pub(super) fn count_clients(&self, run: &dyn Simulator) -> Option<ClassCounts> {
+        let mut requests = Vec::new();
+        run.operations(&mut |operation| {
+            let ended = operation.ended.filter(|_| operation.script_line.is_none());
+            requests.extend(ended.map(|it| it.time).zip(RequestClass::of(operation)));
+        });
+        self.count(requests)
+    }
+}
+
 /// Returns the time at which the last fault ended, or a server that an action had stopped started again.
-pub(super) fn end(run: &dyn Simulator, machines: &Machines) -> Option<Time> {
+fn end(run: &dyn Simulator, machines: &Machines) -> Option<Time> {
     let restarts = machines.reports().filter_map(|(_, report)| report.server.restarted);
     Some(restarts.fold(run.world().last_fault(), Time::max)).filter(|end| *end > Time::ZERO)
 }
@@ -24,20 +66,4 @@ fn start(run: &dyn Simulator) -> Option<Time> {
         }
     });
     first
-}
-
-/// Counts the clients' requests that ended during the faults. A fault that has no end lasts as long as the run. Returns
-/// `None` if the run had no fault.
-pub(super) fn requests(run: &dyn Simulator, machines: &Machines) -> Option<ClassCounts> {
-    let start = start(run)?;
-    let period = start..end(run, machines).filter(|end| *end > start).unwrap_or(Time::MAX);
-    let mut counts = ClassCounts::default();
-    run.operations(&mut |operation| {
-        let is_counted = operation.script_line.is_none()
-            && operation.ended.is_some_and(|ended| period.contains(&ended.time));
-        if let Some(class) = RequestClass::of(operation).filter(|_| is_counted) {
-            counts.add(class);
-        }
-    });
-    Some(counts)
 }

@@ -68,7 +68,8 @@ impl QuantitySource {
                 MeasuredValue::Ratio(requests.succeeded, requests.total())
             }
             Self::LongestOutage => {
-                let outage = (known.asked.count() > 0).then(|| known.service.outage.length());
+                let has_requests = known.asked.count() + known.service.requests.total() > 0;
+                let outage = has_requests.then(|| known.service.outage.length());
                 MeasuredValue::Lengths(Vec::from_iter(outage))
             }
             Self::Staleness => MeasuredValue::Lengths(staleness(run)),

@@ -3,24 +3,25 @@
 use sim_core::Time;
 use sim_core::engine::Simulator;
 
-use super::fault_period;
 use crate::measures::service::Recovery;
 use crate::run::programs::Machines;
 use crate::run::report::RunReport;
 
-/// With clients, the service resumes with the first success. Otherwise, it resumes when all servers are ready. Returns `None`
-/// if the run had no fault, or stopped before that was over, as it does if the fault has no end.
-pub(super) fn measure(run: &dyn Simulator, machines: &Machines) -> Option<Recovery> {
-    let calm = fault_period::end(run, machines);
-    let calm = calm.filter(|calm| *calm < run.now() && !run.has_lasting_fault())?;
+/// Measures from `calm`, the end of the last fault. With clients, the service resumes with the first success. Otherwise, it
+/// resumes when all servers are ready, which only JSON and CSV report.
+pub(super) fn measure(run: &dyn Simulator, machines: &Machines, calm: Time) -> Recovery {
     let resumed = match run.world().clients.count {
         0 => all_ready(machines),
         _ => first_success(run, calm),
     };
-    Some(match resumed {
+    of_times(calm, resumed, run.now())
+}
+
+pub(super) fn of_times(calm: Time, resumed: Option<Time>, now: Time) -> Recovery {
+    match resumed {
         Some(time) => Recovery::After(time.max(calm).since(calm)),
-        None => Recovery::NotWithin(run.now().since(calm)),
-    })
+        None => Recovery::NotWithin(now.since(calm)),
+    }
 }
 
 /// Adds the time for which the ending has waited, if the servers were not ready before that. See

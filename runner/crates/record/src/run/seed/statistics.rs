@@ -16,10 +16,12 @@ use crate::measures::service::{RequestClass, RunService};
 use crate::measures::throughput::{Throughput, ThroughputMeter};
 use crate::run::ending::EndingReport;
 use crate::run::outcome::OperationStats;
+use crate::run::programs::Machines;
 use crate::run::report::{DetectionPoint, RunReport};
 use crate::run::scenario::fault_windows::{self, FaultWindow};
 use crate::run::scenario::runnable::RunnableScenario;
 use crate::run::seed::meter::{QuantitySource, RunMeasurements};
+use crate::run::seed::smoke_requests::SmokeRequests;
 use crate::verdict::evidence::SweepEvidence;
 
 /// Measures the runs of one scenario.
@@ -54,9 +56,17 @@ impl<'a> Statistics<'a> {
     }
 
     /// Returns a report that has the statistics of a run, but no results yet.
-    pub(crate) fn measure(&self, simulation: &dyn Simulator, seed: u64) -> RunReport {
+    pub(crate) fn measure(
+        &self,
+        simulation: &dyn Simulator,
+        machines: &Machines,
+        seed: u64,
+    ) -> RunReport {
         let (operations, throughput, mut service) =
             operations(simulation, self.scenario.rules().facts_from);
+        if let Some(smoke) = SmokeRequests::of(simulation, machines) {
+            smoke.measure(&mut service);
+        }
         if self.scenario.outline().swarm.is_some() && !self.scenario.facts.runs_programs {
             service.extent = Extent::of_run(simulation);
         }

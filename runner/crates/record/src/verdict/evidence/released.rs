@@ -35,6 +35,8 @@ pub(super) struct StoredEvidence {
     verified: BTreeMap<Cow<'static, str>, Verified>,
     #[serde(default)]
     assertions: AssertionTallies,
+    #[serde(default)]
+    has_message_in_ending: bool,
     earlier: Option<EarlierEvidence>,
     recovery: Option<Recovery>,
 }
@@ -73,7 +75,15 @@ struct RunGroup {
 
 impl From<StoredEvidence> for SweepEvidence {
     fn from(
-        StoredEvidence { runs, requests, verified, assertions, earlier, recovery }: StoredEvidence,
+        StoredEvidence {
+            runs,
+            requests,
+            verified,
+            assertions,
+            has_message_in_ending,
+            earlier,
+            recovery,
+        }: StoredEvidence,
     ) -> Self {
         let StoredRequests { kinds, writes, reads, has_other } = requests;
         let converted = recovery.map(|Recovery { groups, stopped_kinds }| {
@@ -88,6 +98,7 @@ impl From<StoredEvidence> for SweepEvidence {
             EarlierEvidence { verified, has_stopped }
         });
         Self {
+            has_message_in_ending,
             runs,
             requests: RequestEvidence { kinds },
             verified,

@@ -43,6 +43,9 @@ pub(crate) struct SweepEvidence {
     pub(crate) verified: BTreeMap<Cow<'static, str>, Verified>,
     #[serde(skip_serializing_if = "AssertionTallies::is_empty")]
     pub(crate) assertions: AssertionTallies,
+    /// Whether a run of programs delivered its first message between nodes in its ending, which no counter covers.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_message_in_ending: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) earlier: Option<EarlierEvidence>,
 }
@@ -72,6 +75,7 @@ impl SweepEvidence {
     /// Adds the evidence of later seeds.
     pub(crate) fn merge(&mut self, later: &Self) {
         self.runs += later.runs;
+        self.has_message_in_ending |= later.has_message_in_ending;
         self.requests.merge(&later.requests);
         self.assertions.merge(&later.assertions);
         for (property, counts) in &later.verified {

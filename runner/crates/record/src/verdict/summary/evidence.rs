@@ -67,6 +67,7 @@ impl SweepSummary {
         };
         let was_sent = self.totals.sent > 0;
         let is_missing = self.totals.delivered == 0
+            && !self.evidence.has_message_in_ending
             && self.broken_runs() == 0
             && (was_sent || !self.expectations.has_clients);
         is_missing.then_some(EvidenceGap::NoMessageDelivered { was_sent, is_swarm })

@@ -4,13 +4,13 @@
 // Draws the table of `faults: each`, with a bar for each outage and recovery.
 
 /** @param {HTMLElement} parent @param {FaultTable} table @param {string} failures @param {Grid["violations"]} violations */
-function showFaultTable(parent, { caption, has_clients: hasClients, setup, skipped, rows }, failures, violations) {
+function showFaultTable(parent, { caption, has_requests: hasRequests, setup, skipped, rows }, failures, violations) {
   // Both kinds of bars share one scale, so that they can be compared.
   const longest = rows.reduce((most, row) => Math.max(most, row.outage?.length_ns ?? 0, row.recovery?.length_ns ?? 0), 1);
   /** @param {ShownTime | null} time @param {string} className */
   const bar = (time, className) => make("td", {}, make("span", { className: "time" }, time?.text ?? "–"),
     time && make("span", { className, style: `--share: ${time.length_ns / longest}` }));
-  const headings = ["node", "fault", "verdict", "moments", ...(hasClients ? ["succeeded", "longest outage"] : []), "recovery"];
+  const headings = ["node", "fault", "verdict", "moments", ...(hasRequests ? ["succeeded", "longest outage", "recovery"] : [])];
   const details = rows.map((row, index) => violations[index] && section(`${row.node}, ${row.fault}`, ...violations[index].map(violated)));
   /** A report can have several tables, so this scrolls instead of using an anchor. @param {FaultRow} row @param {HTMLElement | null} target */
   const verdict = (row, target) => {
@@ -29,8 +29,7 @@ function showFaultTable(parent, { caption, has_clients: hasClients, setup, skipp
     make("td", {}, row.fault),
     make("td", {}, verdict(row, details[index])),
     make("td", {}, row.moments ?? "–"),
-    ...(hasClients ? [make("td", {}, row.succeeded ?? "–"), bar(row.outage, "length outage")] : []),
-    bar(row.recovery, "length")));
+    ...(hasRequests ? [make("td", {}, row.succeeded ?? "–"), bar(row.outage, "length outage"), bar(row.recovery, "length")] : [])));
   const table = make("table", {}, make("tr", {}, ...headings.map((heading) => make("th", { scope: "col" }, heading))), ...lines);
   parent.append(section("One fault at a time", hint(caption), make("div", { className: "grid-table fault-table" }, table)));
   parent.append(hint("Setup: " + setup));

@@ -33,7 +33,7 @@ interface Grid {
 
 interface FaultTable {
   caption: string;
-  has_clients: boolean;
+  has_requests: boolean;
   setup: string;
   skipped: string[];
   rows: FaultRow[];

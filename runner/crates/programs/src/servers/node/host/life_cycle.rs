@@ -15,7 +15,7 @@ pub(super) const TIME_TO_STAY_UP: Duration = Duration::from_secs(10);
 /// As in the start-up, services that start together get their names before any of them runs.
 const START_DELAY: Duration = Duration::from_micros(1);
 
-/// Why a service has not started yet after a power cut of all services.
+/// Why a service has not started yet, after a power cut of all services or with a `start_delay`.
 #[derive(Clone, Copy)]
 pub(super) enum PostponedStart {
     ForDependency,
@@ -65,8 +65,14 @@ impl Host {
     pub(super) fn postpone_start(&mut self, now: Time) -> bool {
         let project = self.service.project.as_ref();
         let is_ordered = project.is_some_and(|it| it.state.is_awaiting_start(self.plan.node()));
+        let delay = self.plan.service.as_ref().and_then(|it| it.start_delay);
+        let delay = delay.filter(|_| self.is_starting_up && !self.is_installing);
         let (postponed, deadline) = match self.service.postponed {
             Some(PostponedStart::Until(at)) => (self.service.postponed.filter(|_| now < at), at),
+            _ if delay.is_some() => {
+                let at = now + delay.unwrap_or_default();
+                (Some(PostponedStart::Until(at)), at)
+            }
             _ if !is_ordered => return false,
             _ if self.unmet_dependency().is_some() => {
                 (Some(PostponedStart::ForDependency), now + POLL_INTERVAL)

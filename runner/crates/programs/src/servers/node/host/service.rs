@@ -176,7 +176,7 @@ impl Host {
             && check.interval <= LONGEST_FIRST_INTERVAL
             && self.service.failed_checks >= check.retries
         {
-            return Err(plan.failed_startup(&format!(
+            return Err(plan.failed_service(&format!(
                 "{} {}",
                 plan.host(),
                 self.why_service_waits()

@@ -27,6 +27,8 @@ pub(crate) struct ClusterFacts {
     pub(crate) is_project: bool,
     /// Whether the project's first start is an installation.
     pub(crate) reuses_first_start: bool,
+    /// Whether a service has a `start_delay`.
+    pub(crate) has_slow_start: bool,
     /// The number of the project's volumes, whether or not they are shared.
     pub(crate) volumes: usize,
     /// The longest time that any service may take to obey its stop signal.
@@ -305,6 +307,9 @@ impl LaunchPlan {
             checks_logs: configs.iter().any(Config::checks_log),
             is_project: layout.project.is_some(),
             reuses_first_start: layout.project.is_some() && configs[0].reuse_first_start,
+            has_slow_start: plans
+                .iter()
+                .any(|it| it.service.iter().any(|it| it.start_delay.is_some())),
             volumes: layout.project.as_ref().map_or(0, |it| it.volumes.len()),
             longest_grace_period: plans.iter().filter_map(Self::stop_grace_period).max(),
             awaits_setup_complete: configs
@@ -317,7 +322,7 @@ impl LaunchPlan {
             || facts.has_test_commands
             || configs.iter().any(|it| it.has_sdk() || it.check.is_some());
         if facts.is_project && !has_check {
-            let fix = "list a script under `config.tests`, such as `parallel_driver_orders: ./orders.sh`; or add a \
+            let fix = "list a script under `config.tests`, such as `smoke: ./smoke.sh`; or add a \
                        `client`; or set `config.antithesis: true` if the services have assertions";
             return Err(ConfigError::new(
                 NodeId(0),

@@ -28,6 +28,10 @@ pub(crate) struct ServicePlan {
     pub(crate) restart: RestartPolicy,
     /// How long it may take to obey its stop signal. Earlier kernel revisions have no such period.
     pub(crate) stop_grace_period: Option<Duration>,
+    /// How long its container does nothing in the start-up.
+    pub(crate) start_delay: Option<Duration>,
+    /// Whether the compose file or the scenario has chosen its address.
+    pub(crate) has_fixed_address: bool,
     /// Whether another service depends on this one.
     pub(crate) has_dependants: bool,
     /// Whether the compose file says that it listens.
@@ -72,6 +76,8 @@ impl LaunchPlanBuilder<'_> {
             health_check: health_check(service, container).filter(|_| self.config.ready.is_none()),
             restart: service.restart,
             stop_grace_period: grace_period_of(service, self.config),
+            start_delay: self.config.start_delay,
+            has_fixed_address: service.address.or(self.config.address).is_some(),
             has_dependants: [Condition::Started, Condition::Healthy, Condition::Completed]
                 .into_iter()
                 .any(is_awaited),

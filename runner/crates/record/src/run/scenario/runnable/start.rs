@@ -13,6 +13,7 @@ use sim_scenario::ending::EndingRules;
 use super::RunnableScenario;
 use crate::run::files::recording::Recording;
 use crate::run::process::{panics, watch};
+use crate::run::programs::Machines;
 use crate::run::scenario::variation::RunVariation;
 use crate::run::seed::chained::chained;
 
@@ -87,7 +88,14 @@ impl RunnableScenario {
             let schedule = setup.schedule.map(|schedule| schedule as SharedDecider);
             setup.plan.decider = chained(schedule, setup.decider);
             setup.plan.world.end = setup.plan.world.end.min(setup.cutoff);
+            let timing = setup.plan.timing.clone().filter(|_| self.facts.runs_programs);
             simulation.begin(setup.plan);
+            if let Some(timing) = timing
+                && let Some(run) = simulation.continuation()
+                && let Some(mut load) = Machines::of(run).load()
+            {
+                load.rests.clone_from(&timing.rests);
+            }
             if let Some(observer) = setup.observer {
                 simulation.follow(observer);
             }

@@ -1,0 +1,62 @@
+//! What the test commands of a run and its runner tell each other. All times are those of the scenario.
+
+use std::net::Ipv4Addr;
+use std::ops::Range;
+
+use sim_core::{Duration, Time};
+
+/// The load that test commands put on a system. All machines of a run share it.
+#[non_exhaustive]
+#[derive(Default, Debug)]
+pub struct TestLoad {
+    /// The periods in which no repeated command starts. The runner sets them before the run.
+    pub rests: Vec<Range<Time>>,
+    /// The runs of smoke tests since the start-up, in order. They never overlap.
+    pub smoke_runs: Vec<SmokeRun>,
+    /// The longest time that a smoke test took to pass in the start-up. It is `None` if there is no such test.
+    pub smoke_length: Option<Duration>,
+}
+
+impl TestLoad {
+    /// Whether no repeated command may start at this time.
+    #[must_use]
+    pub fn rests_at(&self, time: Time) -> bool {
+        self.rests.iter().any(|rest| rest.contains(&time))
+    }
+}
+
+/// One run of a smoke test, which counts as a request.
+#[derive(Clone, Copy, Debug)]
+pub struct SmokeRun {
+    /// When it started.
+    pub started: Time,
+    /// When and how it ended, if it has.
+    pub end: Option<(Time, SmokeOutcome)>,
+}
+
+/// How a run of a smoke test ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum SmokeOutcome {
+    /// It exited with 0.
+    Passed,
+    /// It ended by itself in any other way.
+    Failed,
+    /// It took too long, or went down with its machine.
+    Killed,
+}
+
+/// What decides which rows a machine gets in a table of single faults.
+#[non_exhaustive]
+#[derive(Clone, Copy, Default, Debug)]
+pub struct MachineTraits {
+    /// Whether it runs a smoke test.
+    pub has_smoke_test: bool,
+    /// Whether it runs commands that must not fail during a fault.
+    pub has_drivers: bool,
+    /// Whether it has no program that belongs to the system under test.
+    pub only_tests: bool,
+    /// Whether it is a service that another one depends on.
+    pub has_dependants: bool,
+    /// An unused address, if it is a service that could return with one.
+    pub spare_address: Option<Ipv4Addr>,
+}
