@@ -308,7 +308,12 @@ fn a_table_measures_a_recovery_that_outlasts_its_run_under_ptrace() {
         "command: [sh, -c, 'rm -f /tmp/up; mkdir /once || sleep 14; sync; touch /tmp/up; exec sleep 999'], \
          tmpfs: /tmp, healthcheck: { test: [CMD, ls, /tmp/up], interval: 1s }",
     );
-    expect(sandbox, &["faults.each=1s", &script("finally_list", "ls")], 0, "kill passed 1 14.1s");
+    expect(sandbox, &["faults.each=1s", &script("finally_list", "ls")], 0, "kill passed 1 power");
+    let csv = sandbox.read("results/a/matrix.csv");
+    let cells = |start| csv.lines().find(|it| it.starts_with(start)).unwrap().split(',');
+    let (_, nanos) =
+        cells("node,").zip(cells("db,kill,")).find(|it| it.0 == "recovery_ns").unwrap();
+    assert_eq!(nanos.parse::<u64>().unwrap() / 1_000_000_000, 14);
 }
 
 #[test]
@@ -352,7 +357,7 @@ fn a_table_of_faults_tells_a_kill_from_a_power_cut_under_ptrace() {
         sandbox,
         &overrides,
         1,
-        "kill passed 1 2.00s power cut FAILED 1 2.00s pause passed 1 none restart passed 1 2.00s",
+        "kill passed 1 power cut FAILED 1 pause passed 1 restart passed 1",
     );
 
     let synced = script("first_write", "touch /etc/note; sync");

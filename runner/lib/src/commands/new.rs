@@ -29,7 +29,7 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
         return server::new(assets, server, folder, color);
     }
     if !args.compose.is_empty() {
-        return compose::new(assets, &args.compose, folder, color);
+        return compose::new(assets, args, color);
     }
     let name = crate_name(folder)?;
     ensure_empty(folder)?;

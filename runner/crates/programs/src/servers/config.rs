@@ -61,6 +61,8 @@ pub(crate) struct Config {
     pub(super) start_date: StartDate,
     /// The service that this node runs.
     pub(super) service: Option<String>,
+    /// How long the service's container does nothing in the start-up, before its program runs.
+    pub(super) start_delay: Option<Duration>,
     /// Whether `sim` has spared this service from faults without being told to.
     pub(super) assumed_driver: bool,
     /// The name or path of the image from which the node takes its files.
@@ -78,7 +80,7 @@ pub(crate) struct Config {
     pub(super) test: Option<TestConfig>,
     /// The test commands. The prefix of a name says when its command runs.
     pub(super) tests: BTreeMap<String, TestConfig>,
-    /// The average time between the starts of two test commands.
+    /// The average time between the starts of two test commands, and the pause between two smoke tests.
     pub(super) test_interval: Option<Duration>,
     /// How long a test command may take without faults.
     pub(super) test_timeout: Option<Duration>,

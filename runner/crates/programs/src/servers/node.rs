@@ -6,6 +6,7 @@ mod ideal_network;
 mod installation;
 mod plan;
 mod project_state;
+mod smoke_tests;
 mod start_order;
 mod startup;
 mod templates;

@@ -42,6 +42,10 @@ pub(crate) struct NewArgs {
     #[arg(long, value_name = "FILE", conflicts_with_all = ["is_async", "is_service", "workload", "server", "path", "git"])]
     pub(crate) compose: Vec<PathBuf>,
 
+    /// With --compose, run this smoke test through one fault at a time
+    #[arg(long, value_name = "SCRIPT", requires = "compose")]
+    pub(crate) test: Option<PathBuf>,
+
     /// Depend on this checkout of `sim` [default: the source that this program was built from]
     #[arg(long, value_name = "CHECKOUT")]
     pub(crate) path: Option<PathBuf>,

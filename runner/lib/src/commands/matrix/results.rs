@@ -206,7 +206,9 @@ impl<'a> GridResults<'a> {
     }
 
     fn has_stopped(&self) -> bool {
-        self.grid.faults.is_some() && fault_table::has_stopped(&self.rows, self.options.fail_fast)
+        self.grid
+            .faults
+            .is_some_and(|it| fault_table::has_stopped(it, &self.rows, self.options.fail_fast))
     }
 
     fn verdict(&self) -> Verdict {

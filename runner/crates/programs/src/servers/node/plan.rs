@@ -19,7 +19,7 @@ use minijinja::value::merge_maps;
 use minijinja::{Value, context};
 use regex_lite::Regex;
 use sim_core::files::FileOperation;
-use sim_core::report::ReasonKind;
+use sim_core::report::{Evidence, ReasonKind};
 use sim_core::subject::Subject as _;
 use sim_core::{Duration, NodeId};
 use sim_linux::{Command, GuestOptions, HostFileSystemView};
@@ -285,6 +285,15 @@ impl LaunchPlan {
     pub(super) fn failed_startup(&self, why: &str) -> ConfigError {
         self.error("compose", format!("the start-up failed: {why}"), "")
             .with_kind(ReasonKind::Undecided)
+    }
+
+    /// Returns the error for a service that does not come up. A slow start is a fault, which it has to survive.
+    pub(super) fn failed_service(&self, why: &str) -> ConfigError {
+        let violation = self.cluster.has_slow_start.then(|| {
+            let text = format!("the project did not survive a slow start: {why}");
+            Box::new(Evidence::anomaly("slow start", text))
+        });
+        ConfigError { violation, ..self.failed_startup(why) }
     }
 
     pub(super) const fn node(&self) -> NodeId {

@@ -1,6 +1,7 @@
 //! Runs a machine's test commands. Each is an assertion that it exits with 0.
 
 mod plain;
+mod smoke;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,7 +14,9 @@ use sim_probe::Observation;
 use sim_probe::assertions::{AssertionKind, AssertionOutcome};
 use sim_probe::machine::{Idleness, POLL_INTERVAL, Stage};
 use sim_probe::test_kind::TestKind;
+use sim_probe::test_load::SmokeOutcome;
 
+use self::smoke::SmokeEvidence;
 use super::{ConfigError, Host, HostOutput, LogLine, QUOTED_LINES, TEST_CHANNELS, cannot_run};
 use crate::log::LogExcerpt;
 use crate::servers::node::test_run::TestRun;
@@ -29,6 +32,8 @@ pub(super) struct MachineTests {
     next: Option<(Time, Test)>,
     /// When the machine next looks at the stage of the run. It does not during the start-up.
     next_poll: Option<Time>,
+    /// When a smoke test is due to start or to be killed.
+    next_smoke_step: Option<Time>,
     /// Whether a command has started since this was last reset.
     pub(super) has_started_command: bool,
 }
@@ -61,7 +66,8 @@ impl MachineTests {
 
     pub(super) fn deadline(&self) -> Option<Time> {
         let limit = self.plain_test().and_then(|it| it.deadline);
-        self.next.iter().map(|(at, _)| *at).chain(self.next_poll).chain(limit).min()
+        let next = self.next.as_ref().map(|(at, _)| *at);
+        [next, self.next_poll, self.next_smoke_step, limit].into_iter().flatten().min()
     }
 }
 
@@ -104,6 +110,9 @@ impl Host {
     }
 
     pub(super) fn advance_tests(&mut self, now: Time) -> Result<(), ConfigError> {
+        if self.plan.has_smoke_test() {
+            self.advance_smoke_tests(now)?;
+        }
         let Some(poll) = &mut self.tests.next_poll else { return Ok(()) };
         if *poll <= now {
             *poll = now + POLL_INTERVAL;
@@ -115,7 +124,7 @@ impl Host {
         while let Some((at, test)) = self.tests.next.take_if(|(at, _)| *at <= now) {
             let at = at - self.head_start;
             self.report_test(&test, Some(at));
-            if self.tests.shared().may_start(test.kind) {
+            if self.tests.shared().may_start(test.kind) && !self.link.load().rests_at(at) {
                 self.start_test(test)?;
             }
             self.plan_next_test(at + Duration::from_nanos(1));
@@ -130,7 +139,7 @@ impl Host {
     fn advance_final_check(&mut self) -> Result<(), ConfigError> {
         let mut shared = self.tests.shared();
         match shared.schedule.last.clone().filter(|_| !shared.has_final_check_begun) {
-            _ if !shared.is_idle() => {}
+            _ if !shared.is_idle() || shared.awaits_smoke_tests => {}
             None => self.link.report().is_final_check_over = true,
             Some(test) if test.node == self.plan.node() => {
                 shared.has_final_check_begun = true;
@@ -152,8 +161,8 @@ impl Host {
     fn end_overdue_tests(&mut self, now: Time) -> Result<(), ConfigError> {
         let is_final = self.tests.shared().has_final_check_begun;
         let limit = if is_final { self.plan.final_test_timeout } else { self.plan.test_timeout };
-        let mut running =
-            self.tests.running.values_mut().filter(|it| it.test.kind != TestKind::Plain);
+        let has_own_limit = |kind| matches!(kind, TestKind::Plain | TestKind::Smoke);
+        let mut running = self.tests.running.values_mut().filter(|it| !has_own_limit(it.test.kind));
         let overdue =
             running.find_map(|it| (*it.deadline.get_or_insert(now + limit) <= now).then_some(it));
         let Some(RunningTest { test, log, job, .. }) = overdue else { return Ok(()) };
@@ -203,7 +212,9 @@ impl Host {
         let channel = (TEST_CHANNELS..=u8::MAX).find(|it| !self.tests.running.contains_key(it));
         let channel = channel.expect("only a few commands run at once");
         let job = self.start_logged(&test.command, channel)?;
-        self.tests.shared().on_start(test.node, job, test.kind);
+        if test.kind != TestKind::Smoke {
+            self.tests.shared().on_start(test.node, job, test.kind);
+        }
         self.tests.has_started_command = true;
         self.log_test(format!("{} starts", test.name));
         let log = LogExcerpt::of_test(QUOTED_LINES);
@@ -240,10 +251,16 @@ impl Host {
         end: &Termination,
         stack: &str,
     ) -> Result<(), ConfigError> {
-        let RunningTest { job, test, log, last_line, has_logged_done, .. } =
-            self.tests.running.remove(&channel).expect("the command is running");
-        self.log_test(format!("{} ends: {end}", test.name));
-        let has_reached_nothing = self.note_connections(&test, job);
+        let running = self.tests.running.remove(&channel).expect("the command is running");
+        self.log_test(format!("{} ends: {end}", running.test.name));
+        let has_reached_nothing = self.note_connections(&running.test, running.job);
+        if running.test.kind == TestKind::Smoke && !cannot_run(end) {
+            let has_passed = *end == Termination::Exited(0);
+            let outcome = if has_passed { SmokeOutcome::Passed } else { SmokeOutcome::Failed };
+            let evidence = SmokeEvidence::new(&running, &end.to_string(), stack);
+            return self.on_smoke_end(&running.test, outcome, &evidence);
+        }
+        let RunningTest { job, test, log, last_line, has_logged_done, .. } = running;
         if *end == Termination::Exited(0) {
             if test.done.is_some() && !has_logged_done {
                 let what = format!(

@@ -9,7 +9,7 @@ use sim_os::LayerKind;
 use sim_probe::test_kind::TestKind;
 
 use super::container::Container;
-use super::{ConfigError, LaunchPlanBuilder};
+use super::{ConfigError, LaunchPlan, LaunchPlanBuilder};
 use crate::servers::Config;
 use crate::servers::config::TestConfig;
 
@@ -47,13 +47,29 @@ impl TestCommand {
     }
 }
 
+impl LaunchPlan {
+    pub(in crate::servers::node) fn has_smoke_test(&self) -> bool {
+        self.tests.iter().any(|test| test.kind == TestKind::Smoke)
+    }
+
+    /// Whether the node has no program that belongs to the system under test.
+    pub(in crate::servers::node) fn only_tests(&self) -> bool {
+        match &self.service {
+            Some(service) => service.is_assumed_driver,
+            None => self.server.is_none(),
+        }
+    }
+}
+
 impl LaunchPlanBuilder<'_> {
     pub(super) fn check_test_settings(&self) -> Result<(), ConfigError> {
         let config = self.config;
         let allowed = Duration::from_millis(1)..=Duration::from_secs(86_400);
-        for (key, time) in
-            [("test_interval", config.test_interval), ("test_timeout", config.test_timeout)]
-        {
+        for (key, time) in [
+            ("test_interval", config.test_interval),
+            ("test_timeout", config.test_timeout),
+            ("start_delay", config.start_delay),
+        ] {
             if time.is_some_and(|time| !allowed.contains(&time)) {
                 return Err(self.error(
                     key,
@@ -84,7 +100,11 @@ impl LaunchPlanBuilder<'_> {
             tests.push(self.test_command(None, PLAIN_KEY, TestKind::Plain, command));
         }
         for (name, test) in &self.config.tests {
-            let kind = self.kind_of(KEY, name)?;
+            let kind = TestKind::of_listed(name).ok_or_else(|| {
+                let error = self.unknown_kind(KEY, name);
+                let fix = format!("call an ordinary test script `smoke`, or else {}", error.fix);
+                ConfigError { fix, ..error }
+            })?;
             if self.node_of((KEY, name), test, |it| it.tests.get(name))? == self.node {
                 let command = self.listed_command(KEY, &test.run, container).map_err(|error| {
                     ConfigError { what: format!("in `{name}`, {}", error.what), ..error }
@@ -149,17 +169,13 @@ impl LaunchPlanBuilder<'_> {
     }
 
     fn kind_of(&self, key: &'static str, name: &str) -> Result<TestKind, ConfigError> {
-        TestKind::of(name).ok_or_else(|| {
-            let fix = format!(
-                "start it with one of {}",
-                TestKind::PREFIXES.map(|(prefix, _)| prefix).join(", ")
-            );
-            self.error(
-                key,
-                format!("the name `{name}` does not say when this test command runs"),
-                fix,
-            )
-        })
+        TestKind::of(name).ok_or_else(|| self.unknown_kind(key, name))
+    }
+
+    fn unknown_kind(&self, key: &'static str, name: &str) -> ConfigError {
+        let prefixes = TestKind::PREFIXES.map(|(prefix, _)| prefix).join(", ");
+        let what = format!("the name `{name}` does not say when this test command runs");
+        self.error(key, what, format!("start it with one of {prefixes}"))
     }
 
     /// All nodes inherit the top-level config, but only one runs each of its commands.
