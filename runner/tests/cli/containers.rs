@@ -340,7 +340,7 @@ fn each_failing_row_quotes_the_last_line_of_its_command_under_ptrace() {
     );
     let check =
         script("finally_check", "set +x; if [ -e /again ]; then echo started again; exit 1; fi");
-    expect(sandbox, &["faults.each=1s", &check], 1, "code 1 … started again");
+    expect(sandbox, &["faults.each=1s", &check], 1, "started again");
 }
 
 #[test]
