@@ -13,6 +13,7 @@ pub(crate) mod startup;
 pub(crate) mod tactics;
 
 use std::cell::OnceCell;
+use std::sync::LazyLock;
 
 use sim_core::chance::Probability;
 use sim_core::client::ScriptedTask;
@@ -62,7 +63,12 @@ const GENERATORS: &[(&str, Generator)] = &[
     ("all links", Always(all_links::extend)),
 ];
 
+/// The generators of a scenario without a swarm. Skipping the others each time is a noticeable part of a short run.
+static WITHOUT_SWARM: LazyLock<Vec<(&str, Generator)>> =
+    LazyLock::new(|| GENERATORS.iter().copied().filter(|it| matches!(it.1, Always(_))).collect());
+
 /// A step that adds to a run or adjusts it. The variant says which scenarios have the step.
+#[derive(Clone, Copy)]
 enum Generator {
     Always(fn(&Inputs<'_>, &mut DrawnRun)),
     Swarm(fn(&Inputs<'_>, &SwarmSettings, &mut DrawnRun)),
@@ -149,7 +155,7 @@ impl CompiledScenario {
             skips_liveness: false,
             origin: FaultOrigin::Written,
         };
-        for (name, generator) in GENERATORS {
+        for (name, generator) in if swarm.is_some() { GENERATORS } else { &WITHOUT_SWARM } {
             run.origin = FaultOrigin::Drawn(name);
             match (generator, swarm, &inputs.tactics) {
                 (Always(generate), ..) => generate(&inputs, &mut run),
