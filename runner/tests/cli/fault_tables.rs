@@ -96,9 +96,12 @@ fn the_report_states_the_setup_and_what_was_not_tried() {
 #[test]
 fn the_default_cluster_can_survive_a_loss() {
     let scenario = "protocol: lock_service\nfaults: each\n";
-    let text = run(&Sandbox::new(), scenario, &[]).assert_code(0).words();
+    let sandbox = &Sandbox::new();
+    let text = run(sandbox, scenario, &[]).assert_code(0).words();
     assert!(text.contains("setup 4 nodes;"), "a store and three managers: {text}");
-    assert_eq!(text.matches("lost for good passed").count(), 2, "{text}");
+    // The fault model only allows the loss of the last manager, whatever its role.
+    assert_eq!(text.matches("lost for good passed").count(), 1, "{text}");
+    assert!(sandbox.read("results/s/017-leader-lost-for-good.yaml").contains("crash: D\n"));
 }
 
 #[test]

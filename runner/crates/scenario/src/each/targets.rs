@@ -36,7 +36,7 @@ pub(super) struct Target {
 pub(super) struct Loss {
     /// The earliest time of the loss.
     pub(super) from: Time,
-    /// The node to take away, if only some of those with the target's role may be lost.
+    /// The node to take away, if the target's role could fall to one that must not be lost.
     pub(super) only: Option<NodeId>,
 }
 
@@ -127,9 +127,8 @@ impl System {
                 let holders = eligible.iter().filter(|(_, other)| other.role == role);
                 let busiest = holders.clone().max_by_key(|(_, it)| it.of_first_request);
                 target.effects = self.single(*busiest.expect("this node has the role")).effects;
-                let losses =
-                    holders.clone().filter_map(|(node, it)| Some((it.may_be_lost_from?, *node)));
-                let are_all_expendable = losses.clone().count() == holders.count();
+                let losses = holders.filter_map(|(node, it)| Some((it.may_be_lost_from?, *node)));
+                let are_all_expendable = eligible.iter().all(|it| it.1.may_be_lost_from.is_some());
                 target.loss = losses
                     .max()
                     .map(|(from, node)| Loss { from, only: (!are_all_expendable).then_some(node) });
