@@ -224,17 +224,16 @@ fn a_completed_job_only_runs_again_after_a_power_cut_of_all_under_ptrace() {
     let sandbox = &project("");
     let text = "services:
           job: { image: tools, command: sh -c 'echo ran >>/v/log', volumes: ['v:/v'] }
-          web:
+          web: { image: tools, command: sleep 999, volumes: ['v:/v'] }
+          app:
             image: tools
             command: sleep 999
-            expose: [80]
-            volumes: ['v:/v']
             depends_on: { job: { condition: service_completed_successfully } }
 volumes: { v: {} }";
     sandbox.write("compose.yaml", text);
-    for (nodes, log) in [("job,web", "ran ran"), ("web,job", "ran ran"), ("job", "ran")] {
+    for (nodes, log) in [("job,app", "ran ran"), ("app,job", "ran ran"), ("job", "ran")] {
         let fault = format!("faults=[{{ crash: '{nodes}', at: 1s, until: 2s }}]");
         let check = has_words("/v/log", log);
-        expect(sandbox, &[&check, &fault], 0, "PASSED");
+        expect(sandbox, &[NEEDS_FAULTS, &check, &fault], 0, "PASSED");
     }
 }
