@@ -14,6 +14,7 @@ import json
 import os
 import sys
 import threading
+from queue import SimpleQueue
 from typing import Any
 
 Body = dict[str, Any]
@@ -56,6 +57,8 @@ class Refused(Exception):
 class Client:
     """One connection to the servers. It is replaced after any exception other than `Refused`."""
 
+    _is_large = False
+
     def __init__(self, host: str, hosts: list[str]) -> None:
         """Connects, given the name of this node and the names of all nodes."""
 
@@ -72,6 +75,14 @@ class Client:
     def write(self, key: int, value: int) -> None:
         """Sets the value of a key."""
         raise NotImplementedError
+
+    def padding(self, limit: int) -> str:
+        """Returns text to store with this write: up to `limit` bytes in a few, and else none."""
+        if not self._is_large:
+            return ""
+        size = limit >> os.urandom(1)[0] % 3
+        # Repeating a block is quick, and this one is too long for a quick compression to notice.
+        return (os.urandom(1 << 16).hex() * ((size >> 17) + 1))[:size]
 
     def cas(self, key: int, expected: int, value: int) -> bool:
         """Sets a key if it has the expected value, and returns whether it had."""
@@ -115,6 +126,7 @@ class Client:
                 raise Refused("no such key", NO_SUCH_KEY)
             return {"value": value}
         elif request["type"] == "write":
+            self._is_large = request.get("large", False)
             self.write(request["key"], request["value"])
         elif request["type"] == "cas":
             if not self.cas(request["key"], request["from"], request["to"]):
@@ -207,5 +219,20 @@ def serve(connect: type[Client]) -> None:
                 idle.append(client)
 
     reply(init, {})
+    # Starting a thread takes more system calls than a whole request, so threads are reused.
+    requests: SimpleQueue[Body | None] = SimpleQueue()
+    free_threads: list[None] = []
+
+    def work() -> None:
+        while message := requests.get():
+            answer(message)
+            free_threads.append(None)
+        requests.put(None)
+
     for line in sys.stdin:
-        threading.Thread(target=answer, args=[json.loads(line)]).start()
+        requests.put(json.loads(line))
+        if free_threads:
+            free_threads.pop()
+        else:
+            threading.Thread(target=work).start()
+    requests.put(None)

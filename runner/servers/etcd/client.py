@@ -15,9 +15,9 @@ from adapter import Body, Client, serve
 SERIALIZABLE = {"linearizable": False, "serializable": True}[os.environ["READS"]]
 
 
-def encode(number: int) -> str:
+def encode(content: int | str) -> str:
     """A key or value as the API takes it."""
-    return b64encode(str(number).encode()).decode()
+    return b64encode(str(content).encode()).decode()
 
 
 class Etcd(Client):
@@ -48,7 +48,13 @@ class Etcd(Client):
         return int(b64decode(found[0]["value"])) if found else None
 
     def write(self, key: int, value: int) -> None:
-        self.call("put", {"key": encode(key), "value": encode(value)})
+        put = {"key": encode(key), "value": encode(value)}
+        # By default, etcd refuses a request of over 1.5 MiB.
+        if padding := self.padding(1 << 20):
+            large = {"key": encode("padding"), "value": encode(padding)}
+            self.call("txn", {"success": [{"request_put": put}, {"request_put": large}]})
+        else:
+            self.call("put", put)
 
     def cas(self, key: int, expected: int, value: int) -> bool:
         compare = {"key": encode(key), "target": "VALUE", "value": encode(expected)}

@@ -30,7 +30,7 @@ swarm:
     vars:
       - { snapshot_count: 2, retention: 1s }
       - { snapshot_count: 10, retention: 3s }
-run: { chaos: 8s, calm: 12s, seeds: 0..20 }
+run: { calm: 12s, seeds: 0..20 }
 expect:
   always: [well_formed, linearizable, durable, stays_up]
   # After the last fault, the servers have this long to recover.

@@ -31,7 +31,7 @@ swarm:
   # An election takes 4 to 9 seconds.
   # Servers assume that a disk writes each sector atomically.
   disk: { torn_write: ~ }
-run: { chaos: 12s, calm: 20s, seeds: 0..20 }
+run: { calm: 20s, seeds: 0..20 }
 expect:
   always: [well_formed, unique_ids, stays_up]
   # After the last fault, the servers have this long to recover.

@@ -29,7 +29,9 @@ class Postgres(Client):
         self.connection.close()
 
     def setup(self) -> None:
-        self.cursor.execute("CREATE TABLE IF NOT EXISTS kv (key int PRIMARY KEY, value bigint)")
+        self.cursor.execute(
+            "CREATE TABLE IF NOT EXISTS kv (key int PRIMARY KEY, value bigint, padding text)"
+        )
 
     def read(self, key: int) -> int | None:
         self.cursor.execute("SELECT value FROM kv WHERE key = %s", [key])
@@ -38,8 +40,9 @@ class Postgres(Client):
 
     def write(self, key: int, value: int) -> None:
         self.cursor.execute(
-            "INSERT INTO kv VALUES (%s, %s) ON CONFLICT (key) DO UPDATE SET value = excluded.value",
-            [key, value],
+            "INSERT INTO kv VALUES (%s, %s, %s) ON CONFLICT (key)"
+            " DO UPDATE SET value = excluded.value, padding = excluded.padding",
+            [key, value, self.padding(2 << 20)],
         )
 
     def cas(self, key: int, expected: int, value: int) -> bool:

@@ -53,7 +53,10 @@ class Redis(Client):
         return None if value is None else int(value)
 
     def write(self, key: int, value: int) -> None:
-        call(self.connection, "SET", key, value)
+        if padding := self.padding(1 << 20):
+            call(self.connection, "MSET", key, value, "padding", padding)
+        else:
+            call(self.connection, "SET", key, value)
 
     def cas(self, key: int, expected: int, value: int) -> bool:
         return bool(call(self.connection, "EVAL", CAS, 1, key, expected, value))

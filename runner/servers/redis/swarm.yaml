@@ -18,7 +18,7 @@ swarm:
   extends: all
   # Servers assume that a disk writes each sector atomically.
   disk: { torn_write: ~ }
-run: { chaos: 7s, calm: 8s, seeds: 0..20 }
+run: { calm: 8s, seeds: 0..20 }
 expect:
   always: [well_formed, linearizable, durable, stays_up]
   # After the last fault, the servers have this long to recover.

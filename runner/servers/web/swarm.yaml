@@ -14,5 +14,5 @@ swarm:
   extends: all
   startup: 1s
   disk: { torn_write: ~ }
-run: { chaos: 5s, calm: 6s, seeds: 0..20 }
+run: { calm: 6s, seeds: 0..20 }
 expect: { always: [assertions, stays_up], eventually: { reply: 4s }, sometimes: [retried] }
