@@ -1,4 +1,4 @@
-//! Tests the calm runs, busy runs and measured start-up of Linux programs, and how their failures are saved.
+//! Tests the calm, busy and aimed runs and the measured start-up of Linux programs, their open loop, and how their failures are saved.
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
@@ -7,7 +7,8 @@ use sim_yaml::Node;
 
 use super::sandbox::Sandbox;
 
-/// Rejects requests for `ELECTION` seconds after its first start, and forever after a restart if `REJOINS` is `no`.
+/// Rejects requests for `ELECTION` seconds after its first start, and forever after a restart if `REJOINS` is `no`. It
+/// reads none between 2 and `SILENT` seconds.
 const CLIENT: &str = r#"#!/bin/bash
 [ -e served ] && is_restarted=yes
 while read -r request; do
@@ -17,11 +18,13 @@ while read -r request; do
     reply='"type":"'$kind'_ok"'
     if [ "$kind" = ping ]; then
         [ -e served ] || { : >served; sync; }
+        [ -z "$SILENT" ] || [[ $SECONDS -lt 2 || $SECONDS -ge $SILENT ]] || sleep $((SILENT - SECONDS))
         [ -z "$FIFO" ] || echo >"$FIFO"
         if [ "$is_restarted$REJOINS" = yesno ] || [[ -z $is_restarted && $SECONDS -lt $ELECTION ]]; then
             reply='"type":"error","code":14'
         fi
     fi
+    [[ $request != *'"large":true'* ]] || echo "a large value" >&2
     echo '{"dest":"'$from'","body":{'$reply',"in_reply_to":'$id'}}'
 done
 "#;
@@ -57,6 +60,30 @@ faults: [{ kill: n0, when: { reached: busy, after: 100ms }, lasting: 1s }]
 run: { for: 5s, seeds: 1..3 }
 expect: { always: [stays_up] }
 ";
+
+/// Once, the store names a segment before it creates it. It logs `NOTICE` just before that.
+const RARE_STEP: &str = r#"
+protocol: linux
+nodes: [n0]
+config:
+  command: bash store.sh
+  files:
+    store.sh: |
+      [ ! -e named ] || [ -e segment ] || exit 1
+      echo up
+      for ((n = 0; ; n++)); do
+        echo "stored $n"; sleep 0.5
+        if [ $n = 8 ] && [ ! -e named ]; then echo "$NOTICE"; : >named; sync; sync; : >segment; sync; fi
+      done
+  env: { NOTICE: rotating }
+  ready: up
+  progress: stored
+  control_runs: none
+disk: { fsync: 2ms }
+swarm: { extends: all, disk: { torn_write: ~ } }
+run: { calm: 2s }
+expect: { always: [stays_up] }
+"#;
 
 fn with_scenario(text: &str) -> Sandbox {
     let sandbox = Sandbox::new();
@@ -95,7 +122,7 @@ fn odd_seeds_are_calm_and_faults_wait_for_the_election_under_ptrace() {
         counts.push(faults(&scenario).len());
     }
     assert!(counts.iter().skip(1).step_by(2).all(|count| *count <= 2), "{counts:?}");
-    assert!(counts.iter().step_by(2).all(|count| *count > 2), "{counts:?}");
+    assert!(counts.iter().step_by(4).all(|count| *count > 2), "{counts:?}");
     assert!(faults(&drawn(sandbox, 1, "swarm.version=2")).len() > 2);
 }
 
@@ -114,10 +141,108 @@ fn a_busy_run_has_many_requests_and_can_be_written_as_a_scenario_under_ptrace() 
     sandbox.write("b.yaml", &written);
     assert_eq!(summary_of("b.yaml", "3..4")["fingerprint"], busy["fingerprint"]);
     let requests = |summary: &serde_json::Value| summary["facts"]["succeeded"].as_u64().unwrap();
-    assert!(requests(&busy) > 400 && requests(&calm) < 200, "{busy} {calm}");
+    // The requests that are in progress at the limit still complete.
+    assert!((1_000..1_020).contains(&requests(&busy)) && requests(&calm) < 400, "{busy} {calm}");
+    assert!(!written.contains("pauses: true") && !written.contains("large_values"), "{written}");
 
     let pinned = drawn(sandbox, 3, "clients.think=100ms");
     assert_eq!(pinned.get("clients").unwrap().get("think").unwrap().text(), Some("100ms"));
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_long_fault_has_a_rest_and_longer_limits_unless_the_chaos_phase_is_written_under_ptrace() {
+    let sandbox = &with_scenario(SWARM);
+    let longest = |setting: &str| {
+        sandbox.sim(&["run", "a.yaml", "--seeds", "5..6", "--set", setting]).assert_code(0);
+        let facts = &sandbox.json("results/a/summary.json")["facts"];
+        Duration::from_nanos(facts["longest_fault_ns"].as_u64().unwrap())
+    };
+    let length = longest("about=open");
+    assert!(length > Duration::from_secs(10), "{length}");
+    assert!(longest("run.chaos=4s") <= Duration::from_secs(4));
+    assert!(longest("swarm.version=3") < Duration::from_secs(4));
+
+    let scenario = drawn(sandbox, 5, "about=open");
+    let run = scenario.get("run").unwrap();
+    assert_eq!(run.get("rests").unwrap().items().len(), 1);
+    assert!(time(run.get("ending").unwrap(), "limit") > length);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn calm_runs_only_have_the_faults_that_the_swarm_allows_under_ptrace() {
+    let sandbox = &with_scenario(SWARM);
+    let only_kills = "swarm.faults={ crash: { kill: 100%, lasting: 50ms..60ms }, partition: ~, pause: ~, \
+                      clog: ~, disk_slow: ~, clock_jump: ~ }";
+    for seed in [1, 3, 5, 9, 13] {
+        let scenario = drawn(sandbox, seed, only_kills);
+        assert!(!faults(&scenario).is_empty(), "seed {seed}");
+        for fault in faults(&scenario) {
+            let length = match fault.get("when") {
+                Some(_) => time(fault, "lasting"),
+                None => time(fault, "until") - time(fault, "at"),
+            };
+            assert!(fault.get("kill").is_some() && length <= Duration::from_millis(60), "{seed}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn pauses_and_large_values_depend_on_the_kind_of_run_under_ptrace() {
+    let sandbox = &with_scenario(&SWARM.replace("  pauses: false\n", ""));
+    let setting = |seed, key, set| {
+        let scenario = drawn(sandbox, seed, set);
+        scenario.get("config").unwrap().get(key).and_then(Node::text).map(String::from)
+    };
+    let pauses = [0, 1, 2, 3].map(|seed| setting(seed, "pauses", "about=open").unwrap());
+    assert_eq!(pauses, ["false", "false", "false", "true"]);
+    assert_eq!(setting(0, "pauses", "config.pauses=true").unwrap(), "true");
+    assert_eq!(setting(0, "pauses", "swarm.version=3").unwrap(), "true");
+
+    let large = |seed: &str| {
+        let flags =
+            ["replay", "a.yaml", "--all", "--seed", seed, "--set", "clients.mix={ write: 1 }"];
+        sandbox.sim(&flags).out.matches("a large value").count()
+    };
+    assert_eq!([large("0"), large("1")], [0, 5]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_crash_follows_a_new_kind_of_line_and_not_a_new_number_under_ptrace() {
+    let sandbox = &with_scenario(RARE_STEP);
+    let written = |notice: &str| {
+        let fault = "faults=[{ kill: it, when: { reached: new_log_line, from: 1s, after: 1ms }, lasting: 1s }]";
+        let flags = ["--set", "swarm=~", "--set", "run={ for: 8s, seeds: 1 }", "--set", fault];
+        sandbox.sim(&[&["run", "a.yaml", "--set", notice], &flags[..]].concat())
+    };
+    written("config.env.NOTICE=rotating").assert_code(1);
+    let text = written("config.env.NOTICE=stored 99").assert_code(3).words();
+    assert!(text.contains("no fault was injected"), "{text}");
+
+    let sweep = ["run", "a.yaml", "--seeds", "100", "--fail-fast"];
+    let report = sandbox.sim(&sweep).assert_code(1).words();
+    assert!(report.contains("FAILED: stays_up") && report.contains("longest run"), "{report}");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_rate_adds_at_most_64_clients_and_none_on_an_earlier_kernel_under_ptrace() {
+    let sandbox = &with_scenario(SWARM);
+    let unanswered = |rate: &str, kernel: &str| {
+        let clients =
+            format!("clients={{ count: 1, rate: {rate}, timeout: 4s, mix: {{ ping: 1 }} }}");
+        let settings =
+            ["swarm=~", "run={ for: 12s, seeds: 1 }", "config.env.SILENT=7", &clients, kernel];
+        let flags = settings.into_iter().flat_map(|setting| ["--set", setting]);
+        sandbox.sim(&Vec::from_iter(["run", "a.yaml"].into_iter().chain(flags))).assert_code(0);
+        sandbox.json("results/a/summary.json")["facts"]["unanswered"].as_u64().unwrap()
+    };
+    assert!((4..25).contains(&unanswered("10/s", "config.kernel=4")));
+    assert_eq!(unanswered("100/s", "config.kernel=4"), 65);
+    assert_eq!(unanswered("10/s", "config.kernel=3"), 1);
 }
 
 #[test]

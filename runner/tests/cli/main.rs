@@ -31,6 +31,7 @@ mod interactive;
 mod learns;
 mod linux_swarms;
 mod lists;
+mod load_and_stalls;
 mod long_runs;
 mod measures;
 mod migrations;

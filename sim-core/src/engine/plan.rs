@@ -93,6 +93,9 @@ pub struct RunPlan {
     /// If `true`, a request that arrives while its client is busy has its latency measured from when the client becomes
     /// free, rather than from its arrival. See [`begin_when_free`](crate::Simulation::begin_when_free).
     pub begins_when_free: bool,
+    /// How many clients an open loop may add, if only some of their tasks can overlap.
+    #[doc(hidden)]
+    pub spare_clients: u32,
     /// Whether to deliberately give a client one wrong reply, to test that the checkers detect it. See
     /// [`swap_a_reply`](crate::Simulation::swap_a_reply).
     pub swaps_a_reply: bool,
@@ -226,6 +229,7 @@ impl RunPlan {
             on_task: None,
             on_draw: None,
             begins_when_free: false,
+            spare_clients: 0,
             swaps_a_reply: false,
             script: Vec::new(),
             expectations: ScriptExpectations::new(),

@@ -473,7 +473,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
     fn begin(&mut self, mut plan: RunPlan) {
         self.hash_seed = plan.seeds_hash_maps.then_some(plan.seed);
         let (seeded_resume, tries_every_node) = (plan.seeded_resume, plan.tries_every_node);
-        let crash_limit = plan.crash_limit.take();
+        let (crash_limit, spare_clients) = (plan.crash_limit.take(), plan.spare_clients);
         let (timing, seed) = (plan.timing.take(), plan.seed);
         let traffic = std::mem::take(&mut plan.traffic);
         let (begins_when_free, swaps_a_reply) = (plan.begins_when_free, plan.swaps_a_reply);
@@ -510,6 +510,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         }
         simulation.limit(traffic);
         simulation.set_tries_every_node(tries_every_node);
+        simulation.allow_spare_clients(spare_clients);
         if let Some(tasks) = admin_tasks {
             simulation.set_admin_tasks(tasks);
         }

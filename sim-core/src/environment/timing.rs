@@ -1,4 +1,4 @@
-//! The times that only a run can decide: the moment of a fault within a request, and the end of the load after a recovery.
+//! The times that only a run can decide: the moment of a fault within a request, and the end of the load.
 //! This interface is internal to `sim`.
 
 use crate::contract::protocol::MessageKindId;
@@ -22,6 +22,8 @@ pub struct TimingPlan {
     pub survey_from: Option<Time>,
     /// If set, the run ends early once its service has resumed.
     pub early_end: Option<EarlyEnd>,
+    /// If set, the load ends after a number of requests.
+    pub load_limit: Option<LoadLimit>,
     /// The periods in which no generated request begins.
     pub rests: Vec<std::ops::Range<Time>>,
 }
@@ -122,6 +124,38 @@ impl EarlyEnd {
     #[must_use]
     pub const fn new(load: Duration, tail: Duration) -> Self {
         Self { load, tail }
+    }
+}
+
+/// Ends the load and the triggers after a number of generated requests, and the run once its faults are over too.
+///
+/// ```
+/// use sim_core::{Duration, timing::LoadLimit};
+///
+/// assert_eq!(LoadLimit::new((10, 30), Duration::ZERO, Duration::ZERO).attempts, 30);
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LoadLimit {
+    /// The load ends when this many requests have succeeded.
+    pub successes: u32,
+    /// It also ends when this many have ended in any way.
+    pub attempts: u32,
+    /// How long a client waits after a failure. Otherwise, a short outage could use up all attempts.
+    pub back_off: Duration,
+    /// How long the run continues after the load and the faults.
+    pub tail: Duration,
+}
+
+impl LoadLimit {
+    /// Creates the setting.
+    #[must_use]
+    pub const fn new(
+        (successes, attempts): (u32, u32),
+        back_off: Duration,
+        tail: Duration,
+    ) -> Self {
+        Self { successes, attempts, back_off, tail }
     }
 }
 

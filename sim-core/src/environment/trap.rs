@@ -100,6 +100,11 @@ impl TriggeredFault {
 /// The upper limit on how many times a trap fires in one run.
 pub const MOST_TIMES: u32 = 10_000;
 
+/// The [`Trigger::Reached`] that occurs when a Linux program logs a kind of line for the first time. It is not a coverage
+/// point, so it changes no run that has no such trigger.
+#[doc(hidden)]
+pub const NEW_LOG_LINE: &str = "new_log_line";
+
 /// The event that triggers a trap. The trap's fault can refer to the triggering node as [`IT`].
 ///
 /// ```

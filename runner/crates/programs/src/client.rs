@@ -69,9 +69,12 @@ macro_rules! impl_client {
             type Task = Operation;
             type Asked = Operation;
             type Told = OperationResult;
-            // In the `kafka` workload, each request depends on the offsets from the previous reply, so requests must
-            // not overlap.
+            // This depends on the operation.
             const OVERLAPS: bool = false;
+
+            fn is_independent(operation: &Operation) -> bool {
+                !uses_client_state(operation)
+            }
 
             fn new(setup: &ClientSetup) -> Self {
                 WorkloadClient::at_start(setup).into()
@@ -104,6 +107,15 @@ macro_rules! impl_client {
 
 impl_client!(Node, WorkloadClient);
 impl_client!(Server, ServerWorkloadClient, 0);
+
+/// Whether an operation reads or changes the offsets, the lock or the causal contexts of its client.
+const fn uses_client_state(operation: &Operation) -> bool {
+    use Operation::{Acquire, Assign, Commit, Drain, Get, Poll, Put, Release};
+    matches!(
+        operation,
+        Poll(_) | Drain(_) | Commit | Assign(_) | Acquire | Release | Get(..) | Put(..)
+    )
+}
 
 impl WorkloadClient {
     fn at_start(setup: &ClientSetup) -> Self {

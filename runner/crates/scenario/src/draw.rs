@@ -9,11 +9,12 @@ pub(crate) mod config_variations;
 mod exemptions;
 mod kills;
 pub(crate) mod run_kinds;
+pub(crate) mod seed_settings;
 pub(crate) mod startup;
 pub(crate) mod tactics;
 
 use std::cell::OnceCell;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 use sim_core::chance::Probability;
 use sim_core::client::ScriptedTask;
@@ -21,7 +22,8 @@ use sim_core::engine::{AdminRequests, ProtocolMetadata, ResultId, TaskId};
 use sim_core::fault::{FaultEffect, FaultKind, FaultOrigin, FaultPlan, PlannedFault};
 use sim_core::rng::RootRngKeys;
 use sim_core::swarm::SwarmSettings;
-use sim_core::time::Time;
+use sim_core::time::{Duration, Time};
+use sim_core::timing::TimingPlan;
 use sim_core::world::EnvironmentSettings;
 
 use self::Generator::{Always, Swarm, SwarmAll};
@@ -54,10 +56,9 @@ const GENERATORS: &[(&str, Generator)] = &[
     ("recovery from actions", Always(actions::allow_for_recovery)),
     ("sole loss", SwarmAll(tactics::lose_one_node)),
     (tactics::LONG_RUN, SwarmAll(tactics::lengthen)),
-    // No later generator adds a fault, so this applies to all of them.
+    // Only a calm run gets further faults, and it spares the same nodes.
     ("exemptions", Always(exemptions::apply)),
     ("calm run", SwarmAll(tactics::calm_down)),
-    ("busy run", SwarmAll(tactics::fit_busy_run)),
     ("behaviours", Always(behaviours::take_turns)),
     ("clocks of twins", Always(adjustments::keep_twins_on_time)),
     ("all links", Always(all_links::extend)),
@@ -116,6 +117,11 @@ pub struct DrawnRun {
     pub admin: Option<AdminRequests>,
     /// Whether the run has an ending, but no liveness properties.
     pub skips_liveness: bool,
+    /// The times that only the run can decide, and its rests.
+    pub timing: Option<Arc<TimingPlan>>,
+    /// The time by which the liveness limits and the limit of the ending grow. A retry that backs off can be as far away as
+    /// the faults were long.
+    pub grace: Duration,
     /// The origin of the faults that the current generator creates.
     pub(crate) origin: FaultOrigin,
 }
@@ -124,6 +130,10 @@ impl DrawnRun {
     /// Returns the environment with the released form of the plan, which is what observers of the run see.
     pub fn to_released(&self) -> EnvironmentSettings {
         EnvironmentSettings { faults: self.plan.to_released(), ..self.world.clone() }
+    }
+
+    fn timing_mut(&mut self) -> &mut TimingPlan {
+        Arc::make_mut(self.timing.get_or_insert_default())
     }
 
     /// Appends a fault of the current generator.
@@ -153,6 +163,8 @@ impl CompiledScenario {
             plan: self.written_faults.clone(),
             admin: self.admin.clone(),
             skips_liveness: false,
+            timing: self.timing.clone(),
+            grace: Duration::ZERO,
             origin: FaultOrigin::Written,
         };
         for (name, generator) in if swarm.is_some() { GENERATORS } else { &WITHOUT_SWARM } {

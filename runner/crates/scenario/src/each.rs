@@ -60,11 +60,12 @@ const IGNORED: [&[&str]; 11] = [
 ];
 
 /// The keys that each row sets for itself.
-const REPLACED: [&[&str]; 8] = [
+const REPLACED: [&[&str]; 9] = [
     &["clients", "from"],
     &["clients", "until"],
     &["run", "for"],
     &["run", "after_recovery"],
+    &["run", "load_limit"],
     &["run", "rests"],
     &["run", "chaos"],
     &["run", "calm"],

@@ -157,6 +157,8 @@ pub struct CompiledScenario {
     pub regression: Option<regression::RegressionSettings>,
     /// Whether requests are queued while their client is busy. Time in the queue counts towards latency.
     pub queue: bool,
+    /// How many clients an open loop may add for the requests of programs.
+    pub spare_clients: u32,
     /// The expected values of measured quantities.
     pub measured: Vec<ExpectedRange>,
     /// The nodes that are exempt from random faults.

@@ -11,7 +11,7 @@ use sim_core::fault::FaultCategory;
 use sim_core::{Duration, Time};
 
 use crate::ending::EndingRules;
-use crate::{CompiledScenario, DrawnRun, LongOutage, may_stop_serving};
+use crate::{CompiledScenario, DrawnRun, may_stop_serving};
 
 /// One run: what happens in it, and what it has to show.
 #[non_exhaustive]
@@ -138,7 +138,7 @@ impl CompiledScenario {
         let mut ending = self.rules.ending.clone()?;
         ending.is_only_listed |= may_stop_serving(plan.admin.as_ref(), facts)
             || plan.world.safety_only && !facts.runs_programs;
-        ending.limit = ending.limit.saturating_add(LongOutage::grace(&plan.plan));
+        ending.limit = ending.limit.saturating_add(plan.grace);
         for nodes in ending.served_by.iter_mut().flat_map(|it| it.values_mut()) {
             nodes.retain(|node| node.0 < plan.world.nodes);
         }

@@ -129,6 +129,11 @@ pub enum FaultEffect {
         /// What the ends of each connection see.
         how: ConnectionBreak,
     },
+    /// Holds back the syncs of a machine's disk, which all complete when the fault ends.
+    StallDisk {
+        /// The machine of the disk.
+        machine: MachineId,
+    },
     /// An operator's action. The node carries it out and reports an outcome, so the run's script must have its request.
     Action {
         /// The name under which the config declares the action.
@@ -146,6 +151,7 @@ impl FaultEffect {
             Self::Basic { kind } => kind.name(),
             Self::Kill { .. } => "kill",
             Self::BreakConnections { .. } => "break_connections",
+            Self::StallDisk { .. } => "disk_stalls",
             Self::Action { name, .. } => name,
         }
     }
@@ -155,9 +161,9 @@ impl FaultEffect {
     pub fn targets(&self) -> FaultTargets<'_> {
         match self {
             Self::Basic { kind } => kind.targets(),
-            Self::Kill { machine } | Self::BreakConnections { machine, .. } => {
-                FaultTargets::Nodes(std::slice::from_ref(machine))
-            }
+            Self::Kill { machine }
+            | Self::BreakConnections { machine, .. }
+            | Self::StallDisk { machine } => FaultTargets::Nodes(std::slice::from_ref(machine)),
             Self::Action { machine, .. } => FaultTargets::Nodes(machine.as_slice()),
         }
     }
@@ -176,7 +182,7 @@ impl FaultEffect {
                 FaultKind::Crash { .. } | FaultKind::Upgrade { .. } | FaultKind::Pause { .. }
             ),
             Self::Kill { .. } => true,
-            Self::BreakConnections { .. } | Self::Action { .. } => false,
+            Self::BreakConnections { .. } | Self::StallDisk { .. } | Self::Action { .. } => false,
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::{Fault, FaultEffect, FaultKind, FaultOrigin, FaultPlan, PlannedFault};
 use crate::values::id::{Endpoint, MachineId};
+use crate::values::time::Duration;
 
 /// What a run's released schedule shows in place of a fault that was skipped, so that the others keep their indices.
 pub(crate) const SKIPPED: FaultKind = FaultKind::Crash { seats: Vec::new(), mid_step: false };
@@ -36,6 +37,9 @@ impl FaultKind {
     }
 }
 
+/// The length of a sync that observers see for a stalled disk.
+const STALLED_FSYNC: Duration = Duration::from_secs(3_600);
+
 impl From<FaultKind> for FaultEffect {
     fn from(kind: FaultKind) -> Self {
         match kind {
@@ -48,7 +52,8 @@ impl From<FaultKind> for FaultEffect {
 impl FaultEffect {
     /// Returns the fault that observers see. Only an action has none, because they see its request.
     ///
-    /// Broken connections appear as a cut that takes no link away. [`FaultPlan::effect_of`] finds the exact effect.
+    /// Broken connections appear as a cut that takes no link away, and a stalled disk as a very slow one.
+    /// [`FaultPlan::effect_of`] finds the exact effect.
     #[must_use]
     pub fn to_released(&self) -> Option<FaultKind> {
         match self {
@@ -56,6 +61,10 @@ impl FaultEffect {
             Self::Kill { machine } => Some(FaultKind::Upgrade { seat: *machine, to: KILL }),
             Self::BreakConnections { machine, .. } => {
                 Some(FaultKind::Cut { from: vec![Endpoint::Seat(*machine)], to: Vec::new() })
+            }
+            Self::StallDisk { machine } => {
+                let ails = super::DiskFault::Slow { fsync: STALLED_FSYNC.into() };
+                Some(FaultKind::Disk { seats: vec![*machine], ails })
             }
             Self::Action { .. } => None,
         }

@@ -126,6 +126,7 @@ impl Allowance {
             FaultEffect::Kill { machine } => self.take(*machine),
             FaultEffect::Basic { .. }
             | FaultEffect::BreakConnections { .. }
+            | FaultEffect::StallDisk { .. }
             | FaultEffect::Action { .. } => true,
         }
     }

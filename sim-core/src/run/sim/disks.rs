@@ -1,5 +1,6 @@
 //! Executes flushes and syncs, and delivers their results.
 
+use super::disk_stalls::HeldSync;
 use super::{Event, Simulation};
 use crate::contract::client::Client;
 use crate::contract::decide::{DecisionHook, ask};
@@ -30,7 +31,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let latency = self.fsync_latency(seat);
         let node = &mut self.nodes[seat.index()];
         let upto = node.disk.written();
-        if !latency.is_zero() {
+        if !latency.is_zero() || self.state.stalls.includes(seat) {
             let event = || Event::Durable { seat, incarnation: node.incarnation, upto };
             self.queue.push(self.state.now.saturating_add(latency), event);
             return FlushStatus::Waits;
@@ -72,6 +73,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if node.incarnation != incarnation || !node.status.is_alive() {
             return;
         }
+        if self.state.stalls.includes(seat) {
+            return self.state.stalls.hold(HeldSync { seat, incarnation, upto, tag: None });
+        }
         if node.disk.sync_fails(upto) {
             return self.flush_failed(seat);
         }
@@ -93,6 +97,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &mut self.nodes[seat.index()];
         if node.incarnation != incarnation || !node.status.is_alive() {
             return;
+        }
+        if self.state.stalls.includes(seat) {
+            return self.state.stalls.hold(HeldSync { seat, incarnation, upto, tag: Some(tag) });
         }
         let failed = node.disk.sync_fails(upto);
         if !failed {

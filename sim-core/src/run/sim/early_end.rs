@@ -7,7 +7,8 @@ use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::timing::EarlyEnd;
-use crate::values::time::Duration;
+use crate::observe::history::Outcome;
+use crate::values::time::{Duration, Time};
 
 /// How often the history is examined. Doing that after each request would slow down every other run.
 const INTERVAL: Duration = Duration::from_millis(100);
@@ -23,6 +24,13 @@ pub(super) struct RecoveryWatch {
 impl RecoveryWatch {
     pub(super) fn new<Result: 'static>(is_failure: fn(&Result) -> bool) -> Self {
         Self { first_operation: 0, is_failure: Box::new(is_failure) }
+    }
+
+    /// Whether a request has a result that reports no failure.
+    pub(super) fn is_success<Result: 'static>(&self, outcome: &Outcome<Result>) -> bool {
+        let is_failure: &fn(&Result) -> bool =
+            self.is_failure.downcast_ref().expect("it was created for this client");
+        matches!(outcome, Outcome::Ok(result) if !is_failure(result))
     }
 }
 
@@ -40,10 +48,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         } else {
             let mut has_succeeded = vec![false; clients as usize];
             let watch = &self.state.timing_mut().recovery;
-            let is_failure: &fn(&C::Told) -> bool =
-                watch.is_failure.downcast_ref().expect("it was created for this client");
             for operation in &operations[watch.first_operation..] {
-                if operation.outcome.result().is_some_and(|result| !is_failure(result))
+                if watch.is_success(&operation.outcome)
                     && let Some(own) = has_succeeded.get_mut(operation.id.client.index())
                 {
                     *own = true;
@@ -89,7 +95,12 @@ impl RunState {
         let EarlyEnd { load, tail } = self.timing_mut().plan.early_end.expect("the run is watched");
         let clients = &mut self.world.clients;
         clients.until = clients.until.min(self.now.saturating_add(load));
-        let end = self.now.saturating_add(load).saturating_add(tail).max(self.deadlines.last());
+        self.end_run_at(self.now.saturating_add(load).saturating_add(tail));
+    }
+
+    /// Brings the end of the run forward, as far as its time limits allow.
+    pub(super) fn end_run_at(&mut self, end: Time) {
+        let end = end.max(self.deadlines.last());
         if end < self.world.end {
             self.world.end = end;
             self.deadlines.end_at(end);

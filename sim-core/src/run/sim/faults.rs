@@ -35,6 +35,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             FaultEffect::BreakConnections { machine, how } => {
                 self.break_connections(*machine, *how)
             }
+            FaultEffect::StallDisk { machine } => self.begin_stall(number, *machine),
             FaultEffect::Action { .. } => unreachable!("an action runs as a request"),
         }
         self.state.faults[number as usize] = Some(fault);
@@ -51,6 +52,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             FaultEffect::Basic { kind } => self.end_basic_fault(number, kind),
             FaultEffect::Kill { machine } => self.release(*machine, FaultCause::Fault(number)),
             FaultEffect::BreakConnections { .. } => {}
+            FaultEffect::StallDisk { machine } => self.end_stall(number, *machine),
             FaultEffect::Action { .. } => unreachable!("an action runs as a request"),
         }
         self.state.faults[number as usize] = Some(fault);

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::early_end::RecoveryWatch;
+use super::load_limit::LoadCount;
 use super::traps::ArmedTraps;
 use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
@@ -22,6 +23,7 @@ pub(super) struct TimingState {
     pub(super) plan: Arc<TimingPlan>,
     pub(super) log: TimingLog,
     pub(super) recovery: RecoveryWatch,
+    pub(super) load: LoadCount,
     counts: Vec<Count>,
     /// The lines of the script that a trigger has sent before their time.
     early_lines: Vec<u32>,
@@ -199,6 +201,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.timing = Some(Box::new(TimingState {
             log: TimingLog { reached: vec![None; counts.len()], ..TimingLog::default() },
             recovery: RecoveryWatch::new(is_failure),
+            load: LoadCount::default(),
             early_lines: Vec::new(),
             // The seed itself would tie each number to one of the nodes.
             pick: self.state.keys.nemesis.about(ROLE_HOLDER).word(),

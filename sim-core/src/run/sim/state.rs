@@ -12,6 +12,7 @@ use std::rc::Rc;
 
 use super::continuation::EndingState;
 use super::deadlines::Deadlines;
+use super::disk_stalls::DiskStalls;
 use super::moments::TimingState;
 use super::request_log::RequestLog;
 use super::shared_clocks::SharedClocks;
@@ -50,6 +51,9 @@ pub(super) struct RunState {
     pub(super) requests: RequestLog,
     pub(super) ending: EndingState,
     pub(super) begins_when_free: bool,
+    /// How many more clients an open loop may add for [independent tasks](crate::Client::is_independent).
+    pub(super) spare_clients: u32,
+    pub(super) stalls: DiskStalls,
     pub(super) deadlines: Deadlines,
     /// The last time at which a fault actually began or ended. Deadlines count from the last time at which one could.
     pub(super) last_fault: Time,
@@ -148,6 +152,8 @@ impl RunState {
             requests: RequestLog::default(),
             ending: EndingState::new(world.nodes),
             begins_when_free: false,
+            spare_clients: 0,
+            stalls: DiskStalls::default(),
             deadlines: Deadlines::new(&world, reply_within),
             last_fault: Time::ZERO,
             counters: RunCounters::default(),

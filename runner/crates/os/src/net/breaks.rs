@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use sim_core::NodeId;
 use sim_core::fault::ConnectionBreak;
-use sim_core::report::{Warning, warn};
+use sim_core::report::{Warning, WarningKind, warn};
 
 use super::connection::ConnectionKey;
 use super::{Connection, NetworkStack, Packet};
@@ -43,7 +43,8 @@ impl NetworkStack {
             let host = self.hosts.get(me.index()).cloned().unwrap_or_else(|| me.to_string());
             let text =
                 format!("`break_connections` found no connection between {host} and another node");
-            warn(Warning::new(&text, &text));
+            // A swarm draws this fault for any node and moment.
+            warn(Warning::new(&text, &text).with_kind(WarningKind::Unanimous));
         }
         for stream in streams {
             if how == ConnectionBreak::Silent {

@@ -121,6 +121,8 @@ pub(crate) struct Config {
     #[serde(deserialize_with = "crate::pause_mode::parse")]
     pub(super) pauses: sim_os::PauseMode,
     pub(super) pause_only: crate::pause_list::PauseList,
+    /// The most `write` requests of a run that ask the client for a large value.
+    pub(super) large_values: u32,
 }
 
 impl Config {

@@ -4,6 +4,7 @@ mod completion;
 mod host;
 mod ideal_network;
 mod installation;
+mod large_values;
 mod plan;
 mod project_state;
 mod smoke_tests;
@@ -36,6 +37,7 @@ use sim_text::intern::intern;
 pub(crate) use self::completion::complete;
 use self::host::{ActionRun, Host, HostInput, HostOutput, SharedHost};
 use self::installation::ClusterInstallation;
+use self::large_values::LargeValues;
 use self::plan::LaunchPlan;
 pub(crate) use self::plan::review_project;
 pub(super) use self::plan::stop_grace_period;
@@ -140,6 +142,7 @@ pub(crate) struct Server {
     link: RunLink,
     test_schedule: Option<Vec<ScheduledTest>>,
     pause_only: PauseList,
+    large_values: LargeValues,
     role: &'static str,
     /// The time at which the node's wake-up timer will fire, or `None` if the timer is not set.
     wake_time: Option<Time>,
@@ -172,6 +175,7 @@ impl Protocol for Server {
             link: RunLink::default(),
             test_schedule: cluster.config(NodeId(0)).test_schedule.clone(),
             pause_only: cluster.config(me).pause_only.clone(),
+            large_values: LargeValues::new(cluster.config(me).large_values),
             role: ROLES[0],
             wake_time: None,
             action_key: RngKey::new(cluster.seed(me)),
@@ -188,6 +192,7 @@ impl Protocol for Server {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         self.link = RunLink::of(&cx.supervision());
+        self.large_values.join_run(cx.supervision().of_run());
         let project = cx.supervision().of_run::<ProjectState>();
         let installation = self.installation.keeping_addresses(&project.first_addresses());
         self.installation = installation.unwrap_or_else(|it| it.end_run());
@@ -259,6 +264,10 @@ impl Protocol for Server {
         self.has_begun_request
     }
 
+    fn take_new_log_line(&mut self) -> bool {
+        self.host().is_some_and(|host| host.take_new_log_line())
+    }
+
     fn reply_when_killed(packet: &Packet) -> Option<Packet> {
         packet.refusal_after_kill()
     }
@@ -283,6 +292,7 @@ impl Protocol for Server {
             self.step(cx, HostInput::Action(run));
         } else if self.plan.client.is_some() {
             self.link.report().latest_requests.insert(id.client, id.number);
+            let request = self.large_values.mark(body, self.action_key).unwrap_or(request);
             self.step(cx, HostInput::Request(id, request));
         } else if !self.plan.cluster.has_client {
             self.plan

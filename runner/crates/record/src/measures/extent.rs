@@ -20,9 +20,9 @@ pub struct Extent {
 }
 
 impl Extent {
-    pub(crate) fn of_run(simulation: &dyn Simulator) -> Self {
+    pub(crate) fn of_run(simulation: &dyn Simulator, runs_programs: bool) -> Self {
         let end = simulation.now();
-        let faults = simulation.world().faults.iter().filter(|fault| silences_a_node(fault));
+        let faults = simulation.world().faults.iter().filter(|fault| holds_up_a_node(fault));
         // Nothing shows what a node would do on its return from a fault that never ends.
         let lengths = faults.filter_map(|it| Some(it.until.filter(|at| *at <= end)?.since(it.at)));
         let mut extent = Self {
@@ -31,6 +31,10 @@ impl Extent {
             longest_fault_ns: lengths.max().map_or(0, Duration::as_nanos),
             timers: BTreeMap::new(),
         };
+        // The engine cannot tell a program's timers apart.
+        if runs_programs {
+            return extent;
+        }
         let kinds =
             if simulation.is_service() { sleeps(simulation) } else { simulation.timer_kinds() };
         for (kind, has_fired) in kinds {
@@ -57,7 +61,7 @@ impl Extent {
         Duration::from_nanos(self.longest_run_ns)
     }
 
-    /// The longest scheduled crash, pause or partition that ended within its run.
+    /// The longest scheduled crash, pause, partition, clog or slow disk that ended within its run.
     #[must_use]
     pub const fn longest_fault(&self) -> Duration {
         Duration::from_nanos(self.longest_fault_ns)
@@ -76,7 +80,7 @@ fn sleeps(simulation: &dyn Simulator) -> Vec<(String, bool)> {
     own.map(|(site, has_ended)| (source_locations::short(site), has_ended)).collect()
 }
 
-fn silences_a_node(fault: &Fault) -> bool {
-    use FaultCategory::{Crash, Cut, Partition, Pause};
-    matches!(fault.kind.family(), Crash | Pause | Partition | Cut)
+fn holds_up_a_node(fault: &Fault) -> bool {
+    use FaultCategory::{Clog, Crash, Cut, DiskSlow, Partition, Pause};
+    matches!(fault.kind.family(), Crash | Pause | Partition | Cut | Clog | DiskSlow)
 }

@@ -107,7 +107,7 @@ impl<'a> Ending<'a> {
         results: &'a mut dyn Results,
     ) -> Self {
         let survey = Survey::of(run, rule, results.needs_reads());
-        let (outcome, findings) = (EndingOutcome::new(run, &survey), Findings::default());
+        let (outcome, findings) = (EndingOutcome::new(run, rule, &survey), Findings::default());
         let prober = Prober::new(run, rule);
         Self {
             scenario,

@@ -182,26 +182,38 @@ pub(crate) fn fault_begins(environment: &EnvironmentWithNames, kind: &FaultKind)
 
 /// Like [`fault_begins`], for a fault of the run, whose kind may only approximate its effect.
 pub(crate) fn exact_fault_begins(environment: &EnvironmentWithNames, fault: &Fault) -> String {
-    let Some(effect @ FaultEffect::BreakConnections { machine, how }) =
-        environment.faults.effect_of(fault)
-    else {
-        return fault_begins(environment, &fault.kind);
-    };
-    let definition =
-        FaultTypeDefinition::called(effect.name()).expect("the fault has a definition");
-    let how = if *how == ConnectionBreak::Silent { "silently dropped" } else { "reset" };
-    definition
-        .beginning
-        .replace("{settings}", how)
-        .replace("{targets}", &environment.seat(*machine))
+    describe_exactly(environment, fault, |definition| Some(definition.beginning))
+        .unwrap_or_else(|| fault_begins(environment, &fault.kind))
 }
 
 /// Describes the end of a fault.
 pub(crate) fn fault_ends(environment: &EnvironmentWithNames, fault: &Fault) -> String {
-    match FaultTypeDefinition::of(&fault.kind).end {
+    let released = || match FaultTypeDefinition::of(&fault.kind).end {
         Some(end) => fill_template(environment, &fault.kind, end),
         None => format!("end of: {}", fault_begins(environment, &fault.kind)),
-    }
+    };
+    describe_exactly(environment, fault, |definition| definition.end).unwrap_or_else(released)
+}
+
+/// Fills in a template of the fault's own definition, if its kind only approximates its effect.
+fn describe_exactly(
+    environment: &EnvironmentWithNames,
+    fault: &Fault,
+    template: fn(&FaultTypeDefinition) -> Option<&'static str>,
+) -> Option<String> {
+    let effect = environment.faults.effect_of(fault)?;
+    let (machine, settings) = match *effect {
+        FaultEffect::BreakConnections { machine, how: ConnectionBreak::Silent } => {
+            (machine, "silently dropped")
+        }
+        FaultEffect::BreakConnections { machine, .. } => (machine, "reset"),
+        FaultEffect::StallDisk { machine } => (machine, ""),
+        _ => return None,
+    };
+    let definition =
+        FaultTypeDefinition::called(effect.name()).expect("the fault has a definition");
+    let text = template(definition)?.replace("{settings}", settings);
+    Some(text.replace("{targets}", &environment.seat(machine)))
 }
 
 /// Fills in the `{key}`, `{targets}` and `{settings}` placeholders in a fault's description.

@@ -347,6 +347,12 @@ impl FaultEntryCompiler<'_, '_> {
         fsync.map(|fsync| DiskFault::Slow { fsync })
     }
 
+    /// Builds one `disk_stalls` fault per node.
+    pub(super) fn stalls(&mut self) -> Vec<FaultEffect> {
+        let machines = self.seats().unwrap_or_default().into_iter();
+        machines.map(|machine| FaultEffect::StallDisk { machine }).collect()
+    }
+
     pub(super) fn disk_corruption(&mut self) -> Option<DiskFault> {
         let help = set("place", "100%").because("100% is the newest record, and 0% is the oldest");
         self.needs("place", &self.keys.place, help);

@@ -123,6 +123,13 @@ pub(crate) static KINDS: &[FaultTypeDefinition] = &[
     .with(&["fsync"])
     .begins("the disk of {targets} is slow: an fsync takes {settings}")
     .ends("the disk of {targets} is back to normal speed"),
+    FaultTypeDefinition {
+        key: "disk_stalls",
+        may_wait: false,
+        ..FaultTypeDefinition::new(FaultCategory::DiskSlow, Nodes, Effects(|entry| entry.stalls()))
+    }
+    .begins("the disk of {targets} stalls: no fsync completes")
+    .ends("the disk of {targets} completes its pending fsyncs"),
     FaultTypeDefinition::new(
         FaultCategory::DiskRots,
         Nodes,

@@ -36,6 +36,7 @@ use self::ranges::DefaultRanges;
 pub(crate) use self::requester::Requester;
 use self::section::{Section, key};
 pub(crate) use self::settings::configured;
+pub(crate) use self::timing::slow_case;
 use self::timing::{Timing, excessive_round_trip, has_written_delays};
 pub(crate) use self::version::PresetVersion;
 use crate::NodeConfigs;

@@ -1,4 +1,5 @@
-//! Compiles the times that only a run can decide: `when.effect` and `run.after_recovery`, and with them `run.rests`.
+//! Compiles the times that only a run can decide: `when.effect`, `run.after_recovery` and `run.load_limit`, and with them
+//! `run.rests`.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -8,7 +9,7 @@ use sim_core::engine::{ProtocolMetadata, ValueStore};
 use sim_core::process::host::PACKET_KINDS;
 use sim_core::protocol::MessageKindId;
 use sim_core::time::{Duration, Time};
-use sim_core::timing::{CountedNode, EarlyEnd, EffectTrigger, TimingPlan, Triggered};
+use sim_core::timing::{CountedNode, EarlyEnd, EffectTrigger, LoadLimit, TimingPlan, Triggered};
 use sim_core::trap::TriggeredFault;
 use sim_core::world::EnvironmentSettings;
 
@@ -19,7 +20,8 @@ use super::traps;
 use crate::error::suggestion::{remove, set, write};
 use crate::read::de::{OneOrMore, Spanned};
 use crate::read::schema::{
-    ActionTriggerSpec, FaultOptions, RestSpec, ScenarioDocument, ScriptedRequestSpec, TriggerSpec,
+    ActionTriggerSpec, FaultOptions, LoadLimitSpec, RestSpec, ScenarioDocument,
+    ScriptedRequestSpec, TriggerSpec,
 };
 use crate::vocabulary::ProtocolVocabulary;
 
@@ -51,9 +53,12 @@ pub(super) fn timing(
     let early_end = early_end(diagnostics, document, world);
     let rests = section(&document.run).and_then(|run| section(&run.rests)).into_iter().flatten();
     let rests = Vec::from_iter(rests.filter_map(|entry| rest(diagnostics, entry)));
-    (!triggers.is_empty() || early_end.is_some() || !rests.is_empty()).then(|| {
+    let load_limit = load_limit(diagnostics, document, world);
+    let ends_early = early_end.is_some() || load_limit.is_some();
+    (!triggers.is_empty() || ends_early || !rests.is_empty()).then(|| {
         let mut plan = empty_timing(facts);
         (plan.triggers, plan.early_end, plan.rests) = (triggers, early_end, rests);
+        plan.load_limit = load_limit;
         Arc::new(plan)
     })
 }
@@ -191,5 +196,35 @@ fn early_end(
         return diagnostics.reject(&span, "`after_recovery` cannot be used with a `swarm`", help);
     }
     let load = diagnostics.positive(field, "`after_recovery`", write("2s"))?;
-    Some(EarlyEnd::new(load, world.end.since(world.clients.until.min(world.end))))
+    Some(EarlyEnd::new(load, time_after_load(world)))
+}
+
+fn load_limit(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+    world: &EnvironmentSettings,
+) -> Option<LoadLimit> {
+    let at = section(&document.run)?.load_limit.as_ref()?;
+    let LoadLimitSpec { successes, attempts, back_off } = at.value.as_ref()?;
+    if document.swarm.is_some() {
+        let help = remove("load_limit").because("`run.chaos` sets the length of its load");
+        return diagnostics.reject(&at.span, "`load_limit` cannot be used with a `swarm`", help);
+    }
+    if successes.is_none() && attempts.is_none() {
+        let what = "`load_limit` needs `successes` or `attempts`";
+        return diagnostics.reject(&at.span, what, set("successes", "1000"));
+    }
+    let counts = [successes, attempts].map(|field| {
+        if let Some(Spanned { value: Some(0), span }) = field {
+            diagnostics.error(span, "this limit must be at least 1", write("1"));
+        }
+        given(field).unwrap_or(u32::MAX)
+    });
+    let back_off = diagnostics.length(back_off).unwrap_or(Duration::ZERO);
+    Some(LoadLimit::new(counts.into(), back_off, time_after_load(world)))
+}
+
+/// Returns how long a run continues after its clients have stopped.
+fn time_after_load(world: &EnvironmentSettings) -> Duration {
+    world.end.since(world.clients.until.min(world.end))
 }

@@ -6,7 +6,7 @@ use sim_core::protocol::MessageKindId;
 use sim_core::schedule::StepKind;
 use sim_core::swarm::TriggeredFaultSettings;
 use sim_core::time::{Duration, Time};
-use sim_core::trap::{MOST_TIMES, Trigger, TriggeredAction, TriggeredFault};
+use sim_core::trap::{MOST_TIMES, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
 
 use super::diagnostics::{
     COUNTS_FROM_THE_BEGINNING, Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, SpannedStr, given,
@@ -261,6 +261,9 @@ fn trigger(
     let word = diagnostics.word(&field.span, text);
     match key {
         "role" => named(diagnostics, field, text, vocabulary.roles, "role").map(Trigger::Role),
+        "reached" if text == NEW_LOG_LINE && vocabulary.protocol == "linux" => {
+            Some(Trigger::Reached(NEW_LOG_LINE))
+        }
         "reached" => named(diagnostics, field, text, &vocabulary.points, "coverage point")
             .map(Trigger::Reached),
         "message" => message_kind(diagnostics, vocabulary, &word).map(Trigger::Message),

@@ -6,11 +6,15 @@ use sim_core::rng::{RngKey, RootRngKeys};
 use sim_core::subject::Renames;
 use sim_yaml::{Node, Value, scalar};
 
+use super::seed_settings::SeedSetting;
+
 /// The protocol settings that vary from seed to seed (`swarm.config`), each with its possible values.
 #[derive(Clone, Default, Debug)]
 pub struct ConfigVariations {
     keep_each: Probability,
     knobs: Vec<RandomizedSetting>,
+    /// In the index of a combination, each of these has one bit above the random settings.
+    by_seed: Vec<SeedSetting>,
 }
 
 /// The former name of [`ConfigVariations`], kept for backward compatibility.
@@ -31,12 +35,22 @@ impl ConfigVariations {
         let entries = swarm.get("config").map_or(&[][..], Node::entries).iter();
         let knobs = entries
             .map(|(key, value)| RandomizedSetting { key: key.clone(), values: extremes(value) });
-        Self { keep_each: Probability::ALWAYS, knobs: knobs.collect() }
+        Self { keep_each: Probability::ALWAYS, knobs: knobs.collect(), by_seed: Vec::new() }
     }
 
     /// Sets the probability that a run overrides each setting, if there is one.
     pub(crate) fn keeping(self, keep_each: Option<Probability>) -> Self {
         Self { keep_each: keep_each.unwrap_or(self.keep_each), ..self }
+    }
+
+    /// Adds settings that depend on the kind of run instead of chance.
+    pub(crate) fn with_seed_settings(self, by_seed: Vec<SeedSetting>) -> Self {
+        Self { by_seed, ..self }
+    }
+
+    /// Returns the number of combinations, including the settings that depend on the kind of run.
+    pub(crate) fn variants(&self) -> usize {
+        self.combinations().saturating_mul(1 << self.by_seed.len())
     }
 
     /// Returns one partial config for every possible (setting, value) pair. Each config contains only that one setting.
@@ -63,6 +77,8 @@ impl ConfigVariations {
             let value = pick_value.checked_sub(1).map(|place| values[place].clone());
             entries.extend(value.map(|value| (key.clone(), value)));
         }
+        let by_seed = (0..).zip(&self.by_seed).filter(|(bit, _)| rest >> bit & 1 == 1);
+        entries.extend(by_seed.map(|(_, it)| (it.key.clone(), it.value.clone())));
         map(entries)
     }
 
@@ -80,7 +96,7 @@ impl ConfigVariations {
     /// Like [`said`](Self::said), but with the current names of the settings.
     #[doc(hidden)]
     pub fn describe(&self, seed: u64, renames: Renames) -> String {
-        let drawn = self.drawn(seed);
+        let drawn = self.set(self.combination(seed) % self.combinations());
         let word = |node: &Node| node.text().unwrap_or("…").to_owned();
         let each = drawn
             .entries()
@@ -99,7 +115,8 @@ impl ConfigVariations {
                 * pick_value(keys.about(content(key.text().unwrap_or_default())), self, values);
             place *= values.len() + 1;
         }
-        combination
+        let bits = (0..).zip(&self.by_seed).map(|(bit, it)| usize::from((it.applies)(seed)) << bit);
+        combination + place * bits.sum::<usize>()
     }
 }
 

@@ -14,6 +14,10 @@ impl SeedPattern {
     pub(super) const CALM: Self = Self { first: 1, period: 2 };
     /// Each of these seeds is calm too.
     pub(super) const BUSY: Self = Self { first: 3, period: 4 };
+    /// These seeds would otherwise be storms.
+    pub(super) const AIMED: Self = Self { first: 2, period: 4 };
+    /// A quarter of the calm runs, none of which is busy.
+    pub(super) const LONG_FAULT: Self = Self { first: 5, period: 8 };
 
     pub(super) const fn multiples_of(period: u64) -> Self {
         Self { first: 0, period }

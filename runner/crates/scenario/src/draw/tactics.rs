@@ -5,14 +5,17 @@
 //! faults, and if faults are triggered by protocol steps. These choices are made independently for each seed.
 
 mod admin;
+mod aimed_crashes;
 mod calm_runs;
 mod failovers;
 mod final_reads;
 mod load;
 mod long_runs;
 mod shifting_partitions;
+mod single_faults;
 mod sole_loss;
 mod substitutes;
+mod version_3;
 mod workload;
 
 use sim_core::chance::{DelayDistribution, Probability};
@@ -33,6 +36,7 @@ use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_yaml::Node;
 
 pub(crate) use self::admin::AdminTactics;
+pub(crate) use self::calm_runs::CalmRuns;
 use self::final_reads::FinalReads;
 use self::load::Load;
 pub use self::long_runs::LongOutage;
@@ -97,11 +101,13 @@ pub(crate) struct SwarmRandomizer {
     leading_role: Option<&'static str>,
     final_reads: Option<FinalReads>,
     has_calm_runs: bool,
+    /// This is `None` for the calm runs of [`version_3`].
+    pub(crate) calm_runs: Option<CalmRuns>,
     /// Is set if the nodes are Linux programs whose clients have no written pace.
     load: Option<Load>,
     /// Whether the clients of a busy run could not disturb anything else that the scenario or the swarm schedules.
     may_be_busy: bool,
-    /// The measured latency, which determines the length of a busy run.
+    /// The measured latency, which determines the length of a busy run in [`version_3`].
     latency_of_requests: Option<Duration>,
 }
 
@@ -117,6 +123,8 @@ pub(super) struct Tactics<'a> {
     base: EnvironmentSettings,
     /// The end of a run that is not shortened.
     latest_end: Time,
+    /// The end of its chaos phase.
+    latest_chaos: Time,
     /// The operations that stop with the faults, so that liveness can be checked after them.
     admin_operations: Vec<usize>,
     /// Whether every node must return, because the membership may change or a long outage follows.
@@ -133,6 +141,8 @@ struct RunKind<'a> {
     long_phase: Option<LongPhase>,
     is_calm: bool,
     is_busy: bool,
+    /// Whether the run is a calm one that consists mostly of [`aimed_crashes`].
+    is_aimed: bool,
 }
 
 /// How the faults of a run are chosen.
@@ -200,6 +210,7 @@ impl SwarmRandomizer {
             startup,
             measured_start: None,
             has_calm_runs: false,
+            calm_runs: None,
             load: None,
             may_be_busy: false,
             latency_of_requests: None,
@@ -295,7 +306,9 @@ impl SwarmRandomizer {
             && !has_seed(liveness)
             && sole_loss.is_none()
             && long_phase.is_none();
-        let is_calm = has_seed(calm) && sole_loss.is_none();
+        let may_aim = self.calm_runs.as_ref().is_some_and(|runs| runs.may_aim);
+        let is_aimed = may_aim && safety_only && SeedPattern::AIMED.has(seed);
+        let is_calm = has_seed(calm) && sole_loss.is_none() || is_aimed;
         let is_busy = has_seed(busy) && is_calm && safety_only;
         let faults = match (draw.below(12), self.leading_role) {
             _ if !safety_only || is_calm => FaultStrategy::Mixed,
@@ -306,7 +319,16 @@ impl SwarmRandomizer {
         let reads =
             safety_only && draw.below(4) < if faults == FaultStrategy::Mixed { 1 } else { 3 };
         let final_reads = self.final_reads.as_ref().filter(|_| reads);
-        RunKind { safety_only, faults, final_reads, sole_loss, long_phase, is_calm, is_busy }
+        RunKind {
+            safety_only,
+            faults,
+            final_reads,
+            sole_loss,
+            long_phase,
+            is_calm,
+            is_busy,
+            is_aimed,
+        }
     }
 
     /// Chooses the kind of run for a seed, and adapts the scenario's ranges and environment to it. Crashes are at least
@@ -321,9 +343,17 @@ impl SwarmRandomizer {
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
         let (mut swarm, mut base) = (swarm.clone(), base.clone());
         let kind = self.run_kind(&base, seed);
-        let RunKind { safety_only, faults, final_reads, sole_loss, long_phase, is_calm, is_busy } =
-            kind;
-        let latest_end = base.end;
+        let RunKind {
+            safety_only,
+            faults,
+            final_reads,
+            sole_loss,
+            long_phase,
+            is_calm,
+            is_busy,
+            ..
+        } = kind;
+        let (latest_end, latest_chaos) = (base.end, swarm.chaos);
         if safety_only {
             self.drop_liveness(faults, &mut swarm, &mut base, &mut about("length"));
         }
@@ -379,6 +409,7 @@ impl SwarmRandomizer {
             swarm,
             base,
             latest_end,
+            latest_chaos,
             admin_operations,
             keeps_every_node,
         }
@@ -625,17 +656,18 @@ pub(super) fn lengthen(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 }
 
 pub(super) fn calm_down(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if tactics.kind.is_calm {
-        let start = tactics.randomizer.first_fault(tactics.swarm.chaos);
-        calm_runs::keep_few_faults(run, start, &mut tactics.stream("calm run"));
-        run.world.traps.truncate(tactics.base.traps.len());
+    if !tactics.kind.is_calm {
+        return;
     }
-}
-
-pub(super) fn fit_busy_run(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    let randomizer = tactics.randomizer;
+    let (randomizer, draw) = (tactics.randomizer, &mut tactics.stream("calm run"));
+    let start = randomizer.first_fault(tactics.swarm.chaos);
+    run.world.traps.truncate(tactics.base.traps.len());
+    if let Some(runs) = &randomizer.calm_runs {
+        return runs.replace_faults(tactics, start, run, draw);
+    }
+    version_3::keep_few_faults(run, start, draw);
     if let Some(latency) = randomizer.latency_of_requests.filter(|_| tactics.kind.is_busy) {
-        load::fit_to_requests(run, randomizer.first_fault(run.world.chaos), latency);
+        version_3::fit_to_requests(run, randomizer.first_fault(run.world.chaos), latency);
     }
 }
 

@@ -502,9 +502,19 @@ pub(crate) struct RunSpec {
     pub(crate) calm: OptionalField<Duration>,
     pub(crate) until: OptionalField<OneOrMore<Spanned<String>>>,
     pub(crate) after_recovery: OptionalField<Duration>,
+    pub(crate) load_limit: OptionalField<LoadLimitSpec>,
     pub(crate) rests: OptionalField<Vec<Spanned<RestSpec>>>,
     pub(crate) seeds: OptionalField<SeedRange>,
     pub(crate) ending: OptionalField<EndingSpec>,
+}
+
+/// The `run.load_limit` section, which ends the load after a number of requests.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct LoadLimitSpec {
+    pub(crate) successes: OptionalField<u32>,
+    pub(crate) attempts: OptionalField<u32>,
+    pub(crate) back_off: OptionalField<Duration>,
 }
 
 /// An entry of `run.rests`: a period in which no client and no repeated test command begins a request.

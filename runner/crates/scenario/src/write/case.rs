@@ -8,6 +8,7 @@ use sim_core::fault::FaultPlan;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::rng::RootRngKeys;
 use sim_core::time::{Duration, Time};
+use sim_core::timing::TimingPlan;
 use sim_core::trap::TriggeredFault;
 use sim_core::world::{ClientSettings, DiskSettings, EnvironmentSettings, RequestPacing};
 use sim_text::names::NodeNames;
@@ -17,7 +18,6 @@ use super::faults::{FaultWriter, allow_overlapping_outages, outages};
 use super::rules::RulesWriter;
 use super::schedule_entry::ScheduleEntryFields;
 use crate::compile::merged;
-use crate::draw::tactics::LongOutage;
 use crate::draw::{GeneratedRequest, may_stop_serving};
 use crate::read::{spelling, yaml};
 use crate::rules::Case;
@@ -36,7 +36,7 @@ pub fn standalone_scenario(
     decisions: &[ScheduleEntryFields],
 ) -> String {
     let Case { plan: drawn, rules } = &scenario.case(seed, facts);
-    let DrawnRun { world: _, plan, admin, skips_liveness, origin: _ } = drawn;
+    let DrawnRun { world: _, plan, admin, skips_liveness, timing, grace, origin: _ } = drawn;
     let world = &drawn.to_released();
     let EnvironmentSettings {
         // `ScenarioBuilder::nodes` writes these.
@@ -84,7 +84,7 @@ pub fn standalone_scenario(
         }
         builder.script(&scenario.generated_requests(drawn, seed));
         builder.core(core, *safety_only || *skips_liveness);
-        builder.deadlines(scenario.generators.actions.disruption(drawn).0, LongOutage::grace(plan));
+        builder.deadlines(scenario.generators.actions.disruption(drawn).0, *grace);
     }
     for key in ["clock", "explore", "matrix", "measure"] {
         builder.set(key, None);
@@ -94,6 +94,9 @@ pub fn standalone_scenario(
     }
     builder.schedule(decisions);
     builder.run(*end, seed);
+    if let Some(timing) = timing.as_deref().filter(|_| has_swarm) {
+        builder.timing(timing);
+    }
     // Any other scenario still has all the keys from which its rules derive.
     if has_swarm {
         RulesWriter::new(scenario).write(&mut builder.tree, rules, true);
@@ -233,12 +236,30 @@ impl ScenarioBuilder<'_> {
             ("for", Some(scalar(end.since(Time::ZERO).to_string()))),
             ("until", written("until")),
             ("after_recovery", written("after_recovery")),
+            ("load_limit", written("load_limit")),
             ("rests", written("rests")),
             ("seeds", Some(scalar(seeds))),
             ("ending", written("ending")),
         ];
         let entries = entries.into_iter().filter_map(|(key, value)| Some((key, value?)));
         self.set("run", Some(map(entries)));
+    }
+
+    /// Writes the rests and the limit of the load that a seed has drawn.
+    fn timing(&mut self, timing: &TimingPlan) {
+        let run = self.tree.get_mut("run").expect("the section has just been written");
+        let time = |time: Time| scalar(time.since(Time::ZERO).to_string());
+        let rests = timing.rests.iter();
+        let rests = rests.map(|rest| map([("from", time(rest.start)), ("until", time(rest.end))]));
+        run.set("rests", (!timing.rests.is_empty()).then(|| list(rests.collect())));
+        let limit = timing.load_limit.map(|limit| {
+            map([
+                ("successes", scalar(limit.successes.to_string())),
+                ("attempts", scalar(limit.attempts.to_string())),
+                ("back_off", scalar(limit.back_off.to_string())),
+            ])
+        });
+        run.set("load_limit", limit);
     }
 
     /// Removes the expectations that are evaluated over many runs, such as coverage requirements. A single run cannot
@@ -344,7 +365,7 @@ impl ScenarioBuilder<'_> {
 
     /// Increases the time limits of the liveness properties, so that removing the `swarm` section does not move their
     /// deadlines. With a `swarm` section, a limit is measured from the end of the random-fault phase. Without it, the
-    /// limit is measured from the last fault, which may be earlier. `grace` is the time that a long outage adds.
+    /// limit is measured from the last fault, which may be earlier. `grace` is the time that long faults add.
     fn deadlines(&mut self, actions_end: Time, grace: Duration) {
         let more = self.world.calm_from().since(self.world.last_fault().max(actions_end));
         lengthen_limits(&mut self.tree, more.saturating_add(grace), |_| true);

@@ -89,6 +89,7 @@ impl FaultWriter<'_> {
         let strikes_nodes = matches!(trap.blow, TriggeredAction::Fault(_));
         let when = [
             Some(moment),
+            trap.nth.map(|nth| ("nth", scalar(nth.to_string()))),
             (trap.chance != Probability::ALWAYS)
                 .then(|| ("chance", scalar(trap.chance.to_string()))),
             strikes_nodes.then(|| ("after", delay(trap.after))),
@@ -134,7 +135,9 @@ impl FaultWriter<'_> {
             FaultEffect::BreakConnections { how: ConnectionBreak::Silent, .. } => {
                 vec![("silently", scalar("true"))]
             }
-            FaultEffect::Kill { .. } | FaultEffect::BreakConnections { .. } => Vec::new(),
+            FaultEffect::Kill { .. }
+            | FaultEffect::BreakConnections { .. }
+            | FaultEffect::StallDisk { .. } => Vec::new(),
             _ => unreachable!("`{}` cannot be written under `faults`", effect.name()),
         };
         ((effect.name(), targets), extra_keys)

@@ -44,14 +44,14 @@ pub fn lines(summary: &SweepSummary) -> Vec<String> {
 
 pub(super) fn of_sweep(summary: &SweepSummary) -> Vec<Fact> {
     let service = summary.service();
-    // A violation ends its run early, so the extent of a failed sweep says little.
-    let extent = summary.extent().filter(|_| !summary.has_failed());
+    let extent = summary.extent();
     present([
         ("requests", service.and_then(requests)),
         ("fault", service.and_then(during_fault)),
         ("nodes", service.and_then(nodes)),
         ("longest", extent.map(longest)),
-        ("timers", extent.and_then(unfired_timers)),
+        // A violation ends its run early, before timers that would have fired.
+        ("timers", extent.filter(|_| !summary.has_failed()).and_then(unfired_timers)),
         ("disabled", disabled(summary.disabled_checks())),
     ])
 }
@@ -149,7 +149,7 @@ fn longest(extent: &Extent) -> String {
     let run = rough(extent.longest_run());
     match extent.longest_fault() {
         Duration::ZERO => format!("run {run}"),
-        fault => format!("run {run}; crash, pause or partition {}", rough(fault)),
+        fault => format!("run {run}; fault {}", rough(fault)),
     }
 }
 

@@ -119,6 +119,10 @@ pub(super) struct SupervisorState {
     boots: u32,
     client_starts: u32,
     service: ServiceHistory,
+    /// The hashes of the kinds of lines that the server has logged.
+    logged: BTreeSet<u64>,
+    /// Whether one of them is newer than the last step.
+    has_new_log_line: bool,
     /// Set during the start-up of a run that has one.
     tests: Option<Arc<Mutex<TestRun>>>,
 }

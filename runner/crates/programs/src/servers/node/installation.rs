@@ -108,6 +108,7 @@ impl ClusterInstallation {
         let config = |node| Config {
             pause_only: PauseList::default(),
             test_schedule: None,
+            large_values: 0,
             ..cluster.config(node).clone()
         };
         Self::of_configs(nodes.map(config).collect())

@@ -1,29 +1,40 @@
 //! Repeats a seed without some or all of its faults, to show how the system behaves by design.
 
-use sim_core::engine::Continuation;
-use sim_core::fault::{Fault, FaultCategory};
+use std::sync::Arc;
+
+use sim_core::MachineId;
+use sim_core::client::ScriptedTask;
+use sim_core::engine::{Continuation, ResultId, TaskId};
+use sim_core::fault::{Fault, FaultCategory, FaultEffect, PlannedFault};
 
 use crate::run::ending::cluster::active_faults;
 use crate::run::ending::{EndingRule, survey};
 use crate::run::process::watch;
 use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 
-/// Returns the faults whose effects the system still had to bear at the end, or `None` if it had no others.
-pub(crate) fn lasting_faults(run: &dyn Continuation) -> Option<Vec<Fault>> {
+/// Returns the faults whose effects the system still had to bear at the end, or `None` if it had no others, and no
+/// actions.
+pub(crate) fn lasting_faults(run: &dyn Continuation, rule: &EndingRule) -> Option<Vec<Fault>> {
     let active = active_faults(run).map(|(_, fault)| fault);
     let changes = run.world().faults.iter().filter(|fault| changes_cluster(fault));
     let lasting: Vec<Fault> =
         active.filter(|fault| !changes_cluster(fault)).chain(changes).cloned().collect();
     // Crashes in the middle of a step, and tampered messages, are not in the list.
     let has_others = lasting.len() < run.world().faults.len() || !run.world().traps.is_empty();
-    has_others.then_some(lasting)
+    (has_others || rule.has_actions).then_some(lasting)
 }
 
 const fn changes_cluster(fault: &Fault) -> bool {
     matches!(fault.kind.family(), FaultCategory::Start | FaultCategory::Upgrade)
 }
 
-/// Whether the system keeps serving its workload if it only has the given faults.
+fn is_line_of(line: &ScriptedTask<TaskId, ResultId>, action: &PlannedFault) -> bool {
+    let machine = MachineId(line.through.0);
+    line.at == action.at
+        && matches!(action.effect, FaultEffect::Action { machine: Some(it), .. } if it == machine)
+}
+
+/// Whether the system keeps serving its workload if it only has the given faults, and no scripted action.
 pub(crate) fn serves_workload(
     scenario: &RunnableScenario,
     rule: &EndingRule,
@@ -31,10 +42,20 @@ pub(crate) fn serves_workload(
 ) -> bool {
     let adjust = |RunSetup { plan, schedule, .. }: &mut RunSetup| {
         *schedule = None;
-        plan.faults = None;
+        let entries = plan.faults.take().unwrap_or_default().entries;
+        let actions = Vec::from_iter(entries.iter().filter(|entry| entry.effect.is_action()));
+        if !actions.is_empty() {
+            plan.script.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
+            // They are known by the positions of their lines.
+            plan.expectations.clear();
+        }
         plan.world.faults = faults.to_vec();
         plan.world.traps.clear();
-        plan.timing = None;
+        // The load stays the same.
+        if let Some(timing) = plan.timing.as_mut().map(Arc::make_mut) {
+            timing.triggers.clear();
+            timing.early_end = None;
+        }
         plan.restore_check = None;
     };
     scenario.hidden_session(rule.seed, adjust, |run, _| {

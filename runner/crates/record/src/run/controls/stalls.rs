@@ -44,9 +44,12 @@ fn retry_in_longer_run(
         let world = &mut setup.plan.world;
         world.clients.until = world.clients.until.min(world.end);
         world.end = world.end.saturating_add(LONGEST_RETRY);
-        let timing = setup.plan.timing.as_mut().map(std::sync::Arc::make_mut);
-        if let Some(early_end) = timing.and_then(|timing| timing.early_end.as_mut()) {
-            early_end.tail = early_end.tail.saturating_add(LONGEST_RETRY);
+        if let Some(timing) = setup.plan.timing.as_mut().map(std::sync::Arc::make_mut) {
+            let after_recovery = timing.early_end.as_mut().map(|it| &mut it.tail);
+            let after_limit = timing.load_limit.as_mut().map(|it| &mut it.tail);
+            for tail in after_recovery.into_iter().chain(after_limit) {
+                *tail = tail.saturating_add(LONGEST_RETRY);
+            }
         }
     };
     let events = 2 * report.detected.event + EXTRA_EVENTS;

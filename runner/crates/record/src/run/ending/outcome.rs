@@ -46,11 +46,14 @@ pub(crate) struct EndingOutcome {
 }
 
 impl EndingOutcome {
-    pub(super) fn new(run: &dyn Continuation, survey: &Survey) -> Self {
+    pub(super) fn new(run: &dyn Continuation, rule: &EndingRule, survey: &Survey) -> Self {
         Self {
             has_writes: survey.has_writes,
             has_requests: !survey.kinds.is_empty(),
-            lasting_faults: survey.was_silent.then(|| baseline::lasting_faults(run)).flatten(),
+            lasting_faults: survey
+                .was_silent
+                .then(|| baseline::lasting_faults(run, rule))
+                .flatten(),
             ..Self::default()
         }
     }

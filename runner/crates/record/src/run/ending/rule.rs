@@ -19,8 +19,11 @@ const FALLBACK_DELAY: Duration = Duration::from_millis(1);
 /// The settings of one run's ending.
 pub(crate) struct EndingRule {
     pub(crate) seed: u64,
-    /// The scheduled end, which `run.after_recovery` can move. A run that `run.until` stops earlier is short by design.
+    /// The scheduled end, which `run.after_recovery` and `run.load_limit` can move.
+    /// A run that `run.until` stops earlier is short by design.
     pub(crate) end: Time,
+    /// Whether the script has an operator's action.
+    pub(crate) has_actions: bool,
     /// The time after which a command is no longer interested in the run.
     pub(crate) cutoff: Time,
     /// How long a request that fails is sent again.
@@ -97,7 +100,10 @@ impl EndingRule {
         rules: &EndingRules,
         cutoff: Time,
     ) -> Option<Box<Self>> {
-        let may_end_early = plan.timing.as_ref().is_some_and(|timing| timing.early_end.is_some());
+        let may_end_early = plan
+            .timing
+            .as_ref()
+            .is_some_and(|it| it.early_end.is_some() || it.load_limit.is_some());
         if cutoff <= plan.world.end && !may_end_early {
             return None;
         }
@@ -125,6 +131,8 @@ impl EndingRule {
         Some(Box::new(Self {
             seed: plan.seed,
             end: plan.world.end,
+            has_actions: (plan.faults.iter().flat_map(|it| &it.entries))
+                .any(|it| it.effect.is_action()),
             cutoff,
             limit,
             extra_time: if slowest > limit { slowest } else { Duration::ZERO },

@@ -30,7 +30,6 @@ use crate::run::files::recording::{DecisionLog, EventLogRecorder};
 use crate::run::process::watch;
 use crate::trace::named_environment::EnvironmentWithNames;
 use crate::verdict::summary::VerdictContext;
-use sim_scenario::LongOutage;
 use sim_scenario::rules::{RequiredWork, RunRules};
 use sim_scenario::vocabulary::{LONGEST_OUTAGE, is_fact};
 use sim_scenario::{CompiledScenario, DrawnRun, ScenarioSettings};
@@ -141,7 +140,7 @@ impl RunnableScenario {
     pub(crate) fn plan(&self, seed: u64, drawn: DrawnRun) -> RunPlan {
         let expect = &self.outline().expect;
         let generated = self.scenario.generated_requests(&drawn, seed);
-        let grace = LongOutage::grace(&drawn.plan);
+        let grace = drawn.grace;
         let limit = |property| Some(expect.within(property)?.saturating_add(grace));
         let world = drawn.world;
         let configs = self.scenario.configs_of(seed);
@@ -171,7 +170,8 @@ impl RunnableScenario {
             }
         }
         plan.admin = drawn.admin;
-        plan.timing.clone_from(&self.scenario.timing);
+        plan.timing = drawn.timing;
+        plan.spare_clients = self.scenario.spare_clients;
         let must_serve = !drawn.skips_liveness
             && !sim_scenario::may_stop_serving(plan.admin.as_ref(), &self.facts);
         plan.reply_within = limit(builtin::REPLY).filter(|_| must_serve);

@@ -173,7 +173,7 @@ impl<'a> RunChecker<'a> {
         }
         if report.violated().is_some() {
             let outage = begun.long_outage.filter(|outage| simulation.now() > outage.start);
-            report.warnings.extend(outage.map(|outage| long_outage_context(seed, outage)));
+            report.warnings.extend(outage.map(|outage| long_outage_context(seed, outage, runs)));
         }
         let culprit = report.violated().and(origin.machine);
         report.culprit = culprit.map(|machine| runs.names().seat(machine, simulation.world()));
@@ -182,10 +182,14 @@ impl<'a> RunChecker<'a> {
 }
 
 /// Names the declaration that rules out a long outage, for a system that fails after one by design.
-fn long_outage_context(seed: u64, outage: LongOutage) -> Warning {
+fn long_outage_context(seed: u64, outage: LongOutage, runs: &RunnableScenario) -> Warning {
+    let (subject, remedy) = match runs.facts.runs_programs {
+        true => ("system", "bound the faults with `run.chaos`"),
+        false => ("protocol", "declare `faults_end_within` in its fault model"),
+    };
     let text = format!(
-        "seed {seed} takes a node away for {}. If the shrunk run still has that outage, and the protocol \
-         need not survive it, declare `faults_end_within` in its fault model, and delete any regression that has it",
+        "seed {seed} takes a node away for {}. If the shrunk run still has that outage, and the {subject} \
+         need not survive it, {remedy}, and delete any regression that has it",
         rough(outage.length)
     );
     Warning::new("long outage", text).with_kind(WarningKind::ViolationContext)

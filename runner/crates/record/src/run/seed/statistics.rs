@@ -67,8 +67,8 @@ impl<'a> Statistics<'a> {
         if let Some(smoke) = SmokeRequests::of(simulation, machines) {
             smoke.measure(&mut service);
         }
-        if self.scenario.outline().swarm.is_some() && !self.scenario.facts.runs_programs {
-            service.extent = Extent::of_run(simulation);
+        if self.scenario.outline().swarm.is_some() {
+            service.extent = Extent::of_run(simulation, self.scenario.facts.runs_programs);
         }
         let round_trips = self.round_trips.borrow().round_trips();
         let known = RunMeasurements { asked: &operations, service: &service, round_trips };

@@ -6,6 +6,7 @@
 use sim_core::chance::DelayDistribution;
 use sim_core::swarm::SwarmSettings;
 use sim_core::time::{Duration, Time};
+use sim_core::timing::LoadLimit;
 use sim_core::world::{ClientSettings, RequestPacing};
 use sim_yaml::Node;
 
@@ -16,8 +17,10 @@ use crate::draw::DrawnRun;
 const USUAL_THINK_TIME: DelayDistribution =
     DelayDistribution::Uniform { from: Duration::from_millis(50), to: Duration::from_millis(400) };
 
-/// A busy run lasts as long as this many requests take at the measured latency.
-const BUSY_REQUESTS: u64 = 1_000;
+/// A busy run ends after this many successes, or after this many attempts.
+pub(super) const BUSY_REQUESTS: (u32, u32) = (1_000, 3_000);
+/// How long its clients wait after a failure.
+const BACK_OFF: Duration = Duration::from_millis(100);
 const BUSY_CLIENTS_PER_NODE: u32 = 3;
 const FEWEST_BUSY_CLIENTS: u32 = 9;
 const BUSY_KEYS: u32 = 3;
@@ -74,23 +77,12 @@ impl Load {
     }
 }
 
-/// Shortens the chaos phase of a busy run, which begins at `start`, to the time that its requests take. The faults keep their
-/// places in that phase, and the clients only run during it.
-pub(super) fn fit_to_requests(run: &mut DrawnRun, start: Time, latency: Duration) {
+/// Lets the clients of a busy run work from `start` until they have sent enough requests, or until `latest`.
+pub(super) fn count_requests(run: &mut DrawnRun, start: Time, latest: Time) {
     let world = &mut run.world;
-    let whole = world.chaos.since(start).as_nanos().max(1);
-    let needed = latency.as_nanos().saturating_mul(BUSY_REQUESTS) / u64::from(world.clients.count);
-    let scaled = |time: Time| {
-        let nanos = u128::from(time.since(start).as_nanos()) * u128::from(needed.min(whole));
-        start + Duration::from_nanos((nanos / u128::from(whole)) as u64)
-    };
-    for fault in &mut run.plan.entries {
-        fault.at = scaled(fault.at);
-        fault.until = fault.until.map(|it| scaled(it).max(fault.at + Duration::from_nanos(1)));
-    }
-    let last_fault = run.plan.entries.iter().map(|it| it.until.unwrap_or(it.at)).max();
-    let recovery = world.end.since(world.chaos);
-    world.chaos = scaled(world.chaos).max(last_fault.unwrap_or(start));
-    world.end = world.chaos + recovery;
-    (world.clients.from, world.clients.until) = (start, world.chaos);
+    let tail = world.end.since(world.chaos);
+    (world.clients.from, world.clients.until) = (start, latest);
+    // The end of the load also ends the triggers, which a chaos phase would outlast.
+    (world.chaos, world.end) = (start, latest.saturating_add(tail));
+    run.timing_mut().load_limit = Some(LoadLimit::new(BUSY_REQUESTS, BACK_OFF, tail));
 }

@@ -91,6 +91,7 @@ impl LongRuns {
         let grace = if self.recovers_unprompted { length } else { Duration::ZERO };
         world.end = world.end.saturating_add(length).saturating_add(grace);
         run.skips_liveness |= !self.recovers_unprompted;
+        run.grace = length;
         run.add(start, Some(start.saturating_add(length)), kind);
     }
 }
@@ -115,7 +116,7 @@ fn outage(swarm: &SwarmSettings, nodes: u32, draw: &mut KeyedRng) -> Option<Faul
     (!kinds.is_empty()).then(|| pick(&kinds, draw))
 }
 
-/// The outage of a long run. The liveness limits and the limit of the ending grow by its length.
+/// The outage of a long run, or the long fault of a calm run.
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
 pub struct LongOutage {
@@ -131,11 +132,5 @@ impl LongOutage {
     pub fn of(plan: &FaultPlan) -> Option<Self> {
         let fault = plan.entries.iter().find(|it| it.origin == FaultOrigin::Drawn(LONG_RUN))?;
         Some(Self { start: fault.at, length: fault.until?.since(fault.at) })
-    }
-
-    /// Returns the time by which the limits of a run grow.
-    #[must_use]
-    pub fn grace(plan: &FaultPlan) -> Duration {
-        Self::of(plan).map_or(Duration::ZERO, |outage| outage.length)
     }
 }

@@ -23,6 +23,8 @@ impl Host {
         let line = LogLine::new(line);
         self.report_log("server", &line.plain);
         self.events.push(HostOutput::ServerLog(line.plain.to_string()));
+        let is_new = self.supervisor().logged.insert(kind_of(&line.plain));
+        self.supervisor().has_new_log_line |= is_new;
         let matches = |pattern: &Regex| line.matches(pattern);
         if let ServerPhase::Starting(job) = self.phase
             && self.plan.ready.as_ref().is_some_and(matches)
@@ -37,6 +39,11 @@ impl Host {
         self.fail_if_forbidden("server", &line);
         self.events.extend(line.matching(&self.plan.roles).map(HostOutput::Role));
         self.events.extend(line.matching(&self.plan.points).map(HostOutput::Reached));
+    }
+
+    /// Whether the server has logged a new kind of line since the last call.
+    pub(in crate::servers::node) fn take_new_log_line(&self) -> bool {
+        std::mem::take(&mut self.supervisor().has_new_log_line)
     }
 
     /// A server's first start often logs errors that later ones must not, so the installation is exempt. A program without
@@ -170,6 +177,13 @@ impl Host {
     }
 }
 
+/// Hashes the words of a line that have no digit. The others are times, counters and identifiers.
+fn kind_of(line: &str) -> u64 {
+    let words = line.split(|it: char| !it.is_alphanumeric());
+    let words = words.filter(|word| !word.is_empty() && !word.contains(char::is_numeric));
+    words.fold(0, |kind, word| sim_core::hash::content(&(kind, word)))
+}
+
 /// A line of a log, as it was written and without its colour codes.
 pub(super) struct LogLine<'a> {
     written: &'a str,
@@ -200,5 +214,17 @@ impl<'a> LogLine<'a> {
     pub(super) fn matches(&self, pattern: &Regex) -> bool {
         pattern.is_match(&self.plain)
             || self.plain != self.written && pattern.is_match(self.written)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::kind_of;
+
+    #[test]
+    fn lines_that_differ_only_in_their_numbers_are_of_one_kind() {
+        let kind = kind_of("10:00:01.5 saved snapshot at index 7 of 8e9e05c5");
+        assert_eq!(kind, kind_of("9:59:00 saved snapshot at index  1200 of 91bc3c39"));
+        assert_ne!(kind, kind_of("10:00:01.5 restored snapshot at index 7 of 8e9e05c5"));
     }
 }

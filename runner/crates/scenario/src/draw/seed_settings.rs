@@ -1,0 +1,39 @@
+//! The settings of programs that `swarm: all` ties to the kind of a seed's run.
+
+use sim_yaml::{Node, scalar};
+
+use super::run_kinds::SeedPattern;
+use crate::compile::swarm_all::at;
+use crate::read::splice::has_config_key;
+
+/// A value that overrides the config in some seeds.
+#[derive(Clone, Debug)]
+pub(crate) struct SeedSetting {
+    pub(super) key: Node,
+    pub(super) value: Node,
+    pub(super) applies: fn(u64) -> bool,
+}
+
+/// Returns the settings for a scenario of programs. `tree` has the defaults that `written` lacks.
+pub(crate) fn of(written: &Node, tree: &Node) -> Vec<SeedSetting> {
+    let is_open = |key| {
+        at(written, &["config", key]).is_none() && at(written, &["swarm", "config", key]).is_none()
+    };
+    let setting =
+        |key, value, applies| SeedSetting { key: scalar(key), value: scalar(value), applies };
+    let mut settings = Vec::new();
+    // Pauses take a third of the time of a run, and mostly matter under load.
+    let has_pauses = at(tree, &["config", "pauses"]).is_some();
+    if has_pauses && is_open("pauses") && !has_config_key(written, "pause_only") {
+        settings.push(setting(
+            "pauses",
+            "false",
+            (|seed| !SeedPattern::BUSY.has(seed)) as fn(u64) -> bool,
+        ));
+    }
+    // These are the calm runs that are not busy, and the runs with aimed crashes.
+    if has_config_key(tree, "client") && is_open("large_values") {
+        settings.push(setting("large_values", "5", |seed| matches!(seed % 4, 1 | 2)));
+    }
+    settings
+}

@@ -1,0 +1,42 @@
+//! Crashes that are aimed at the rare steps of Linux programs.
+//!
+//! A step such as installing a snapshot is only vulnerable for a sync or two, so a crash at a random time hardly ever hits
+//! it. Programs log such steps, and a line that a node has never logged before is a good sign of one. This only guides the
+//! search: no verdict depends on the line.
+
+use std::ops::Range;
+
+use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::fault::FaultKind;
+use sim_core::rng::KeyedRng;
+use sim_core::swarm::{Span, SwarmSettings};
+use sim_core::time::Time;
+use sim_core::trap::{IT, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
+use sim_core::world::EnvironmentSettings;
+
+use super::single_faults;
+
+/// The ranges from which a crash draws the number of its line. Some programs log one new line in a run, and others dozens.
+pub(super) const LINES: [Span<u64>; 4] = [(1, 1), (2, 5), (6, 20), (21, 60)];
+
+/// Returns the trigger of one crash during `period`, unless the swarm has no triggered faults or `period` is empty.
+pub(super) fn trap(
+    (swarm, kill_share): (&SwarmSettings, Probability),
+    (first, last): Span<u64>,
+    (period, world): (Range<Time>, &EnvironmentSettings),
+    draw: &mut KeyedRng,
+) -> Option<TriggeredFault> {
+    let (shortest, longest) = swarm.crash.as_ref().filter(|_| swarm.traps.is_some())?.lasting;
+    let kind = match draw.chance(kill_share) {
+        true => FaultKind::kill(IT),
+        false => FaultKind::Crash { seats: vec![IT], mid_step: false },
+    };
+    let action = TriggeredAction::Fault(kind);
+    (!period.is_empty()).then(|| TriggeredFault {
+        nth: Some(first + draw.below(last - first + 1)),
+        from: period.start,
+        after: single_faults::a_few_syncs(world),
+        lasting: Some(DelayDistribution::Fixed(draw.between(shortest, longest))),
+        ..TriggeredFault::set(Trigger::Reached(NEW_LOG_LINE), action, period.end)
+    })
+}
