@@ -140,6 +140,9 @@ fn a_table_stops_if_a_killed_smoke_test_never_passes_again_under_ptrace() {
     let sandbox = &shop(SERVE, IDLE, &script("fixed"));
     expect(sandbox, &[table], 3, "let each run use unique names");
     assert_eq!(sandbox.read("results/a/matrix.csv").lines().count(), 1 + 2);
+    // No other row may begin before the last seed of that one, because it would blame the system.
+    let output = sandbox.sim(&["run", "a.yaml", "--set", table, "--seeds", "8"]).assert_code(3);
+    assert!(!output.err.contains("kill: seed"), "{}", output.err);
     expect(&shop(SERVE, IDLE, &script("$(date +%s%N)")), &[table], 0, "PASSED");
 }
 

@@ -96,10 +96,17 @@ pub(super) fn run<'a>(
     let mut progress = TaskProgress::new(grid.noun(), sweeps.len() as u64, args.quiet);
     let mut tables = SaveThrottle::default();
     with_workers(&sweeps, task.budget, grid.faults.is_some() && args.fail_fast, |workers| {
-        // The other rows of a table mean nothing unless the one without a fault passes.
-        let first = if grid.faults.is_some() { 1 } else { sweeps.len() };
-        workers.start(0..first);
+        // The other rows of a table mean nothing unless the one without a fault passes, and then those that kill the test.
+        let stages = match grid.faults {
+            Some(table) => {
+                vec![0..1, 1..1 + table.killed_tests, 1 + table.killed_tests..sweeps.len()]
+            }
+            None => std::iter::once(0..sweeps.len()).collect(),
+        };
         for (place, sweep) in sweeps.iter().enumerate() {
+            for stage in stages.iter().filter(|stage| stage.start == place) {
+                workers.start(stage.clone());
+            }
             let (began, label) = (clock.elapsed(), grid.label(place));
             let elapsed = || Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
             let mut throttle = SaveThrottle::default();
@@ -148,9 +155,6 @@ pub(super) fn run<'a>(
             progress.seen(&label);
             if results.is_over() {
                 break;
-            }
-            if place + 1 == first {
-                workers.start(first..sweeps.len());
             }
         }
         progress.over();
