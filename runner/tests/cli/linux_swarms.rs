@@ -8,7 +8,7 @@ use sim_yaml::Node;
 use super::sandbox::Sandbox;
 
 /// Rejects requests for `ELECTION` seconds after its first start, and forever after a restart if `REJOINS` is `no`. It
-/// reads none between 2 and `SILENT` seconds.
+/// reads none between 2 and `SILENT` seconds, and rejects all after `EXPIRES` seconds.
 const CLIENT: &str = r#"#!/bin/bash
 [ -e served ] && is_restarted=yes
 while read -r request; do
@@ -20,7 +20,8 @@ while read -r request; do
         [ -e served ] || { : >served; sync; }
         [ -z "$SILENT" ] || [[ $SECONDS -lt 2 || $SECONDS -ge $SILENT ]] || sleep $((SILENT - SECONDS))
         [ -z "$FIFO" ] || echo >"$FIFO"
-        if [ "$is_restarted$REJOINS" = yesno ] || [[ -z $is_restarted && $SECONDS -lt $ELECTION ]]; then
+        if [ "$is_restarted$REJOINS" = yesno ] || [[ -z $is_restarted && $SECONDS -lt $ELECTION ]] ||
+            [[ $EXPIRES && $SECONDS -ge $EXPIRES ]]; then
             reply='"type":"error","code":14'
         fi
     fi
@@ -243,6 +244,23 @@ fn a_rate_adds_at_most_64_clients_and_none_on_an_earlier_kernel_under_ptrace() {
     assert!((4..25).contains(&unanswered("10/s", "config.kernel=4")));
     assert_eq!(unanswered("100/s", "config.kernel=4"), 65);
     assert_eq!(unanswered("10/s", "config.kernel=3"), 1);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_node_that_begins_to_reject_requests_after_the_load_is_no_pass_under_ptrace() {
+    let sandbox = &with_scenario(SWARM);
+    let run = |expires: &str| {
+        let nodes =
+            format!("nodes=[n0, {{ name: n1, config: {{ env: {{ EXPIRES: {expires} }} }} }}]");
+        let clients = "clients={ count: 2, think: 100ms, until: 3s, mix: { ping: 1 } }";
+        let settings = ["swarm=~", "run={ for: 20s, seeds: 1 }", clients, &nodes];
+        let flags = settings.into_iter().flat_map(|setting| ["--set", setting]);
+        sandbox.sim(&Vec::from_iter(["run", "a.yaml"].into_iter().chain(flags)))
+    };
+    run("999").assert_code(0);
+    let report = run("8").assert_code(3).words();
+    assert!(report.contains("n1 no longer serves a request"), "{report}");
 }
 
 #[test]

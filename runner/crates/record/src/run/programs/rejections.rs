@@ -55,6 +55,13 @@ fn services(
     for (index, request) in (0..run.operation_count()).map(|it| (it, run.operation(it))) {
         let is_of_workload =
             is_required(&request, rule) && request.id.client.0 < world.clients.count;
+        // A node can break after the load has stopped, and then only the ending sees it fail.
+        if let Some(node) = request.node.filter(|_| request.invoked.time >= rule.end)
+            && !request.is_success()
+        {
+            let services = kinds.values_mut().filter_map(|services| services.get_mut(&node));
+            services.for_each(|service| service.since_failure = Some(0));
+        }
         let Some(ended) = request.ended.filter(|_| is_of_workload) else { continue };
         let node = home_node(request.id.client, world.nodes);
         let service = kinds.entry(request.kind).or_default().entry(node).or_default();
