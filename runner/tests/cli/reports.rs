@@ -41,7 +41,8 @@ fn after_a_failure_one_line_says_what_held() {
     let report = sim(&sandbox, command, 1).out;
     let rest: Vec<_> = report.lines().skip_while(|line| !line.starts_with("held")).collect();
     assert!(rest[0].ends_with(" properties (see --verbose)"), "{report}");
-    let next = rest[1..].iter().find(|line| !line.starts_with("requests"));
+    let next =
+        rest[1..].iter().find(|line| !line.starts_with("requests") && !line.starts_with("longest"));
     assert!(next.is_some_and(|line| line.starts_with("results")), "{report}");
     let verbose = sim(&sandbox, &format!("{command} --verbose"), 1).out;
     for part in ["log_matching", "split_vote", "not varied", "never seen"] {

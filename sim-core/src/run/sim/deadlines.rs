@@ -302,7 +302,7 @@ impl Deadlines {
 }
 
 /// Rounds a duration down to microseconds, or to milliseconds if it is at least a second.
-const fn rounded(length: Duration) -> Duration {
+pub(super) const fn rounded(length: Duration) -> Duration {
     let nanos = length.as_nanos();
     Duration::from_nanos(nanos - nanos % if nanos < 1_000_000_000 { 1_000 } else { 1_000_000 })
 }
