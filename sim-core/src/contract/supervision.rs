@@ -4,6 +4,7 @@ use std::any::Any;
 use std::cell::RefCell;
 use std::rc::Rc;
 
+#[cfg(feature = "serde")]
 use crate::contract::context::SourceLocation;
 
 /// The values that stand outside one simulated machine, so that no fault touches them. They last for one run.
@@ -68,8 +69,10 @@ impl Values {
 /// assert_eq!(sites.all(), [(here, true)]);
 /// ```
 #[derive(Default, Debug)]
+#[cfg(feature = "serde")]
 pub struct SleepSites(RefCell<Vec<(SourceLocation, bool)>>);
 
+#[cfg(feature = "serde")]
 impl SleepSites {
     /// Records that a wait at `site` has begun, or has ended.
     pub fn add(&self, site: SourceLocation, has_ended: bool) {
