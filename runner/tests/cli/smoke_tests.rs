@@ -76,13 +76,13 @@ fn only(faults: &[&str]) -> String {
 fn row(sandbox: &Sandbox, fault: &str) -> BTreeMap<String, String> {
     let text = sandbox.read("results/a/matrix.csv");
     let mut lines = text.lines().map(|line| line.split(',').map(String::from));
-    let headings = lines.next().unwrap();
+    let headings = lines.next().expect("the table has headings");
     let mut rows = lines.map(|cells| BTreeMap::from_iter(headings.clone().zip(cells)));
     rows.find(|row| row["fault"] == fault).unwrap_or_else(|| panic!("no {fault} in {text}"))
 }
 
 fn seconds(nanos: &str) -> u64 {
-    nanos.parse::<u64>().unwrap() / 1_000_000_000
+    nanos.parse::<u64>().expect("the column has nanoseconds") / 1_000_000_000
 }
 
 #[test]
