@@ -45,9 +45,9 @@ enum Panics {
 }
 
 async fn append_forever(node: Node<Journal>) -> std::io::Result<()> {
-    let mut file = File::create("journal").await.unwrap();
+    let mut file = File::create("journal").await.expect("the file can be created");
     loop {
-        file.write_all(b"record").await.unwrap();
+        file.write_all(b"record").await.expect("only a sync can fail");
         let synced = file.sync_data().await;
         if node.config().panics == Panics::AfterSyncError {
             sleep(Duration::from_millis(10)).await;
@@ -88,7 +88,9 @@ impl Program for Journal {
                 _ => append_forever(node.clone()).await,
             }
         };
-        sim_tokio::run(node.clone(), &["service"], program).await.unwrap();
+        sim_tokio::run(node.clone(), &["service"], program)
+            .await
+            .expect("the service has no error");
     }
 
     fn kind(packet: &Packet) -> MessageKindId {
@@ -98,9 +100,9 @@ impl Program for Journal {
 
 /// Returns the report of a test that must fail with a panic.
 fn report_of_panic(panics: &str) -> String {
-    let folder = tempfile::tempdir().unwrap();
+    let folder = tempfile::tempdir().expect("a temporary folder");
     let test = Test::of::<Journal>().regressions(folder.path()).seeds(200);
-    let error = test.set(&format!("config.panics={panics}")).try_run().unwrap_err();
+    let error = test.set(&format!("config.panics={panics}")).try_run().expect_err("the test fails");
     assert_eq!(error.kind(), TestErrorKind::Violated("no_panic"), "{error}");
     error.to_string()
 }
