@@ -1,4 +1,5 @@
-# What the steps share: output, tools, the release build, and the sample. `.ci/run` sets `tier` and `scratch`.
+# What the steps share: output, tools, the release build, and the sample. `.ci/run` sets `tier`, `named_steps`
+# and `scratch`.
 
 # Results are kept if OUT names a folder.
 out=${OUT:-$scratch/results}
@@ -13,6 +14,9 @@ skip() {
 
 is_nightly() { [ "$tier" = nightly ]; }
 is_quick() { [ "$tier" = quick ]; }
+
+# Whether the command line names the steps. Such a step must not skip itself because nothing has changed.
+is_named() { [ -n "$named_steps" ]; }
 
 # Puts a program on the PATH. If it is missing, installs it from conda-forge, where micromamba is available.
 kept_tools=$PWD/target/tools
@@ -105,9 +109,10 @@ changed_files() {
 # Whether the path of a changed file matches a regular expression.
 has_changed() { grep -qE "$1" <<<"$(changed_files)"; }
 
-# Whether a long check runs: always at night, and otherwise if a changed path matches a regular expression.
+# Whether a long check runs: always at night or if its step is named, and otherwise if a changed path matches a regular
+# expression.
 is_due() { # what is checked, and the expression
-    if is_nightly || has_changed "$2"; then return 0; fi
+    if is_nightly || is_named || has_changed "$2"; then return 0; fi
     echo "$1" >>"$scratch/deferred"
     return 1
 }

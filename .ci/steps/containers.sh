@@ -60,9 +60,6 @@ check_compose() {
 }
 
 step_containers() {
-    # Besides their readers, containers have code in the kernel, the file system, the supervisor and the ending.
-    local crates='(compose|images|linux|os|programs)/src/|record/src/run/(ending|controls|findings|programs)'
-    is_due "the starter compose" "^runner/(crates/($crates)|servers/compose/)|^\.ci/steps/containers" || return 0
     needs_release_build
     runs_linux_programs || { skip "containers: this machine cannot run Linux programs"; return; }
     with_server compose umoci skopeo busybox redis-server python3-redis

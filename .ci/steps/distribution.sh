@@ -1,17 +1,17 @@
 # What users of a release depend on: the Rust API, and the ways to install `sim`.
 
-# Compares the API with that of the latest release, if a declaration has changed.
+# Compares the API with that of the latest release, if the step is named or a declaration has changed.
 step_api() {
     local changed
     if has_changed '^\.ci/api/'; then show python3 -B .ci/api/tests.py; fi
     changed=$(changed_files | python3 .ci/api/declarations.py "${base_commit:-none}")
-    [ -n "$changed" ] || { echo "No public declaration has changed."; return; }
+    is_named || [ -n "$changed" ] || { echo "No public declaration has changed."; return; }
     if ! git cat-file -e "$(tail -n 1 .ci/releases.txt)^{commit}" 2>/dev/null; then
         skip "the released API: this clone does not have the commit of the latest release"
         return
     fi
     with_lint_build show .ci/api/check . --workspace
-    if grep -qE '^runner/tokio/(src/|Cargo\.toml)' <<<"$changed"; then
+    if is_named || grep -qE '^runner/tokio/(src/|Cargo\.toml)' <<<"$changed"; then
         with_lint_build show .ci/api/check runner/tokio -p sim-tokio -p sim-tokio-system -p sim-os -p sim-core
     fi
 }

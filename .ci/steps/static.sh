@@ -72,7 +72,7 @@ with_lint_build() {
 step_docs() { RUSTDOCFLAGS="-D warnings" with_lint_build show cargo doc --workspace --no-deps --keep-going; }
 
 step_workflows() {
-    ! is_quick || has_changed '^\.ci/|^\.github/workflows/|\.sh$' || return 0
+    ! is_quick || is_named || has_changed '^\.ci/|^\.github/workflows/|\.sh$' || return 0
     if has_tool shellcheck; then
         show shellcheck --external-sources --check-sourced .ci/{run,packages,release,released,swarms,if-affected} \
             .ci/{api/check,api/rustdoc,mutants/run,outages/run} .ci/outages/{common,apps/*}/*.sh \

@@ -12,7 +12,11 @@ step_ledger() {
     local compare=(cargo test --workspace --test scenarios ledger:: -- --ignored) selected
     if is_quick; then
         selected=$(affected protocols)
-        [ -z "$selected" ] || PROTOCOLS=$selected show "${compare[@]}"
+        if [ -n "$selected" ]; then
+            PROTOCOLS=$selected show "${compare[@]}"
+        elif is_named; then
+            show "${compare[@]}"
+        fi
     else
         needs_release_build
         SIM=$sim with_oldest_rust "${compare[@]}"
@@ -35,7 +39,6 @@ has_chromium() {
 }
 
 step_browser() {
-    is_due "the HTML views in a browser" '^runner/(crates/view|tests/browser)/' || return 0
     has_chromium || { skip "the HTML timeline: Chromium cannot be installed"; return; }
     with_oldest_rust cargo test --workspace --test browser -- --ignored --skip site:: --test-threads 2
 }
@@ -92,10 +95,7 @@ step_loader() {
     LOADER_SECONDS=10 LOADER_SEED=${FIRST:-0} with_oldest_rust cargo test --quiet --workspace --test scenarios loader
 }
 
-# The tutorial quotes reports, so it depends on each layer that writes a part of one, and on the starter that it uses.
 step_tutorial() {
-    local text='runner/(lib|crates/(text|record|search|view))/src/|protocols/workloads/src/|sim-core/(checkers/src|src/check)/'
-    is_due "the tutorial" "^(docs/tutorial\.md|runner/tests/manual/tutorial|$text)" || return 0
     with_oldest_rust cargo test --workspace --test manual -- --ignored tutorial::
 }
 
