@@ -10,8 +10,8 @@ use super::files;
 fn every_link_of_a_page_leads_somewhere() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let (mut checked, mut broken) = (0, Vec::new());
-    let contributing = root.join(".github/CONTRIBUTING.md");
-    for page in files(&root, &["md"]).into_iter().chain([contributing]) {
+    let hidden = [".github/CONTRIBUTING.md", ".ci/README.md", ".ci/RELEASING.md"];
+    for page in files(&root, &["md"]).into_iter().chain(hidden.map(|path| root.join(path))) {
         let text = fs::read_to_string(&page).expect("the page is readable");
         let folder = page.parent().expect("a file has a parent folder");
         for link in links(&text) {
