@@ -30,7 +30,7 @@ use self::Generator::{Always, Swarm, SwarmAll};
 use self::actions::Actions;
 use self::behaviours::BehaviourCycle;
 use self::clock_jumps::JumpSettings;
-use self::tactics::{SwarmRandomizer, Tactics};
+use self::tactics::{SwarmRandomizer, Tactics, generators};
 use crate::CompiledScenario;
 
 /// The generators, each with the name that its faults have as their origin.
@@ -39,26 +39,26 @@ use crate::CompiledScenario;
 /// so a new generator changes no run in which it draws nothing.
 const GENERATORS: &[(&str, Generator)] = &[
     ("ranges", Swarm(draw_from_ranges)),
-    ("triggers", SwarmAll(tactics::add_triggered_faults)),
-    ("tampering", SwarmAll(tactics::tamper)),
-    ("permanent crash", SwarmAll(tactics::crash_permanently)),
-    ("failovers", SwarmAll(tactics::add_failovers)),
-    ("shifting partitions", SwarmAll(tactics::shift_partitions)),
-    ("silent clients", SwarmAll(tactics::silence_clients)),
-    ("administration", SwarmAll(tactics::stop_admin_requests)),
-    ("startup", SwarmAll(tactics::leave_time_to_start)),
-    ("final reads", SwarmAll(tactics::add_final_reads)),
+    ("triggers", SwarmAll(generators::add_triggered_faults)),
+    ("tampering", SwarmAll(generators::tamper)),
+    ("permanent crash", SwarmAll(generators::crash_permanently)),
+    ("failovers", SwarmAll(generators::add_failovers)),
+    ("shifting partitions", SwarmAll(generators::shift_partitions)),
+    ("silent clients", SwarmAll(generators::silence_clients)),
+    ("administration", SwarmAll(generators::stop_admin_requests)),
+    ("startup", SwarmAll(generators::leave_time_to_start)),
+    ("final reads", SwarmAll(generators::add_final_reads)),
     ("closed loop", Always(adjustments::close_the_loop)),
     ("written links", Always(adjustments::keep_written_links)),
     ("kills", Always(kills::replace_crashes)),
     ("clock jumps", Swarm(clock_jumps::add)),
     ("actions", Swarm(actions::add)),
     ("recovery from actions", Always(actions::allow_for_recovery)),
-    ("sole loss", SwarmAll(tactics::lose_one_node)),
-    (tactics::LONG_RUN, SwarmAll(tactics::lengthen)),
+    ("sole loss", SwarmAll(generators::lose_one_node)),
+    (tactics::LONG_RUN, SwarmAll(generators::lengthen)),
     // Only a calm run gets further faults, and it spares the same nodes.
     ("exemptions", Always(exemptions::apply)),
-    ("calm run", SwarmAll(tactics::calm_down)),
+    ("calm run", SwarmAll(generators::calm_down)),
     ("behaviours", Always(behaviours::take_turns)),
     ("clocks of twins", Always(adjustments::keep_twins_on_time)),
     ("all links", Always(all_links::extend)),

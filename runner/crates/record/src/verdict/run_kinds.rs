@@ -21,6 +21,8 @@ impl SweepSummary {
         let named = [
             (kinds.calm, "a calm run, with at most two faults"),
             (kinds.busy, "a busy run, with many requests"),
+            (kinds.long_fault, "a fault of over 10s"),
+            (kinds.aimed, "crashes that are aimed at rare steps"),
         ];
         named.into_iter().filter_map(|(kind, name)| {
             let text = format!("no seed had {name}; the next is seed {}", self.next_seed(kind)?);

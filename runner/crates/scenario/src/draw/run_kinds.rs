@@ -45,6 +45,10 @@ pub struct RunKinds {
     pub calm: Option<SeedPattern>,
     /// The runs with many requests.
     pub busy: Option<SeedPattern>,
+    /// The calm runs whose fault lasts over ten seconds.
+    pub long_fault: Option<SeedPattern>,
+    /// The runs whose crashes are aimed at rare steps.
+    pub aimed: Option<SeedPattern>,
 }
 
 #[cfg(test)]

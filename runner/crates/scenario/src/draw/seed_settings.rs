@@ -31,9 +31,11 @@ pub(crate) fn of(written: &Node, tree: &Node) -> Vec<SeedSetting> {
             (|seed| !SeedPattern::BUSY.has(seed)) as fn(u64) -> bool,
         ));
     }
-    // These are the calm runs that are not busy, and the runs with aimed crashes.
     if has_config_key(tree, "client") && is_open("large_values") {
-        settings.push(setting("large_values", "5", |seed| matches!(seed % 4, 1 | 2)));
+        settings.push(setting("large_values", "5", |seed| {
+            let is_calm = SeedPattern::CALM.has(seed) || SeedPattern::AIMED.has(seed);
+            is_calm && !SeedPattern::BUSY.has(seed)
+        }));
     }
     settings
 }

@@ -9,6 +9,7 @@ mod aimed_crashes;
 mod calm_runs;
 mod failovers;
 mod final_reads;
+pub(super) mod generators;
 mod load;
 mod long_runs;
 mod shifting_partitions;
@@ -18,20 +19,16 @@ mod substitutes;
 mod version_3;
 mod workload;
 
-use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::engine::{AdminRequests, PropertyKind, ProtocolMetadata, ValueStore};
-use sim_core::fault::{FaultEffect, FaultKind, PlannedFault};
+use sim_core::chance::Probability;
+use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
+use sim_core::fault::FaultKind;
 use sim_core::hash::content;
 use sim_core::id::MachineId;
-use sim_core::protocol::MessageKindId;
 use sim_core::rng::{KeyedRng, RootRngKeys};
-use sim_core::schedule::StepKind;
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
 use sim_core::swarm::{DiskFaultSettings, OutageSettings, Span, SwarmSettings};
 use sim_core::time::{Duration, Time};
-use sim_core::trap::{
-    IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
-};
+use sim_core::trap::{REST, Trigger};
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_yaml::Node;
 
@@ -46,8 +43,8 @@ use self::sole_loss::Losses;
 pub(crate) use self::sole_loss::SoleLosses;
 use self::substitutes::Substitutes;
 use self::workload::WorkloadVariations;
+use super::GeneratedRequest;
 use super::run_kinds::{RunKinds, SeedPattern};
-use super::{DrawnRun, GeneratedRequest};
 use crate::ScenarioSettings;
 use crate::compile::swarm_all::{at, percent, weight};
 
@@ -100,9 +97,8 @@ pub(crate) struct SwarmRandomizer {
     /// The role that [`failovers`] disrupt, or `None` if there are no such runs.
     leading_role: Option<&'static str>,
     final_reads: Option<FinalReads>,
-    has_calm_runs: bool,
-    /// This is `None` for the calm runs of [`version_3`].
-    pub(crate) calm_runs: Option<CalmRuns>,
+    /// This is `None` if there are no calm runs.
+    calm_style: Option<CalmStyle>,
     /// Is set if the nodes are Linux programs whose clients have no written pace.
     load: Option<Load>,
     /// Whether the clients of a busy run could not disturb anything else that the scenario or the swarm schedules.
@@ -111,8 +107,17 @@ pub(crate) struct SwarmRandomizer {
     latency_of_requests: Option<Duration>,
 }
 
+/// Where a calm run gets its faults from.
+#[derive(Clone, Debug)]
+pub(crate) enum CalmStyle {
+    /// It keeps a few of a storm's, as in [`version_3`].
+    PartOfStorm,
+    /// It draws its own.
+    SingleFaults(CalmRuns),
+}
+
 /// The choices of one seed that precede its faults.
-pub(super) struct Tactics<'a> {
+pub(crate) struct Tactics<'a> {
     randomizer: &'a SwarmRandomizer,
     seed: u64,
     keys: RootRngKeys,
@@ -209,8 +214,7 @@ impl SwarmRandomizer {
             latency: model.latency,
             startup,
             measured_start: None,
-            has_calm_runs: false,
-            calm_runs: None,
+            calm_style: None,
             load: None,
             may_be_busy: false,
             latency_of_requests: None,
@@ -232,8 +236,14 @@ impl SwarmRandomizer {
     }
 
     /// Adds the kinds of runs that only Linux programs get.
-    pub(crate) fn adapt_to_linux(&mut self, written: &Node, has_clients: bool, has_actions: bool) {
-        self.has_calm_runs = true;
+    pub(crate) fn adapt_to_linux(
+        &mut self,
+        written: &Node,
+        calm_style: CalmStyle,
+        has_clients: bool,
+        has_actions: bool,
+    ) {
+        self.calm_style = Some(calm_style);
         self.load = Load::new(written).filter(|_| has_clients);
         self.may_be_busy = self.load.as_ref().is_some_and(Load::allows_busy_runs)
             && self.checks_safety
@@ -253,10 +263,18 @@ impl SwarmRandomizer {
 
     pub(crate) fn run_kinds(&self, base: &EnvironmentSettings) -> RunKinds {
         let has_busy_runs = self.may_be_busy && self.latency_of_requests.is_some();
+        let (has_long_faults, has_aimed_runs) = match &self.calm_style {
+            Some(CalmStyle::SingleFaults(runs)) => {
+                (runs.may_be_long(), runs.may_aim() && self.checks_safety)
+            }
+            Some(CalmStyle::PartOfStorm) | None => (false, false),
+        };
         RunKinds {
             liveness: self.checks_safety.then(|| SeedPattern::multiples_of(liveness_period(base))),
-            calm: self.has_calm_runs.then_some(SeedPattern::CALM),
+            calm: self.calm_style.is_some().then_some(SeedPattern::CALM),
             busy: has_busy_runs.then_some(SeedPattern::BUSY),
+            long_fault: has_long_faults.then_some(SeedPattern::LONG_FAULT),
+            aimed: has_aimed_runs.then_some(SeedPattern::AIMED),
         }
     }
 
@@ -299,15 +317,14 @@ impl SwarmRandomizer {
     fn run_kind(&self, base: &EnvironmentSettings, seed: u64) -> RunKind<'_> {
         let mut draw = RootRngKeys::new(seed).swarm.about(content("kind")).draw();
         let sole_loss = self.sole_losses.as_ref().and_then(|losses| losses.of(seed));
-        let RunKinds { liveness, calm, busy } = self.run_kinds(base);
+        let RunKinds { liveness, calm, busy, aimed, .. } = self.run_kinds(base);
         let has_seed = |kind: Option<SeedPattern>| kind.is_some_and(|it| it.has(seed));
         let long_phase = self.long_runs.as_ref().and_then(|runs| runs.of(seed));
         let safety_only = self.checks_safety
             && !has_seed(liveness)
             && sole_loss.is_none()
             && long_phase.is_none();
-        let may_aim = self.calm_runs.as_ref().is_some_and(|runs| runs.may_aim);
-        let is_aimed = may_aim && safety_only && SeedPattern::AIMED.has(seed);
+        let is_aimed = has_seed(aimed) && safety_only;
         let is_calm = has_seed(calm) && sole_loss.is_none() || is_aimed;
         let is_busy = has_seed(busy) && is_calm && safety_only;
         let faults = match (draw.below(12), self.leading_role) {
@@ -459,19 +476,6 @@ impl SwarmRandomizer {
             }
         }
     }
-
-    /// Randomly picks a protocol event to use as a trigger, and the probability that each occurrence of the event
-    /// causes a fault.
-    fn trigger(&self, draw: &mut KeyedRng) -> (Trigger, Probability) {
-        let (when, percents) = match draw.below(8) {
-            0 => (Trigger::Persisted, [1, 5, 20]),
-            1 => (Trigger::Step(StepKind::Request), [1, 5, 20]),
-            2 | 3 if !self.milestones.is_empty() => (pick(&self.milestones, draw), [20, 50, 100]),
-            4 | 5 => (Trigger::Step(StepKind::Message(kind(self.messages, draw))), [2, 10, 50]),
-            _ => (Trigger::Message(kind(self.all_messages, draw)), [2, 10, 50]),
-        };
-        (when, Probability::from_percent(pick(&percents, draw)))
-    }
 }
 
 impl Tactics<'_> {
@@ -490,190 +494,6 @@ impl Tactics<'_> {
 
     fn stream(&self, purpose: &str) -> KeyedRng {
         self.keys.swarm.about(content(purpose)).draw()
-    }
-}
-
-/// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
-pub(super) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if tactics.kind.faults != FaultStrategy::Mixed || tactics.swarm.traps.is_none() {
-        return;
-    }
-    let (randomizer, world) = (tactics.randomizer, &mut run.world);
-    let draw = &mut tactics.stream("steps");
-    if draw.below(3) == 0 {
-        return;
-    }
-    for _ in 0..=draw.below(6) {
-        let (when, chance) = randomizer.trigger(draw);
-        let longest = percent(randomizer.latency, pick(&[5, 50, 400, 1_500], draw));
-        let lasting = Some(DelayDistribution::Uniform { from: percent(longest, 10), to: longest });
-        // Pause before the fault can be triggered again. This lets the protocol make some progress, so that the
-        // next fault has something to disrupt.
-        let rest = longest.saturating_add(percent(randomizer.latency, pick(&[0, 300], draw)));
-        let trap = TriggeredFault::set(when, random_action(world.nodes, draw), world.chaos);
-        world.traps.push(TriggeredFault { chance, rest, lasting, ..trap });
-    }
-}
-
-/// In half of the runs, picks up to three message types to delay, drop or duplicate frequently.
-pub(super) fn tamper(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if tactics.kind.faults != FaultStrategy::Mixed {
-        return;
-    }
-    let Tactics { randomizer, swarm, .. } = tactics;
-    let (world, draw) = (&mut run.world, &mut tactics.stream("tampering"));
-    if randomizer.messages == 0 || draw.below(2) == 0 {
-        return;
-    }
-    let chaos = world.chaos.since(Time::ZERO);
-    for _ in 0..=draw.below(3) {
-        let longest = percent(randomizer.latency, pick(&[100, 500, 2_500], draw));
-        let longest = longest.min(percent(chaos, 40));
-        let delay = DelayDistribution::Uniform { from: percent(longest, 10), to: longest };
-        let (tampering, is_allowed) = match draw.below(4) {
-            0 => (MessageTampering::Drop, swarm.loss.is_some()),
-            1 => (MessageTampering::Copy(delay), swarm.duplicate.is_some() && swarm.clog.is_some()),
-            _ => (MessageTampering::Delay(delay), swarm.reorder.is_some() && swarm.clog.is_some()),
-        };
-        // Stop early enough that the last delayed message arrives before the fault-free phase begins.
-        let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
-        let trap = TriggeredFault::set(
-            Trigger::Message(kind(randomizer.all_messages, draw)),
-            TriggeredAction::Tamper(tampering),
-            until,
-        );
-        let chance = Probability::from_percent(pick(&[10, 40, 80], draw));
-        world.traps.extend(is_allowed.then_some(TriggeredFault { chance, ..trap }));
-    }
-}
-
-/// In a quarter of the runs, permanently crashes one of the nodes that have no special role. Does nothing unless
-/// the protocol's fault model specifies that it tolerates the loss of one such node.
-pub(super) fn crash_permanently(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if tactics.kind.faults != FaultStrategy::Mixed || tactics.keeps_every_node {
-        return;
-    }
-    let Tactics { randomizer, swarm, .. } = tactics;
-    let (world, draw) = (&run.world, &mut tactics.stream("death"));
-    let PermanentCrashTolerance::OneAfter(special) = randomizer.deaths else { return };
-    let ordinary = world.nodes.saturating_sub(special);
-    if swarm.crash.is_none() || ordinary < 2 || draw.below(4) > 0 {
-        return;
-    }
-    let seats = vec![pick(&(special..world.nodes).map(MachineId).collect::<Vec<_>>(), draw)];
-    let at = Time::ZERO + draw.between(Duration::ZERO, world.chaos.since(Time::ZERO));
-    let place = run.plan.entries.partition_point(|fault| fault.at <= at);
-    let kind = FaultKind::Crash { seats, mid_step: false };
-    run.plan.entries.insert(place, PlannedFault::new(at, None, run.origin, kind.into()));
-}
-
-pub(super) fn add_failovers(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if let FaultStrategy::Failovers(role) = tactics.kind.faults {
-        let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("failover"));
-        run.world.traps.push(failovers::trap(role, &tactics.swarm, &run.world, latency, draw));
-    }
-}
-
-pub(super) fn shift_partitions(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if tactics.kind.faults == FaultStrategy::ShiftingPartitions {
-        let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("partitions"));
-        shifting_partitions::add(run, latency, tactics.swarm.clog.is_some(), draw);
-    }
-}
-
-/// In a quarter of the runs that check liveness, stops the clients before fault injection ends. The protocol must
-/// then recover without being prompted by further requests.
-///
-/// Such a run may not check `reply`. There are never three of them in a row, so that a short sweep still checks it.
-pub(super) fn silence_clients(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    let (randomizer, seed, world) = (tactics.randomizer, tactics.seed, &mut run.world);
-    let period = if randomizer.checks_safety { liveness_period(&tactics.base) } else { 1 };
-    let chosen = |runs_ago: u64| {
-        let keys = RootRngKeys::new(seed.checked_sub(runs_ago * period)?);
-        let mut draw = keys.swarm.about(content("silence")).draw();
-        (draw.below(4) == 0).then_some(draw)
-    };
-    if randomizer.may_silence_clients
-        && !world.safety_only
-        && let Some(mut draw) = chosen(0)
-        && (chosen(1).is_none() || chosen(2).is_none())
-    {
-        let chaos = world.chaos.since(Time::ZERO);
-        world.clients.until = Time::ZERO + draw.between(percent(chaos, 50), chaos).max(INSTANT);
-    }
-}
-
-/// Stops the administrative requests of a run that checks liveness when its faults end, and exempts them from `reply`.
-pub(super) fn stop_admin_requests(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if !tactics.admin_operations.is_empty() {
-        run.admin = Some(AdminRequests::new(tactics.admin_operations.clone(), run.world.chaos));
-    }
-}
-
-/// Delays random faults until the cluster has started, and spaces out triggered faults so that restarts can finish.
-/// Otherwise, a node that is slow to start might never serve a request, and the run could not expose bugs that lose
-/// data.
-///
-/// A triggered fault waits for a whole startup time before it strikes again.
-pub(super) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    let (randomizer, world) = (tactics.randomizer, &mut run.world);
-    if randomizer.startup.is_zero() && randomizer.measured_start.is_none() {
-        return;
-    }
-    let started = randomizer.first_fault(world.chaos);
-    run.plan.entries.retain_mut(|fault| {
-        let is_byzantine =
-            matches!(fault.effect, FaultEffect::Basic { kind: FaultKind::Corrupt { .. }, .. });
-        if !fault.origin.is_drawn() || is_byzantine {
-            return true;
-        }
-        fault.at = fault.at.max(started);
-        fault.until.is_none_or(|until| until > started)
-    });
-    run.plan.sort();
-    let mut drawn = world.traps.split_off(tactics.base.traps.len());
-    drawn.retain(|trap| trap.until > started);
-    for mut trap in drawn {
-        trap.from = trap.from.max(started);
-        if !matches!(trap.blow, TriggeredAction::Tamper(_)) {
-            trap.rest = trap.rest.max(randomizer.startup);
-        }
-        world.traps.push(trap);
-    }
-}
-
-pub(super) fn lose_one_node(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if let Some(clusters) = tactics.kind.sole_loss {
-        sole_loss::replace_faults(run, clusters, &mut tactics.stream("sole loss"));
-    }
-}
-
-pub(super) fn lengthen(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if let Some((runs, phase)) = tactics.randomizer.long_runs.as_ref().zip(tactics.kind.long_phase)
-    {
-        runs.extend((phase, &tactics.swarm), run, &mut tactics.stream(LONG_RUN));
-    }
-}
-
-pub(super) fn calm_down(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if !tactics.kind.is_calm {
-        return;
-    }
-    let (randomizer, draw) = (tactics.randomizer, &mut tactics.stream("calm run"));
-    let start = randomizer.first_fault(tactics.swarm.chaos);
-    run.world.traps.truncate(tactics.base.traps.len());
-    if let Some(runs) = &randomizer.calm_runs {
-        return runs.replace_faults(tactics, start, run, draw);
-    }
-    version_3::keep_few_faults(run, start, draw);
-    if let Some(latency) = randomizer.latency_of_requests.filter(|_| tactics.kind.is_busy) {
-        version_3::fit_to_requests(run, randomizer.first_fault(run.world.chaos), latency);
-    }
-}
-
-pub(super) fn add_final_reads(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if let Some(reads) = tactics.kind.final_reads {
-        reads.extend(run, tactics.latest_end, tactics.swarm.partition.is_some());
     }
 }
 
@@ -733,28 +553,6 @@ fn set_pace(swarm: &mut SwarmSettings, draw: &mut KeyedRng) {
     swarm.think.iter_mut().for_each(|span| scale(span, think));
 }
 
-/// Picks a random action for a triggered fault.
-fn random_action(nodes: u32, draw: &mut KeyedRng) -> TriggeredAction {
-    let crash = |seats: &[MachineId]| FaultKind::Crash { seats: seats.to_vec(), mid_step: false };
-    // Small clusters only use the first few cases below, because the later ones need two or three nodes.
-    let kinds = match nodes {
-        1 => 4,
-        2 => 9,
-        _ => 10,
-    };
-    TriggeredAction::Fault(match draw.below(kinds) {
-        0 | 1 => return TriggeredAction::CutStep,
-        2 => crash(&[IT]),
-        3 => FaultKind::Pause { seats: vec![IT] },
-        4 => crash(&[another(0)]),
-        5 => crash(&[IT, REST]),
-        6 => apart(&[IT]),
-        7 => FaultKind::Cut { from: ends(&[IT]), to: ends(&[REST]) },
-        8 => FaultKind::Cut { from: ends(&[REST]), to: ends(&[IT]) },
-        _ => apart(&[IT, another(0)]),
-    })
-}
-
 /// Returns `swarm` without its faults. The network stays unreliable in half of the runs.
 fn healthy(swarm: &SwarmSettings, draw: &mut KeyedRng) -> SwarmSettings {
     let swarm = SwarmSettings {
@@ -780,11 +578,6 @@ fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
 /// Builds a triggered partition between `seats` and the other nodes.
 fn apart(seats: &[MachineId]) -> FaultKind {
     FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] }
-}
-
-/// Picks a random message type.
-fn kind(kinds: usize, draw: &mut KeyedRng) -> MessageKindId {
-    MessageKindId(u8::try_from(draw.below(kinds as u64)).unwrap_or(u8::MAX))
 }
 
 fn pick<T: Clone>(from: &[T], draw: &mut KeyedRng) -> T {

@@ -22,6 +22,7 @@ use sim_yaml::{Node, Value, document, list, map, scalar};
 use super::selection::RowSelection;
 use super::{EachFault, setup};
 use crate::compile::swarm_all::{AdminSource, Preset, percent, requested};
+use crate::compile::timing::rest_margin;
 use crate::config_usage::configs;
 use crate::error::ScenarioErrors;
 use crate::read::spelling;
@@ -37,8 +38,8 @@ const FAULT_OF_TESTS: Duration = Duration::from_secs(10);
 const RECOVERY_OF_TESTS: Duration = Duration::from_secs(10);
 /// The interval between test commands, unless the scenario has one. They take most of the real time of a row.
 const INTERVAL_OF_TESTS: Duration = Duration::from_secs(1);
-/// How long Linux programs get requests at each end of a fault, and after it. The load rests for the remaining time.
-const LOAD_AROUND_FAULT: Duration = Duration::from_secs(5);
+/// How long a smoke test is repeated after a fault.
+const SMOKE_TESTS_AFTER_FAULT: Duration = Duration::from_secs(5);
 
 /// How long the clients continue once each of them has succeeded again.
 const LOAD_AFTER_RECOVERY: Duration = Duration::from_secs(2);
@@ -340,7 +341,7 @@ impl RowTemplate {
             self.load.min(LOAD_AFTER_RECOVERY)
         } else if self.has_smoke_test {
             // The ending repeats the test until it passes.
-            LOAD_AROUND_FAULT
+            SMOKE_TESTS_AFTER_FAULT
         } else {
             // A final command gets only one attempt.
             self.load.saturating_add(grace)
@@ -350,8 +351,7 @@ impl RowTemplate {
     /// Lets the load rest in the middle of a long fault, and while a final command waits for the recovery.
     fn write_rests(&self, tree: &mut Node, times: &RowTimes, end: Time) {
         let Some(certain) = &times.certain else { return };
-        let margin = [self.timeout.unwrap_or_default(), self.interval].map(|it| percent(it, 200));
-        let margin = margin.into_iter().fold(LOAD_AROUND_FAULT, Duration::max);
+        let margin = rest_margin(self.timeout.unwrap_or_default().max(self.interval));
         let middle = certain.start + margin..certain.end.max(Time::ZERO + margin) - margin;
         let is_measured = self.has_clients() || self.has_smoke_test;
         let after = (!is_measured).then(|| times.calm + margin..end);

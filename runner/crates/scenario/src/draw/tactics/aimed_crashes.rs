@@ -9,8 +9,8 @@ use std::ops::Range;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::FaultKind;
 use sim_core::rng::KeyedRng;
-use sim_core::swarm::{Span, SwarmSettings};
-use sim_core::time::Time;
+use sim_core::swarm::Span;
+use sim_core::time::{Duration, Time};
 use sim_core::trap::{IT, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
 use sim_core::world::EnvironmentSettings;
 
@@ -19,14 +19,13 @@ use super::single_faults;
 /// The ranges from which a crash draws the number of its line. Some programs log one new line in a run, and others dozens.
 pub(super) const LINES: [Span<u64>; 4] = [(1, 1), (2, 5), (6, 20), (21, 60)];
 
-/// Returns the trigger of one crash during `period`, unless the swarm has no triggered faults or `period` is empty.
+/// Returns the trigger of one crash during `period`, unless that is empty.
 pub(super) fn trap(
-    (swarm, kill_share): (&SwarmSettings, Probability),
+    ((shortest, longest), kill_share): (Span<Duration>, Probability),
     (first, last): Span<u64>,
     (period, world): (Range<Time>, &EnvironmentSettings),
     draw: &mut KeyedRng,
 ) -> Option<TriggeredFault> {
-    let (shortest, longest) = swarm.crash.as_ref().filter(|_| swarm.traps.is_some())?.lasting;
     let kind = match draw.chance(kill_share) {
         true => FaultKind::kill(IT),
         false => FaultKind::Crash { seats: vec![IT], mid_step: false },

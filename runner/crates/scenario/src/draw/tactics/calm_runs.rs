@@ -19,7 +19,8 @@ use sim_yaml::Node;
 use super::load::{self, BUSY_REQUESTS};
 use super::single_faults::{self, CalmFault};
 use super::{INSTANT, LONG_RUN, Tactics, aimed_crashes, pick};
-use crate::compile::swarm_all::{at, percent};
+use crate::compile::swarm_all::at;
+use crate::compile::timing::rest_margin;
 use crate::draw::DrawnRun;
 use crate::draw::run_kinds::SeedPattern;
 
@@ -35,16 +36,14 @@ const LONG: Lengths = &[(10_001, 40_000), (40_000, 120_000)];
 const LONGEST_LOAD: Duration = Duration::from_secs(60);
 /// How long a fault waits for a request, or for a new line in a log after the other fault.
 const WAIT: Duration = Duration::from_secs(2);
-/// How long the load continues into a long fault, and how long before its end it resumes.
-const LOAD_AROUND_REST: Duration = Duration::from_secs(5);
 
 /// What a scenario allows its calm runs.
 #[derive(Clone, Debug)]
 pub(crate) struct CalmRuns {
     /// The share of the crashes that only kill the process.
     kill_share: Probability,
-    /// Whether a trigger may crash any node.
-    pub(super) may_aim: bool,
+    /// How long an aimed crash lasts. This is `None` unless a trigger may crash any node.
+    aimed_outage: Option<Span<Duration>>,
     spared: Vec<MachineId>,
     /// The keys under `swarm.faults` whose `lasting` is written.
     written_lengths: Vec<String>,
@@ -106,13 +105,24 @@ impl CalmRuns {
         let is_open = times.into_iter().all(|path| at(written, path).is_none());
         let kinds = at(written, &["swarm", "faults"]).map_or(&[][..], Node::entries).iter();
         let kinds = kinds.filter(|(_, settings)| settings.get("lasting").is_some());
+        let may_aim = swarm.traps.is_some() && spared.is_empty();
         Self {
             kill_share,
-            may_aim: swarm.crash.is_some() && swarm.traps.is_some() && spared.is_empty(),
+            aimed_outage: swarm.crash.as_ref().filter(|_| may_aim).map(|crash| crash.lasting),
             spared,
             written_lengths: kinds.filter_map(|(key, _)| Some(key.text()?.into())).collect(),
             longest_phase: is_open.then_some(longest_phase),
         }
+    }
+
+    pub(super) const fn may_aim(&self) -> bool {
+        self.aimed_outage.is_some()
+    }
+
+    /// Whether the scenario leaves room for a fault of over ten seconds.
+    pub(super) fn may_be_long(&self) -> bool {
+        let has_room = |phase| phase >= Duration::from_millis(LONG[0].0);
+        self.longest_phase.is_some_and(has_room) && self.written_lengths.is_empty()
     }
 
     /// Replaces the faults that a storm would have with a few that begin after `start`.
@@ -226,7 +236,7 @@ impl Drawing<'_> {
     /// Draws a time in the chaos phase.
     fn moment(&mut self, run: &DrawnRun) -> Time {
         let phase = run.world.chaos.since(self.room.start);
-        self.room.start + whole_millis(self.draw.between(Duration::ZERO, phase))
+        self.room.start + rounded_down(self.draw.between(Duration::ZERO, phase))
     }
 
     /// Adds one of these faults. The kind is chosen first, so that a rare one is as likely as a frequent one.
@@ -286,7 +296,7 @@ impl Drawing<'_> {
         let until = (!length.is_zero()).then_some(period.end);
         run.plan.entries.push(PlannedFault::new(period.start, until, origin, fault.effect));
         run.grace = run.grace.saturating_add(length);
-        let margin = margin(run);
+        let margin = rest_margin(run.world.clients.timeout);
         if is_long && length > margin + margin {
             run.timing_mut().rests.push(period.start + margin..period.end - margin);
         }
@@ -295,7 +305,7 @@ impl Drawing<'_> {
 
     /// Adds a fault just before the end of `period`, or during the recovery from it.
     fn add_near(&mut self, run: &mut DrawnRun, fault: Choice, period: Range<Time>) {
-        let distance = whole_millis(self.draw.between(Duration::ZERO, WAIT));
+        let distance = rounded_down(self.draw.between(Duration::ZERO, WAIT));
         if self.may_overlap() && self.draw.below(2) == 0 {
             self.add(run, fault, period.end - distance.min(period.end.since(period.start)));
         } else {
@@ -327,9 +337,10 @@ impl Drawing<'_> {
     }
 
     fn aim_crash_at(&mut self, lines: Span<u64>, run: &mut DrawnRun, period: Range<Time>) {
-        let settings = (&self.tactics.swarm, self.runs.kill_share);
+        let Some(outage) = self.runs.aimed_outage else { return };
+        let settings = (outage, self.runs.kill_share);
         let trap = aimed_crashes::trap(settings, lines, (period, &run.world), self.draw);
-        run.world.traps.extend(trap.filter(|_| self.runs.may_aim));
+        run.world.traps.extend(trap);
     }
 
     /// Lengthens the chaos phase to the end of the last fault, and gives the recovery its additional time.
@@ -337,7 +348,7 @@ impl Drawing<'_> {
         let faults = run.plan.drawn().map(|fault| fault.until.unwrap_or(fault.at));
         let traps = run.world.traps[self.tactics.base.traps.len()..].iter().map(|trap| trap.until);
         let chaos = faults.chain(traps).fold(run.world.chaos, Time::max);
-        let (margin, world) = (margin(run), &mut run.world);
+        let (margin, world) = (rest_margin(run.world.clients.timeout), &mut run.world);
         // The ending repeats the requests of clients, but a deadline or a final command does not wait.
         let has_clients = world.clients.count > 0;
         let wait = if has_clients && world.safety_only { Duration::ZERO } else { run.grace };
@@ -354,11 +365,6 @@ impl Drawing<'_> {
     }
 }
 
-/// Returns how long the load continues next to a rest. A request that times out must be followed by another one.
-fn margin(run: &DrawnRun) -> Duration {
-    LOAD_AROUND_REST.max(percent(run.world.clients.timeout, 200))
-}
-
 /// Groups the faults of a storm that a calm run does not draw itself, such as clock jumps and actions. Those that were
 /// postponed until `start` are left out, because they would all begin at that same instant.
 fn other_kinds(storm: Vec<PlannedFault>, start: Time) -> Vec<Vec<PlannedFault>> {
@@ -371,6 +377,7 @@ fn other_kinds(storm: Vec<PlannedFault>, start: Time) -> Vec<Vec<PlannedFault>> 
     by_kind.into_values().collect()
 }
 
-const fn whole_millis(length: Duration) -> Duration {
+/// Rounds to whole milliseconds, which are easier to read in a saved scenario.
+const fn rounded_down(length: Duration) -> Duration {
     Duration::from_millis(length.as_millis())
 }
