@@ -157,7 +157,8 @@ fn a_long_fault_has_a_rest_and_longer_limits_unless_the_chaos_phase_is_written_u
     let longest = |setting: &str| {
         sandbox.sim(&["run", "a.yaml", "--seeds", "5..6", "--set", setting]).assert_code(0);
         let facts = &sandbox.json("results/a/summary.json")["facts"];
-        Duration::from_nanos(facts["longest_fault_ns"].as_u64().unwrap())
+        let lengths = ["longest_fault_ns", "longest_slowdown_ns"].map(|key| facts[key].as_u64());
+        Duration::from_nanos(lengths[0].unwrap().max(lengths[1].unwrap()))
     };
     let length = longest("about=open");
     assert!(length > Duration::from_secs(10), "{length}");

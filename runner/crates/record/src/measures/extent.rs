@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use sim_core::engine::Simulator;
-use sim_core::fault::{Fault, FaultCategory};
+use sim_core::fault::FaultCategory;
 use sim_core::{Duration, Time};
 
 use crate::trace::run_trace::source_locations;
@@ -15,20 +15,30 @@ pub struct Extent {
     pub(crate) runs: u64,
     longest_run_ns: u64,
     longest_fault_ns: u64,
+    /// The shards of earlier releases lack this.
+    #[serde(default)]
+    longest_slowdown_ns: u64,
     /// Whether a timer fired, for each kind that was set. The timers of a service are named by their positions.
     timers: BTreeMap<String, bool>,
 }
 
 impl Extent {
     pub(crate) fn of_run(simulation: &dyn Simulator, runs_programs: bool) -> Self {
+        use FaultCategory::{Clog, Crash, Cut, DiskSlow, Partition, Pause};
         let end = simulation.now();
-        let faults = simulation.world().faults.iter().filter(|fault| holds_up_a_node(fault));
-        // Nothing shows what a node would do on its return from a fault that never ends.
-        let lengths = faults.filter_map(|it| Some(it.until.filter(|at| *at <= end)?.since(it.at)));
+        let longest_ns = |families: &[FaultCategory]| {
+            let faults = simulation.world().faults.iter();
+            let faults = faults.filter(|fault| families.contains(&fault.kind.family()));
+            // Nothing shows what a node would do on its return from a fault that never ends.
+            let lengths =
+                faults.filter_map(|it| Some(it.until.filter(|at| *at <= end)?.since(it.at)));
+            lengths.max().map_or(0, Duration::as_nanos)
+        };
         let mut extent = Self {
             runs: 1,
             longest_run_ns: end.since(Time::ZERO).as_nanos(),
-            longest_fault_ns: lengths.max().map_or(0, Duration::as_nanos),
+            longest_fault_ns: longest_ns(&[Crash, Pause, Partition, Cut]),
+            longest_slowdown_ns: longest_ns(&[Clog, DiskSlow]),
             timers: BTreeMap::new(),
         };
         // The engine cannot tell a program's timers apart.
@@ -47,6 +57,7 @@ impl Extent {
         self.runs += other.runs;
         self.longest_run_ns = self.longest_run_ns.max(other.longest_run_ns);
         self.longest_fault_ns = self.longest_fault_ns.max(other.longest_fault_ns);
+        self.longest_slowdown_ns = self.longest_slowdown_ns.max(other.longest_slowdown_ns);
         for (kind, has_fired) in &other.timers {
             match self.timers.get_mut(kind) {
                 Some(any_has_fired) => *any_has_fired |= has_fired,
@@ -61,10 +72,16 @@ impl Extent {
         Duration::from_nanos(self.longest_run_ns)
     }
 
-    /// The longest scheduled crash, pause, partition, clog or slow disk that ended within its run.
+    /// The longest scheduled crash, pause or partition that ended within its run.
     #[must_use]
     pub const fn longest_fault(&self) -> Duration {
         Duration::from_nanos(self.longest_fault_ns)
+    }
+
+    /// The longest scheduled clog or slow disk that ended within its run.
+    #[must_use]
+    pub const fn longest_slowdown(&self) -> Duration {
+        Duration::from_nanos(self.longest_slowdown_ns)
     }
 
     /// The kinds of timers that were set, but never fired.
@@ -78,9 +95,4 @@ fn sleeps(simulation: &dyn Simulator) -> Vec<(String, bool)> {
     let sites = simulation.sleep_sites().into_iter();
     let own = sites.filter(|(site, _)| source_locations::is_under_test(site));
     own.map(|(site, has_ended)| (source_locations::short(site), has_ended)).collect()
-}
-
-fn holds_up_a_node(fault: &Fault) -> bool {
-    use FaultCategory::{Clog, Crash, Cut, DiskSlow, Partition, Pause};
-    matches!(fault.kind.family(), Crash | Pause | Partition | Cut | Clog | DiskSlow)
 }

@@ -147,7 +147,7 @@ fn nodes(service: &SweepService) -> Option<String> {
 
 fn longest(extent: &Extent) -> String {
     let run = rough(extent.longest_run());
-    match extent.longest_fault() {
+    match extent.longest_fault().max(extent.longest_slowdown()) {
         Duration::ZERO => format!("run {run}"),
         fault => format!("run {run}; fault {}", rough(fault)),
     }
@@ -196,6 +196,7 @@ pub(super) struct JsonFacts {
 struct JsonExtent {
     longest_run_ns: u64,
     longest_fault_ns: u64,
+    longest_slowdown_ns: u64,
     unfired_timers: Vec<String>,
 }
 
@@ -262,6 +263,7 @@ impl JsonFacts {
         let extent = summary.extent().map(|extent| JsonExtent {
             longest_run_ns: extent.longest_run().as_nanos(),
             longest_fault_ns: extent.longest_fault().as_nanos(),
+            longest_slowdown_ns: extent.longest_slowdown().as_nanos(),
             unfired_timers: extent.unfired_timers().map(String::from).collect(),
         });
         Self { extent, ..Self::new(summary.service(), summary.disabled_checks()) }
