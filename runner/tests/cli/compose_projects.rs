@@ -118,6 +118,9 @@ fn published_ports_names_and_ipv6_sockets_work_under_ptrace() {
     let names = "network ipv6; test $(cat /etc/hostname) = box; getent ahostsv4 shop-db-1; \
                  getent ahostsv4 db.shop_default; if getent ahostsv4 other; then exit 1; fi";
     expect(sandbox, &[&script("web", "finally_names", names)], 0, "PASSED");
+    // Revision 3 has no `::1`. Its pass is then repeated on the latest revision, which has.
+    let earlier = script("web", "finally_names", "network ipv6 disabled");
+    expect(sandbox, &[&earlier, "config.kernel=3"], 3, "in a control run on the latest kernel");
 
     let command = |name, line| format!("config.tests.{name}=./network {line}");
     let check = command("finally_get", "require 8080");

@@ -73,6 +73,7 @@ mod summaries;
 mod sweeps;
 mod test_api;
 mod test_coverage;
+mod test_suites;
 mod test_tables;
 mod textbooks;
 mod torn_writes;

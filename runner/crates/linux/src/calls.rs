@@ -324,6 +324,8 @@ impl Guest {
                 self.settings(int(a)).map(drop).and_then(|()| self.put_zeros(b, 4))
             }
             Sysno::sched_setparam => self.set_policy(int(a), None, b.into()),
+            Sysno::sched_getattr => self.scheduling_attributes(int(a), b, c as u32, d as u32),
+            Sysno::sched_setattr => self.set_scheduling_attributes(int(a), b, c as u32),
             Sysno::sched_get_priority_min => Ok(settings::priorities(int(a))?[0]),
             Sysno::sched_get_priority_max => Ok(settings::priorities(int(a))?[1]),
             Sysno::getpriority => self.priority(a as u32, int(b)),

@@ -167,6 +167,26 @@ impl Executable {
         })
     }
 
+    /// Lets an installed program see the script at a relative path, and the files in the current folder that a script of its
+    /// language would see. Does nothing if that file is not a script.
+    pub fn include_script(&mut self, path: &Path) {
+        let language = language_of(path);
+        let is_script = language.is_some() || path.extension().is_some_and(|it| it == "sh");
+        if !is_script || path.components().any(|it| it == Component::ParentDir) {
+            return;
+        }
+        let includes = language.iter().flat_map(|it| it.includes).map(|it| it.to_string());
+        self.image.folder = ".".into();
+        self.image.included.extend(includes.chain([guest_path(path)]));
+        self.image.extensions = language.map_or(self.image.extensions, |it| it.extensions);
+    }
+
+    /// Whether this is an installed program that [sees a script](Self::include_script).
+    #[must_use]
+    pub const fn has_script_argument(&self) -> bool {
+        self.image.program.is_empty() && self.image.has_program()
+    }
+
     /// Names a program in a container, which is only looked up when it starts. It gets no default variables.
     #[must_use]
     pub fn in_container(name: String, user: ContainerUser, directory: String) -> Self {

@@ -60,8 +60,6 @@ pub struct GuestOptions {
     pub further_names: Vec<(String, Ipv4Addr)>,
     /// The TCP ports of `localhost` that lead to other machines.
     pub forwarded_ports: BTreeMap<u16, SocketAddrV4>,
-    /// Whether the machine has the IPv6 sockets of a container, although it is none.
-    pub has_ipv6_sockets: bool,
     /// Whether [`Guest::spawn_main`] starts process 1.
     pub is_main_init: bool,
     /// This machine's index in `hosts`.
@@ -235,12 +233,18 @@ impl Guest {
             let further = options.further_names.iter().cloned();
             network = network.with_name_server(options.names().chain(further).collect());
         }
+        if options.revision.has(sim_os::Rule::OrdinaryLoopback) {
+            network = network.with_ordinary_loopback();
+        }
         let mut machine = Machine::new(fs, random);
         if options.is_line_buffered {
             machine.separate_server_streams();
         }
         if options.revision.has(sim_os::Rule::WaitQueues) {
             machine.enable_wait_queues();
+        }
+        if options.revision.has(sim_os::Rule::OrderedEvents) {
+            machine.order_events();
         }
         let tracee = Rc::new(Tracee::spawn());
         let init = if options.is_main_init { 0 } else { INIT };

@@ -8,6 +8,7 @@ use sim_os::Rule;
 use syscalls::Sysno;
 
 use crate::guest::{Guest, JobId};
+use crate::procfs::TERMINAL_MULTIPLEXER;
 use crate::termination::{SyscallError, SyscallResult, Termination};
 use crate::thread::Tid;
 
@@ -54,6 +55,10 @@ pub(crate) struct Notices {
     declined: BTreeSet<(Tid, String)>,
     /// The calls that were declined since each job last read input, by the ID of its main process.
     suspects: BTreeMap<Tid, BTreeSet<String>>,
+    /// See [`Guest::treat_as_test`].
+    test: Option<Tid>,
+    /// See [`Guest::missing_features`].
+    missing_features: BTreeSet<String>,
     /// See [`Guest::take_declined_calls`].
     recent: BTreeSet<(JobId, String)>,
 }
@@ -110,8 +115,10 @@ impl Guest {
         }
         // A call that is declined again, as in a periodic probe, did not end the program the first time.
         if self.notices.declined.insert((job, call.clone())) {
-            // A handler that collects diagnostics after a crash has not caused that crash.
-            if !self.thread().signals.is_in_handler() {
+            if self.notices.test == Some(job) && self.needs_missing_feature() {
+                self.notices.missing_features.insert(call.clone());
+            } else if !self.thread().signals.is_in_handler() {
+                // A handler that collects diagnostics after a crash has not caused that crash.
                 self.notices.suspects.entry(job).or_default().insert(call.clone());
             }
             // This is a request for huge pages. Linux refuses it too, unless an administrator has reserved some
@@ -120,6 +127,27 @@ impl Guest {
                 self.notices.push(Notice::Declined(call));
             }
         }
+    }
+
+    /// Whether the current call asks for `inotify` or a terminal. Every ordinary Linux has both, so a test need not cope
+    /// without them. Runtimes probe for the other declined calls in every run.
+    fn needs_missing_feature(&self) -> bool {
+        matches!(self.call(), Some(Sysno::inotify_init | Sysno::inotify_init1))
+            || self.thread().call.missing_file.as_deref() == Some(TERMINAL_MULTIPLEXER)
+    }
+
+    /// Declares that a job is the machine's test runner, which goes on to its next test after one has failed.
+    pub const fn treat_as_test(&mut self, job: JobId) {
+        if self.options.revision.has(Rule::MissingFeatures) {
+            self.notices.test = Some(job.0);
+        }
+    }
+
+    /// Returns the declined calls that can explain the failure of [the test](Self::treat_as_test), whatever it has read since.
+    /// They do not affect its [`JobExit`](crate::JobExit).
+    #[must_use]
+    pub const fn missing_features(&self) -> &BTreeSet<String> {
+        &self.notices.missing_features
     }
 
     /// Returns whether the current call reads standard input, the network, or a file on the simulated disk.

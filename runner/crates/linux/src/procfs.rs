@@ -25,6 +25,9 @@ fn is_within(path: &str, directory: &str) -> bool {
     path.strip_prefix(directory).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
+/// The device through which a program gets a pseudo-terminal; see pts(4).
+pub(crate) const TERMINAL_MULTIPLEXER: &str = "/dev/ptmx";
+
 /// Returns the inode number of an open file. That of a socket must fit into the 32 bits that sock_diag(7) has for it.
 pub(crate) fn inode_number(machine: &Machine, handle: FileHandle, revision: KernelRevision) -> u64 {
     /// No file of the file system has a number as high as this.
@@ -42,7 +45,7 @@ impl Guest {
     pub(crate) fn prepare_lookup(&mut self, path: &str) -> SyscallResult<()> {
         self.note_sdk_lookup(path)?;
         // There are no pseudo-terminals, as in a `chroot` without `devpts`.
-        if path == "/dev/ptmx" {
+        if path == TERMINAL_MULTIPLEXER {
             self.thread_mut().call.missing_file = Some(path.into());
         }
         if !["/proc", "/sys", "/dev/fd"].iter().any(|root| is_within(path, root)) {

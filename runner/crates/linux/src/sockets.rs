@@ -18,7 +18,7 @@ mod transfer;
 mod unix;
 
 use std::collections::{BTreeMap, VecDeque};
-use std::net::SocketAddrV4;
+use std::net::{SocketAddr, SocketAddrV4};
 
 use sim_core::{NodeId, Time};
 use sim_os::net::{self, NetworkEvent, NetworkStack, Packet, PortBinding, StreamId};
@@ -64,8 +64,6 @@ pub(crate) struct Socket {
     state: SocketState,
     /// Whether the program uses IPv6 addresses for this TCP or UDP socket.
     is_ipv6: bool,
-    /// Whether it was bound to an IPv4-mapped address, and so leaves `::` to other sockets.
-    is_mapped: bool,
     /// The process that created the socket. For a connected Unix socket, this is the process at the other end instead.
     process: Tid,
     /// Whether a `connect` call has started a handshake whose result has not yet been reported to the program.
@@ -74,7 +72,9 @@ pub(crate) struct Socket {
     /// Only datagram sockets use this, because a connection keeps track of its own end.
     is_shut_for_writing: bool,
     /// The address that the program passed to `bind`, to which a UDP socket returns when it is disconnected.
-    requested: SocketAddrV4,
+    requested: SocketAddr,
+    /// The local address to which the last datagram that was read had been sent.
+    last_destination: SocketAddr,
     unix: UnixChannel,
     mailbox: UnixMailbox,
 }
@@ -82,7 +82,7 @@ pub(crate) struct Socket {
 enum SocketState {
     Unconnected,
     Listener(PortBinding),
-    /// A listener with `IPV6_V6ONLY`, which nothing can reach.
+    /// A listener with `IPV6_V6ONLY` on a machine without `::1`, which nothing can reach.
     Ipv6Listener,
     Stream(StreamId),
     Datagram(PortBinding),
@@ -104,12 +104,12 @@ impl Socket {
             options: SocketOptions::default(),
             state: SocketState::Unconnected,
             is_ipv6: false,
-            is_mapped: false,
             process,
             is_connecting: false,
             is_shut_for_reading: false,
             is_shut_for_writing: false,
             requested: address::ANY,
+            last_destination: address::ANY,
             unix: UnixChannel::default(),
             mailbox: UnixMailbox::default(),
         }
@@ -135,7 +135,11 @@ impl Socket {
 
     /// Returns the address that `getsockname` reports.
     pub(crate) fn name(&self) -> SocketAddress {
-        self.local.clone().unwrap_or_else(|| SocketAddress::unnamed(self.protocol.family()))
+        match &self.local {
+            Some(local) => local.clone(),
+            None if self.is_ipv6 => SocketAddress::Internet(ipv6::ANY),
+            None => SocketAddress::unnamed(self.protocol.family()),
+        }
     }
 }
 

@@ -181,7 +181,7 @@ impl Inode {
 enum Location {
     /// Built in, or from the read-only image. Such an inode cannot be renamed, unlinked or modified.
     Fixed,
-    /// From a container's image. Such an inode moves to the disk before its first change.
+    /// From a container's image, or among a test's own files. Such an inode moves to the disk before its first change.
     Lower,
     Disk,
     /// Under one of the `memory_mounts`.

@@ -200,9 +200,10 @@ impl Machine {
 
     /// Appends a line to standard input.
     pub fn push_input(&mut self, line: &str) {
-        let input = self.pipe_mut(INPUT);
-        input.push(line.as_bytes());
-        input.push(b"\n");
+        self.update_pipe(INPUT, |input| {
+            input.push(line.as_bytes());
+            input.push(b"\n");
+        });
     }
 
     /// Removes and returns the effects, such as output and disk writes, recorded since the last call.
@@ -333,30 +334,35 @@ impl Machine {
         self.changes += 1;
         self.wake_waiters(handle);
         self.wait_queues.remove(Vertex::File(handle));
-        match self.descriptions.remove(&handle).expect("the handle is valid").object {
-            // Regular files cannot be added to an `epoll` instance, so the cleanup below is skipped for them.
-            KernelObject::File { ino, .. } => {
-                self.drop_record_locks(ino, LockOwner::File(handle));
-                self.fs.store_event(ino, FileEvent::Closed);
-                return self.fs.release(ino);
-            }
-            KernelObject::External(_) => self.closed.push(handle),
-            KernelObject::Reader(pipe) if pipe != INPUT => self.pipe_mut(pipe).close_reader(),
-            KernelObject::Writer(pipe) => self.pipe_mut(pipe).close_writer(),
-            KernelObject::Socket { incoming, outgoing } => {
-                self.pipe_mut(incoming).close_reader();
-                self.pipe_mut(outgoing).close_writer();
-                self.pipe_mut(outgoing).is_reset = self.pipes[&incoming].len() > 0;
-                self.closed.push(handle);
-            }
-            _ => {}
+        let object = self.descriptions.remove(&handle).expect("the handle is valid").object;
+        // Regular files cannot be added to an `epoll` instance, so the cleanup below is skipped for them.
+        if let KernelObject::File { ino, .. } = object {
+            self.drop_record_locks(ino, LockOwner::File(handle));
+            self.fs.store_event(ino, FileEvent::Closed);
+            return self.fs.release(ino);
         }
+        // Closing a pipe makes `epoll` instances examine their files, so they must forget this one first.
         let mut used = vec![INPUT];
         for description in self.descriptions.values_mut() {
             used.extend(description.object.pipes());
             if let KernelObject::Poller(watches) = &mut description.object {
                 watches.retain(|watch| watch.file != handle);
             }
+        }
+        match object {
+            KernelObject::External(_) => self.closed.push(handle),
+            KernelObject::Reader(pipe) if pipe != INPUT => {
+                self.update_pipe(pipe, Pipe::close_reader)
+            }
+            KernelObject::Writer(pipe) => self.update_pipe(pipe, Pipe::close_writer),
+            KernelObject::Socket { incoming, outgoing } => {
+                self.update_pipe(incoming, Pipe::close_reader);
+                self.update_pipe(outgoing, Pipe::close_writer);
+                let has_unread_data = self.pipes[&incoming].len() > 0;
+                self.update_pipe(outgoing, |pipe| pipe.is_reset = has_unread_data);
+                self.closed.push(handle);
+            }
+            _ => {}
         }
         used.sort_unstable();
         self.pipes.retain(|pipe, _| used.binary_search(pipe).is_ok());
@@ -486,6 +492,17 @@ impl Machine {
         }
     }
 
+    /// Whether a file is a pipe or a socket, no write to which takes more than [`SOCKET_CAPACITY`](crate::SOCKET_CAPACITY) bytes.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_bounded_buffer(&self, handle: FileHandle) -> bool {
+        use KernelObject::{External, Reader, Socket, Writer};
+        matches!(
+            self.description(handle).object,
+            Reader(_) | Writer(_) | Socket { .. } | External(_)
+        )
+    }
+
     /// Writes all bytes to a file at an offset.
     pub fn write_at(&mut self, handle: FileHandle, offset: u64, bytes: &[u8]) -> Result<()> {
         if matches!(self.description(handle).object, KernelObject::Device(_)) {
@@ -566,10 +583,10 @@ impl Machine {
     pub fn shut_down(&mut self, handle: FileHandle, reading: bool, writing: bool) -> Result<()> {
         let (incoming, outgoing) = self.socket_pipes(handle)?;
         if reading {
-            self.pipe_mut(incoming).close_reader();
+            self.update_pipe(incoming, Pipe::close_reader);
         }
         if writing {
-            self.pipe_mut(outgoing).close_writer();
+            self.update_pipe(outgoing, Pipe::close_writer);
         }
         Ok(())
     }
@@ -607,9 +624,10 @@ impl Machine {
         Ok(result)
     }
 
-    fn pipe_mut(&mut self, pipe: PipeId) -> &mut Pipe {
+    /// Like [`change_pipe`](Self::change_pipe), for a change that cannot fail.
+    fn update_pipe(&mut self, pipe: PipeId, change: impl FnOnce(&mut Pipe)) {
+        change(self.pipes.get_mut(&pipe).expect("an open file uses the pipe"));
         self.note_change_of(Vertex::Pipe(pipe));
-        self.pipes.get_mut(&pipe).expect("an open file uses the pipe")
     }
 }
 

@@ -11,6 +11,7 @@
 mod addresses;
 mod breaks;
 mod connection;
+mod local_routes;
 mod name_server;
 mod packet;
 mod ports;
@@ -24,11 +25,11 @@ use sim_core::hash::content;
 use sim_core::{NodeId, Time};
 use slab::Slab;
 
-use self::addresses::{LOOPBACK, NAME_SERVER, PATHS};
 pub use self::addresses::{PeerAddress, address};
 use self::breaks::SilencedConnections;
 use self::connection::ConnectionKey;
 pub use self::connection::{Connection, KeepaliveSettings, TcpTimeouts};
+use self::local_routes::{FIRST_RESERVED, LocalRoutes};
 pub use self::name_server::NAME_SERVER_ADDRESS;
 pub use self::packet::Packet;
 use self::packet::PacketType;
@@ -79,6 +80,8 @@ pub struct NetworkStack {
     addresses: Vec<std::net::Ipv4Addr>,
     /// The records of the name server, if the node has one.
     names: Option<Vec<(String, std::net::Ipv4Addr)>>,
+    /// Is set if the node has [an ordinary loopback](Self::with_ordinary_loopback).
+    local_routes: Option<LocalRoutes>,
     /// A random value that makes connection IDs and ephemeral ports differ after a restart.
     salt: u64,
     /// The number of sockets opened so far.
@@ -108,15 +111,15 @@ struct ConnectionContext {
 }
 
 impl ConnectionContext {
-    /// Returns the node on which a peer runs. The loopback address and Unix sockets have IDs that belong to no node.
-    fn node_of(&self, peer: NodeId) -> NodeId {
-        if [LOOPBACK, PATHS, NAME_SERVER].contains(&peer) { self.me } else { peer }
+    /// Returns the node on which a peer runs. Loopback addresses and Unix sockets have IDs that belong to no node.
+    const fn node_of(&self, peer: NodeId) -> NodeId {
+        if peer.0 >= FIRST_RESERVED { self.me } else { peer }
     }
 
     #[inline(always)]
     fn send(&mut self, to: NodeId, packet: Packet) {
         if self.node_of(to) == self.me {
-            self.loopback.push_back((to, packet));
+            self.loopback.push_back((local_routes::reversed(to), packet));
         } else if !self.silenced.drops_outgoing(to, &packet) {
             self.report(NetworkEvent::Send(to, packet));
         }
@@ -154,6 +157,7 @@ impl NetworkStack {
             hosts: hosts.iter().map(|&host| host.to_owned()).collect(),
             addresses: Vec::new(),
             names: None,
+            local_routes: None,
             salt,
             opened: 0,
             has_accepted: false,
@@ -258,7 +262,7 @@ impl NetworkStack {
 
     /// Returns the binding for a local address, choosing a free port if the address has port 0.
     fn bind(&self, at: SocketAddr, is_taken: impl Fn(PortBinding) -> bool) -> Result<PortBinding> {
-        let binding = |port| PortBinding::of(SocketAddr::new(at.ip(), port));
+        let binding = |port| self.binding_of(SocketAddr::new(at.ip(), port));
         self.free_port(at.port(), |port| is_taken(binding(port))).map(binding)
     }
 

@@ -73,6 +73,14 @@ pub(crate) struct PollRegistration {
     /// The value of the file's readiness event counter when `epoll` last reported the file as ready. This is `None` if
     /// the file has not been reported since it was registered or rearmed.
     reported_at: Option<u64>,
+    /// Whether the file is on what Linux calls the ready list. Such files are in the order in which they joined it.
+    is_queued: bool,
+}
+
+impl PollRegistration {
+    const fn new((descriptor, file): (u32, FileHandle), interest: PollInterest) -> Self {
+        Self { descriptor, file, interest, reported_at: None, is_queued: false }
+    }
 }
 
 impl Machine {
@@ -197,6 +205,19 @@ impl Machine {
         watches.iter().any(|watch| watch.file == target || self.reaches(watch.file, target))
     }
 
+    /// If `poller` is an `epoll` instance for which `file` has become ready, adds that file to the end of its ready list.
+    pub(crate) fn enqueue(&mut self, poller: FileHandle, file: FileHandle) {
+        while self.wait_queues.orders_events
+            && let KernelObject::Poller(watches) = &self.description(poller).object
+            && let Some(index) = (watches.iter())
+                .position(|it| it.file == file && !it.is_queued && self.event(it).is_some())
+            && let Ok(watches) = self.watches(poller)
+        {
+            watches[index].is_queued = true;
+            watches[index..].rotate_left(1);
+        }
+    }
+
     /// Registers a file with an `epoll` instance.
     pub fn watch(
         &mut self,
@@ -210,12 +231,8 @@ impl Machine {
         if self.reaches(file, poller) {
             return Err(Errno::Loop.into());
         }
-        self.watches(poller)?.push(PollRegistration {
-            descriptor,
-            file,
-            interest,
-            reported_at: None,
-        });
+        self.watches(poller)?.push(PollRegistration::new((descriptor, file), interest));
+        self.enqueue(poller, file);
         self.wait_queues.subscribe(Vertex::File(poller), Vertex::File(file));
         self.note_change_of(Vertex::File(poller));
         Ok(())
@@ -233,8 +250,9 @@ impl Machine {
         let watches = self.watches(poller)?;
         match interest {
             Some(interest) => {
-                watches[position] =
-                    PollRegistration { descriptor, file, interest, reported_at: None };
+                let watch = &mut watches[position];
+                (watch.interest, watch.reported_at) = (interest, None);
+                self.enqueue(poller, file);
             }
             None => {
                 watches.remove(position);
@@ -254,13 +272,19 @@ impl Machine {
         let (mut events, mut reported) = (Vec::new(), Vec::new());
         // No instance watches itself, even indirectly, so nothing below reads the list that is taken out.
         let mut others = std::mem::take(self.watches(poller)?);
-        others.retain(|watch| {
-            let Some(ready) = self.event(watch).filter(|_| events.len() < max_events) else {
+        others.retain_mut(|watch| {
+            if events.len() == max_events {
+                return true;
+            }
+            let Some(ready) = self.event(watch) else {
+                watch.is_queued = false;
                 return true;
             };
             events.push((ready, watch.interest.token));
             let reported_at = Some(self.edges(watch.file, watch.interest.wanted));
-            reported.push(PollRegistration { reported_at, ..*watch });
+            // A level-triggered file stays on the list until a later call finds it idle (`ep_send_events` in Linux).
+            let is_queued = watch.interest.trigger == TriggerMode::Level;
+            reported.push(PollRegistration { reported_at, is_queued, ..*watch });
             false
         });
         // Move the files that were just reported to the back of the list. Otherwise, if `max_events` is small, the

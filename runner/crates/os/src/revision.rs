@@ -92,8 +92,22 @@ pub enum Rule {
     /// Only running services have names, and a service can return with a new address. Before, every name always resolved.
     RunningNames,
 
-    /// The node that only runs test commands has a container's IPv6 sockets. Before, they were declined.
-    TesterIpv6,
+    /// Each address in 127.0.0.0/8 has its own ports, and every machine has IPv6 sockets and `::1`. Before, those addresses
+    /// were one, and only containers had such sockets.
+    OrdinaryLoopback,
+
+    /// The owner's permission bits also apply outside a container, and `chdir` checks them. Before, they had no effect there.
+    OwnerPermissions,
+
+    /// The files of `config.test` are copied on write, and include a script among its arguments. Before, they were read-only,
+    /// and its working directory had symbolic links to them.
+    TestFiles,
+
+    /// `epoll` reports files in the order in which they became ready. Before, the seed shuffled them.
+    OrderedEvents,
+
+    /// A test that was denied `inotify` or a terminal only fails if another seed passes. Before, reading data was enough.
+    MissingFeatures,
 
     /// A container restarts through its stop signal, its grace period and a kill that empties its tmpfs, and a restart
     /// policy backs off. Before, the delay was fixed and a tmpfs survived.
@@ -151,7 +165,11 @@ impl Rule {
             | Self::HiddenResults
             | Self::EarlyDates
             | Self::RunningNames
-            | Self::TesterIpv6
+            | Self::OrdinaryLoopback
+            | Self::OwnerPermissions
+            | Self::TestFiles
+            | Self::OrderedEvents
+            | Self::MissingFeatures
             | Self::ContainerLifeCycle
             | Self::FrozenProcesses => 4,
         }

@@ -26,6 +26,8 @@ struct Edges {
 #[derive(Default)]
 pub(crate) struct WaitQueues {
     is_enabled: bool,
+    /// See [`Machine::order_events`].
+    pub(crate) orders_events: bool,
     graph: BTreeMap<Vertex, Edges>,
     woken: Vec<u32>,
 }
@@ -85,6 +87,13 @@ impl Machine {
         self.wait_queues.is_enabled = true;
     }
 
+    /// Makes `epoll` report files in the order in which they became ready, as Linux does. This needs wait queues.
+    #[doc(hidden)]
+    pub fn order_events(&mut self) {
+        assert!(self.wait_queues.is_enabled, "only the queues lead from a file to its pollers");
+        self.wait_queues.orders_events = true;
+    }
+
     /// Wakes `waiter` whenever `file` may have become ready, and when it is closed.
     pub fn wait_for(&mut self, waiter: u32, file: FileHandle) {
         self.wait_queues.subscribe(Vertex::Waiter(waiter), Vertex::File(file));
@@ -116,6 +125,23 @@ impl Machine {
             self.wait_queues.wake(changed);
         } else {
             self.changes += 1;
+        }
+        if self.wait_queues.orders_events {
+            self.enqueue_in_pollers(changed);
+        }
+    }
+
+    fn enqueue_in_pollers(&mut self, changed: Vertex) {
+        let mut index = 0;
+        while let Some(&subscriber) =
+            self.wait_queues.graph.get(&changed).and_then(|edges| edges.subscribers.get(index))
+        {
+            index += 1;
+            let Vertex::File(handle) = subscriber else { continue };
+            if let Vertex::File(file) = changed {
+                self.enqueue(handle, file);
+            }
+            self.enqueue_in_pollers(subscriber);
         }
     }
 }

@@ -1,6 +1,8 @@
-//! Lets the command line show the progress of an installation, which happens while a scenario is loaded.
+//! Lets the command line show the progress of an installation, which happens while a scenario is loaded, and the output of
+//! a test that is still running.
 
-use std::sync::OnceLock;
+use std::cell::RefCell;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 /// A status line, which disappears when it is dropped. It only calls its argument when an update is due.
 pub type StatusDisplay = Box<dyn FnMut(&dyn Fn() -> String)>;
@@ -17,4 +19,34 @@ pub fn enable(open: fn() -> StatusDisplay) {
 #[must_use]
 pub fn open() -> Option<StatusDisplay> {
     OPEN.get().map(|open| open())
+}
+
+/// The last line that a test has logged in one thread's current run. Other threads can read it. No result depends on it.
+#[derive(Clone, Default, Debug)]
+pub struct LatestOutput(Arc<Mutex<String>>);
+
+thread_local! {
+    static OUTPUT: RefCell<Option<LatestOutput>> = const { RefCell::new(None) };
+}
+
+impl LatestOutput {
+    /// Receives the lines of this thread's runs from now on.
+    pub fn listen(&self) {
+        OUTPUT.set(Some(self.clone()));
+    }
+
+    /// Returns the line, which is empty if there has been none.
+    #[must_use]
+    pub fn line(&self) -> String {
+        self.lock().clone()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, String> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Replaces this thread's [`LatestOutput`], if it has one. An empty line clears it.
+pub fn show_output(line: &str) {
+    OUTPUT.with_borrow(|output| output.iter().for_each(|it| line.clone_into(&mut it.lock())));
 }

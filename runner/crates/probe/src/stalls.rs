@@ -31,6 +31,10 @@ pub struct RunStalls {
     pub traffic: Traffic,
     /// The failure with which a node stopped the run because its program was late.
     pub missed_deadline: Option<FailureKind>,
+    /// The calls for `inotify` or a terminal that were declined to the tests that have passed or failed.
+    pub missing_features: BTreeSet<String>,
+    /// Whether a test has failed after such a call.
+    pub has_failed_without_feature: bool,
 }
 
 impl RunStalls {

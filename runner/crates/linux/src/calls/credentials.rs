@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use sim_os::{Caller, InodeId, Owner};
+use sim_os::{Caller, InodeId, Owner, Rule};
 
 use crate::abi::{CStructBuilder, field};
 use crate::guest::Guest;
@@ -88,7 +88,7 @@ impl Credentials {
 }
 
 impl Guest {
-    /// In a container, tells the file system that the current process makes the next calls.
+    /// Tells the file system that the current process makes the next calls.
     pub(crate) fn identify_caller(&mut self) {
         if self.is_container() {
             let credentials = &self.process.credentials;
@@ -98,6 +98,9 @@ impl Guest {
                 is_privileged: credentials.effective_capabilities & DAC_OVERRIDE != 0,
                 sees_host: self.process.sees_host,
             }));
+        } else if self.options.revision.has(Rule::OwnerPermissions) {
+            // The only user owns every file, so the files keep the default owner, and `stat` substitutes the user's IDs.
+            self.machine.fs().set_caller(Some(Caller::default()));
         }
     }
 

@@ -1,6 +1,6 @@
 //! The `ioctl` requests that describe network interfaces; see netdevice(7).
 
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::Ipv4Addr;
 
 use bytemuck::{Pod, Zeroable};
 
@@ -40,7 +40,7 @@ impl InterfaceRequest {
 }
 
 fn encode(address: Ipv4Addr) -> CStructBuilder {
-    SocketAddress::Internet(SocketAddrV4::new(address, 0)).encode()
+    SocketAddress::Internet((address, 0).into()).encode()
 }
 
 impl Guest {

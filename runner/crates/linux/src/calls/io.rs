@@ -25,6 +25,10 @@ const LONGEST_TRANSFER: u64 = 2 * ResourceLimit::DiskBytes.maximum();
 /// The maximum number of buffers in a vectored read or write (`UIO_MAXIOV`).
 const MAX_BUFFERS: u64 = 1_024;
 
+/// How much of a write to a stream is copied at once. It exceeds the buffer of any pipe or socket, which therefore accepts as
+/// much as it would of the whole. Copying all that remains after each wait would take quadratic time.
+const STREAM_PIECE: usize = sim_os::SOCKET_CAPACITY + 1;
+
 const WOULD_BLOCK: Error = Error::Errno(Errno::Again);
 
 /// The memory that a call reads into or writes from.
@@ -230,9 +234,12 @@ impl Guest {
     ) -> SyscallResult<()> {
         let done = self.thread().call.written;
         let buffers = skip(&self.buffers(from)?, done as usize);
+        let is_stream =
+            matches!(self.machine.metadata(handle).kind, FileKind::Pipe | FileKind::Socket);
+        let most = if self.machine.has_bounded_buffer(handle) { STREAM_PIECE } else { usize::MAX };
         let mut bytes = Vec::new();
         for (address, length) in buffers {
-            bytes.extend(self.tracee.read(address, length)?);
+            bytes.extend(self.tracee.read(address, length.min(most - bytes.len()))?);
         }
         if self.thread().call.is_divided {
             options.offset = options.offset.map(|offset| offset + done);
@@ -246,8 +253,6 @@ impl Guest {
         match self.try_write(handle, &bytes, options) {
             Ok(written) => {
                 self.thread_mut().call.written += written as u64;
-                let is_stream =
-                    matches!(self.machine.metadata(handle).kind, FileKind::Pipe | FileKind::Socket);
                 if !is_stream || written == bytes.len() {
                     return Ok(());
                 }

@@ -326,6 +326,9 @@ impl Guest {
         if fs.metadata(ino).kind != FileKind::Directory {
             return fail(libc::ENOTDIR);
         }
+        if self.options.revision.has(Rule::OwnerPermissions) {
+            fs.check_access(ino, Access::EXECUTE)?;
+        }
         fs.retain(ino);
         fs.release(std::mem::replace(&mut self.process.directory, ino));
         Ok(0)

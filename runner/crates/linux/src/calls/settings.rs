@@ -2,10 +2,11 @@
 //! but the seed alone decides which thread runs.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use libc::{SCHED_BATCH, SCHED_FIFO, SCHED_IDLE, SCHED_OTHER, SCHED_RR};
 
-use crate::abi::{CStructBuilder, GuestPtr};
+use crate::abi::{CStructBuilder, GuestPtr, PAGE, field, int};
 use crate::cpu::PROCESSORS;
 use crate::guest::Guest;
 use crate::names;
@@ -16,6 +17,10 @@ const ALL_PROCESSORS: u8 = (1 << PROCESSORS) - 1;
 
 /// The size of a thread's name, including its terminator.
 const NAME_SIZE: usize = 16;
+
+/// The sizes of the first and of the latest version of `struct sched_attr`.
+const SCHED_ATTR_SIZES: RangeInclusive<u32> = 48..=56;
+const SCHED_FLAG_RESET_ON_FORK: u64 = libc::SCHED_FLAG_RESET_ON_FORK as u64;
 
 /// The hints of `prctl`: the option that sets each, the option that returns it, and its default.
 const HINTS: [(i32, i32, u64); 5] = [
@@ -105,7 +110,11 @@ impl Guest {
         policy: Option<i32>,
         priority: GuestPtr<u32>,
     ) -> SyscallResult {
-        let priority = self.tracee.load(priority)?.into();
+        let priority = self.tracee.load(priority)?;
+        self.change_policy(tid, policy, priority.into())
+    }
+
+    fn change_policy(&mut self, tid: i32, policy: Option<i32>, priority: u64) -> SyscallResult {
         let settings = self.settings(tid)?;
         let policy = policy.unwrap_or(settings.policy);
         let [lowest, highest] = priorities(policy & !libc::SCHED_RESET_ON_FORK)?;
@@ -117,6 +126,51 @@ impl Guest {
         }
         settings.policy = policy;
         Ok(0)
+    }
+
+    /// Implements `sched_getattr`; see sched_setattr(2).
+    pub(super) fn scheduling_attributes(
+        &mut self,
+        tid: i32,
+        to: u64,
+        size: u32,
+        flags: u32,
+    ) -> SyscallResult {
+        if to == 0 || flags != 0 || !(*SCHED_ATTR_SIZES.start()..=PAGE as u32).contains(&size) {
+            return fail(libc::EINVAL);
+        }
+        let ThreadSettings { nice, policy, .. } = *self.settings(tid)?;
+        let (size, resets) = (size.min(*SCHED_ATTR_SIZES.end()), libc::SCHED_RESET_ON_FORK);
+        let attributes = CStructBuilder::default()
+            .u32(size)
+            .u32((policy & !resets).cast_unsigned())
+            .words([if policy & resets == 0 { 0 } else { SCHED_FLAG_RESET_ON_FORK }])
+            .u32(nice.cast_unsigned());
+        self.tracee.put(to, attributes.pad_to(size as usize))
+    }
+
+    /// Implements `sched_setattr`.
+    pub(super) fn set_scheduling_attributes(
+        &mut self,
+        tid: i32,
+        from: u64,
+        flags: u32,
+    ) -> SyscallResult {
+        if from == 0 || flags != 0 {
+            return fail(libc::EINVAL);
+        }
+        let bytes = self.tracee.read(from, *SCHED_ATTR_SIZES.start() as usize)?;
+        let (policy, nice) = (int(field(&bytes, 4, 4)), int(field(&bytes, 16, 4)));
+        let resets = match field(&bytes, 8, 8) {
+            _ if policy == libc::SCHED_DEADLINE => {
+                return decline(libc::EPERM, "with a real-time policy");
+            }
+            0 => 0,
+            SCHED_FLAG_RESET_ON_FORK => libc::SCHED_RESET_ON_FORK,
+            others => return decline(libc::EOPNOTSUPP, format!("with the flags {others:#x}")),
+        };
+        self.change_policy(tid, Some(policy | resets), field(&bytes, 20, 4))?;
+        if policy == SCHED_IDLE { Ok(0) } else { self.set_priority(0, tid, nice) }
     }
 
     pub(super) fn prctl(&mut self, option: i32, argument: u64) -> SyscallResult {

@@ -35,7 +35,7 @@ fn with_type(domain: i32, kind: i32) -> String {
 impl Guest {
     pub(super) fn socket(&mut self, domain: i32, kind: i32, number: i32) -> SyscallResult {
         let is_ipv6 = domain == libc::AF_INET6
-            && (self.has_project_network() || self.options.has_ipv6_sockets);
+            && (self.has_project_network() || self.sockets.has_ipv6_loopback());
         let domain = if is_ipv6 { AF_INET } else { domain };
         let protocol = match (domain, kind & !TYPE_FLAGS, number) {
             (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => SocketProtocol::Tcp,
@@ -60,7 +60,7 @@ impl Guest {
                 return decline(libc::EPROTONOSUPPORT, "with a protocol other than TCP and UDP");
             }
             (AF_UNIX, ..) => return unsupported(with_type(domain, kind)),
-            // All other families, including IPv6, are optional parts of the kernel.
+            // All other families are optional parts of the kernel.
             _ => return decline(libc::EAFNOSUPPORT, names::FAMILIES.with(domain)),
         };
         let socket = self.create_socket(protocol, kind)?;
@@ -102,9 +102,7 @@ impl Guest {
 
     pub(super) fn bind(&mut self, descriptor: u64, address: u64, length: u64) -> SyscallResult {
         let handle = self.handle(descriptor)?;
-        let bytes = self.read_address_bytes(handle, address, length)?;
-        let address = self.sockets.get(handle)?.decode(&bytes, AddressRole::Local)?;
-        self.sockets.note_local_address(handle, &bytes)?;
+        let address = self.read_address(handle, [address, length], AddressRole::Local)?;
         let socket = self.sockets.get(handle)?;
         match address {
             _ if socket.local.is_some() => return fail(libc::EINVAL),
@@ -161,7 +159,7 @@ impl Guest {
         {
             return self.sockets.disconnect(handle).map(|()| 0);
         }
-        let result = match self.read_peer_address(handle, address, length)? {
+        let result = match self.read_address(handle, [address, length], AddressRole::Peer)? {
             SocketAddress::Internet(to) => {
                 if self.sockets.get(handle)?.protocol == SocketProtocol::Tcp {
                     self.sockets.note_attempt(handle, self.process.job, to);
@@ -201,29 +199,19 @@ impl Guest {
             .map(|()| 0)
     }
 
-    fn read_peer_address(
+    fn read_address(
         &self,
         socket: FileHandle,
-        address: u64,
-        length: u64,
+        [address, length]: [u64; 2],
+        role: AddressRole,
     ) -> SyscallResult<SocketAddress> {
-        let bytes = self.read_address_bytes(socket, address, length)?;
-        self.sockets.get(socket)?.decode(&bytes, AddressRole::Peer)
-    }
-
-    fn read_address_bytes(
-        &self,
-        socket: FileHandle,
-        address: u64,
-        length: u64,
-    ) -> SyscallResult<Vec<u8>> {
         // `ENOTSOCK` takes precedence over the errors of the address.
         self.sockets.get(socket)?;
         let length = length as u32 as usize;
         if length > size_of::<libc::sockaddr_storage>() {
             return fail(libc::EINVAL);
         }
-        self.tracee.read(address, length)
+        self.sockets.decode(socket, &self.tracee.read(address, length)?, role)
     }
 
     /// Resolves a Unix socket address. If `creates` is set, creates the socket file.
@@ -272,7 +260,7 @@ impl Guest {
             SocketProtocol::Tcp => None,
             SocketProtocol::Unix => return fail(libc::EISCONN),
             SocketProtocol::Udp | SocketProtocol::UnixDatagram | SocketProtocol::Netlink(_) => {
-                match self.read_peer_address(handle, address, length)? {
+                match self.read_address(handle, [address, length], AddressRole::Peer)? {
                     SocketAddress::Internet(to) => Some(Destination::Internet(to)),
                     SocketAddress::Netlink(0) => None,
                     SocketAddress::Netlink(_) => return unsupported("to another netlink socket"),

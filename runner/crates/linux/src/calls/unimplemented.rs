@@ -62,8 +62,7 @@ pub(super) fn answer(call: Sysno) -> Option<SyscallResult> {
         | mq_unlink | mq_timedsend | mq_timedreceive | mq_notify | mq_getsetattr | getdents
         | ustat | tee | vmsplice | remap_file_pages | execveat | personality
         | rt_sigqueueinfo | rt_tgsigqueueinfo | restart_syscall | get_robust_list | timer_getoverrun
-        | adjtimex | clock_adjtime | sched_rr_get_interval | sched_setattr
-        | sched_getattr => unsupported(""),
+        | adjtimex | clock_adjtime | sched_rr_get_interval => unsupported(""),
 
         _ => return None,
     })

@@ -30,6 +30,9 @@ pub(super) const OPTIONAL: [&str; 16] = [
 
 const COLUMNS: &str = "st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode";
 
+/// The address `::1`, its interface, prefix, scope and flags. The JVM only uses IPv6 if this file has a line.
+const IF_INET6: &str = "00000000000000000000000000000001 01 80 10 80       lo\n";
+
 const DEVICE_HEADER: &str = "\
     Inter-|   Receive                                                |  Transmit\n \
     face |bytes    packets errs drop fifo frame compressed multicast\
@@ -98,7 +101,7 @@ impl Guest {
             tcp.len(),
             udp.len()
         );
-        vec![
+        let mut files = vec![
             file("proc/net/dev", [DEVICE_HEADER, &devices.concat()].concat()),
             file("proc/net/icmp", internet_table(&[], "")),
             file("proc/net/raw", internet_table(&[], "")),
@@ -109,6 +112,8 @@ impl Guest {
             file("proc/net/udp", internet_table(&udp, "0")),
             file("proc/net/udp6", ipv6),
             file("proc/net/unix", unix_table(&unix)),
-        ]
+        ];
+        files.extend(self.sockets.has_ipv6_loopback().then(|| file("proc/net/if_inet6", IF_INET6)));
+        files
     }
 }

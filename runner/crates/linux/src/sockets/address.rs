@@ -1,19 +1,20 @@
 //! Socket addresses, and how they are encoded in a guest's memory. See ip(7) and unix(7).
 
-use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
-use libc::{AF_INET, AF_NETLINK, AF_UNIX};
+use libc::{AF_INET, AF_INET6, AF_NETLINK, AF_UNIX};
 use sim_os::InodeId;
 
 use crate::abi::{CStructBuilder, field, int};
 use crate::termination::{SyscallResult, fail, unsupported};
 
 /// The wildcard address, `0.0.0.0:0`.
-pub(super) const ANY: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
+pub(super) const ANY: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 0);
 
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum SocketAddress {
-    Internet(SocketAddrV4),
+    /// An IPv4 address, even if a program has written it as an IPv4-mapped one, or else `::` or `::1`.
+    Internet(SocketAddr),
     /// The address of a Unix domain socket. This is either a NUL-terminated path or an abstract name, which starts with
     /// a NUL byte. It is empty if the socket is unnamed.
     Unix(Vec<u8>),
@@ -44,7 +45,7 @@ impl SocketAddress {
             (_, libc::AF_UNSPEC, _) => unsupported("with AF_UNSPEC"),
             (AF_INET, ..) if bytes.len() < size_of::<libc::sockaddr_in>() => fail(libc::EINVAL),
             (AF_INET, AF_INET, &[high, low, a, b, c, d, ..]) => Ok(Self::Internet(
-                SocketAddrV4::new([a, b, c, d].into(), u16::from_be_bytes([high, low])),
+                SocketAddr::new([a, b, c, d].into(), u16::from_be_bytes([high, low])),
             )),
             (AF_INET, ..) => fail(libc::EAFNOSUPPORT),
             (AF_NETLINK, AF_NETLINK, &[_, _, a, b, c, d, ..]) => {
@@ -61,10 +62,15 @@ impl SocketAddress {
 
     pub(crate) fn encode(&self) -> CStructBuilder {
         match self {
-            Self::Internet(at) => {
+            Self::Internet(SocketAddr::V4(at)) => {
                 let start =
                     CStructBuilder::default().u16(AF_INET as u16).bytes(&at.port().to_be_bytes());
                 start.bytes(&at.ip().octets()).pad_to(size_of::<libc::sockaddr_in>())
+            }
+            Self::Internet(SocketAddr::V6(at)) => {
+                let start =
+                    CStructBuilder::default().u16(AF_INET6 as u16).bytes(&at.port().to_be_bytes());
+                start.u32(0).bytes(&at.ip().octets()).u32(0)
             }
             Self::Netlink(port) => {
                 CStructBuilder::default().u32(AF_NETLINK as u32).u32(*port).u32(0)
@@ -76,9 +82,6 @@ impl SocketAddress {
 
 impl From<SocketAddr> for SocketAddress {
     fn from(address: SocketAddr) -> Self {
-        let SocketAddr::V4(address) = address else {
-            unreachable!("nodes only have IPv4 addresses")
-        };
         Self::Internet(address)
     }
 }

@@ -1,6 +1,6 @@
 //! The ancillary data that options add to a received message; see cmsg(3), ip(7) and unix(7).
 
-use std::net::SocketAddrV4;
+use std::net::SocketAddr;
 
 use libc::{IPPROTO_IP, SOL_SOCKET};
 use sim_os::FileHandle;
@@ -26,7 +26,7 @@ pub(crate) struct ControlMessage {
 
 impl SocketTable {
     /// Returns the interface through which packets travel to and from `peer`.
-    pub(super) const fn interface_to(&self, peer: SocketAddrV4) -> &Interface {
+    pub(super) const fn interface_to(&self, peer: SocketAddr) -> &Interface {
         let [loopback, ethernet] = &self.interfaces;
         if peer.ip().is_loopback() { loopback } else { ethernet }
     }
@@ -60,17 +60,18 @@ impl SocketTable {
                 self.credentials(socket.unix.writer)
             });
         }
-        if let (Some(SocketAddress::Internet(sender)), SocketState::Datagram(binding)) =
+        if let (Some(SocketAddress::Internet(sender)), SocketState::Datagram(_)) =
             (sender, &socket.state)
+            && let SocketAddr::V4(destination) = socket.last_destination
         {
-            let Interface { index, address, .. } = *self.interface_to(*sender);
+            let (index, address) = (self.interface_to(*sender).index, destination.ip());
             add([IPPROTO_IP, libc::IP_PKTINFO], libc::IP_PKTINFO, &|it| {
                 it.u32(index).bytes(&address.octets()).bytes(&address.octets())
             });
             add([IPPROTO_IP, libc::IP_RECVTTL], libc::IP_TTL, &|it| it.u32(TIME_TO_LIVE));
             add([IPPROTO_IP, libc::IP_RECVTOS], libc::IP_TOS, &|it| it.bytes(&[TYPE_OF_SERVICE]));
             add([IPPROTO_IP, libc::IP_RECVORIGDSTADDR], libc::IP_ORIGDSTADDR, &|_| {
-                SocketAddress::Internet(SocketAddrV4::new(address, binding.port())).encode()
+                SocketAddress::Internet(destination.into()).encode()
             });
         }
         messages

@@ -1,7 +1,7 @@
 //! Records whether a job has ever established a TCP connection that it tried to open, or resolved a name that it asked for.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddrV4;
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 
 use sim_os::FileHandle;
 use sim_os::net::PeerAddress;
@@ -29,7 +29,12 @@ pub(super) struct AttemptLog {
 }
 
 impl SocketTable {
-    pub(crate) fn note_attempt(&mut self, handle: FileHandle, job: JobId, to: SocketAddrV4) {
+    pub(crate) fn note_attempt(&mut self, handle: FileHandle, job: JobId, to: SocketAddr) {
+        let to = match to {
+            SocketAddr::V4(to) => to,
+            // The only IPv6 address is another name for this machine.
+            SocketAddr::V6(to) => SocketAddrV4::new(Ipv4Addr::LOCALHOST, to.port()),
+        };
         let known = self.attempts.by_job.entry(job).or_insert(ConnectionAttempts::Failed(to));
         if *known != ConnectionAttempts::Succeeded {
             self.attempts.pending.insert(handle, job);

@@ -1,12 +1,14 @@
 //! Implements the socket operations `bind`, `listen`, `accept` and `connect`.
 
 use std::collections::VecDeque;
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use sim_os::net::{PeerAddress, PortBinding, PortSharing, StreamId};
 use sim_os::{FileHandle, Machine, Readiness, Rule};
 
-use super::{Socket, SocketAddress, SocketProtocol, SocketState, SocketTable, UnixSocketName};
+use super::{
+    Socket, SocketAddress, SocketProtocol, SocketState, SocketTable, UnixSocketName, ipv6,
+};
 use crate::termination::{SyscallResult, fail, unsupported};
 
 /// The start of the range of ports from which `bind` chooses when the program asks for port 0. Outgoing connections use
@@ -14,29 +16,27 @@ use crate::termination::{SyscallResult, fail, unsupported};
 const FIRST_FREE_PORT: u16 = 32_768;
 const FREE_PORTS: u16 = 16_384;
 
+/// Whether a socket that is bound to `bound` receives everything that one at `other` would.
+fn includes(bound: IpAddr, other: IpAddr) -> bool {
+    bound == other || bound.is_unspecified() && (bound.is_ipv6() || other.is_ipv4())
+}
+
 /// Setting up TCP and UDP sockets.
 impl SocketTable {
-    pub(crate) fn bind(&mut self, handle: FileHandle, mut at: SocketAddrV4) -> SyscallResult<()> {
-        if self.network.check_local(at.into()).is_err() && self.get(handle)?.options.binds_freely()
-        {
+    pub(crate) fn bind(&mut self, handle: FileHandle, mut at: SocketAddr) -> SyscallResult<()> {
+        if self.network.check_local(at).is_err() && self.get(handle)?.options.binds_freely() {
             return unsupported("with IP_FREEBIND and the address of another machine");
         }
-        self.network.check_local(at.into())?;
+        self.network.check_local(at)?;
         let requested = at;
         if at.port() == 0 {
             at = self.with_free_port(at)?;
         }
         let socket = self.get(handle)?;
-        if socket.is_ipv6_only() {
-            return self.bind_ipv6_only(handle, at);
-        }
+        let effective = socket.effective_address(at);
         let is_udp = socket.protocol == SocketProtocol::Udp;
         let mut sharing = None;
-        let competes = |other: &&Socket| {
-            other.protocol == socket.protocol
-                && (socket.has_ipv6_wildcard() || !other.is_ipv6_only())
-        };
-        for other in self.sockets_at(at).filter(competes) {
+        for other in self.sockets_at(effective).filter(|it| it.protocol == socket.protocol) {
             let both = |option| socket.options.is_on(option) && other.options.is_on(option);
             if both(libc::SO_REUSEPORT) {
                 sharing = Some(PortSharing::Balanced);
@@ -48,10 +48,10 @@ impl SocketTable {
                 return fail(libc::EADDRINUSE);
             }
         }
-        if is_udp {
+        if is_udp && !self.is_unreachable(socket) {
             let binding = match sharing {
-                Some(sharing) => self.network.open_shared_udp(at.into(), sharing),
-                None => self.network.open_udp(at.into())?,
+                Some(sharing) => self.network.open_shared_udp(effective, sharing),
+                None => self.network.open_udp(effective)?,
             };
             self.set_state(handle, SocketState::Datagram(binding))?;
         }
@@ -80,7 +80,7 @@ impl SocketTable {
         let shares = |it: &Socket| it.options.is_on(libc::SO_REUSEPORT);
         let Some(SocketAddress::Internet(at)) = socket.local else { return false };
         let mut listeners = self
-            .sockets_at(at)
+            .sockets_at(socket.effective_address(at))
             .filter(|it| matches!(it.state, SocketState::Listener(_)))
             .peekable();
         shares(socket) && listeners.peek().is_some() && listeners.all(shares)
@@ -105,7 +105,7 @@ impl SocketTable {
         }
     }
 
-    fn with_free_port(&mut self, mut at: SocketAddrV4) -> SyscallResult<SocketAddrV4> {
+    fn with_free_port(&mut self, mut at: SocketAddr) -> SyscallResult<SocketAddr> {
         for _ in 0..FREE_PORTS {
             self.chosen_ports = (self.chosen_ports + 1) % FREE_PORTS;
             at.set_port(FIRST_FREE_PORT + self.chosen_ports);
@@ -117,17 +117,18 @@ impl SocketTable {
     }
 
     /// Iterates over the sockets whose local address conflicts with `at`.
-    fn sockets_at(&self, at: SocketAddrV4) -> impl Iterator<Item = &Socket> {
+    fn sockets_at(&self, at: SocketAddr) -> impl Iterator<Item = &Socket> {
         self.open.values().filter(move |socket| match socket.local {
             Some(SocketAddress::Internet(other)) if other.port() == at.port() => {
-                other.ip() == at.ip() || other.ip().is_unspecified() || at.ip().is_unspecified()
+                let other = socket.effective_address(other).ip();
+                includes(other, at.ip()) || includes(at.ip(), other)
             }
             _ => false,
         })
     }
 
     /// Returns a socket's local address, binding the socket to a free port first if necessary.
-    fn bound_address(&mut self, handle: FileHandle) -> SyscallResult<SocketAddrV4> {
+    fn bound_address(&mut self, handle: FileHandle) -> SyscallResult<SocketAddr> {
         match self.get(handle)?.local {
             Some(SocketAddress::Internet(at)) => Ok(at),
             _ => self
@@ -145,9 +146,20 @@ impl SocketTable {
         Ok(binding)
     }
 
-    /// Finds the peer with this address. Only the simulated nodes are reachable.
-    pub(super) fn route(&self, to: SocketAddrV4) -> SyscallResult<PeerAddress> {
-        self.network.route(to.into()).or(fail(libc::ENETUNREACH))
+    /// Finds a socket's peer with this address. Only the simulated nodes are reachable.
+    pub(super) fn route(
+        &mut self,
+        handle: FileHandle,
+        to: SocketAddr,
+    ) -> SyscallResult<PeerAddress> {
+        let SocketAddress::Internet(from) = self.get(handle)?.name() else {
+            unreachable!("only TCP and UDP sockets have routes")
+        };
+        let from = from.ip();
+        if from.is_ipv4() != to.is_ipv4() && from != ipv6::ANY.ip() {
+            return fail(if from.is_ipv4() { libc::EAFNOSUPPORT } else { libc::ENETUNREACH });
+        }
+        self.network.route_from(from, to).or(fail(libc::ENETUNREACH))
     }
 
     pub(crate) fn listen(&mut self, handle: FileHandle, backlog: usize) -> SyscallResult<()> {
@@ -162,16 +174,17 @@ impl SocketTable {
                 | SocketState::Ipv6Listener
                 | SocketState::UnixListener { .. },
             ) => return Ok(()),
-            (SocketProtocol::Tcp, SocketState::Unconnected) if socket.is_ipv6_only() => {
+            (SocketProtocol::Tcp, SocketState::Unconnected) if self.is_unreachable(socket) => {
                 self.bound_address(handle)?;
                 SocketState::Ipv6Listener
             }
             (SocketProtocol::Tcp, SocketState::Unconnected) => {
                 let at = self.bound_address(handle)?;
+                let at = self.get(handle)?.effective_address(at);
                 SocketState::Listener(if self.joins_listeners(self.get(handle)?) {
-                    self.network.listen_shared(at.into(), backlog)
+                    self.network.listen_shared(at, backlog)
                 } else {
-                    self.network.listen(at.into(), backlog)?
+                    self.network.listen(at, backlog)?
                 })
             }
             (SocketProtocol::Unix, SocketState::Unconnected) if socket.local.is_some() => {
@@ -210,11 +223,11 @@ impl SocketTable {
         }
     }
 
-    pub(crate) fn connect(&mut self, handle: FileHandle, to: SocketAddrV4) -> SyscallResult<()> {
+    pub(crate) fn connect(&mut self, handle: FileHandle, to: SocketAddr) -> SyscallResult<()> {
         let socket = self.get(handle)?;
         match socket.state {
             _ if socket.protocol == SocketProtocol::Udp => {
-                let (peer, binding) = (self.route(to)?, self.udp_binding(handle)?);
+                let (peer, binding) = (self.route(handle, to)?, self.udp_binding(handle)?);
                 self.network.connect_udp(binding, peer);
                 let local = self.network.source_address(peer, binding.port());
                 let remote = self.network.address_of(peer);
@@ -230,8 +243,11 @@ impl SocketTable {
                 };
                 let is_local = to.ip().is_loopback() || to.ip().is_unspecified();
                 let forwarded = self.forwarded_ports.get(&to.port()).copied().filter(|_| is_local);
-                let peer = self.route(forwarded.unwrap_or(to))?;
-                let stream = if self.joins_listeners(socket) {
+                let peer = match forwarded {
+                    Some(to) => self.network.route(to.into()).or(fail(libc::ENETUNREACH))?,
+                    None => self.route(handle, to)?,
+                };
+                let stream = if self.joins_listeners(self.get(handle)?) {
                     self.network.connect_shared(port, peer)?
                 } else {
                     self.network.connect(port, peer)?
@@ -240,9 +256,11 @@ impl SocketTable {
                 self.set_stream(handle, stream)?;
                 if forwarded.is_some() {
                     // As behind Docker's proxy, the program only sees its connection to `localhost`.
-                    let at = |port| {
-                        SocketAddress::Internet(SocketAddrV4::new(Ipv4Addr::LOCALHOST, port))
+                    let localhost: IpAddr = match to {
+                        SocketAddr::V4(_) => Ipv4Addr::LOCALHOST.into(),
+                        SocketAddr::V6(_) => Ipv6Addr::LOCALHOST.into(),
                     };
+                    let at = |port| SocketAddress::Internet(SocketAddr::new(localhost, port));
                     let local = at(self.network.local_address(stream).port());
                     let socket = self.change(handle)?;
                     (socket.local, socket.peer) = (Some(local), Some(at(to.port())));

@@ -1,6 +1,6 @@
 //! The list of a machine's sockets, which `/proc/net` and `NETLINK_SOCK_DIAG` present in different formats.
 
-use std::net::SocketAddrV4;
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 
 use sim_os::net::StreamId;
 use sim_os::{FileHandle, Machine};
@@ -43,8 +43,19 @@ pub(crate) struct UnixEntry {
     pub(super) queues: [u32; 2],
 }
 
-const fn internet(address: Option<&SocketAddress>) -> SocketAddrV4 {
+const fn internet(address: Option<&SocketAddress>) -> SocketAddr {
     if let Some(SocketAddress::Internet(address)) = address { *address } else { ANY }
+}
+
+/// Returns the IPv4 address that an address includes, if there is one.
+const fn ipv4(address: SocketAddr) -> Option<SocketAddrV4> {
+    match address {
+        SocketAddr::V4(address) => Some(address),
+        _ if address.ip().is_unspecified() => {
+            Some(SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, address.port()))
+        }
+        SocketAddr::V6(_) => None,
+    }
 }
 
 impl SocketTable {
@@ -65,7 +76,7 @@ impl SocketTable {
         }
     }
 
-    /// Lists the sockets of TCP or UDP that can receive packets. As on Linux, the listeners come first.
+    /// Lists the sockets of TCP or UDP that can receive IPv4 packets. As on Linux, the listeners come first.
     pub(crate) fn list_internet(
         &self,
         machine: &Machine,
@@ -77,34 +88,37 @@ impl SocketTable {
             let (state, queues) = match socket.state {
                 SocketState::Listener(binding) => {
                     let (waiting, capacity) = self.network.accept_queue(binding);
-                    streams.extend(waiting.iter().map(|stream| self.stream_entry(*stream, 0)));
+                    streams
+                        .extend(waiting.iter().filter_map(|stream| self.stream_entry(*stream, 0)));
                     (TcpState::Listening, [waiting.len() as u32, capacity as u32 - 1])
                 }
                 SocketState::Datagram(binding) => {
                     (state_by_peer(socket), [self.network.unread_udp(binding) as u32, 0])
                 }
                 SocketState::Stream(stream) => {
-                    streams.push(self.stream_entry(stream, inode));
+                    streams.extend(self.stream_entry(stream, inode));
                     continue;
                 }
                 _ => continue,
             };
-            let (local, peer) = (internet(socket.local.as_ref()), internet(socket.peer.as_ref()));
-            entries.push(InternetEntry { local, peer, state, queues, inode });
+            let local = ipv4(socket.effective_address(internet(socket.local.as_ref())));
+            if let Some((local, peer)) = local.zip(ipv4(internet(socket.peer.as_ref()))) {
+                entries.push(InternetEntry { local, peer, state, queues, inode });
+            }
         }
         entries.extend(streams.into_iter().filter(|it| it.state != TcpState::Closed));
         entries
     }
 
-    fn stream_entry(&self, stream: StreamId, inode: u32) -> InternetEntry {
+    fn stream_entry(&self, stream: StreamId, inode: u32) -> Option<InternetEntry> {
         let connection = self.network.connection(stream);
-        InternetEntry {
-            local: internet(Some(&self.network.local_address(stream).into())),
-            peer: internet(Some(&self.network.peer_address(stream).into())),
+        Some(InternetEntry {
+            local: ipv4(self.network.local_address(stream))?,
+            peer: ipv4(self.network.peer_address(stream))?,
             state: self.tcp_state(&SocketState::Stream(stream)),
             queues: [connection.unread() as u32, connection.unacknowledged() as u32],
             inode,
-        }
+        })
     }
 
     pub(crate) fn list_unix(&self, machine: &Machine) -> Vec<UnixEntry> {

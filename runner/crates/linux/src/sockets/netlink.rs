@@ -1,6 +1,7 @@
 //! Answers the netlink requests that list interfaces, addresses and routes; see netlink(7) and rtnetlink(7).
 
 use std::collections::VecDeque;
+use std::net::Ipv6Addr;
 
 use bytemuck::{Pod, Zeroable, bytes_of, pod_read_unaligned};
 use sim_os::{FileHandle, Machine, Readiness};
@@ -12,6 +13,7 @@ use crate::abi::CStructBuilder;
 use crate::termination::{SyscallResult, fail, unsupported};
 
 const IPV4: u8 = libc::AF_INET as u8;
+const IPV6: u8 = libc::AF_INET6 as u8;
 
 /// The number of unread datagrams at which a socket refuses further requests.
 const MAX_REPLIES: usize = 64;
@@ -74,7 +76,11 @@ impl SocketTable {
             libc::RTM_GETLINK if is_dump => {
                 (libc::RTM_NEWLINK, self.interfaces.iter().map(link).collect())
             }
-            libc::RTM_GETADDR if is_dump => (libc::RTM_NEWADDR, of_family.map(address).collect()),
+            libc::RTM_GETADDR if is_dump => {
+                let has_ipv6 = self.has_ipv6_loopback() && [0, IPV6].contains(family);
+                let ipv6 = has_ipv6.then(|| ipv6_address(&self.interfaces[0]));
+                (libc::RTM_NEWADDR, of_family.map(address).chain(ipv6).collect())
+            }
             libc::RTM_GETROUTE if is_dump => (
                 libc::RTM_NEWROUTE,
                 of_family.filter(|it| it.broadcast.is_some()).map(route).collect(),
@@ -138,6 +144,14 @@ fn address(it: &Interface) -> CStructBuilder {
         Some(broadcast) => message.attribute(libc::IFA_BROADCAST, &broadcast.octets()),
         None => message,
     }
+}
+
+/// Returns the `struct ifaddrmsg` of `::1`.
+fn ipv6_address(loopback: &Interface) -> CStructBuilder {
+    CStructBuilder::default()
+        .bytes(&[IPV6, Ipv6Addr::BITS as u8, libc::IFA_F_PERMANENT as u8, libc::RT_SCOPE_HOST])
+        .u32(loopback.index)
+        .attribute(libc::IFA_ADDRESS, &Ipv6Addr::LOCALHOST.octets())
 }
 
 /// Returns a `struct rtmsg` with its attributes.

@@ -103,7 +103,7 @@ fn option_type(name: OptionName) -> SyscallResult<SocketOptionType> {
             return decline(libc::ENOPROTOOPT, names::with_socket_option(name));
         }
         [libc::IPPROTO_IPV6, libc::IPV6_V6ONLY] => SocketOptionType::Switch,
-        // No packet uses IPv6, so these have no effect.
+        // No IPv6 packet leaves the machine, so these have no effect.
         [libc::IPPROTO_IPV6, libc::IPV6_RECVERR | libc::IPV6_MULTICAST_LOOP] => {
             SocketOptionType::Switch
         }

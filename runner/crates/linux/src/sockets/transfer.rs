@@ -1,6 +1,6 @@
 //! Sends and receives data on sockets.
 
-use std::net::SocketAddrV4;
+use std::net::SocketAddr;
 
 use sim_os::{FileHandle, Machine, Readiness, Rule};
 
@@ -15,7 +15,7 @@ pub(crate) const LONGEST_WAIT_FOR_ALL: usize = 32 << 10;
 /// The receiver of a datagram.
 #[derive(Clone, Copy)]
 pub(crate) enum Destination {
-    Internet(SocketAddrV4),
+    Internet(SocketAddr),
     Unix(FileHandle),
 }
 
@@ -51,7 +51,7 @@ impl SocketTable {
             (SocketProtocol::Udp, _) => {
                 let binding = self.udp_binding(handle)?;
                 let peer = match to {
-                    Some(Destination::Internet(to)) => self.route(to)?,
+                    Some(Destination::Internet(to)) => self.route(handle, to)?,
                     _ => self.network.udp_peer(binding).or(fail(libc::EDESTADDRREQ))?,
                 };
                 self.network.send(binding, peer, bytes)?;
@@ -99,12 +99,14 @@ impl SocketTable {
                 }
             }
             SocketState::Datagram(binding) => {
-                let (_, whole) = if peeks {
+                let (sender, whole) = if peeks {
                     self.network.peek_datagram(binding)?
                 } else {
                     self.network.receive(binding)?
                 };
                 bytes.extend(whole.iter().take(max_len));
+                let destination = self.network.source_address(sender, binding.port());
+                self.change(handle)?.last_destination = destination;
             }
             SocketState::Stream(stream) if peeks => {
                 self.network.peek(stream, max_len, |part| bytes.extend(part))?

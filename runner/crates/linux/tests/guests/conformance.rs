@@ -56,3 +56,5 @@ fn an_executable_at_a_fixed_address() {
 programs!(blocked, passing, interfaces, transfers, runtime, corners, options);
 
 programs!(ports, ancillary, datagrams, listing, flags, fifos, semaphores, reopening);
+
+programs!(loopback, order, permissions, scheduling);

@@ -186,9 +186,10 @@ fn the_processor_is_simulated_even_in_a_stripped_program() {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
-fn the_seed_orders_the_results_of_epoll() {
-    let program = program();
-    let order = |seed| program.simulate(with(&["epoll"]), seed).0.concat();
+fn the_seed_orders_the_results_of_epoll_in_revision_3() {
+    let (program, revision) = (program(), 3.try_into().unwrap());
+    let order =
+        |seed| program.simulate(LaunchOptions { revision, ..with(&["epoll"]) }, seed).0.concat();
     let orders: BTreeSet<String> = (0..30).map(order).collect();
     assert_eq!(Vec::from_iter(orders), ["012", "021", "102", "120", "201", "210"]);
 }

@@ -110,7 +110,7 @@ int main(int count, char **arguments) {
     if (IS("raw")) return socket(AF_INET, SOCK_RAW, IPPROTO_ICMP);
     if (IS("multicast")) return setsockopt(socket(AF_INET, SOCK_DGRAM, 0), 0, IP_ADD_MEMBERSHIP, "", 1);
     if (IS("missing")) return open("/proc/self/smaps", O_RDONLY);
-    if (IS("copes")) return socket(AF_INET6, SOCK_STREAM, 0), read(open("a", O_CREAT, 0644), &count, 1), 1;
+    if (IS("copes")) return socket(AF_KEY, SOCK_STREAM, 0), read(open("a", O_CREAT, 0644), &count, 1), 1;
     if (IS("probe")) puts(syscall(SYS_io_uring_setup, 0, NULL) < 0 ? strerror(errno) : "created");
     if (IS("crash")) *(volatile int *)8 = 0;
     if (IS("abort")) abort();

@@ -168,8 +168,9 @@ impl FileSystem {
 
     /// Gives an entry of the image an inode, which has no name yet.
     pub(super) fn load_fixed(&mut self, path: String) -> Option<InodeId> {
-        let entry = self.image.entry(&path)?;
-        let ino = self.image_ino(&path);
+        let entry = self.image.entry(&path).filter(|_| !self.layer.copied.contains(&path))?;
+        let (ino, is_lower) = (self.image_ino(&path), self.layer.includes(&path));
+        let mut origin = None;
         let (body, permissions, modified) = match entry {
             ImageEntry::File { length, modified, is_executable } => {
                 let permissions = if is_executable { 0o755 } else { 0o644 };
@@ -177,15 +178,18 @@ impl FileSystem {
             }
             ImageEntry::Directory { is_writable } => {
                 let (entries, image_prefix) = (BTreeMap::new(), Some(path + "/"));
+                origin = image_prefix.clone().filter(|_| is_lower);
+                let is_writable = is_writable || is_lower;
                 let directory = Directory { entries, image_prefix, is_writable };
                 (InodeData::Directory(directory), 0o755, START_DATE)
             }
             ImageEntry::Symlink(target) => (InodeData::Symlink(target), 0o777, START_DATE),
         };
         let mut attributes =
-            Attributes { permissions, accessed: START_DATE, ..Attributes::default() };
+            Attributes { permissions, origin, accessed: START_DATE, ..Attributes::default() };
         attributes.touch(modified);
-        self.insert_inode(ino, body, attributes, Location::Fixed);
+        let location = if is_lower { Location::Lower } else { Location::Fixed };
+        self.insert_inode(ino, body, attributes, location);
         Some(ino)
     }
 

@@ -1,4 +1,4 @@
-//! The writable layer of a container.
+//! The writable layer of a container, or of a test's own files.
 //!
 //! Before an entry of the image is changed, renamed or removed, it is *copied up*: it moves to the disk together with its
 //! parents, and is never looked up in the image again. A copy changes nothing that a program can see, so it can be durable
@@ -8,9 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::files::SparseFileContents;
 
-use super::{Directory, FileSystem, InodeData, InodeId, LAST_FIXED_INO, Location, Owner, index};
+use super::{
+    BuiltinFsEntry, Directory, FileSystem, InodeData, InodeId, LAST_FIXED_INO, Location, Owner,
+    index,
+};
 use crate::disk::{Attributes, Request};
-use crate::{ResourceLimit, Result};
+use crate::{Errno, ResourceLimit, Result};
 
 /// The inode numbers of a container's image lie between those of built-in entries and those of the host's files.
 const FIRST_INO: u64 = LAST_FIXED_INO / 4;
@@ -60,6 +63,14 @@ pub(super) struct Layer {
     pub(super) copied: BTreeSet<String>,
     /// The mounts of the host that have been looked up, by path.
     host_mounts: BTreeMap<String, InodeId>,
+    /// Outside a container, the directory of the image that is copied on write.
+    folder: Option<String>,
+}
+
+impl Layer {
+    pub(super) fn includes(&self, path: &str) -> bool {
+        self.folder.as_deref().is_some_and(|folder| path.split('/').next() == Some(folder))
+    }
 }
 
 impl FileSystem {
@@ -68,6 +79,29 @@ impl FileSystem {
         let root =
             Directory { entries: BTreeMap::new(), image_prefix: Some("/".into()), is_writable };
         self.inode_mut(InodeId::ROOT).body = InodeData::Directory(root);
+    }
+
+    /// Lets programs change `folder`, which is a top-level directory of the read-only image. Call this after each mount.
+    #[doc(hidden)]
+    pub fn copy_on_write(&mut self, folder: &str) {
+        // What has been looked up so far is read-only, so it must be looked up again.
+        self.uninstall(folder);
+        self.layer.folder = Some(folder.into());
+    }
+
+    /// Like [`copy_on_write`](Self::copy_on_write), but the entries appear in the built-in directory `target`, unless that has
+    /// others with the same names. `folder` becomes a link to it, so both paths lead to the same files.
+    #[doc(hidden)]
+    pub fn merge_folder(&mut self, folder: &str, target: &str) -> Result<()> {
+        self.copy_on_write(folder);
+        let ino = self.resolve(InodeId::ROOT, target, false)?;
+        let InodeData::Directory(directory) = &mut self.inode_mut(ino).body else {
+            return Err(Errno::NotDir.into());
+        };
+        directory.image_prefix = Some(format!("{folder}/"));
+        let hidden = Vec::from_iter(directory.entries.keys().map(|it| format!("{folder}/{it}")));
+        self.layer.copied.extend(hidden.into_iter().chain([folder.into()]));
+        self.install(folder, BuiltinFsEntry::Symlink(format!("/{target}")))
     }
 
     /// Whether a file is writable, or would become so by being copied up.

@@ -23,7 +23,7 @@ impl Owner {
     pub const ROOT: Self = Self { user: 0, group: 0 };
 }
 
-/// The process of a container on whose behalf the file system acts.
+/// The process on whose behalf the file system acts.
 #[derive(Clone, Default, Debug)]
 pub struct Caller {
     /// Its effective IDs.

@@ -76,12 +76,12 @@ impl Machine {
 
     fn open_end(&mut self, pipe: PipeId, flags: OpenFlags) -> FileHandle {
         if flags.write || !flags.read {
-            self.pipe_mut(pipe).open_writer();
+            self.update_pipe(pipe, Pipe::open_writer);
         }
         if !flags.read {
             return self.add(KernelObject::Writer(pipe), flags);
         }
-        self.pipe_mut(pipe).open_reader();
+        self.update_pipe(pipe, Pipe::open_reader);
         self.add(KernelObject::Reader(pipe), flags)
     }
 
@@ -90,7 +90,7 @@ impl Machine {
         if let KernelObject::Reader(pipe) = self.description(handle).object
             && self.flags(handle).write
         {
-            self.pipe_mut(pipe).close_writer();
+            self.update_pipe(pipe, Pipe::close_writer);
         }
         if let Some(end) = self.description(handle).named_end {
             self.fs.release(end.ino);

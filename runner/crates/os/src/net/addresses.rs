@@ -1,10 +1,10 @@
 //! The addresses and names of nodes.
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use sim_core::NodeId;
 
-use super::{NAME_SERVER_ADDRESS, NetworkStack, name_server};
+use super::{LocalRoutes, NAME_SERVER_ADDRESS, NetworkStack, name_server};
 use crate::{Errno, Result};
 
 /// A reserved node ID for traffic to `127.0.0.1`.
@@ -50,6 +50,14 @@ impl NetworkStack {
         Self { addresses, ..self }
     }
 
+    /// Makes `::1` and the addresses in 127.0.0.0/8 distinct, which are otherwise all `127.0.0.1`. Sockets must then find
+    /// their peers with [`route_from`](Self::route_from).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_ordinary_loopback(self) -> Self {
+        Self { local_routes: Some(LocalRoutes::default()), ..self }
+    }
+
     /// Answers queries for these names at [`NAME_SERVER_ADDRESS`].
     #[must_use]
     pub fn with_name_server(self, names: Vec<(String, Ipv4Addr)>) -> Self {
@@ -73,9 +81,17 @@ impl NetworkStack {
     /// Returns a peer's address as a program sees it.
     #[must_use]
     pub fn address_of(&self, peer: PeerAddress) -> SocketAddr {
+        if let Some([_, remote]) = self.ends_of_local_route(peer.node) {
+            return SocketAddr::new(remote, peer.port);
+        }
         self.addresses
             .get(peer.node.index())
             .map_or_else(|| peer.address(), |ip| (*ip, peer.port).into())
+    }
+
+    #[inline]
+    pub(super) fn ends_of_local_route(&self, peer: NodeId) -> Option<[IpAddr; 2]> {
+        self.local_routes.as_ref()?.ends(peer)
     }
 
     /// The number of nodes.
@@ -121,9 +137,37 @@ impl NetworkStack {
         Ok(PeerAddress { node: node.ok_or(Errno::HostUnreach)?, port: to.port() })
     }
 
+    /// Like [`route`](Self::route), for a socket that is bound to `from`. Unless that is a wildcard, the two addresses must
+    /// have the same version.
+    #[doc(hidden)]
+    pub fn route_from(&mut self, from: IpAddr, to: SocketAddr) -> Result<PeerAddress> {
+        let (peer, me) = (self.route(to)?, self.interface.me);
+        let own = self.address_of(PeerAddress { node: me, ..peer }).ip();
+        let routes = self.local_routes.as_mut().filter(|_| [LOOPBACK, me].contains(&peer.node));
+        let Some(routes) = routes else { return Ok(peer) };
+        // These defaults are those of `ip_route_output_key_hash_rcu` and `tcp_v6_connect` in Linux.
+        let local = match to.ip() {
+            _ if !from.is_unspecified() => from,
+            _ if peer.node == me => own,
+            IpAddr::V4(_) => Ipv4Addr::LOCALHOST.into(),
+            IpAddr::V6(_) => Ipv6Addr::LOCALHOST.into(),
+        };
+        let remote = if to.ip().is_unspecified() { local } else { to.ip() };
+        let node = match local {
+            _ if local != remote => routes.peer(local, remote)?,
+            IpAddr::V4(Ipv4Addr::LOCALHOST) => LOOPBACK,
+            _ if local == own => me,
+            _ => routes.peer(local, remote)?,
+        };
+        Ok(PeerAddress { node, ..peer })
+    }
+
     /// Returns the source address that this node uses for packets to the given peer.
     #[must_use]
     pub fn source_address(&self, to: PeerAddress, port: u16) -> SocketAddr {
+        if let Some([local, _]) = self.ends_of_local_route(to.node) {
+            return SocketAddr::new(local, port);
+        }
         let node =
             if [LOOPBACK, NAME_SERVER].contains(&to.node) { LOOPBACK } else { self.interface.me };
         self.address_of(PeerAddress { node, port })

@@ -1,21 +1,38 @@
 //! Tracks which local ports and addresses a node's sockets are bound to.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use sim_core::NodeId;
 
+use super::NetworkStack;
 use super::addresses::{LOOPBACK, NAME_SERVER, PATHS};
 
 /// The local addresses on which a socket receives packets.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum AddressScope {
+    /// Those of both versions of IP.
     All,
-    /// Only `127.0.0.1`.
-    Loopback,
+    AllIpv4,
+    /// Only this address in 127.0.0.0/8.
+    Loopback(Ipv4Addr),
+    /// Only `::1`.
+    Ipv6Loopback,
     /// Only the node's external address.
     Network,
     /// The separate namespace of Unix sockets.
     Paths,
+}
+
+impl AddressScope {
+    /// Whether this scope has every address of the other one.
+    #[inline]
+    fn includes(self, other: Self) -> bool {
+        match self {
+            Self::All => other != Self::Paths,
+            Self::AllIpv4 => matches!(other, Self::AllIpv4 | Self::Loopback(_) | Self::Network),
+            _ => self == other,
+        }
+    }
 }
 
 /// A bound port, together with the local addresses that it is bound on.
@@ -34,31 +51,48 @@ impl PortBinding {
         self.port
     }
 
-    pub(super) fn of(address: SocketAddr) -> Self {
-        let scope = match address.ip().to_canonical() {
-            ip if ip.is_unspecified() => AddressScope::All,
-            ip if ip.is_loopback() => AddressScope::Loopback,
-            _ => AddressScope::Network,
-        };
-        Self { port: address.port(), scope, member: 0 }
-    }
-
     /// Creates the binding for a Unix socket. `number` is the internal port that was assigned to the socket's path.
     pub(super) const fn of_path(number: u16) -> Self {
         Self { port: number, scope: AddressScope::Paths, member: 0 }
     }
 
     /// Whether the socket is bound to one address. It then takes precedence over one that is bound to all.
-    pub(super) fn is_specific(self) -> bool {
-        self.scope != AddressScope::All
+    pub(super) const fn is_specific(self) -> bool {
+        !matches!(self.scope, AddressScope::All | AddressScope::AllIpv4)
     }
 
     /// Returns whether two bindings conflict.
     fn excludes(self, other: Self) -> bool {
-        let both = [self.scope, other.scope];
-        let meets = both[0] == both[1]
-            || (both.contains(&AddressScope::All) && !both.contains(&AddressScope::Paths));
-        self.port == other.port && meets
+        self.port == other.port
+            && (self.scope.includes(other.scope) || other.scope.includes(self.scope))
+    }
+}
+
+impl NetworkStack {
+    /// Returns the binding of the first socket at a local address.
+    pub(super) fn binding_of(&self, address: SocketAddr) -> PortBinding {
+        let is_ordinary = self.local_routes.is_some();
+        let scope = match address.ip().to_canonical() {
+            IpAddr::V4(ip) if ip.is_unspecified() && is_ordinary => AddressScope::AllIpv4,
+            ip if ip.is_unspecified() => AddressScope::All,
+            ip if !ip.is_loopback() => AddressScope::Network,
+            _ if !is_ordinary => AddressScope::Loopback(Ipv4Addr::LOCALHOST),
+            IpAddr::V4(ip) => AddressScope::Loopback(ip),
+            IpAddr::V6(_) => AddressScope::Ipv6Loopback,
+        };
+        PortBinding { port: address.port(), scope, member: 0 }
+    }
+
+    /// Returns the local address to which `from` has sent a packet for `port`.
+    #[inline]
+    pub(super) fn destination(&self, from: NodeId, port: u16) -> PortBinding {
+        let scope = match (from, self.ends_of_local_route(from)) {
+            (_, Some([local, _])) => return self.binding_of(SocketAddr::new(local, port)),
+            (PATHS, _) => AddressScope::Paths,
+            (LOOPBACK | NAME_SERVER, _) => AddressScope::Loopback(Ipv4Addr::LOCALHOST),
+            _ => AddressScope::Network,
+        };
+        PortBinding { port, scope, member: 0 }
     }
 }
 
@@ -111,23 +145,14 @@ impl<T> PortTable<T> {
     }
 
     /// Returns an unused binding for an address that other sockets may be bound to.
-    pub(super) fn share(&self, at: SocketAddr) -> PortBinding {
-        let member = self.at_port(at.port()).map(|it| it.member + 1).max().unwrap_or(0);
-        PortBinding { member, ..PortBinding::of(at) }
+    pub(super) fn share(&self, at: PortBinding) -> PortBinding {
+        let member = self.at_port(at.port).map(|it| it.member + 1).max().unwrap_or(0);
+        PortBinding { member, ..at }
     }
 
-    /// Iterates over the bound sockets that could receive a packet sent by `from` to `port`.
-    pub(super) fn receiving(&self, from: NodeId, port: u16) -> impl Iterator<Item = PortBinding> {
-        let addressed = match from {
-            PATHS => AddressScope::Paths,
-            LOOPBACK | NAME_SERVER => AddressScope::Loopback,
-            _ => AddressScope::Network,
-        };
-        let receives = move |binding: &PortBinding| {
-            binding.scope == addressed
-                || (binding.scope == AddressScope::All && addressed != AddressScope::Paths)
-        };
-        self.at_port(port).filter(receives)
+    /// Iterates over the bound sockets that could receive a packet for `destination`.
+    pub(super) fn receiving(&self, destination: PortBinding) -> impl Iterator<Item = PortBinding> {
+        self.at_port(destination.port).filter(move |it| it.scope.includes(destination.scope))
     }
 
     fn at_port(&self, port: u16) -> impl Iterator<Item = PortBinding> {

@@ -36,7 +36,7 @@ impl NetworkStack {
 
     /// Like [`listen`](Self::listen), on a port whose connections are spread over several listeners.
     pub fn listen_shared(&mut self, at: SocketAddr, backlog: usize) -> PortBinding {
-        let binding = self.listeners.share(at);
+        let binding = self.listeners.share(self.binding_of(at));
         self.listeners.open(binding, Listener { backlog, ready: VecDeque::new() });
         binding
     }
@@ -233,7 +233,7 @@ impl NetworkStack {
             self.pending_acks.push(stream);
             return self.queue_if_open(stream);
         }
-        let listeners = self.listeners.receiving(from, packet.to);
+        let listeners = self.listeners.receiving(self.destination(from, packet.to));
         let listener =
             listeners.max_by_key(|it| (it.is_specific(), self.affinity(*it, from, &packet)));
         match (packet.packet_type, listener) {

@@ -62,7 +62,7 @@ impl NetworkStack {
 
     /// Opens a UDP socket at an address that other sockets are bound to.
     pub fn open_shared_udp(&mut self, at: SocketAddr, sharing: PortSharing) -> PortBinding {
-        let binding = self.udp_sockets.share(at);
+        let binding = self.udp_sockets.share(self.binding_of(at));
         self.udp_sockets.open(binding, UdpSocket { sharing, ..UdpSocket::default() });
         binding
     }
@@ -182,7 +182,7 @@ impl NetworkStack {
         };
         // Unlike `max_by_key`, this computes no rank in the usual case of a single socket.
         self.udp_sockets
-            .receiving(from, packet.to)
+            .receiving(self.destination(from, packet.to))
             .filter(|socket| self.udp_sockets.get(*socket).peer.is_none_or(|peer| peer == sender))
             .max_by(|one, other| rank(one).cmp(&rank(other)))
     }

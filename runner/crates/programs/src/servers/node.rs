@@ -212,6 +212,7 @@ impl Protocol for Server {
             volumes.get_or_init(|| self.installation.volumes().unwrap_or_else(|it| it.end_run()));
         let host = Host::boot(self.plan.clone(), (&disk, volumes), outside, cx.entropy());
         let mut host = host.unwrap_or_else(|it| it.end_run());
+        host.copy_test_files().unwrap_or_else(|it| it.end_run());
         host.join_project(&project, self.installation.plans());
         self.pause_only.0.iter().for_each(|pauses| host.pause_only(pauses));
         self.plan.warnings.iter().for_each(|text| warn(Warning::new(text, text)));

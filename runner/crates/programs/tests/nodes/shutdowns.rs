@@ -104,12 +104,12 @@ fn a_declined_call_is_not_blamed_for_obeying_the_signal() {
         "script=[{ at: 1s, through: n0, do: bounce }]",
     ];
     for (code, expected) in [(143, "passed"), (1, "inconclusive")] {
-        // As in the JVM, the program first tries IPv6.
+        // The program first probes for an optional family of sockets.
         let script = format!(
-            "exec perl -le 'socket S, 10, 1, 0; $SIG{{TERM}} = sub {{ exit {code} }}; print q(round) while sleep 1'"
+            "exec perl -le 'socket S, 15, 1, 0; $SIG{{TERM}} = sub {{ exit {code} }}; print q(round) while sleep 1'"
         );
         let found = sweep_source(&source(PROGRAM, &script, &restart)).unwrap().conclusion();
         assert_eq!(found.kind().name(), expected, "{found:?}");
-        assert_eq!(format!("{:?}", found.reasons()).contains("AF_INET6"), code == 1, "{found:?}");
+        assert_eq!(format!("{:?}", found.reasons()).contains("AF_KEY"), code == 1, "{found:?}");
     }
 }

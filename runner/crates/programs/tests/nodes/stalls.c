@@ -12,7 +12,7 @@
 
 static const char *mode;
 
-static int probe(void) { return socket(AF_INET6, SOCK_STREAM, 0); }
+static int probe(void) { return socket(AF_KEY, SOCK_STREAM, 0); }
 
 static void *collect_metrics(void *unused) {
     for (;; usleep(100000)) HAS("files") ? open("/proc/self/smaps", O_RDONLY) : probe();
@@ -53,7 +53,7 @@ int main(int count, char **arguments) {
         const char *type = strstr(line, "\"init\"") ? "init" : strstr(line, "\"setup\"") ? "setup" : NULL;
         if (!type && HAS("client")) {
             sendto(udp, "", 0, 0, (void *)&address, sizeof address);
-            // Like many clients, this one tries IPv6 whenever it gets no answer.
+            // This client makes a declined call whenever it gets no answer.
             if (read(udp, &id, sizeof id) < 0) id = 0, probe();
         } else if (!type) id = generate(), fsync(creat("used", 0644));
         printf("{\"dest\":\"c%d\",\"body\":{\"in_reply_to\":%d,", atoi(line + 9), atoi(strstr(line, "msg_id") + 8));

@@ -23,7 +23,7 @@ const CRASH: &str = "faults: [{ at: 2s, crash: n0, until: 2100ms }]";
 const REPLY: &str = "expect: { eventually: { reply: 2s } }";
 const STILL_WORKS: &str = "expect: { always: [still_works] }";
 
-const EXCUSE: &str = "keeps declining: `socket` with AF_INET6 (EAFNOSUPPORT) in /";
+const EXCUSE: &str = "keeps declining: `socket` with AF_KEY (EAFNOSUPPORT) in /";
 
 /// Returns the verdict of a scenario, or its errors.
 fn verdict(lines: &[&str], mode: &str) -> String {
@@ -101,7 +101,7 @@ fn waiting_does_not_excuse_a_wrong_answer_or_an_older_failure() {
 #[ignore = "needs ptrace and cc"]
 fn an_installation_and_a_check_name_the_call_too() {
     let error = verdict(&[SERVER, LOAD, REPLY], "at-once-polls");
-    assert!(error.contains("AF_INET6"), "{error}");
+    assert!(error.contains("AF_KEY"), "{error}");
     let test = "protocol: linux\nnodes: [n0]\nconfig: { workload: echo done, check: \"'PROGRAM' MODE\" }\n\
         expect: { always: [assertions] }";
     assert_excused(&[test], "recovery-at-once-polls");

@@ -19,8 +19,8 @@ static void misbehave(const char *mode) {
     if (strstr(mode, "child") && fork()) wait(NULL);
     else if (IS("child-faults")) *(volatile int *)8 = 0;
     else if (IS("child-is-terminated")) raise(SIGTERM);
-    else if (IS("probes")) socket(AF_INET6, SOCK_STREAM, 0);
-    else if (IS("gives-up")) exit(socket(AF_INET6, SOCK_STREAM, 0) < 0);
+    else if (IS("probes")) socket(AF_KEY, SOCK_STREAM, 0);
+    else if (IS("gives-up")) exit(socket(AF_KEY, SOCK_STREAM, 0) < 0);
     else if (IS("timeout")) sem_timedwait(&semaphore, &(struct timespec){time(NULL) + 1, 0});
     else if (IS("alarm")) signal(SIGALRM, post), ualarm(300000, 0), sem_wait(&semaphore);
     else sem_wait(&semaphore);

@@ -58,7 +58,7 @@ fn a_crashed_child_of_a_server_violates_stays_up() {
 #[test]
 #[ignore = "needs ptrace and cc"]
 fn the_verdict_lists_declined_calls_and_crashed_children() {
-    let declined = "declined `socket` with AF_INET6 (EAFNOSUPPORT)";
+    let declined = "declined `socket` with AF_KEY (EAFNOSUPPORT)";
     for sweep in [program, server] {
         assert!(sweep("child-faults").warnings().concat().contains("SIGSEGV"));
         let summary = sweep("probes");

@@ -5,6 +5,7 @@
 //! |---|---|---|
 //! | `baseline` | no faults | Is the system overloaded, or does a node ignore clients, by design? |
 //! | `stalls` | no deadlines | Is a node waiting for a call that the kernel declines? |
+//! | `missing_features` | another seed | Can the test pass without `inotify` and terminals? |
 //! | `interruptions` | no faults from a crash on | Has that crash hidden a hang or a failure? |
 //! | `script` | an unanswered request is repeated | Had the server hung? |
 //! | `kernel` | the latest kernel | Does a pass depend on an earlier revision? |
@@ -13,6 +14,7 @@ pub(crate) mod baseline;
 mod hidden;
 mod interruptions;
 pub(crate) mod kernel;
+mod missing_features;
 mod script;
 mod stalls;
 
@@ -43,6 +45,15 @@ impl FinishedRun<'_> {
             let limit =
                 stalls::find_declined_call(&self.preview(report, findings), &stalls, self.scenario);
             findings.limits.extend(limit);
+        }
+    }
+
+    /// Looks for a missing feature that excuses the failure of a test.
+    pub(crate) fn challenge_failure(&self, report: &RunReport, findings: &mut Findings) {
+        let stalls = self.machines.stalls();
+        if stalls.has_failed_without_feature {
+            let calls = &stalls.missing_features;
+            findings.limits.extend(missing_features::find_excuse(self.scenario, report, calls));
         }
     }
 

@@ -124,6 +124,11 @@ impl AssertionTallies {
         Self(tallies.collect())
     }
 
+    /// Forgets the failures of a run that a limit of the simulator has excused.
+    pub(crate) fn withdraw_violations(&mut self) {
+        self.0.iter_mut().for_each(|tally| tally.violated = 0);
+    }
+
     pub(crate) fn merge(&mut self, other: &Self) {
         let known = self.0.len();
         for tally in other.iter() {

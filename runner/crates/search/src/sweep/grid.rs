@@ -258,6 +258,7 @@ impl<'w> Shared<'w> {
     /// The main loop of a thread.
     fn serve(&self, status: &ThreadStatus, results: &Sender<(Unit, Option<FinishedRun>)>) {
         let stops_others = SetOnDrop(&self.is_over);
+        status.output.listen();
         let mut current: Option<(usize, Box<dyn SimulationWorker + 'w>)> = None;
         let next = || self.units.lock().unwrap_or_else(PoisonError::into_inner).recv();
         while let Ok(unit) = next() {

@@ -64,11 +64,11 @@ impl Alerts {
         });
     }
 
-    fn announce_if_slow(&self, seed: SeedProgress) {
+    fn announce_if_slow(&self, seed: &SeedProgress) {
         let earlier = self.slow_alerts.get();
         if seed.elapsed().as_nanos() / 3_u64.pow(earlier) >= SLOW.as_nanos() {
             self.slow_alerts.set(earlier + 1);
-            alert(&format!("still running {}", describe_slow_seeds(&[seed])));
+            alert(&format!("still running {}", describe_slow_seeds(std::slice::from_ref(seed))));
         }
     }
 }
@@ -77,7 +77,7 @@ impl SweepObserver for Alerts {
     fn observe(&self, summary: &SweepSummary, event: &SweepEvent<'_>) {
         match event {
             SweepEvent::Counted(run) => self.announce_violation(summary, run),
-            SweepEvent::Waits([slowest, ..]) => self.announce_if_slow(*slowest),
+            SweepEvent::Waits([slowest, ..]) => self.announce_if_slow(slowest),
             SweepEvent::Waits([]) | SweepEvent::Overdue(_) => {}
         }
     }

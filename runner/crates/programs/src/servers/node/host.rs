@@ -407,7 +407,7 @@ impl Host {
         match input {
             HostInput::SetUp => match self.spawn(|plan| plan.setup.as_ref())? {
                 Some(_) => self.phase = ServerPhase::SettingUp,
-                None => self.start_server()?,
+                None => self.finish_setup()?,
             },
             HostInput::Start if self.postpone_start(now) => {}
             HostInput::Start => {
@@ -470,6 +470,17 @@ impl Host {
 
     fn start_logged(&mut self, command: &Command, channel: u8) -> Result<JobId, ConfigError> {
         self.guest.spawn_logged(command, channel).map_err(|end| not_simulated(&self.plan, &end))
+    }
+
+    fn finish_setup(&mut self) -> Result<(), ConfigError> {
+        self.copy_test_files()?;
+        self.start_server()
+    }
+
+    /// Call this once after each boot. An installation runs `setup` first, which may copy from `/app` or need an empty folder.
+    pub(super) fn copy_test_files(&mut self) -> Result<(), ConfigError> {
+        let Some(folder) = self.plan.test_folder else { return Ok(()) };
+        self.guest.copy_files_on_write(folder).map_err(|end| not_simulated(&self.plan, &end))
     }
 
     fn start_server(&mut self) -> Result<(), ConfigError> {

@@ -22,7 +22,7 @@ use sim_core::files::FileOperation;
 use sim_core::report::{Evidence, ReasonKind};
 use sim_core::subject::Subject as _;
 use sim_core::{Duration, NodeId};
-use sim_linux::{Command, GuestOptions, HostFileSystemView};
+use sim_linux::{Command, GuestOptions, HostFileSystemView, TestFolder};
 use sim_os::Rule;
 use sim_probe::test_kind::TestKind;
 use sim_text::intern::intern;
@@ -55,7 +55,7 @@ pub(super) const ACTION_LOG: &str = "/dev/sim/actions";
 /// The input of a crash test's check.
 pub(super) const PRINTED_FILE: &str = "/dev/sim/printed";
 
-/// An ordinary test looks for its files in its working directory, but must also be able to write there.
+/// Puts a test's files into its working directory in a container, and in the revisions without a [`TestFolder`].
 const LINK_FILES: &str = r#"for file in /app/*; do [ ! -e "$file" ] || [ -e "/data/${file#/app/}" ] || ln -s "$file" /data; done"#;
 
 /// How long a test command may take by default. Only a late final command is a violation, so its limit is generous.
@@ -103,6 +103,8 @@ pub(super) struct LaunchPlan {
     /// How far `config.start_date` is from the default.
     pub(super) date_offset: Duration,
     pub(super) tests: Vec<Arc<TestCommand>>,
+    /// Is set if the node's files are copied on write.
+    pub(super) test_folder: Option<TestFolder>,
     pub(super) test_interval: Option<Duration>,
     pub(super) test_timeout: Duration,
     pub(super) final_test_timeout: Duration,
@@ -176,7 +178,10 @@ impl LaunchPlan {
             text.as_ref().map(|it| planner.render(key, it)).transpose()
         };
         let mut setup = render("setup", &config.setup)?;
-        if !config.image.is_empty() && tests.iter().any(|it| it.kind == TestKind::Plain) {
+        let plain_test = tests.iter().find(|it| it.kind == TestKind::Plain);
+        let test_folder =
+            plain_test.filter(|_| inside.is_none()).and_then(|it| planner.test_folder(it));
+        if plain_test.is_some() && test_folder.is_none() && !config.image.is_empty() {
             setup = Some(format!("{}\n{LINK_FILES}", setup.unwrap_or_default()));
         }
         let (setup, prepare) = (setup.map(script), render("prepare", &config.prepare)?.map(script));
@@ -193,6 +198,7 @@ impl LaunchPlan {
         } else {
             planner.image(&of_host)?
         };
+        let test_folder = test_folder.filter(|_| image.has_program());
         let service = planner.service(inside)?;
         let mut stop_signal = StopSignal::Term.number();
         let (mut warnings, mut image_name) = (Vec::new(), None);
@@ -237,6 +243,7 @@ impl LaunchPlan {
             package: config.package.clone(),
             date_offset: config.start_date.0,
             tests: tests.into_iter().map(Arc::new).collect(),
+            test_folder,
             test_interval: config.test_interval,
             test_timeout: config.test_timeout.unwrap_or(TEST_TIMEOUT),
             final_test_timeout: config.test_timeout.unwrap_or(FINAL_TEST_TIMEOUT),
@@ -384,9 +391,6 @@ impl<'a> LaunchPlanBuilder<'a> {
         if config.service.is_none() && config.kernel.has(Rule::ProjectNetwork) {
             network.forwarded_ports = self.layout.published_ports();
         }
-        // curl always probes for IPv6. If that were declined, each of its failures to connect would be inconclusive.
-        network.has_ipv6_sockets =
-            network.hosts[self.node.index()] == TESTER && config.kernel.has(Rule::TesterIpv6);
         GuestOptions {
             own_name: self.layout.ambiguous_hostname(self.node).cloned(),
             revision: config.kernel,

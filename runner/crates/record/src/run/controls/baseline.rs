@@ -24,7 +24,7 @@ pub(crate) fn lasting_faults(run: &dyn Continuation, rule: &EndingRule) -> Optio
     (has_others || rule.has_actions).then_some(lasting)
 }
 
-const fn changes_cluster(fault: &Fault) -> bool {
+pub(super) const fn changes_cluster(fault: &Fault) -> bool {
     matches!(fault.kind.family(), FaultCategory::Start | FaultCategory::Upgrade)
 }
 
@@ -34,30 +34,33 @@ fn is_line_of(line: &ScriptedTask<TaskId, ResultId>, action: &PlannedFault) -> b
         && matches!(action.effect, FaultEffect::Action { machine: Some(it), .. } if it == machine)
 }
 
+/// Leaves a run only the given faults, and no scripted action.
+pub(super) fn replace_faults(RunSetup { plan, schedule, .. }: &mut RunSetup, faults: Vec<Fault>) {
+    *schedule = None;
+    let entries = plan.faults.take().unwrap_or_default().entries;
+    let actions = Vec::from_iter(entries.iter().filter(|entry| entry.effect.is_action()));
+    if !actions.is_empty() {
+        plan.script.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
+        // They are known by the positions of their lines.
+        plan.expectations.clear();
+    }
+    plan.world.faults = faults;
+    plan.world.traps.clear();
+    // The load stays the same.
+    if let Some(timing) = plan.timing.as_mut().map(Arc::make_mut) {
+        timing.triggers.clear();
+        timing.early_end = None;
+    }
+    plan.restore_check = None;
+}
+
 /// Whether the system keeps serving its workload if it only has the given faults, and no scripted action.
 pub(crate) fn serves_workload(
     scenario: &RunnableScenario,
     rule: &EndingRule,
     faults: &[Fault],
 ) -> bool {
-    let adjust = |RunSetup { plan, schedule, .. }: &mut RunSetup| {
-        *schedule = None;
-        let entries = plan.faults.take().unwrap_or_default().entries;
-        let actions = Vec::from_iter(entries.iter().filter(|entry| entry.effect.is_action()));
-        if !actions.is_empty() {
-            plan.script.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
-            // They are known by the positions of their lines.
-            plan.expectations.clear();
-        }
-        plan.world.faults = faults.to_vec();
-        plan.world.traps.clear();
-        // The load stays the same.
-        if let Some(timing) = plan.timing.as_mut().map(Arc::make_mut) {
-            timing.triggers.clear();
-            timing.early_end = None;
-        }
-        plan.restore_check = None;
-    };
+    let adjust = |setup: &mut RunSetup| replace_faults(setup, faults.to_vec());
     scenario.hidden_session(rule.seed, adjust, |run, _| {
         watch::resume(run);
         // A control run that does not finish excuses nothing.

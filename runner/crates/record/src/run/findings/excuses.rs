@@ -33,6 +33,8 @@ pub(crate) enum ExcuseKind {
     Backlog,
     /// The node keeps repeating a call that the simulated kernel declines.
     DeclinedCall,
+    /// A test has failed after it was denied `inotify` or a terminal, and no seed is known to pass without them.
+    MissingFeature,
     /// A service has started a real thread, which can wake its tasks.
     RealThread,
     /// A service has bypassed the simulation in a way that can cause any violation.
@@ -61,8 +63,8 @@ pub(super) enum Effect {
     Remark(EndingRemark),
     /// The excused property is not checked.
     WithdrawsResult,
-    /// No property is checked.
-    WithdrawsRun,
+    /// No property is checked, for this reason.
+    WithdrawsRun(ReasonKind),
 }
 
 impl ExcuseKind {
@@ -71,6 +73,7 @@ impl ExcuseKind {
         use Effect::{Remark, WithdrawsResult, WithdrawsRun};
         use EndingRemark::{CutShort, DamagedDisks, Overloaded, UnavailableUnderFault};
         use ProblemKind::{ForeignWake, MissingWrite, NoProgress, Unfinished, Violation};
+        use ReasonKind::{Escape, Unsupported};
         match self {
             Self::DamagedDisk => (&[MissingWrite], Remark(DamagedDisks)),
             Self::HaltedOnDamage => (&[Unfinished], Remark(DamagedDisks)),
@@ -80,8 +83,9 @@ impl ExcuseKind {
             Self::Overload => (&[NoProgress], Remark(Overloaded)),
             Self::Backlog => (&[NoProgress], Remark(CutShort)),
             Self::DeclinedCall => (&[NoProgress, Unfinished], WithdrawsResult),
-            Self::RealThread => (&[ForeignWake], WithdrawsRun),
-            Self::Escape => (&[NoProgress, ForeignWake, Violation], WithdrawsRun),
+            Self::MissingFeature => (&[NoProgress, Violation], WithdrawsRun(Unsupported)),
+            Self::RealThread => (&[ForeignWake], WithdrawsRun(Escape)),
+            Self::Escape => (&[NoProgress, ForeignWake, Violation], WithdrawsRun(Escape)),
         }
     }
 
@@ -139,7 +143,7 @@ mod tests {
     use super::ExcuseKind::*;
     use super::*;
 
-    const ALL: [ExcuseKind; 10] = [
+    const ALL: [ExcuseKind; 11] = [
         DamagedDisk,
         HaltedOnDamage,
         TooFewIntact,
@@ -148,6 +152,7 @@ mod tests {
         Overload,
         Backlog,
         DeclinedCall,
+        MissingFeature,
         RealThread,
         Escape,
     ];
@@ -158,9 +163,9 @@ mod tests {
     }
 
     #[test]
-    fn only_an_escape_excuses_a_wrong_result() {
+    fn only_a_limit_of_the_simulator_excuses_a_wrong_result() {
         for kind in [FailureKind::Invariant, FailureKind::WrongReply, FailureKind::NodeFailure] {
-            assert_eq!(excuses_of(kind, None), [Escape]);
+            assert_eq!(excuses_of(kind, None), [MissingFeature, Escape]);
         }
         assert_eq!(excuses_of(FailureKind::ForeignWake, None), [RealThread, Escape]);
         let late = FailureKind::NodeFailure;
@@ -171,6 +176,6 @@ mod tests {
     fn a_limit_of_the_simulator_never_allows_a_pass() {
         let mut withdrawing = ALL.to_vec();
         withdrawing.retain(|kind| !matches!(kind.rule().1, Effect::Remark(_)));
-        assert_eq!(withdrawing, [DeclinedCall, RealThread, Escape]);
+        assert_eq!(withdrawing, [DeclinedCall, MissingFeature, RealThread, Escape]);
     }
 }

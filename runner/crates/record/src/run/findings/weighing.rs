@@ -66,7 +66,7 @@ pub(crate) fn weigh(
 
     // 5. A limit of the simulator is neither a pass nor a violation.
     if let Some(text) = findings.escape.as_ref().filter(|_| report.has_passed()) {
-        withdraw_run(report, text);
+        withdraw_run(report, ReasonKind::Escape, text);
     }
     for (Excuse { kind, .. }, text) in &findings.limits {
         let is_excused =
@@ -75,8 +75,10 @@ pub(crate) fn weigh(
             for (_, result) in report.results.iter_mut().filter(|(_, it)| is_excused(it)) {
                 *result = PropertyResult::not_checked(ReasonKind::Unsupported, text);
             }
-        } else if report.violated().is_some_and(|(_, it)| is_excused(&it.clone().into())) {
-            withdraw_run(report, text);
+        } else if let Effect::WithdrawsRun(reason) = kind.rule().1
+            && report.violated().is_some_and(|(_, it)| is_excused(&it.clone().into()))
+        {
+            withdraw_run(report, reason, text);
         }
     }
 }
@@ -115,8 +117,9 @@ fn withdraw_held(report: &mut RunReport, why: &str, is_selected: impl Fn(&str) -
     }
 }
 
-fn withdraw_run(report: &mut RunReport, why: &str) {
-    let unchecked = PropertyResult::not_checked(ReasonKind::Escape, why);
+fn withdraw_run(report: &mut RunReport, reason: ReasonKind, why: &str) {
+    let unchecked = PropertyResult::not_checked(reason, why);
+    report.evidence.assertions.withdraw_violations();
     report.results.iter_mut().for_each(|(_, result)| result.clone_from(&unchecked));
     report.set(NO_PANIC, unchecked);
 }

@@ -84,6 +84,9 @@ impl<'a> RunChecker<'a> {
         let (runs, seed) = (self.runs, begun.seed);
         let run = simulation.continuation().filter(|_| runs.facts.runs_programs);
         let machines = run.map(|run| Machines::of(run)).unwrap_or_default();
+        if runs.facts.runs_programs {
+            sim_probe::progress::show_output("");
+        }
         // The results are large, so they are not passed back through each layer of the session.
         let (mut measured, mut finished, mut period) = (None, None, None);
         let ((), mut warnings) = watch::session(simulation, |simulation| {
@@ -155,6 +158,7 @@ impl<'a> RunChecker<'a> {
                 FinishedRun { scenario: runs, simulation, machines: &machines, rule, has_ended };
             run.examine_stalls(report, &mut findings);
             if self.has_control_runs {
+                run.challenge_failure(report, &mut findings);
                 run.challenge_pass(report, &mut findings);
             }
         }

@@ -90,7 +90,7 @@ impl Host {
             _ if self.crash_test.job() == Some(job) => {
                 self.on_crash_test_exit(&end, leftover, stack)?
             }
-            ServerPhase::SettingUp if end == Termination::Exited(0) => self.start_server()?,
+            ServerPhase::SettingUp if end == Termination::Exited(0) => self.finish_setup()?,
             // The server would be blamed for the unfinished work of a killed process.
             ServerPhase::Preparing if end == Termination::Exited(0) && leftover.is_some() => {
                 let what = format!(

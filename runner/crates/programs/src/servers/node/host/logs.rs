@@ -55,14 +55,15 @@ impl Host {
         self.is_installing && !is_testing
     }
 
-    pub(super) fn fail_if_forbidden(&mut self, program: &str, line: &LogLine<'_>) {
+    /// Returns whether the line has failed the run.
+    pub(super) fn fail_if_forbidden(&mut self, program: &str, line: &LogLine<'_>) -> bool {
         let is_shown = if self.plan.machine.revision.has(Rule::LineBuffering) {
             LogLine::shows
         } else {
             LogLine::matches
         };
         if self.is_exempt_from_forbid() {
-            return;
+            return false;
         }
         if let Some(pattern) = self.plan.forbidden.iter().find(|it| is_shown(line, it)) {
             let text = format!(
@@ -71,9 +72,9 @@ impl Host {
                 clipped(&line.plain)
             );
             self.fail(format!("forbidden line /{pattern}/"), text);
-        } else if let Some(pattern) =
-            self.plan.slashed_forbidden.iter().find(|it| line.shows(&it.inner))
-        {
+            return true;
+        }
+        if let Some(pattern) = self.plan.slashed_forbidden.iter().find(|it| line.shows(&it.inner)) {
             // The line is neither a violation nor harmless until the user says what the slashes mean.
             let text = format!(
                 "the {program} on {} logged a line that only matches `{}` without its slashes; forbid `{}` or, if you \
@@ -85,6 +86,7 @@ impl Host {
             );
             self.link.report().ambiguous_line.get_or_insert(text);
         }
+        false
     }
 
     /// A line may never get its newline, because a machine has no step when it crashes or when its run ends. It therefore counts

@@ -13,12 +13,13 @@ use sim_os::Rule;
 use sim_probe::Observation;
 use sim_probe::assertions::{AssertionKind, AssertionOutcome};
 use sim_probe::machine::{Idleness, POLL_INTERVAL, Stage};
+use sim_probe::progress;
 use sim_probe::test_kind::TestKind;
 use sim_probe::test_load::SmokeOutcome;
 
 use self::smoke::SmokeEvidence;
 use super::{ConfigError, Host, HostOutput, LogLine, QUOTED_LINES, TEST_CHANNELS, cannot_run};
-use crate::log::LogExcerpt;
+use crate::log::{LogExcerpt, without_colours};
 use crate::servers::node::test_run::TestRun;
 use crate::servers::node::test_schedule::Test;
 
@@ -215,6 +216,9 @@ impl Host {
         if test.kind != TestKind::Smoke {
             self.tests.shared().on_start(test.node, job, test.kind);
         }
+        if test.kind == TestKind::Plain {
+            self.guest.treat_as_test(job);
+        }
         self.tests.has_started_command = true;
         self.log_test(format!("{} starts", test.name));
         let log = LogExcerpt::of_test(QUOTED_LINES);
@@ -235,12 +239,17 @@ impl Host {
     pub(super) fn on_test_output(&mut self, channel: u8, line: String) {
         let parsed = LogLine::new(&line);
         if let Some(running) = self.tests.running.get_mut(&channel).filter(|_| !line.is_empty()) {
+            progress::show_output(&without_colours(&line));
             running.log.add(&line);
             running.last_line.clone_from(&line);
             running.has_logged_done |=
                 running.test.done.as_ref().is_some_and(|it| parsed.matches(it));
         }
-        self.fail_if_forbidden("test command", &parsed);
+        if self.fail_if_forbidden("test command", &parsed)
+            && let Some(running) = self.tests.running.get(&channel)
+        {
+            self.note_missing_features(&running.test, AssertionOutcome::Violated);
+        }
         self.events.extend(parsed.matching(&self.plan.points).map(HostOutput::Reached));
         self.log_test(line);
     }
@@ -272,6 +281,7 @@ impl Host {
             if !has_reached_nothing {
                 self.tally_test(&test, AssertionOutcome::Held);
             }
+            self.note_missing_features(&test, AssertionOutcome::Held);
             let is_evidence = self.tests.shared().on_pass(test.node, job);
             self.link.report().has_worked |= is_evidence;
             return Ok(());
@@ -345,8 +355,20 @@ impl Host {
             return Err(self.plan.error("tests", what, "").with_kind(ReasonKind::Undecided));
         }
         self.tally_test(test, AssertionOutcome::Violated);
+        self.note_missing_features(test, AssertionOutcome::Violated);
         self.fail(name, text);
         Ok(())
+    }
+
+    /// Tells the run which features `config.test` has lacked, so that it can decide whether they explain a failure.
+    fn note_missing_features(&self, test: &Test, outcome: AssertionOutcome) {
+        if test.kind != TestKind::Plain {
+            return;
+        }
+        let (calls, mut run) = (self.guest.missing_features(), self.link.stalls());
+        run.has_failed_without_feature |=
+            outcome == AssertionOutcome::Violated && !calls.is_empty();
+        run.missing_features.extend(calls.iter().cloned());
     }
 
     fn log_test(&mut self, line: String) {

@@ -106,6 +106,24 @@ impl LaunchPlanBuilder<'_> {
         self.command(self.installed(key, &name, &self.config.path)?, arguments, false)
     }
 
+    /// Like [`tool`](Self::tool), but an installed program also sees the scripts among its arguments.
+    pub(super) fn tool_with_scripts(
+        &self,
+        key: &'static str,
+        template: &str,
+    ) -> Result<Command, ConfigError> {
+        let (name, arguments) = self.words_without_shell(key, template)?;
+        if is_own(&name) {
+            return self.tool(key, template);
+        }
+        let mut executable = self.installed(key, &name, &self.config.path)?;
+        for file in arguments.iter().filter(|it| is_own(it) && !self.config.files.contains_key(*it))
+        {
+            executable.include_script(Path::new(file));
+        }
+        self.command(executable, arguments, false)
+    }
+
     /// Refuses `python3 test.py`, because an installed interpreter does not see the current folder.
     fn refuse_script_as_argument(
         &self,

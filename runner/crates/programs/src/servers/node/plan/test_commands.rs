@@ -4,8 +4,9 @@ use std::path::Path;
 
 use regex_lite::Regex;
 use sim_core::{Duration, NodeId};
-use sim_linux::Command;
+use sim_linux::{Command, TestFolder};
 use sim_os::LayerKind;
+use sim_os::Rule;
 use sim_probe::test_kind::TestKind;
 
 use super::container::Container;
@@ -221,7 +222,26 @@ impl LaunchPlanBuilder<'_> {
         let inside = container
             .filter(|_| !is_own)
             .and_then(|it| it.command([program].into_iter().chain(arguments)));
-        inside.map_or_else(|| self.tool(key, line), Ok)
+        match inside {
+            Some(command) => Ok(command),
+            None if key == PLAIN_KEY
+                && container.is_none()
+                && self.config.kernel.has(Rule::TestFiles) =>
+            {
+                self.tool_with_scripts(key, line)
+            }
+            None => self.tool(key, line),
+        }
+    }
+
+    /// Returns where a plain test finds its writable files.
+    pub(super) fn test_folder(&self, test: &TestCommand) -> Option<TestFolder> {
+        let has_copy = self.config.kernel.has(Rule::TestFiles);
+        let has_listed_files = !self.config.image.is_empty();
+        has_copy.then(|| match has_listed_files || test.command.executable.has_script_argument() {
+            true => TestFolder::WorkingDirectory,
+            false => TestFolder::App,
+        })
     }
 
     /// A command that is misspelt or not executable would silently check nothing, so both are errors.
