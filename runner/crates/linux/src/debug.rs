@@ -1,10 +1,13 @@
 //! Stack traces and core files. A debugger cannot attach to a guest, whose threads only exist in the simulator.
 
 mod core_file;
+mod debug_info;
 mod frames;
+mod lines;
 mod threads;
 mod unwind;
 
+pub(crate) use self::debug_info::DebugInfoCache;
 pub(crate) use self::unwind::demangled;
 
 use std::fs::File;
@@ -54,7 +57,7 @@ impl StoppedProcess<'_> {
     ) -> Vec<(String, Vec<Frame>)> {
         let (labels, threads): (Vec<_>, Vec<_>) =
             threads.map(|(tid, thread)| (thread.label(tid), thread)).unzip();
-        labels.into_iter().zip(unwind::stacks(&self.process.tracee, &threads)).collect()
+        labels.into_iter().zip(unwind::stacks(&self.process.tracee, &threads, None)).collect()
     }
 
     fn report_failure(&self, why: &str) {

@@ -22,6 +22,7 @@ use crate::calls::semaphores::Semaphores;
 use crate::calls::time::GuestClock;
 use crate::children::{ChildWait, Leftover};
 use crate::container;
+use crate::debug::DebugInfoCache;
 use crate::executable::Executable;
 use crate::image::{self, HostFileSystemView};
 use crate::notices::Notices;
@@ -171,6 +172,8 @@ pub struct Guest {
     /// The unfinished records of the other files in the SDKs' directory.
     pub(crate) other_sdk_records: BTreeMap<InodeId, RecordAssembler>,
     pub(crate) probe: Option<Probe>,
+    /// This stays empty unless the probe asks where a thread is.
+    pub(crate) debug_info: DebugInfoCache,
     /// See [`Self::take_stack`].
     pub(crate) last_stack: String,
     /// The stacks of the first cycle of locks that a process has left behind; see [`Self::find_lock_cycle`].
@@ -270,6 +273,7 @@ impl Guest {
             sdk_records: RecordAssembler::default(),
             other_sdk_records: BTreeMap::new(),
             probe: Probe::current(),
+            debug_info: DebugInfoCache::default(),
             last_stack: String::new(),
             past_lock_cycle: None,
             other_processes: BTreeMap::new(),

@@ -33,7 +33,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use sim_core::Time;
 use sim_core::files::SparseFileContents;
 
-pub use self::threads::{CodeSite, Pause, SystemCall, ThreadImage};
+pub use self::threads::{CodeSite, Pause, SourceLine, SystemCall, ThreadImage};
 
 thread_local! {
     /// The probe of the node that is taking a step.
@@ -45,6 +45,12 @@ thread_local! {
 pub trait Listener: Send + Sync {
     /// Handles a report from the machine called `node`.
     fn observe(&self, node: &str, observation: Observation<'_>);
+
+    /// Returns for how many instructions the listener wants to know [the lines](Observation::Passed) of a thread that is
+    /// about to run. Each of them costs about as much as a system call.
+    fn instructions_to_trace(&self, _node: &str, _thread: u32) -> u64 {
+        0
+    }
 }
 
 /// A report about one machine.
@@ -68,6 +74,15 @@ pub enum Observation<'a> {
     Yielded(&'a Pause),
     /// A thread has made a system call. Calls before the machine's first pause may be left out.
     Called(&'a dyn ThreadImage, SystemCall),
+    /// A thread has executed instructions that the listener [wanted to trace](Listener::instructions_to_trace).
+    Passed {
+        /// The thread's ID.
+        thread: u32,
+        /// The number of instructions.
+        instructions: u64,
+        /// Their lines in the program's own code, in chronological order.
+        lines: &'a [SourceLine],
+    },
     /// The test command with this name is due at the given time. The first command has no time.
     TestCommand(&'a str, Option<Time>),
     /// The test command with this name will run in the ending, if the run gets that far.
@@ -120,6 +135,12 @@ impl Probe {
     /// Passes an observation to the listener.
     pub fn report(&self, observation: Observation<'_>) {
         self.listener.observe(&self.node, observation);
+    }
+
+    /// Returns [how many instructions](Listener::instructions_to_trace) of a thread the listener wants to trace.
+    #[must_use]
+    pub fn instructions_to_trace(&self, thread: u32) -> u64 {
+        self.listener.instructions_to_trace(&self.node, thread)
     }
 
     /// Reports a line in the machine's log called `name`.

@@ -62,6 +62,17 @@ pub trait ThreadImage {
     fn caller(&self) -> Option<String>;
 }
 
+/// A line of a program's source code.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct SourceLine {
+    /// The function that contains it.
+    pub function: String,
+    /// The file's name, without its directory.
+    pub file: String,
+    /// The line's number.
+    pub line: u32,
+}
+
 /// A system call that has returned or begun to wait.
 pub struct SystemCall {
     /// Its name.

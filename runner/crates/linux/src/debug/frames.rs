@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use sim_probe::SourceLine;
 use sim_text::words::clipped;
 
 use crate::code::is_runtime_function;
@@ -76,6 +77,20 @@ pub(super) fn brief(stack: &[Frame]) -> String {
 pub(super) fn caller(stack: &[Frame]) -> Option<String> {
     let frame = stack.iter().find(|it| it.function.is_some() && !it.is_runtime())?;
     Some(Frame { module: None, ..frame.shortened() }.to_string())
+}
+
+/// Returns the line of the innermost frame of the program itself that has one.
+pub(super) fn own_line(stack: &[Frame]) -> Option<SourceLine> {
+    // Rust writes a method of a slice or a reference as `<[core::…] as Trait>::method`.
+    let is_of_runtime_type = |frame: &Frame| {
+        let name = frame.function.as_deref().unwrap_or_default();
+        is_runtime_function(name.trim_start_matches(|it: char| "<[(&*".contains(it)))
+    };
+    stack.iter().filter(|it| !it.is_runtime() && !is_of_runtime_type(it)).find_map(|frame| {
+        let Frame { function, source, .. } = frame.shortened();
+        let (file, line) = source?;
+        Some(SourceLine { function: function?, file, line })
+    })
 }
 
 /// Returns the lines of [`brief`].

@@ -13,7 +13,8 @@ struct CurrentThread<'a>(&'a Guest);
 
 impl CurrentThread<'_> {
     fn frames(&self) -> Vec<Frame> {
-        unwind::stacks(&self.0.tracee, &[self.0.thread()]).pop().unwrap_or_default()
+        let Guest { tracee, debug_info, .. } = self.0;
+        unwind::stacks(tracee, &[self.0.thread()], Some(debug_info)).pop().unwrap_or_default()
     }
 }
 

@@ -12,6 +12,7 @@ use object::{
     ReadCache, SymbolKind,
 };
 
+use super::debug_info::{DebugInfoCache, SourceFrame, source_frames};
 use super::frames::Frame;
 use crate::abi::PAGE;
 use crate::thread::Thread;
@@ -21,11 +22,18 @@ use crate::tracee::{Mapping, Registers, Tracee};
 pub(super) const MAX_FRAMES: usize = 200;
 
 /// Returns the frames of each thread, innermost first, or nothing if the process no longer exists.
-pub(super) fn stacks(tracee: &Tracee, threads: &[&Thread]) -> Vec<Vec<Frame>> {
+///
+/// Compressed debug information is only read with a `cache`. The stack in a failure message does without, because inflating
+/// would slow down a sweep.
+pub(super) fn stacks(
+    tracee: &Tracee,
+    threads: &[&Thread],
+    cache: Option<&DebugInfoCache>,
+) -> Vec<Vec<Frame>> {
     let stacks = with_code(tracee, |code, modules, unwinder| {
         let frames_at =
             |address| match modules.iter().find(|it| it.mapping.addresses.contains(&address)) {
-                Some(module) => module.frames_at(address.wrapping_sub(module.bias)),
+                Some(module) => module.frames_at(address.wrapping_sub(module.bias), cache),
                 None => vec![Frame { module: None, address, function: None, source: None }],
             };
         let stack = |thread| walk(unwinder, tracee, thread, code).into_iter().flat_map(frames_at);
@@ -140,27 +148,31 @@ impl<'a> Module<'a> {
     }
 
     /// Returns the functions that were inlined at an address of the file, followed by the one that contains them.
-    fn frames_at(&self, address: u64) -> Vec<Frame> {
+    fn frames_at(&self, address: u64, cache: Option<&DebugInfoCache>) -> Vec<Frame> {
         let name = self.mapping.file.as_ref().and_then(|path| path.file_name());
-        let frame = |function: Option<String>, source| Frame {
+        let frame = |SourceFrame { function, source }| Frame {
             module: name.map(|name| name.to_string_lossy().into()),
             address,
             function: function.or_else(|| self.symbol_at(address)),
             source,
         };
+        let found = match cache {
+            Some(cache) => cache.of(self.mapping).map(|it| it.frames_at(address)),
+            None => self.uncompressed_debug_info().map(|it| source_frames(it, address)),
+        };
+        let found = found.filter(|it| !it.is_empty());
+        found.unwrap_or_else(|| vec![SourceFrame::default()]).into_iter().map(frame).collect()
+    }
+
+    fn uncompressed_debug_info(
+        &self,
+    ) -> Option<&addr2line::Context<EndianSlice<'a, LittleEndian>>> {
         let debug_info = self.debug_info.get_or_init(|| {
             let contents = |id: SectionId| self.section(id.name()).unwrap_or_default();
             let dwarf = Dwarf::load(|id| Ok::<_, ()>(EndianSlice::new(contents(id), LittleEndian)));
             addr2line::Context::from_dwarf(dwarf.ok()?).ok()
         });
-        let mut found =
-            debug_info.as_ref().and_then(|it| it.find_frames(address).skip_all_loads().ok());
-        let frames = std::iter::from_fn(|| found.as_mut()?.next().ok()?).map(|found| {
-            let function = found.function.and_then(|it| Some(demangled(&it.raw_name().ok()?)));
-            frame(function, found.location.and_then(|it| Some((it.file?.into(), it.line?))))
-        });
-        let frames: Vec<Frame> = frames.collect();
-        if frames.is_empty() { vec![frame(None, None)] } else { frames }
+        debug_info.as_ref()
     }
 
     /// Returns the function that contains an address. In a stripped file, the nearest symbol would often be wrong.

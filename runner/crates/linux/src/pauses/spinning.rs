@@ -139,7 +139,11 @@ impl Guest {
         self.pauses.budget.count_stop(trap.kind);
         let is_done = execute_original(&self.tracee, trap, &mut thread.registers)?;
         let laps = thread.pauses.laps.entry(address).or_default();
-        Ok(is_done.then(|| laps.record(trap.kind, address, &thread.registers)))
+        let laps = is_done.then(|| laps.record(trap.kind, address, &thread.registers));
+        if is_done {
+            self.report_instruction(address);
+        }
+        Ok(laps)
     }
 
     /// Sets a trap where the search for repeating registers has stopped the current thread, to save the next search.

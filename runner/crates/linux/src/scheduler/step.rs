@@ -27,8 +27,9 @@ impl Guest {
         self.scheduler.count_call()?;
         loop {
             self.trap_expected_loops()?;
+            let start = self.thread().registers;
+            self.trace_lines()?;
             let thread = self.threads.get_mut(&self.current).expect("the current thread exists");
-            let start = thread.registers;
             match self
                 .tracee
                 .run(&mut thread.registers, self.scheduler.spin_choice(self.clock.now))?

@@ -7,6 +7,7 @@ use iced_x86::{Decoder, DecoderOptions, Instruction};
 use nix::sys::ptrace;
 
 use super::recording::{Request, fatal};
+use super::watchdog::Watchdog;
 use super::{RESUME_FLAG, Registers, Tracee};
 use crate::abi::PAGE;
 use crate::termination::Termination;
@@ -66,5 +67,28 @@ impl Tracee {
         registers.eflags &= !RESUME_FLAG;
         self.known_registers.set(Some(*registers));
         Ok(is_done)
+    }
+
+    /// Executes up to `limit` instructions one at a time, and returns their addresses. It stops before a system call, a
+    /// fault and anything else that [cannot be stepped](Self::single_step), so [`run`](Self::run) then has its usual result.
+    pub(crate) fn trace(
+        &self,
+        registers: &mut Registers,
+        limit: u64,
+    ) -> Result<Vec<u64>, Termination> {
+        // As in `run`, the host must not restart a call.
+        registers.orig_rax = u64::MAX;
+        self.load_registers(registers)?;
+        let mut addresses = Vec::new();
+        for _ in 0..limit {
+            let address = registers.rip;
+            if !self.execute_one(registers)? {
+                break;
+            }
+            // The time that stepping takes must not count against the program.
+            self.watchdog.borrow().iter().for_each(Watchdog::feed);
+            addresses.push(address);
+        }
+        Ok(addresses)
     }
 }
