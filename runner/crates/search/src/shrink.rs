@@ -79,7 +79,7 @@ use self::signature::{FailureFingerprint, MatchStrictness};
 
 pub use self::control::{ReferenceImplementation, ReferenceRunResult};
 pub use self::header::{FailureOrigin, ScenarioHeader};
-pub(crate) use self::pauses::without_pauses;
+pub(crate) use self::pauses::{FEW_PAUSES, without_pauses};
 pub use self::regression::{
     EvidenceSource, RegressionResult, RegressionSweep, Variation, obstacle,
 };

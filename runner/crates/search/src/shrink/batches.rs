@@ -28,7 +28,7 @@ impl<'s, 'a> BatchSearch<'s, 'a> {
     /// Returns whether `candidate` reproduces the failure, and is therefore the current scenario now.
     pub(super) fn accepts(&mut self, candidate: CandidateScenario) -> bool {
         let text = candidate.text();
-        let hash = content(&text);
+        let hash = content(&(&text, candidate.seed));
         let is_accepted = text == self.search.best.text()
             || (!self.rejected.contains(&hash) && self.search.try_candidate(candidate));
         if !is_accepted {

@@ -3,7 +3,7 @@
 //! A run can have thousands, and removing one shifts all later events, so delta debugging alone gets stuck. Only the
 //! last pauses can be removed without changing what came before. The decisive one is then near the end of the list, but
 //! without the others it usually misses the moment that it needs. It is therefore *repeated* at many moments, and the
-//! repetition that hits is kept.
+//! repetition that hits is kept. If many pauses remain even so, another failing seed may need fewer.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -19,6 +19,7 @@ use super::Counterexample;
 use super::batches::BatchSearch;
 use super::draft::{CandidateScenario, node_as_map, path};
 use super::oracle::{CandidateTester, SeedPolicy};
+use super::search::Shrinker;
 
 const MODE: &str = "pauses";
 const LIST: &str = "pause_only";
@@ -35,6 +36,16 @@ const SUSPECTS_PER_RUN: usize = 4;
 /// How many places are tried with a single pause, and at how many of their first visits.
 const MAX_EARLY_SUSPECTS: usize = 24;
 const EARLY_VISITS: u32 = 3;
+
+/// How many of the last places are tried with a single pause before any slower search.
+const QUICK_SUSPECTS: usize = 8;
+
+/// An explanation cannot show more pauses than this, so other seeds are tried.
+pub(crate) const FEW_PAUSES: usize = 8;
+
+/// How many other seeds are run for that, and how many of their failures are shrunk.
+const OTHER_SEEDS: usize = 200;
+const OTHER_FAILURES: usize = 3;
 
 /// The number of copies of a suspected pause that are placed near its original time.
 const REPETITIONS: u32 = 16;
@@ -164,23 +175,50 @@ pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
     }
     // A history is only checked at the end, which may be long after the race.
     batches.edit(&[&super::servers::ending_at_violation]);
-    let search = &*batches.search;
-    let scenario = search.oracle.load(&search.best).filter(|_| !search.is_over());
-    let Recorded { pauses: recorded, yields } =
-        scenario.map(|it| record(&*it, search.best.seed)).unwrap_or_default();
-    let mut list = PauseSearch { batches, kept: Vec::new() };
-    if recorded.is_empty() || !list.accepts(recorded.clone()) {
+    let drawn = batches.search.best.clone();
+    let Some(recorded) = record_current(batches.search).filter(|it| !it.pauses.is_empty()) else {
         return;
-    }
+    };
+    let Some(list) = PauseSearch::of(batches, &recorded) else { return };
     list.batches.search.before.pauses = list.kept.len() as u64;
-    list.drop_last();
-    list.use_fewest_traps();
-    if !list.accepts(Vec::from_iter(list.kept.last().cloned())) {
-        list.repeat_suspects();
-        list.drop_any();
-        list.try_early_pauses(&recorded, &yields);
+    let remaining = list.minimise(&recorded);
+    // Otherwise, the remaining time is better spent on the faults and the workload.
+    let size = Counterexample::of(batches.search).size;
+    if size.faults + size.requests + size.commands == 0 && count(&drawn) == 0 {
+        try_other_seeds(batches, &drawn, remaining);
     }
-    list.use_fewest_traps();
+}
+
+/// Shrinks other failing seeds of `drawn` while many pauses remain, and keeps the result that has the fewest.
+fn try_other_seeds(
+    batches: &mut BatchSearch<'_, '_>,
+    drawn: &CandidateScenario,
+    mut fewest: usize,
+) {
+    let seeds = Vec::from_iter((0..).filter(|seed| *seed != drawn.seed).take(OTHER_SEEDS));
+    let mut untried = &seeds[..];
+    for _ in 0..OTHER_FAILURES {
+        if fewest <= FEW_PAUSES {
+            return;
+        }
+        let earlier = Counterexample::of(batches.search);
+        let candidate = |index: usize| Some(drawn.with_seed(untried[index]));
+        let found = batches.search.first_on(SeedPolicy::Own, untried.len(), candidate);
+        let Some(index) = found else { return };
+        untried = &untried[index + 1..];
+        let remaining = record_current(batches.search)
+            .and_then(|recorded| Some(PauseSearch::of(batches, &recorded)?.minimise(&recorded)));
+        match remaining.filter(|it| *it < fewest) {
+            Some(remaining) => fewest = remaining,
+            None => batches.search.return_to(earlier),
+        }
+    }
+}
+
+/// [Records](record) the current scenario, unless the search is over.
+fn record_current(search: &Shrinker<'_>) -> Option<Recorded> {
+    let scenario = search.oracle.load(&search.best).filter(|_| !search.is_over())?;
+    Some(record(&*scenario, search.best.seed))
 }
 
 /// Whether a scenario lists pauses, and its threads still take all of them.
@@ -225,7 +263,30 @@ struct PauseSearch<'b, 's, 'a> {
     kept: Vec<NodePause>,
 }
 
-impl PauseSearch<'_, '_, '_> {
+impl<'b, 's, 'a> PauseSearch<'b, 's, 'a> {
+    /// Lists the recorded pauses in the current scenario. Returns `None` if that loses the failure.
+    fn of(batches: &'b mut BatchSearch<'s, 'a>, recorded: &Recorded) -> Option<Self> {
+        let mut list = Self { batches, kept: Vec::new() };
+        list.accepts(recorded.pauses.clone()).then_some(list)
+    }
+
+    /// Removes as many pauses as possible, and returns how many remain.
+    fn minimise(mut self, Recorded { pauses, yields }: &Recorded) -> usize {
+        self.drop_last();
+        self.use_fewest_traps();
+        if !self.accepts(Vec::from_iter(self.kept.last().cloned())) {
+            // If the race had a single chance, one of the last places is usually enough.
+            self.try_early_pauses(pauses, &[], QUICK_SUSPECTS, 1);
+            if self.kept.len() > 1 {
+                self.repeat_suspects();
+                self.drop_any();
+                self.try_early_pauses(pauses, yields, MAX_EARLY_SUSPECTS, EARLY_VISITS);
+            }
+        }
+        self.use_fewest_traps();
+        self.kept.len()
+    }
+
     fn accepts(&mut self, pauses: Vec<NodePause>) -> bool {
         let is_accepted = self.batches.accepts(with_only(&self.batches.search.best, &pauses));
         if is_accepted {
@@ -276,13 +337,19 @@ impl PauseSearch<'_, '_, '_> {
     ///
     /// Without its other pauses, a short program is over before any repetition is due. The race may also have happened at a
     /// yield, because a thread that takes a lock in a loop looks as if it were spinning.
-    fn try_early_pauses(&mut self, original: &[NodePause], yields: &[NodePause]) {
+    fn try_early_pauses(
+        &mut self,
+        original: &[NodePause],
+        yields: &[NodePause],
+        most_suspects: usize,
+        visits: u32,
+    ) {
         let (kept, mut places) = (self.kept.clone(), BTreeSet::new());
         let suspects =
             yields.iter().chain(kept.iter().rev()).filter(|it| places.insert(it.place()));
-        let suspects = Vec::from_iter(suspects.take(MAX_EARLY_SUSPECTS));
+        let suspects = Vec::from_iter(suspects.take(most_suspects));
         // A function such as the one that locks a mutex has several callers, and the first may be the wrong one.
-        let visits = (0..EARLY_VISITS).flat_map(|skip| suspects.iter().map(move |it| (*it, skip)));
+        let visits = (0..visits).flat_map(|skip| suspects.iter().map(move |it| (*it, skip)));
         for (suspect, skip) in visits {
             if self.kept.len() <= 1 {
                 return;
