@@ -44,6 +44,7 @@ mod pauses;
 mod plays;
 mod post_mortem;
 mod protocol_endings;
+mod race_explanations;
 mod regressions;
 mod released;
 mod remarks;

@@ -1,5 +1,7 @@
 //! Finds out where the threads of Linux programs were paused, and what the other threads did meanwhile.
 
+mod lines;
+
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -9,12 +11,13 @@ use sim_probe::{Listener, Observation, SystemCall, ThreadImage};
 use sim_record::run::seed::inspection::Inspection;
 use sim_scenario::ScenarioSource;
 
+pub use self::lines::{PassedLine, ThreadLines};
 use super::ExplainOptions;
 use super::lost_data::RerunResult;
-use crate::shrink::without_pauses;
+use crate::shrink::{FEW_PAUSES, without_pauses};
 
 /// Of more pauses than this, only the last few are described. Shrinking removes those after the decisive one first.
-const MAX_DESCRIBED: usize = 8;
+const MAX_DESCRIBED: usize = FEW_PAUSES;
 const LAST_DESCRIBED: usize = 3;
 
 /// How many calls are described during a pause, and after it. Each takes a walk of the stack.
@@ -60,12 +63,17 @@ pub struct PausedThread {
     pub stack: Vec<String>,
     /// The program's function that has started the thread, if the stack has none of the program's own.
     pub started_by: Option<String>,
+    /// The lines that the machine's other threads passed during the pause. This omits programs without debug information.
+    pub lines_meanwhile: Vec<ThreadLines>,
     /// The first calls that the machine's other threads made during the pause.
     pub meanwhile: Vec<ThreadCall>,
     /// How many more calls they made.
     pub omitted_calls: usize,
     /// The thread's own next calls, until it waits.
     pub afterwards: Vec<ThreadCall>,
+    /// How many pauses precede this one in the run.
+    #[serde(skip)]
+    number: usize,
     #[serde(skip)]
     has_continued: bool,
     #[serde(skip)]
@@ -102,12 +110,13 @@ impl Pauses {
                 Arc::new(PauseRecorder(Recorded { earlier, ..Recorded::default() }.into()));
             let inspection =
                 Inspection { listener: Some(recorder.clone()), ..Inspection::default() };
-            scenario.inspect(seed, &inspection);
-            std::mem::take(&mut *recorder.0.lock().unwrap_or_else(PoisonError::into_inner))
+            let fingerprint = scenario.inspect(seed, &inspection).map(|it| it.fingerprint);
+            let mut recorded = recorder.0.lock().unwrap_or_else(PoisonError::into_inner);
+            (std::mem::take(&mut *recorded), fingerprint)
         };
-        let mut recorded = record(0);
+        let (mut recorded, fingerprint) = record(0);
         if recorded.count > MAX_DESCRIBED {
-            recorded = record(recorded.count - LAST_DESCRIBED);
+            (recorded, _) = record(recorded.count - LAST_DESCRIBED);
         }
         let Recorded { count, earlier, mut described, .. } = recorded;
         if count == 0 {
@@ -116,6 +125,7 @@ impl Pauses {
         let plain = catalogue.prepare(&ScenarioSource::new("explained.yaml", plain)).ok()?;
         let without_pauses = RerunResult::of(&plain.worker().report(seed), property);
         let idle = described.extract_if(.., |it| !it.is_overtaken).count();
+        lines::add(&mut described, scenario, seed, fingerprint);
         Some(Self { count, described, earlier, idle, without_pauses })
     }
 }
@@ -185,7 +195,6 @@ impl Listener for PauseRecorder {
             Observation::Paused(thread, pause) => {
                 on_node.for_each(|it| it.add_step(pause.thread));
                 let origin = origins.get(&(node.into(), pause.thread)).cloned().flatten();
-                *count += 1;
                 described.push(PausedThread {
                     node: node.into(),
                     thread: pause.thread,
@@ -195,12 +204,15 @@ impl Listener for PauseRecorder {
                     site: pause.site.to_string(),
                     stack: thread.brief_stack(),
                     started_by: origin.filter(|_| thread.caller().is_none()),
+                    lines_meanwhile: Vec::new(),
                     meanwhile: Vec::new(),
                     omitted_calls: 0,
                     afterwards: Vec::new(),
+                    number: *count,
                     has_continued: false,
                     is_overtaken: false,
                 });
+                *count += 1;
             }
             _ => {}
         }

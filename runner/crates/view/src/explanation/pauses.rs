@@ -2,12 +2,18 @@
 
 use sim_core::Duration;
 use sim_search::explain::lost_data::RerunResult;
-use sim_search::explain::pauses::{PausedThread, Pauses, ThreadCall};
+use sim_search::explain::pauses::{PausedThread, Pauses, ThreadCall, ThreadLines};
 use sim_text::durations::rough;
 use sim_text::words::{WIDTH, many};
 
 use super::layout::{Detail, hanging, limited, more, wrapped};
 use super::{INDENT, time};
+
+/// The rows that the short explanation has for the source lines during all pauses.
+const ROWS_OF_SOURCE_LINES: usize = 32;
+
+/// With more pauses than this, the short explanation has no room for both source lines and system calls.
+const MAX_PAUSES_WITH_CALLS: usize = 2;
 
 /// The lines that the short explanation has for the calls during all pauses, and for those after them.
 const LINES_MEANWHILE: usize = 24;
@@ -19,11 +25,10 @@ pub(super) fn are_decisive(pauses: &Pauses) -> bool {
 }
 
 pub(super) fn lines(pauses: &Pauses, detail: Detail) -> Vec<String> {
-    let share = |lines: usize| detail.limit((lines / pauses.described.len()).max(3));
     let mut lines = Vec::new();
     if matches!(detail, Detail::Full) || are_decisive(pauses) {
         for pause in &pauses.described {
-            lines.extend(describe(pause, share(LINES_MEANWHILE), share(LINES_AFTERWARDS)));
+            lines.extend(describe(pause, pauses.described.len(), detail));
             lines.push(String::new());
         }
     }
@@ -45,7 +50,9 @@ pub(super) fn lines(pauses: &Pauses, detail: Detail) -> Vec<String> {
     [lines, wrapped(&summary, WIDTH)].concat()
 }
 
-fn describe(pause: &PausedThread, most_meanwhile: usize, most_afterwards: usize) -> Vec<String> {
+/// Formats one of `count` pauses, which share the room.
+fn describe(pause: &PausedThread, count: usize, detail: Detail) -> Vec<String> {
+    let share = |lines: usize| detail.limit((lines / count).max(3));
     let PausedThread { node, thread, name, site, .. } = pause;
     let (at, length) = (time(pause.at_ns), rough(Duration::from_nanos(pause.length_ns)));
     let title =
@@ -55,23 +62,59 @@ fn describe(pause: &PausedThread, most_meanwhile: usize, most_afterwards: usize)
     if let Some(origin) = &pause.started_by {
         lines.extend(hanging(INDENT, &format!("(the thread was started by {origin})")));
     }
+    let has_lines = pause.lines_meanwhile.iter().any(|it| !it.lines.is_empty());
+    if has_lines {
+        lines.extend(source_lines(&pause.lines_meanwhile, share(ROWS_OF_SOURCE_LINES)));
+    }
+    if has_lines && detail == Detail::Brief && count > MAX_PAUSES_WITH_CALLS {
+        return lines;
+    }
+    // Next to the program's lines, the calls with which a runtime starts and parks its threads are only noise.
+    let is_shown = |call: &&ThreadCall| {
+        !has_lines || detail == Detail::Full || call.caller.is_some() || call.file.is_some()
+    };
+    let shown = |calls: &[ThreadCall]| Vec::from_iter(calls.iter().filter(is_shown).cloned());
     let mut meanwhile = Vec::new();
-    for same in pause.meanwhile.chunk_by(|a, b| a.thread == b.thread) {
-        meanwhile.push(format!("Meanwhile, thread {} runs:", same[0].thread));
+    for same in shown(&pause.meanwhile).chunk_by(|a, b| a.thread == b.thread) {
+        meanwhile.push(match has_lines {
+            true => format!("Thread {} makes these system calls:", same[0].thread),
+            false => format!("Meanwhile, thread {} runs:", same[0].thread),
+        });
         meanwhile.extend(calls(same));
     }
-    if meanwhile.is_empty() {
+    if meanwhile.is_empty() && !has_lines {
         meanwhile.push(format!("Meanwhile, other threads on {node} run, but make no system call."));
     }
     if pause.omitted_calls > 0 {
         meanwhile.push(format!("{INDENT}{}", more(pause.omitted_calls, "call")));
     }
-    lines.extend(limited(meanwhile, most_meanwhile));
-    if !pause.afterwards.is_empty() {
+    lines.extend(limited(meanwhile, share(LINES_MEANWHILE)));
+    let afterwards = shown(&pause.afterwards);
+    if !afterwards.is_empty() {
         lines.push(format!("Then thread {thread} continues:"));
-        lines.extend(limited(calls(&pause.afterwards), most_afterwards));
+        lines.extend(limited(calls(&afterwards), share(LINES_AFTERWARDS)));
     }
     lines
+}
+
+/// Formats the lines that each thread passed, in about `most` rows. The threads share these, so that none hides another.
+fn source_lines(threads: &[ThreadLines], most: usize) -> Vec<String> {
+    let threads =
+        Vec::from_iter(threads.iter().filter(|it| !it.lines.is_empty() || !it.is_complete));
+    let mut rows = Vec::new();
+    for ThreadLines { thread, lines, is_complete, .. } in &threads {
+        let functions = lines.chunk_by(|a, b| (&a.function, &a.file) == (&b.function, &b.file));
+        let passed = functions.flat_map(|same| {
+            let numbers = Vec::from_iter(same.iter().map(|it| it.line.to_string())).join(", ");
+            hanging(INDENT, &format!("{} at {}:{numbers}", same[0].function, same[0].file))
+        });
+        rows.push(format!("Meanwhile, thread {thread} passes these lines:"));
+        rows.extend(limited(passed.collect(), (most / threads.len()).max(3)));
+        if !is_complete {
+            rows.push(format!("{INDENT}… (it ran for too long to trace the rest)"));
+        }
+    }
+    rows
 }
 
 /// Formats one thread's calls, with a row for each function that makes some.
