@@ -15,8 +15,8 @@ use super::PausedThread;
 /// How many instructions of one thread are traced during a pause. One that only computes or spins leaves some for the others.
 const MAX_PER_THREAD: u64 = 100_000;
 
-/// How many instructions are traced in a run. The pauses get equal shares.
-const MAX_PER_RUN: u64 = 800_000;
+/// How many instructions are traced in a run. The pauses get equal shares. No deadline applies, so this bounds the wait.
+const MAX_PER_RUN: u64 = 300_000;
 
 /// The program's own lines that a thread passed during the pause of another.
 #[derive(Clone, Debug, Serialize)]
