@@ -59,6 +59,7 @@ const GENERATORS: &[(&str, Generator)] = &[
     // Only a calm run gets further faults, and it spares the same nodes.
     ("exemptions", Always(exemptions::apply)),
     ("calm run", SwarmAll(generators::calm_down)),
+    ("early end", SwarmAll(generators::end_after_recovery)),
     ("behaviours", Always(behaviours::take_turns)),
     ("clocks of twins", Always(adjustments::keep_twins_on_time)),
     ("all links", Always(all_links::extend)),

@@ -225,7 +225,7 @@ fn load_limit(
 }
 
 /// Returns how long a run continues after its clients have stopped.
-fn time_after_load(world: &EnvironmentSettings) -> Duration {
+pub(crate) fn time_after_load(world: &EnvironmentSettings) -> Duration {
     world.end.since(world.clients.until.min(world.end))
 }
 

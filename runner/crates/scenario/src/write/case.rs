@@ -245,7 +245,7 @@ impl ScenarioBuilder<'_> {
         self.set("run", Some(map(entries)));
     }
 
-    /// Writes the rests and the limit of the load that a seed has drawn.
+    /// Writes the rests and the end of the load that a seed has drawn.
     fn timing(&mut self, timing: &TimingPlan) {
         let run = self.tree.get_mut("run").expect("the section has just been written");
         let time = |time: Time| scalar(time.since(Time::ZERO).to_string());
@@ -260,6 +260,7 @@ impl ScenarioBuilder<'_> {
             ])
         });
         run.set("load_limit", limit);
+        run.set("after_recovery", timing.early_end.map(|it| scalar(it.load.to_string())));
     }
 
     /// Removes the expectations that are evaluated over many runs, such as coverage requirements. A single run cannot

@@ -16,7 +16,7 @@ use sim_core::trap::{
 
 use super::{
     CalmStyle, FaultStrategy, INSTANT, LONG_RUN, SwarmRandomizer, Tactics, apart, ends, failovers,
-    liveness_period, pick, shifting_partitions, sole_loss, version_3,
+    liveness_period, load, pick, shifting_partitions, sole_loss, version_3,
 };
 use crate::compile::swarm_all::percent;
 use crate::draw::DrawnRun;
@@ -196,6 +196,18 @@ pub(crate) fn calm_down(tactics: &Tactics<'_>, run: &mut DrawnRun) {
     version_3::keep_few_faults(run, start, draw);
     if let Some(latency) = randomizer.latency_of_requests.filter(|_| tactics.kind.is_busy) {
         version_3::fit_to_requests(run, randomizer.first_fault(run.world.chaos), latency);
+    }
+}
+
+/// Only a run that checks liveness has a use for a long time without faults, and a Linux program makes that time expensive.
+pub(crate) fn end_after_recovery(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    let Tactics { randomizer, kind, swarm, .. } = tactics;
+    if matches!(randomizer.calm_style, Some(CalmStyle::SingleFaults(_)))
+        && randomizer.may_be_busy
+        && kind.safety_only
+        && !kind.is_busy
+    {
+        load::end_after_recovery(run, randomizer.first_fault(swarm.chaos));
     }
 }
 

@@ -6,11 +6,12 @@
 use sim_core::chance::DelayDistribution;
 use sim_core::swarm::SwarmSettings;
 use sim_core::time::{Duration, Time};
-use sim_core::timing::LoadLimit;
+use sim_core::timing::{EarlyEnd, LoadLimit};
 use sim_core::world::{ClientSettings, RequestPacing};
 use sim_yaml::Node;
 
 use crate::compile::swarm_all::at;
+use crate::compile::timing::time_after_load;
 use crate::draw::DrawnRun;
 
 /// The think time in runs that are not busy.
@@ -21,6 +22,10 @@ const USUAL_THINK_TIME: DelayDistribution =
 pub(super) const BUSY_REQUESTS: (u32, u32) = (1_000, 3_000);
 /// How long its clients wait after a failure.
 const BACK_OFF: Duration = Duration::from_millis(100);
+/// How long a busy run continues without load. Its ending waits for any node that is still starting.
+const IDLE_TAIL: Duration = Duration::from_secs(1);
+/// How long the load of another run continues once each client has succeeded again.
+const LOAD_AFTER_RECOVERY: Duration = Duration::from_secs(3);
 const BUSY_CLIENTS_PER_NODE: u32 = 3;
 const FEWEST_BUSY_CLIENTS: u32 = 9;
 const BUSY_KEYS: u32 = 3;
@@ -80,9 +85,20 @@ impl Load {
 /// Lets the clients of a busy run work from `start` until they have sent enough requests, or until `latest`.
 pub(super) fn count_requests(run: &mut DrawnRun, start: Time, latest: Time) {
     let world = &mut run.world;
-    let tail = world.end.since(world.chaos);
+    let tail = world.end.since(world.chaos).min(IDLE_TAIL);
     (world.clients.from, world.clients.until) = (start, latest);
     // The end of the load also ends the triggers, which a chaos phase would outlast.
     (world.chaos, world.end) = (start, latest.saturating_add(tail));
     run.timing_mut().load_limit = Some(LoadLimit::new(BUSY_REQUESTS, BACK_OFF, tail));
+}
+
+/// Ends a run soon after the service has recovered from its last fault, as in a table. The faults begin at `start`.
+pub(super) fn end_after_recovery(run: &mut DrawnRun, start: Time) {
+    if run.plan.entries.is_empty() && run.world.traps.is_empty() {
+        return;
+    }
+    // The rest of the chaos phase would count as a fault.
+    run.world.chaos = start;
+    let tail = time_after_load(&run.world);
+    run.timing_mut().early_end = Some(EarlyEnd::new(LOAD_AFTER_RECOVERY, tail));
 }
