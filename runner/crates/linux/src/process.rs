@@ -61,18 +61,22 @@ pub(crate) struct Process {
 }
 
 /// A process that has exited but has not been reaped.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub(crate) struct Zombie {
     pub(crate) pid: Tid,
     pub(crate) parent: Tid,
     pub(crate) group: Tid,
+    pub(crate) session: Tid,
+    pub(crate) credentials: Credentials,
+    /// The name of its main thread.
+    pub(crate) name: String,
     /// The exit status, as `wait` reports it.
     pub(crate) status: i32,
 }
 
 impl Zombie {
     /// Returns the `siginfo` for `SIGCHLD`.
-    pub(crate) fn info(self) -> CStructBuilder {
+    pub(crate) fn info(&self) -> CStructBuilder {
         let (code, value) = if libc::WIFEXITED(self.status) {
             (libc::CLD_EXITED, libc::WEXITSTATUS(self.status))
         } else {
@@ -227,6 +231,7 @@ impl Guest {
         self.release_robust_mutexes_of_process();
         self.switch_to(self.init);
         let mut process = self.other_processes.remove(&pid).expect("the process is alive");
+        let name = self.threads.get(&pid).map(|it| it.name.clone()).unwrap_or_default();
         self.remove_threads(pid);
         self.undo_semaphores(pid);
         process.aio.into_values().for_each(|context| context.close(&mut self.machine));
@@ -245,7 +250,15 @@ impl Guest {
         // Return early if the parent is the init process, so that its children never become zombies. That is the current
         // process at this point, so it is not found in `other_processes`.
         let Some(parent) = self.other_processes.get_mut(&process.parent) else { return };
-        let zombie = Zombie { pid, parent: process.parent, group: process.group, status };
+        let zombie = Zombie {
+            pid,
+            parent: process.parent,
+            group: process.group,
+            session: process.session,
+            credentials: process.credentials,
+            name,
+            status,
+        };
         parent.signals.send(libc::SIGCHLD, zombie.info());
         if parent.signals.keeps_zombies() {
             self.zombies.insert(pid, zombie);

@@ -75,8 +75,10 @@ impl Guest {
             entries.extend(self.network_files());
         }
         if wanted == "proc" {
+            self.remove_reaped_processes();
             let mut pids: Vec<Tid> =
                 self.processes().map(|it| it.pid).filter(|pid| *pid > 0).collect();
+            pids.extend(self.zombies.keys());
             pids.sort_unstable();
             entries.extend(pids.into_iter().flat_map(|pid| self.process_files(pid, &[])));
         }
@@ -88,6 +90,12 @@ impl Guest {
         }
         // Descriptors, threads and the process itself may have gone.
         match pid {
+            // What the process had while it lived is gone, but its directory may be open.
+            Some(pid) if self.shows_zombie(pid) => {
+                if let Some(name) = names.get(2) {
+                    self.machine.fs().uninstall(&format!("proc/{pid}/{name}"));
+                }
+            }
             Some(pid) if self.find_process(pid).is_none() => {
                 self.machine.fs().uninstall(&format!("proc/{pid}"))
             }
@@ -119,6 +127,20 @@ impl Guest {
             }
         }
         Ok(())
+    }
+
+    /// Removes the directories of the processes that have gone since they were last looked up.
+    fn remove_reaped_processes(&mut self) {
+        if !self.options.revision.has(Rule::VisibleZombies) {
+            return;
+        }
+        let fs = self.machine.fs();
+        let listing = fs.resolve(InodeId::ROOT, "proc", false).and_then(|it| fs.list(it));
+        for pid in listing.iter().flatten().filter_map(|it| it.name.parse::<Tid>().ok()) {
+            if self.find_process(pid).is_none() && !self.shows_zombie(pid) {
+                self.machine.fs().uninstall(&format!("proc/{pid}"));
+            }
+        }
     }
 
     /// Returns the name under which to report a missing file, or `None` if a real machine could well lack it too.

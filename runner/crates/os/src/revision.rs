@@ -106,6 +106,9 @@ pub enum Rule {
     /// `epoll` reports files in the order in which they became ready. Before, the seed shuffled them.
     OrderedEvents,
 
+    /// A process that has not been reaped has a directory in `/proc`. Before, that went with its exit.
+    VisibleZombies,
+
     /// A test that was denied `inotify` or a terminal only fails if another seed passes. Before, reading data was enough.
     MissingFeatures,
 
@@ -168,6 +171,7 @@ impl Rule {
             | Self::OrdinaryLoopback
             | Self::OwnerPermissions
             | Self::TestFiles
+            | Self::VisibleZombies
             | Self::OrderedEvents
             | Self::MissingFeatures
             | Self::ContainerLifeCycle

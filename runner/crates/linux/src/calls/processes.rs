@@ -48,6 +48,10 @@ impl Guest {
         options: i32,
         usage: u64,
     ) -> SyscallResult {
+        // Only `waitid` has these options; see `kernel_wait4` in Linux.
+        if options & (WEXITED | WNOWAIT) != 0 {
+            return fail(libc::EINVAL);
+        }
         check_flags(options, WNOHANG | WITHOUT_EFFECT)?;
         let Some(child) = self.reap(self.selection(which), options, usage)? else { return Ok(0) };
         self.tracee.put(status, CStructBuilder::default().u32(child.status.cast_unsigned()))?;
@@ -70,7 +74,7 @@ impl Guest {
             _ => return fail(libc::EINVAL),
         };
         let child = self.reap(which, options, usage)?;
-        self.tracee.put(info, child.map(Zombie::info).unwrap_or_default().pad_to(28))
+        self.tracee.put(info, child.as_ref().map(Zombie::info).unwrap_or_default().pad_to(28))
     }
 
     /// Waits for a child process to exit. If `WNOHANG` is set and no child has exited yet, returns `None` instead of
@@ -82,8 +86,9 @@ impl Guest {
         usage: u64,
     ) -> SyscallResult<Option<Zombie>> {
         let me = self.process.pid;
-        let mut zombies = self.zombies.values().copied();
-        if let Some(child) = zombies.find(|it| it.parent == me && which.includes(it.pid, it.group))
+        let mut zombies = self.zombies.values();
+        if let Some(child) =
+            zombies.find(|it| it.parent == me && which.includes(it.pid, it.group)).cloned()
         {
             if options & WNOWAIT == 0 {
                 self.zombies.remove(&child.pid);

@@ -6,6 +6,7 @@ use super::machine::{mount_info, mounts};
 use super::{Entries, file, inode_number};
 use crate::abi::PAGE;
 use crate::address_space::STACK;
+use crate::calls::credentials::Credentials;
 use crate::cpu::PROCESSORS;
 use crate::guest::Guest;
 use crate::process::Process;
@@ -17,7 +18,7 @@ const RESIDENT: u64 = 32 << 20;
 impl Guest {
     /// Returns the files of a process. Of its large directories, only the part at the path `only` is included.
     pub(super) fn process_files(&mut self, pid: Tid, only: &[&str]) -> Entries {
-        let Some(process) = self.find_process(pid) else { return Vec::new() };
+        let Some(process) = self.find_process(pid) else { return self.zombie_files(pid) };
         let wants = |name| only.first().is_none_or(|only| *only == name);
         let only_descriptor = only.get(1).and_then(|it| it.parse::<u32>().ok());
         let threads: Vec<Tid> =
@@ -106,12 +107,63 @@ impl Guest {
         tid: Tid,
         threads: usize,
     ) -> [(String, BuiltinFsEntry); 4] {
-        let Process { pid, parent, group, session, umask, .. } = process;
-        let name: String =
-            self.threads.get(&tid).iter().flat_map(|it| it.name.chars()).take(15).collect();
-        let (state, meaning) =
-            if tid == self.current { ('R', "running") } else { ('S', "sleeping") };
-        let (size, pages) = (process.memory.borrow().size(), RESIDENT / PAGE);
+        let &Process { pid, parent, group, session, umask, ref credentials, .. } = process;
+        let status = TaskStatus {
+            tid,
+            family: [pid, parent, group, session],
+            name: self.threads.get(&tid).map_or("", |it| &it.name),
+            state: if tid == self.current { ('R', "running") } else { ('S', "sleeping") },
+            credentials,
+            umask,
+            threads,
+            memory: [process.memory.borrow().size(), RESIDENT],
+        };
+        status.files()
+    }
+
+    /// Whether `/proc` has a directory for a process that has exited, but has not been reaped.
+    pub(super) fn shows_zombie(&self, pid: Tid) -> bool {
+        self.zombies.contains_key(&pid) && self.options.revision.has(Rule::VisibleZombies)
+    }
+
+    fn zombie_files(&self, pid: Tid) -> Entries {
+        let Some(zombie) = self.zombies.get(&pid).filter(|_| self.shows_zombie(pid)) else {
+            return Vec::new();
+        };
+        let status = TaskStatus {
+            tid: pid,
+            family: [pid, zombie.parent, zombie.group, zombie.session],
+            name: &zombie.name,
+            state: ('Z', "zombie"),
+            credentials: &zombie.credentials,
+            umask: 0,
+            threads: 1,
+            memory: [0, 0],
+        };
+        let entries = status.files().into_iter().chain([file("cmdline", "")]);
+        entries.map(|(name, entry)| (format!("proc/{pid}/{name}"), entry)).collect()
+    }
+}
+
+/// What `/proc` says about a thread or a zombie.
+struct TaskStatus<'a> {
+    tid: Tid,
+    /// The IDs of its process, and of the parent, group and session of that.
+    family: [Tid; 4],
+    name: &'a str,
+    state: (char, &'static str),
+    credentials: &'a Credentials,
+    umask: u32,
+    threads: usize,
+    /// The virtual and the resident size in bytes.
+    memory: [u64; 2],
+}
+
+impl TaskStatus<'_> {
+    fn files(&self) -> [(String, BuiltinFsEntry); 4] {
+        let Self { tid, state: (state, meaning), credentials, umask, threads, .. } = self;
+        let ([pid, parent, group, session], [size, resident]) = (self.family, self.memory);
+        let (name, pages) = (String::from_iter(self.name.chars().take(15)), resident / PAGE);
         let zeros = |count| " 0".repeat(count);
         let stat = format!(
             "{tid} ({name}) {state} {parent} {group} {session} 0 -1{} 20 0 {threads} 0 0 {size} \
@@ -121,7 +173,7 @@ impl Guest {
             STACK.end - PAGE,
             zeros(24)
         );
-        let [users, groups] = [process.credentials.users, process.credentials.groups]
+        let [users, groups] = [credentials.users, credentials.groups]
             .map(|it| format!("\t{}\t{1}\t{2}\t{1}", it.real, it.effective, it.saved));
         let status = format!(
             "Name:\t{name}\nUmask:\t{umask:04o}\nState:\t{state} ({meaning})\nTgid:\t{pid}\n\
@@ -129,7 +181,7 @@ impl Guest {
              VmPeak:\t{0} kB\nVmSize:\t{0} kB\nVmHWM:\t{1} kB\nVmRSS:\t{1} kB\nVmSwap:\t0 kB\n\
              Threads:\t{threads}\nCpus_allowed_list:\t0-{2}\n",
             size >> 10,
-            RESIDENT >> 10,
+            resident >> 10,
             PROCESSORS - 1
         );
         [
