@@ -133,3 +133,35 @@ fn a_write_that_exceeds_the_buffer_arrives_whole_under_ptrace() {
     let test = "test: sh -ec 'seq 400000 > sent; dd if=sent bs=4M | cmp - sent'";
     run(&Sandbox::new(), test, "2").assert_code(0);
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_test_in_a_build_directory_finds_its_fixtures_as_they_are_under_ptrace() {
+    let sandbox = &Sandbox::new();
+    let script = "#!/bin/sh -ex
+                  cd tests; test $(stat -c %a secret fixed | xargs | tr ' ' ,) = 600,444; test ! -w fixed
+                  test $(readlink link) = secret -a -L dangling -a ! -L outside -a $(cat outside) = far";
+    for (path, text) in
+        [("build/t.sh", script), ("tests/secret", ""), ("tests/fixed", ""), ("far", "far")]
+    {
+        sandbox.write(path, text);
+    }
+    let links = "ln -s secret link && ln -s absent dangling && ln -s ../far outside";
+    sandbox
+        .shell(&format!("cd tests && chmod 600 secret && chmod 444 fixed && {links}"))
+        .assert_code(0);
+    run(sandbox, "test: build/t.sh, image: [tests]", "1").assert_code(0);
+    let error = run(sandbox, "test: build/t.sh, image: [absent]", "1").assert_code(2).err;
+    assert!(error.contains("a relative path starts in the current folder"), "{error}");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_runner_without_any_file_gets_a_warning_under_ptrace() {
+    let sandbox = &Sandbox::new();
+    sandbox.write("cases", "");
+    for (config, has_warning) in [("test: ls", true), ("test: ls, image: [cases]", false)] {
+        let report = run(sandbox, config, "1").assert_code(0).words();
+        assert_eq!(report.contains("`ls` runs in an empty folder"), has_warning, "{report}");
+    }
+}

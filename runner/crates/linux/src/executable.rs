@@ -123,6 +123,7 @@ impl Executable {
             other_programs: Vec::new(),
             included: language.iter().flat_map(|it| it.includes).map(|it| it.to_string()).collect(),
             extensions: language.map_or(&[], |language| language.extensions),
+            keeps_metadata: false,
             log: LookupLog::default(),
             container: None,
         };
@@ -181,9 +182,31 @@ impl Executable {
         self.image.extensions = language.map_or(self.image.extensions, |it| it.extensions);
     }
 
-    /// Whether this is an installed program that [sees a script](Self::include_script).
+    /// If the program is below the current folder, and one of `paths` is not beside it, makes `/app` show the current folder.
+    /// The executable of a test is usually in a build directory, and its fixtures are not.
+    pub fn start_paths_in_current_folder(&mut self, paths: &[String]) {
+        let HostFileSystemView { folder, program, included, other_programs, .. } = &mut self.image;
+        let file = folder.join(&*program);
+        let is_below =
+            file.components().all(|it| matches!(it, Component::CurDir | Component::Normal(_)));
+        if program.is_empty()
+            || !is_below
+            || paths.iter().all(|it| file.with_file_name(it).exists())
+        {
+            return;
+        }
+        let path = guest_path(&file);
+        *self.command.last_mut().expect("the command ends with the program") =
+            format!("/{APP}/{path}");
+        included.iter_mut().for_each(|it| *it = guest_path(&folder.join(&*it)));
+        included.push(path.clone());
+        other_programs.push(path);
+        (*folder, *program) = (".".into(), String::new());
+    }
+
+    /// Whether the program sees files of the current folder, such as [a script](Self::include_script) among its arguments.
     #[must_use]
-    pub const fn has_script_argument(&self) -> bool {
+    pub const fn sees_current_folder(&self) -> bool {
         self.image.program.is_empty() && self.image.has_program()
     }
 
@@ -377,7 +400,7 @@ fn prefix_of(directory: &Path) -> impl Iterator<Item = String> {
 
 /// Converts a path to the form used in the guest's file system image, which has no leading slash and no `.` or `..`
 /// components.
-fn guest_path(path: &Path) -> String {
+pub(crate) fn guest_path(path: &Path) -> String {
     let mut names = Vec::new();
     for component in path.components() {
         match component {

@@ -19,6 +19,7 @@ use self::lookups::Lookup;
 pub(crate) use self::lookups::LookupLog;
 use crate::abi::SECOND;
 use crate::container::{ContainerRoot, Contents};
+use crate::executable::guest_path;
 use crate::guest::{GuestOptions, USER};
 
 /// The path at which the guest sees the program's folder. It is fixed so that a run does not depend on where the folder
@@ -47,6 +48,8 @@ pub struct HostFileSystemView {
     pub(crate) included: Vec<String>,
     /// The file extensions that make a file in `folder` visible to the guest even if it is not listed in `included`.
     pub(crate) extensions: &'static [&'static str],
+    /// See [`Self::keep_metadata`].
+    pub(crate) keeps_metadata: bool,
     pub(crate) log: LookupLog,
     /// The files of a container, whose paths have a leading slash. Only programs of the host then see the other files.
     pub(crate) container: Option<Arc<ContainerRoot>>,
@@ -99,6 +102,11 @@ impl HostFileSystemView {
         !self.program.is_empty() || !self.included.is_empty()
     }
 
+    /// Shows the files in `/app` with their own permissions, and links among them as links, because a test may examine both.
+    pub const fn keep_metadata(&mut self) {
+        self.keeps_metadata = true;
+    }
+
     /// Makes the machine a container, in which the programs of this view can still run.
     #[must_use]
     pub fn in_container(self, mut root: ContainerRoot) -> Self {
@@ -149,6 +157,9 @@ impl HostFileSystemView {
     /// between checkouts.
     fn app_entry(&self, path: &str) -> Option<ImageEntry> {
         let host = Some(self.folder.join(path)).filter(|_| self.has_program())?;
+        if let Some(target) = self.kept_link(path) {
+            return Some(ImageEntry::Symlink(target));
+        }
         let metadata = match fs::metadata(&host) {
             Ok(metadata) => metadata,
             Err(error) if self.is_included(path) || self.is_source(path) => {
@@ -164,10 +175,27 @@ impl HostFileSystemView {
         is_visible.then(|| ImageEntry::File {
             length: metadata.len(),
             modified: START_DATE,
-            is_executable: path == self.program
-                || self.other_programs.iter().any(|it| it == path)
-                || metadata.mode() & 0o111 != 0,
+            is_executable: self.is_program(path) || metadata.mode() & 0o111 != 0,
         })
+    }
+
+    fn is_program(&self, path: &str) -> bool {
+        path == self.program || self.other_programs.iter().any(|it| it == path)
+    }
+
+    /// Returns the target of a link in the program's folder, if the guest can follow it as far as the host could.
+    fn kept_link(&self, path: &str) -> Option<String> {
+        if !self.keeps_metadata || !self.is_included(path) {
+            return None;
+        }
+        let host = self.folder.join(path);
+        let target = fs::read_link(&host).ok()?.into_os_string().into_string().ok()?;
+        let Ok(real) = host.canonicalize() else { return Some(target) };
+        let inside = real.strip_prefix(self.folder.canonicalize().ok()?).ok()?.to_str()?;
+        let spelt = guest_path(&Path::new(path).with_file_name(&target));
+        let is_visible = self.is_included(&spelt) && self.is_included(inside);
+        (is_visible && Path::new(&target).is_relative() && self.folder.join(spelt).exists())
+            .then_some(target)
     }
 
     /// Returns whether an entry in the program's folder appears in directory listings. Directories without source files
@@ -251,6 +279,13 @@ impl ReadOnlyImage for HostFileSystemView {
 
     fn layer_entry(&self, path: &str) -> Option<LayerEntry> {
         self.container.as_ref()?.entry(path).cloned()
+    }
+
+    fn permissions(&self, path: &str) -> Option<u32> {
+        let path = below(APP, path).filter(|it| self.keeps_metadata && !self.is_program(it))?;
+        let metadata = fs::metadata(self.folder.join(path)).ok();
+        // Whether others may write depends on the umask with which the project was checked out.
+        Some(metadata.filter(|_| self.kept_link(path).is_none())?.mode() & 0o755)
     }
 
     fn is_host_mount(&self, path: &str) -> bool {

@@ -27,6 +27,12 @@ pub trait ReadOnlyImage: Send + Sync {
         None
     }
 
+    /// Returns the permission bits of an entry, unless it has the usual ones for its kind.
+    #[doc(hidden)]
+    fn permissions(&self, _path: &str) -> Option<u32> {
+        None
+    }
+
     /// Whether this entry hides that of a container's image from a [caller](super::Caller) that sees the host.
     fn is_host_mount(&self, _path: &str) -> bool {
         false
@@ -170,7 +176,7 @@ impl FileSystem {
     pub(super) fn load_fixed(&mut self, path: String) -> Option<InodeId> {
         let entry = self.image.entry(&path).filter(|_| !self.layer.copied.contains(&path))?;
         let (ino, is_lower) = (self.image_ino(&path), self.layer.includes(&path));
-        let mut origin = None;
+        let (own_permissions, mut origin) = (self.image.permissions(&path), None);
         let (body, permissions, modified) = match entry {
             ImageEntry::File { length, modified, is_executable } => {
                 let permissions = if is_executable { 0o755 } else { 0o644 };
@@ -185,6 +191,7 @@ impl FileSystem {
             }
             ImageEntry::Symlink(target) => (InodeData::Symlink(target), 0o777, START_DATE),
         };
+        let permissions = own_permissions.unwrap_or(permissions);
         let mut attributes =
             Attributes { permissions, origin, accessed: START_DATE, ..Attributes::default() };
         attributes.touch(modified);

@@ -198,7 +198,11 @@ impl LaunchPlan {
         } else {
             planner.image(&of_host)?
         };
-        let test_folder = test_folder.filter(|_| image.has_program());
+        let lacks_files = test_folder.is_some() && !image.has_program();
+        let test_folder = test_folder.filter(|_| !lacks_files);
+        if test_folder.is_some() {
+            image.keep_metadata();
+        }
         let service = planner.service(inside)?;
         let mut stop_signal = StopSignal::Term.number();
         let (mut warnings, mut image_name) = (Vec::new(), None);
@@ -219,6 +223,7 @@ impl LaunchPlan {
                 .assumed_driver
                 .then(|| format!("{host} gets no random faults, because it only drives the test")),
         );
+        warnings.extend(planner.warning_about_empty_folder().filter(|_| lacks_files));
         let mut used_variables = planner.templates.used_variables();
         used_variables.extend(layout.project.iter().flat_map(|it| &it.used_variables).cloned());
         Ok(Self {

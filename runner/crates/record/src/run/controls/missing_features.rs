@@ -27,7 +27,7 @@ pub(super) fn find_excuse(
         return None;
     }
     let text = format!(
-        "the test failed, possibly because the simulated kernel declined {}; skip the cases that need `inotify` or a \
+        "the test failed, possibly because the simulated kernel declined {}; do not run the cases that try `inotify` or a \
          terminal\n{}",
         Vec::from_iter(calls.iter().map(String::as_str)).join(", "),
         failure.text

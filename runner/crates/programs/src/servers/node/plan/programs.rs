@@ -106,15 +106,17 @@ impl LaunchPlanBuilder<'_> {
         self.command(self.installed(key, &name, &self.config.path)?, arguments, false)
     }
 
-    /// Like [`tool`](Self::tool), but an installed program also sees the scripts among its arguments.
-    pub(super) fn tool_with_scripts(
+    /// Like [`tool`](Self::tool), but the program finds its scripts and fixtures where it would on the host.
+    pub(super) fn plain_test(
         &self,
         key: &'static str,
         template: &str,
     ) -> Result<Command, ConfigError> {
         let (name, arguments) = self.words_without_shell(key, template)?;
         if is_own(&name) {
-            return self.tool(key, template);
+            let mut executable = self.own(key, &name)?;
+            executable.start_paths_in_current_folder(&self.config.image);
+            return self.command(executable, arguments, false);
         }
         let mut executable = self.installed(key, &name, &self.config.path)?;
         for file in arguments.iter().filter(|it| is_own(it) && !self.config.files.contains_key(*it))

@@ -228,7 +228,7 @@ impl LaunchPlanBuilder<'_> {
                 && container.is_none()
                 && self.config.kernel.has(Rule::TestFiles) =>
             {
-                self.tool_with_scripts(key, line)
+                self.plain_test(key, line)
             }
             None => self.tool(key, line),
         }
@@ -238,10 +238,20 @@ impl LaunchPlanBuilder<'_> {
     pub(super) fn test_folder(&self, test: &TestCommand) -> Option<TestFolder> {
         let has_copy = self.config.kernel.has(Rule::TestFiles);
         let has_listed_files = !self.config.image.is_empty();
-        has_copy.then(|| match has_listed_files || test.command.executable.has_script_argument() {
+        has_copy.then(|| match has_listed_files || test.command.executable.sees_current_folder() {
             true => TestFolder::WorkingDirectory,
             false => TestFolder::App,
         })
+    }
+
+    /// A runner that finds no tests usually exits with 0.
+    pub(super) fn warning_about_empty_folder(&self) -> Option<String> {
+        let Config { image, files, setup, prepare, command, test, .. } = self.config;
+        let is_empty = image.is_empty() && files.is_empty() && setup.is_none() && prepare.is_none();
+        let test = test
+            .as_ref()
+            .filter(|_| is_empty && command.is_none() && self.layout.configs.len() == 1)?;
+        Some(format!("`{}` runs in an empty folder; list its tests under `config.image`", test.run))
     }
 
     /// A command that is misspelt or not executable would silently check nothing, so both are errors.
