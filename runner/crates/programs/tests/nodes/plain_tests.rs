@@ -10,6 +10,8 @@ const TEST: &str = r#"
 protocol: linux
 config:
   test: sh -c 'eval "$RUN"'
+  # A test without any file would get a warning.
+  files: { unused: '' }
 "#;
 
 const ONE_SEED: &str = "run.seeds=0..1";
