@@ -10,10 +10,10 @@ use crate::termination::{SyscallError, Termination};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum TestFolder {
-    /// They stay in `/app`, and the working directory begins without them.
+    /// The files stay in `/app`, and do not appear in the working directory.
     App,
-    /// They are in the working directory, to which `/app` is a link. Links in the other direction would not do, because
-    /// a runner that searches for tests does not follow them, and then passes without any.
+    /// The files are in the working directory, and `/app` is a link to it. The working directory must not hold links
+    /// instead, because a runner that searches for tests does not follow links, and then passes without running any.
     WorkingDirectory,
 }
 

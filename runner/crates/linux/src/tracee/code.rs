@@ -85,7 +85,7 @@ impl Tracee {
             if !self.execute_one(registers)? {
                 break;
             }
-            // The time that stepping takes must not count against the program.
+            // Single-stepping is slow, so its time must not count towards the program's limit on processor time.
             self.watchdog.borrow().iter().for_each(Watchdog::feed);
             addresses.push(address);
         }

@@ -110,9 +110,9 @@ pub(crate) struct SwarmRandomizer {
 /// Where a calm run gets its faults from.
 #[derive(Clone, Debug)]
 pub(crate) enum CalmStyle {
-    /// It keeps a few of a storm's, as in [`version_3`].
+    /// The run keeps at most two of the faults that were drawn for a storm, as in [`version_3`].
     PartOfStorm,
-    /// It draws its own.
+    /// The run replaces those faults with one or two of the kinds that a table has.
     SingleFaults(CalmRuns),
 }
 

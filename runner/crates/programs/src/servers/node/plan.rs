@@ -55,7 +55,8 @@ pub(super) const ACTION_LOG: &str = "/dev/sim/actions";
 /// The input of a crash test's check.
 pub(super) const PRINTED_FILE: &str = "/dev/sim/printed";
 
-/// Puts a test's files into its working directory in a container, and in the revisions without a [`TestFolder`].
+/// Links a test's files into its working directory. Containers and earlier kernel revisions use this instead of a
+/// [`TestFolder`].
 const LINK_FILES: &str = r#"for file in /app/*; do [ ! -e "$file" ] || [ -e "/data/${file#/app/}" ] || ln -s "$file" /data; done"#;
 
 /// How long a test command may take by default. Only a late final command is a violation, so its limit is generous.
