@@ -20,6 +20,9 @@ updates:
       # We use the LTS release that supports our minimum Rust version.
       - dependency-name: wasmtime
         update-types: ["version-update:semver-major"]
+      # Version 3 prints lists with single quotes, which would change the commands of released scenarios.
+      - dependency-name: minijinja
+        update-types: ["version-update:semver-major"]
 
   - package-ecosystem: npm
     directory: /.ci/javascript

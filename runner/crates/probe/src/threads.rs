@@ -3,6 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
+use serde::Serialize;
 use sim_core::{Duration, Time};
 
 /// The decision to pause a thread between two system calls.
@@ -63,7 +64,8 @@ pub trait ThreadImage {
 }
 
 /// A line of a program's source code.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
+#[non_exhaustive]
 pub struct SourceLine {
     /// The function that contains it.
     pub function: String,
@@ -71,6 +73,14 @@ pub struct SourceLine {
     pub file: String,
     /// The line's number.
     pub line: u32,
+}
+
+impl SourceLine {
+    /// Creates a line from its parts.
+    #[must_use]
+    pub const fn new(function: String, file: String, line: u32) -> Self {
+        Self { function, file, line }
+    }
 }
 
 /// A system call that has returned or begun to wait.

@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::FileExt as _;
 
-use object::elf::{NT_AUXV, NT_FILE, NT_FPREGSET, NT_PRPSINFO, NT_PRSTATUS};
+use object::elf::{NT_AUXV, NT_FILE, NT_FPREGSET, NT_PRPSINFO, NT_PRSTATUS, NoteType};
 
 use super::StoppedProcess;
 use crate::abi::{CStructBuilder, PAGE};
@@ -84,8 +84,8 @@ fn store(tracee: &Tracee, mapping: &Mapping, file: &File, offset: u64) -> io::Re
 fn notes(stopped: &StoppedProcess<'_>, mappings: &[Mapping]) -> Vec<u8> {
     let StoppedProcess { process, signal, .. } = *stopped;
     let mut notes = Vec::new();
-    let mut add = |kind: u32, contents: &[u8]| {
-        let head = CStructBuilder::default().u32(5).u32(contents.len() as u32).u32(kind);
+    let mut add = |kind: NoteType, contents: &[u8]| {
+        let head = CStructBuilder::default().u32(5).u32(contents.len() as u32).u32(kind.0);
         notes.extend(head.bytes(b"CORE").pad_to(20).bytes(contents).0);
         notes.resize(notes.len().next_multiple_of(4), 0);
     };

@@ -89,7 +89,7 @@ pub(super) fn own_line(stack: &[Frame]) -> Option<SourceLine> {
     stack.iter().filter(|it| !it.is_runtime() && !is_of_runtime_type(it)).find_map(|frame| {
         let Frame { function, source, .. } = frame.shortened();
         let (file, line) = source?;
-        Some(SourceLine { function: function?, file, line })
+        Some(SourceLine::new(function?, file, line))
     })
 }
 

@@ -5,7 +5,8 @@ use std::fs::File;
 
 use addr2line::gimli::{Dwarf, EndianSlice, LittleEndian, SectionId};
 use framehop::x86_64::{CacheX86_64, UnwindRegsX86_64, UnwinderX86_64};
-use framehop::{ExplicitModuleSectionInfo, FrameAddress, Unwinder as _};
+use framehop::{ExplicitModuleSectionInfo, FrameAddress};
+use object::elf::PF_X;
 use object::read::elf::ElfFile64;
 use object::{
     CompressionFormat, Object as _, ObjectSection as _, ObjectSegment as _, ObjectSymbol as _,
@@ -89,11 +90,12 @@ fn walk(
             unwinder.unwind_frame(frame, &mut registers, &mut cache, &mut read).ok().flatten()
         } else {
             // A call through an invalid pointer has only pushed its return address.
-            read(registers.sp()).ok().inspect(|_| registers.set_sp(registers.sp() + 8))
+            let address =
+                read(registers.sp()).ok().inspect(|_| registers.set_sp(registers.sp() + 8));
+            address.and_then(FrameAddress::from_return_address)
         };
         // Without tables, the unwinder follows frame pointers, which can lead anywhere.
-        let caller = caller.filter(|it| is_code(*it)).and_then(FrameAddress::from_return_address);
-        let Some(caller) = caller else { break };
+        let Some(caller) = caller.filter(|it| is_code(it.address())) else { break };
         let interrupted = thread.interrupted_registers(tracee, caller.address(), registers.sp());
         (frame, registers) = interrupted.map_or((caller, registers), start);
     }
@@ -115,7 +117,7 @@ impl<'a> Module<'a> {
         // Two segments can share a page of the file, so the offset alone does not identify one.
         let segment = elf.segments().find(|segment| {
             let (offset, size) = segment.file_range();
-            segment.elf_program_header().p_flags.get(object::LittleEndian) & libc::PF_X != 0
+            segment.elf_program_header().p_flags.get(object::LittleEndian).contains(PF_X)
                 && (offset / PAGE * PAGE..offset.saturating_add(size)).contains(&mapping.offset)
         })?;
         let in_tables = segment.address().wrapping_sub(segment.file_range().0);

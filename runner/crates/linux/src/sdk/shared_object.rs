@@ -34,25 +34,21 @@ pub(super) fn build(name: &str, code: &[u8], functions: &[(&str, Range<usize>)])
 
     // The tables of symbols and of sections both start with a null entry.
     let mut symbols = CStructBuilder::default().pad_to(SYMBOL_SIZE as usize);
+    let global_function = elf::SymbolInfo::new(elf::STB_GLOBAL, elf::STT_FUNC);
     for (name, range) in functions {
-        symbols = symbols.u32(add_name(name)).bytes(&[elf::STB_GLOBAL << 4 | elf::STT_FUNC, 0]);
+        symbols = symbols.u32(add_name(name)).bytes(&[global_function.0, 0]);
         symbols = symbols.u16(CODE_SECTION).words([CODE + range.start as u64, range.len() as u64]);
     }
     // A loader ignores sections, but the search for places at which to pause needs them.
     let mut sections = CStructBuilder::default().pad_to(64);
     for (name, kind, flags, start, size) in [
-        (text, elf::SHT_PROGBITS, elf::SHF_EXECINSTR, CODE, code.len()),
-        (dynstr, elf::SHT_STRTAB, 0, NAMES, names.len()),
-        (dynsym, elf::SHT_DYNSYM, 0, SYMBOLS, symbols.0.len()),
+        (text, elf::SHT_PROGBITS, elf::SHF_ALLOC | elf::SHF_EXECINSTR, CODE, code.len()),
+        (dynstr, elf::SHT_STRTAB, elf::SHF_ALLOC, NAMES, names.len()),
+        (dynsym, elf::SHT_DYNSYM, elf::SHF_ALLOC, SYMBOLS, symbols.0.len()),
     ] {
         let (link, first_global, entry_size) =
             if kind == elf::SHT_DYNSYM { (NAMES_SECTION, 1, SYMBOL_SIZE) } else { (0, 0, 0) };
-        sections = sections.u32(name).u32(kind).words([
-            (elf::SHF_ALLOC | flags).into(),
-            start,
-            start,
-            size as u64,
-        ]);
+        sections = sections.u32(name).u32(kind.0).words([flags.0, start, start, size as u64]);
         sections = sections.u32(link.into()).u32(first_global).words([8, entry_size]);
     }
     let dynamic = [
@@ -65,7 +61,7 @@ pub(super) fn build(name: &str, code: &[u8], functions: &[(&str, Range<usize>)])
         (elf::DT_NULL, 0),
     ];
     let dynamic = CStructBuilder::default()
-        .words(dynamic.into_iter().flat_map(|(tag, value)| [tag.into(), value]));
+        .words(dynamic.into_iter().flat_map(|(tag, value)| [tag.0.cast_unsigned(), value]));
 
     let mut file = header();
     for (offset, part) in [
@@ -85,8 +81,8 @@ pub(super) fn build(name: &str, code: &[u8], functions: &[(&str, Range<usize>)])
 
 fn header() -> CStructBuilder {
     let header = CStructBuilder::default().bytes(b"\x7fELF\x02\x01\x01").pad_to(16);
-    let header =
-        header.u16(elf::ET_DYN).u16(elf::EM_X86_64).u32(1).words([0, SEGMENTS, SECTIONS]).u32(0);
+    let header = header.u16(elf::ET_DYN.0).u16(elf::EM_X86_64.0);
+    let header = header.u32(1).words([0, SEGMENTS, SECTIONS]).u32(0);
     // The size of this header is followed by the size and number of the segments' headers, and of the sections'.
     header.u16(64).u16(56).u16(4).u16(64).u16(4).u16(NAMES_SECTION)
 }
@@ -102,8 +98,8 @@ fn segments(code_size: u64, dynamic_size: u64) -> CStructBuilder {
         (elf::PT_GNU_STACK, elf::PF_W, 0, 0, 16),
     ] {
         table = table
-            .u32(kind)
-            .u32(elf::PF_R | access)
+            .u32(kind.0)
+            .u32((elf::PF_R | access).0)
             .words([start, start, start, size, size, alignment]);
     }
     table

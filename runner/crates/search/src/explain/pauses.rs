@@ -11,7 +11,7 @@ use sim_probe::{Listener, Observation, SystemCall, ThreadImage};
 use sim_record::run::seed::inspection::Inspection;
 use sim_scenario::ScenarioSource;
 
-pub use self::lines::{PassedLine, ThreadLines};
+pub use self::lines::ThreadLines;
 use super::ExplainOptions;
 use super::lost_data::RerunResult;
 use crate::shrink::{FEW_PAUSES, without_pauses};

@@ -153,6 +153,12 @@ mod tests {
         }
     }
 
+    /// Released scenarios can rely on this in a server's configuration. MiniJinja 3 prints single quotes instead.
+    #[test]
+    fn a_list_of_text_is_printed_as_json() {
+        assert_eq!(render("{{ [x, 'b'] }}", "a").unwrap(), r#"["a", "b"]"#);
+    }
+
     #[test]
     fn a_quoted_value_is_one_word() {
         for value in ["it's two", "", "false"] {

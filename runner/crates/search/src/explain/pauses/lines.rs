@@ -25,21 +25,9 @@ pub struct ThreadLines {
     /// The thread's ID.
     pub thread: u32,
     /// Each line once, in the order in which the thread first passed them.
-    pub lines: Vec<PassedLine>,
+    pub lines: Vec<SourceLine>,
     /// Whether the thread was traced until the pause ended. If not, it may have passed further lines.
     pub is_complete: bool,
-}
-
-/// A line of a program's source code.
-#[derive(Clone, Debug, Serialize)]
-#[non_exhaustive]
-pub struct PassedLine {
-    /// The function that contains it.
-    pub function: String,
-    /// The file's name, without its directory.
-    pub file: String,
-    /// The line's number.
-    pub line: u32,
 }
 
 /// Runs the seed again, and adds the lines to its pauses. `fingerprint` is that of the run in which they were found.
@@ -126,11 +114,7 @@ impl Window {
         *self.traced.entry(thread).or_default() += instructions;
         self.instructions_left = self.instructions_left.saturating_sub(instructions);
         let new = lines.iter().filter(|it| self.seen.insert((thread, (*it).clone()))).cloned();
-        let new = Vec::from_iter(new.map(|SourceLine { function, file, line }| PassedLine {
-            function,
-            file,
-            line,
-        }));
+        let new = Vec::from_iter(new);
         let passed = self.lines_of(thread);
         passed.lines.extend(new);
         passed.is_complete &= instructions < allowance;
@@ -189,8 +173,7 @@ mod tests {
     }
 
     fn lines(numbers: &[u32]) -> Vec<SourceLine> {
-        let line =
-            |line: &u32| SourceLine { function: "f".into(), file: "a.c".into(), line: *line };
+        let line = |line: &u32| SourceLine::new("f".into(), "a.c".into(), *line);
         numbers.iter().map(line).collect()
     }
 
