@@ -72,3 +72,17 @@ fn a_stalled_sync_completes_when_the_last_stall_ends() {
         "{trace}"
     );
 }
+
+#[test]
+fn a_rest_is_only_part_of_an_outage_that_surrounds_it() {
+    let seconds = |from: &str, until: &str| {
+        let faults = format!(
+            "faults=[{{ crash: A, at: {from}, until: 11s }}, {{ crash: A, at: 19s, until: {until} }}]"
+        );
+        let rest = "run.rests=[{ from: 10s, until: 20s }]";
+        let facts = facts(&[&faults, rest, "clients.timeout=100ms"]);
+        facts["longest_outage"]["length_ns"].as_u64().unwrap() / 1_000_000_000
+    };
+    assert_eq!(seconds("9500ms", "20100ms"), 0);
+    assert_eq!(seconds("5500ms", "24s"), 18);
+}

@@ -171,6 +171,8 @@ pub struct TimingLog {
     pub reached: Vec<Option<u32>>,
     /// The new end of the run, if that has moved.
     pub early_end: Option<Time>,
+    /// The periods in which no request began, because the load rested.
+    pub rests: Vec<std::ops::Range<Time>>,
     /// When each request of the survey began.
     pub requests: Vec<Time>,
     /// The role of each running node when the first of them began.

@@ -55,7 +55,7 @@ pub use self::compile::declared::with_declared_names;
 pub use self::compile::published_state::required_point;
 pub use self::compile::search_keys::ignored_by_search;
 use self::compile::swarm_all::{Preset, Requester};
-pub use self::compile::timing::empty_timing;
+pub use self::compile::timing::{empty_timing, rest_margin};
 pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles, parse_expectation};
 use self::compile::{empty_keys, warnings};
 pub use self::config_usage::ConfigUsage;

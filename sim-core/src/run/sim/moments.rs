@@ -199,7 +199,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             self.queue.push_before_all(Time::ZERO, Event::WatchRecovery);
         }
         self.state.timing = Some(Box::new(TimingState {
-            log: TimingLog { reached: vec![None; counts.len()], ..TimingLog::default() },
+            log: TimingLog {
+                reached: vec![None; counts.len()],
+                rests: plan.rests.clone(),
+                ..TimingLog::default()
+            },
             recovery: RecoveryWatch::new(is_failure),
             load: LoadCount::default(),
             early_lines: Vec::new(),

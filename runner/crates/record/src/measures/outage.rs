@@ -2,12 +2,18 @@
 //!
 //! A system that fails at once has a pending request for very little of the time. Requests therefore also count as failing
 //! between one that did not succeed and the next, unless that one succeeds.
+//!
+//! That rule is too weak for a rest of the load, which can last minutes. If one of several nodes is down, the requests on
+//! both sides of the rest may go to that node by chance. An outage must therefore be evident on each side to span a rest.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
+use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
+use sim_core::engine::Simulator;
 use sim_core::{Duration, Time};
+use sim_scenario::rest_margin;
 
 /// A wait is ordinary latency unless it is longer than this, and than [`LATENCY_FACTOR`] times the median latency. The
 /// overview of a run has the same limits, in `service.js`.
@@ -46,7 +52,7 @@ impl Outage {
 }
 
 /// Measures the longest outage of one run or history.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct OutageMeter {
     /// The times at which the requests in progress will succeed.
     successes: BinaryHeap<Reverse<u64>>,
@@ -56,18 +62,46 @@ pub struct OutageMeter {
     end: u64,
     is_failing: bool,
     longest: Outage,
+    /// The rests of the load.
+    rests: Vec<Range<u64>>,
+    /// How long an outage must last on each side of a rest to span it.
+    side: u64,
+    /// The rests so far that had failures on both sides.
+    gaps: Vec<Gap>,
+}
+
+/// A rest between two failures.
+#[derive(Clone)]
+struct Gap {
+    /// When the rest began.
+    rest_start: u64,
+    /// The period in which no request was pending.
+    idle: Range<u64>,
 }
 
 impl OutageMeter {
+    /// Creates a meter that knows when the load of a run rested.
+    pub(crate) fn of_run(run: &dyn Simulator) -> Self {
+        let Some(timing) = run.timing() else { return Self::default() };
+        let rests = timing.rests.iter().map(|it| it.start.as_nanos()..it.end.as_nanos());
+        // The other half of the margin allows for the time until a request meets the fault.
+        let side = rest_margin(run.world().clients.timeout).as_nanos() / 2;
+        Self { rests: rests.collect(), side, ..Self::default() }
+    }
+
     /// Adds a request. Requests must be added in the order in which they were sent. One that is still pending ends
     /// with the run, and without success.
     #[inline]
     pub fn add(&mut self, sent: Time, ended: Time, is_success: bool) {
         let (sent, ended) = (sent.as_nanos(), ended.as_nanos());
         self.apply_successes(sent);
-        if sent > self.end && (is_success || !self.is_failing) {
-            self.close(self.end);
-            self.start = sent;
+        if sent > self.end {
+            if is_success || !self.is_failing {
+                self.close(self.end);
+                self.start = sent;
+            } else {
+                self.note_gap(self.end..sent);
+            }
         }
         if ended >= self.end {
             (self.end, self.is_failing) = (ended, !is_success);
@@ -93,11 +127,35 @@ impl OutageMeter {
         }
     }
 
+    /// Remembers an idle period between two failures, if the load rested in it.
+    fn note_gap(&mut self, idle: Range<u64>) {
+        let rest = self.rests.iter().find(|it| it.start < idle.end && idle.start < it.end);
+        self.gaps.extend(rest.map(|rest| Gap { rest_start: rest.start, idle }));
+    }
+
     #[inline]
-    const fn close(&mut self, end: u64) {
-        let length_ns = end.saturating_sub(self.start);
-        if length_ns > self.longest.length_ns {
-            self.longest = Outage { start_ns: self.start, length_ns };
+    fn close(&mut self, end: u64) {
+        if end.saturating_sub(self.start) > self.longest.length_ns {
+            self.keep_longest_part(self.start..end);
+        }
+    }
+
+    /// Divides a period without a success at each rest that it does not span, and compares the parts with the longest outage.
+    #[cold]
+    fn keep_longest_part(&mut self, period: Range<u64>) {
+        let divides = |gap: &&Gap| {
+            let before = gap.rest_start.saturating_sub(period.start);
+            let after = period.end.saturating_sub(gap.idle.end);
+            period.contains(&gap.idle.start) && before.min(after) < self.side
+        };
+        let breaks = self.gaps.iter().filter(divides).map(|gap| gap.idle.clone());
+        let mut start_ns = period.start;
+        for idle in breaks.chain(std::iter::once(period.end..period.end)) {
+            let length_ns = idle.start - start_ns;
+            if length_ns > self.longest.length_ns {
+                self.longest = Outage { start_ns, length_ns };
+            }
+            start_ns = idle.end;
         }
     }
 }
@@ -108,7 +166,10 @@ mod tests {
 
     /// Returns the start and the length of the longest outage.
     fn longest(requests: &[(u64, u64, bool)]) -> (u64, u64) {
-        let mut meter = OutageMeter::default();
+        longest_with(OutageMeter::default(), requests)
+    }
+
+    fn longest_with(mut meter: OutageMeter, requests: &[(u64, u64, bool)]) -> (u64, u64) {
         for &(sent, ended, is_success) in requests {
             meter.add(Time::from_nanos(sent), Time::from_nanos(ended), is_success);
         }
@@ -140,6 +201,32 @@ mod tests {
     fn quick_failures_add_up() {
         let failures = [(10, 11, false), (50, 51, false), (90, 91, false), (130, 131, true)];
         assert_eq!(longest(&failures), (10, 81));
+    }
+
+    #[test]
+    fn an_outage_spans_a_rest_only_if_it_is_evident_on_both_sides() {
+        let longest = |last_success: u64, next_success: u64| {
+            let rests = vec![100..1_000, 5_000..6_000];
+            let meter = OutageMeter { rests, side: 20, ..OutageMeter::default() };
+            let requests = [
+                (0, last_success, true),
+                (0, 110, false),
+                (1_005, 1_100, false),
+                (1_006, next_success, true),
+            ];
+            longest_with(meter, &requests)
+        };
+        assert_eq!(longest(10, 1_025), (10, 1_015));
+        assert_eq!(longest(10, 1_024), (10, 100));
+        assert_eq!(longest(80, 1_095), (80, 1_015));
+        assert_eq!(longest(81, 1_095), (1_005, 90));
+    }
+
+    #[test]
+    fn a_request_that_waits_throughout_a_rest_is_an_outage() {
+        let rests = vec![100..1_000, 5_000..6_000];
+        let meter = OutageMeter { rests, side: 20, ..OutageMeter::default() };
+        assert_eq!(longest_with(meter, &[(99, 1_001, false)]), (99, 902));
     }
 
     #[test]

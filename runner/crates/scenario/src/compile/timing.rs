@@ -231,6 +231,7 @@ pub(crate) fn time_after_load(world: &EnvironmentSettings) -> Duration {
 
 /// Returns how long the load of Linux programs continues on each side of a rest. `gap` is the longest time between two
 /// requests of a client, so that a request that times out is followed by another one.
-pub(crate) fn rest_margin(gap: Duration) -> Duration {
+#[must_use]
+pub fn rest_margin(gap: Duration) -> Duration {
     gap.saturating_add(gap).max(Duration::from_secs(5))
 }

@@ -13,14 +13,19 @@ use crate::run::programs::Machines;
 pub(super) struct SmokeRequests {
     runs: Vec<SmokeRun>,
     now: Time,
+    /// A meter that has seen no request yet.
+    meter: OutageMeter,
 }
 
 impl SmokeRequests {
     /// Returns `None` if the run has clients, or no smoke test.
     pub(super) fn of(run: &dyn Simulator, machines: &Machines) -> Option<Self> {
         let load = machines.load().filter(|load| load.smoke_length.is_some())?;
-        (run.world().clients.count == 0)
-            .then(|| Self { runs: load.smoke_runs.clone(), now: run.now() })
+        (run.world().clients.count == 0).then(|| Self {
+            runs: load.smoke_runs.clone(),
+            now: run.now(),
+            meter: OutageMeter::of_run(run),
+        })
     }
 
     /// Iterates over the start, the end and the class of each run that has ended.
@@ -61,7 +66,7 @@ impl SmokeRequests {
     }
 
     fn measure_outage(&self, service: &mut RunService) {
-        let mut meter = OutageMeter::default();
+        let mut meter = self.meter.clone();
         for SmokeRun { started, end } in &self.runs {
             let has_passed = end.is_some_and(|(_, outcome)| outcome == SmokeOutcome::Passed);
             meter.add(*started, end.map_or(self.now, |(time, _)| time), has_passed);

@@ -105,7 +105,7 @@ fn operations(
     facts_from: Option<Time>,
 ) -> (OperationStats, Throughput, RunService) {
     let (mut replies, mut service) = (Meters::new(simulation), RunService::default());
-    let (mut outage, end) = (OutageMeter::default(), simulation.now());
+    let (mut outage, end) = (OutageMeter::of_run(simulation), simulation.now());
     simulation.operations(&mut |operation| {
         let has_reply = matches!(operation.outcome, OperationOutcome::Ok(_));
         replies.add(operation, operation.is_answered(), has_reply);
