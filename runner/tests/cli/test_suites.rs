@@ -40,6 +40,38 @@ fn with_runner() -> Sandbox {
     sandbox
 }
 
+/// Takes the steps in its first argument, and fails. `p` makes a declined call, and `r` reads the test's script.
+const INTERPRETER: &str = r#"
+#include <fcntl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+int main(int count, char **arguments) {
+    char byte;
+    for (char *step = arguments[1]; *step; step++) {
+        if (*step == 'p') socket(AF_KEY, SOCK_RAW, 0);
+        if (*step == 'r' && read(open("test.sh", O_RDONLY), &byte, 1) != 1) return 0;
+    }
+    return 1;
+}
+"#;
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn what_an_interpreter_probes_before_it_reads_the_test_excuses_nothing_under_ptrace() {
+    let (sandbox, tools) = (&Sandbox::new(), tempfile::tempdir().unwrap());
+    let tools = tools.path().display();
+    sandbox.write("interpreter.c", INTERPRETER);
+    sandbox.shell(&format!("cc interpreter.c -o own && cp own {tools}/interpreter")).assert_code(0);
+    let config = format!("test: sh test.sh, image: [own, '{tools}']");
+    let interpreter = &*format!("{tools}/interpreter");
+    for (program, steps, code) in
+        [(interpreter, "pr", 1), (interpreter, "p", 3), (interpreter, "rpr", 3), ("./own", "pr", 3)]
+    {
+        sandbox.write("test.sh", &format!("{program} {steps}\n"));
+        run(sandbox, &config, "1").assert_code(code);
+    }
+}
+
 #[test]
 #[ignore = "needs ptrace and cc"]
 fn a_failure_after_inotify_or_a_terminal_is_inconclusive_under_ptrace() {

@@ -8,6 +8,7 @@ use sim_os::Rule;
 use syscalls::Sysno;
 
 use crate::guest::{Guest, JobId};
+use crate::image::{APP, HOME};
 use crate::procfs::TERMINAL_MULTIPLEXER;
 use crate::termination::{SyscallError, SyscallResult, Termination};
 use crate::thread::Tid;
@@ -57,10 +58,20 @@ pub(crate) struct Notices {
     suspects: BTreeMap<Tid, BTreeSet<String>>,
     /// See [`Guest::treat_as_test`].
     test: Option<Tid>,
+    /// How far each interpreter that the test uses has got, by the path of its executable.
+    interpreters: BTreeMap<String, Interpreter>,
     /// See [`Guest::missing_features`].
     missing_features: BTreeSet<String>,
     /// See [`Guest::take_declined_calls`].
     recent: BTreeSet<(JobId, String)>,
+}
+
+/// A program of a test that is not among the test's own files.
+enum Interpreter {
+    /// It has read none of those files yet, and these of its calls were declined.
+    Starting(BTreeSet<String>),
+    /// It has read one. Further reads prove nothing, because Python, for example, reads its source to print a traceback.
+    Started,
 }
 
 impl Notices {
@@ -104,6 +115,9 @@ impl Guest {
                 if reply.is_ok() && self.notices.suspects.contains_key(&job) && self.reads_input() {
                     self.notices.suspects.remove(&job);
                 }
+                if reply.is_ok() && self.is_interpreter_of_test() && self.reads_file_of_test() {
+                    self.acquit_start_of_interpreter();
+                }
                 return;
             }
         };
@@ -120,12 +134,42 @@ impl Guest {
             } else if !self.thread().signals.is_in_handler() {
                 // A handler that collects diagnostics after a crash has not caused that crash.
                 self.notices.suspects.entry(job).or_default().insert(call.clone());
+                self.note_probe_of_interpreter(&call);
             }
             // This is a request for huge pages. Linux refuses it too, unless an administrator has reserved some
             // (`hugetlb_reserve_pages` in mm/hugetlb.c), so a program that carries on does so in production as well.
             if errno != libc::ENOMEM {
                 self.notices.push(Notice::Declined(call));
             }
+        }
+    }
+
+    /// Whether the current process belongs to the test, but runs a program from elsewhere.
+    fn is_interpreter_of_test(&self) -> bool {
+        self.notices.test == Some(self.process.job.0)
+            && !matches!(self.process.executable.split('/').nth(1), Some(APP | HOME))
+    }
+
+    fn note_probe_of_interpreter(&mut self, call: &str) {
+        if !self.is_interpreter_of_test() {
+            return;
+        }
+        let entry = self.notices.interpreters.entry(self.process.executable.clone());
+        if let Interpreter::Starting(calls) = entry.or_insert(Interpreter::Starting([].into())) {
+            calls.insert(call.into());
+        }
+    }
+
+    /// An interpreter that goes on to read the test has done without the calls that it tried first. Node.js 26, for
+    /// example, tries `io_uring` in every run.
+    fn acquit_start_of_interpreter(&mut self) {
+        let Notices { interpreters, suspects, .. } = &mut self.notices;
+        let earlier = interpreters.insert(self.process.executable.clone(), Interpreter::Started);
+        if let Some(Interpreter::Starting(calls)) = earlier {
+            suspects.retain(|job, suspects| {
+                suspects.retain(|call| *job != self.process.job.0 || !calls.contains(call));
+                !suspects.is_empty()
+            });
         }
     }
 
@@ -160,6 +204,17 @@ impl Guest {
         ) && (descriptor == 0
             || self.sockets.get(file).is_ok_and(|it| it.protocol.family() == libc::AF_INET)
             || self.machine.ino(file).is_some_and(|ino| self.machine.fs().is_writable(ino)))
+    }
+
+    /// Returns whether the current call reads one of the files that the scenario gives to the test.
+    fn reads_file_of_test(&mut self) -> bool {
+        use Sysno::{pread64, preadv, read, readv};
+        let Some((_, file)) = self.thread().call.files.first() else { return false };
+        matches!(self.call(), Some(read | readv | pread64 | preadv))
+            && self.machine.ino(file).is_some_and(|ino| {
+                let path = self.machine.fs().image_path(ino);
+                path.is_some_and(|path| path.split('/').next() == Some(APP))
+            })
     }
 
     /// Removes and returns the calls that have been declined since the last time, even those that have had a notice.

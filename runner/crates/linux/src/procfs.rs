@@ -153,6 +153,12 @@ impl Guest {
             {
                 None
             }
+            // Only Ubuntu's kernels have this file.
+            (["proc", "version_signature"], _)
+                if self.options.revision.has(Rule::MissingFeatures) =>
+            {
+                None
+            }
             // Only a security module fills this directory.
             ([_, _, "attr", ..], _) if self.options.revision.has(Rule::MoreCalls) => None,
             (_, None) => Some(format!("/{}", names.join("/"))),
