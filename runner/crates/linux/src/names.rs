@@ -48,6 +48,7 @@ pub(crate) fn with_socket_option([level, option]: [i32; 2]) -> String {
     match level {
         libc::SOL_SOCKET => SOCKET_OPTIONS.with(option),
         libc::IPPROTO_IP => IP_OPTIONS.with(option),
+        libc::IPPROTO_IPV6 => IPV6_OPTIONS.with(option),
         libc::IPPROTO_TCP => TCP_OPTIONS.with(option),
         libc::IPPROTO_UDP => UDP_OPTIONS.with(option),
         _ => format!("with option {option} of level {level}"),

@@ -107,6 +107,11 @@ impl Guest {
                     libc::IP_PKTINFO | libc::IP_TOS | libc::IP_TTL,
                     libc::AF_INET,
                 ) => {}
+                (
+                    libc::IPPROTO_IPV6,
+                    libc::IPV6_PKTINFO | libc::IPV6_TCLASS | libc::IPV6_HOPLIMIT,
+                    libc::AF_INET,
+                ) if self.sockets.has_ipv6_loopback() => {}
                 _ => {
                     return unsupported(format!(
                         "with ancillary data of level {level} and type {kind}"

@@ -1,8 +1,8 @@
-//! The ancillary data that options add to a received message; see cmsg(3), ip(7) and unix(7).
+//! The ancillary data that options add to a received message; see cmsg(3), ip(7), ipv6(7) and unix(7).
 
 use std::net::SocketAddr;
 
-use libc::{IPPROTO_IP, SOL_SOCKET};
+use libc::{IPPROTO_IP, IPPROTO_IPV6, SOL_SOCKET};
 use sim_os::FileHandle;
 
 use super::interfaces::Interface;
@@ -62,17 +62,35 @@ impl SocketTable {
         }
         if let (Some(SocketAddress::Internet(sender)), SocketState::Datagram(_)) =
             (sender, &socket.state)
-            && let SocketAddr::V4(destination) = socket.last_destination
         {
-            let (index, address) = (self.interface_to(*sender).index, destination.ip());
-            add([IPPROTO_IP, libc::IP_PKTINFO], libc::IP_PKTINFO, &|it| {
-                it.u32(index).bytes(&address.octets()).bytes(&address.octets())
+            let (index, destination) = (self.interface_to(*sender).index, socket.last_destination);
+            // This is the only option of IPv6 that also describes IPv4 packets; see `udpv6_recvmsg` in Linux.
+            add([IPPROTO_IPV6, libc::IPV6_RECVPKTINFO], libc::IPV6_PKTINFO, &|it| {
+                let address = match destination {
+                    SocketAddr::V4(at) => at.ip().to_ipv6_mapped(),
+                    SocketAddr::V6(at) => *at.ip(),
+                };
+                it.bytes(&address.octets()).u32(index)
             });
-            add([IPPROTO_IP, libc::IP_RECVTTL], libc::IP_TTL, &|it| it.u32(TIME_TO_LIVE));
-            add([IPPROTO_IP, libc::IP_RECVTOS], libc::IP_TOS, &|it| it.bytes(&[TYPE_OF_SERVICE]));
-            add([IPPROTO_IP, libc::IP_RECVORIGDSTADDR], libc::IP_ORIGDSTADDR, &|_| {
-                SocketAddress::Internet(destination.into()).encode()
-            });
+            let encoded = &|_| SocketAddress::Internet(destination).encode();
+            if let SocketAddr::V4(at) = destination {
+                add([IPPROTO_IP, libc::IP_PKTINFO], libc::IP_PKTINFO, &|it| {
+                    it.u32(index).bytes(&at.ip().octets()).bytes(&at.ip().octets())
+                });
+                add([IPPROTO_IP, libc::IP_RECVTTL], libc::IP_TTL, &|it| it.u32(TIME_TO_LIVE));
+                add([IPPROTO_IP, libc::IP_RECVTOS], libc::IP_TOS, &|it| {
+                    it.bytes(&[TYPE_OF_SERVICE])
+                });
+                add([IPPROTO_IP, libc::IP_RECVORIGDSTADDR], libc::IP_ORIGDSTADDR, encoded);
+            } else {
+                add([IPPROTO_IPV6, libc::IPV6_RECVHOPLIMIT], libc::IPV6_HOPLIMIT, &|it| {
+                    it.u32(TIME_TO_LIVE)
+                });
+                add([IPPROTO_IPV6, libc::IPV6_RECVTCLASS], libc::IPV6_TCLASS, &|it| {
+                    it.u32(TYPE_OF_SERVICE.into())
+                });
+                add([IPPROTO_IPV6, libc::IPV6_RECVORIGDSTADDR], libc::IPV6_ORIGDSTADDR, encoded);
+            }
         }
         messages
     }

@@ -1,4 +1,4 @@
-//! The options of sockets; see socket(7), tcp(7) and ip(7).
+//! The options of sockets; see socket(7), tcp(7), ip(7) and ipv6(7).
 
 use std::collections::BTreeMap;
 
@@ -114,10 +114,29 @@ fn option_type(name: OptionName) -> SyscallResult<SocketOptionType> {
             | libc::IPV6_MULTICAST_HOPS
             | libc::IPV6_MULTICAST_ALL,
         ] => SocketOptionType::Number { default: 0, minimum: -1 },
-        [libc::IPPROTO_IPV6, _] => {
-            return decline(libc::ENOPROTOOPT, names::with_socket_option(name));
-        }
+        [libc::IPPROTO_IPV6, _] => match loopback_option_type(name) {
+            Some(kind) => kind,
+            None => return decline(libc::ENOPROTOOPT, names::with_socket_option(name)),
+        },
         _ => return unsupported(names::with_socket_option(name)),
+    })
+}
+
+/// Returns the value type of an option that only exists on machines with `::1`. A server that finds that address expects
+/// these options too.
+const fn loopback_option_type(name: OptionName) -> Option<SocketOptionType> {
+    let [libc::IPPROTO_IPV6, option] = name else { return None };
+    Some(match option {
+        // These ask for ancillary data.
+        libc::IPV6_RECVPKTINFO
+        | libc::IPV6_RECVHOPLIMIT
+        | libc::IPV6_RECVTCLASS
+        | libc::IPV6_RECVORIGDSTADDR => SocketOptionType::Switch,
+        // These have no effect, because datagrams are not divided into fragments.
+        libc::IPV6_DONTFRAG => SocketOptionType::Switch,
+        libc::IPV6_MTU => SocketOptionType::Number { default: 0, minimum: 0 },
+        libc::IPV6_MTU_DISCOVER => SocketOptionType::Number { default: 1, minimum: 0 },
+        _ => return None,
     })
 }
 
@@ -173,11 +192,23 @@ impl SocketOptions {
 }
 
 impl SocketTable {
+    /// Declines an option of an IPv6 socket that the kernel's revision lacks.
+    fn check_revision(&self, handle: FileHandle, name: OptionName) -> SyscallResult<()> {
+        if !self.has_ipv6_loopback()
+            && self.get(handle)?.is_ipv6
+            && loopback_option_type(name).is_some()
+        {
+            return decline(libc::ENOPROTOOPT, names::with_socket_option(name));
+        }
+        Ok(())
+    }
+
     pub(crate) fn option(
         &mut self,
         handle: FileHandle,
         name: OptionName,
     ) -> SyscallResult<CStructBuilder> {
+        self.check_revision(handle, name)?;
         let socket = self.get(handle)?;
         let (empty, value) = (CStructBuilder::default(), socket.options.value(name));
         let number = match (name, socket.protocol) {
@@ -213,6 +244,10 @@ impl SocketTable {
                 SocketAddress::Internet(peer) => {
                     self.interface_to(*peer).mtu.min(u16::MAX.into()).cast_signed()
                 }
+                _ => return fail(libc::EOPNOTSUPP),
+            },
+            ([libc::IPPROTO_IPV6, libc::IPV6_MTU], _) => match self.peer(handle)? {
+                SocketAddress::Internet(peer) => self.interface_to(*peer).mtu.cast_signed(),
                 _ => return fail(libc::EOPNOTSUPP),
             },
             ([SOL_SOCKET, libc::SO_ERROR], _) => match self.take_error(handle) {
@@ -254,6 +289,7 @@ impl SocketTable {
     ) -> SyscallResult<()> {
         /// The default of `net.core.rmem_max` and `wmem_max`.
         const LARGEST_BUFFER: u64 = 212_992;
+        self.check_revision(handle, name)?;
         let has_more_calls = self.revision.has(Rule::MoreCalls);
         let socket = self.change(handle)?;
         match (name[0], socket.protocol) {

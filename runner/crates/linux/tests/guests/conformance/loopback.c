@@ -58,6 +58,33 @@ static void exchange(int type, const char *from, const char *to, int receiver) {
     READ(read(sender, buffer, 1));
 }
 
+// Prints the ancillary data of a datagram to `ip`, and replies with the same, as name servers and QUIC libraries do.
+static void describe_datagram(const char *ip) {
+    int receiver = server(SOCK_DGRAM, "::", 0, 0), sender = socket(AF_INET6, SOCK_DGRAM, 0);
+    int options[] = {IPV6_RECVPKTINFO, IPV6_RECVHOPLIMIT, IPV6_RECVTCLASS, IPV6_DONTFRAG, IPV6_MTU_DISCOVER};
+    for (int i = 0; i < 5; i++) SHOW(enable(receiver, IPPROTO_IPV6, options[i]));
+    int size = 1280;
+    SHOW(setsockopt(receiver, IPPROTO_IPV6, IPV6_MTU, &size, sizeof size));
+    SHOW(getsockopt(sender, IPPROTO_IPV6, IPV6_MTU, &size, &(socklen_t){sizeof size}));
+    SHOW(connect(sender, AT(ip, port_of(receiver))) ?: write(sender, "x", 1));
+
+    Address source;
+    _Alignas(struct cmsghdr) char control[200];
+    struct msghdr message = {&source, sizeof source, &(struct iovec){buffer, 1}, 1, control, sizeof control};
+    SHOW(recvmsg(receiver, &message, 0));
+    for (struct cmsghdr *it = CMSG_FIRSTHDR(&message); it; it = CMSG_NXTHDR(&message, it)) {
+        printf("%d %d:", it->cmsg_level, it->cmsg_type);
+        for (size_t i = 0; i < it->cmsg_len - CMSG_LEN(0); i++) printf(" %d", CMSG_DATA(it)[i]);
+        puts("");
+    }
+    SHOW(sendmsg(receiver, &message, 0));
+    READ(read(sender, buffer, 1));
+
+    SHOW(enable(receiver, IPPROTO_IPV6, IPV6_RECVORIGDSTADDR) ?: write(sender, "x", 1));
+    message.msg_controllen = sizeof control;
+    SHOW(recvmsg(receiver, &message, 0) < 0 ? -1 : (long)message.msg_controllen);
+}
+
 int main(void) {
     for (int type = SOCK_STREAM; type <= SOCK_DGRAM; type++) {
         int one = server(type, "127.0.0.1", 0, 0), port = port_of(one);
@@ -100,6 +127,8 @@ int main(void) {
     struct msghdr message = {.msg_control = buffer, .msg_controllen = 99};
     SHOW(recvmsg(any, &message, 0));
     puts(inet_ntoa(((struct in_pktinfo *)CMSG_DATA(CMSG_FIRSTHDR(&message)))->ipi_addr));
+
+    describe_datagram("::1"), describe_datagram("::ffff:127.0.0.1");
 
     struct ifaddrs *it;
     for (getifaddrs(&it); it; it = it->ifa_next)
