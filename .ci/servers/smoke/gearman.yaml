@@ -1,7 +1,6 @@
 config:
   package: gearman-job-server
   client: client.py
-  # Without an address, it insists on IPv6.
-  command: /usr/sbin/gearmand --listen 0.0.0.0 --log-file stderr --pid-file /data/gearmand.pid
+  command: /usr/sbin/gearmand --log-file stderr --pid-file /data/gearmand.pid
   # The packet SUBMIT_JOB_BG, whose reply has the job's handle.
   env: { PORT: 4730, REQUEST: '\0REQ\0\0\0\x12\0\0\0\x08f\0\0hello', REPLY: "RES.*H:n0:" }
