@@ -25,6 +25,15 @@ void recover(const char *record, size_t size) {
     if (size != RECORD_SIZE || memcmp(record, expected, size)) fail("it is missing or damaged");
 }
 
+bool is_torn(const char *record, size_t size) {
+    if (size != RECORD_SIZE) return false;
+    const char *expected = next_record();
+    count--;
+    size_t length = size;
+    while (length > 0 && record[length - 1] == 0) length--;
+    return memcmp(record, expected, length) == 0 && memcmp(record, expected, size) != 0;
+}
+
 static long number_after(const char *line, const char *key) { return atol(strstr(line, key) + strlen(key)); }
 
 int main(void) {

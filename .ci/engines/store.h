@@ -11,6 +11,8 @@ void open_store(bool syncs);
 // Stores the next record.
 void append(long number, const char record[RECORD_SIZE]);
 
-// These two are in node.c.
+// These are in node.c.
 void recover(const char *record, size_t size);
 _Noreturn void fail(const char *why);
+// Whether a record is the next one to recover, except that zeros have replaced its end.
+bool is_torn(const char *record, size_t size);
