@@ -49,11 +49,16 @@ fn compare(
     Ok(())
 }
 
-fn check_cases(cases: &[(&[Call], &str)]) -> io::Result<()> {
+/// Each case must leave its state in one of the `attempts`.
+fn check_cases(cases: &[(&[Call], &str)], attempts: usize) -> io::Result<()> {
     let Some(disk) = RealDisk::new()? else { return Ok(()) };
     for (calls, state) in cases {
-        let [_, after] = disk.cut_after(&[OLD, &[Call::SyncAll], calls].concat())?;
-        assert_eq!(after, *state, "{calls:?}");
+        let mut states = Vec::new();
+        while states.last().is_none_or(|last| last != state) {
+            assert!(states.len() < attempts, "{calls:?} left {states:?} instead of {state:?}");
+            let [_, after] = disk.cut_after(&[OLD, &[Call::SyncAll], calls].concat())?;
+            states.push(after);
+        }
     }
     Ok(())
 }
@@ -74,7 +79,9 @@ fn the_model_can_produce_every_state_that_periodic_commits_leave() -> io::Result
 #[test]
 #[ignore = "mounts an ext4 image, which needs root"]
 fn ext4_keeps_what_a_rule_covers_and_loses_the_rest() -> io::Result<()> {
-    check_cases(&[KEPT, LOST].concat())
+    check_cases(KEPT, 1)?;
+    // These only show that a loss is possible. Linux may write the data back at any time, as it does on a busy host.
+    check_cases(LOST, 3)
 }
 
 #[test]
@@ -84,5 +91,5 @@ fn ext4_writes_expired_files_back() -> io::Result<()> {
     let setting = fs::read_to_string("/proc/sys/vm/dirty_expire_centisecs")?;
     let expiry = setting.trim().parse::<u64>().map_err(io::Error::other)? / 100;
     let (calls, state) = WRITTEN_BACK;
-    check_cases(&[(&[calls, &[Call::Wait(expiry.saturating_sub(30))]].concat(), state)])
+    check_cases(&[(&[calls, &[Call::Wait(expiry.saturating_sub(30))]].concat(), state)], 1)
 }
