@@ -155,7 +155,8 @@ impl Guest {
             return;
         }
         let entry = self.notices.interpreters.entry(self.process.executable.clone());
-        if let Interpreter::Starting(calls) = entry.or_insert(Interpreter::Starting([].into())) {
+        let interpreter = entry.or_insert_with(|| Interpreter::Starting(BTreeSet::new()));
+        if let Interpreter::Starting(calls) = interpreter {
             calls.insert(call.into());
         }
     }
