@@ -40,7 +40,8 @@ fn with_runner() -> Sandbox {
     sandbox
 }
 
-/// Takes the steps in its first argument, and fails. `p` makes a declined call, and `r` reads the test's script.
+/// A program that performs one step for each letter of its first argument, and then exits with 1. The letter `p` makes a
+/// declined call, and `r` reads the test's script.
 const INTERPRETER: &str = r#"
 #include <fcntl.h>
 #include <sys/socket.h>

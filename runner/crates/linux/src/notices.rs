@@ -58,7 +58,7 @@ pub(crate) struct Notices {
     suspects: BTreeMap<Tid, BTreeSet<String>>,
     /// See [`Guest::treat_as_test`].
     test: Option<Tid>,
-    /// How far each interpreter that the test uses has got, by the path of its executable.
+    /// The state of each interpreter that the test uses, by the path of its executable.
     interpreters: BTreeMap<String, Interpreter>,
     /// See [`Guest::missing_features`].
     missing_features: BTreeSet<String>,
@@ -66,11 +66,12 @@ pub(crate) struct Notices {
     recent: BTreeSet<(JobId, String)>,
 }
 
-/// A program of a test that is not among the test's own files.
+/// The state of a program that a test runs, but that is not among the test's own files.
 enum Interpreter {
-    /// It has read none of those files yet, and these of its calls were declined.
+    /// The program has not read a file of the test yet. The set holds its declined calls so far.
     Starting(BTreeSet<String>),
-    /// It has read one. Further reads prove nothing, because Python, for example, reads its source to print a traceback.
+    /// The program has read a file of the test. Later reads do not show that it can do without a declined call, because
+    /// Python, for example, reads its source to print a traceback.
     Started,
 }
 

@@ -112,7 +112,7 @@ pub(crate) struct SwarmRandomizer {
 pub(crate) enum CalmStyle {
     /// The run keeps at most two of the faults that were drawn for a storm, as in [`version_3`].
     PartOfStorm,
-    /// The run replaces those faults with one or two of the kinds that a table has.
+    /// The run has one or two new faults instead, of the kinds that `faults: each` tries.
     SingleFaults(CalmRuns),
 }
 
