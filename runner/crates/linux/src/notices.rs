@@ -166,12 +166,17 @@ impl Guest {
     /// example, tries `io_uring` in every run.
     fn acquit_start_of_interpreter(&mut self) {
         let Notices { interpreters, suspects, .. } = &mut self.notices;
-        let earlier = interpreters.insert(self.process.executable.clone(), Interpreter::Started);
-        if let Some(Interpreter::Starting(calls)) = earlier {
-            suspects.retain(|job, suspects| {
-                suspects.retain(|call| *job != self.process.job.0 || !calls.contains(call));
-                !suspects.is_empty()
-            });
+        let (executable, job) = (&self.process.executable, self.process.job.0);
+        if matches!(interpreters.get(executable), Some(Interpreter::Started)) {
+            return;
+        }
+        let earlier = interpreters.insert(executable.clone(), Interpreter::Started);
+        if let (Some(Interpreter::Starting(calls)), Some(left)) = (earlier, suspects.get_mut(&job))
+        {
+            left.retain(|call| !calls.contains(call));
+            if left.is_empty() {
+                suspects.remove(&job);
+            }
         }
     }
 
@@ -196,23 +201,25 @@ impl Guest {
         &self.notices.missing_features
     }
 
+    fn is_read(&self) -> bool {
+        matches!(self.call(), Some(Sysno::read | Sysno::readv | Sysno::pread64 | Sysno::preadv))
+    }
+
     /// Returns whether the current call reads standard input, the network, or a file on the simulated disk.
     fn reads_input(&mut self) -> bool {
-        use Sysno::{accept, accept4, pread64, preadv, read, readv, recvfrom, recvmsg};
+        use Sysno::{accept, accept4, recvfrom, recvmsg};
         let Some((descriptor, file)) = self.thread().call.files.first() else { return false };
-        matches!(
-            self.call(),
-            Some(read | readv | pread64 | preadv | recvfrom | recvmsg | accept | accept4)
-        ) && (descriptor == 0
-            || self.sockets.get(file).is_ok_and(|it| it.protocol.family() == libc::AF_INET)
-            || self.machine.ino(file).is_some_and(|ino| self.machine.fs().is_writable(ino)))
+        let receives = matches!(self.call(), Some(recvfrom | recvmsg | accept | accept4));
+        (receives || self.is_read())
+            && (descriptor == 0
+                || self.sockets.get(file).is_ok_and(|it| it.protocol.family() == libc::AF_INET)
+                || self.machine.ino(file).is_some_and(|ino| self.machine.fs().is_writable(ino)))
     }
 
     /// Returns whether the current call reads one of the files that the scenario gives to the test.
     fn reads_file_of_test(&mut self) -> bool {
-        use Sysno::{pread64, preadv, read, readv};
         let Some((_, file)) = self.thread().call.files.first() else { return false };
-        matches!(self.call(), Some(read | readv | pread64 | preadv))
+        self.is_read()
             && self.machine.ino(file).is_some_and(|ino| {
                 let path = self.machine.fs().image_path(ino);
                 path.is_some_and(|path| path.split('/').next() == Some(APP))
