@@ -28,6 +28,9 @@ const FAULT_LISTS: [&str; 2] = ["schedule", "faults"];
 const TRANSIENT: [&str; 8] =
     ["clog", "cut", "disk_slow", "isolate", "link", "message", "partition", "pause"];
 
+/// The kinds of faults that do the same to a list of nodes as to each of them in turn.
+const JOINABLE: [&str; 3] = ["crash", "kill", "pause"];
+
 /// The precision with which the end of a run is chosen, in nanoseconds.
 const GRAIN: u64 = 500_000_000;
 
@@ -47,6 +50,7 @@ pub(super) fn shrink(search: &mut Shrinker<'_>, has_drawn_faults: bool) {
     while size::count_faults(&batches.search.best) > 1 && drop_faults(batches) {
         drop_requests(batches);
     }
+    batches.accepts(with_joined_faults(&batches.search.best));
     finish(batches);
 }
 
@@ -197,6 +201,30 @@ fn drop_entries(batches: &mut BatchSearch<'_, '_>, lists: &[&str], entries: &[No
     })
 }
 
+/// Writes the timed faults that differ only in their nodes as one. A swarm lists each node of an outage by itself, which
+/// lets the search remove the nodes that the failure does not need.
+fn with_joined_faults(draft: &CandidateScenario) -> CandidateScenario {
+    let mut faults: Vec<Node> = Vec::new();
+    for fault in draft.list("faults") {
+        match faults.iter_mut().find_map(|earlier| Some((joined(earlier, fault)?, earlier))) {
+            Some((both, earlier)) => *earlier = both,
+            None => faults.push(fault.clone()),
+        }
+    }
+    draft.with_list("faults", faults)
+}
+
+fn joined(first: &Node, second: &Node) -> Option<Node> {
+    let kind = kind(first).filter(|kind| JOINABLE.contains(kind) && time_of(first).is_some())?;
+    let nodes = format!("{},{}", first.get(kind)?.text()?, second.get(kind)?.text()?);
+    let [first, second] = [first, second].map(|fault| {
+        let mut fault = fault.clone();
+        fault.set(kind, Some(scalar(&nodes)));
+        fault
+    });
+    (sim_yaml::in_brackets(&first) == sim_yaml::in_brackets(&second)).then_some(first)
+}
+
 /// Replaces the random workload with a script, if possible one of only the requests that show the violation.
 fn drop_workload(batches: &mut BatchSearch<'_, '_>) {
     let guess = with_only_offenders(batches.search, &batches.search.best);
@@ -259,4 +287,33 @@ fn finish(batches: &mut BatchSearch<'_, '_>) {
     }
     batches.edit(&[&|_, draft| round_times(&draft), &|_, draft| round_quantities(&draft)]);
     recovery::leave_time(batches.search);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn join(faults: &str) -> Vec<String> {
+        let draft = with_joined_faults(&CandidateScenario::new(&format!("faults: [{faults}]"), 0));
+        draft.list("faults").iter().map(sim_yaml::in_brackets).collect()
+    }
+
+    #[test]
+    fn the_nodes_of_one_outage_share_a_fault() {
+        let faults =
+            "{ kill: A, at: 1s }, { crash: B, at: 1s }, { kill: C, at: 1s }, { kill: D, at: 1s }";
+        assert_eq!(join(faults), ["{ kill: 'A,C,D', at: 1s }", "{ crash: B, at: 1s }"]);
+    }
+
+    #[test]
+    fn faults_stay_apart_if_one_would_mean_something_else() {
+        for faults in [
+            "{ kill: A, at: 1s, until: 2s }, { kill: B, at: 1s, until: 3s }",
+            "{ crash: A, at: 1s }, { crash: B, at: 1s, mid_step: true }",
+            "{ isolate: A, at: 1s }, { isolate: B, at: 1s }",
+            "{ kill: A, when: { reached: elected } }, { kill: B, when: { reached: elected } }",
+        ] {
+            assert_eq!(join(faults).len(), 2, "{faults}");
+        }
+    }
 }
