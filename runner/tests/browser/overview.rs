@@ -86,6 +86,23 @@ fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
 
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
+fn a_rest_is_only_part_of_an_outage_that_surrounds_it() {
+    let seconds = |from: &str, until: &str| {
+        let faults = format!(
+            "--set=faults=[{{ crash: 'A,B,C', at: {from}, until: 11s }}, {{ crash: 'A,B,C', at: 19s, until: {until} }}]"
+        );
+        let load = "--set=clients={ count: 1, think: 10ms, timeout: 100ms, until: 29s }";
+        let run = "--set=run={ for: 30s, seeds: 1, rests: [{ from: 10s, until: 20s }] }";
+        let page = HtmlPage::of(&["partition", "--seed=0", &faults, load, run]);
+        let mut browser = Chromium::open(&page.file, 1280, 800);
+        browser.eval("Math.floor(lengthOf(page.views.overview.service.outages[0]) / 1e9)")
+    };
+    assert_eq!(seconds("9500ms", "20100ms"), json!(0));
+    assert_eq!(seconds("5900ms", "24s"), json!(18));
+}
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
 fn every_fault_of_a_swarm_run_is_in_a_track_and_no_labels_collide() {
     let page = HtmlPage::of(&["raft/swarm", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);

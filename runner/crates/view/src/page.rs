@@ -41,6 +41,10 @@ pub struct RunMetadata<'a> {
     pub(crate) points: Vec<(&'a str, &'a str)>,
     /// Whether the scenario has clients, as opposed to only requests that its script sends through a node.
     pub(crate) has_clients: bool,
+    /// The periods in which the load rests, in nanoseconds.
+    pub(crate) rests: Vec<Range<u64>>,
+    /// How long an outage must last on each side of a rest to span it, in nanoseconds.
+    pub(crate) side_of_rest: u64,
     /// The command that replays the run.
     pub replay: String,
     /// The version of `sim` that generated the HTML file.

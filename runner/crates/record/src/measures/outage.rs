@@ -51,6 +51,13 @@ impl Outage {
     }
 }
 
+/// Returns how long an outage must last on each side of a rest to span it, given the clients' `timeout`.
+#[must_use]
+pub fn side_of_rest(timeout: Duration) -> Duration {
+    // The other half of the margin allows for the time until a request meets the fault.
+    Duration::from_nanos(rest_margin(timeout).as_nanos() / 2)
+}
+
 /// Measures the longest outage of one run or history.
 #[derive(Clone, Default)]
 pub struct OutageMeter {
@@ -64,7 +71,7 @@ pub struct OutageMeter {
     longest: Outage,
     /// The rests of the load.
     rests: Vec<Range<u64>>,
-    /// How long an outage must last on each side of a rest to span it.
+    /// See [`side_of_rest`].
     side: u64,
     /// The rests so far that had failures on both sides.
     gaps: Vec<Gap>,
@@ -84,8 +91,7 @@ impl OutageMeter {
     pub(crate) fn of_run(run: &dyn Simulator) -> Self {
         let Some(timing) = run.timing() else { return Self::default() };
         let rests = timing.rests.iter().map(|it| it.start.as_nanos()..it.end.as_nanos());
-        // The other half of the margin allows for the time until a request meets the fault.
-        let side = rest_margin(run.world().clients.timeout).as_nanos() / 2;
+        let side = side_of_rest(run.world().clients.timeout).as_nanos();
         Self { rests: rests.collect(), side, ..Self::default() }
     }
 

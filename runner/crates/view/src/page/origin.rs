@@ -8,6 +8,7 @@ use sim_core::check::builtin;
 
 use super::RunMetadata;
 use crate::invocation::CommandPrefix;
+use sim_record::measures::outage::side_of_rest;
 use sim_record::run::files::file_parts::BuildInfo;
 use sim_record::run::scenario::catalogue::{Catalogue, CatalogueEntry};
 use sim_record::run::scenario::prepared::PreparedScenario;
@@ -38,6 +39,7 @@ impl<'a> RunOrigin<'a> {
         let violated = run.violated().map(|(property, _)| property);
         let goals = scenario.expectations().eventually.into_iter().map(|(goal, _)| goal);
         let mut liveness = goals.chain([builtin::ANSWERED_WITHIN]);
+        let rests = scenario.rests_of(run.outcome.seed).into_iter();
         RunMetadata {
             about: scenario.about(),
             headline: first_sentence(scenario.about()),
@@ -50,6 +52,8 @@ impl<'a> RunOrigin<'a> {
                 .map(|flaw| (scenario.renames().flaw(flaw.name), flaw.about)),
             points: expected_points(catalogue, scenario),
             has_clients: run.world.clients.count > 0,
+            rests: rests.map(|rest| rest.start.as_nanos()..rest.end.as_nanos()).collect(),
+            side_of_rest: side_of_rest(run.world.clients.timeout).as_nanos(),
             replay: CommandPrefix::portable().replay(&path, run.outcome.seed, &source.overrides),
             scenario: path,
             build: BuildInfo::this().to_string(),

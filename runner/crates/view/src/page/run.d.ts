@@ -19,6 +19,8 @@ interface Run {
     flaw: [name: string, about: string] | null;
     points: [name: string, about: string][];
     has_clients: boolean;
+    rests: Period[];
+    side_of_rest: number;
   };
   verdict: string;
   property: string;

@@ -50,7 +50,10 @@ class Service {
     return this.latencies[Math.ceil(this.latencies.length * share) - 1];
   }
 
-  /** Returns the periods in which clients were waiting for replies. Only these can count as outages. */
+  /**
+   * Returns the periods in which clients were waiting for replies. Only these can count as outages. Their `gaps` are the
+   * times between two failures in which no request was pending.
+   */
   demand() {
     // Once a later request has been answered, a request that still waits is a straggler, and says nothing about the service.
     let overtaken = Infinity;
@@ -60,7 +63,7 @@ class Service {
       if (outcome === "answered") overtaken = wait.end;
       return wait;
     });
-    /** @type {Period[]} */
+    /** @type {(Period & { gaps: Period[] })[]} */
     const periods = [];
     let reach = -1, hadFailed = false;
     for (const { start, end, hasFailed } of waits.reverse()) {
@@ -68,8 +71,10 @@ class Service {
       // A service that fails fast keeps no client waiting, but is still out between one failure and the next.
       const failsAgain = hadFailed && hasFailed && start < this.run.loadEnd;
       hadFailed = hasFailed;
-      if (last && (start <= reach || failsAgain)) last.end = Math.max(last.end, end);
-      else periods.push({ start, end });
+      if (last && (start <= reach || failsAgain)) {
+        if (start > last.end) last.gaps.push({ start: last.end, end: start });
+        last.end = Math.max(last.end, end);
+      } else periods.push({ start, end, gaps: [] });
       // A short pause after a failed request does not end the period.
       reach = Math.max(reach, hasFailed ? end + this.patience : end);
     }
@@ -83,15 +88,40 @@ class Service {
     const outages = [];
     let next = 0;
     for (const period of this.demand()) {
+      const gaps = period.gaps.filter((gap) => this.restIn(gap));
       let start = period.start;
       for (; next < replies.length && replies[next] <= period.end; next++) {
-        if (replies[next] - start > this.patience) outages.push({ start, end: replies[next] });
+        outages.push(...this.outagesIn({ start, end: replies[next] }, gaps));
         // A straggler's reply may precede the period, and no client was waiting in between.
         start = Math.max(start, replies[next]);
       }
-      if (period.end - start > this.patience) outages.push({ start, end: period.end });
+      outages.push(...this.outagesIn({ start, end: period.end }, gaps));
     }
     return outages.sort((a, b) => lengthOf(b) - lengthOf(a));
+  }
+
+  /** The first rest of the load that overlaps a period. @param {Period} period */
+  restIn({ start, end }) {
+    return this.run.about.rests.find((rest) => rest.start < end && start < rest.end);
+  }
+
+  /**
+   * Divides a period without a success at each rest that it does not span, as in `outage.rs`, and returns the parts that
+   * are outages.
+   * @param {Period} period
+   * @param {Period[]} gaps The gaps in which the load rested.
+   */
+  outagesIn(period, gaps) {
+    /** @type {Period[]} */
+    const parts = [];
+    let start = period.start;
+    for (const gap of gaps.filter((gap) => period.start <= gap.start && gap.start < period.end)) {
+      const before = (this.restIn(gap) ?? gap).start - period.start, after = period.end - gap.end;
+      if (Math.min(before, after) >= this.run.about.side_of_rest) continue;
+      parts.push({ start, end: gap.start });
+      start = gap.end;
+    }
+    return [...parts, { start, end: period.end }].filter((part) => lengthOf(part) > this.patience);
   }
 
   /**

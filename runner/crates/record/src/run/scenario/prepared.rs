@@ -105,6 +105,11 @@ pub trait PreparedScenario: Send + Sync {
     fn rules_of(&self, _seed: u64) -> Option<RunRules> {
         None
     }
+    /// The periods in which the load of a seed's run rests.
+    #[doc(hidden)]
+    fn rests_of(&self, _seed: u64) -> Vec<Range<Time>> {
+        Vec::new()
+    }
     /// Runs a seed without checking it, and observes its nodes during `period`.
     #[doc(hidden)]
     fn rehearse(&self, _seed: u64, _period: Range<Time>) -> Option<Rehearsal> {

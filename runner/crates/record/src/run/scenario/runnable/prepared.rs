@@ -129,6 +129,10 @@ impl PreparedScenario for RunnableScenario {
         Some(self.scenario.case(seed, &self.facts).rules)
     }
 
+    fn rests_of(&self, seed: u64) -> Vec<Range<Time>> {
+        self.scenario.draw(seed).timing.map(|timing| timing.rests.clone()).unwrap_or_default()
+    }
+
     fn rehearse(&self, seed: u64, period: Range<Time>) -> Option<Rehearsal> {
         Some(rehearsal::rehearse(self, seed, period))
     }
