@@ -93,7 +93,8 @@ fn a_rest_is_only_part_of_an_outage_that_surrounds_it() {
         );
         let load = "--set=clients={ count: 1, think: 10ms, timeout: 100ms, until: 29s }";
         let run = "--set=run={ for: 30s, seeds: 1, rests: [{ from: 10s, until: 20s }] }";
-        let page = HtmlPage::of(&["partition", "--seed=0", &faults, load, run]);
+        let (script, expect) = ("--set=script=[]", "--set=expect={ always: all }");
+        let page = HtmlPage::of(&["partition", "--seed=0", &faults, load, run, script, expect]);
         let mut browser = Chromium::open(&page.file, 1280, 800);
         browser.eval("Math.floor(lengthOf(page.views.overview.service.outages[0]) / 1e9)")
     };
