@@ -27,7 +27,7 @@ mistakes:
       A proposer that was outbid does not try again with a higher ballot.
     fails: [2-second-proposer]
     breaks: [script]
-    says: 'unknown'
+    says: 'got no reply'
     edits:
       rust:
         - - 'Message::Outbid { by } => self.durable.round = self.durable.round.max(by.0),'

@@ -17,7 +17,7 @@ mistakes:
       The coordinator waits for more than a majority, so a single unreachable node blocks it.
     fails: [2-writes-in-turn]
     breaks: [script]
-    says: 'unknown'
+    says: 'got no reply'
     edits:
       rust:
         - ['open.replied.len() >= cx.majority()', 'open.replied.len() >= cx.nodes']
