@@ -86,9 +86,13 @@ step_manual() {
 # The scenario loader on damaged input. libFuzzer needs a build of its own, so it only runs at night.
 step_loader() {
     if is_nightly && cargo +nightly fuzz --version >/dev/null 2>&1; then
-        mkdir -p runner/fuzz/corpus/loader
-        (cd runner && show cargo +nightly fuzz run loader fuzz/corpus/loader tests/bad tests/good ../scenarios \
-            -- -max_total_time=60)
+        cd runner || exit
+        mkdir -p fuzz/corpus/loader
+        local corpus=(fuzz/corpus/loader tests/bad tests/good ../scenarios) files
+        # libFuzzer runs each file before it mutates any, and both of its limits include those runs. They could use up
+        # a limit on the time.
+        files=$(find "${corpus[@]}" -type f | wc -l)
+        show cargo +nightly fuzz run loader "${corpus[@]}" -- -runs=$((files + 2000))
         return
     fi
     ! is_nightly || skip "the loader under libFuzzer: cargo-fuzz and a nightly toolchain are not installed"
