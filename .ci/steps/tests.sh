@@ -89,8 +89,8 @@ step_loader() {
         cd runner || exit
         mkdir -p fuzz/corpus/loader
         local corpus=(fuzz/corpus/loader tests/bad tests/good ../scenarios) files
-        # libFuzzer runs each file before it mutates any, and both of its limits include those runs. They could use up
-        # a limit on the time.
+        # libFuzzer runs each file before it mutates any, so a time limit could expire before the first mutation.
+        # `-runs` also counts the files.
         files=$(find "${corpus[@]}" -type f | wc -l)
         show cargo +nightly fuzz run loader "${corpus[@]}" -- -runs=$((files + 2000))
         return
