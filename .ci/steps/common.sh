@@ -117,14 +117,16 @@ is_due() { # what is checked, and the expression
     return 1
 }
 
-# Keeps the lines of standard input that belong to SHARD, which has the form K/N with K from 1 to N.
-shard() {
-    if ! [[ ${SHARD:-1/1} =~ ^([1-9][0-9]*)/([1-9][0-9]*)$ ]] || ((BASH_REMATCH[1] > BASH_REMATCH[2])); then
-        echo "SHARD is \"$SHARD\", but must be K/N with K from 1 to N, such as 2/8" >&2
-        exit 2
-    fi
-    awk -v k="${BASH_REMATCH[1]}" -v n="${BASH_REMATCH[2]}" '(NR - 1) % n == k - 1'
-}
+# The nightly workflow passes an empty SHARD to each step that it does not divide, but the tests only accept K/N.
+[ -n "${SHARD:-}" ] || unset SHARD
+if ! [[ ${SHARD:-1/1} =~ ^([1-9][0-9]*)/([1-9][0-9]*)$ ]] || ((BASH_REMATCH[1] > BASH_REMATCH[2])); then
+    echo "SHARD is \"$SHARD\", but must be K/N with K from 1 to N, such as 2/8" >&2
+    exit 2
+fi
+shard_number=${BASH_REMATCH[1]} shard_count=${BASH_REMATCH[2]}
+
+# Keeps the lines of standard input that belong to SHARD.
+shard() { awk -v k="$shard_number" -v n="$shard_count" '(NR - 1) % n == k - 1'; }
 
 # The protocols for the long checks. The sample has Raft, each protocol whose scenarios changed, and each that depends
 # on a protocol's crate that changed. A change to the engine or to the layers that compile and run scenarios adds every
