@@ -117,8 +117,7 @@ is_due() { # what is checked, and the expression
     return 1
 }
 
-# The nightly workflow passes an empty SHARD to each step that it does not divide, but the tests only accept K/N.
-[ -n "${SHARD:-}" ] || unset SHARD
+# An empty SHARD is valid, because the nightly workflow passes one to each step that it does not divide.
 if ! [[ ${SHARD:-1/1} =~ ^([1-9][0-9]*)/([1-9][0-9]*)$ ]] || ((BASH_REMATCH[1] > BASH_REMATCH[2])); then
     echo "SHARD is \"$SHARD\", but must be K/N with K from 1 to N, such as 2/8" >&2
     exit 2

@@ -14,6 +14,7 @@ use sim_runner::Catalogue;
 use sim_runner::scenario::ScenarioSource;
 
 use crate::root;
+use crate::shard::Shard;
 
 /// The minimum percentage of held-out flaws whose faulty step must appear in the short explanation. `docs/figures.md`
 /// describes the method.
@@ -100,13 +101,13 @@ fn is_held_out(flaw: &Flaw) -> bool {
 
 /// The flaws that `SHARD=K/N` selects.
 fn selected() -> Vec<(&'static str, &'static Flaw)> {
-    #[expect(clippy::disallowed_methods, reason = "CI selects a sample of the flaws")]
-    let shard = std::env::var("SHARD").unwrap_or_else(|_| "1/1".into());
-    let numbers = shard.split_once('/').and_then(|(k, n)| Some((k.parse().ok()?, n.parse().ok()?)));
-    let (first, every): (usize, usize) = numbers.expect("SHARD is K/N");
+    let shard = Shard::selected();
     let catalogue = Catalogue::standard();
     let flaws = catalogue.entries().flat_map(|it| it.flaws().iter().map(|flaw| (it.name(), flaw)));
-    flaws.skip(first - 1).step_by(every).collect()
+    (0..)
+        .zip(flaws)
+        .filter_map(|(position, flaw)| shard.contains(position).then_some(flaw))
+        .collect()
 }
 
 #[test]

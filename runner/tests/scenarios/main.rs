@@ -28,6 +28,7 @@ mod remedies;
 mod roles;
 mod saved_failures;
 mod searchable_names;
+mod shard;
 mod stories;
 mod subscriptions;
 mod swarm_admin;

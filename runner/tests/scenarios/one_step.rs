@@ -20,6 +20,8 @@ use sim_core::hash::content;
 use sim_core::time::Duration;
 use sim_yaml::Node;
 
+use crate::shard::Shard;
+
 /// Every protocol checks liveness on at least two of these seeds.
 const SEEDS: &str = "0..33";
 const PAIRS_PER_PROTOCOL: u64 = 10;
@@ -208,11 +210,9 @@ fn is_used(step: &str, plan: &Node, checks_liveness: bool) -> bool {
 
 /// Checks the selected cases. A case's shard depends only on its name, so a new case does not move the others.
 fn check_all<'a>(cases: impl Iterator<Item = Case<'a>>) {
-    let shard = env::var("SHARD").unwrap_or_else(|_| "1/1".into());
-    let (part, parts) = shard.split_once('/').expect("SHARD is K/N");
-    let [part, parts] = [part, parts].map(|it| it.parse::<u64>().expect("SHARD is K/N"));
+    let shard = Shard::selected();
     let only = env::var("ONLY").unwrap_or_default();
-    let is_selected = |name: &str| content(name) % parts + 1 == part && name.contains(&only);
+    let is_selected = |name: &str| shard.contains(content(name)) && name.contains(&only);
     let (mut ran, mut problems) = (0, 0);
     for case in cases.filter(|case| is_selected(&case.name())) {
         ran += 1;
