@@ -6,8 +6,9 @@ Every figure is for the whole command, with the installation and all child proce
 The speed of a shared machine changes from one minute to the next, so with one worker,
 the builds take turns of a second on one core. With more, they run one after the other.
 
-The baseline runs etcd and Redis natively on loopback, with the same clients and load
-but without faults, for as long as the new build's average seed lasted.
+The baseline runs etcd and Redis natively on loopback and without faults, for as long as
+the new build's average seed lasted. Its clients and load are those of a run that is not
+busy.
 
 It needs etcd, Redis, PostgreSQL, redis-py and psycopg2, and about 15 CPU minutes.
 """
@@ -33,6 +34,8 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 WORKLOADS = ["etcd", "redis", "sql", "python"]
 TURN_SECONDS = 1.0
+# This is USUAL_THINK_TIME in runner/crates/scenario/src/draw/tactics/load.rs.
+THINK_SECONDS = (0.05, 0.4)
 
 # The starters' clients use the standard ports, so each native node has its own address.
 HOSTS = ["127.88.0.1", "127.88.0.2", "127.88.0.3"]
@@ -177,7 +180,7 @@ def load(client: "subprocess.Popen[str]", share: float, end: float) -> int:
     """Sends a share of the starters' three clients' requests, and counts successes."""
     draw, successes = random.Random(0), 0
     while time.monotonic() < end:
-        time.sleep(draw.uniform(0.02, 0.3) / (3 * share))
+        time.sleep(draw.uniform(*THINK_SECONDS) / (3 * share))
         kind, key = draw.choice(["read", "write"]), draw.randrange(3)
         successes += request(client, type=kind, key=key, value=successes)
     return successes
