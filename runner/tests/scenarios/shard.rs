@@ -4,7 +4,7 @@ use std::env;
 
 /// One of several equal parts of a test's cases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Shard {
+pub(crate) struct Shard {
     /// Counted from 1.
     number: u64,
     count: u64,
@@ -13,7 +13,7 @@ pub struct Shard {
 impl Shard {
     /// Returns the shard that `SHARD` names. Without a value, it contains every case.
     #[expect(clippy::disallowed_methods, reason = "CI selects the cases through the environment")]
-    pub fn selected() -> Self {
+    pub(crate) fn selected() -> Self {
         let value = env::var_os("SHARD").unwrap_or_default();
         value.to_str().and_then(Self::parse).unwrap_or_else(|| {
             panic!("SHARD is {value:?}, but must be K/N with K from 1 to N, such as 2/8")
@@ -21,7 +21,7 @@ impl Shard {
     }
 
     /// Whether the case with this position or hash belongs to the shard.
-    pub fn contains(self, case: u64) -> bool {
+    pub(crate) fn contains(self, case: u64) -> bool {
         case % self.count + 1 == self.number
     }
 
