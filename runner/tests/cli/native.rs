@@ -121,6 +121,7 @@ fn a_short_sweep_detects_randomness_from_the_processor_under_ptrace() {
         for shape in ["--set=about=a", "--set=matrix={ about: [a] }"] {
             let output = run(&[&seeds, shape]).assert_code(3).words();
             assert!(output.contains("The processor is a possible cause"), "{output}");
+            assert!(output.contains("any package changes during the sweep"), "{output}");
         }
     }
 }
