@@ -12,7 +12,6 @@ pub(crate) struct Shard {
 
 impl Shard {
     /// Returns the shard that `SHARD` names. Without a value, it contains every case.
-    #[expect(clippy::disallowed_methods, reason = "CI selects the cases through the environment")]
     pub(crate) fn selected() -> Self {
         let value = env::var_os("SHARD").unwrap_or_default();
         value.to_str().and_then(Self::parse).unwrap_or_else(|| {
