@@ -13,8 +13,7 @@ use sim_core::subject::Flaw;
 use sim_runner::Catalogue;
 use sim_runner::scenario::ScenarioSource;
 
-use crate::root;
-use crate::shard::Shard;
+use crate::{root, shard};
 
 /// The minimum percentage of held-out flaws whose faulty step must appear in the short explanation. `docs/figures.md`
 /// describes the method.
@@ -101,12 +100,12 @@ fn is_held_out(flaw: &Flaw) -> bool {
 
 /// The flaws that `SHARD=K/N` selects.
 fn selected() -> Vec<(&'static str, &'static Flaw)> {
-    let shard = Shard::selected();
+    let shard = shard::selected();
     let catalogue = Catalogue::standard();
     let flaws = catalogue.entries().flat_map(|it| it.flaws().iter().map(|flaw| (it.name(), flaw)));
     (0..)
         .zip(flaws)
-        .filter_map(|(position, flaw)| shard.contains(position).then_some(flaw))
+        .filter_map(|(position, flaw)| shard::contains(shard, position).then_some(flaw))
         .collect()
 }
 

@@ -20,7 +20,7 @@ use sim_core::hash::content;
 use sim_core::time::Duration;
 use sim_yaml::Node;
 
-use crate::shard::Shard;
+use crate::shard;
 
 /// Every protocol checks liveness on at least two of these seeds.
 const SEEDS: &str = "0..33";
@@ -210,9 +210,9 @@ fn is_used(step: &str, plan: &Node, checks_liveness: bool) -> bool {
 
 /// Checks the selected cases. A case's shard depends only on its name, so a new case does not move the others.
 fn check_all<'a>(cases: impl Iterator<Item = Case<'a>>) {
-    let shard = Shard::selected();
+    let shard = shard::selected();
     let only = env::var("ONLY").unwrap_or_default();
-    let is_selected = |name: &str| shard.contains(content(name)) && name.contains(&only);
+    let is_selected = |name: &str| shard::contains(shard, content(name)) && name.contains(&only);
     let (mut ran, mut problems) = (0, 0);
     for case in cases.filter(|case| is_selected(&case.name())) {
         ran += 1;
