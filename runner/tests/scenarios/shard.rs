@@ -4,13 +4,13 @@ use std::env;
 
 use sim_record::run::files::shards::Shard;
 
-/// Returns the shard that `SHARD` names. Without a value, it contains every case.
+/// Returns the shard that `SHARD` names. If the variable is unset or empty, the shard contains every test case.
 pub(crate) fn selected() -> Shard {
     let value = env::var_os("SHARD").unwrap_or_default();
     parse(&value.to_string_lossy()).unwrap_or_else(|why| panic!("SHARD is {value:?}: {why}"))
 }
 
-/// Whether the case with this position or hash belongs to the shard.
+/// Returns whether a test case belongs to the shard. `case` identifies it by its index or by a hash of its name.
 pub(crate) fn contains(shard: Shard, case: u64) -> bool {
     case % shard.of + 1 == shard.number
 }
