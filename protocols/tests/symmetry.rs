@@ -7,7 +7,8 @@ use std::ops::ControlFlow;
 use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::client::ScriptedTask;
 use sim_core::explore::{
-    Alone, Ending, Exploration, ExplorationModel, Found, SearchLimits, StateSpaceBounds,
+    Exploration, ExplorationModel, SearchLimits, SearchResult, SingleThreadedPool,
+    StateSpaceBounds, StopReason,
 };
 use sim_core::subject::{CheckerFactory, ConfigOf, Subject};
 use sim_core::{Cluster, NodeId, Time};
@@ -21,7 +22,7 @@ fn search<S: Subject>(
     script: &[(u32, &str)],
     budget: &StateSpaceBounds,
     alike: fn(&Cluster<ConfigOf<S>>, NodeId, NodeId) -> bool,
-) -> Found {
+) -> SearchResult {
     let mut model = ExplorationModel::new(cluster.clone());
     model.alike = alike;
     model.budget = budget.clone();
@@ -40,15 +41,15 @@ fn search<S: Subject>(
     let begin: fn(_) -> Exploration = S::EXPLORE.expect("the protocol supports exploration");
     let keep_searching = |_: &_| ControlFlow::Continue(());
     begin(model)
-        .run(&SearchLimits::default(), &Alone, keep_searching)
+        .run(&SearchLimits::default(), &SingleThreadedPool, keep_searching)
         .expect("the protocol supports exploration")
 }
 
 /// Returns the name of the property that a search found to be violated, if any, and the depth that the search reached.
-fn verdict(found: &Found) -> (Option<&'static str>, u32) {
+fn verdict(found: &SearchResult) -> (Option<&'static str>, u32) {
     match &found.ending {
-        Ending::Violated(example) => (Some(example.property), found.depth),
-        Ending::Complete => (None, found.depth),
+        StopReason::Violated(example) => (Some(example.property), found.depth),
+        StopReason::Complete => (None, found.depth),
         ending => panic!("{ending:?}"),
     }
 }
@@ -64,7 +65,7 @@ fn assert_symmetry_is_sound<S: Subject>(
     let without = search::<S>(cluster, script, budget, |_, _, _| false);
     assert_eq!(verdict(&with), verdict(&without));
     assert_eq!((with.namings, without.namings), (namings, 1));
-    if with.ending == Ending::Complete {
+    if with.ending == StopReason::Complete {
         assert_eq!((with.stand_for, without.stand_for), (without.states, without.states));
         assert_eq!(with.points, without.points);
         assert!(with.states < without.states);

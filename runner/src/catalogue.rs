@@ -2,19 +2,8 @@
 
 use std::ops::Deref;
 
-use sim_core::engine::Engine;
-use sim_runner_lib::scenario::{ScenarioErrors, ScenarioSource};
+use sim_core::engine::{Engine, RunnableSubject};
 use sim_runner_lib::{self as library, Specification};
-
-#[doc(hidden)]
-pub use sim_runner_lib::catalogue::{
-    Asked, Begun, Cut, Entry, Notes, Prepared, Retraced, Runnable, SpeltOut, Worker,
-};
-#[doc(inline)]
-pub use sim_runner_lib::catalogue::{
-    CatalogueEntry, ExplicitChoices, GeneratedOperation, InterruptedStep, PreparedScenario,
-    ReplayResult, RunnableSubject, SimulationWorker, StepStart, WorkerOptions,
-};
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
 ///
@@ -73,23 +62,6 @@ impl Catalogue {
     #[must_use]
     pub fn with_model<S: Specification>(self) -> Self {
         Self(self.0.with_model::<S>())
-    }
-
-    /// Iterates over the protocols in the order in which they were added.
-    pub fn entries(&self) -> impl Iterator<Item = &dyn CatalogueEntry> {
-        self.0.entries()
-    }
-
-    /// Reads a scenario, and prepares it to run.
-    ///
-    /// # Errors
-    ///
-    /// If the scenario is invalid, returns all of its errors, each with its position in the source.
-    pub fn prepare(
-        &self,
-        source: &ScenarioSource,
-    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
-        self.0.prepare(source)
     }
 }
 

@@ -54,23 +54,6 @@
 //! let exit_code = sim_runner::main(Catalogue::standard());
 //! ```
 //!
-//! # From a file to a verdict
-//!
-//! - [`scenario`]: compiles a scenario file, or reports every error in it.
-//! - [`catalogue`]: looks up a protocol by name.
-//! - [`sweep`](mod@sweep): runs many seeds on all cores. [`summary`] aggregates the results in seed order, so that they
-//!   do not depend on the number of threads.
-//! - [`signature`]: the characteristics of a failure that are used to group it with other failures that have the same
-//!   cause.
-//! - [`coverage`]: the roles, messages and timers that the runs exercised.
-//! - [`story`]: options for the human-readable trace of a run.
-//! - [`run_trace`]: the structured trace of a run, with the causes of every event.
-//! - [`history`](mod@history): the clients' operations in a run, with their results.
-//! - [`kept`]: the recording of a run that is stored when a failure is saved.
-//! - [`variation`]: overrides for individual decisions in a run.
-//! - [`vocabulary`]: the names that a protocol defines.
-//! - [`determinism`]: checks that a seed gives the same run twice.
-//!
 //! # Exit codes
 //!
 //! - 0: all expectations were met.
@@ -86,11 +69,13 @@
 #[doc(inline)]
 pub use sim_runner_lib::*;
 
-pub mod catalogue;
+mod catalogue;
 #[cfg(feature = "programs")]
 mod embedded;
 
 use std::process::ExitCode;
+
+use sim_runner_lib::internal::{Assets, BuiltInScenarios, main_with};
 
 pub use self::catalogue::Catalogue;
 
@@ -107,7 +92,7 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
         .with_compose_review(sim_programs::review_compose_project);
     main_with(
         &catalogue.0.with_scenarios(
-            scenario::BuiltInScenarios::new(sim_scenarios::FILES)
+            BuiltInScenarios::new(sim_scenarios::FILES)
                 .with_renamed(sim_scenarios::RENAMED)
                 .with_worked_examples(sim_scenarios::WORKED_EXAMPLES),
         ),

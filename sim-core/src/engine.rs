@@ -22,8 +22,6 @@ mod value_store;
 
 #[doc(hidden)]
 pub use self::admin::AdminRequests;
-#[doc(hidden)]
-pub use self::facts::{Facts, PropertyFacts, QuantityFacts, Unit};
 pub use self::facts::{
     MetricMetadata, MetricUnit, PropertyKind, PropertyMetadata, ProtocolMetadata,
 };
@@ -32,19 +30,13 @@ pub use self::plan::{
     TaskSource,
 };
 #[doc(hidden)]
-pub use self::plan::{Load, OnTask, Plan};
-#[doc(hidden)]
-pub use self::simulator::{Continuation, NodeView, Operation, ProbeRequest};
+pub use self::simulator::{Continuation, NodeView, ProbeRequest};
 pub use self::simulator::{MetricValue, OperationView, Simulator};
-#[doc(hidden)]
-pub use self::tracer::TracedNodes;
 pub use self::tracer::{StateReconstructor, tracer};
 pub use self::value_store::{TypedValueStore, ValueStore};
 #[doc(hidden)]
 pub use crate::contract::supervision::{SleepSites, Supervision};
 pub use crate::observe::tracer::TraceCodec;
-#[doc(hidden)]
-pub use crate::observe::tracer::Tracer;
 pub use crate::run::sim::CrashLimit;
 #[doc(hidden)]
 pub use crate::run::sim::{Activity, EndingStep};
@@ -56,22 +48,6 @@ use serde::de::DeserializeOwned;
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::subject::{ConfigOf, ResultOf, Subject, TaskOf};
-
-/// The former name of [`MetricValue`], kept for backward compatibility.
-#[doc(hidden)]
-pub use MetricValue as Amount;
-/// The former name of [`PropertyKind`], kept for backward compatibility.
-#[doc(hidden)]
-pub use PropertyKind as Tense;
-/// The former name of [`RequiredProperty`], kept for backward compatibility.
-#[doc(hidden)]
-pub use RequiredProperty as Demand;
-/// The former name of [`TypedValueStore`], kept for backward compatibility.
-#[doc(hidden)]
-pub use TypedValueStore as TermsOf;
-/// The former name of [`ValueStore`], kept for backward compatibility.
-#[doc(hidden)]
-pub use ValueStore as Terms;
 
 /// A [`Subject`] (a protocol under test) that can be configured from a scenario file and run on multiple threads.
 ///
@@ -89,10 +65,6 @@ pub trait RunnableSubject:
     >
 {
 }
-
-/// The former name of [`RunnableSubject`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RunnableSubject as Runnable;
 
 impl<S> RunnableSubject for S
 where

@@ -4,14 +4,8 @@ mod highest;
 mod highest_number;
 mod max_register;
 
-/// The former name of [`MaxGossipNode`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::highest::MaxGossipNode as Highest;
 pub use self::highest::{MaxGossipNode, Tell};
 pub use self::highest_number::MaxGossipSubject;
-/// The former name of [`MaxGossipSubject`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::highest_number::MaxGossipSubject as HighestNumber;
 pub use self::max_register::MaxRegister;
 use crate::client::{ScriptedTask, SingleReplyClient};
 use crate::world::EnvironmentSettings;

@@ -53,8 +53,6 @@ use std::fmt;
 use std::hash::Hash;
 use std::ops::ControlFlow;
 
-#[doc(hidden)]
-pub use self::budget::Budget;
 pub use self::budget::StateSpaceBounds;
 pub use self::counterexample::Counterexample;
 pub use self::links::LinkOrder;
@@ -65,19 +63,6 @@ use crate::check::ExplorableInvariant;
 use crate::contract::client::{Client, ScriptedTask};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::values::id::NodeId;
-
-/// The former name of [`SearchResult`], kept for backward compatibility.
-#[doc(hidden)]
-pub use SearchResult as Found;
-/// The former name of [`SingleThreadedPool`], kept for backward compatibility.
-#[doc(hidden)]
-pub use SingleThreadedPool as Alone;
-/// The former name of [`StopReason`], kept for backward compatibility.
-#[doc(hidden)]
-pub use StopReason as Ending;
-/// The former name of [`WorkerPool`], kept for backward compatibility.
-#[doc(hidden)]
-pub use WorkerPool as Crew;
 
 /// A protocol that can be searched exhaustively. This is implemented automatically for any protocol whose state can be
 /// cloned, compared and hashed.
@@ -118,10 +103,6 @@ pub struct ExplorationModel<P: Protocol, C: Client<P>> {
     /// [`Subject::alike`](crate::subject::Subject::alike).
     pub alike: fn(&Cluster<P::Config>, NodeId, NodeId) -> bool,
 }
-
-/// The former name of [`ExplorationModel`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ExplorationModel as Model;
 
 impl<P: Protocol, C: Client<P>> ExplorationModel<P, C> {
     /// Creates a model with no requests and no interchangeable nodes. Its bounds allow no crashes, duplicated messages
@@ -294,10 +275,6 @@ pub struct SearchLimits {
     pub memory: u64,
 }
 
-/// The former name of [`SearchLimits`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::SearchLimits as Limits;
-
 impl Default for SearchLimits {
     /// Unlimited depth and 4 GiB of memory.
     fn default() -> Self {
@@ -325,10 +302,6 @@ pub struct SearchProgress {
     /// The memory in use, in bytes.
     pub memory: u64,
 }
-
-/// The former name of [`SearchProgress`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::SearchProgress as Progress;
 
 /// The result of a search.
 ///
@@ -410,10 +383,6 @@ pub enum ExplorationError {
     },
 }
 
-/// The former name of [`ExplorationError`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ExplorationError as Unexplorable;
-
 impl fmt::Display for ExplorationError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -456,10 +425,6 @@ pub trait WorkerPool {
     /// Calls `run` on each item of `work`, and returns the results in the same order as the items.
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R>;
 }
-
-/// The former name of [`WorkerPool`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::WorkerPool as Workers;
 
 /// Runs all work sequentially on the calling thread.
 ///

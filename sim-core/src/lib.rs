@@ -145,17 +145,9 @@ pub use run::{counters, scheduler, sim};
 pub use values::{chance, hash, id, report, rng, time, units};
 
 pub use context::Context;
-#[doc(hidden)]
-pub use id::Seat;
 pub use id::{MachineId, NodeId, RequestId};
 pub use protocol::{Cluster, Protocol};
 pub use run::node::ProcessStatus;
-#[doc(hidden)]
-pub use run::node::Status;
-#[doc(hidden)]
-pub use sim::Setup;
 pub use sim::{Simulation, SimulationSetup};
 pub use time::{Duration, Time};
 pub use values::fate::DeliveryOutcome;
-#[doc(hidden)]
-pub use values::fate::Fate;

@@ -133,15 +133,11 @@ pub use self::extension::{Declarations, Disruption, Extension, RequestSlot};
 pub use self::fault_model::{FaultClass, FaultModel, PermanentCrashTolerance};
 pub use self::highlights::{BlockSummary, StateSummaryWriter};
 pub use self::operations::{ArgumentLimits, NodeByName, OperationTable};
-#[doc(hidden)]
-pub use self::operations::{Operations, Scope};
-#[doc(hidden)]
-pub use self::quantity::{Gauge, Law, Quantity};
 pub use self::quantity::{MeasurementFn, MetricDefinition, RunOf, TheoreticalValue};
 pub use self::renames::{NameKind, Rename, Renames};
-pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics};
 #[doc(hidden)]
-pub use self::review::{Finding, MachinePrograms};
+pub use self::review::MachinePrograms;
+pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics};
 pub use self::usage::{RequestUsage, SettingUsage, Usage};
 use crate::check::{ClusterPoint, ExplorableInvariant, HistoryChecker, Invariant, LivenessChecker};
 use crate::contract::client::{Client, ReplyKind};
@@ -153,13 +149,6 @@ use crate::observe::history::{DataFlow, Value};
 use crate::observe::tracer::TraceCodec;
 use crate::run::scheduler::DelayPredicate;
 use crate::values::id::{NodeId, RequestId};
-
-/// The former name of [`InvocationOf`], kept for backward compatibility.
-#[doc(hidden)]
-pub use InvocationOf as AskedOf;
-/// The former name of [`ResultOf`], kept for backward compatibility.
-#[doc(hidden)]
-pub use ResultOf as ToldOf;
 
 /// The node configuration type of the [`Subject`] `S`.
 pub type ConfigOf<S> = <<S as Subject>::Protocol as Protocol>::Config;
@@ -186,15 +175,8 @@ pub type InvariantOf<S> = Box<dyn ExplorableInvariant<<S as Subject>::Protocol>>
 /// A boxed liveness checker for the protocol `S`.
 pub type LivenessCheckerOf<S> = Box<dyn LivenessChecker<<S as Subject>::Protocol>>;
 
-/// The former name of [`LivenessCheckerOf`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::LivenessCheckerOf as GoalOf;
 /// A boxed checker for the client histories of the protocol `S`.
 pub type HistoryCheckerOf<S> = Box<dyn HistoryChecker<InvocationOf<S>, ResultOf<S>>>;
-
-/// The former name of [`HistoryCheckerOf`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::HistoryCheckerOf as JudgeOf;
 
 /// The system under test: a protocol, plus everything about it that a scenario can refer to. This trait can usually be
 /// derived.
@@ -594,10 +576,6 @@ pub enum CheckerFactory<S: Subject + ?Sized> {
     History(fn() -> HistoryCheckerOf<S>),
 }
 
-/// The former name of [`CheckerFactory`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::CheckerFactory as Check;
-
 /// A coverage point, which marks a place in the protocol's code. A scenario can list the point under `sometimes` to
 /// require that at least one run reaches it.
 ///
@@ -619,10 +597,6 @@ pub struct CoveragePoint {
     /// A one-line description of when the point is reached.
     pub about: &'static str,
 }
-
-/// The former name of [`CoveragePoint`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::CoveragePoint as Point;
 
 /// A named way for a Byzantine node to forge the protocol's messages.
 ///
@@ -647,10 +621,6 @@ pub struct MessageForgery<S: Subject + ?Sized> {
     pub forge: ForgeFn<S::Protocol>,
 }
 
-/// The former name of [`MessageForgery`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MessageForgery as Forgery;
-
 /// An adversarial scheduler: see [`scheduler`](crate::scheduler).
 ///
 /// ```
@@ -672,10 +642,6 @@ pub struct AdversarialScheduler<S: Subject + ?Sized> {
     /// Decides whether to delay a message that is about to be delivered.
     pub puts_off: DelayPredicate<S::Protocol>,
 }
-
-/// The former name of [`AdversarialScheduler`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::AdversarialScheduler as Scheduler;
 
 /// A known bug that a config can switch on.
 ///

@@ -12,7 +12,7 @@ pub(crate) fn node(number: u64) -> Option<NodeId> {
     number.checked_sub(1).map(|node| NodeId(u32::try_from(node).expect("a node ID fits in a u32")))
 }
 
-/// Implements `Replica` for a [`Node`](sim_raft::Node) so that the liveness properties can be checked. This is a macro
+/// Implements `Replica` for a [`RaftNode`](sim_raft::RaftNode) so that the liveness properties can be checked. This is a macro
 /// because both traits come from other crates, so the orphan rule forbids a blanket implementation.
 macro_rules! impl_replica {
     ($node:ty) => {
@@ -20,17 +20,18 @@ macro_rules! impl_replica {
             type Reign = sim_raft::Term;
 
             fn reign(&self) -> Self::Reign {
-                sim_raft::Node::term(self)
+                sim_raft::RaftNode::term(self)
             }
 
             fn is_leader(&self) -> bool {
-                sim_raft::Node::is_leader(self)
+                sim_raft::RaftNode::is_leader(self)
             }
 
-            fn held(&self) -> sim_protocol_parts::replica::Held {
-                let (log, commit) = (sim_raft::Node::log(self), sim_raft::Node::commit(self));
+            fn held(&self) -> sim_protocol_parts::replica::LogSummary {
+                let (log, commit) =
+                    (sim_raft::RaftNode::log(self), sim_raft::RaftNode::commit(self));
                 let (digest, last) = (log.digest(), log.last().index.0);
-                sim_protocol_parts::replica::Held { digest, committed: commit.0, last }
+                sim_protocol_parts::replica::LogSummary { digest, committed: commit.0, last }
             }
         }
     };

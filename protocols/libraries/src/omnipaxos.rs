@@ -24,7 +24,7 @@ use sim_core::subject::{
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output};
 use sim_protocol_parts::tables::point;
-use sim_raft::{Action, Claim, Index, Log, Node, Term};
+use sim_raft::{ClaimedRole, EntryPayload, Index, Log, RaftNode, Term};
 
 use self::disk::{Proposal, StorageAdapter, StorageChange, term};
 use self::messages::{MESSAGES, SharedMessage, kind};
@@ -148,7 +148,7 @@ impl Protocol for OmniPaxosNode {
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, command: Command) {
-        if !Node::is_leader(self) {
+        if !RaftNode::is_leader(self) {
             return cx.redirect(id, self.known_leader());
         }
         if self.store.reply_if_applied(cx, id) {
@@ -164,7 +164,7 @@ impl Protocol for OmniPaxosNode {
     }
 
     fn role(&self) -> &'static str {
-        if Node::is_leader(self) { "leader" } else { "follower" }
+        if RaftNode::is_leader(self) { "leader" } else { "follower" }
     }
 }
 
@@ -175,9 +175,9 @@ impl OmniPaxosNode {
         cx: &mut Context<Self>,
         act: impl FnOnce(&mut OmniPaxos<Proposal, StorageAdapter>),
     ) {
-        let led = Node::is_leader(self);
+        let led = RaftNode::is_leader(self);
         act(&mut self.library);
-        match (led, Node::is_leader(self)) {
+        match (led, RaftNode::is_leader(self)) {
             (true, false) => cx.reached("leader_deposed"),
             (false, true) => cx.reached("leader_elected"),
             _ => {}
@@ -238,7 +238,7 @@ impl OmniPaxosNode {
             self.log.truncate(first);
         }
         for Proposal { term, id, command } in entries.iter().cloned() {
-            self.log.append(sim_raft::Entry::new(term, Action::Command { id, command }));
+            self.log.append(sim_raft::Entry::new(term, EntryPayload::Command { id, command }));
         }
         removes
     }
@@ -273,7 +273,7 @@ impl fmt::Debug for OmniPaxosNode {
 }
 
 /// Lets the Raft invariants check this library, by treating ballots as terms and promises as votes.
-impl Node for OmniPaxosNode {
+impl RaftNode for OmniPaxosNode {
     type Command = Command;
 
     fn term(&self) -> Term {
@@ -296,14 +296,14 @@ impl Node for OmniPaxosNode {
         self.library.get_current_leader() == Some((number(self.me), true))
     }
 
-    fn claimed_by(packet: &Packet<SharedMessage>) -> Option<(Claim, Term)> {
+    fn claimed_by(packet: &Packet<SharedMessage>) -> Option<(ClaimedRole, Term)> {
         let Message::SequencePaxos(message) = &*packet.message.as_ref()?.0 else { return None };
         let (claim, ballot) = match &message.msg {
-            PaxosMsg::Prepare(prepare) => (Claim::Candidate, prepare.n),
-            PaxosMsg::Promise(promise) => (Claim::Voter, promise.n),
-            PaxosMsg::AcceptSync(accept) => (Claim::Leader, accept.n),
-            PaxosMsg::AcceptDecide(accept) => (Claim::Leader, accept.n),
-            PaxosMsg::Decide(decide) => (Claim::Leader, decide.n),
+            PaxosMsg::Prepare(prepare) => (ClaimedRole::Candidate, prepare.n),
+            PaxosMsg::Promise(promise) => (ClaimedRole::Voter, promise.n),
+            PaxosMsg::AcceptSync(accept) => (ClaimedRole::Leader, accept.n),
+            PaxosMsg::AcceptDecide(accept) => (ClaimedRole::Leader, accept.n),
+            PaxosMsg::Decide(decide) => (ClaimedRole::Leader, decide.n),
             _ => return None,
         };
         Some((claim, term(ballot)))

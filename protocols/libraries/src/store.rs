@@ -9,8 +9,8 @@ use sim_protocol_parts::kv::{Command, Kv, Output};
 use sim_protocol_parts::replica::{LogConvergence, Replica, StableLeader};
 use sim_protocol_parts::sessions::Sessions;
 use sim_raft::{
-    AcknowledgedIsCommitted, CommitMonotone, LeaderAppendOnly, LeaderCompleteness, LogMatching,
-    Node, OneLeaderPerTerm, OneVotePerTerm, StateMachineSafety, Term,
+    CommitMonotonicity, LeaderAppendOnly, LeaderCompleteness, LogMatching, NoReplyBeforeCommit,
+    OneLeaderPerTerm, OneVotePerTerm, RaftNode, StateMachineSafety, Term,
 };
 
 /// One replica's key-value store and pending requests.
@@ -65,7 +65,7 @@ impl KvStore {
 /// Returns the properties of a key-value store built on a replicated log.
 pub(crate) const fn properties<S>() -> [Property<S>; 11]
 where
-    S: Subject<Protocol: Node<Request = Command, Reply = Output> + Replica<Reign = Term>>,
+    S: Subject<Protocol: RaftNode<Request = Command, Reply = Output> + Replica<Reign = Term>>,
     S::Client: sim_core::client::Client<S::Protocol, Asked = Command, Told = Output>,
 {
     [
@@ -93,11 +93,11 @@ where
             "state_machine_safety",
             "no two nodes commit different entries at the same index",
         ),
-        Property::always::<CommitMonotone>(
+        Property::always::<CommitMonotonicity>(
             "commit_monotone",
             "commit indexes and terms never decrease",
         ),
-        Property::always::<AcknowledgedIsCommitted>(
+        Property::always::<NoReplyBeforeCommit>(
             "acknowledged_is_committed",
             "a client gets a reply only when its command is committed",
         ),

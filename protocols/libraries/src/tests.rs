@@ -3,7 +3,7 @@
 use std::panic::catch_unwind;
 
 use sim_core::subject::Subject;
-use sim_runner::scenario::ScenarioSource;
+use sim_runner::internal::ScenarioSource;
 
 use self::fingerprints::print_fingerprints;
 use crate::foca::FocaSubject;

@@ -24,7 +24,7 @@ use sim_core::subject::{
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output, parse_command};
 use sim_protocol_parts::tables::point;
-use sim_raft::{Action, Claim, Index, Log, Node, Term};
+use sim_raft::{ClaimedRole, EntryPayload, Index, Log, Term};
 
 use crate::flaw::flaw;
 use crate::members::{impl_replica, node, number};
@@ -235,8 +235,8 @@ impl RaftNode {
             self.log.truncate(first);
         }
         for entry in batch.entries.iter() {
-            let action =
-                decode(entry).map_or(Action::Noop, |(id, command)| Action::Command { id, command });
+            let action = decode(entry)
+                .map_or(EntryPayload::Noop, |(id, command)| EntryPayload::Command { id, command });
             self.log.append(sim_raft::Entry::new(Term(entry.term), action));
         }
         replaces
@@ -328,7 +328,7 @@ impl fmt::Debug for RaftNode {
 }
 
 /// Exposes the library's state so that it can be checked by the same invariants as the built-in Raft implementation.
-impl Node for RaftNode {
+impl sim_raft::RaftNode for RaftNode {
     type Command = Command;
 
     fn term(&self) -> Term {
@@ -351,11 +351,11 @@ impl Node for RaftNode {
         self.library.raft.state == StateRole::Leader
     }
 
-    fn claimed_by(packet: &Packet) -> Option<(Claim, Term)> {
+    fn claimed_by(packet: &Packet) -> Option<(ClaimedRole, Term)> {
         let claim = match packet.kind {
-            MessageType::MsgAppend | MessageType::MsgHeartbeat => Claim::Leader,
-            MessageType::MsgRequestVote => Claim::Candidate,
-            MessageType::MsgRequestVoteResponse if !packet.is_rejection => Claim::Voter,
+            MessageType::MsgAppend | MessageType::MsgHeartbeat => ClaimedRole::Leader,
+            MessageType::MsgRequestVote => ClaimedRole::Candidate,
+            MessageType::MsgRequestVoteResponse if !packet.is_rejection => ClaimedRole::Voter,
             _ => return None,
         };
         Some((claim, packet.term))

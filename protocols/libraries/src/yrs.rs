@@ -22,7 +22,7 @@ use sim_core::subject::{
     CoveragePoint, FaultModel, Flaw, OperationsOf, Property, RequiredNodes, Subject,
 };
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
-use sim_protocol_parts::client::StaysWithIt;
+use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::copies::{ConvergentReplica, ReplicaConvergence};
 use sim_protocol_parts::tables::point;
 use sim_shared_text::{
@@ -281,7 +281,7 @@ pub(crate) struct YrsSubject;
 
 impl Subject for YrsSubject {
     type Protocol = EditorNode;
-    type Client = StaysWithIt<Command>;
+    type Client = StickyClient<Command>;
 
     const NAME: &'static str = "yrs";
     const PROMISE: &'static str = "the library `yrs` keeps the copies of a shared text in sync";

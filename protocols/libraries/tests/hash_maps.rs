@@ -5,8 +5,8 @@
 use std::collections::HashSet;
 use std::sync::Mutex;
 
+use sim_runner::internal::ScenarioSource;
 use sim_runner::prelude::*;
-use sim_runner::scenario::ScenarioSource;
 use sim_runner::{Catalogue, TestErrorKind};
 
 static ORDERS: Mutex<BTreeSet<Vec<u8>>> = Mutex::new(BTreeSet::new());

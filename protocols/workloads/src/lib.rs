@@ -93,12 +93,8 @@ impl<S: Subject<Client: Client<S::Protocol, Asked = Q, Told = R>>, Q, R> Workloa
 pub mod prelude {
     pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-    #[doc(hidden)]
-    pub use sim_core::check::Goal;
     pub use sim_core::check::{Invariant, LivenessChecker, Step};
     pub use sim_core::id::{ClientId, NodeSet};
-    #[doc(hidden)]
-    pub use sim_core::protocol::{DiskDone, Kind, Recovered};
     pub use sim_core::protocol::{MessageKindId, Never, RecoveredRecords, SyncOutcome, Tag};
     pub use sim_core::subject::{
         Described, FaultClass, FaultModel, Flaws, Named, PermanentCrashTolerance, Points, Property,

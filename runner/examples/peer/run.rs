@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 
 use cpu_time::ProcessTime;
 use sim_runner::Catalogue;
-use sim_runner::report::RunReport;
-use sim_runner::scenario::ScenarioSource;
+use sim_runner::internal::RunReport;
+use sim_runner::internal::ScenarioSource;
 
 use crate::subject::NodeCounters;
 

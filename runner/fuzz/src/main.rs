@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 
 use libfuzzer_sys::fuzz_target;
 use sim_runner::Catalogue;
-use sim_runner::proving::survives;
+use sim_runner::internal::survives;
 
 static CATALOGUE: LazyLock<Catalogue> =
     LazyLock::new(|| Catalogue::standard().with::<register::StubRegisterSubject>());

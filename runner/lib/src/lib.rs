@@ -67,8 +67,7 @@
 //! - To get the commands of `sim` for your own protocol, call [`main`]. The package `sim-runner` has the same API, and adds
 //!   the built-in protocols and scenarios.
 //!
-//! The commands are built on the internal crates in `runner/crates`. This file re-exports the items of those crates
-//! that belong to the stable API.
+//! Only the items that the manual and the starters show are stable.
 //!
 // Cargo checks out the whole repository, so these links lead to the manual of the same version.
 #![doc = concat!("[manual]: <file://", env!("CARGO_MANIFEST_DIR"), "/../../docs/README.md>")]
@@ -78,23 +77,7 @@
 #![forbid(unsafe_code)]
 
 pub use sim_histories::{Specification, Value};
-pub use sim_record::measures::{coverage, estimate, histogram, measure};
-pub use sim_record::run::scenario::variation;
-pub use sim_record::run::seed::{history, signature};
-pub use sim_record::run::{outcome, report};
-/// The former name of [`run_trace`], kept for backward compatibility.
-#[doc(hidden)]
-pub use sim_record::trace::run_trace as chronicle;
-pub use sim_record::trace::run_trace;
-#[doc(hidden)]
-pub use sim_scenario::released::ship;
-#[cfg(not(target_family = "wasm"))]
-pub use sim_search::{determinism, sweep};
-pub use sim_text::names;
-#[doc(hidden)]
-pub use sim_view::site;
-
-pub use self::catalogue::Catalogue;
+pub use sim_record::run::scenario::catalogue::Catalogue;
 
 // The WebAssembly build runs in a browser, so it omits the command-line modules.
 #[cfg(not(target_family = "wasm"))]
@@ -107,16 +90,7 @@ mod encoded;
 pub mod prelude;
 #[cfg(not(target_family = "wasm"))]
 mod program;
-#[cfg(not(target_family = "wasm"))]
-mod released;
 
-#[cfg(not(target_family = "wasm"))]
-#[doc(hidden)]
-pub use self::{
-    assets::Assets,
-    program::main_with,
-    released::{ship_course, ship_service_starter, ship_starter},
-};
 #[cfg(not(target_family = "wasm"))]
 pub use self::{
     commands::assertion::assert_passes,
@@ -127,94 +101,17 @@ pub use self::{
 #[cfg(not(target_family = "wasm"))]
 pub use {serde, sim_core, sim_protocol_parts as parts, sim_workloads as workloads};
 
-/// Compiles a YAML scenario file into a runnable form, or reports all the errors in the file.
-pub mod scenario {
-    #[doc(hidden)]
-    pub use sim_scenario::{
-        Ask, Configs, Decision, Expect, Explore, Knobs, Outline, Seeds, Source,
-    };
-    #[doc(hidden)]
-    pub use sim_scenario::{BuiltInScenarios, corrected, messages, spelling};
-    pub use sim_scenario::{
-        ConfigVariations, CoverageThreshold, ExpectedProperties, ExplorationLimits, NodeConfigs,
-        Scenario, ScenarioErrors, ScenarioSettings, ScenarioSource, ScheduleItem,
-        ScriptedClientRequest, SeedRange, load, protocol_of,
-    };
-
-    /// The former name of [`CoverageThreshold`], kept for backward compatibility.
-    #[doc(hidden)]
-    pub use CoverageThreshold as Least;
-}
-
-/// The protocols that can be run by name.
-pub mod catalogue {
-    #[doc(hidden)]
-    pub use sim_core::engine::Runnable;
-    pub use sim_core::engine::RunnableSubject;
-
-    pub use sim_record::run::files::recording::ReplayResult;
-    #[doc(hidden)]
-    pub use sim_record::run::files::recording::Retraced;
-    #[doc(hidden)]
-    pub use sim_record::run::scenario::catalogue::Entry;
-    pub use sim_record::run::scenario::catalogue::{Catalogue, CatalogueEntry};
-    #[doc(hidden)]
-    pub use sim_record::run::scenario::explicit_choices::{Asked, Begun, Cut, SpeltOut};
-    pub use sim_record::run::scenario::explicit_choices::{
-        ExplicitChoices, GeneratedOperation, InterruptedStep, StepStart,
-    };
-    #[doc(hidden)]
-    pub use sim_record::run::scenario::prepared::{Notes, Prepared, Worker};
-    pub use sim_record::run::scenario::prepared::{
-        PreparedScenario, SimulationWorker, WorkerOptions,
-    };
-}
-
-/// The recorded decisions and events of a saved failure.
-pub mod kept {
-    pub use sim_record::run::files::recording::{
-        CompactEventLog, EventLogEntry, RecordedDecisions, Recording, ReplayDivergence,
-    };
-    #[doc(hidden)]
-    pub use sim_record::run::files::recording::{Decisions, Departure, Event, Trail};
-}
-
-/// Helpers for fuzzing the scenario loader and testing its suggested fixes. Not part of the public API.
-#[cfg(not(target_family = "wasm"))]
+/// What the other packages of this repository need from the runner's layers. It can change in any release.
 #[doc(hidden)]
-pub mod proving {
-    pub use sim_scenario::{corrected, messages};
-    pub use sim_search::fuzz_checks::{LoadOutcome as Fared, survives};
-}
+pub mod internal {
+    pub use sim_record::run::report::RunReport;
+    pub use sim_record::run::scenario::catalogue::CatalogueEntry;
+    pub use sim_record::run::scenario::prepared::PreparedScenario;
+    pub use sim_scenario::{BuiltInScenarios, ScenarioErrors, ScenarioSource};
+    #[cfg(not(target_family = "wasm"))]
+    pub use sim_search::fuzz_checks::survives;
+    pub use sim_view::site;
 
-/// Options for the text trace that `sim replay` prints.
-pub mod story {
-    #[doc(hidden)]
-    pub use sim_record::trace::text_trace_options::StoryOptions;
-    pub use sim_record::trace::text_trace_options::{StateFilter, TextTraceOptions, WORDS};
-
-    /// The former name of [`StateFilter`], kept for backward compatibility.
-    #[doc(hidden)]
-    pub use StateFilter as States;
-}
-
-/// The combined results of running a scenario on many seeds.
-pub mod summary {
-    pub use sim_record::measures::coverage::HitCounts;
-    #[doc(hidden)]
-    pub use sim_record::measures::coverage::Reached;
-    #[expect(clippy::disallowed_types, reason = "the path is released")]
-    pub use sim_record::released::SweepVerdict;
-    pub use sim_record::verdict::summary::{
-        Expectations, FailingSeeds, Failure, FailureGroup, SweepSummary, UndecidedSeeds,
-    };
-    #[doc(hidden)]
-    pub use sim_record::verdict::summary::{Failures, Summary, Undecided, Way};
-}
-
-/// The names that a protocol makes available to scenarios and reports.
-pub mod vocabulary {
-    pub use sim_scenario::vocabulary::ProtocolVocabulary;
-    #[doc(hidden)]
-    pub use sim_scenario::vocabulary::Vocabulary;
+    #[cfg(not(target_family = "wasm"))]
+    pub use crate::{assets::Assets, program::main_with};
 }

@@ -12,7 +12,7 @@ use sim_view::terminal::{ColorMode, DOUBTFUL, print_error};
 
 use crate::assets::Assets;
 use crate::commands::args::Cli;
-use crate::{Catalogue, commands, released};
+use crate::{Catalogue, commands};
 
 /// Runs the `sim` command-line interface with the protocols in `catalogue`, and returns the exit code. Call this
 /// function once, from your own `main`.
@@ -29,7 +29,7 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
     match Cli::try_parse() {
         Ok(cli) => {
             warn_without_overflow_checks(cli.color);
-            ExitCode::from(commands::execute(catalogue, &released::global_assets_or(assets), &cli))
+            ExitCode::from(commands::execute(catalogue, &assets, &cli))
         }
         Err(_) if std::env::args_os().len() <= 1 => {
             print_error(ColorMode::Auto, &commands::usage::first_steps(catalogue.scenarios()));

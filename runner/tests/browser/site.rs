@@ -8,7 +8,7 @@ use std::thread::{self, sleep};
 use std::time::Duration;
 
 use sim_runner::Catalogue;
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 use tiny_http::{Header, Response, Server};
 
 use super::chromium::Chromium;

@@ -1,7 +1,7 @@
 //! Tests `sim list`.
 
+use sim_record::run::scenario::catalogue::CatalogueEntry;
 use sim_runner::Catalogue;
-use sim_runner::catalogue::CatalogueEntry;
 
 use super::sandbox::Sandbox;
 

@@ -2,8 +2,8 @@
 
 use sim_core::subject::FaultModel;
 use sim_runner::prelude::*;
-use sim_runner::scenario::ScenarioSource;
 use sim_runner::{Catalogue, TestErrorKind};
+use sim_scenario::ScenarioSource;
 
 use super::sandbox::Sandbox;
 
@@ -68,7 +68,10 @@ fn nobody_is_evicted(nodes: &RunningNodes<'_, Evicting>) -> Result<(), String> {
     }
 }
 
-fn prepare(catalogue: &Catalogue, text: &str) -> Box<dyn sim_runner::catalogue::PreparedScenario> {
+fn prepare(
+    catalogue: &Catalogue,
+    text: &str,
+) -> Box<dyn sim_record::run::scenario::prepared::PreparedScenario> {
     catalogue.prepare(&ScenarioSource::new("long.yaml", text)).expect("the scenario is valid")
 }
 

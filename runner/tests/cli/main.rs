@@ -23,7 +23,6 @@ mod facts;
 mod fair_shrinks;
 mod fault_tables;
 mod faults;
-mod former_items;
 mod former_names;
 #[cfg(unix)]
 mod host_failures;

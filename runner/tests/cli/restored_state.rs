@@ -1,11 +1,11 @@
 //! Tests `state_is_restored` and its exemptions, and how both durability checks treat a failed sync.
 
 use sim_core::report::{PropertyResult, ReasonKind};
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_runner::Catalogue;
-use sim_runner::catalogue::PreparedScenario;
 use sim_runner::parts::early::{DurabilityChecker, DurableProtocol, DurableStateCollector};
 use sim_runner::prelude::*;
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 const RESTORED: &str = "state_is_restored";
 const DURABLE: &str = "state_is_durable";

@@ -6,8 +6,8 @@ use std::time::{Instant, SystemTime};
 
 use sim_core::process::{Node, Process, Program};
 use sim_runner::prelude::*;
-use sim_runner::scenario::ScenarioSource;
 use sim_runner::{Catalogue, TestError, TestErrorKind};
+use sim_scenario::ScenarioSource;
 
 /// Stands for an edit to the library. Only `Bug::UntilFixed` reads it.
 static IS_FIXED: AtomicBool = AtomicBool::new(false);

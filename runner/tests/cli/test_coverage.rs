@@ -3,8 +3,8 @@
 mod default_limits;
 
 use sim_runner::prelude::*;
-use sim_runner::scenario::ScenarioSource;
 use sim_runner::{Catalogue, TestErrorKind, serde};
+use sim_scenario::ScenarioSource;
 
 /// Every node keeps raising a number, and adopts the highest that it hears of.
 #[derive(Debug, Subject)]

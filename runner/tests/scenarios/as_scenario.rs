@@ -1,14 +1,14 @@
 //! Tests that a run can be exported as a scenario that lists its faults and settings explicitly, and that the exported
 //! scenario reproduces the run.
 
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::VerdictKind;
 use sim_runner::Catalogue;
-use sim_runner::catalogue::Prepared;
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 use crate::{files_below, root};
 
-fn prepare(source: &ScenarioSource) -> Box<dyn Prepared> {
+fn prepare(source: &ScenarioSource) -> Box<dyn PreparedScenario> {
     let prepared = Catalogue::standard().prepare(source);
     prepared.unwrap_or_else(|errors| panic!("{errors}\n{}", source.text))
 }

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use sim_core::subject::Renames;
 use sim_runner::Catalogue;
-use sim_runner::scenario::spelling::{KEYS, with_current_names};
+use sim_scenario::spelling::{KEYS, with_current_names};
 use sim_scenario::{Matrix, ScenarioSource};
 
 use crate::{files_below, root};

@@ -1,7 +1,7 @@
 //! Tests that a key without a value never removes defaults.
 
 use sim_runner::Catalogue;
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 use crate::swarm_all::error;
 

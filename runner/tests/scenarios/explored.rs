@@ -9,10 +9,10 @@ use std::fs;
 use std::ops::ControlFlow;
 use std::path::Path;
 
-use sim_core::explore::{Alone, Ending, Found, SearchLimits};
+use sim_core::explore::{SearchLimits, SearchResult, SingleThreadedPool, StopReason};
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_runner::Catalogue;
-use sim_runner::catalogue::Prepared;
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 use crate::fingerprints::{prepare, scenarios};
 
@@ -52,7 +52,7 @@ const THIRD: [&str; 2] = ["config.last_round=2", "explore.timers.Retry=1"];
 /// Search bounds for a four-node cluster: up to two duplicated messages, and enough steps to elect two leaders.
 const FOUR: &str = "explore={ timers: { Election: 2 }, copies: 2, depth: 12 }";
 
-fn search(name: &str, overrides: &[&str]) -> Found {
+fn search(name: &str, overrides: &[&str]) -> SearchResult {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios");
     let overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
     let source = ScenarioSource::read(root.join(format!("{name}.yaml")));
@@ -63,14 +63,16 @@ fn search(name: &str, overrides: &[&str]) -> Found {
 }
 
 /// Searches exhaustively for a violation, ignoring any properties that the scenario expects to be violated.
-fn search_in(scenario: &dyn Prepared) -> Found {
+fn search_in(scenario: &dyn PreparedScenario) -> SearchResult {
     let mut properties = scenario.explorable();
     properties.retain(|property| !scenario.expectations().violated.contains(property));
     let (exploration, depth) =
         scenario.exploration_of(&properties).expect("the scenario supports exhaustive search");
     let limits = SearchLimits { depth, ..SearchLimits::default() };
     let go_on = |_: &_| ControlFlow::Continue(());
-    exploration.run(&limits, &Alone, go_on).expect("the scenario supports exhaustive search")
+    exploration
+        .run(&limits, &SingleThreadedPool, go_on)
+        .expect("the scenario supports exhaustive search")
 }
 
 #[test]
@@ -79,13 +81,13 @@ fn the_number_of_states_stays_the_same() {
     for (name, overrides) in SEARCHED {
         let found = search(name, overrides);
         let says = match &found.ending {
-            Ending::Violated(example) => format!("breaks {}", example.property),
-            Ending::Complete => "holds".into(),
+            StopReason::Violated(example) => format!("breaks {}", example.property),
+            StopReason::Complete => "holds".into(),
             ending => format!("holds ({ending:?})"),
         };
         let is_flawed = overrides.iter().any(|it| it.starts_with("config.flaw"));
         assert_eq!(says.starts_with("breaks"), is_flawed, "{name} {overrides:?}: {says}");
-        let Found { states, transitions, depth, .. } = found;
+        let SearchResult { states, transitions, depth, .. } = found;
         let what = [&[*name][..], overrides].concat().join(" ");
         writeln!(now, "{what}\n    {states} states, {transitions} steps, {depth} in a row: {says}")
             .expect("writing to a string cannot fail");
@@ -126,7 +128,10 @@ fn a_search_never_passes_what_a_run_within_its_bounds_fails() {
             });
             if fails {
                 let ending = search_in(&*scenario).ending;
-                assert!(matches!(ending, Ending::Violated(_)), "{name} with {flaw}: {ending:?}");
+                assert!(
+                    matches!(ending, StopReason::Violated(_)),
+                    "{name} with {flaw}: {ending:?}"
+                );
                 compared += 1;
             }
         }

@@ -5,11 +5,11 @@ use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
+use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
-use sim_runner::catalogue::{Prepared, WorkerOptions};
-use sim_runner::scenario::ScenarioSource;
-use sim_runner::summary::SweepSummary;
-use sim_runner::sweep::{SweepSettings, sweep};
+use sim_scenario::ScenarioSource;
+use sim_search::sweep::{SweepSettings, sweep};
 
 use crate::{files_below, root};
 
@@ -23,7 +23,7 @@ pub(super) fn scenarios() -> BTreeMap<String, PathBuf> {
     found
 }
 
-pub(super) fn prepare(path: &Path, overrides: &[&str]) -> Box<dyn Prepared> {
+pub(super) fn prepare(path: &Path, overrides: &[&str]) -> Box<dyn PreparedScenario> {
     let overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
     let source = ScenarioSource::read(path).and_then(|source| source.with_overrides(&overrides));
     let prepared = source.and_then(|source| Catalogue::standard().prepare(&source));
@@ -31,7 +31,7 @@ pub(super) fn prepare(path: &Path, overrides: &[&str]) -> Box<dyn Prepared> {
 }
 
 pub(super) fn run(
-    scenario: &dyn Prepared,
+    scenario: &dyn PreparedScenario,
     seeds: Range<u64>,
     jobs: usize,
     fail_fast: bool,

@@ -11,10 +11,11 @@ use std::sync::Once;
 use std::sync::atomic::AtomicBool;
 
 use sim_core::subject::Flaw;
+use sim_record::run::scenario::catalogue::CatalogueEntry;
+use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_runner::Catalogue;
-use sim_runner::catalogue::{CatalogueEntry, Prepared, WorkerOptions};
-use sim_runner::scenario::ScenarioSource;
-use sim_runner::sweep::{SweepSettings, sweep};
+use sim_scenario::ScenarioSource;
+use sim_search::sweep::{SweepSettings, sweep};
 
 use crate::root;
 
@@ -27,7 +28,7 @@ fn file(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
     format!("scenarios/{}/flaws/{}.yaml", entry.name(), entry.renames().flaw(flaw.name))
 }
 
-fn prepare(path: &str, overrides: &[String]) -> Result<Box<dyn Prepared>, String> {
+fn prepare(path: &str, overrides: &[String]) -> Result<Box<dyn PreparedScenario>, String> {
     let source = ScenarioSource::read(root().join(path)).map_err(|errors| errors.to_string())?;
     let source = source.with_overrides(overrides).map_err(|errors| errors.to_string())?;
     Catalogue::standard().prepare(&source).map_err(|errors| errors.to_string())

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use sim_core::id::Endpoint;
 use sim_core::{Duration, Time};
+use sim_record::trace::run_trace::TraceCaptureOptions;
 use sim_runner::Catalogue;
-use sim_runner::run_trace::TraceCaptureOptions;
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 use crate::{entries, root};
 

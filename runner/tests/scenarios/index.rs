@@ -4,7 +4,7 @@
 use std::fs;
 
 #[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_runner::summary::SweepVerdict;
+use sim_record::released::SweepVerdict;
 
 use crate::fingerprints::{prepare, run};
 use crate::root;

@@ -10,7 +10,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use sim_runner::Catalogue;
-use sim_runner::proving::{Fared, survives};
+use sim_search::fuzz_checks::{LoadOutcome, survives};
 
 use crate::register::StubRegisterSubject;
 use crate::{scenarios_in, transcripts};
@@ -23,7 +23,7 @@ const DEFAULT_MUTATIONS: u64 = 1_500;
 fn the_loader_survives_every_mutated_scenario() {
     let catalogue = Catalogue::standard().with::<StubRegisterSubject>();
     let corpus = corpus();
-    let runs = |bytes: &&Vec<u8>| check(&catalogue, bytes) == Fared::Ran;
+    let runs = |bytes: &&Vec<u8>| check(&catalogue, bytes) == LoadOutcome::Ran;
     let good: Vec<&Vec<u8>> = corpus.iter().filter(runs).collect();
     assert!(good.len() >= 10, "only {} are scenarios", good.len());
     let lasting = number("LOADER_SECONDS").map(Duration::from_secs);
@@ -40,7 +40,7 @@ fn the_loader_survives_every_mutated_scenario() {
         for _ in 0..=mutator.below(3) {
             mutator.mutate(&mut bytes, &corpus);
         }
-        ran += u64::from(check(&catalogue, &bytes) == Fared::Ran);
+        ran += u64::from(check(&catalogue, &bytes) == LoadOutcome::Ran);
         tried += 1;
     }
     println!("{tried} scenarios were tried, and {ran} of them ran");
@@ -48,7 +48,7 @@ fn the_loader_survives_every_mutated_scenario() {
 }
 
 #[track_caller]
-fn check(catalogue: &Catalogue, bytes: &[u8]) -> Fared {
+fn check(catalogue: &Catalogue, bytes: &[u8]) -> LoadOutcome {
     let survived = catch_unwind(AssertUnwindSafe(|| survives(catalogue, bytes)));
     let why = match survived {
         Ok(Ok(outcome)) => return outcome,

@@ -11,7 +11,7 @@ use sim_core::fault::FaultKind;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::time::{Duration, Time};
 use sim_core::world::{Endpoint, LinkSettings};
-use sim_runner::scenario::{Scenario, ScenarioErrors, ScenarioSource, load, protocol_of};
+use sim_scenario::{Scenario, ScenarioErrors, ScenarioSource, load, protocol_of};
 
 use crate::register::{RegisterFlaw, StubRegisterSubject};
 use crate::scenarios_in;

@@ -3,10 +3,10 @@
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use sim_record::trace::run_trace::TraceCaptureOptions;
 use sim_runner::Catalogue;
 use sim_runner::prelude::*;
-use sim_runner::run_trace::TraceCaptureOptions;
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 static FORMATTED_BYTES: AtomicU64 = AtomicU64::new(0);
 

@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
-use sim_runner::proving::{corrected, messages};
-use sim_runner::scenario::{Scenario, ScenarioErrors, ScenarioSource, load, protocol_of};
+use sim_scenario::{Scenario, ScenarioErrors, ScenarioSource, load, protocol_of};
+use sim_scenario::{corrected, messages};
 
 use crate::register::StubRegisterSubject;
 use crate::transcripts::{self, SET, difference};

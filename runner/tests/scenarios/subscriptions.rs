@@ -2,9 +2,9 @@
 //!
 //! Collecting coverage attaches a trace, and a traced run shows every step to every checker.
 
+use sim_record::run::scenario::prepared::WorkerOptions;
 use sim_runner::Catalogue;
-use sim_runner::catalogue::WorkerOptions;
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 use crate::root;
 

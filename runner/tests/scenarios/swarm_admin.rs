@@ -1,8 +1,8 @@
 //! Tests liveness after administrative requests, under `swarm: all` and with `clients.admin`.
 
-use sim_runner::scenario::ScenarioSource;
 #[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_runner::summary::SweepVerdict;
+use sim_record::released::SweepVerdict;
+use sim_scenario::ScenarioSource;
 
 use crate::as_scenario::check;
 use crate::swarm_all::{count, error, source, sweep, written};

@@ -2,11 +2,11 @@
 //! can restrict those faults.
 
 use sim_core::fault::FaultCategory;
-use sim_runner::Catalogue;
-use sim_runner::scenario::ScenarioSource;
-use sim_runner::summary::SweepSummary;
 #[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_runner::summary::SweepVerdict;
+use sim_record::released::SweepVerdict;
+use sim_record::verdict::summary::SweepSummary;
+use sim_runner::Catalogue;
+use sim_scenario::ScenarioSource;
 
 use crate::as_scenario::check;
 use crate::fingerprints::run;

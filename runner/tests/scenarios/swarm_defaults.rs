@@ -3,7 +3,7 @@
 use sim_core::time::{Duration, Time};
 use sim_protocols::raft::RaftSubject;
 use sim_runner::Catalogue;
-use sim_runner::scenario::{ScenarioSettings, ScenarioSource, load};
+use sim_scenario::{ScenarioSettings, ScenarioSource, load};
 
 use crate::as_scenario::check;
 use crate::swarm_all::{count, error, source, sweep, written};

@@ -1,7 +1,7 @@
 //! Tests a swarm's kills, clock jumps and final reads, the order after a pause, and the list of faults left out.
 
 use sim_runner::Catalogue;
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 use crate::fingerprints::{prepare, run};
 use crate::swarm_all::{count, error, source, sweep, written};

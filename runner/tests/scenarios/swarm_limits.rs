@@ -1,11 +1,11 @@
 //! Tests `swarm: all` at the limits of a fault model: slow environments, small clusters and recovering nodes.
 
 use sim_core::fault::FaultCategory;
-use sim_runner::Catalogue;
-use sim_runner::scenario::ScenarioSource;
-use sim_runner::summary::SweepSummary;
 #[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_runner::summary::SweepVerdict;
+use sim_record::released::SweepVerdict;
+use sim_record::verdict::summary::SweepSummary;
+use sim_runner::Catalogue;
+use sim_scenario::ScenarioSource;
 
 use crate::fingerprints::run;
 use crate::swarm_all::{count, error, source, sweep, written};

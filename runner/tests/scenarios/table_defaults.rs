@@ -1,6 +1,6 @@
 //! Tests that the messages about the defaults of `faults: each` name that key, and not the swarm that supplies them.
 
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 use sim_scenario::each::EachFault;
 
 /// Returns the errors of a table's base, or else its warnings.

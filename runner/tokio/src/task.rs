@@ -321,10 +321,6 @@ pub mod futures {
     pub use super::local::TaskLocalFuture;
 }
 
-/// The former path of [`futures::TaskLocalFuture`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::futures::TaskLocalFuture;
-
 pub mod coop {
     //! Stubs for tokio's cooperative scheduling API. Simulated tasks have no scheduling budget, and run until they have
     //! to wait.

@@ -45,14 +45,8 @@ use self::budget::WorkBudget;
 use self::choices::WriterAssignment;
 pub use self::cycle::Anomaly;
 use self::graph::DependencyGraph;
-#[doc(hidden)]
-pub use self::graph::Kind;
 pub use self::graph::{Dependency, DependencyKind};
 use self::reads::{AMBIGUOUS, AccessLog, VersionHistory};
-
-/// The former name of [`RequiredOrder`], kept for backward compatibility.
-#[doc(hidden)]
-pub use RequiredOrder as Keeps;
 
 /// A consistency model or isolation level. The variants are ordered roughly from weakest to strongest.
 ///
@@ -101,10 +95,6 @@ pub enum ConsistencyModel {
     /// The transactions appear to have run one after another.
     Serializable,
 }
-
-/// The former name of [`ConsistencyModel`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ConsistencyModel as Level;
 
 /// An ordering constraint that the transactions must satisfy in addition to the [`ConsistencyModel`].
 ///
@@ -156,10 +146,6 @@ pub enum CommitStatus {
     /// The outcome is unknown. The transaction counts as committed if another transaction read one of its writes.
     Unknown,
 }
-
-/// The former name of [`CommitStatus`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::CommitStatus as Fate;
 
 /// A read or write within a transaction.
 ///
@@ -228,10 +214,6 @@ pub struct TransactionHistory {
     transactions: Vec<Transaction>,
     reads: AccessLog,
 }
-
-/// The former name of [`TransactionHistory`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TransactionHistory as Transactions;
 
 /// The session, outcome and timing of a transaction. Its reads and writes are stored separately.
 #[derive(Clone, Copy, Debug)]

@@ -30,29 +30,13 @@ mod queue;
 #[cfg(test)]
 mod tests;
 
-#[doc(hidden)]
-pub use self::bank::Bank;
 pub use self::bank::BankChecker;
-#[doc(hidden)]
-pub use self::counter::Counter;
 pub use self::counter::CounterChecker;
 pub use self::echoes::EchoReplyChecker;
-#[doc(hidden)]
-pub use self::echoes::Echoes;
-#[doc(hidden)]
-pub use self::elements::Elements;
 pub use self::elements::GrowOnlySetChecker;
-#[doc(hidden)]
-pub use self::forks::Forks;
 pub use self::forks::LongForkChecker;
-#[doc(hidden)]
-pub use self::ids::Ids;
 pub use self::ids::UniqueIdChecker;
-#[doc(hidden)]
-pub use self::log::Log;
 pub use self::log::{KafkaLogChecker, Message};
-#[doc(hidden)]
-pub use self::queue::Queue;
 pub use self::queue::QueueChecker;
 
 /// The anomalies that a workload checker found in a history.

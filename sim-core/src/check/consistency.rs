@@ -9,6 +9,4 @@ mod list_append;
 #[doc(inline)]
 pub use sim_checkers::consistency::*;
 
-#[doc(hidden)]
-pub use self::list_append::{ListAppend, ReadingOf};
 pub use self::list_append::{ListAppendChecker, OperationConverter};

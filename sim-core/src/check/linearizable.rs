@@ -54,8 +54,6 @@ use self::counterexample::{Conflict, explain};
 pub use self::counterexample::{
     ConflictingState, Counterexample, FormattedOperation, LinearizedOperation,
 };
-#[doc(hidden)]
-pub use self::counterexample::{Entry, Misfit, Placed};
 use self::partition::EventsByKey;
 use self::plan::{InclusionRequirement, SearchPlan};
 pub use self::register::RegisterAccess;

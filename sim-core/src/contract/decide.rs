@@ -143,10 +143,6 @@ pub trait DecisionHook {
     }
 }
 
-/// The former name of [`DecisionHook`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::DecisionHook as Decider;
-
 /// The sender, receiver and kind of a message, request or reply on the network.
 ///
 /// ```
@@ -186,10 +182,6 @@ pub struct PacketHeader {
     pub what: PacketKind,
 }
 
-/// The former name of [`PacketHeader`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::PacketHeader as Sent;
-
 /// Distinguishes messages between nodes from client requests and replies.
 ///
 /// ```
@@ -213,10 +205,6 @@ pub enum PacketKind {
     /// A response to a client, which is either a reply or a redirect.
     Reply,
 }
-
-/// The former name of [`PacketKind`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::PacketKind as Parcel;
 
 /// A step whose handler has returned, but whose effects have not been applied yet.
 ///
@@ -256,10 +244,6 @@ pub struct PendingStep<'a> {
     /// The number of effects that the handler recorded.
     pub effects: usize,
 }
-
-/// The former name of [`PendingStep`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::PendingStep as StepBegun;
 
 /// The kind of event that caused a step, without its payload.
 ///
@@ -358,10 +342,6 @@ pub struct SurvivingWrites {
     /// torn write to a file stores only the first half of the data.
     pub torn: bool,
 }
-
-/// The former name of [`SurvivingWrites`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::SurvivingWrites as Left;
 
 impl SurvivingWrites {
     /// All writes survive, as if they had been synced.

@@ -81,10 +81,6 @@ pub enum FileOperation {
     SyncDirectory,
 }
 
-/// The former name of [`FileOperation`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::FileOperation as Call;
-
 /// The files that a process recovers after a restart, keyed by name. Holes in sparse files are filled with zeros. To
 /// keep the files sparse, apply the recovered calls to [`SparseFileContents`] instead.
 ///
@@ -101,10 +97,6 @@ pub use self::FileOperation as Call;
 pub struct RecoveredFiles {
     contents: BTreeMap<String, Vec<u8>>,
 }
-
-/// The former name of [`RecoveredFiles`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RecoveredFiles as Files;
 
 impl RecoveredFiles {
     /// The contents of a file, if it exists.

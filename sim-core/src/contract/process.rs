@@ -100,8 +100,6 @@ use self::host::ConnectionBreak;
 pub use self::node::Node;
 pub use self::race::{Either, race};
 use self::shared::SharedState;
-#[doc(hidden)]
-pub use self::syncs::DiskFailed;
 pub use self::syncs::SyncError;
 use self::tasks::Executor;
 pub use self::tasks::Task;

@@ -82,10 +82,6 @@ pub struct ProtocolMetadata {
     pub highlight: fn(&dyn Any, &mut dyn StateSummaryWriter),
 }
 
-/// The former name of [`ProtocolMetadata`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ProtocolMetadata as Facts;
-
 /// Metadata about one of a protocol's properties.
 ///
 /// ```
@@ -105,10 +101,6 @@ pub struct PropertyMetadata {
     /// When the property is checked.
     pub tense: PropertyKind,
 }
-
-/// The former name of [`PropertyMetadata`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::PropertyMetadata as PropertyFacts;
 
 /// The kind of a property, which determines when it is checked.
 ///
@@ -153,10 +145,6 @@ pub struct MetricMetadata {
     pub is_number: bool,
 }
 
-/// The former name of [`MetricMetadata`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MetricMetadata as QuantityFacts;
-
 /// The unit of a quantity.
 ///
 /// ```
@@ -175,10 +163,6 @@ pub enum MetricUnit {
     /// A set of durations.
     Lengths,
 }
-
-/// The former name of [`MetricUnit`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MetricUnit as Unit;
 
 impl ProtocolMetadata {
     /// Whether an operation is neither in the default workload nor a substitute for one that is, and so may change the

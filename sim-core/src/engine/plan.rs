@@ -135,10 +135,6 @@ pub struct RunPlan {
     pub timing: Option<Arc<TimingPlan>>,
 }
 
-/// The former name of [`RunPlan`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RunPlan as Plan;
-
 /// Where the workload clients get their tasks from.
 ///
 /// ```
@@ -160,10 +156,6 @@ pub enum TaskSource {
     Listed(Rc<[Vec<TaskId>]>),
 }
 
-/// The former name of [`TaskSource`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TaskSource as Load;
-
 /// A callback that is invoked when a client is given a task. It receives the ID that will be assigned to the request,
 /// and the task itself.
 ///
@@ -181,10 +173,6 @@ pub use self::TaskSource as Load;
 /// assert_eq!(*given.borrow(), ["c1#1 7"]);
 /// ```
 pub type TaskCallback = Rc<dyn Fn(RequestId, &dyn Debug)>;
-
-/// The former name of [`TaskCallback`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TaskCallback as OnTask;
 
 /// A callback that receives each randomly generated task, formatted as a line of a scenario's script. The line can be
 /// used to reproduce the task even if the protocol has no parser for tasks.

@@ -259,10 +259,6 @@ impl OperationView<'_> {
     }
 }
 
-/// The former name of [`OperationView`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::OperationView as Operation;
-
 /// The value of a quantity in one run.
 ///
 /// ```

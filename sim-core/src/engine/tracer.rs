@@ -95,10 +95,6 @@ pub trait StateReconstructor<P: Protocol>: Default + 'static {
     ) -> Vec<Self::Event>;
 }
 
-/// The former name of [`StateReconstructor`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::StateReconstructor as TracedNodes;
-
 /// Creates a checker for the event logs of other implementations of `S`. Use this as the value of [`Subject::TRACER`].
 ///
 /// ```

@@ -16,13 +16,6 @@ use crate::values::chance::Probability;
 use crate::values::id::{NodeId, NodeSet, Peers};
 use crate::values::time::Duration;
 
-/// The former name of [`ByzantineAttack`], kept for backward compatibility.
-#[doc(hidden)]
-pub use ByzantineAttack as Lie;
-/// The former name of [`ByzantineBehaviour`], kept for backward compatibility.
-#[doc(hidden)]
-pub use ByzantineBehaviour as How;
-
 /// Makes a node Byzantine by rewriting the effects of its otherwise correct process.
 ///
 /// An adversary may change, drop, repeat or add effects, or hold them back until a later step. It has its own state and
@@ -68,10 +61,6 @@ pub trait Adversary<P: Protocol> {
 /// values, but only with the Byzantine node's own identity.
 pub type ForgeFn<P> =
     fn(&mut Context<P>, &<P as Protocol>::Message) -> Option<<P as Protocol>::Message>;
-
-/// The former name of [`ForgeFn`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ForgeFn as Forge;
 
 /// Describes how a Byzantine node misbehaves and which nodes it targets.
 ///

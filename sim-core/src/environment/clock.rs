@@ -192,10 +192,6 @@ pub struct ClockDeviation {
     pub drift_ppm: i32,
 }
 
-/// The former name of [`ClockDeviation`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ClockDeviation as ClockError;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -17,10 +17,6 @@ use self::released::KILL;
 #[doc(hidden)]
 pub use crate::contract::process::host::ConnectionBreak;
 
-/// The former name of [`DiskFault`], kept for backward compatibility.
-#[doc(hidden)]
-pub use DiskFault as Ailment;
-
 /// A fault that is scheduled to start at a fixed time.
 ///
 /// ```
@@ -325,10 +321,6 @@ pub enum FaultTargets<'a> {
     All,
 }
 
-/// The former name of [`FaultTargets`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::FaultTargets as Targets;
-
 /// Whether the affected processes stop or resume running when a fault starts. The opposite happens when the fault ends.
 ///
 /// ```
@@ -343,10 +335,6 @@ pub enum AvailabilityChange {
     /// The processes start running again.
     Ends,
 }
-
-/// The former name of [`AvailabilityChange`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::AvailabilityChange as Outage;
 
 /// The categories under which faults are counted.
 ///
@@ -409,10 +397,6 @@ pub enum FaultCategory {
     /// A single message is duplicated by an event-triggered fault.
     Copy,
 }
-
-/// The former name of [`FaultCategory`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::FaultCategory as Family;
 
 impl FaultCategory {
     /// All fault categories, in the order in which the fault counters are indexed.

@@ -17,13 +17,6 @@ use crate::values::id::{ClientId, MachineId};
 use crate::values::small_map::SmallMap;
 use crate::values::time::Duration;
 
-/// The former name of [`ScheduledDecision`], kept for backward compatibility.
-#[doc(hidden)]
-pub use ScheduledDecision as Chosen;
-/// The former name of [`ScheduledDelivery`], kept for backward compatibility.
-#[doc(hidden)]
-pub use ScheduledDelivery as ChosenFate;
-
 /// An override for one random decision. Occurrences are counted from 1, over the whole run.
 ///
 /// ```
@@ -184,10 +177,6 @@ pub enum StepKind {
     Disk,
 }
 
-/// The former name of [`StepKind`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::StepKind as StepName;
-
 /// A set of decision overrides, and a record of which have been applied.
 ///
 /// ```
@@ -223,10 +212,6 @@ pub struct DecisionSchedule {
     /// Whether random delays of async tasks are disabled, so that only the delays listed in the schedule occur.
     fixes_task_delays: bool,
 }
-
-/// The former name of [`DecisionSchedule`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::DecisionSchedule as Schedule;
 
 /// The overrides for one kind of event, and a count of how often it has occurred.
 #[derive(Clone, Debug)]

@@ -14,23 +14,11 @@ mod shapes;
 mod traps;
 
 pub use self::byzantine::ByzantineSettings;
-#[doc(hidden)]
-pub use self::clogs::Clogs;
 pub use self::clogs::LinkStallSettings;
-#[doc(hidden)]
-pub use self::disks::Disks;
 pub use self::disks::{DataLossSettings, DiskFaultSettings};
 pub use self::outages::{AffectedNodeLimit, OutageSettings, OutageTarget};
-#[doc(hidden)]
-pub use self::outages::{AtMost, Outages};
 pub use self::priorities::MessagePrioritySettings;
-#[doc(hidden)]
-pub use self::priorities::Priorities;
 pub use self::shapes::{PartitionSettings, PartitionShape};
-#[doc(hidden)]
-pub use self::shapes::{Partitions, Shape};
-#[doc(hidden)]
-pub use self::traps::Traps;
 pub use self::traps::TriggeredFaultSettings;
 use crate::environment::fault::{Fault, FaultCategory, FaultKind};
 use crate::environment::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
@@ -39,16 +27,6 @@ use crate::values::hash::content;
 use crate::values::id::{ClientId, MachineId};
 use crate::values::rng::{KeyedRng, RngKey, RootRngKeys};
 use crate::values::time::{Duration, Time};
-
-/// The former name of [`ByzantineSettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use ByzantineSettings as Liars;
-/// The former name of [`DataLossSettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use DataLossSettings as Decay;
-/// The former name of [`OutageTarget`], kept for backward compatibility.
-#[doc(hidden)]
-pub use OutageTarget as Aim;
 
 /// A range from which one value is drawn for each run. Both ends are included.
 pub type Span<T> = (T, T);
@@ -149,10 +127,6 @@ pub struct SwarmSettings {
     /// The time by which all faults have ended.
     pub chaos: Time,
 }
-
-/// The former name of [`SwarmSettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::SwarmSettings as Swarm;
 
 /// A feature that is switched on or off independently in each run. Do not reorder the variants: a feature's
 /// discriminant determines which random stream it uses.

@@ -68,10 +68,6 @@ pub struct TriggeredFault {
     pub blow: TriggeredAction,
 }
 
-/// The former name of [`TriggeredFault`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TriggeredFault as Trap;
-
 impl TriggeredFault {
     /// Creates a trap that is armed from the start of the run to the time `until`. It fires every time its trigger
     /// occurs, and the faults that it causes are permanent.
@@ -164,10 +160,6 @@ pub enum TriggeredAction {
     Tamper(MessageTampering),
 }
 
-/// The former name of [`TriggeredAction`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TriggeredAction as Blow;
-
 impl TriggeredAction {
     /// Returns the category under which this action is counted in the fault statistics.
     #[must_use]
@@ -201,10 +193,6 @@ pub enum MessageTampering {
     /// The message is duplicated. The copy arrives with this delay, measured from when the original was sent.
     Copy(DelayDistribution),
 }
-
-/// The former name of [`MessageTampering`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MessageTampering as Tampering;
 
 /// A placeholder for the node that triggered the trap.
 pub const IT: MachineId = MachineId(u32::MAX);

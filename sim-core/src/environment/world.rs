@@ -8,18 +8,12 @@ use crate::values::rng::RootRngKeys;
 use crate::values::time::Time;
 
 // Each settings type is defined next to the component that it configures.
-#[doc(hidden)]
-pub use crate::contract::client::Pace;
 pub use crate::contract::client::{ClientSettings, RequestPacing};
-#[doc(hidden)]
-pub use crate::environment::clock::ClockError;
 pub use crate::environment::clock::{ClockDeviation, ClockSettings};
 pub use crate::environment::disk::DiskSettings;
 pub use crate::environment::network::{
     LinkSettings, NetworkSettings, RegionTopology, TrafficLimits,
 };
-#[doc(hidden)]
-pub use crate::environment::network::{Regions, Traffic};
 pub use crate::values::id::Endpoint;
 
 /// The environment of a run: everything except the protocol and the seed. When faults are generated at random (swarm
@@ -74,10 +68,6 @@ pub struct EnvironmentSettings {
     /// Limits that stop a runaway simulation.
     pub limits: RunLimits,
 }
-
-/// The former name of [`EnvironmentSettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::EnvironmentSettings as World;
 
 impl EnvironmentSettings {
     /// Creates an environment with no faults, latency or clients.
@@ -237,10 +227,6 @@ pub struct RunLimits {
     /// The maximum number of events at the same simulated time.
     pub events_at_one_instant: u32,
 }
-
-/// The former name of [`RunLimits`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RunLimits as Limits;
 
 impl Default for RunLimits {
     fn default() -> Self {

@@ -22,10 +22,6 @@ pub struct StateSpaceBounds {
     pub timers: Vec<(String, u8)>,
 }
 
-/// The former name of [`StateSpaceBounds`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::StateSpaceBounds as Budget;
-
 /// A mask of the top bit of each byte. The remaining budget is packed into a `u64` with one byte per counter, and these
 /// bits are used to detect when a counter underflows.
 const GUARDS: u64 = 0x8080_8080_8080_8080;

@@ -21,20 +21,10 @@ use crate::values::chance::DelayDistribution;
 use crate::values::fate::DeliveryOutcome;
 use crate::values::id::{ClientId, Endpoint, MachineId, NodeId, RequestId};
 
-#[doc(hidden)]
-pub use crate::observe::trace::Undelivered;
 pub use crate::observe::trace::{EndingPhase, NonDeliveryReason};
 pub use observer::Observer;
 pub use untyped::ObserverAdapter;
-#[doc(hidden)]
-pub use untyped::Untyped;
 pub use values::{ErasedRecords, ErasedState, Message, Payload, ProcessView};
-#[doc(hidden)]
-pub use values::{Process, Records, State};
-
-/// The former name of [`Observer`], kept for backward compatibility.
-#[doc(hidden)]
-pub use Observer as Follower;
 
 /// An event in a run.
 ///

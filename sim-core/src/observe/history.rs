@@ -8,8 +8,6 @@ mod reading;
 pub use data_flow::DataFlow;
 #[doc(hidden)]
 pub use deliveries::RequestDelivery;
-#[doc(hidden)]
-pub use reading::Reading;
 pub use reading::{Access, GenericOperation, Value};
 
 pub use crate::values::outcome::Outcome;
@@ -35,10 +33,6 @@ pub struct HistoryTimestamp {
     /// The sequence number of this event among all invocations and completions in the run.
     pub order: u64,
 }
-
-/// The former name of [`HistoryTimestamp`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::HistoryTimestamp as Moment;
 
 /// An entry in a history: a client operation with its start and end times and its outcome.
 ///

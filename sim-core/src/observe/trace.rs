@@ -18,10 +18,6 @@ use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, MachineId, NodeId, RequestId};
 use crate::values::time::Time;
 
-/// The former name of [`TraceEvent`], kept for backward compatibility.
-#[doc(hidden)]
-pub use TraceEvent as Happening;
-
 /// Observes the events in a run, with access to the protocol's concrete message and state types.
 ///
 /// ```
@@ -171,10 +167,6 @@ pub enum EndingPhase {
     /// The remaining faults end.
     Repairs,
 }
-
-/// The former name of [`TraceObserver`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TraceObserver as Trace;
 
 /// Lets the caller keep a reference to the trace and inspect it after the run.
 impl<P: Protocol, C: Client<P>, T: TraceObserver<P, C>> TraceObserver<P, C> for Rc<RefCell<T>> {
@@ -407,10 +399,6 @@ pub enum HandlerInput<'a, P: Protocol> {
     },
 }
 
-/// The former name of [`HandlerInput`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::HandlerInput as Cause;
-
 /// The reason why a message was not delivered.
 ///
 /// ```
@@ -440,7 +428,3 @@ pub enum NonDeliveryReason {
         until: Time,
     },
 }
-
-/// The former name of [`NonDeliveryReason`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::NonDeliveryReason as Undelivered;

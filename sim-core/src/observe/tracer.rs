@@ -42,7 +42,3 @@ pub trait TraceCodec {
         out: &mut dyn FnMut(&dyn Writable),
     );
 }
-
-/// The former name of [`TraceCodec`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TraceCodec as Tracer;

@@ -58,10 +58,6 @@ pub struct RunCounters {
     pub reached: Vec<(&'static str, u64)>,
 }
 
-/// The former name of [`RunCounters`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RunCounters as Counters;
-
 impl RunCounters {
     /// Adds the counters of another run.
     pub fn add(&mut self, other: &Self) {

@@ -12,10 +12,6 @@ use crate::values::id::NodeId;
 /// A function that decides whether to delay a message that is about to be delivered.
 pub type DelayPredicate<P> = fn(&DueMessage<'_, P>) -> bool;
 
-/// The former name of [`DelayPredicate`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::DelayPredicate as PutsOff;
-
 /// A message that is about to be delivered. This type also lets the scheduler inspect the state of every node (rule 9
 /// in the crate docs).
 ///
@@ -49,10 +45,6 @@ pub struct DueMessage<'a, P: Protocol> {
     pub message: &'a P::Message,
     pub(crate) nodes: &'a [Node<P>],
 }
-
-/// The former name of [`DueMessage`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::DueMessage as Due;
 
 impl<'a, P: Protocol> DueMessage<'a, P> {
     /// Iterates over the running processes and their node IDs.

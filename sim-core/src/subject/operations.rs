@@ -44,10 +44,6 @@ pub struct OperationTable<Task, Asked, Told> {
     pub reading: fn(RequestId, &Asked, Option<&Told>) -> Option<GenericOperation>,
 }
 
-/// The former name of [`OperationTable`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::OperationTable as Operations;
-
 impl<Task, Asked, Told> OperationTable<Task, Asked, Told> {
     /// The table for a protocol that has no client operations.
     pub const NONE: Self = Self {
@@ -87,7 +83,3 @@ pub struct ArgumentLimits {
     /// The number of nodes, including those that are down.
     pub nodes: u32,
 }
-
-/// The former name of [`ArgumentLimits`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ArgumentLimits as Scope;

@@ -39,10 +39,6 @@ pub struct MetricDefinition<S: Subject + ?Sized> {
     pub gauge: MeasurementFn<S>,
 }
 
-/// The former name of [`MetricDefinition`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MetricDefinition as Quantity;
-
 /// A function that measures a quantity in a finished run.
 ///
 /// ```
@@ -67,10 +63,6 @@ pub enum MeasurementFn<S: Subject + ?Sized> {
     /// Measures durations. A single run can produce any number of samples.
     Lengths(fn(&RunOf<S>) -> Vec<Duration>),
 }
-
-/// The former name of [`MeasurementFn`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MeasurementFn as Gauge;
 
 /// The value that theory predicts for a coverage point or quantity. The measured value should converge to it as more
 /// seeds are run.
@@ -99,7 +91,3 @@ pub struct TheoreticalValue<S: Subject + ?Sized> {
     /// environment and configuration.
     pub says: fn(&EnvironmentSettings, &Cluster<ConfigOf<S>>) -> Option<f64>,
 }
-
-/// The former name of [`TheoreticalValue`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TheoreticalValue as Law;

@@ -187,10 +187,6 @@ impl MachinePrograms {
     }
 }
 
-/// The former name of [`ConfigDiagnosticKind`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ConfigDiagnosticKind as Finding;
-
 impl<'a, C> ConfigDiagnostics<'a, C> {
     /// Creates an empty collection of diagnostics for `cluster`.
     #[must_use]

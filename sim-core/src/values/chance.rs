@@ -22,10 +22,6 @@ use crate::values::time::Duration;
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Probability(u32);
 
-/// The former name of [`Probability`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::Probability as Chance;
-
 impl Probability {
     /// A probability of zero.
     pub const NEVER: Self = Self(0);
@@ -123,10 +119,6 @@ pub enum DelayDistribution {
         max: Duration,
     },
 }
-
-/// The former name of [`DelayDistribution`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::DelayDistribution as Delay;
 
 impl DelayDistribution {
     /// No delay.

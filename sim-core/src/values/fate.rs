@@ -32,7 +32,3 @@ pub enum DeliveryOutcome {
         copy: Option<Duration>,
     },
 }
-
-/// The former name of [`DeliveryOutcome`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::DeliveryOutcome as Fate;

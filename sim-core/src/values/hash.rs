@@ -8,8 +8,6 @@ mod size;
 
 use std::hash::{Hash, Hasher};
 
-#[doc(hidden)]
-pub use self::names::{Names, Unordered};
 pub use self::names::{NodePermutation, OrderInsensitive};
 pub(crate) use self::names::{write_node, write_nodes};
 pub use self::size::size;

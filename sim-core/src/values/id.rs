@@ -70,10 +70,6 @@ impl fmt::Display for NodeId {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct MachineId(pub u32);
 
-/// The former name of [`MachineId`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MachineId as Seat;
-
 impl MachineId {
     /// Returns the ID as an index into a per-machine table.
     #[must_use]

@@ -26,10 +26,6 @@ use crate::values::time::Duration;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RngKey(u64);
 
-/// The former name of [`RngKey`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RngKey as Key;
-
 impl RngKey {
     /// Creates a key from a plain number, for tests and other code that runs without an engine.
     #[must_use]
@@ -84,10 +80,6 @@ impl RngKey {
 pub struct KeyedRng {
     state: u64,
 }
-
-/// The former name of [`KeyedRng`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::KeyedRng as Draw;
 
 impl KeyedRng {
     /// Saves the generator's current state as a key. A generator created from that key continues the same sequence.
@@ -200,10 +192,6 @@ pub struct RootRngKeys {
     /// The key for the random choices of Byzantine adversaries.
     pub adversary: RngKey,
 }
-
-/// The former name of [`RootRngKeys`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RootRngKeys as Keys;
 
 impl RootRngKeys {
     /// Derives all root keys from a run's seed. New keys must be added at the end, so that the existing keys keep their

@@ -32,10 +32,6 @@ pub struct ParseQuantityError {
     pub right: String,
 }
 
-/// The former name of [`ParseQuantityError`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ParseQuantityError as UnitError;
-
 impl ParseQuantityError {
     fn new(wrong: impl Into<String>, right: impl Into<String>) -> Self {
         Self { wrong: wrong.into(), right: right.into() }
@@ -104,10 +100,6 @@ pub struct InclusiveRange<T> {
     pub to: T,
 }
 
-/// The former name of [`InclusiveRange`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::InclusiveRange as Between;
-
 /// The magnitude of a clock drift, in parts per million. It can also be written as a time per `s`, `min`, `h` or `day`,
 /// which is rounded up.
 ///
@@ -121,10 +113,6 @@ pub use self::InclusiveRange as Between;
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Hash)]
 pub struct PartsPerMillion(pub u32);
-
-/// The former name of [`PartsPerMillion`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::PartsPerMillion as Ppm;
 
 impl fmt::Display for PartsPerMillion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -143,10 +131,6 @@ impl fmt::Display for PartsPerMillion {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ClockJump(pub i64);
 
-/// The former name of [`ClockJump`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ClockJump as Shift;
-
 /// The rate at which a clock drifts, in parts per million. It is written as `+50ppm` for a fast clock or `-50ppm` for a
 /// slow clock.
 ///
@@ -158,10 +142,6 @@ pub use self::ClockJump as Shift;
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ClockDrift(pub i32);
-
-/// The former name of [`ClockDrift`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ClockDrift as Drift;
 
 impl FromStr for Rate {
     type Err = ParseQuantityError;

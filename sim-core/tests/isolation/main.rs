@@ -1,4 +1,4 @@
-//! Tests the transaction checker at each of the four isolation levels in `check::isolation`. The tests use example
+//! Tests the transaction checker at four isolation levels. The tests use example
 //! histories, and also compare the checker with a simple reference implementation.
 //!
 //! The reference checker (`reference.rs`) follows the definitions literally, trying all orders of starts and commits
@@ -11,11 +11,19 @@ mod randomised;
 mod reference;
 mod text;
 
-use sim_core::check::isolation::{IsolationChecker, IsolationLevel};
+use sim_core::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
 use sim_core::check::{HistoryChecker, HistoryVerdict};
 
 use reference::*;
 use text::*;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum IsolationLevel {
+    Snapshot,
+    StrongSnapshot,
+    Serializable,
+    StrictSerializable,
+}
 
 const LEVELS: [IsolationLevel; 4] = [
     IsolationLevel::Snapshot,
@@ -26,5 +34,11 @@ const LEVELS: [IsolationLevel; 4] = [
 
 /// Runs the checker under test.
 fn check(level: IsolationLevel, transactions: &[Transaction]) -> HistoryVerdict {
-    IsolationChecker::new(level, reading).judge(&history(transactions))
+    let (model, order) = match level {
+        IsolationLevel::Snapshot => (ConsistencyModel::Snapshot, RequiredOrder::Nothing),
+        IsolationLevel::StrongSnapshot => (ConsistencyModel::Snapshot, RequiredOrder::Time),
+        IsolationLevel::Serializable => (ConsistencyModel::Serializable, RequiredOrder::Nothing),
+        IsolationLevel::StrictSerializable => (ConsistencyModel::Serializable, RequiredOrder::Time),
+    };
+    ListAppendChecker::new(model, order, reading).judge(&history(transactions))
 }

@@ -60,8 +60,6 @@ use self::rounds::PhaseMessages;
 
 pub use self::checks::{Agreement, NoConflictingVotes, Termination, Validity};
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{BenOr, BinaryConsensus, Decides, Escape, OneVote, Value};
 pub use self::subject::BenOrSubject;
 pub use self::wire::{BinaryValue, Message, Phase, Request};
 

@@ -63,10 +63,6 @@ use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{LieutenantAgreement, LoyalCommanderValidity, Termination};
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    ByzantineGenerals, Decided, LoyalCommanderObeyed, Messages, Order, SameOrder,
-};
 pub use self::subject::ByzantineGeneralsSubject;
 pub use self::wire::{BattleOrder, Message, Request, Timer};
 

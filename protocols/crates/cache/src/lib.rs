@@ -82,11 +82,6 @@ pub use self::config::{CacheConsistency, Config};
 pub use self::database::Database;
 pub use self::entries::Entry;
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    Cache, CopiesAgree, DistributedCache, InvalidationIsFinal, LeasesAreNew, Level, OnItsReplicas,
-    ServedInTime, ServedIsCommitted,
-};
 pub use self::subject::CacheSubject;
 pub use self::wire::{Lease, Leases, Message, Record, Row, Timer};
 

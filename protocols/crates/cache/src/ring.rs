@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::{Places, place};
+use sim_protocol_parts::ring::{self, place};
 
 use super::{Config, DATABASE};
 
@@ -11,7 +11,7 @@ use super::{Config, DATABASE};
 #[derive(Clone, Hash, CustomDebug)]
 #[debug("{places:?}")]
 pub(super) struct HashRing {
-    places: Places,
+    places: ring::HashRing,
     /// The number of replicas per key, which is limited by the number of cache nodes.
     pub(super) replica_count: usize,
     lookups: BTreeMap<u64, Arc<[NodeId]>>,
@@ -20,7 +20,8 @@ pub(super) struct HashRing {
 impl HashRing {
     pub(super) fn new(cluster: &Cluster<Config>, config: &Config, salt: NodeId) -> Self {
         let positions = |node| (0..config.places).map(move |at| (place(&(salt, node, at)), node));
-        let places: Places = cluster.peers(DATABASE).into_iter().flat_map(positions).collect();
+        let places: ring::HashRing =
+            cluster.peers(DATABASE).into_iter().flat_map(positions).collect();
         let replica_count = places.replicas(0, config.replicas as usize).len();
         Self { places, replica_count, lookups: BTreeMap::new() }
     }

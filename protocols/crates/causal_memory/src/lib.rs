@@ -60,7 +60,6 @@ mod early;
 mod flaw;
 mod highlight;
 mod quantities;
-mod released;
 mod renames;
 mod replication;
 mod resolve;
@@ -89,11 +88,6 @@ pub use self::checks::{
 };
 pub use self::config::Config;
 pub use self::flaw::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    AnsweredIsKept, CausalMemory, CausallyConsistent, CausesFirst, HandedOver, NothingUnseenIsLost,
-    OneWritePerDot, Past, Resolve, SeenIsReplaced, Told, WrittenOnce,
-};
 pub use self::resolve::ConflictResolution;
 pub use self::session::{CausalPast, OperationResult};
 pub use self::siblings::Siblings;

@@ -86,11 +86,6 @@ pub use self::checks::{
 };
 pub use self::config::Config;
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    AnsweredIsKept, Branch, CausalKv, HasSeen, NothingUnseenIsLost, OneValuePerDot,
-    OverwrittenStaysAway, ShowsWhatWasSeen, SideBySide, Told, Write, WrittenOnce,
-};
 pub use self::session::{CausalContext, OperationResult};
 pub use self::siblings::{Dot, Siblings, VersionVector};
 pub use self::subject::CausalStoreSubject;

@@ -67,11 +67,6 @@ pub use self::checks::{
     NoCloseWithoutProbe, NoDuplicatePayments, ReplyMatchesOutcome,
 };
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    Attempt, BacksOff, Breaker, Circuit, ClosesWhenAnswered, LeftAlone, OpensForAReason, Outcome,
-    OutcomeIsTrue, PaidOnce, Pay, Payments, Recovers, Service, Shielded,
-};
 pub use self::service::PaymentService;
 pub use self::subject::CircuitBreakerSubject;
 pub use self::wire::{Message, PaymentAttempt, PaymentOutcome, PaymentRequest, Record, Timer};

@@ -73,7 +73,6 @@ mod hybrid;
 mod lamport;
 pub mod laws;
 mod quantities;
-mod released;
 mod renames;
 mod rules;
 mod subject;
@@ -90,11 +89,6 @@ pub use self::checks::{
 pub use self::flaw::Flaw;
 pub use self::hybrid::HybridTimestamp;
 pub use self::lamport::LamportTimestamp;
-#[doc(hidden)]
-pub use self::released::{
-    Clocks, FinalStamps, Hybrid, HybridIsLatestReading, HybridNearWall, HybridOrder, Input,
-    Lamport, LamportOrder, LogicalClocks, Stamp, Vector, VectorOrder,
-};
 pub use self::subject::LogicalClocksSubject;
 pub use self::vector::VectorTimestamp;
 pub use self::wire::{Event, EventId, EventTimestamps, EventTrigger, Message, Request};

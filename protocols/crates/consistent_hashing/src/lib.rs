@@ -34,7 +34,6 @@
 mod checks;
 mod flaw;
 mod highlight;
-mod released;
 mod renames;
 mod ring;
 mod rules;
@@ -51,11 +50,6 @@ pub use self::checks::{
     MinimalKeyMovement,
 };
 pub use self::flaw::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    ChangesAreKept, ChangesOnce, ConsistentHashing, CountsTheAffected, Keeper, MovesLittle,
-    ReplicasDiffer,
-};
 use self::ring::HashRing;
 pub use self::subject::ConsistentHashingSubject;
 pub use self::wire::{Record, Reply, Request, Weight};

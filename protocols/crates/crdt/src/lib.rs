@@ -63,7 +63,6 @@ mod flaw;
 mod highlight;
 mod quantities;
 mod register;
-mod released;
 mod renames;
 mod rules;
 mod set;
@@ -89,18 +88,10 @@ pub use self::config::{Config, DataType, ReplicationMode};
 pub use self::counter::{Counter, CounterEntry};
 pub use self::flaw::Flaw;
 pub use self::register::{Register, RegisterWrite, Timestamp};
-#[doc(hidden)]
-pub use self::released::{
-    AdditionsWin, CountedOnce, CountsWhatItKnows, NothingIsForgotten, OneUpdatePerDot,
-    ReplicatedData, SameState, SameUpdatesSameState, Spread, Stamp, State, Tally, Write,
-    WritesTakeEffect,
-};
 pub use self::set::OrSet;
 pub use self::state::CrdtState;
 pub use self::subject::CrdtSubject;
 pub use self::wire::{Command, Message, Record, Reply, Timer, Update};
-#[doc(hidden)]
-pub use sim_protocol_parts::dots::Dots;
 pub use sim_protocol_parts::dots::{Dot, DotSet};
 
 sim_protocol_parts::engine!(CrdtSubject);

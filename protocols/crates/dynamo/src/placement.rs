@@ -2,7 +2,7 @@
 
 use sim_core::rng;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::{Places, place};
+use sim_protocol_parts::ring::{HashRing, place};
 
 use super::preference::PreferenceLists;
 use super::{Config, ConsistencyLevel, Flaw, Membership, rules};
@@ -16,7 +16,7 @@ use super::{Config, ConsistencyLevel, Flaw, Membership, rules};
 pub struct ReplicaPlacement {
     membership: Rc<Membership>,
     /// The current ring and, during a membership change, the next one.
-    rings: Vec<Places>,
+    rings: Vec<HashRing>,
     /// For each ring in `rings`, the precomputed replicas of every position.
     preferences: Vec<PreferenceLists>,
     replicas: usize,
@@ -43,11 +43,11 @@ impl ReplicaPlacement {
         let of = |(&node, &places): (&NodeId, &u32)| {
             (0..places).map(move |number| (position_of(salt, node, number), node))
         };
-        let ring = |members: &BTreeMap<NodeId, u32>| -> Places {
+        let ring = |members: &BTreeMap<NodeId, u32>| -> HashRing {
             rules::ring(members.iter().flat_map(of), config.flaw)
         };
         let rings = std::iter::once(&membership.members).chain(&membership.next);
-        let rings: Vec<Places> = rings.map(ring).collect();
+        let rings: Vec<HashRing> = rings.map(ring).collect();
         let (replicas, digest) = (config.replicas.get() as usize, content(&rings));
         let (gains, sloppy, flaw) = (BTreeMap::new(), config.sloppy, config.flaw);
         let preferences =
@@ -71,7 +71,7 @@ impl ReplicaPlacement {
         let [old, new] = &self.preferences[..] else { return gains };
         // It is enough to examine the positions of the virtual nodes, because all keys between two adjacent virtual
         // nodes have the same replicas.
-        for (at, _) in self.rings.iter().flat_map(Places::iter) {
+        for (at, _) in self.rings.iter().flat_map(HashRing::iter) {
             let was = old.get(at);
             if was.is_empty() {
                 continue;
@@ -102,7 +102,7 @@ impl ReplicaPlacement {
 
     /// Returns the current ring and, during a membership change, the next one.
     #[must_use]
-    pub fn rings(&self) -> &[Places] {
+    pub fn rings(&self) -> &[HashRing] {
         &self.rings
     }
 

@@ -1,7 +1,7 @@
 //! Precomputed preference lists, so that finding a key's replicas takes one binary search and no allocation.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::Places;
+use sim_protocol_parts::ring::HashRing;
 
 use super::{Flaw, rules};
 
@@ -17,7 +17,7 @@ pub(super) struct PreferenceLists {
 }
 
 impl PreferenceLists {
-    pub(super) fn new(ring: &Places, replicas: usize, flaw: Option<Flaw>) -> Self {
+    pub(super) fn new(ring: &HashRing, replicas: usize, flaw: Option<Flaw>) -> Self {
         let (positions, owners): (Vec<u64>, Vec<NodeId>) = ring.iter().unzip();
         let (mut nodes, mut width) = (Vec::new(), replicas);
         for first in 0..owners.len() {
@@ -51,7 +51,7 @@ mod tests {
     fn lists_match_a_walk_around_the_ring() {
         let places = [(5, 1), (9, 2), (5, 0), (7, 1)].map(|(at, node)| (at, NodeId(node)));
         for (size, replicas) in (0..=4).cartesian_product(1..=4) {
-            let ring: Places = places.into_iter().take(size).collect();
+            let ring: HashRing = places.into_iter().take(size).collect();
             let lists = PreferenceLists::new(&ring, replicas, None);
             for at in 0..12 {
                 assert_eq!(lists.get(at), ring.replicas(at, replicas));

@@ -7,7 +7,7 @@ use sim_core::history::Outcome;
 use sim_core::world::EnvironmentSettings;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::Places;
+use sim_protocol_parts::ring::HashRing;
 
 use super::{
     ClientOperation, Config, DynamoNode, DynamoSubject, Membership, OperationResult,
@@ -68,7 +68,7 @@ pub(super) const QUANTITIES: &[MetricDefinition<DynamoSubject>] = &[
         about: "the largest fraction of the initial ring that any one node owns",
         gauge: MeasurementFn::Share(|run| {
             let ring = metrics(run).find_map(|node| node.first.as_ref()?.rings().first());
-            let owned = ring.map(Places::owned).unwrap_or_default();
+            let owned = ring.map(HashRing::owned).unwrap_or_default();
             (owned.into_values().max().unwrap_or(0) >> 32, 1 << 32)
         }),
     },
@@ -289,7 +289,7 @@ mod tests {
                     let of = |node| {
                         (0..places).map(move |n| (position_of(salt, NodeId(node), n), NodeId(node)))
                     };
-                    let ring: Places = (0..10).flat_map(of).collect();
+                    let ring: HashRing = (0..10).flat_map(of).collect();
                     ring.owned().into_values().max().expect("ten nodes") as f64 / 2_f64.powi(64)
                 })
                 .sum();

@@ -5,7 +5,7 @@
 
 use sim_protocol_parts::dots::{Dot, DotSet};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::Places;
+use sim_protocol_parts::ring::HashRing;
 
 use super::wire::{Message, Reply, SiblingsByKey};
 use super::{Config, ConsistencyLevel, DynamoNode, Flaw, Membership, Siblings};
@@ -27,7 +27,7 @@ pub(super) fn salt(me: NodeId, salt: u64, flaw: Option<Flaw>) -> u64 {
 }
 
 /// Builds a ring. Positions have 64 bits, which makes collisions between nodes negligible.
-pub(super) fn ring(places: impl Iterator<Item = (u64, NodeId)>, flaw: Option<Flaw>) -> Places {
+pub(super) fn ring(places: impl Iterator<Item = (u64, NodeId)>, flaw: Option<Flaw>) -> HashRing {
     if flaw != Some(Flaw::SharesPlaces) {
         return places.collect();
     }

@@ -60,7 +60,6 @@ mod highlight;
 pub mod laws;
 mod members;
 mod quantities;
-mod released;
 mod renames;
 mod rules;
 mod rumours;
@@ -83,11 +82,6 @@ pub use self::checks::{
 pub use self::config::{Config, GossipStrategy, StoppingRule};
 pub use self::copies::LocalCopy;
 pub use self::flaw::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    AnsweredIsKept, Copies, Copy, Gossip, GossipMap, GossipsWithOthers, Item, RumoursEnd,
-    SameCopies, Spread, Stop, Stored, VersionsNeverRegress, WrittenOnce,
-};
 pub use self::subject::GossipSubject;
 pub use self::wire::{
     Digest, ItemKey, Message, Record, Request, Timer, Version, VersionedItems, VersionedValue,

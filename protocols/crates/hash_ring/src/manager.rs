@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Record, Timer};
-use super::{Config, HashRingNode, KEEPER, Order, Reply, Ring, RingChange};
+use super::{AdminCommand, Config, HashRingNode, KEEPER, Reply, Ring, RingChange};
 
 /// The node that manages ring membership.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -63,7 +63,7 @@ impl MembershipManager {
         &mut self,
         cx: &mut Context<HashRingNode>,
         id: RequestId,
-        order: &Order,
+        order: &AdminCommand,
     ) {
         let Some(members) = self.members_after(order) else { return cx.redirect(id, None) };
         self.declare_failed(cx, order);
@@ -89,8 +89,8 @@ impl MembershipManager {
 
     /// If `order` is a `members` request, stops waiting for any node that it does not list. Omitting a node is how the
     /// administrator declares that the node has failed permanently.
-    fn declare_failed(&mut self, cx: &mut Context<HashRingNode>, order: &Order) {
-        let Order::Members(members) = order else { return };
+    fn declare_failed(&mut self, cx: &mut Context<HashRingNode>, order: &AdminCommand) {
+        let AdminCommand::Members(members) = order else { return };
         let lost: NodeSet = self.unsettled.iter().filter(|node| !members.contains(*node)).collect();
         if !lost.is_empty() {
             let notice = self.change.without(&lost);
@@ -103,13 +103,15 @@ impl MembershipManager {
 
     /// Returns the membership that `order` would produce, or `None` if the request is invalid or would leave the ring
     /// empty.
-    fn members_after(&self, order: &Order) -> Option<NodeSet> {
+    fn members_after(&self, order: &AdminCommand) -> Option<NodeSet> {
         let mut members = self.ring().members.clone();
         match order {
-            Order::Add(node) if *node != KEEPER => drop(members.insert(*node)),
-            Order::Remove(node) => drop(members.remove(*node)),
+            AdminCommand::Add(node) if *node != KEEPER => drop(members.insert(*node)),
+            AdminCommand::Remove(node) => drop(members.remove(*node)),
             // Filter out the membership manager. The request may list it, but it is never part of the ring.
-            Order::Members(all) => members = all.iter().filter(|node| *node != KEEPER).collect(),
+            AdminCommand::Members(all) => {
+                members = all.iter().filter(|node| *node != KEEPER).collect()
+            }
             _ => return None,
         }
         (!members.is_empty()).then_some(members)
@@ -153,17 +155,17 @@ mod tests {
     use super::super::testing::node;
     use super::*;
 
-    fn order(order: Order) -> Request<sim_protocol_parts::kv::Command> {
+    fn order(order: AdminCommand) -> Request<sim_protocol_parts::kv::Command> {
         Request::Order(order)
     }
 
     #[test]
     fn the_ring_changes_again_when_all_nodes_have_settled() {
         let mut keeper = node(0, None);
-        let effects = keeper.deliver_request(1, order(Order::Remove(NodeId(2))));
+        let effects = keeper.deliver_request(1, order(AdminCommand::Remove(NodeId(2))));
         assert_eq!(effects[0], "write Ring(2: {n1, n3})");
         assert_eq!(effects[2], "-> {n1, n2, n3} Ring(2: {n1, n3})");
-        let add = || order(Order::Add(NodeId(2)));
+        let add = || order(AdminCommand::Add(NodeId(2)));
         assert_eq!(keeper.deliver_request(2, add()), ["reached busy"]);
         for node in [1, 2] {
             assert!(keeper.deliver_message(node, Message::Settled { ring: 2 }).is_empty());
@@ -174,20 +176,23 @@ mod tests {
         );
         let done = ["reached moved", "cancel Retry", "=> c1#1 done"];
         assert_eq!(keeper.deliver_message(3, Message::Settled { ring: 2 }), done);
-        assert_eq!(keeper.deliver_request(1, order(Order::Remove(NodeId(2)))), ["=> c1#1 done"]);
+        assert_eq!(
+            keeper.deliver_request(1, order(AdminCommand::Remove(NodeId(2)))),
+            ["=> c1#1 done"]
+        );
         assert_eq!(keeper.deliver_request(2, add())[0], "write Ring(3: {n1, n2, n3})");
     }
 
     #[test]
     fn a_change_does_not_wait_for_a_permanently_failed_member() {
         let mut keeper = node(0, None);
-        keeper.deliver_request(1, order(Order::Remove(NodeId(2))));
+        keeper.deliver_request(1, order(AdminCommand::Remove(NodeId(2))));
         let settles = |node| (node, Message::Settled { ring: 2 });
         for (node, settled) in [1, 3].map(settles) {
             assert!(keeper.deliver_message(node, settled).is_empty(), "n2 has not answered");
         }
         let rest: NodeSet = [1, 3].map(NodeId).into_iter().collect();
-        let effects = keeper.deliver_request(2, order(Order::Members(rest)));
+        let effects = keeper.deliver_request(2, order(AdminCommand::Members(rest)));
         let expected = ["write Ring(2: {n1, n3})", "flush", "reached moved", "cancel Retry"];
         assert_eq!(effects[..4], expected);
         assert_eq!(effects[4..], ["=> c1#1 done", "=> c1#2 done"]);
@@ -197,14 +202,17 @@ mod tests {
     fn the_ring_is_never_empty() {
         let mut keeper = node(0, None);
         for (number, gone) in [(1, 1), (2, 2)] {
-            keeper.deliver_request(number, order(Order::Remove(NodeId(gone))));
+            keeper.deliver_request(number, order(AdminCommand::Remove(NodeId(gone))));
             let ring = u64::from(number) + 1;
             (1..=3).for_each(|node| drop(keeper.deliver_message(node, Message::Settled { ring })));
         }
         assert_eq!(
-            keeper.deliver_request(3, order(Order::Remove(NodeId(3)))),
+            keeper.deliver_request(3, order(AdminCommand::Remove(NodeId(3)))),
             ["=> c1#3 ask another"]
         );
-        assert_eq!(keeper.deliver_request(4, order(Order::Add(KEEPER))), ["=> c1#4 ask another"]);
+        assert_eq!(
+            keeper.deliver_request(4, order(AdminCommand::Add(KEEPER))),
+            ["=> c1#4 ask another"]
+        );
     }
 }

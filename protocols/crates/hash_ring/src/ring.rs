@@ -1,7 +1,7 @@
 //! The hash ring, which determines the owner of each key.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::{Places, place};
+use sim_protocol_parts::ring::{HashRing, place};
 
 /// One version of the consistent hash ring.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -58,7 +58,7 @@ impl Ring {
 
     /// Returns the ring positions of all members, in sorted order. A node's positions are the same no matter which
     /// other nodes are on the ring.
-    pub(super) fn table(&self) -> Places {
+    pub(super) fn table(&self) -> HashRing {
         self.positions().collect()
     }
 

@@ -4,7 +4,7 @@
 //! first, followed by deliberately wrong variants (*flaws*) that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::{Places, place};
+use sim_protocol_parts::ring::{HashRing, place};
 
 use super::flaw::Flaw;
 use super::view::RingView;
@@ -23,7 +23,7 @@ impl RingView {
     /// Returns the owner of `key`, which is the first node clockwise from the key's position on the ring, wrapping
     /// around at the end. When a node joins or leaves, only the keys immediately before that node's positions change
     /// owner.
-    pub(super) fn owner_on(&self, ring: &Ring, table: &Places, key: Key) -> Option<NodeId> {
+    pub(super) fn owner_on(&self, ring: &Ring, table: &HashRing, key: Key) -> Option<NodeId> {
         let owner = table.owner(place(&key));
         match self.flaw {
             Some(Flaw::EndsAtTheTop) => table.owner_before_the_end(place(&key)),

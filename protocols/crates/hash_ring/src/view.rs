@@ -1,7 +1,7 @@
 //! Determines which keys a node serves, including during a ring change.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::Places;
+use sim_protocol_parts::ring::HashRing;
 
 use super::flaw::Flaw;
 use super::{Record, Ring, RingChange};
@@ -12,7 +12,7 @@ pub struct RingView {
     me: NodeId,
     pub(super) change: RingChange,
     /// The virtual node positions of the old ring and of the new ring.
-    tables: [Rc<Places>; 2],
+    tables: [Rc<HashRing>; 2],
     /// The nodes from which this node is still waiting to receive keys.
     pub(super) awaited: NodeSet,
     /// The nodes that have failed permanently, and so will never transfer their keys.
@@ -75,7 +75,7 @@ impl RingView {
 
     /// Returns the sorted positions of the virtual nodes on `ring`. If `ring` matches this node's previous or current
     /// ring, the existing table is reused.
-    pub(super) fn table_of(&self, ring: &Ring) -> Rc<Places> {
+    pub(super) fn table_of(&self, ring: &Ring) -> Rc<HashRing> {
         let is_same = |known: &&Ring| known.members == ring.members && known.places == ring.places;
         match [&self.change.before, &self.change.now].iter().position(is_same) {
             Some(index) => self.tables[index].clone(),

@@ -78,11 +78,6 @@ pub use self::config::Config;
 pub use self::documents::DocumentCopy;
 pub use self::lookup::{Lookup, LookupCandidate, LookupPurpose, QueryState};
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    BucketsInOrder, ClosestAreAsked, Copy, DistributedHashTable, Found, Heard, Id, Kademlia,
-    LiveAreKept, Number, Progress, Purpose, Replicated, Seen, StoredAtClosest, Table,
-};
 pub use self::subject::KademliaSubject;
 pub use self::table::{Bucket, BucketEntry, RoutingTable};
 pub use self::wire::{Contact, Document, KademliaId, Message, OperationId, Reply, Request, Timer};

@@ -3,7 +3,7 @@
 
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
-use sim_raft::{Raft, Standing};
+use sim_raft::{InitialRole, Raft};
 use sim_replicated_log::{Epoch, LeaderAndIsr};
 
 use super::metadata::{Metadata, MetadataChange, PartitionState};
@@ -41,7 +41,11 @@ impl Controller {
             // Enabling pre-vote also makes an active controller step down when it loses contact with a majority.
             pre_vote: true,
             snapshot_after: config.snapshot_after,
-            standing: if brokers.contains(node) { Standing::Outsider } else { Standing::Voter },
+            standing: if brokers.contains(node) {
+                InitialRole::Outsider
+            } else {
+                InitialRole::Voter
+            },
             ..sim_raft::Config::default()
         };
         Self {

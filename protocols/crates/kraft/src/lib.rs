@@ -50,7 +50,6 @@ mod flaw;
 mod highlight;
 mod host;
 mod metadata;
-mod released;
 mod renames;
 mod rules;
 mod subject;
@@ -68,8 +67,6 @@ pub use self::checks::{AllReplicasInSync, BrokerInvariant};
 pub use self::controller::Controller;
 pub use self::flaw::Flaw;
 pub use self::metadata::{Metadata, MetadataChange, PartitionState};
-#[doc(hidden)]
-pub use self::released::{Change, ControlledPartition, InSync, Kraft, OfBrokers, Partition};
 pub use self::subject::KraftSubject;
 pub use self::wire::{Message, Record, Reply, Request, Timer};
 

@@ -46,7 +46,6 @@ mod highlight;
 mod host;
 mod lease_check;
 mod manager;
-mod released;
 mod renames;
 mod rules;
 mod spec;
@@ -70,11 +69,6 @@ pub use self::client::{LockClient, Operation};
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::manager::LockManagerReplica;
-#[doc(hidden)]
-pub use self::released::{
-    ByTheRules, Change, Counted, Holder, LockService, Manager, NewestToken, OneHolder, OneTable,
-    ReplicatedLocks, Table, Token, TokensGrow, Unlocked, WaitsItsTime, Wanted,
-};
 pub use self::spec::{FirstComeFirstServed, LockSpecConformance, NoEarlyTimeouts};
 pub use self::store::Store;
 pub use self::subject::LockServiceSubject;

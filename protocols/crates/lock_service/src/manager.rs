@@ -3,7 +3,7 @@
 
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
-use sim_raft::{Action, Index, Raft};
+use sim_raft::{EntryPayload, Index, Raft};
 
 use super::table::{Command, LockTable, LockTableChange};
 use super::wire::{Reply, Timer};
@@ -32,8 +32,8 @@ impl LockManagerReplica {
                 // Enabling pre-vote also makes a leader step down when it loses contact with a majority.
                 pre_vote: true,
                 standing: match node {
-                    STORE => sim_raft::Standing::Outsider,
-                    _ => sim_raft::Standing::Voter,
+                    STORE => sim_raft::InitialRole::Outsider,
+                    _ => sim_raft::InitialRole::Voter,
                 },
                 ..sim_raft::Config::default()
             }
@@ -146,7 +146,8 @@ impl LockManagerReplica {
         let mut owners: SortedMap<RequestId, Option<Duration>> =
             self.raft.machine().owners().collect();
         for entry in self.raft.log().entries_after(self.takeover_scan_start()) {
-            if let Action::Command { command: Command { id, change, .. }, .. } = &entry.action {
+            if let EntryPayload::Command { command: Command { id, change, .. }, .. } = &entry.action
+            {
                 let within = if let LockTableChange::Acquire { within, .. } = change {
                     *within
                 } else {

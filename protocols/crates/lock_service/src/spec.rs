@@ -7,7 +7,7 @@ use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::queues::ArrivalOrderTracker;
 use sim_protocol_parts::replies::ReplyValidator;
-use sim_raft::{Action, Index};
+use sim_raft::{EntryPayload, Index};
 
 use super::table::{Command, LockTable, LockTableChange};
 use super::wire::{FencingToken, Reply, Request};
@@ -36,7 +36,7 @@ impl LockTableReplayer {
         }
         self.applied = committed;
         for entry in raft.log().entries_after(Index(applied)).take((committed - applied) as usize) {
-            if let Action::Command { command, .. } = &entry.action {
+            if let EntryPayload::Command { command, .. } = &entry.action {
                 apply(&mut self.table, command)?;
             }
         }

@@ -43,7 +43,6 @@ mod early;
 mod flaw;
 mod highlight;
 mod primary;
-mod released;
 mod renames;
 mod replica;
 mod rules;
@@ -66,11 +65,6 @@ pub use self::client::{ClientSession, Operation, OperationResult};
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::primary::Primary;
-#[doc(hidden)]
-pub use self::released::{
-    Collected, MultiVersionStore, Mvcc, OpenSnapshotsAreKept, Session, SnapshotReads, Told,
-    Versions,
-};
 pub use self::replica::Replica;
 pub use self::subject::MvccSubject;
 pub use self::versions::VersionStore;

@@ -22,10 +22,6 @@ pub struct AttackModel {
     pub gives_up: Option<u32>,
 }
 
-/// The former name of [`AttackModel`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::AttackModel as Race;
-
 impl AttackModel {
     /// The model of Nakamoto (2008) and Rosenfeld (2012): the attacker never gives up, and wins as soon as it catches
     /// up with the public chain. This is equivalent to an attacker that must overtake the public chain, but secretly

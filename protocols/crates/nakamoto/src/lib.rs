@@ -85,11 +85,6 @@ pub use self::checks::{
 };
 pub use self::config::{Config, MiningStrategy, TieBreakRule};
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    Coin, FairShare, FirstSeenKept, Header, MostWork, Nakamoto, OneChain, ProofOfWork,
-    ShippedGoodsStayPaid, ShipsWhenConfirmed, SpentOnce, Strategy, Ties, Tree,
-};
 pub use self::subject::NakamotoSubject;
 pub use self::tree::BlockTree;
 pub use self::wire::{Message, Record, Reply, Request, Timer};

@@ -68,8 +68,6 @@ pub use self::checks::{
 };
 pub use self::config::{Config, Role};
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{AnsweredIsChosen, ChosenStays, Learned, PromisesKept, SingleDecree};
 pub use self::subject::PaxosSubject;
 pub use self::wire::{Ballot, Message, Proposal, Record, Request, Timer, Value};
 

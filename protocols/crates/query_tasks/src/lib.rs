@@ -64,10 +64,6 @@ pub use self::config::{Config, RetryPolicy};
 pub use self::coordinator::Coordinator;
 pub use self::exchange::ExchangeNode;
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    Attempt, Exchange, OutputsExist, QueryTasks, Retry, Rows, Run, Sum, Total,
-};
 pub use self::subject::QueryTasksSubject;
 pub use self::wire::{
     ExecutionId, Message, QueryResult, Record, RowRange, SumQuery, TaskAttempt, Timer,

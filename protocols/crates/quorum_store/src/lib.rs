@@ -83,10 +83,6 @@ pub use self::checks::{
 };
 pub use self::config::{Config, ConsistencyLevel, QuorumSizes};
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    AnsweredIsHeld, AnswersNeverRegress, Level, QuorumKv, Quorums, Stored, VersionsNeverRegress,
-};
 pub use self::subject::QuorumStoreSubject;
 pub use self::wire::{Message, Record, Timer, Version, VersionedValue};
 

@@ -95,12 +95,6 @@ pub use self::config::Config;
 pub use self::history::{BoundedStaleness, LinearizabilityChecker, ReadYourWrites};
 pub use self::leaseholder::LeaseholderState;
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    Ask, Asked, Atomic, Claim, CommittedIsFinal, HasSeen, Home, LeaseIsExclusive, Linearizable,
-    OneHome, OneShard, Part, ReadsItsWrites, Regions, Replicated, Rows, Shard, StaysInRegion,
-    Survives, Update, Updated, WithinBound, Write,
-};
 pub use self::replica::Replica;
 pub use self::rows::ShardState;
 pub use self::session::ClientSession;

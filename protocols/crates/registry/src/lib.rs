@@ -34,7 +34,6 @@ mod checks;
 mod early;
 mod flaw;
 mod highlight;
-mod released;
 mod renames;
 mod rules;
 mod server;
@@ -48,10 +47,6 @@ pub use self::checks::{
     EventualDiscovery, NoExpiredServices, NoMissedNotifications, RegistryDurability,
 };
 pub use self::flaw::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    Change, Discovered, Discovery, Leased, List, Remembers, ServiceDiscovery, UpToDate,
-};
 pub use self::server::Registry;
 pub use self::subject::RegistrySubject;
 pub use self::wire::{Message, RegistryChange, Request, ServiceList, Timer};

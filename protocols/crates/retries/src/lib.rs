@@ -34,7 +34,6 @@ mod checks;
 mod flaw;
 mod highlight;
 mod quantities;
-mod released;
 mod renames;
 mod rules;
 mod subject;
@@ -49,8 +48,6 @@ use sim_protocol_parts::turns::in_turn;
 pub use self::caller::Caller;
 pub use self::checks::{GivesUpAtAttemptLimit, MinimumBackoff};
 pub use self::flaw::Flaw;
-#[doc(hidden)]
-pub use self::released::{BacksOff, Outcome, RetriedCalls, Retries, TriesEnough};
 pub use self::subject::RetriesSubject;
 pub use self::wire::{Attempt, CallOutcome, Message, Request, Timer};
 

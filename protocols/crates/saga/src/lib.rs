@@ -69,11 +69,6 @@ pub use self::definitions::{
     NamedSagaNode, NamedSagaRecord, Reply, Request, SagaDefinitionName, SagaProtocol,
 };
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    AllOrNothing, AllSettled, DoneOnce, Entry, Isolated, KindsOfTrips, LastFirst, Name, Node, Saga,
-    Sagas, Settled, Trip, Trips,
-};
 pub use self::service::Service;
 pub use self::subject::{NamedSagaSubject, SagaSubject};
 pub use self::wire::{BookingRequest, Message, Outcome, Record, Timer};

@@ -78,12 +78,6 @@ pub use self::checks::{
 };
 pub use self::config::{Config, NodeConfig, PropagationMode, Settings};
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    AnsweredIsKept, Change, CollaborativeText, Configures, Editor, FewTombstones, KeepsItsPlace,
-    Name, OneEditPerName, SameEditsSameText, SharedText, ShowsWhatWasTyped, Side, Spread,
-    WordsStayWhole, WrittenTogether,
-};
 pub use self::subject::{LegacySharedTextSubject, SharedTextSubject};
 pub use self::text::{Letter, Text};
 pub use self::wire::{ChildSide, Command, Edit, EditId, Message, Record, Reply, TextChange, Timer};

@@ -53,7 +53,6 @@ pub mod laws;
 mod news;
 mod probe;
 mod quantities;
-mod released;
 mod renames;
 mod rules;
 mod subject;
@@ -71,11 +70,6 @@ pub use self::checks::{
 };
 pub use self::config::{Config, TargetSelection};
 pub use self::flaw::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    Accuracy, Completeness, Detector, HelpersAreAlive, Membership, News, OwnIncarnation, Status,
-    Swim, Targets, TimeToRefute, View, ViewsNeverRegress, What,
-};
 pub use self::subject::SwimSubject;
 pub use self::views::PeerView;
 pub use self::wire::{Health, MemberStatus, MembershipUpdates, Message, ProbePayload, Timer};

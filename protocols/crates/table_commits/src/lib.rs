@@ -72,8 +72,6 @@ pub use self::checks::{LinearHistory, NoMissingFiles};
 pub use self::config::Config;
 pub use self::engine::QueryEngine;
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{Attempt, Engine, File, FilesExist, Store, TableCommits};
 pub use self::store::ObjectStore;
 pub use self::subject::TableCommitsSubject;
 pub use self::wire::{AttemptId, FileId, Files, Message, Record, Snapshot, Timer};

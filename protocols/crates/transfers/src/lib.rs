@@ -44,7 +44,6 @@ mod flaw;
 mod highlight;
 mod host;
 mod ledger;
-mod released;
 mod renames;
 mod rules;
 mod shard;
@@ -61,8 +60,6 @@ use sim_protocol_parts::prelude::*;
 pub use self::checks::{BankModel, EventualSettlement, NoOverdrafts};
 pub use self::flaw::Flaw;
 pub use self::ledger::{Command, Ledger};
-#[doc(hidden)]
-pub use self::released::{Accounts, Bank, NeverOverdrawn, Prepared, Settled, Shard, Transfers};
 use self::shard::Replica;
 pub use self::subject::TransfersSubject;
 pub use self::wire::{Message, PreparedTransaction, Record, Reply, Request, ShardId, Timer};

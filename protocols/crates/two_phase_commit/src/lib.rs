@@ -63,11 +63,6 @@ pub use self::checks::{
 pub use self::coordinator::Coordinator;
 pub use self::participant::Participant;
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{
-    Atomic, AtomicCommit, NoLoneDecision, Resolved, TrueAnswers, TwoPhaseCommit, Unanimous,
-    VotesLast,
-};
 pub use self::subject::TwoPhaseCommitSubject;
 pub use self::wire::{Message, Outcome, Record, Request, Timer};
 

@@ -72,8 +72,6 @@ use sim_protocol_parts::state::{Operation, ReplicatedStateMachine};
 pub use self::checks::{BoundedLogLength, NoLostWrites, PrefixConsistentRecovery};
 pub use self::format::Entry;
 pub use self::released::Flaw;
-#[doc(hidden)]
-pub use self::released::{AnsweredIsKept, LogStaysShort, LoggedKv, RecoversThePast};
 pub use self::subject::WriteAheadLogSubject;
 
 sim_protocol_parts::engine!(WriteAheadLogSubject);

@@ -53,10 +53,6 @@ pub struct StickyClient<C, S = ()> {
     session: S,
 }
 
-/// The former name of [`StickyClient`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::StickyClient as StaysWithIt;
-
 #[derive(Clone, Hash, Debug)]
 struct PendingRequest<C> {
     id: RequestId,
@@ -132,7 +128,3 @@ impl<C: ReadWriteRequest, S> StickyClient<C, S> {
         cx.set_timer(deadline.since(cx.now()).min(cx.setup().retry));
     }
 }
-
-/// The former name of [`ReadWriteRequest`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ReadWriteRequest as MayBeRead;

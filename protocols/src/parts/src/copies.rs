@@ -71,11 +71,3 @@ impl<P: ConvergentReplica> LivenessChecker<P> for ReplicaConvergence<P::Copy> {
         Some("replicas differ")
     }
 }
-
-/// The former name of [`ConvergentReplica`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ConvergentReplica as HasCopy;
-
-/// The former name of [`ReplicaConvergence`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ReplicaConvergence as SameCopies;

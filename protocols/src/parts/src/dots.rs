@@ -132,10 +132,6 @@ impl fmt::Debug for DotSet {
     }
 }
 
-/// The former name of [`DotSet`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::DotSet as Dots;
-
 #[cfg(test)]
 mod tests {
     use super::*;

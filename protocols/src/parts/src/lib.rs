@@ -22,7 +22,6 @@ pub mod prelude;
 pub mod queues;
 #[doc(hidden)]
 pub mod read_back;
-mod released;
 pub mod replica;
 pub mod replies;
 pub mod request;

@@ -20,7 +20,3 @@ pub trait StateMachine: Default + Clone + Eq + Hash + fmt::Debug + 'static {
     /// Evaluates a read-only command and returns its output. Returns `None` if the command may change the state.
     fn read(&self, command: &Self::Command) -> Option<Self::Output>;
 }
-
-/// The former name of [`StateMachine`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::StateMachine as Machine;

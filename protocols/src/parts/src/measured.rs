@@ -42,10 +42,6 @@ impl<T> DerefMut for UnhashedMetrics<T> {
     }
 }
 
-/// The former name of [`UnhashedMetrics`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::UnhashedMetrics as Measured;
-
 #[cfg(test)]
 mod tests {
     use sim_core::hash::content;

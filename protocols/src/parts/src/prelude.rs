@@ -11,27 +11,15 @@ pub use std::rc::Rc;
 pub use derive_more::{self, Debug as CustomDebug, Display};
 pub use itertools::Itertools as _;
 pub use serde::Deserialize;
-#[doc(hidden)]
-pub use sim_core::chance::{Chance, Delay};
 pub use sim_core::chance::{DelayDistribution, Probability};
-#[doc(hidden)]
-pub use sim_core::check::{Goal, Judge, Judgement};
 pub use sim_core::check::{HistoryChecker, HistoryVerdict, Invariant, LivenessChecker, Step};
-#[doc(hidden)]
-pub use sim_core::client::OneReply;
 pub use sim_core::client::SingleReplyClient;
 pub use sim_core::context::{Context, Destination, Effect};
 pub use sim_core::explore::Exploration;
 pub use sim_core::hash::content;
 pub use sim_core::history::History;
-#[doc(hidden)]
-pub use sim_core::id::Seat;
 pub use sim_core::id::{ClientId, MachineId, NodeId, NodeSet, RequestId};
 pub use sim_core::protocol::{Cluster, MessageKindId, Never, Protocol, RecoveredRecords};
-#[doc(hidden)]
-pub use sim_core::protocol::{Kind, Recovered};
-#[doc(hidden)]
-pub use sim_core::rng::Draw;
 pub use sim_core::rng::KeyedRng;
 pub use sim_core::subject::{
     self, ArgumentLimits, CheckerFactory, ConfigDiagnostics, CoveragePoint, DataAccess, DataEffect,
@@ -39,8 +27,6 @@ pub use sim_core::subject::{
     MetricDefinition, Named, OperationTable, OperationsOf, PermanentCrashTolerance, Property,
     Readiness, RequiredNodes, RunOf, Subject, TheoreticalValue,
 };
-#[doc(hidden)]
-pub use sim_core::subject::{Check, Forgery, Gauge, Law, Operations, Point, Quantity, Scope};
 pub use sim_core::time::{Duration, Time};
 
 pub use crate::kv::{Key, StoredValue};

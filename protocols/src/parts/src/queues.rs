@@ -47,10 +47,6 @@ impl<K: Copy + Ord, W: Copy + Ord> ArrivalOrderTracker<K, W> {
     }
 }
 
-/// The former name of [`ArrivalOrderTracker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ArrivalOrderTracker as InOrder;
-
 #[cfg(test)]
 mod tests {
     use super::*;

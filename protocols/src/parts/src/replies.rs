@@ -27,10 +27,6 @@ pub struct ReplyConsistency<R> {
     latest_requests: SortedMap<ClientId, (u32, R)>,
 }
 
-/// The former name of [`ReplyConsistency`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ReplyConsistency as ReplyFits;
-
 impl<R> Default for ReplyConsistency<R> {
     fn default() -> Self {
         Self { latest_requests: SortedMap::new() }
@@ -75,10 +71,6 @@ impl<R: fmt::Debug> ReplyConsistency<R> {
         Ok(())
     }
 }
-
-/// The former name of [`ReplyValidator`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ReplyValidator as Accountable;
 
 #[cfg(test)]
 mod tests {

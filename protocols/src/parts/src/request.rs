@@ -233,18 +233,6 @@ impl Model for KvStoreModel {
     }
 }
 
-/// The former name of [`AdminCommand`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::AdminCommand as Order;
-
-/// The former name of [`RequestTarget`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RequestTarget as Subject;
-
-/// The former name of [`KvStoreModel`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::KvStoreModel as Store;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -86,10 +86,6 @@ impl HashRing {
     }
 }
 
-/// The former name of [`HashRing`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::HashRing as Places;
-
 #[cfg(test)]
 mod tests {
     use super::*;

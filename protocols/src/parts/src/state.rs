@@ -25,10 +25,6 @@ pub struct ReplicatedStateMachine<M: StateMachine> {
     sessions: Sessions<M::Output>,
 }
 
-/// The former name of [`ReplicatedStateMachine`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ReplicatedStateMachine as State;
-
 impl<M: StateMachine> Default for ReplicatedStateMachine<M> {
     fn default() -> Self {
         Self { length: 0, digest: 0, machine: M::default(), sessions: Sessions::default() }

@@ -31,10 +31,6 @@ pub struct TestNode<P> {
     nodes: u32,
 }
 
-/// The former name of [`TestNode`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TestNode as Alone;
-
 impl<P: Protocol> TestNode<P> {
     /// Creates node `me` in a cluster of `nodes` identically configured nodes.
     pub fn new(me: u32, nodes: u32, config: P::Config) -> Self {
@@ -96,10 +92,6 @@ impl<P> DerefMut for TestNode<P> {
         &mut self.node
     }
 }
-
-/// The former name of [`formatted_effects`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::formatted_effects as told;
 
 /// Parses a history such as `write 1 => done; read => 1`, in which each operation has its own client. An outcome can
 /// also be `refused`, or `?` if it is unknown.

@@ -16,7 +16,6 @@ use sim_core::subject::{ArgumentLimits, OperationTable};
 
 use crate::kv::{self, Key, parse_key};
 use crate::operations::below;
-pub use crate::released::isolated;
 
 /// An atomic transaction.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -218,10 +217,6 @@ impl fmt::Debug for ReadResults {
         f.write_str(&lists.join(", "))
     }
 }
-
-/// The former name of [`ReadResults`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ReadResults as Found;
 
 #[cfg(test)]
 mod tests {

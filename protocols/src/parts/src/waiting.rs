@@ -42,7 +42,3 @@ impl<W> BlockedNodeTracker<W> {
         self.nodes.iter().map(|(node, awaited)| (*node, awaited))
     }
 }
-
-/// The former name of [`BlockedNodeTracker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::BlockedNodeTracker as Waiting;

@@ -65,7 +65,6 @@ mod outages;
 mod pairing;
 #[doc(hidden)]
 pub mod recorder;
-mod released;
 mod sessions;
 mod specification;
 mod stream;
@@ -94,40 +93,16 @@ use self::jepsen::JepsenParser;
 pub use self::model::Model;
 use self::notation::Notation;
 pub use self::outages::Outage;
-pub use self::released::CallActivity;
-#[doc(hidden)]
-pub use self::specification::Specified;
 pub use self::specification::{ErasedSpecification, Specification, Value};
 use self::stream::HistoryReader;
 use self::symbols::{Symbol, SymbolTable};
 #[doc(hidden)]
 pub use self::unique_values::UniqueValues;
 pub use self::unsupported::unreadable;
-#[doc(hidden)]
-pub use self::verdict::Explanation;
 pub use self::verdict::{
     CheckRequest, Consistency, DependencyEdge, FormattedOperation, ShouldContinue, Verdict,
     ViolationExplanation,
 };
-
-/// The former name of [`CheckRequest`], kept for backward compatibility.
-#[doc(hidden)]
-pub use CheckRequest as Question;
-/// The former name of [`DependencyEdge`], kept for backward compatibility.
-#[doc(hidden)]
-pub use DependencyEdge as Edge;
-/// The former name of [`FormattedOperation`], kept for backward compatibility.
-#[doc(hidden)]
-pub use FormattedOperation as Shown;
-/// The former name of [`HistoryError`], kept for backward compatibility.
-#[doc(hidden)]
-pub use HistoryError as Wrong;
-/// The former name of [`RecordedHistory`], kept for backward compatibility.
-#[doc(hidden)]
-pub use RecordedHistory as Recorded;
-/// The former name of [`ShouldContinue`], kept for backward compatibility.
-#[doc(hidden)]
-pub use ShouldContinue as GoesOn;
 
 /// A history file format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]

@@ -74,10 +74,6 @@ pub struct ErasedSpecification {
     pub(crate) method: CheckMethod,
 }
 
-/// The former name of [`ErasedSpecification`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ErasedSpecification as Specified;
-
 /// How a model's histories are checked.
 #[derive(Clone, Copy)]
 pub(crate) enum CheckMethod {

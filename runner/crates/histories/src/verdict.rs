@@ -235,10 +235,6 @@ pub struct ViolationExplanation {
     pub cycle: Vec<DependencyEdge>,
 }
 
-/// The former name of [`ViolationExplanation`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ViolationExplanation as Explanation;
-
 /// A dependency between two transactions, given as indexes into [`ViolationExplanation::operations`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DependencyEdge {

@@ -78,35 +78,12 @@ pub use self::operation::{Access, Operation, ReadPhase, ServerOperation};
 pub use self::program::Program;
 pub use self::service::ServiceKind;
 
-/// The former name of [`OperationResult`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::answer::OperationResult as Answer;
-/// The former name of [`WorkloadClient`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::client::WorkloadClient as Caller;
-/// The former name of [`CheckedStateFields`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::config::CheckedStateFields as Judged;
-/// The former name of [`Operation`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::operation::Operation as Ask;
-/// The former name of [`ReadPhase`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::operation::ReadPhase as When;
-/// The former name of [`ServiceKind`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::service::ServiceKind as Service;
-
 /// The script that packs a Python program and its interpreter into one module.
 pub const PACK_PY: &str = include_str!("../examples/python/pack.py");
 
 /// The `maelstrom` protocol, which tests programs with Maelstrom's workloads.
 #[derive(Debug)]
 pub struct MaelstromSubject;
-
-/// The former name of [`MaelstromSubject`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MaelstromSubject as Maelstrom;
 
 impl Subject for MaelstromSubject {
     type Protocol = Node;

@@ -23,7 +23,6 @@ mod node_kind;
 pub mod quantity;
 mod read;
 pub mod regression;
-pub mod released;
 pub mod rules;
 pub mod vocabulary;
 mod write;
@@ -61,8 +60,6 @@ use self::compile::{empty_keys, warnings};
 pub use self::config_usage::ConfigUsage;
 use self::draw::GeneratorSettings;
 pub use self::draw::config_variations::ConfigVariations;
-#[doc(hidden)]
-pub use self::draw::config_variations::Knobs;
 pub use self::draw::run_kinds::{RunKinds, SeedPattern};
 pub use self::draw::startup::MeasuredStartup;
 use self::draw::startup::PendingStartup;
@@ -87,11 +84,7 @@ pub use self::read::kernel_revision::{
 pub use self::read::matrix::{Matrix, MatrixCell};
 pub use self::read::renamed_files::path_under;
 pub use self::read::seeds::SeedRange;
-#[doc(hidden)]
-pub use self::read::seeds::Seeds;
 pub use self::read::source::ScenarioSource;
-#[doc(hidden)]
-pub use self::read::source::Source;
 pub use self::read::source::files_below;
 use self::read::written_text::WrittenText;
 use self::read::yaml;
@@ -221,10 +214,6 @@ pub struct ScenarioSettings {
     pub quorum_remains: bool,
 }
 
-/// The former name of [`ScenarioSettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ScenarioSettings as Outline;
-
 /// The limits of an exhaustive search over all runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExplorationLimits {
@@ -234,10 +223,6 @@ pub struct ExplorationLimits {
     pub depth: Option<u32>,
 }
 
-/// The former name of [`ExplorationLimits`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ExplorationLimits as Explore;
-
 /// A scripted request from a workload client.
 #[derive(Clone, Debug)]
 pub struct ScriptedClientRequest<T> {
@@ -246,10 +231,6 @@ pub struct ScriptedClientRequest<T> {
     /// The operation that the client performs.
     pub task: T,
 }
-
-/// The former name of [`ScriptedClientRequest`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ScriptedClientRequest as Ask;
 
 /// An entry in a scenario's `schedule`, with its source location. It specifies the outcome of one otherwise random
 /// decision.
@@ -263,10 +244,6 @@ pub struct ScheduleItem {
     pub chosen: ScheduledDecision,
 }
 
-/// The former name of [`ScheduleItem`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ScheduleItem as Decision;
-
 /// The protocol configs of a scenario: the cluster default, per-node overrides and upgrades.
 #[derive(Clone, Debug)]
 pub struct NodeConfigs<C> {
@@ -274,10 +251,6 @@ pub struct NodeConfigs<C> {
     own: Vec<(NodeId, C)>,
     upgrades: Vec<C>,
 }
-
-/// The former name of [`NodeConfigs`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::NodeConfigs as Configs;
 
 /// The properties and coverage points that a scenario expects.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
@@ -293,10 +266,6 @@ pub struct ExpectedProperties {
     /// Properties that must be violated in at least one run. This is for scenarios that demonstrate a failure.
     pub violated: Vec<&'static str>,
 }
-
-/// The former name of [`ExpectedProperties`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ExpectedProperties as Expect;
 
 /// How many runs of a sweep must reach a coverage point.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -564,9 +533,7 @@ impl<'s> ParsedScenario<'s> {
 ///
 /// Returns an error if the text is not valid YAML or does not name one of the protocols in `known`.
 pub fn protocol_of(source: &ScenarioSource, known: &[&str]) -> Result<String, ScenarioErrors> {
-    ParsedScenario::new(source)?
-        .protocol(known, released::shipped_or(BuiltInScenarios::NONE))
-        .map(String::from)
+    ParsedScenario::new(source)?.protocol(known, BuiltInScenarios::NONE).map(String::from)
 }
 
 /// Finds a top-level key that looks like a misspelling of `key`.

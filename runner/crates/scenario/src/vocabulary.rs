@@ -85,10 +85,6 @@ pub struct ProtocolVocabulary {
     pub eventually: Vec<&'static str>,
 }
 
-/// The former name of [`ProtocolVocabulary`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ProtocolVocabulary as Vocabulary;
-
 /// The built-in properties that are checked in every run, even if the scenario does not list them.
 pub(crate) const ALWAYS_CHECKED: [&str; 3] =
     [builtin::NO_PANIC, builtin::NO_RUNAWAY, builtin::SCRIPT];

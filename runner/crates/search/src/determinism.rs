@@ -16,10 +16,6 @@ pub struct RunDivergence {
     pub second: Option<String>,
 }
 
-/// The former name of [`RunDivergence`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RunDivergence as Parting;
-
 /// Runs the scenario twice with the given seed, and returns the first difference between the runs. Returns `None` if
 /// they are identical or are interrupted by a signal.
 pub fn parting(scenario: &dyn PreparedScenario, seed: u64) -> Option<RunDivergence> {

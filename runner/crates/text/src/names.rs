@@ -41,10 +41,6 @@ pub struct NodeNames {
     in_data: Vec<NodeId>,
 }
 
-/// The former name of [`NodeNames`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::NodeNames as Names;
-
 impl NodeNames {
     /// Creates default names for `nodes` nodes: A, B, …, Z, then n26 and so on.
     #[must_use]

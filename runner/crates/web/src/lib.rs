@@ -13,8 +13,8 @@
 
 use std::cell::RefCell;
 
-use sim_runner_lib::scenario::BuiltInScenarios;
-use sim_runner_lib::{Catalogue, site};
+use sim_runner_lib::Catalogue;
+use sim_runner_lib::internal::{BuiltInScenarios, site};
 
 thread_local! {
     /// The buffer shared with JavaScript. It first holds the query, and then the response.

@@ -31,16 +31,8 @@ pub struct YamlSyntaxError {
     pub correction: Vec<TextEdit>,
 }
 
-/// The former name of [`YamlSyntaxError`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::YamlSyntaxError as Mistake;
-
 /// A byte range and its replacement text.
 pub type TextEdit = (Range<usize>, String);
-
-/// The former name of [`TextEdit`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TextEdit as Edit;
 
 impl YamlSyntaxError {
     fn new(span: Range<usize>, error: impl Into<String>, help: impl Into<String>) -> Self {

@@ -13,8 +13,9 @@ use tempfile::TempDir;
 use super::args::Cli;
 use super::failing::FailingRun;
 use super::{execute, learn};
+use crate::assets::Assets;
 use crate::prelude::*;
-use crate::{Assets, Catalogue, TestErrorKind, assert_passes};
+use crate::{Catalogue, TestErrorKind, assert_passes};
 
 static GLOBAL_COUNTER: AtomicU64 = AtomicU64::new(0);
 

@@ -7,11 +7,11 @@ use std::{env, fs};
 
 use serde_json::Value;
 use sim_core::hash::content;
-use sim_runner::Catalogue;
-use sim_runner::catalogue::PreparedScenario;
-use sim_runner::scenario::ScenarioSource;
 #[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_runner::summary::SweepVerdict;
+use sim_record::released::SweepVerdict;
+use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_runner::Catalogue;
+use sim_scenario::ScenarioSource;
 
 use super::summary::recorded_part;
 use crate::fingerprints::{run, scenarios};

@@ -5,9 +5,9 @@
 use std::env;
 
 use sim_core::report::PropertyResult;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_runner::Catalogue;
-use sim_runner::catalogue::PreparedScenario;
-use sim_runner::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 use super::row::Row;
 

@@ -19,7 +19,7 @@ use std::process::ExitCode;
 
 use sim_core::process::Process;
 use sim_runner::Catalogue;
-use sim_runner::scenario::ScenarioSource;
+use sim_runner::internal::ScenarioSource;
 use subject::WorkloadSubject;
 
 #[expect(clippy::disallowed_methods, reason = "it chooses the program, before any run")]

@@ -76,10 +76,6 @@ pub trait LibcCallHandler: Sync {
     fn fail(&self, _call: FatalCall) {}
 }
 
-/// The former name of [`LibcCallHandler`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::LibcCallHandler as System;
-
 /// A clock of the operating system.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ClockKind {
@@ -88,10 +84,6 @@ pub enum ClockKind {
     /// The monotonic clock, which measures the time since an arbitrary starting point and never goes backwards.
     Monotonic,
 }
-
-/// The former name of [`ClockKind`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ClockKind as Clock;
 
 static SYSTEM: OnceLock<&dyn LibcCallHandler> = OnceLock::new();
 
@@ -231,14 +223,6 @@ pub unsafe fn lend_to_new_thread(run: &mut dyn FnMut()) {
             resume_unwind(panic);
         }
     });
-}
-
-/// The former form of [`lend_to_new_thread`], kept for backward compatibility. It is unsound, because it has the same
-/// safety condition without being `unsafe`.
-#[doc(hidden)]
-pub fn on_new_thread(run: &mut dyn FnMut()) {
-    // SAFETY: this function has always documented that condition for its callers.
-    unsafe { lend_to_new_thread(run) }
 }
 
 /// The stack size of the thread on which a simulation runs. It matches the usual stack size of a main thread.

@@ -37,10 +37,6 @@ pub enum DependencyKind {
     Time,
 }
 
-/// The former name of [`DependencyKind`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::DependencyKind as Kind;
-
 /// A dependency of one transaction on another one.
 ///
 /// ```

@@ -29,10 +29,6 @@ pub struct BankChecker {
     total: Option<i64>,
 }
 
-/// The former name of [`BankChecker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::BankChecker as Bank;
-
 impl BankChecker {
     /// Records a successful read. `balances` pairs each account with its balance, which is `None` if the read returned
     /// no balance for the account.

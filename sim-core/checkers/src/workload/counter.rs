@@ -29,10 +29,6 @@ pub struct CounterChecker {
     reads: Vec<ReadOperation>,
 }
 
-/// The former name of [`CounterChecker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::CounterChecker as Counter;
-
 #[derive(Clone, Copy, Debug)]
 struct AddOperation {
     fate: CommitStatus,

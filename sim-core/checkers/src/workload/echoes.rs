@@ -19,10 +19,6 @@ pub struct EchoReplyChecker {
     wrong: Vec<Finding>,
 }
 
-/// The former name of [`EchoReplyChecker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::EchoReplyChecker as Echoes;
-
 impl EchoReplyChecker {
     /// Records a request and its reply.
     pub fn add(&mut self, request: u32, reply: u32) {

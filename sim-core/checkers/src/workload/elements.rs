@@ -36,10 +36,6 @@ pub struct GrowOnlySetChecker {
     found: Vec<u32>,
 }
 
-/// The former name of [`GrowOnlySetChecker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::GrowOnlySetChecker as Elements;
-
 #[derive(Clone, Copy, Debug)]
 struct AddOperation {
     index: u32,

@@ -21,10 +21,6 @@ pub struct LongForkChecker {
     reads: Vec<Vec<(u32, Option<u32>)>>,
 }
 
-/// The former name of [`LongForkChecker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::LongForkChecker as Forks;
-
 impl LongForkChecker {
     /// Records a successful read.
     pub fn read(&mut self, registers: &[(u32, Option<u32>)]) {

@@ -16,10 +16,6 @@ use super::{Anomaly, Finding, Report};
 #[derive(Debug, Default)]
 pub struct UniqueIdChecker(Vec<u32>);
 
-/// The former name of [`UniqueIdChecker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::UniqueIdChecker as Ids;
-
 impl UniqueIdChecker {
     /// Adds an identifier that an operation returned.
     pub fn add(&mut self, id: u32) {

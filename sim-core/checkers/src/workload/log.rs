@@ -34,10 +34,6 @@ pub struct KafkaLogChecker {
     is_subscribed: bool,
 }
 
-/// The former name of [`KafkaLogChecker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::KafkaLogChecker as Log;
-
 /// A message that a producer sent or a consumer polled.
 ///
 /// ```

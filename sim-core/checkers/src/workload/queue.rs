@@ -32,10 +32,6 @@ pub struct QueueChecker {
     is_in_doubt: bool,
 }
 
-/// The former name of [`QueueChecker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::QueueChecker as Queue;
-
 /// The enqueues and dequeues of one element.
 #[derive(Clone, Debug, Default)]
 struct ElementHistory {

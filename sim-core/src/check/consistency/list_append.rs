@@ -15,10 +15,6 @@ use crate::values::report::{PropertyResult, ReasonKind};
 /// [`OperationTable::reading`](crate::subject::OperationTable::reading).
 pub type OperationConverter<O, R> = fn(RequestId, &O, Option<&R>) -> Option<GenericOperation>;
 
-/// The former name of [`OperationConverter`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::OperationConverter as ReadingOf;
-
 /// Checks histories whose transactions read lists and append to them.
 ///
 /// The contents of a list reveal the order of the appends to it. A read therefore shows which transactions were visible
@@ -69,10 +65,6 @@ pub struct ListAppendChecker<O, R> {
     /// What the last evaluation verified.
     verified: Verified,
 }
-
-/// The former name of [`ListAppendChecker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ListAppendChecker as ListAppend;
 
 impl<O, R> ListAppendChecker<O, R> {
     /// Creates a checker for the given model. `reading` extracts the reads and appends from an operation.

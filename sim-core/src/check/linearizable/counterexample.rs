@@ -84,10 +84,6 @@ pub struct FormattedOperation {
     pub told: String,
 }
 
-/// The former name of [`FormattedOperation`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::FormattedOperation as Entry;
-
 /// An operation in a partial linearization, with the resulting state.
 ///
 /// ```
@@ -109,10 +105,6 @@ pub struct LinearizedOperation {
     pub leaves: String,
 }
 
-/// The former name of [`LinearizedOperation`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::LinearizedOperation as Placed;
-
 /// A state of the model in which an operation would not have returned its recorded result.
 ///
 /// ```
@@ -133,10 +125,6 @@ pub struct ConflictingState {
     /// The result that the operation would have returned in this state.
     pub expected: String,
 }
-
-/// The former name of [`ConflictingState`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ConflictingState as Misfit;
 
 /// The first point at which the history of a key is known not to be linearizable.
 pub(super) struct Conflict<S> {

@@ -88,7 +88,3 @@ pub enum RequestPacing {
         think: DelayDistribution,
     },
 }
-
-/// The former name of [`RequestPacing`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RequestPacing as Pace;

@@ -165,7 +165,3 @@ pub trait EffectAdapter<Q: Protocol> {
         cx.redirect(request, to);
     }
 }
-
-/// The former name of [`EffectAdapter`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::EffectAdapter as Lift;

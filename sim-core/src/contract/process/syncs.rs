@@ -27,10 +27,6 @@ use crate::contract::protocol::{SyncOutcome, Tag};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SyncError;
 
-/// The former name of [`SyncError`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::SyncError as DiskFailed;
-
 impl std::fmt::Display for SyncError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("the disk failed to sync")

@@ -101,7 +101,3 @@ pub struct RegionTopology {
     /// The latency between each pair of regions. Pairing a region with itself gives the latency within that region.
     pub latency: BTreeMap<(u16, u16), DelayDistribution>,
 }
-
-/// The former name of [`RegionTopology`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RegionTopology as Regions;

@@ -43,10 +43,6 @@ pub struct TrafficLimits {
     pub processing: DelayDistribution,
 }
 
-/// The former name of [`TrafficLimits`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TrafficLimits as Traffic;
-
 impl Default for TrafficLimits {
     fn default() -> Self {
         Self {

@@ -41,10 +41,6 @@ pub struct LinkStallSettings {
     pub swizzle: Probability,
 }
 
-/// The former name of [`LinkStallSettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::LinkStallSettings as Clogs;
-
 impl SwarmSettings {
     pub(super) fn draw_clogs(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         let Some(clogs) = &self.clog else { return };

@@ -52,10 +52,6 @@ pub struct DiskFaultSettings {
     pub lose_unsynced: Option<Span<Probability>>,
 }
 
-/// The former name of [`DiskFaultSettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::DiskFaultSettings as Disks;
-
 impl DiskFaultSettings {
     /// Returns settings that generate no disk faults.
     #[must_use]

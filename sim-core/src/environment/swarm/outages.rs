@@ -49,10 +49,6 @@ pub struct OutageSettings {
     pub for_ever: Probability,
 }
 
-/// The former name of [`OutageSettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::OutageSettings as Outages;
-
 /// Selects which nodes an outage affects.
 ///
 /// ```
@@ -102,10 +98,6 @@ pub enum AffectedNodeLimit {
     /// There is no limit, so all nodes can be affected at once.
     Any,
 }
-
-/// The former name of [`AffectedNodeLimit`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::AffectedNodeLimit as AtMost;
 
 impl AffectedNodeLimit {
     /// All variants, paired with the names used for them in scenario files.

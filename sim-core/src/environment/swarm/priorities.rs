@@ -40,10 +40,6 @@ pub struct MessagePrioritySettings {
     pub changes: u32,
 }
 
-/// The former name of [`MessagePrioritySettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MessagePrioritySettings as Priorities;
-
 impl SwarmSettings {
     /// Generates random priorities, and adds them to `world` as faults that change link latencies. All other link
     /// settings are copied from `link`.

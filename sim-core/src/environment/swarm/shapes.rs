@@ -37,10 +37,6 @@ pub struct PartitionSettings {
     pub shapes: Vec<PartitionShape>,
 }
 
-/// The former name of [`PartitionSettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::PartitionSettings as Partitions;
-
 /// How a partition divides the nodes.
 ///
 /// ```
@@ -68,10 +64,6 @@ pub enum PartitionShape {
     /// One node is repeatedly isolated and reconnected.
     Flapping,
 }
-
-/// The former name of [`PartitionShape`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::PartitionShape as Shape;
 
 impl PartitionShape {
     /// All shapes, with their names in scenarios.

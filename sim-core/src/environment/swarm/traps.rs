@@ -42,10 +42,6 @@ pub struct TriggeredFaultSettings {
     pub lasting: Span<Duration>,
 }
 
-/// The former name of [`TriggeredFaultSettings`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TriggeredFaultSettings as Traps;
-
 /// The probability that a trap fires when its trigger occurs is chosen from these percentages. If traps always fired,
 /// the protocol might never make enough progress for a fault to expose a bug.
 const FIRE_PERCENTS: [u32; 3] = [100, 50, 10];

@@ -77,10 +77,6 @@ fn untyped_message<P: Protocol>(message: &P::Message) -> Message<'_> {
 #[derive(Debug)]
 pub struct ObserverAdapter<F>(pub F);
 
-/// The former name of [`ObserverAdapter`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ObserverAdapter as Untyped;
-
 impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAdapter<F> {
     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
         self.0.happened(

@@ -60,10 +60,6 @@ pub struct ProcessView<'a> {
     pub state: &'a dyn ErasedState,
 }
 
-/// The former name of [`ProcessView`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ProcessView as Process;
-
 /// A type-erased process state. It can be printed, or downcast by code that knows the protocol.
 ///
 /// ```
@@ -76,10 +72,6 @@ pub use self::ProcessView as Process;
 /// assert_eq!((format!("{state:?}").as_str(), inside.downcast_ref()), ("7", Some(&7_u64)));
 /// ```
 pub trait ErasedState: Debug + Any {}
-
-/// The former name of [`ErasedState`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ErasedState as State;
 
 impl<T: Debug + Any> ErasedState for T {}
 
@@ -105,10 +97,6 @@ pub trait ErasedRecords {
     /// Panics if the index is out of bounds.
     fn record(&self, index: usize) -> RecoveredEntry<&dyn Debug>;
 }
-
-/// The former name of [`ErasedRecords`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ErasedRecords as Records;
 
 impl<R: Debug> ErasedRecords for Vec<R> {
     fn count(&self) -> usize {

@@ -73,10 +73,6 @@ pub struct GenericOperation {
     pub accesses: Option<Vec<Access>>,
 }
 
-/// The former name of [`GenericOperation`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::GenericOperation as Reading;
-
 /// A single read, write or append within a transaction.
 ///
 /// ```

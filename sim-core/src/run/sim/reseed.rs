@@ -44,10 +44,6 @@ pub struct SeedChange {
     pub seed: u64,
 }
 
-/// The former name of [`SeedChange`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::SeedChange as Reseed;
-
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Adds the seed changes to the event queue. They do not count towards the number of events, and do not consume the
     /// arrival numbers that order simultaneous events.

@@ -91,10 +91,6 @@ pub struct SimulationSetup<P: Protocol, C: Client<P>> {
     pub schedulers: Vec<(&'static str, DelayPredicate<P>)>,
 }
 
-/// The former name of [`SimulationSetup`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::SimulationSetup as Setup;
-
 impl<P: Protocol, C: Client<P>> SimulationSetup<P, C> {
     /// Creates a setup without clients, in which only the built-in properties are checked.
     pub fn new(seed: u64, world: EnvironmentSettings, cluster: Cluster<P::Config>) -> Self {

@@ -53,10 +53,6 @@ pub(crate) fn write_nodes<H: Hasher>(names: u64, state: &mut H) {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NodePermutation(Vec<NodeId>);
 
-/// The former name of [`NodePermutation`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::NodePermutation as Names;
-
 impl NodePermutation {
     /// Creates the permutation that maps node `i` to `names[i]`.
     ///
@@ -164,10 +160,6 @@ impl Hasher for PermutingHasher<'_> {
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct OrderInsensitive<C>(pub C);
-
-/// The former name of [`OrderInsensitive`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::OrderInsensitive as Unordered;
 
 impl<C> Hash for OrderInsensitive<C>
 where

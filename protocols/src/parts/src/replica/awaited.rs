@@ -10,10 +10,6 @@ pub struct RequestsAwaitingReply {
     clients: Vec<u32>,
 }
 
-/// The former name of [`RequestsAwaitingReply`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RequestsAwaitingReply as Awaited;
-
 impl RequestsAwaitingReply {
     /// Records that a client is waiting for this leader to reply to `id`.
     pub fn expect(&mut self, id: RequestId) {

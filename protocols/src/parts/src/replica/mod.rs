@@ -8,8 +8,6 @@ mod liveness;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-#[doc(hidden)]
-pub use self::awaited::Awaited;
 pub use self::awaited::RequestsAwaitingReply;
 pub use self::liveness::{LogConvergence, StableLeader};
 
@@ -94,15 +92,3 @@ impl<T: Clone + Default> LastObservedValues<T> {
         grow_to(&mut self.0, row)
     }
 }
-
-/// The former name of [`LogSummary`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::LogSummary as Held;
-
-/// The former name of [`LastObservedValues`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::LastObservedValues as Seen;
-
-/// The former name of [`LogConvergence`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::LogConvergence as SameLog;

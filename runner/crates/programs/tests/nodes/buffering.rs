@@ -3,7 +3,7 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use serde_json::json;
-use sim_runner_lib::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 use crate::sweep_source;
 

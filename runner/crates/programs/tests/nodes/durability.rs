@@ -5,7 +5,7 @@
 use std::process::Command;
 
 use sim_runner_lib::Catalogue;
-use sim_runner_lib::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 #[test]
 #[ignore = "needs ptrace and cc"]

@@ -29,9 +29,9 @@ mod written_lines;
 use std::fmt::Write as _;
 
 use serde_json::{Value, json};
+use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
-use sim_runner_lib::scenario::ScenarioSource;
-use sim_runner_lib::summary::SweepSummary;
+use sim_scenario::ScenarioSource;
 
 /// A one-second scenario with no clients or faults.
 const IDLE: &str = "run: { for: 1s, seeds: 0..1 }\nexpect: { always: [no_panic] }";

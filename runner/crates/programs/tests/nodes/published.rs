@@ -2,9 +2,9 @@
 //! tested with both a correct and a flawed program.
 
 use serde_json::{Value, json};
-use sim_runner_lib::summary::SweepSummary;
 #[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_runner_lib::summary::SweepVerdict;
+use sim_record::released::SweepVerdict;
+use sim_record::verdict::summary::SweepSummary;
 
 use crate::{IDLE, faults, init_ok, scripted_program, sweep, to, try_sweep, violation};
 

@@ -5,8 +5,8 @@
 use std::process::Command;
 use std::sync::LazyLock;
 
-use sim_runner_lib::scenario::ScenarioSource;
-use sim_runner_lib::summary::SweepSummary;
+use sim_record::verdict::summary::SweepSummary;
+use sim_scenario::ScenarioSource;
 
 use crate::{faults, sweep_source, violation};
 

@@ -4,7 +4,7 @@
 
 use std::sync::LazyLock;
 
-use sim_runner_lib::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 use crate::compilers::compile;
 use crate::sweep_source;

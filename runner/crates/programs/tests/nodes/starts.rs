@@ -12,7 +12,7 @@ use std::{env, fs, thread};
 use sim_core::Time;
 use sim_probe::{Listener, Observation, Probe};
 use sim_runner_lib::Catalogue;
-use sim_runner_lib::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/nodes/starts.py");
 

@@ -4,8 +4,8 @@
 
 use std::sync::LazyLock;
 
-use sim_runner_lib::scenario::ScenarioSource;
-use sim_runner_lib::summary::SweepSummary;
+use sim_record::verdict::summary::SweepSummary;
+use sim_scenario::ScenarioSource;
 
 use crate::compilers::compile;
 use crate::{sweep_source, violation};

@@ -4,7 +4,7 @@
 
 use std::process::Command;
 
-use sim_runner_lib::scenario::ScenarioSource;
+use sim_scenario::ScenarioSource;
 
 use crate::{sweep_source, violation};
 

@@ -20,10 +20,6 @@ pub struct HitCounts {
     pub seeds: u64,
 }
 
-/// The former name of [`HitCounts`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::HitCounts as Reached;
-
 impl HitCounts {
     /// Adds the counts from other runs.
     pub(crate) const fn add(&mut self, other: Self) {

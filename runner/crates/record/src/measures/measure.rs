@@ -5,10 +5,6 @@ use sim_core::{Duration, Time};
 
 pub use sim_scenario::quantity::QuantityKind;
 
-/// The former name of [`QuantityKind`], kept for backward compatibility.
-#[doc(hidden)]
-pub use QuantityKind as Sort;
-
 /// A quantity that a scenario measures.
 #[derive(Clone, PartialEq, Debug)]
 pub struct MeasuredQuantity {
@@ -20,10 +16,6 @@ pub struct MeasuredQuantity {
     pub law: Option<(f64, &'static str)>,
 }
 
-/// The former name of [`MeasuredQuantity`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MeasuredQuantity as Measure;
-
 /// The value of a quantity that was measured in one run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum MeasuredValue {
@@ -34,7 +26,3 @@ pub enum MeasuredValue {
     /// A list of durations, such as the latency of each request.
     Lengths(Vec<Duration>),
 }
-
-/// The former name of [`MeasuredValue`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::MeasuredValue as Reading;

@@ -8,11 +8,6 @@ pub use crate::released::RunOutcome;
 #[expect(clippy::disallowed_types, reason = "the path is released")]
 pub use crate::released::Verdict;
 
-/// The former name of [`RunOutcome`], kept for backward compatibility.
-#[expect(clippy::disallowed_types, reason = "the path is released")]
-#[doc(hidden)]
-pub use self::RunOutcome as Outcome;
-
 /// The results of clients' operations.
 #[derive(Clone, Default, Debug)]
 pub struct OperationStats {
@@ -25,10 +20,6 @@ pub struct OperationStats {
     /// How much of the time with a pending request the system spent answering.
     pub served: AvailabilitySamples,
 }
-
-/// The former name of [`OperationStats`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::OperationStats as Operations;
 
 impl OperationStats {
     /// Returns the total number of operations, whether they were answered, were refused or have an unknown outcome.
@@ -46,7 +37,3 @@ pub struct AvailabilitySamples {
     /// The number of those intervals in which a request was answered, or was about to be without unusual delay.
     pub tenths: u64,
 }
-
-/// The former name of [`AvailabilitySamples`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::AvailabilitySamples as Served;

@@ -35,16 +35,12 @@ use sim_text::names::NodeNames;
 
 pub use chain::CausalEventChain;
 #[doc(hidden)]
-pub use chain::{Chain, ChainTarget};
+pub use chain::ChainTarget;
 #[doc(hidden)]
 pub use headline::WORLD;
 pub(crate) use recorder::TraceRecorder;
 pub use source_locations::EffectSourceLocations;
-#[doc(hidden)]
-pub use source_locations::Lines;
 pub(crate) use state_allowance::StateAllowance;
-#[doc(hidden)]
-pub use state_changes::Part;
 pub use state_changes::StateFieldChange;
 
 /// The events, messages and client operations of one run, with their causal links.
@@ -72,10 +68,6 @@ pub struct RunTrace {
     pub outcome: crate::released::RunOutcome,
 }
 
-/// The former name of [`RunTrace`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RunTrace as Chronicle;
-
 /// Selects which part of a run to record. Faults, crashes, restarts and the violation are recorded even if they fall
 /// outside the selected time range.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -94,10 +86,6 @@ pub struct TraceCaptureOptions {
     /// The maximum number of events to record.
     pub most_events: usize,
 }
-
-/// The former name of [`TraceCaptureOptions`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TraceCaptureOptions as Excerpt;
 
 impl Default for TraceCaptureOptions {
     /// Returns options that record the whole run, including the states of processes.
@@ -197,10 +185,6 @@ pub enum EventKind {
     },
 }
 
-/// The former name of [`EventKind`], kept for backward compatibility.
-#[doc(hidden)]
-pub use EventKind as What;
-
 /// An action that a node or client performs while handling an event, such as sending a message or writing to disk.
 #[derive(Clone, Debug)]
 pub enum Effect {
@@ -297,10 +281,6 @@ pub enum DeliveryStatus {
     /// The message was still in flight when the run ended.
     UnderWay,
 }
-
-/// The former name of [`DeliveryStatus`], kept for backward compatibility.
-#[doc(hidden)]
-pub use DeliveryStatus as End;
 
 /// A client operation and its result.
 #[derive(Clone, Debug)]

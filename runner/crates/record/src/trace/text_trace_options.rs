@@ -34,10 +34,6 @@ pub struct TextTraceOptions {
     pub width: usize,
 }
 
-/// The former name of [`TextTraceOptions`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::TextTraceOptions as StoryOptions;
-
 /// How to print a log message that is wider than the trace.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]

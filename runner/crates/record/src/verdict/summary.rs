@@ -205,10 +205,6 @@ pub struct SweepSummary {
     service: SweepService,
 }
 
-/// The former name of [`SweepSummary`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::SweepSummary as Summary;
-
 /// The seeds that violated one property.
 #[derive(Clone, Default, Debug)]
 pub struct FailingSeeds {
@@ -220,10 +216,6 @@ pub struct FailingSeeds {
     pub ways: BTreeMap<FailureGroupKey, FailureGroup>,
 }
 
-/// The former name of [`FailingSeeds`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::FailingSeeds as Failures;
-
 /// Failures of one property that happened in the same way, and so probably come from the same bug.
 #[derive(Clone, Debug)]
 pub struct FailureGroup {
@@ -232,10 +224,6 @@ pub struct FailureGroup {
     /// The failing run with the fewest events. If several runs are equally short, this is the one with the lowest seed.
     pub cheapest: Failure,
 }
-
-/// The former name of [`FailureGroup`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::FailureGroup as Way;
 
 impl FailingSeeds {
     /// Returns the failure groups, largest first. Groups of equal size are ordered by the length of their shortest run,
@@ -321,10 +309,6 @@ pub struct UndecidedSeeds {
     /// The lowest undecided seeds, each with its reason.
     pub lowest: Vec<(u64, String)>,
 }
-
-/// The former name of [`UndecidedSeeds`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::UndecidedSeeds as Undecided;
 
 impl SweepSummary {
     /// Creates an empty summary that keeps up to `remembered` individual failures per property.

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use sim_core::decide::{Left, MidStepCrash, PacketHeader, PacketKind};
+use sim_core::decide::{MidStepCrash, PacketHeader, PacketKind, SurvivingWrites};
 use sim_core::id::MachineId;
 use sim_core::protocol::MessageKindId;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
@@ -295,7 +295,11 @@ fn left(
     let (node, nth) = numbered(diagnostics, &word)?;
     let seat = seat(diagnostics, topology, &node)?;
     let torn = given(&spec.torn) == Some(true);
-    Some(ScheduledDecision::Left { seat, nth, is: Left { kept: kept.value?.into(), torn } })
+    Some(ScheduledDecision::Left {
+        seat,
+        nth,
+        is: SurvivingWrites { kept: kept.value?.into(), torn },
+    })
 }
 
 fn crash(

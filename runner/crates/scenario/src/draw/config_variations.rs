@@ -17,10 +17,6 @@ pub struct ConfigVariations {
     by_seed: Vec<SeedSetting>,
 }
 
-/// The former name of [`ConfigVariations`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ConfigVariations as Knobs;
-
 /// One protocol setting, and the values that it can take.
 #[derive(Clone, Debug)]
 struct RandomizedSetting {

@@ -105,7 +105,7 @@ fn restore_stays_up(tree: &mut Node) {
 }
 
 fn with_revision(text: &str, revision: u32) -> Option<String> {
-    let tree = yaml::parse(text).ok()?;
+    let tree = yaml::read(text).ok()?;
     let runs_programs = match tree.get("protocol")?.text()? {
         "linux" => true,
         "maelstrom" => names_program(&tree),

@@ -9,10 +9,6 @@ use serde::de::{Deserialize, Deserializer, Error};
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SeedRange(pub Range<u64>);
 
-/// The former name of [`SeedRange`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::SeedRange as Seeds;
-
 /// A selection of seeds, as written in a scenario or on the command line.
 pub enum SeedSpec {
     /// A number of seeds.

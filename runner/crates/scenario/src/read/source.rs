@@ -9,6 +9,7 @@ use serde::de::DeserializeOwned;
 use sim_core::subject::Renames;
 use sim_yaml::Node;
 
+use crate::BuiltInScenarios;
 use crate::compile::warnings;
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 use crate::read::de;
@@ -19,7 +20,6 @@ use crate::read::spelling;
 use crate::read::splice::follow;
 use crate::read::written_text::WrittenText;
 use crate::read::yaml;
-use crate::{BuiltInScenarios, released};
 use sim_text::{paths, suggest};
 
 /// The source text of a scenario, with all overrides applied.
@@ -36,10 +36,6 @@ pub struct ScenarioSource {
     pub overrides: Vec<String>,
 }
 
-/// The former name of [`ScenarioSource`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ScenarioSource as Source;
-
 impl ScenarioSource {
     /// Creates a scenario from a string, without reading a file.
     #[must_use]
@@ -49,16 +45,16 @@ impl ScenarioSource {
     }
 
     /// Reads a scenario file. If `path` does not exist, it is looked up in the `scenarios` folder, so that `mine`
-    /// resolves to `scenarios/mine.yaml`. Failing that, it is treated as the name of a built-in scenario, which can be
-    /// written as either `raft/swarm` or `scenarios/raft/swarm.yaml`.
+    /// resolves to `scenarios/mine.yaml`.
     ///
     /// # Errors
     /// Fails if the file cannot be read. The error suggests a fix.
     pub fn read(path: impl AsRef<Path>) -> Result<Self, ScenarioErrors> {
-        Self::find(path, released::shipped_or(BuiltInScenarios::NONE))
+        Self::find(path, BuiltInScenarios::NONE)
     }
 
-    /// Like [`read`](Self::read), but takes the built-in scenarios as an argument.
+    /// Like [`read`](Self::read), but also finds a built-in scenario, which can be written as either `raft/swarm` or
+    /// `scenarios/raft/swarm.yaml`.
     #[doc(hidden)]
     pub fn find(
         path: impl AsRef<Path>,
@@ -576,13 +572,15 @@ mod tests {
 
     #[test]
     fn a_scenario_that_comes_with_the_tool_needs_no_file() {
-        released::ship(&[("raft/figure_8", "protocol: raft\n")]);
+        let built_in = BuiltInScenarios::new(&[("raft/figure_8", "protocol: raft\n")]);
         for typed in ["raft/figure_8", "scenarios/raft/figure_8.yaml", "./raft/figure_8.yaml"] {
-            let source = ScenarioSource::read(typed).unwrap_or_else(|errors| panic!("{errors}"));
+            let source =
+                ScenarioSource::find(typed, built_in).unwrap_or_else(|errors| panic!("{errors}"));
             assert_eq!(source.name, "raft/figure_8");
             assert!(source.text.contains("protocol: raft"));
+            let parsed = crate::ParsedScenario::new(&source).expect("the text is valid");
             let without =
-                crate::protocol_of(&source, &["bracha"]).expect_err("Raft is not a known protocol");
+                parsed.protocol(&["bracha"], built_in).expect_err("Raft is not a known protocol");
             assert!(without.to_string().contains("built without"), "{without}");
         }
     }

@@ -1,7 +1,7 @@
 //! Formats decisions as entries of a scenario's `schedule`.
 
 use sim_core::Duration;
-use sim_core::decide::{Left, PacketHeader, PacketKind};
+use sim_core::decide::{PacketHeader, PacketKind, SurvivingWrites};
 use sim_core::id::{MachineId, NodeId};
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
 use sim_core::world::Endpoint;
@@ -13,7 +13,7 @@ use sim_text::names::{self, NodeNames};
 pub type ScheduleEntryFields = Vec<(&'static str, String)>;
 
 /// Returns the `kept` and `torn` fields of a schedule entry, which describe the disk writes that survived a crash.
-fn left(left: &Left) -> ScheduleEntryFields {
+fn left(left: &SurvivingWrites) -> ScheduleEntryFields {
     let torn = left.torn.then(|| ("torn", String::from("true")));
     [("kept", left.kept.to_string())].into_iter().chain(torn).collect()
 }

@@ -8,13 +8,9 @@ use serde::{Deserialize, Serialize};
 use sim_core::Time;
 
 pub(crate) use self::decision_log::DecisionLog;
-#[doc(hidden)]
-pub use self::decision_log::Decisions;
 pub use self::decision_log::RecordedDecisions;
 pub(crate) use self::event_log::EventLogRecorder;
 pub use self::event_log::{CompactEventLog, EventLogEntry};
-#[doc(hidden)]
-pub use self::event_log::{Event, Trail};
 
 /// The random decisions and the events of a run, stored so that a later build can replay it.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -38,10 +34,6 @@ pub struct ReplayDivergence {
     pub now: Option<EventLogEntry>,
 }
 
-/// The former name of [`ReplayDivergence`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ReplayDivergence as Departure;
-
 /// The result of replaying a recording.
 #[derive(Debug)]
 pub struct ReplayResult {
@@ -57,10 +49,6 @@ pub struct ReplayResult {
     /// is a list of key-value pairs. Decisions that a schedule cannot express are omitted.
     pub entries: Vec<Vec<(&'static str, String)>>,
 }
-
-/// The former name of [`ReplayResult`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::ReplayResult as Retraced;
 
 impl Recording {
     /// Returns the recording of a run that has not been recorded yet. A replay then takes every decision from the seed.

@@ -82,7 +82,7 @@ impl Catalogue {
     /// The scenarios that can be run by name without a file.
     #[doc(hidden)]
     pub fn scenarios(&self) -> BuiltInScenarios {
-        sim_scenario::released::shipped_or(self.scenarios)
+        self.scenarios
     }
 
     /// Reads a scenario from the file at `path`. If there is no such file, looks for a built-in scenario with that
@@ -260,10 +260,6 @@ pub trait CatalogueEntry: Send + Sync {
     fn prepare(&self, source: &ScenarioSource)
     -> Result<Box<dyn PreparedScenario>, ScenarioErrors>;
 }
-
-/// The former name of [`CatalogueEntry`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::CatalogueEntry as Entry;
 
 /// A protocol's simulation engine, together with its metadata.
 #[derive(Clone)]

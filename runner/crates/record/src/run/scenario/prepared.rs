@@ -378,10 +378,6 @@ pub trait PreparedScenario: Send + Sync {
     fn fingerprints(&self, seed: u64) -> Vec<(u64, String)>;
 }
 
-/// The former name of [`PreparedScenario`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::PreparedScenario as Prepared;
-
 /// Optional data for a worker to collect about each run.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct WorkerOptions {
@@ -391,10 +387,6 @@ pub struct WorkerOptions {
     /// Whether to record coverage, which slows down every run.
     pub coverage: bool,
 }
-
-/// The former name of [`WorkerOptions`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::WorkerOptions as Notes;
 
 /// Runs one scenario repeatedly with different seeds, reusing allocations between runs.
 pub trait SimulationWorker {
@@ -436,7 +428,3 @@ pub trait SimulationWorker {
         self.run_otherwise(seed, variation).into()
     }
 }
-
-/// The former name of [`SimulationWorker`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::SimulationWorker as Worker;

@@ -23,10 +23,6 @@ pub struct RunVariation {
     pub until: Option<Time>,
 }
 
-/// The former name of [`RunVariation`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RunVariation as Variation;
-
 impl RunVariation {
     /// Creates a variation that forces a single decision.
     #[must_use]
@@ -47,10 +43,6 @@ pub struct RandomDecision {
     /// The simulated time of the decision.
     pub time: Time,
 }
-
-/// The former name of [`RandomDecision`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RandomDecision as Decision;
 
 /// Records the final outcome of each random decision in a run, including any override from the scenario's schedule.
 #[derive(Default)]

@@ -5,7 +5,7 @@ use std::fmt;
 use std::rc::Rc;
 
 use sim_core::decide::{
-    DecisionHook, Left, MidStepCrash, PacketHeader, PendingStep, SharedDecider,
+    DecisionHook, MidStepCrash, PacketHeader, PendingStep, SharedDecider, SurvivingWrites,
 };
 use sim_core::id::{ClientId, MachineId};
 use sim_core::rng::RngKey;
@@ -72,7 +72,7 @@ impl DecisionHook for ChainedDecider {
         self.decide_in_turn(drawn, |decider, drawn| decider.crash_point(seat, effects, drawn))
     }
 
-    fn left(&mut self, seat: MachineId, drawn: Left) -> Left {
+    fn left(&mut self, seat: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
         self.decide_in_turn(drawn, |decider, drawn| decider.left(seat, drawn))
     }
 

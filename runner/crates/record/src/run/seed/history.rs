@@ -36,10 +36,6 @@ pub enum OperationStatus {
     Unknown,
 }
 
-/// The former name of [`OperationStatus`], kept for backward compatibility.
-#[doc(hidden)]
-pub use OperationStatus as How;
-
 impl OperationStatus {
     /// Returns `ok`, `refused` or `unknown`.
     #[must_use]

@@ -28,10 +28,6 @@ pub enum FailureGroupKey {
     Panic(String),
 }
 
-/// The former name of [`FailureGroupKey`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::FailureGroupKey as Signature;
-
 impl fmt::Display for FailureGroupKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -13,10 +13,6 @@ pub struct CausalEventChain {
     pub links: Vec<EventId>,
 }
 
-/// The former name of [`CausalEventChain`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::CausalEventChain as Chain;
-
 /// What a chain of events explains.
 #[derive(Clone, Debug)]
 #[non_exhaustive]

@@ -20,10 +20,6 @@ pub struct EffectSourceLocations {
     readers: BTreeMap<EventId, SourceLocation>,
 }
 
-/// The former name of [`EffectSourceLocations`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::EffectSourceLocations as Lines;
-
 impl EffectSourceLocations {
     /// Returns the source location of the code that caused an effect. `effect` is an index into
     /// [`Event::effects`](super::Event::effects).

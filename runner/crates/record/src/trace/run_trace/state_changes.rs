@@ -29,10 +29,6 @@ pub struct StateFieldChange {
     pub is: Option<Rc<str>>,
 }
 
-/// The former name of [`StateFieldChange`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::StateFieldChange as Part;
-
 /// Remembers the last state of one process, in order to report which fields each step changes.
 #[derive(Default)]
 pub(super) struct StateTracker {

@@ -195,7 +195,7 @@ mod fingerprints;
 
 #[cfg(test)]
 mod tests {
-    use sim_runner::scenario::ScenarioSource;
+    use sim_runner::internal::ScenarioSource;
 
     use super::*;
 

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use sim_core::decide::{DecisionHook, Left, PacketHeader, PacketKind};
+use sim_core::decide::{DecisionHook, PacketHeader, PacketKind, SurvivingWrites};
 use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::process::host::TASK_DELAY;
 use sim_core::rng::RngKey;
@@ -29,10 +29,6 @@ use sim_text::names::{self, NodeNames};
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct RecordedDecisions(BTreeMap<String, BTreeMap<String, String>>);
-
-/// The former name of [`RecordedDecisions`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::RecordedDecisions as Decisions;
 
 /// Records the random decisions of a run, or replays recorded ones.
 ///
@@ -281,7 +277,7 @@ impl DecisionHook for DecisionLog {
         self.decide(&DecisionStreamId::CrashPoint(seat), drawn).is
     }
 
-    fn left(&mut self, seat: MachineId, drawn: Left) -> Left {
+    fn left(&mut self, seat: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
         self.decide_as(&DecisionStreamId::Left(seat), drawn, |nth, is| {
             Some(ScheduledDecision::Left { seat, nth, is })
         })

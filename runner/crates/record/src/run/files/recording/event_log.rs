@@ -31,10 +31,6 @@ pub struct CompactEventLog {
     events: Vec<String>,
 }
 
-/// The former name of [`CompactEventLog`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::CompactEventLog as Trail;
-
 /// An entry in the event log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct EventLogEntry {
@@ -44,10 +40,6 @@ pub struct EventLogEntry {
     /// wording must not change.
     pub label: String,
 }
-
-/// The former name of [`EventLogEntry`], kept for backward compatibility.
-#[doc(hidden)]
-pub use self::EventLogEntry as Event;
 
 impl CompactEventLog {
     /// Encodes a list of events.

@@ -1,6 +1,6 @@
 //! Encodes individual decisions as tokens without whitespace.
 
-use sim_core::decide::Left;
+use sim_core::decide::SurvivingWrites;
 use sim_core::rng::RngKey;
 use sim_core::{DeliveryOutcome, Duration};
 
@@ -71,7 +71,7 @@ impl TokenEncodable for DeliveryOutcome {
 
 /// Encoded as the number of writes that survived the crash, such as `2`. If the following write was torn, `torn` is
 /// appended, as in `0torn`.
-impl TokenEncodable for Left {
+impl TokenEncodable for SurvivingWrites {
     fn print(&self) -> String {
         format!("{}{}", self.kept, if self.torn { "torn" } else { "" })
     }
@@ -147,8 +147,10 @@ mod tests {
         assert_eq!(DeliveryOutcome::Arrives { after, copy }.print(), "5+7");
         assert_eq!(DeliveryOutcome::parse("5+7"), Some(DeliveryOutcome::Arrives { after, copy }));
         assert_eq!(DeliveryOutcome::parse("soon"), None);
-        for left in [Left { kept: 0, torn: true }, Left { kept: 12, torn: false }] {
-            assert_eq!(Left::parse(&left.print()), Some(left));
+        for left in
+            [SurvivingWrites { kept: 0, torn: true }, SurvivingWrites { kept: 12, torn: false }]
+        {
+            assert_eq!(SurvivingWrites::parse(&left.print()), Some(left));
         }
         assert_eq!(RngKey::parse(&RngKey::new(u64::MAX).print()), Some(RngKey::new(u64::MAX)));
     }

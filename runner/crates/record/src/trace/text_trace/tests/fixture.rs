@@ -7,8 +7,8 @@ pub(super) use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::check::Violation;
 pub(super) use sim_core::check::{Invariant, Step};
 pub(super) use sim_core::client::{ScriptedTask, SingleReplyClient};
-pub(super) use sim_core::events::{Event, Follower, ObserverAdapter};
-pub(super) use sim_core::fault::{Ailment, Fault, FaultKind};
+pub(super) use sim_core::events::{Event, Observer, ObserverAdapter};
+pub(super) use sim_core::fault::{DiskFault, Fault, FaultKind};
 pub(super) use sim_core::id::NodeId;
 pub(super) use sim_core::protocol::{Cluster, MessageKindId, Protocol, RecoveredRecords};
 use sim_core::report::{Evidence, FailureKind};
@@ -247,7 +247,7 @@ pub(super) fn headlines(
     #[derive(Default)]
     struct EventLineCollector(Rc<RefCell<Vec<String>>>);
 
-    impl Follower for EventLineCollector {
+    impl Observer for EventLineCollector {
         fn happened(&mut self, _: Time, event: &Event<'_>) {
             self.0.borrow_mut().push(headline(event));
         }
