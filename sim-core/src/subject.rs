@@ -257,8 +257,8 @@ pub trait Subject: 'static {
     const SCHEDULERS: &'static [AdversarialScheduler<Self>] = &[];
     /// The known bugs that a config can switch on. Usually [`Flaw::TABLE`](Flaws).
     const FLAWS: &'static [Flaw] = &[];
-    /// The names of the flaws that a node reads from [`Cluster::mutant`] rather than from its config. This lets a
-    /// protocol add flaws without changing a public config type.
+    /// The names of the flaws that a node reads from [`Cluster::mutant`] rather than from its config. This is how a
+    /// protocol offers the flaws of a protocol that it embeds.
     const MUTANTS: &'static [&'static str] = &[];
     /// The properties, flaws, coverage points and settings that have been renamed since they were released.
     const RENAMES: Renames = Renames::NONE;

@@ -10,19 +10,20 @@ use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
 use sim_core::protocol::{Cluster, Protocol, RecoveredEntry, RecoveredRecords};
 use sim_core::subject::{CheckerFactory, Subject};
 use sim_core::time::Time;
-use sim_protocols::kv::{self, Kv};
+use sim_protocol_parts::store::Store;
+use sim_protocols::kv;
 use sim_protocols::raft::{
     Config, Entry, EntryId, EntryPayload, Index, Message, Raft, RaftSubject, Record, Request, Term,
     Timer,
 };
 
-type Envelope = (NodeId, NodeId, Message<Kv>);
+type Envelope = (NodeId, NodeId, Message<Store>);
 
 /// Nodes, their disks, and the messages between them.
 pub(crate) struct TestCluster {
     cluster: Cluster<Config>,
-    nodes: Vec<Option<Raft<Kv>>>,
-    disks: Vec<Vec<RecoveredEntry<Record<Kv>>>>,
+    nodes: Vec<Option<Raft<Store>>>,
+    disks: Vec<Vec<RecoveredEntry<Record<Store>>>>,
     incarnations: Vec<u32>,
     /// The nodes that can reach each other at the moment.
     connected: Vec<u32>,
@@ -36,7 +37,7 @@ pub(crate) struct TestCluster {
 
 struct NamedInvariant {
     name: &'static str,
-    invariant: Box<dyn Invariant<Raft<Kv>>>,
+    invariant: Box<dyn Invariant<Raft<Store>>>,
 }
 
 impl TestCluster {
@@ -77,7 +78,7 @@ impl TestCluster {
     }
 
     /// Returns a node's state. Panics if the node is down.
-    pub(crate) fn node(&self, node: u32) -> &Raft<Kv> {
+    pub(crate) fn node(&self, node: u32) -> &Raft<Store> {
         self.nodes[node as usize].as_ref().expect("the node is up")
     }
 
@@ -117,12 +118,12 @@ impl TestCluster {
     /// Delivers a client request to a node.
     pub(crate) fn request(&mut self, node: u32, number: u32, command: &str) {
         let id = RequestId { client: ClientId(0), number };
-        let command = kv::parse_command(command).expect("the command is valid");
+        let command = kv::parse_command(command).expect("the command is valid").into();
         self.step(node, |raft, cx| raft.on_request(cx, id, Request::Command(command)));
     }
 
     /// Delivers `message` to `node` as if it came from `from`, whether or not that node actually sent it.
-    pub(crate) fn deliver(&mut self, node: u32, from: u32, message: Message<Kv>) {
+    pub(crate) fn deliver(&mut self, node: u32, from: u32, message: Message<Store>) {
         self.step(node, |raft, cx| raft.on_message(cx, NodeId(from), message));
     }
 
@@ -176,7 +177,7 @@ impl TestCluster {
         self.step(node, |raft, cx| raft.on_start(cx));
     }
 
-    fn step(&mut self, node: u32, run: impl FnOnce(&mut Raft<Kv>, &mut Context<Raft<Kv>>)) {
+    fn step(&mut self, node: u32, run: impl FnOnce(&mut Raft<Store>, &mut Context<Raft<Store>>)) {
         let me = NodeId(node);
         let mut cx = Context::bare(me, self.cluster.size());
         let raft = self.nodes[me.index()].as_mut().expect("the node is up");
@@ -198,7 +199,7 @@ impl TestCluster {
         cx.take_effects().into_iter().for_each(|effect| self.apply(me, effect));
     }
 
-    fn apply(&mut self, me: NodeId, effect: Effect<Raft<Kv>>) {
+    fn apply(&mut self, me: NodeId, effect: Effect<Raft<Store>>) {
         match effect {
             Effect::Send { to: Destination::One(to), message } => {
                 self.in_flight.push((me, to, message))
@@ -220,7 +221,7 @@ impl TestCluster {
     }
 }
 
-fn disk(terms: &[u64]) -> Vec<RecoveredEntry<Record<Kv>>> {
+fn disk(terms: &[u64]) -> Vec<RecoveredEntry<Record<Store>>> {
     let term = Term(terms.last().copied().unwrap_or_default());
     let mut records = vec![Record::Vote { term, vote: None }];
     let mut previous = EntryId::default();

@@ -42,9 +42,8 @@
 
 mod checks;
 mod detector;
-pub mod flaw;
+mod flaw;
 mod highlight;
-mod released;
 mod renames;
 mod rounds;
 mod rules;
@@ -59,7 +58,7 @@ use self::detector::FailureDetector;
 use self::rounds::PhaseMessages;
 
 pub use self::checks::{Agreement, NoConflictingVotes, Termination, Validity};
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::subject::BenOrSubject;
 pub use self::wire::{BinaryValue, Message, Phase, Request};
 
@@ -121,8 +120,6 @@ pub struct BenOrNode {
     me: NodeId,
     nodes: usize,
     config: Config,
-    /// The known bug that is enabled on this node, if any.
-    flaw: Option<flaw::Flaw>,
     /// The first value that a client proposed to this node.
     proposal: Option<BinaryValue>,
     /// The value that this node currently favours, or `None` until it receives a value from a client or a peer.
@@ -153,7 +150,6 @@ impl Protocol for BenOrNode {
             me,
             nodes: cluster.len(),
             config,
-            flaw: released::flaw_of(cluster.mutant(me), config.flaw),
             proposal: None,
             value: None,
             round: 1,

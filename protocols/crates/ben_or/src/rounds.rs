@@ -70,7 +70,7 @@ impl BenOrNode {
         }
         let Some(phase) = self.effective_phase(phase) else { return };
         let received = self.received.entry(phase).or_default();
-        if !receive(received, from, value, self.nodes, self.flaw) {
+        if !receive(received, from, value, self.nodes, self.config.flaw) {
             cx.reached("copied");
         }
         match value {
@@ -188,8 +188,8 @@ mod tests {
     /// Returns node 0 of a five-node cluster, with the initial value 0. It waits for three messages in each phase, and
     /// needs three votes to decide.
     fn node(escape: TerminationStrategy, flaw: Option<Flaw>) -> TestNode<BenOrNode> {
-        let config = Config { escape, ..Config::default() };
-        let mut node = TestNode::<BenOrNode>::flawed(0, 5, config, flaw.map(|flaw| flaw.name()));
+        let config = Config { escape, flaw, ..Config::default() };
+        let mut node = TestNode::<BenOrNode>::new(0, 5, config);
         node.call_handler(|node, cx| node.begin(cx, BinaryValue::Zero));
         node
     }

@@ -18,7 +18,7 @@ impl BenOrNode {
         if self.config.escape == TerminationStrategy::Detector {
             self.start_failure_detector(cx);
         }
-        if self.flaw == Some(Flaw::SpeaksUnasked) {
+        if self.config.flaw == Some(Flaw::SpeaksUnasked) {
             self.begin(cx, BinaryValue::One);
         }
     }
@@ -26,14 +26,14 @@ impl BenOrNode {
     /// Returns the number of nodes to wait for in each phase. This is n − f, because up to f of the n nodes may have
     /// crashed.
     pub(super) fn messages_needed(&self) -> usize {
-        if self.flaw != Some(Flaw::WaitsForAll) { quorum(self.nodes) } else { self.nodes }
+        if self.config.flaw != Some(Flaw::WaitsForAll) { quorum(self.nodes) } else { self.nodes }
     }
 
     /// Given the round and phase in which a message was sent, returns the round and phase in which to count it. Returns
     /// `None` if this node has already finished that phase.
     pub(super) fn effective_phase(&self, phase: (u32, Phase)) -> Option<(u32, Phase)> {
         let present = (self.round, self.phase);
-        if self.flaw != Some(Flaw::LateOnesCounted) {
+        if self.config.flaw != Some(Flaw::LateOnesCounted) {
             (phase >= present).then_some(phase)
         } else {
             Some(phase.max(present))
@@ -46,7 +46,7 @@ impl BenOrNode {
         let majority_of =
             |total| BinaryValue::BOTH.into_iter().find(|value| 2 * count(reports, *value) > total);
         let majority = majority_of(self.nodes);
-        match self.flaw {
+        match self.config.flaw {
             Some(Flaw::MostOfThoseHeard) => majority_of(reports.len()),
             Some(Flaw::HalfQuorumOfEven) => majority_of(self.nodes - 1),
             _ => majority,
@@ -56,7 +56,7 @@ impl BenOrNode {
     /// Votes for the majority value. The node must not decide yet, because other nodes may not see the same majority.
     #[track_caller]
     pub(super) fn cast_vote(&mut self, cx: &mut Context<Self>, winner: Option<BinaryValue>) {
-        if self.flaw != Some(Flaw::BelievesThePoll) || winner.is_none() {
+        if self.config.flaw != Some(Flaw::BelievesThePoll) || winner.is_none() {
             self.enter_phase(cx, Phase::Vote, winner);
         } else if let Some(value) = winner {
             self.decide(cx, value);
@@ -68,14 +68,14 @@ impl BenOrNode {
     /// value.
     pub(super) fn votes_to_decide(&self) -> usize {
         let enough = self.nodes - quorum(self.nodes) + 1;
-        if self.flaw == Some(Flaw::DecidesByOneVote) { 1 } else { enough }
+        if self.config.flaw == Some(Flaw::DecidesByOneVote) { 1 } else { enough }
     }
 
     /// Picks a random binary value. The adversarial scheduler cannot predict the result.
     #[track_caller]
     pub(super) fn toss(&self, cx: &mut Context<Self>) -> BinaryValue {
         let toss = BinaryValue::BOTH[usize::from(cx.choose(2) == 1)];
-        if self.flaw == Some(Flaw::CoinIgnored) { BinaryValue::One } else { toss }
+        if self.config.flaw == Some(Flaw::CoinIgnored) { BinaryValue::One } else { toss }
     }
 }
 

@@ -5,7 +5,6 @@ use sim_protocol_parts::prelude::*;
 
 use super::checks::AdaptiveTimeoutCheck;
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::scheduler::SCHEDULERS;
 use super::wire::{BinaryValue, Message, Request};
 use super::{
@@ -41,7 +40,6 @@ impl Subject for BenOrSubject {
         .recovers_within(Duration::from_secs(4))
         .answers_within(Duration::from_secs(3));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {

@@ -139,7 +139,7 @@ impl BrachaNode {
             cx.reached("two_echoes");
         }
         let echoes = broadcast.echoes.entry(value).or_default();
-        if !count(echoes, from, self.nodes, self.flaw) {
+        if !count(echoes, from, self.nodes, self.config.flaw) {
             cx.reached("copied_echo");
         }
         if broadcast.advance(cx, thresholds, id, value, false) {
@@ -190,7 +190,7 @@ mod tests {
 
     /// Returns node 0 of a four-node cluster.
     fn node(flaw: Option<Flaw>) -> TestNode<BrachaNode> {
-        TestNode::flawed(0, 4, Config::default(), flaw.map(|flaw| flaw.name()))
+        TestNode::new(0, 4, Config { flaw, ..Config::default() })
     }
 
     fn initial(value: u32) -> Message {

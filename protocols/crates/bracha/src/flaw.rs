@@ -3,7 +3,8 @@
 use sim_protocol_parts::prelude::*;
 
 /// A known bug that a scenario can enable, as in `config: { flaw: echo_by_majority }`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
 #[flaw(swarm = "bracha/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
@@ -31,5 +32,6 @@ pub enum Flaw {
     /// cluster.
     #[breaks(one_ready_value, agreement)]
     #[flaw(trigger = "delivered", scenario = "bracha/six_nodes", name = "echo_2f_plus_1")]
+    #[serde(rename = "echo_2f_plus_1")]
     Echo2fPlus1,
 }

@@ -13,7 +13,7 @@ impl BrachaNode {
     /// Returns whether `from` may start the broadcast `id`. A node must not start a broadcast on behalf of another
     /// node.
     pub(super) fn may_begin(&self, from: NodeId, id: BroadcastId) -> bool {
-        from == id.origin || self.flaw == Some(Flaw::SenderNotChecked)
+        from == id.origin || self.config.flaw == Some(Flaw::SenderNotChecked)
     }
 
     /// Returns how many echoes form a quorum: more than (n + f) / 2, for n nodes of which up to f are Byzantine. Any
@@ -22,7 +22,7 @@ impl BrachaNode {
     pub(super) fn echo_quorum(&self) -> usize {
         let byzantine = tolerated(self.nodes);
         let quorum = (self.nodes + byzantine) / 2 + 1;
-        match self.flaw {
+        match self.config.flaw {
             // Two quorums of this size may be disjoint, or share only Byzantine nodes.
             Some(Flaw::EchoByMajority) => self.nodes / 2,
             Some(Flaw::Echo2fPlus1) => 2 * byzantine + 1,
@@ -35,7 +35,7 @@ impl BrachaNode {
     /// honest node.
     pub(super) fn amplification_threshold(&self) -> usize {
         let one_honest = tolerated(self.nodes) + 1;
-        if self.flaw == Some(Flaw::NoAmplification) { usize::MAX } else { one_honest }
+        if self.config.flaw == Some(Flaw::NoAmplification) { usize::MAX } else { one_honest }
     }
 }
 

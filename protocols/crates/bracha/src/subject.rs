@@ -4,7 +4,6 @@ use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::forge::FORGERIES;
-use super::released::MUTANTS;
 use super::wire::{Message, Request, Value};
 use super::{
     Agreement, BrachaNode, Config, Integrity, ReadyValueAgreement, Totality, Validity, tolerated,
@@ -33,7 +32,6 @@ impl Subject for BrachaSubject {
         .with(&[FaultClass::Byzantine, FaultClass::ClockJumps])
         .cluster_sizes(&[4, 5, 6, 7, 10]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {

@@ -44,11 +44,10 @@
 //! Agreement*, SIAM Journal on Computing 12 (1983): why the signatures must be counted.
 
 mod checks;
-pub mod flaw;
+mod flaw;
 mod forge;
 mod highlight;
 mod oral;
-mod released;
 mod renames;
 mod rules;
 mod signed;
@@ -62,7 +61,7 @@ use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{LieutenantAgreement, LoyalCommanderValidity, Termination};
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::subject::ByzantineGeneralsSubject;
 pub use self::wire::{BattleOrder, Message, Request, Timer};
 
@@ -108,8 +107,6 @@ pub struct General {
     me: NodeId,
     nodes: u32,
     config: Config,
-    /// The known bug that is enabled on this node, if any.
-    flaw: Option<flaw::Flaw>,
     /// The current round, numbered from 1, or 0 if the first round has not started yet.
     round: u32,
     /// The order that the commander gives, once a client has requested it.
@@ -138,7 +135,6 @@ impl Protocol for General {
             me,
             nodes: cluster.size(),
             config,
-            flaw: released::flaw_of(cluster.mutant(me), config.flaw),
             round: 0,
             order: None,
             received: BTreeMap::new(),

@@ -174,7 +174,7 @@ mod tests {
     fn flawed_generals_accept_forged_messages_and_lose_others() {
         let flawed = |flaw| {
             let mut general = in_round(2, config(MessageModel::Oral, 2));
-            general.flaw = Some(flaw);
+            general.config.flaw = Some(flaw);
             general
         };
         let mut unchecked = flawed(Flaw::SenderNotChecked);

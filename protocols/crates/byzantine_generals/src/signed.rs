@@ -79,7 +79,7 @@ mod tests {
         assert!(general.deliver_message(2, by(&[0, 2])).is_empty());
         assert_eq!(general.signed_orders.len(), 1);
         let mut flawed = in_round(2, config(MessageModel::Signed, 1));
-        flawed.flaw = Some(Flaw::SignaturesNotCounted);
+        flawed.config.flaw = Some(Flaw::SignaturesNotCounted);
         flawed.deliver_message(2, by(&[0]));
         assert_eq!(flawed.signed_orders.len(), 1);
     }

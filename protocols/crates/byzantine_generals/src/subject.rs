@@ -5,7 +5,6 @@ use sim_protocol_parts::prelude::*;
 use super::checks::ValidRelayPaths;
 use super::flaw::Flaw;
 use super::forge::FORGERIES;
-use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
     BattleOrder, COMMANDER, Config, General, LieutenantAgreement, LoyalCommanderValidity,
@@ -50,7 +49,6 @@ impl Subject for ByzantineGeneralsSubject {
         .latency_up_to(Duration::from_millis(4))
         .does_not_guarantee(&["reply"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
 
     /// Returns the number of traitors that the cluster tolerates, which is at most m = `config.traitors`. With oral
     /// messages, a small cluster tolerates fewer: the algorithm needs more than 2k + m generals to tolerate k traitors

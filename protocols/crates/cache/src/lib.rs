@@ -52,9 +52,8 @@ mod coordinator;
 mod database;
 mod early;
 mod entries;
-pub mod flaw;
+mod flaw;
 mod highlight;
-mod released;
 mod renames;
 mod ring;
 mod rules;
@@ -81,7 +80,7 @@ pub use self::checks::{
 pub use self::config::{CacheConsistency, Config};
 pub use self::database::Database;
 pub use self::entries::Entry;
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::subject::CacheSubject;
 pub use self::wire::{Lease, Leases, Message, Record, Row, Timer};
 
@@ -106,8 +105,6 @@ pub enum CacheClusterNode {
 pub struct CacheNode {
     me: NodeId,
     config: Config,
-    /// The known bug that is enabled on this node, if any.
-    flaw: Option<flaw::Flaw>,
     ring: Box<HashRing>,
     entries: SortedMap<Key, Entry>,
     /// The most recent lease that this node issued.
@@ -124,17 +121,16 @@ pub struct CacheNode {
 impl CacheNode {
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
-        let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
-        let salt = rules::salt(me, flaw);
+        let salt = rules::salt(me, config.flaw);
         let ring = Box::new(HashRing::new(cluster, &config, salt));
         let (entries, lease, pending) = (SortedMap::new(), Lease(0), SortedMap::new());
         let (recency, statistics) = (LruOrder::default(), CacheStatistics::default());
-        Self { me, config, flaw, ring, entries, lease, pending, served: None, recency, statistics }
+        Self { me, config, ring, entries, lease, pending, served: None, recency, statistics }
     }
 
     /// Returns the cache nodes that replicate `key`.
     fn replicas(&mut self, key: Key) -> Arc<[NodeId]> {
-        self.ring.replicas(rules::position_of(key, self.flaw)).clone()
+        self.ring.replicas(rules::position_of(key, self.config.flaw)).clone()
     }
 
     fn handle(&mut self, cx: &mut Cx, from: NodeId, message: Message) {
@@ -202,7 +198,7 @@ impl Protocol for CacheClusterNode {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         if let Self::Node(node) = self {
-            node.lease = rules::first_lease(cx.now(), node.flaw);
+            node.lease = rules::first_lease(cx.now(), node.config.flaw);
             cx.set_timer(Timer::Sweep, node.config.ttl);
         }
     }

@@ -40,14 +40,16 @@ impl CacheNode {
             CacheConsistency::Strong => replicas / 2 + 1,
             CacheConsistency::Eventual => 1,
         };
-        if self.flaw == Some(Flaw::NeedsEveryReplica) { replicas } else { quorum }
+        if self.config.flaw == Some(Flaw::NeedsEveryReplica) { replicas } else { quorum }
     }
 
     /// Starts a read. Any node can coordinate a read by querying the key's replicas, even if it does not store the key
     /// itself.
     #[track_caller]
     pub(super) fn read(&mut self, cx: &mut Cx, id: RequestId, key: Key) {
-        if self.flaw != Some(Flaw::DeniesForeignKeys) || self.replicas(key).contains(&self.me) {
+        if self.config.flaw != Some(Flaw::DeniesForeignKeys)
+            || self.replicas(key).contains(&self.me)
+        {
             self.query_replicas(cx, id, key);
         } else {
             self.reply(cx, id, Row::default());
@@ -59,7 +61,8 @@ impl CacheNode {
     #[track_caller]
     pub(super) fn write(&mut self, cx: &mut Cx, id: RequestId, command: Command) {
         cx.send(DATABASE, Message::Write(id, command));
-        if let (Some(Flaw::CachesUncommitted), Command::Put { key, value }) = (self.flaw, command)
+        if let (Some(Flaw::CachesUncommitted), Command::Put { key, value }) =
+            (self.config.flaw, command)
             && let Some(row) = self.entries.get_mut(&key).and_then(|entry| entry.row.as_mut())
         {
             *row = Row { version: row.version + 1, value: Some(value) };
@@ -68,14 +71,14 @@ impl CacheNode {
 
     /// Returns whether enough replicas have replied to a read.
     pub(super) fn is_quorum(&self, replies: usize) -> bool {
-        replies == self.quorum() || self.flaw == Some(Flaw::ReadsOneCopy)
+        replies == self.quorum() || self.config.flaw == Some(Flaw::ReadsOneCopy)
     }
 
     /// Returns the cached row if all replicas that responded have the same version. A cache miss on any of them counts
     /// as disagreement, because a write may have invalidated that replica's copy.
     pub(super) fn hit(&self, copies: &SortedMap<NodeId, LookupResult>) -> Option<Row> {
         let newest = copies.values().flatten().max_by_key(|row| row.version).copied()?;
-        let ignores_misses = self.flaw == Some(Flaw::IgnoresMisses);
+        let ignores_misses = self.config.flaw == Some(Flaw::IgnoresMisses);
         let agrees = |copy: &LookupResult| copy.map_or(ignores_misses, |row| row == newest);
         copies.values().all(agrees).then_some(newest)
     }
@@ -83,7 +86,7 @@ impl CacheNode {
     /// Returns `row` with the version that the database assigned. The coordinator cannot assign versions, because it
     /// does not see every write.
     pub(super) fn with_version(&self, row: Row, key: Key, is_read: bool) -> Row {
-        if is_read || self.flaw != Some(Flaw::CountsVersionsItself) {
+        if is_read || self.config.flaw != Some(Flaw::CountsVersionsItself) {
             return row;
         }
         let known = self.entries.get(&key).and_then(|entry| entry.row);
@@ -94,7 +97,7 @@ impl CacheNode {
     /// includes every replica of `key`, because any of them may hold an older version.
     pub(super) fn replicas_to_update(&mut self, key: Key, is_read: bool) -> Arc<[NodeId]> {
         let replicas = self.replicas(key);
-        if self.flaw == Some(Flaw::ForgetsToInvalidate) && !is_read {
+        if self.config.flaw == Some(Flaw::ForgetsToInvalidate) && !is_read {
             Arc::default()
         } else {
             replicas
@@ -105,7 +108,7 @@ impl CacheNode {
     /// consistency requires this, because the next read could otherwise return a stale copy.
     pub(super) fn waits_for_invalidation(&self, is_read: bool) -> bool {
         let waits = self.config.level == CacheConsistency::Strong;
-        match self.flaw {
+        match self.config.flaw {
             Some(Flaw::ForgetsToInvalidate | Flaw::InvalidatesLater) if !is_read => false,
             Some(Flaw::RepliesBeforeFilling) if is_read => false,
             _ => waits,
@@ -120,7 +123,7 @@ impl CacheNode {
     pub(super) fn touch(&mut self, cx: &mut Cx, key: Key) {
         self.use_entry(cx, key);
         let expires = self.expiry(cx);
-        if self.flaw == Some(Flaw::RenewsOnRead)
+        if self.config.flaw == Some(Flaw::RenewsOnRead)
             && let Some(entry) = self.entries.get_mut(&key)
         {
             entry.expires = expires;
@@ -132,7 +135,7 @@ impl CacheNode {
     /// invalidation revokes the lease (Nishtala et al. 2013, §3.2.1).
     pub(super) fn leased_entry(&mut self, cx: &Cx, key: Key, lease: Lease) -> Option<Entry> {
         let entry = self.entries.get(&key).filter(|entry| entry.lease == lease).copied();
-        if self.flaw == Some(Flaw::FillsWithoutLease) && !self.entries.contains_key(&key) {
+        if self.config.flaw == Some(Flaw::FillsWithoutLease) && !self.entries.contains_key(&key) {
             let entry = Entry { lease, expires: self.expiry(cx), row: None };
             self.entries.insert(key, entry);
             return Some(entry);
@@ -148,7 +151,7 @@ impl CacheNode {
     #[track_caller]
     pub(super) fn filled(&self, cx: &mut Cx, key: Key, entry: Entry, row: Row) -> Entry {
         let filled = Entry { row: Some(row), ..entry };
-        match self.flaw {
+        match self.config.flaw {
             Some(Flaw::CountsFromCopy) => Entry { expires: self.expiry(cx), ..filled },
             Some(Flaw::KeepsEntriesOnDisk) => {
                 cx.persist(Record::Entry(key, filled));

@@ -7,7 +7,6 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;
 
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::statistics::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
@@ -50,7 +49,6 @@ impl Subject for CacheSubject {
             ("capacity", &["2", "100"]),
         ]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.stalls_below(2, "the first node is the database, and the others are caches");

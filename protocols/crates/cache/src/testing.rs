@@ -16,7 +16,7 @@ pub(super) const PUT: Command = Command::Put { key: X, value: 7 };
 /// Creates node `me` of a four-node cluster. Node 0 is the database. The other three nodes are caches, and each of them
 /// handles every key.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
-    Node::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
+    Node::new(me, 4, Config { flaw, ..Config::default() })
 }
 
 pub(super) const fn row(version: u64, value: u64) -> Row {

@@ -57,10 +57,9 @@ mod checks;
 mod config;
 mod convergence;
 mod early;
-pub mod flaw;
+mod flaw;
 mod highlight;
 mod quantities;
-mod released;
 mod renames;
 mod rules;
 mod serving;
@@ -85,7 +84,7 @@ pub use self::checks::{
     WriteDurability,
 };
 pub use self::config::Config;
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::session::{CausalContext, OperationResult};
 pub use self::siblings::{Dot, Siblings, VersionVector};
 pub use self::subject::CausalStoreSubject;
@@ -99,8 +98,6 @@ sim_protocol_parts::engine!(CausalStoreSubject);
 pub struct CausalStore {
     me: NodeId,
     config: Config,
-    /// The known bug that is enabled on this node, if any.
-    flaw: Option<flaw::Flaw>,
     copies: BTreeMap<Key, Siblings>,
     /// The Merkle tree over `copies`.
     tree: MerkleTree,
@@ -145,7 +142,6 @@ impl Protocol for CausalStore {
         Self {
             me,
             config,
-            flaw: released::flaw_of(cluster.mutant(me), config.flaw),
             copies: BTreeMap::new(),
             tree: MerkleTree::default(),
             written: SortedMap::new(),

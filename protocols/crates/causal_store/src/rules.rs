@@ -14,7 +14,7 @@ impl CausalStore {
     /// Returns whether a read can be served: the local copy must include everything that the client has written or read
     /// at other nodes.
     pub(super) fn has_seen(&self, local: &Siblings, seen: &VersionVector) -> bool {
-        local.seen.covers(seen) || self.flaw == Some(Flaw::AnswersBehind)
+        local.seen.covers(seen) || self.config.flaw == Some(Flaw::AnswersBehind)
     }
 
     /// Returns whether this write was already executed. Repeating it could restore a value that has since been
@@ -22,20 +22,24 @@ impl CausalStore {
     pub(super) fn is_duplicate(&self, id: RequestId) -> bool {
         let last = self.written.get(&id.client);
         let is_duplicate = last.is_some_and(|(_, write)| write.id.number >= id.number);
-        is_duplicate && self.flaw != Some(Flaw::WritesAgain)
+        is_duplicate && self.config.flaw != Some(Flaw::WritesAgain)
     }
 
     /// Returns the set of earlier writes that a new write supersedes, which are the writes that its client had seen.
     /// Any other write is concurrent with the new write, so its value is kept as a sibling.
     pub(super) fn replaced(&self, local: &Siblings, seen: &VersionVector) -> VersionVector {
-        if self.flaw != Some(Flaw::OverwritesUnseen) { seen.clone() } else { local.seen.clone() }
+        if self.config.flaw != Some(Flaw::OverwritesUnseen) {
+            seen.clone()
+        } else {
+            local.seen.clone()
+        }
     }
 
     /// Makes a write durable before it is broadcast, so that this node cannot reuse the write's ID after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, record: Record) {
         cx.write(record);
-        if self.flaw != Some(Flaw::TellsBeforeItStores) {
+        if self.config.flaw != Some(Flaw::TellsBeforeItStores) {
             cx.flush();
         }
     }
@@ -46,7 +50,7 @@ impl CausalStore {
     /// Stores the entry for `key`, even if it has no values. An empty entry is a tombstone, which records that the
     /// values were deleted.
     pub(super) fn store(&mut self, key: Key, siblings: Siblings) {
-        if self.flaw != Some(Flaw::ForgetsTheDeleted) || !siblings.values.is_empty() {
+        if self.config.flaw != Some(Flaw::ForgetsTheDeleted) || !siblings.values.is_empty() {
             self.copies.insert(key, siblings);
         } else {
             self.copies.remove(&key);
@@ -56,7 +60,7 @@ impl CausalStore {
     /// Updates the Merkle tree after a client's write. Anti-entropy compares only the trees, so it would not notice a
     /// write that is missing from the tree.
     pub(super) fn update_tree_after_write(&mut self, key: Key) {
-        if self.flaw != Some(Flaw::TreeNotFed) {
+        if self.config.flaw != Some(Flaw::TreeNotFed) {
             self.update_tree(key);
         }
     }
@@ -64,7 +68,7 @@ impl CausalStore {
     /// Hashes a key together with its values, because nodes with the same keys may hold different values.
     pub(super) fn hash_of_copy(&self, key: Key, siblings: &Siblings) -> u64 {
         let hash = content(&(key, siblings));
-        if self.flaw == Some(Flaw::HashesTheKeys) { content(&key) } else { hash }
+        if self.config.flaw == Some(Flaw::HashesTheKeys) { content(&key) } else { hash }
     }
 
     /// Merges the local copy of a key with a peer's copy. A value is kept unless either copy shows that it has been
@@ -81,13 +85,13 @@ impl CausalStore {
         let is_gone = |dot| ours.seen.contains(dot) && !ours.values.contains_key(&dot);
         if theirs.values.keys().any(|&dot| is_gone(dot)) {
             cx.reached("overwritten_again");
-            if self.flaw == Some(Flaw::BringsBack) {
+            if self.config.flaw == Some(Flaw::BringsBack) {
                 merged.values.extend(&theirs.values);
             }
         }
         if merged.values.len() > ours.values.len().max(theirs.values.len()) {
             cx.reached("met");
-            if self.flaw == Some(Flaw::MoreWins) {
+            if self.config.flaw == Some(Flaw::MoreWins) {
                 // Bug: only the replica with more writes is kept, although it may lack some of the other replica's
                 // writes.
                 let knows_more = theirs.seen.len() > ours.seen.len();

@@ -11,7 +11,6 @@ use sim_protocol_parts::weak_stores;
 use super::convergence::Convergence;
 use super::flaw::Flaw;
 use super::quantities::QUANTITIES;
-use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
     AtMostOnceWrites, CausalContext, CausalStore, Config, NoLostUpdates, NoResurrectedValues,
@@ -52,7 +51,6 @@ impl Subject for CausalStoreSubject {
         .cluster_sizes(&[2, 3, 4, 5])
         .varies(&[("anti_entropy", &["50ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn quorum(_: &Cluster<Config>) -> usize {

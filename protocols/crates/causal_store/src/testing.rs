@@ -11,7 +11,7 @@ pub(super) type Node = TestNode<CausalStore>;
 
 /// Creates one node of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
-    Node::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
+    Node::new(me, 3, Config { flaw, ..Config::default() })
 }
 
 pub(super) fn request_for(command: Command, seen: &VersionVector) -> Request {

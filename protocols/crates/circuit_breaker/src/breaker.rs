@@ -2,14 +2,12 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::flaw::Flaw;
 use super::{Config, PaymentNode};
 
 /// A circuit breaker, which admits or rejects each call.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct CircuitBreaker {
-    config: Config,
-    pub(super) flaw: Option<Flaw>,
+    pub(super) config: Config,
     circuit: CircuitState,
     /// The number of state transitions so far.
     changes: u32,
@@ -32,8 +30,8 @@ pub enum CircuitState {
 pub(super) struct CallPermit(u32);
 
 impl CircuitBreaker {
-    pub(super) const fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, circuit: CircuitState::Closed(0), changes: 0 }
+    pub(super) const fn new(config: Config) -> Self {
+        Self { config, circuit: CircuitState::Closed(0), changes: 0 }
     }
 
     /// Returns the current state of the circuit.
@@ -108,6 +106,7 @@ mod tests {
     use sim_core::NodeId;
     use sim_core::time::Duration;
 
+    use super::super::flaw::Flaw;
     use super::*;
 
     const fn after(millis: u64) -> Time {
@@ -117,8 +116,8 @@ mod tests {
     /// Returns a breaker that opens after a single failure, and a context for calling it.
     fn breaker(flaw: Option<Flaw>) -> (CircuitBreaker, Context<PaymentNode>) {
         let rest = Duration::from_millis(500);
-        let config = Config { failures: 1, rest, ..Config::default() };
-        (CircuitBreaker::new(config, flaw), Context::bare(NodeId(1), 2))
+        let config = Config { failures: 1, rest, flaw, ..Config::default() };
+        (CircuitBreaker::new(config), Context::bare(NodeId(1), 2))
     }
 
     #[test]

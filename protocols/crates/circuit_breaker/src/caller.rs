@@ -5,7 +5,6 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
 use super::breaker::{CallPermit, CircuitBreaker};
-use super::flaw::Flaw;
 use super::wire::{Message, PaymentAttempt, PaymentOutcome, Timer};
 use super::{Config, PaymentNode, SERVICE};
 
@@ -37,8 +36,8 @@ pub(super) struct PendingCall {
 }
 
 impl Caller {
-    pub(super) fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        let breaker = CircuitBreaker::new(config, flaw);
+    pub(super) fn new(config: Config) -> Self {
+        let breaker = CircuitBreaker::new(config);
         let (calls, replies, retry_delays) =
             (SortedMap::new(), Sessions::default(), UnhashedMetrics::default());
         Self { config, breaker, calls, replies, retry_delays }

@@ -45,9 +45,8 @@ mod breaker;
 mod caller;
 mod checks;
 mod early;
-pub mod flaw;
+mod flaw;
 mod highlight;
-mod released;
 mod renames;
 mod rules;
 mod service;
@@ -66,7 +65,7 @@ pub use self::checks::{
     EventualRecovery, ExponentialBackoffCheck, FailureThresholdCheck, NoCallsDuringCoolDown,
     NoCloseWithoutProbe, NoDuplicatePayments, ReplyMatchesOutcome,
 };
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::service::PaymentService;
 pub use self::subject::CircuitBreakerSubject;
 pub use self::wire::{Message, PaymentAttempt, PaymentOutcome, PaymentRequest, Record, Timer};
@@ -138,10 +137,9 @@ impl Protocol for PaymentNode {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
-        let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         match me {
-            SERVICE => Self::Service(PaymentService::new(config, flaw)),
-            _ => Self::Caller(Caller::new(config, flaw)),
+            SERVICE => Self::Service(PaymentService::new(config)),
+            _ => Self::Caller(Caller::new(config)),
         }
     }
 

@@ -2,15 +2,13 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::flaw::Flaw;
 use super::wire::{Message, PaymentAttempt, Timer};
 use super::{Config, PaymentNode};
 
 /// The node that processes payments.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct PaymentService {
-    config: Config,
-    pub(super) flaw: Option<Flaw>,
+    pub(super) config: Config,
     /// The pending calls in arrival order. The first one is in progress.
     pub(super) queue: VecDeque<(NodeId, PaymentAttempt)>,
     /// The payments that were made.
@@ -18,8 +16,8 @@ pub struct PaymentService {
 }
 
 impl PaymentService {
-    pub(super) const fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, queue: VecDeque::new(), paid: BTreeSet::new() }
+    pub(super) const fn new(config: Config) -> Self {
+        Self { config, queue: VecDeque::new(), paid: BTreeSet::new() }
     }
 
     /// Returns whether a call that arrives now would time out in the queue.
@@ -55,6 +53,7 @@ impl PaymentService {
 
 #[cfg(test)]
 mod tests {
+    use super::super::flaw::Flaw;
     use super::super::testing::{self, ID};
     use super::super::wire::Record;
     use super::*;

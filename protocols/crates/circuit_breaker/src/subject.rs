@@ -5,7 +5,6 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::wire::{Message, PaymentOutcome, PaymentRequest, Timer};
 use super::{
     Config, EventualRecovery, ExponentialBackoffCheck, FailureThresholdCheck,
@@ -49,7 +48,6 @@ impl Subject for CircuitBreakerSubject {
         ])
         .answers_within(Duration::from_secs(5));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.stalls_below(2, "the first node is the service, and the others call it");

@@ -10,5 +10,5 @@ pub(super) const ID: RequestId = request(1);
 
 /// Creates node `me` of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<PaymentNode> {
-    TestNode::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
+    TestNode::new(me, 3, Config { flaw, ..Config::default() })
 }

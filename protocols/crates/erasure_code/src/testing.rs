@@ -13,7 +13,7 @@ pub(super) const PUT: Command = Command::Put { key: X, value: 7 };
 
 /// Creates the first node of a four-disk set with two data shards and two parity shards.
 pub(super) fn node(flaw: Option<Flaw>) -> TestNode<StorageNode> {
-    TestNode::flawed(0, 4, Config::default(), flaw.map(|flaw| flaw.name()))
+    TestNode::new(0, 4, Config { flaw, ..Config::default() })
 }
 
 pub(super) const fn version(number: u64, by: u32) -> Version {

@@ -3,7 +3,8 @@
 use sim_protocol_parts::prelude::*;
 
 /// A known bug that a scenario can enable, as in `config: { flaw: answers_at_once }`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
 #[flaw(swarm = "hash_ring/swarm")]
 #[non_exhaustive]
 pub enum Flaw {

@@ -2,16 +2,13 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::flaw::Flaw;
 use super::wire::{Message, Record, Timer};
 use super::{AdminCommand, Config, HashRingNode, KEEPER, Reply, Ring, RingChange};
 
 /// The node that manages ring membership.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct MembershipManager {
-    config: Config,
-    /// The known bug that is enabled on this node, if any.
-    pub(super) flaw: Option<Flaw>,
+    pub(super) config: Config,
     pub(super) change: RingChange,
     /// The nodes that have not yet reported finishing the key transfers for the current ring change.
     unsettled: NodeSet,
@@ -22,10 +19,10 @@ pub struct MembershipManager {
 }
 
 impl MembershipManager {
-    pub(super) fn new(config: Config, flaw: Option<Flaw>, ring: Ring) -> Self {
+    pub(super) fn new(config: Config, ring: Ring) -> Self {
         let change = RingChange { before: ring.clone(), now: ring };
         let (unsettled, lost, waiting) = (NodeSet::new(), NodeSet::new(), BTreeSet::new());
-        Self { config, flaw, change, unsettled, lost, waiting }
+        Self { config, change, unsettled, lost, waiting }
     }
 
     /// Returns the current ring.

@@ -15,7 +15,7 @@ impl MembershipManager {
     /// Returns whether a new membership change may start. The previous change must have finished first. Otherwise, the
     /// new change could try to transfer keys from nodes that have not received them yet.
     pub(super) fn may_change(&self) -> bool {
-        self.unsettled().is_empty() || self.flaw == Some(Flaw::NextTooSoon)
+        self.unsettled().is_empty() || self.config.flaw == Some(Flaw::NextTooSoon)
     }
 }
 
@@ -51,9 +51,9 @@ impl Server {
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<HashRingNode>, record: Record) {
         let forgets = match record {
-            Record::Ring(_) => self.flaw == Some(Flaw::RingUnwritten),
-            Record::Parcel { .. } => self.flaw == Some(Flaw::ParcelUnwritten),
-            Record::Entry { .. } => self.flaw == Some(Flaw::AnswersBeforeSync),
+            Record::Ring(_) => self.config.flaw == Some(Flaw::RingUnwritten),
+            Record::Parcel { .. } => self.config.flaw == Some(Flaw::ParcelUnwritten),
+            Record::Entry { .. } => self.config.flaw == Some(Flaw::AnswersBeforeSync),
             Record::Received(_) => false,
         };
         cx.write(record);
@@ -66,7 +66,7 @@ impl Server {
     /// or the new owner would re-execute requests that clients retry.
     pub(super) fn entry_for_transfer(&self, entry: &KeyEntry) -> KeyEntry {
         let mut entry = entry.clone();
-        if self.flaw == Some(Flaw::LeavesSessionsBehind) {
+        if self.config.flaw == Some(Flaw::LeavesSessionsBehind) {
             entry.sessions = Default::default();
         }
         entry

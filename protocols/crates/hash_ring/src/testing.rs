@@ -9,7 +9,7 @@ use super::{Config, HashRingNode, Request, Ring, RingChange};
 
 /// Creates node `me` of a four-node cluster. Node 0 manages the membership, and the others are servers.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<HashRingNode> {
-    TestNode::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
+    TestNode::new(me, 4, Config { flaw, ..Config::default() })
 }
 
 fn of_members(number: u64, members: &[u32]) -> Ring {

@@ -129,7 +129,7 @@ impl Invariant<KademliaNode> for DeadContactReplacement {
         let pings = step.messages().any(|message| *message == Message::Ping);
         match timer.and_then(|index| Some((index, of(index).waiting?.0, of(index).contacts[0]))) {
             // Allow the extra ping that a node with the `JoinsHalfway` flaw sends to its bootstrap node.
-            None if !pings || node.flaw == Some(Flaw::JoinsHalfway) => Ok(()),
+            None if !pings || node.config.flaw == Some(Flaw::JoinsHalfway) => Ok(()),
             Some((index, newcomer, first))
                 if pings
                     && newcomer.at.since(first.at) >= node.config.refresh
@@ -588,7 +588,7 @@ mod tests {
     fn a_contact_that_leaves_a_ping_unanswered_is_replaced() {
         let (mut check, mut node) = (DeadContactReplacement::default(), node(None));
         let config = node.config;
-        node.table = RoutingTable::new(KademliaId(0), config, None);
+        node.table = RoutingTable::new(KademliaId(0), config);
         for other in [1, 2, 4, 5] {
             node.table.record_contact(near(other), Time::ZERO);
         }

@@ -215,7 +215,7 @@ mod tests {
         node.deliver_message(1, Message::Cache(SEVEN));
         assert_eq!(node.local_copy(SEVEN, second(9)), Some(SEVEN));
         assert_eq!(node.local_copy(Document(8), second(9)), None);
-        node.flaw = Some(Flaw::AnswersWithTheNearest);
+        node.config.flaw = Some(Flaw::AnswersWithTheNearest);
         assert_eq!(node.local_copy(Document(8), second(9)), Some(SEVEN));
     }
 }

@@ -51,11 +51,10 @@
 mod checks;
 mod config;
 mod documents;
-pub mod flaw;
+mod flaw;
 mod highlight;
 mod lookup;
 mod quantities;
-mod released;
 mod renames;
 mod rules;
 mod subject;
@@ -76,8 +75,8 @@ pub use self::checks::{
 };
 pub use self::config::Config;
 pub use self::documents::DocumentCopy;
+pub use self::flaw::Flaw;
 pub use self::lookup::{Lookup, LookupCandidate, LookupPurpose, QueryState};
-pub use self::released::Flaw;
 pub use self::subject::KademliaSubject;
 pub use self::table::{Bucket, BucketEntry, RoutingTable};
 pub use self::wire::{Contact, Document, KademliaId, Message, OperationId, Reply, Request, Timer};
@@ -91,8 +90,6 @@ type Cx = Context<KademliaNode>;
 pub struct KademliaNode {
     me: Contact,
     config: Config,
-    /// The known bug that is enabled on this node, if any.
-    flaw: Option<flaw::Flaw>,
     table: RoutingTable,
     copies: DocumentCopies,
     /// Whether the node has joined the network.
@@ -196,13 +193,11 @@ impl Protocol for KademliaNode {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
-        let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         let me = Contact::from(me);
         Self {
             me,
             config,
-            flaw,
-            table: RoutingTable::new(me.id, config, flaw),
+            table: RoutingTable::new(me.id, config),
             copies: BTreeMap::new(),
             is_joined: false,
             attempts: 0,

@@ -83,7 +83,7 @@ impl Lookup {
 impl KademliaNode {
     /// Starts a lookup from the closest known contacts.
     pub(super) fn look_up(&mut self, cx: &mut Cx, target: KademliaId, purpose: LookupPurpose) {
-        let (now, flaw) = (cx.now(), self.flaw);
+        let (now, flaw) = (cx.now(), self.config.flaw);
         let mut lookup =
             Lookup { target, purpose, began: now, candidates: SortedMap::new(), stalled: 0 };
         // Include this node among the lookup's possible results, unless it is looking up its own identifier in order to
@@ -156,7 +156,7 @@ impl KademliaNode {
             candidate.progress = QueryState::Answered;
             let hops = candidate.hops + 1;
             for contact in contacts {
-                lookup.add(*contact, hops, QueryState::Unasked, self.flaw);
+                lookup.add(*contact, hops, QueryState::Unasked, self.config.flaw);
             }
         }
         let is_closer = lookup.candidates.keys().next().copied() < closest;
@@ -181,7 +181,7 @@ impl KademliaNode {
         }
         // Replace the unresponsive contacts with others from the routing table.
         for contact in self.table.closest(lookup.target, self.config.k()) {
-            lookup.add(contact, 1, QueryState::Unasked, self.flaw);
+            lookup.add(contact, 1, QueryState::Unasked, self.config.flaw);
         }
         cx.set_timer(Timer::Lookup(number), self.config.patience);
         self.advance(cx, number, lookup);
@@ -272,7 +272,7 @@ mod tests {
     fn the_closest_node_still_queries_peers_and_joins_through_a_bootstrap_node() {
         let mut node = node(None);
         (node.config.k, node.me.id) = (NonZeroU32::MIN, KademliaId(1));
-        node.table = RoutingTable::new(node.me.id, node.config, node.flaw);
+        node.table = RoutingTable::new(node.me.id, node.config);
         node.table.record_contact(near(2), Time::ZERO);
         let effects =
             node.call_handler(|node, cx| node.look_up(cx, KademliaId(0), LookupPurpose::Refresh));

@@ -47,7 +47,7 @@ impl KademliaNode {
     /// lookups for the ID can find it.
     #[track_caller]
     pub(super) fn look_up_self(&mut self, cx: &mut Cx) {
-        if self.flaw != Some(Flaw::JoinsHalfway) {
+        if self.config.flaw != Some(Flaw::JoinsHalfway) {
             return self.look_up(cx, self.me.id, LookupPurpose::Join);
         }
         self.is_joined = true;
@@ -60,21 +60,21 @@ impl KademliaNode {
     /// nodes do not count. The local node does not count either, because even if it is the closest known node, it must
     /// still ask its peers for closer nodes.
     pub(super) fn counts_towards_k(&self, candidate: &LookupCandidate) -> bool {
-        let is_up =
-            candidate.progress != QueryState::Silent || self.flaw == Some(Flaw::CountsTheSilent);
+        let is_up = candidate.progress != QueryState::Silent
+            || self.config.flaw == Some(Flaw::CountsTheSilent);
         is_up && candidate.contact != self.me
     }
 
     /// Returns whether a lookup is finished. It must wait until all the closest known nodes have replied, because any
     /// of them may know of a node that is closer still.
     pub(super) fn is_finished(&self, lookup: &Lookup, have_answered: bool) -> bool {
-        have_answered || self.flaw == Some(Flaw::StopsWithoutProgress) && lookup.stalled > 0
+        have_answered || self.config.flaw == Some(Flaw::StopsWithoutProgress) && lookup.stalled > 0
     }
 
     /// Returns whether a query has timed out. The lookup must then continue without that node, which may have crashed.
     pub(super) fn has_timed_out(&self, asked: Time, now: Time) -> bool {
         let is_late = now.since(asked) >= self.config.patience;
-        is_late && self.flaw != Some(Flaw::WaitsForTheSilent)
+        is_late && self.config.flaw != Some(Flaw::WaitsForTheSilent)
     }
 }
 
@@ -84,7 +84,7 @@ impl KademliaNode {
     /// are the nodes that a lookup for the key will find.
     pub(super) fn holders(&self, lookup: &Lookup) -> Vec<Contact> {
         let mut closest: Vec<&LookupCandidate> = lookup.answered().collect();
-        if self.flaw == Some(Flaw::StoresAtTheFirst) {
+        if self.config.flaw == Some(Flaw::StoresAtTheFirst) {
             closest.sort_by_key(|candidate| candidate.hops);
         }
         closest.into_iter().take(self.config.k()).map(|candidate| candidate.contact).collect()
@@ -92,7 +92,7 @@ impl KademliaNode {
 
     /// Returns the document if this node has a copy that has not expired. The key must match exactly.
     pub(super) fn local_copy(&self, document: Document, now: Time) -> Option<Document> {
-        if self.flaw != Some(Flaw::AnswersWithTheNearest) {
+        if self.config.flaw != Some(Flaw::AnswersWithTheNearest) {
             let is_there = match self.copies.get(&document)? {
                 DocumentCopy::Replica(_) => true,
                 DocumentCopy::Cached(until) => now < *until,
@@ -108,7 +108,7 @@ impl KademliaNode {
     /// document, because lookups for the key will now reach the new node.
     #[track_caller]
     pub(super) fn on_new_contact(&mut self, cx: &mut Cx, newcomer: Contact) {
-        if self.flaw != Some(Flaw::IgnoresNewcomers) {
+        if self.config.flaw != Some(Flaw::IgnoresNewcomers) {
             self.hand_over(cx, newcomer);
         }
     }
@@ -117,6 +117,6 @@ impl KademliaNode {
     /// lost once all the nodes that originally stored it had failed.
     pub(super) fn needs_republishing(&self, stored: Time, now: Time) -> bool {
         let is_due = now.since(stored) >= self.config.republish;
-        is_due && self.flaw != Some(Flaw::NeverRepublishes)
+        is_due && self.config.flaw != Some(Flaw::NeverRepublishes)
     }
 }

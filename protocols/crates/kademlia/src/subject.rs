@@ -6,7 +6,6 @@ use sim_protocol_parts::prelude::*;
 use super::checks::{CorrectLookupReplies, DeadContactReplacement, LookupValidity};
 use super::flaw::Flaw;
 use super::quantities::{LAWS, NUMBERS, QUANTITIES};
-use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
     ClosestNodePlacement, Config, Document, DocumentAvailability, FullReplication, KademliaNode,
@@ -52,7 +51,6 @@ impl Subject for KademliaSubject {
             ("patience", &["200ms", "500ms"]),
         ]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {

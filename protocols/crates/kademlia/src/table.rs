@@ -2,7 +2,6 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::flaw::Flaw;
 use super::rules::{move_to_end, replaceable};
 use super::{Config, Contact, KademliaId};
 
@@ -50,8 +49,6 @@ pub(super) enum InsertOutcome {
 pub struct RoutingTable {
     me: KademliaId,
     config: Config,
-    /// The known bug that is enabled on the node, if any.
-    flaw: Option<Flaw>,
     /// The buckets, closest first. A contact belongs in bucket `i` if bit `i` is the highest set bit of its XOR
     /// distance from this node.
     buckets: Vec<Bucket>,
@@ -68,7 +65,6 @@ impl fmt::Debug for RoutingTable {
         f.debug_struct("RoutingTable")
             .field("me", &self.me)
             .field("config", &self.config)
-            .field("flaw", &self.flaw)
             .field("buckets", &self.buckets)
             .field("removed", &self.removed)
             .finish()
@@ -76,15 +72,8 @@ impl fmt::Debug for RoutingTable {
 }
 
 impl RoutingTable {
-    pub(super) fn new(me: KademliaId, config: Config, flaw: Option<Flaw>) -> Self {
-        Self {
-            me,
-            config,
-            flaw,
-            buckets: vec![Bucket::default(); 64],
-            first_used: 64,
-            removed: None,
-        }
+    pub(super) fn new(me: KademliaId, config: Config) -> Self {
+        Self { me, config, buckets: vec![Bucket::default(); 64], first_used: 64, removed: None }
     }
 
     /// Returns the buckets, closest first.
@@ -112,14 +101,14 @@ impl RoutingTable {
         let bucket = &mut rest[0];
         let mut seen = BucketEntry { contact, at: now, silent: false, is_neighbor: false };
         if let Some(at) = bucket.contacts.iter().position(|entry| entry.contact == contact) {
-            move_to_end(&mut bucket.contacts, at, seen, self.flaw);
+            move_to_end(&mut bucket.contacts, at, seen, self.config.flaw);
             return InsertOutcome::Unchanged;
         }
         if bucket.contacts.len() < k {
             bucket.contacts.push(seen);
             return InsertOutcome::New;
         }
-        if let Some(at) = replaceable(&bucket.contacts, self.flaw) {
+        if let Some(at) = replaceable(&bucket.contacts, self.config.flaw) {
             let removed = bucket.contacts.remove(at);
             seen.is_neighbor = removed.is_neighbor;
             bucket.contacts.push(seen);
@@ -235,13 +224,14 @@ impl RoutingTable {
 
 #[cfg(test)]
 mod tests {
+    use super::super::flaw::Flaw;
     use super::*;
 
     const ME: KademliaId = KademliaId(0);
 
     fn table(flaw: Option<Flaw>) -> RoutingTable {
         let k = std::num::NonZeroU32::new(2).expect("2 is not zero");
-        RoutingTable::new(ME, Config { k, ..Config::default() }, flaw)
+        RoutingTable::new(ME, Config { k, flaw, ..Config::default() })
     }
 
     /// Returns a contact with this identifier.

@@ -15,7 +15,7 @@ pub(super) type Node = TestNode<KademliaNode>;
 /// Returns node 0 of an eight-node cluster with `k` = 2.
 pub(super) fn node(flaw: Option<Flaw>) -> Node {
     let k = NonZeroU32::new(2).expect("2 is not zero");
-    Node::flawed(0, 8, Config { k, ..Config::default() }, flaw.map(|flaw| flaw.name()))
+    Node::new(0, 8, Config { k, flaw, ..Config::default() })
 }
 
 /// Returns node 0 after it has joined and seen every other node.
@@ -36,7 +36,7 @@ pub(super) const fn near(node: u32) -> Contact {
 pub(super) fn start_lookup(flaw: Option<Flaw>, known: &[u32]) -> (Node, Vec<String>) {
     let mut node = node(flaw);
     node.me.id = KademliaId(1 << 63);
-    node.table = RoutingTable::new(node.me.id, node.config, flaw);
+    node.table = RoutingTable::new(node.me.id, node.config);
     for other in known {
         node.table.record_contact(near(*other), Time::ZERO);
     }

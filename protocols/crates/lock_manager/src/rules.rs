@@ -14,7 +14,7 @@ impl Manager {
     /// worker that can send but not receive messages would keep retrying, and so hold the lock forever.
     #[track_caller]
     pub(super) fn on_repeated_request(&self, cx: &mut Context<LockManagerNode>, owner: LockOwner) {
-        if self.flaw == Some(Flaw::WaitsForTheDeaf) {
+        if self.config.flaw == Some(Flaw::WaitsForTheDeaf) {
             cx.set_timer(Timer::Lease(owner), self.config.lease);
         }
     }
@@ -22,7 +22,7 @@ impl Manager {
     /// Returns whether to deny a lock request. A request that would create a cycle in the wait-for graph must be
     /// denied, or the workers would deadlock.
     pub(super) fn must_deny(&self, is_cycle: bool) -> bool {
-        is_cycle && self.flaw != Some(Flaw::NoCircleCheck)
+        is_cycle && self.config.flaw != Some(Flaw::NoCircleCheck)
     }
 
     /// Adds `owner` to the back of a lock's wait queue. Granting locks in FIFO order ensures that no request starves.
@@ -38,7 +38,7 @@ impl Manager {
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<LockManagerNode>, granted: Record) {
         cx.write(granted);
-        if self.flaw != Some(Flaw::GrantNotDurable) {
+        if self.config.flaw != Some(Flaw::GrantNotDurable) {
             cx.flush();
         }
     }
@@ -46,7 +46,7 @@ impl Manager {
     /// Frees the locks of a worker whose lease has expired, since it may never come back.
     #[track_caller]
     pub(super) fn reclaim(&mut self, cx: &mut Context<LockManagerNode>, owner: LockOwner) {
-        if self.flaw != Some(Flaw::WaitsForTheDead) {
+        if self.config.flaw != Some(Flaw::WaitsForTheDead) {
             self.release_all(cx, owner);
         }
     }

@@ -14,7 +14,7 @@ pub(super) const Y: Key = Key(1);
 
 /// Creates node `me` in a cluster of five.
 pub(super) fn node(me: NodeId, flaw: Option<Flaw>) -> Node {
-    Node::flawed(me.0, 5, Config::default(), flaw.map(|flaw| flaw.name()))
+    Node::new(me.0, 5, Config { flaw, ..Config::default() })
 }
 
 /// Returns an owner whose node ID and request number are both `worker`.

@@ -1,15 +1,12 @@
 //! Selects what the HTML view shows: each node's ballot, and the proposal that it has accepted for each slot.
 
 use sim_protocol_parts::highlight::StateSummaryWriter;
-use sim_protocol_parts::store::CheckedStore;
+use sim_protocol_parts::store::Store;
 
 use super::MultiPaxos;
 use super::wire::Slot;
 
-pub(super) fn highlight<M: CheckedStore>(
-    node: &MultiPaxos<M>,
-    highlights: &mut dyn StateSummaryWriter,
-) {
+pub(super) fn highlight(node: &MultiPaxos<Store>, highlights: &mut dyn StateSummaryWriter) {
     highlights.number("ballot number", node.promised.map_or(0, |ballot| ballot.round.into()));
     highlights.field("promised", &node.promised);
     highlights.field("leader", &node.leader);

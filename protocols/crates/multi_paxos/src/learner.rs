@@ -90,7 +90,7 @@ impl<M: StateMachine> MultiPaxos<M> {
         let entry = proposal.map_or(&Entry::Noop, |proposal| &proposal.entry);
         self.digests.push(content(&(before, entry)));
         let Entry::Command { id, command } = entry else { return None };
-        let output = apply(&mut self.machine, &mut self.sessions, *id, command, self.flaw)?;
+        let output = apply(&mut self.machine, &mut self.sessions, *id, command, self.config.flaw)?;
         Some((*id, output))
     }
 }

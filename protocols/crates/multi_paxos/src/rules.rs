@@ -18,7 +18,7 @@ impl<M: StateMachine> MultiPaxos<M> {
     /// learns about any entry that may have been chosen under a previous leader.
     pub(super) fn majority(&self) -> usize {
         let majority = self.nodes / 2 + 1;
-        let has_half = self.flaw == Some(Flaw::HalfQuorumOfEven);
+        let has_half = self.config.flaw == Some(Flaw::HalfQuorumOfEven);
         if has_half { self.nodes.div_ceil(2) } else { majority }
     }
 
@@ -27,14 +27,14 @@ impl<M: StateMachine> MultiPaxos<M> {
     /// working leader whose messages do not reach this node.
     pub(super) fn ballot_to_repeat(&self) -> Option<Ballot> {
         let repeats = matches!(self.role, Role::Candidate(_));
-        self.promised.filter(|_| repeats && self.flaw != Some(Flaw::OutbidsItself))
+        self.promised.filter(|_| repeats && self.config.flaw != Some(Flaw::OutbidsItself))
     }
 
     /// Flushes a promise to disk. The candidate assumes that the promise still holds after this node crashes and
     /// restarts.
     #[track_caller]
     pub(super) fn make_promise_durable(&self, cx: &mut Context<Self>) {
-        if self.flaw != Some(Flaw::PromiseNotDurable) {
+        if self.config.flaw != Some(Flaw::PromiseNotDurable) {
             cx.flush();
         }
     }
@@ -46,7 +46,7 @@ impl<M: StateMachine> MultiPaxos<M> {
         reported: Option<&Proposal<M::Command>>,
     ) -> Option<Entry<M::Command>> {
         let entry = reported.map_or(Entry::Noop, |reported| reported.entry.clone());
-        match (self.flaw, reported) {
+        match (self.config.flaw, reported) {
             (Some(Flaw::StartsAfresh), Some(_)) | (Some(Flaw::StopsAtGap), None) => None,
             _ => Some(entry),
         }
@@ -55,7 +55,7 @@ impl<M: StateMachine> MultiPaxos<M> {
     /// Returns whether a leader steps down when it stops hearing from a majority. If it stayed leader, its heartbeats
     /// would prevent the other nodes from electing a leader that they can reach.
     pub(super) fn checks_quorum(&self) -> bool {
-        self.majority() > 1 && self.flaw != Some(Flaw::DeafLeaderStays)
+        self.majority() > 1 && self.config.flaw != Some(Flaw::DeafLeaderStays)
     }
 }
 
@@ -84,7 +84,7 @@ impl<M: StateMachine> MultiPaxos<M> {
         id: RequestId,
         command: M::Command,
     ) {
-        if self.flaw != Some(Flaw::AnswersBeforeChosen) {
+        if self.config.flaw != Some(Flaw::AnswersBeforeChosen) {
             return self.propose(cx, vec![Entry::Command { id, command }]);
         }
         cx.reply(id, self.machine.clone().apply(&command));
@@ -94,13 +94,13 @@ impl<M: StateMachine> MultiPaxos<M> {
     /// Returns whether an acceptance is for the leader's current ballot. Acceptances from earlier ballots must be
     /// ignored, because they may refer to a different entry in the same slot.
     pub(super) fn is_current(&self, accepted_in: Ballot) -> bool {
-        self.promised == Some(accepted_in) || self.flaw == Some(Flaw::CountsOldAcceptances)
+        self.promised == Some(accepted_in) || self.config.flaw == Some(Flaw::CountsOldAcceptances)
     }
 
     /// Flushes an accepted proposal to disk. The leader assumes that this node will still have it after a crash.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<Self>) {
-        if self.flaw != Some(Flaw::AcceptanceNotDurable) {
+        if self.config.flaw != Some(Flaw::AcceptanceNotDurable) {
             cx.flush();
         }
     }
@@ -109,7 +109,7 @@ impl<M: StateMachine> MultiPaxos<M> {
     /// it was accepted in the leader's ballot, since an entry from an earlier ballot may have been superseded.
     pub(super) fn has_chosen(&self, accepted: Option<Ballot>, ballot: Ballot) -> bool {
         let has_chosen = accepted == Some(ballot);
-        match self.flaw {
+        match self.config.flaw {
             Some(Flaw::LearnsWhatItAccepted) => accepted.is_some(),
             Some(Flaw::GapSkipped) => has_chosen || accepted.is_none(),
             _ => has_chosen,

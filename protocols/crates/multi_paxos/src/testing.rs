@@ -12,7 +12,7 @@ pub(super) type Node = TestNode<MultiPaxos<Kv>>;
 
 /// Returns node 0 of a three-node cluster.
 pub(super) fn node(flaw: Option<Flaw>) -> Node {
-    Node::flawed(0, 3, Config::default(), flaw.map(|flaw| flaw.name()))
+    Node::new(0, 3, Config { flaw, ..Config::default() })
 }
 
 /// Returns node 0 after it has been elected leader with its first ballot.

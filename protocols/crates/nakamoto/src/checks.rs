@@ -486,7 +486,7 @@ mod tests {
 
     fn flawed(flaw: Flaw) -> Node {
         let mut node = node(Config { confirmations: 2, ..Config::default() });
-        node.flaw = Some(flaw);
+        node.config.flaw = Some(flaw);
         node
     }
 

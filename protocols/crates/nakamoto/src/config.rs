@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::released::Flaw;
+use super::flaw::Flaw;
 
 /// The configuration of a node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]

@@ -5,7 +5,8 @@ use sim_protocol_parts::prelude::*;
 use super::names;
 
 /// A known bug that a scenario can enable, as in `config: { flaw: counts_blocks }`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
 #[flaw(swarm = "nakamoto/swarm")]
 #[non_exhaustive]
 pub enum Flaw {

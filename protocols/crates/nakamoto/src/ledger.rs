@@ -56,7 +56,7 @@ mod tests {
             (Some(Flaw::REORG_DUPLICATES_PAYMENTS), vec![pay(1, 1), pay(2, 1)]),
         ] {
             let mut node = node(Config::default());
-            node.flaw = flaw;
+            node.config.flaw = flaw;
             grow(&mut node, BlockId::GENESIS, 1, vec![pay(1, 1), pay(2, 1)]);
             assert!(node.mempool.is_empty());
             let other = grow(&mut node, BlockId::GENESIS, 2, vec![pay(1, 1)]);

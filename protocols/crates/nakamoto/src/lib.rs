@@ -49,7 +49,7 @@ mod block;
 mod checks;
 mod config;
 mod double_spend;
-pub mod flaw;
+mod flaw;
 mod gossip;
 mod highlight;
 pub mod laws;
@@ -57,7 +57,6 @@ mod ledger;
 mod miner;
 mod names;
 mod quantities;
-mod released;
 mod renames;
 mod rules;
 mod secret;
@@ -84,7 +83,7 @@ pub use self::checks::{
     NoUnconfirmedShipments, PaymentFinality,
 };
 pub use self::config::{Config, MiningStrategy, TieBreakRule};
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::subject::NakamotoSubject;
 pub use self::tree::BlockTree;
 pub use self::wire::{Message, Record, Reply, Request, Timer};
@@ -96,8 +95,6 @@ sim_protocol_parts::engine!(NakamotoSubject);
 pub struct NakamotoNode {
     me: NodeId,
     config: Config,
-    /// The known bug that is enabled on this node, if any.
-    flaw: Option<flaw::Flaw>,
     peers: NodeSet,
     tree: BlockTree,
     /// Blocks whose parent is unknown.
@@ -132,7 +129,6 @@ impl Protocol for NakamotoNode {
         let config = cluster.config(me).clone();
         Self {
             me,
-            flaw: released::flaw_of(cluster.mutant(me), config.flaw),
             config,
             peers: cluster.peers(me).into_iter().filter(is_peer).collect(),
             tree: BlockTree::new(),

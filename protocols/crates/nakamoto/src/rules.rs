@@ -20,7 +20,7 @@ impl NakamotoNode {
         if is_longer != (is > was) {
             cx.reached(names::LONGER_CHAIN_NOT_HEAVIER);
         }
-        if self.flaw != Some(Flaw::PREFERS_LENGTH_TO_WORK) {
+        if self.config.flaw != Some(Flaw::PREFERS_LENGTH_TO_WORK) {
             is > was || is == was && self.wins_tie(cx)
         } else {
             is_longer
@@ -33,7 +33,7 @@ impl NakamotoNode {
     #[track_caller]
     fn wins_tie(&self, cx: &mut Context<Self>) -> bool {
         cx.reached(names::EQUAL_WORK_FORK);
-        if self.flaw != Some(Flaw::LAST_SEEN_WINS_TIES) {
+        if self.config.flaw != Some(Flaw::LAST_SEEN_WINS_TIES) {
             self.config.ties == TieBreakRule::Random && cx.choose(2) == 1
         } else {
             true
@@ -44,7 +44,7 @@ impl NakamotoNode {
     /// orphan's chain.
     #[track_caller]
     pub(super) fn request_block(&self, cx: &mut Context<Self>, from: NodeId, missing: BlockId) {
-        if self.flaw != Some(Flaw::NEVER_FETCHES_MISSING_PARENT) {
+        if self.config.flaw != Some(Flaw::NEVER_FETCHES_MISSING_PARENT) {
             cx.send(from, Message::Ask(missing));
         }
     }
@@ -53,7 +53,7 @@ impl NakamotoNode {
     /// already been spent on the new chain.
     pub(super) fn returns_to_mempool(&self, payment: Payment, tip: BlockId) -> bool {
         let is_undone = self.tree.spent(payment.coin, tip).is_none();
-        is_undone || self.flaw == Some(Flaw::REORG_DUPLICATES_PAYMENTS)
+        is_undone || self.config.flaw == Some(Flaw::REORG_DUPLICATES_PAYMENTS)
     }
 
     /// Looks up the known payment that spends `payment.coin`, which may be `payment` itself or a conflicting payment.
@@ -62,7 +62,7 @@ impl NakamotoNode {
     pub(super) fn confirmation_status(&self, payment: Payment) -> Option<(Payment, u32)> {
         let waiting = || Some((*self.mempool.get(&payment.coin)?, 0));
         let status = self.tree.spent(payment.coin, self.tree.tip()).or_else(waiting);
-        if self.flaw == Some(Flaw::COUNTS_STALE_CONFIRMATIONS)
+        if self.config.flaw == Some(Flaw::COUNTS_STALE_CONFIRMATIONS)
             && let Some(block) =
                 self.tree.blocks().find(|block| block.payments().contains(&payment))
         {

@@ -8,7 +8,6 @@ use super::checks::{ExactlyOnceShipment, ValidProofOfWork};
 use super::flaw::Flaw;
 use super::laws::LAWS;
 use super::quantities::QUANTITIES;
-use super::released::MUTANTS;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{
     ChainConvergence, CoinId, Config, FirstSeenRule, HeaviestChainRule, MiningFairness,
@@ -48,7 +47,6 @@ impl Subject for NakamotoSubject {
         .configured(&[("hash_power", "20%"), ("confirmations", "3")])
         .answers_within(Duration::from_secs(12 * 3_600));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.shared("retarget", |config| config.retarget);

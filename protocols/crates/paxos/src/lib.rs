@@ -45,12 +45,11 @@ mod as_written;
 mod checks;
 mod config;
 mod early;
-pub mod flaw;
+mod flaw;
 mod highlight;
 mod learner;
 mod names;
 mod proposer;
-mod released;
 mod renames;
 mod rules;
 mod subject;
@@ -67,7 +66,7 @@ pub use self::checks::{
     ReplyValidity,
 };
 pub use self::config::{Config, Role};
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::subject::PaxosSubject;
 pub use self::wire::{Ballot, Message, Proposal, Record, Request, Timer, Value};
 
@@ -81,8 +80,6 @@ use self::proposer::BallotAttempt;
 pub struct Paxos {
     me: NodeId,
     config: Config,
-    /// The known bug that is enabled on this node, if any.
-    flaw: Option<flaw::Flaw>,
     roles: Rc<NodesByRole>,
 
     /// The highest ballot that the acceptor has promised. It is persisted before the promise is sent.
@@ -141,7 +138,6 @@ impl Protocol for Paxos {
         let config = cluster.config(me).clone();
         Self {
             me,
-            flaw: released::flaw_of(cluster.mutant(me), config.flaw),
             config,
             roles: Rc::new(NodesByRole::of(cluster)),
             promised: None,

@@ -65,10 +65,10 @@ impl Paxos {
         if ballot != attempt.ballot {
             cx.reached("stale_promise");
         }
-        if !matches_ballot(attempt.ballot, ballot, self.flaw) {
+        if !matches_ballot(attempt.ballot, ballot, self.config.flaw) {
             return;
         }
-        if !count(&mut attempt.promises, from, &self.roles.acceptors, self.flaw) {
+        if !count(&mut attempt.promises, from, &self.roles.acceptors, self.config.flaw) {
             cx.reached(names::DUPLICATE_PROMISE);
         }
         if let (Some(known), Some(accepted)) = (attempt.highest, accepted)
@@ -77,7 +77,7 @@ impl Paxos {
             cx.reached("two_values_accepted");
         }
         let both = attempt.highest.into_iter().chain(accepted);
-        attempt.highest = both.reduce(|one, other| may_be_chosen(one, other, self.flaw));
+        attempt.highest = both.reduce(|one, other| may_be_chosen(one, other, self.config.flaw));
         if 2 * attempt.promises.len() == acceptors {
             cx.reached(names::HALF_OF_PROMISES_RECEIVED);
         }

@@ -16,7 +16,7 @@ impl Paxos {
     pub(super) fn majority(&self) -> usize {
         let acceptors = self.roles.acceptors.len();
         let majority = acceptors / 2 + 1;
-        match self.flaw {
+        match self.config.flaw {
             // Bug: with an even number of acceptors, two quorums of this size may not overlap.
             Some(Flaw::HALF_COUNTS_AS_MAJORITY) => acceptors.div_ceil(2),
             // Bug: requiring every acceptor means that a single crash blocks all progress.
@@ -28,7 +28,7 @@ impl Paxos {
     /// Persists a record before the corresponding message is sent, because other nodes rely on it even after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, record: Record) {
-        if self.flaw != Some(flaw_that_skips(&record)) {
+        if self.config.flaw != Some(flaw_that_skips(&record)) {
             cx.persist(record);
         }
     }
@@ -49,7 +49,7 @@ impl Paxos {
     /// so at most one value is proposed in each ballot.
     pub(super) fn ballot(&self, round: u32) -> Ballot {
         let proposer =
-            if self.flaw != Some(Flaw::BALLOTS_NOT_UNIQUE) { self.me } else { NodeId(0) };
+            if self.config.flaw != Some(Flaw::BALLOTS_NOT_UNIQUE) { self.me } else { NodeId(0) };
         Ballot { round, proposer }
     }
 
@@ -57,7 +57,7 @@ impl Paxos {
     /// own value, because it may already have been chosen. Returns `None` if both `accepted` and `own` are `None`.
     pub(super) fn value(&self, accepted: Option<Value>, own: Option<Value>) -> Option<Value> {
         let value = accepted.or(own);
-        match self.flaw {
+        match self.config.flaw {
             Some(Flaw::IGNORES_ACCEPTED) => own.or(accepted),
             Some(Flaw::PROPOSES_DEFAULT_VALUE) => value.or_else(|| Some(Value::default())),
             _ => value,
@@ -68,7 +68,7 @@ impl Paxos {
     /// proposers could keep preempting each other forever.
     #[track_caller]
     pub(super) fn back_off(&mut self, cx: &mut Context<Self>) {
-        if self.flaw != Some(Flaw::NO_BACK_OFF) {
+        if self.config.flaw != Some(Flaw::NO_BACK_OFF) {
             cx.set_timer(Timer::Retry, self.config.back_off);
         } else {
             self.begin(cx);
@@ -108,21 +108,21 @@ impl Paxos {
     /// Returns whether `ballot` has already been promised. Each ballot has a single proposer, so a second `Prepare` for
     /// it must be a duplicate.
     pub(super) fn is_promised(&self, ballot: Ballot) -> bool {
-        self.promised == Some(ballot) && self.flaw != Some(Flaw::BALLOTS_NOT_UNIQUE)
+        self.promised == Some(ballot) && self.config.flaw != Some(Flaw::BALLOTS_NOT_UNIQUE)
     }
 
     /// If this acceptor has promised a ballot higher than `ballot`, returns the promised ballot. The acceptor must then
     /// reject `ballot`, because another proposer is relying on that promise.
     pub(super) fn conflicting_promise(&self, ballot: Ballot) -> Option<Ballot> {
         let higher = self.promised.filter(|promised| *promised > ballot);
-        higher.filter(|_| self.flaw != Some(Flaw::ACCEPTS_AGAINST_PROMISE))
+        higher.filter(|_| self.config.flaw != Some(Flaw::ACCEPTS_AGAINST_PROMISE))
     }
 
     /// Accepts a proposal whose ballot is at least as high as the promised ballot, and updates the promised ballot to
     /// match. Returns whether the proposal was accepted.
     pub(super) fn accept(&mut self, proposal: Proposal) -> bool {
         let promised = self.promised.replace(proposal.ballot);
-        match self.flaw {
+        match self.config.flaw {
             Some(Flaw::ACCEPT_DOES_NOT_RAISE_PROMISE) => self.promised = promised,
             // Bug: the acceptor rejects the very ballot that it promised, so no proposer can succeed.
             Some(Flaw::ACCEPTS_ONLY_ABOVE_PROMISE) if promised == self.promised => return false,
@@ -146,7 +146,7 @@ impl Paxos {
     ) {
         cx.reply(
             id,
-            if self.flaw != Some(Flaw::RETURNS_UNCHOSEN_VALUE) { chosen } else { proposed },
+            if self.config.flaw != Some(Flaw::RETURNS_UNCHOSEN_VALUE) { chosen } else { proposed },
         );
     }
 }

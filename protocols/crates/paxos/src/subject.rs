@@ -5,7 +5,6 @@ use sim_protocol_parts::prelude::*;
 
 use super::checks::Validity;
 use super::flaw::Flaw;
-use super::released::{MUTANTS, flaw_of};
 use super::wire::{Message, Timer};
 use super::{
     AcceptorPromiseSafety, Agreement, ChosenValueStability, Config, LearnerTermination,
@@ -39,7 +38,6 @@ impl Subject for PaxosSubject {
         .latency_up_to(Duration::from_millis(50))
         .recovers_within(Duration::from_secs(5));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
@@ -55,11 +53,10 @@ impl Subject for PaxosSubject {
             Flaw::REPLY_SENDERS_NOT_CHECKED,
             Flaw::IGNORES_BALLOT_ZERO,
         ];
-        let flaw = flaw_of(cluster.mutant(one), cluster.config(one).flaw);
         let (one, other) = (cluster.config(one), cluster.config(other));
         one == other
             && !one.roles.contains(&Role::Proposer)
-            && flaw.is_none_or(|flaw| !BY_NAME.contains(&flaw))
+            && one.flaw.is_none_or(|flaw| !BY_NAME.contains(&flaw))
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {

@@ -13,7 +13,7 @@ pub(super) fn cluster(nodes: usize) -> Cluster<Config> {
 
 /// Returns node 0 of a three-node cluster.
 pub(super) fn node(flaw: Option<Flaw>) -> TestNode<Paxos> {
-    TestNode::flawed(0, 3, Config::default(), flaw.map(|flaw| flaw.name()))
+    TestNode::new(0, 3, Config { flaw, ..Config::default() })
 }
 
 pub(super) const fn ballot(round: u32, proposer: u32) -> Ballot {

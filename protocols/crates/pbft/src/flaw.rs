@@ -5,7 +5,8 @@ use sim_protocol_parts::prelude::*;
 use super::names;
 
 /// A known bug that a scenario can enable, as in `config: { flaw: votes_not_per_digest }`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
 #[flaw(swarm = "pbft/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
@@ -20,6 +21,7 @@ pub enum Flaw {
     /// A batch is committed with one vote fewer than a quorum.
     #[breaks(agreement)]
     #[flaw(trigger = "Commit", scenario = "pbft/lone_commit", no_swarm, name = "commit_quorum_2f")]
+    #[serde(rename = "commit_quorum_2f")]
     CommitQuorumTooSmall,
     /// Sequence numbers beyond the water marks are accepted.
     #[breaks(water_marks, one_certificate)]
@@ -56,6 +58,7 @@ pub enum Flaw {
     /// can commit on its own.
     #[breaks(agreement, linearizable, one_certificate)]
     #[flaw(trigger = "new_view", scenario = "pbft/six_nodes", name = "quorum_2f_plus_1")]
+    #[serde(rename = "quorum_2f_plus_1")]
     Quorum2fPlus1,
     /// A backup sets no timer for a request, so it waits forever for a crashed primary.
     #[breaks(reply)]

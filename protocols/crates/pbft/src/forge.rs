@@ -4,55 +4,51 @@
 use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
-use super::Pbft;
 use super::authenticator::SignedStatement;
 use super::statements::{Batch, Certificate, NewView, Phase, Proposal, ViewChange, Vote};
 use super::wire::Message;
+use super::{Pbft, PbftSubject};
 
 /// The forgeries that a scenario can select by name.
-pub(super) struct Forgeries<S>(S);
-
-impl<M: StateMachine, S: Subject<Protocol = Pbft<M>>> Forgeries<S> {
-    pub(super) const ALL: &[MessageForgery<S>] = &[
-        MessageForgery {
-            name: "null_request",
-            about: "proposes and votes for a no-op request at every sequence number",
-            forge: null_request,
-        },
-        MessageForgery {
-            name: "conceals_prepared",
-            about: "claims in view changes that nothing was prepared",
-            forge: conceals_prepared,
-        },
-        MessageForgery {
-            name: "commits_at_once",
-            about: "sends `Commit` for a batch that is not prepared yet",
-            forge: commits_at_once,
-        },
-        MessageForgery {
-            name: "far_ahead",
-            about: "proposes batches at sequence numbers far beyond the water marks",
-            forge: far_ahead,
-        },
-        MessageForgery {
-            name: "relabels",
-            about: "resends other replicas' signed votes as if they were for the next sequence number",
-            forge: relabels,
-        },
-        MessageForgery {
-            name: "half_proven",
-            about: "authenticates its votes and checkpoints with MACs that only half of the nodes \
+pub(super) const FORGERIES: &[MessageForgery<PbftSubject>] = &[
+    MessageForgery {
+        name: "null_request",
+        about: "proposes and votes for a no-op request at every sequence number",
+        forge: null_request,
+    },
+    MessageForgery {
+        name: "conceals_prepared",
+        about: "claims in view changes that nothing was prepared",
+        forge: conceals_prepared,
+    },
+    MessageForgery {
+        name: "commits_at_once",
+        about: "sends `Commit` for a batch that is not prepared yet",
+        forge: commits_at_once,
+    },
+    MessageForgery {
+        name: "far_ahead",
+        about: "proposes batches at sequence numbers far beyond the water marks",
+        forge: far_ahead,
+    },
+    MessageForgery {
+        name: "relabels",
+        about: "resends other replicas' signed votes as if they were for the next sequence number",
+        forge: relabels,
+    },
+    MessageForgery {
+        name: "half_proven",
+        about: "authenticates its votes and checkpoints with MACs that only half of the nodes \
                     can verify",
-            forge: half_proven,
-        },
-        MessageForgery {
-            name: "swaps_the_batch",
-            about: "sends valid votes for one batch, but attaches a no-op request instead of that \
+        forge: half_proven,
+    },
+    MessageForgery {
+        name: "swaps_the_batch",
+        about: "sends valid votes for one batch, but attaches a no-op request instead of that \
                     batch",
-            forge: swaps_the_batch,
-        },
-    ];
-}
+        forge: swaps_the_batch,
+    },
+];
 
 /// Replaces the batch in a proposal or vote with the null request (a no-op). All Byzantine nodes substitute the same
 /// batch, which has the same effect as collusion.

@@ -1,7 +1,7 @@
 //! Selects what the HTML view shows: each replica's view and log, and what the primary proposed to it.
 
 use sim_protocol_parts::highlight::StateSummaryWriter;
-use sim_protocol_parts::store::CheckedStore;
+use sim_protocol_parts::store::Store;
 
 use super::Pbft;
 use super::statements::SequenceNumber;
@@ -9,7 +9,7 @@ use super::statements::SequenceNumber;
 /// The number of recent pre-prepare messages to display.
 const RECENT_PROPOSALS: usize = 4;
 
-pub(super) fn highlight<M: CheckedStore>(node: &Pbft<M>, highlights: &mut dyn StateSummaryWriter) {
+pub(super) fn highlight(node: &Pbft<Store>, highlights: &mut dyn StateSummaryWriter) {
     let (stable, executed) = (node.stable.sequence().0, node.state.executed().0);
     let changing = if node.entered { "" } else { " (view change)" };
     highlights.number("view", node.view.0);

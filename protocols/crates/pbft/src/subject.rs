@@ -4,12 +4,11 @@ use sim_core::history::Value;
 use sim_protocol_parts::kv::linearizability;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::LogConvergence;
-use sim_protocol_parts::store::{self, CheckedStore, Store};
+use sim_protocol_parts::store::{self, Store};
 
 use super::checks::{NoStaleViewVotes, ViewChangeTimerCheck, VoteDurability};
 use super::flaw::Flaw;
-use super::forge::Forgeries;
-use super::released::MUTANTS;
+use super::forge::FORGERIES;
 use super::statements::View;
 use super::wire::{MESSAGES, Timer};
 use super::{
@@ -18,9 +17,10 @@ use super::{
 };
 
 /// A key-value store, replicated by practical Byzantine fault tolerance.
-pub(super) struct PbftStore;
+#[derive(Clone, Copy, Debug)]
+pub struct PbftSubject;
 
-impl Subject for PbftStore {
+impl Subject for PbftSubject {
     type Protocol = Pbft<Store>;
     type Client = PbftClient<Store>;
 
@@ -34,10 +34,10 @@ impl Subject for PbftStore {
     const OPERATIONS: OperationsOf<Self> = store::OPERATIONS;
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
-    const PROPERTIES: &'static [Property<Self>] = Properties::ALL;
+    const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
     const CLIENT_DISCARDS_WRONG_REPLIES: bool = true;
-    const FORGERIES: &'static [MessageForgery<Self>] = Forgeries::ALL;
+    const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with_substitutes(store::LIST_SUBSTITUTES)
         // Clients must keep sending requests after the faults end, because empty logs do not count as converged.
@@ -54,7 +54,6 @@ impl Subject for PbftStore {
         .recovers_within(Duration::from_secs(25))
         .answers_within(Duration::from_secs(2));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
         quorum(cluster.len())
@@ -79,7 +78,7 @@ impl Subject for PbftStore {
     }
 
     fn readiness(node: &Pbft<Store>) -> Readiness {
-        readiness(node)
+        if node.entered { Readiness::Ready } else { Readiness::TakesNoRequests }
     }
 
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
@@ -93,10 +92,6 @@ impl Subject for PbftStore {
 
 /// A replica that has asked for a view change on its own serves no client until the others join it, which they
 /// need never do. If too many replicas are in that state, the ending's requests fail.
-pub(super) fn readiness<M: CheckedStore>(node: &Pbft<M>) -> Readiness {
-    if node.entered { Readiness::Ready } else { Readiness::TakesNoRequests }
-}
-
 /// The operations whose replies are not checked by any property, each with an explanation of why.
 const UNJUDGED: &[CoveragePoint] = &[
     point("get", OUTVOTED),
@@ -143,27 +138,19 @@ const POINTS: &[CoveragePoint] = &[
     ),
 ];
 
-/// The properties, which do not depend on the kind of store.
-pub(super) struct Properties<S>(S);
-
-impl<M: CheckedStore, S> Properties<S>
-where
-    S: Subject<Protocol = Pbft<M>, Client = PbftClient<M>>,
-{
-    pub(super) const ALL: &[Property<S>] = &[
-        Property::invariant::<Agreement>(),
-        Property::invariant::<InOrderExecution>(),
-        Property::invariant::<UniquePreparedBatch>(),
-        Property::invariant::<NoEquivocation>(),
-        Property::invariant::<VotesWithinWatermarks>(),
-        Property::invariant::<TimeoutResetCheck>(),
-        Property::invariant::<ViewChangeTimerCheck>(),
-        Property::invariant::<NoStaleViewVotes>(),
-        Property::invariant::<VoteDurability<M>>(),
-        linearizability(M::checker),
-        Property::eventually::<LogConvergence<View>>(
-            "same_log",
-            "all honest replicas that are up have executed the same batches",
-        ),
-    ];
-}
+const PROPERTIES: &[Property<PbftSubject>] = &[
+    Property::invariant::<Agreement>(),
+    Property::invariant::<InOrderExecution>(),
+    Property::invariant::<UniquePreparedBatch>(),
+    Property::invariant::<NoEquivocation>(),
+    Property::invariant::<VotesWithinWatermarks>(),
+    Property::invariant::<TimeoutResetCheck>(),
+    Property::invariant::<ViewChangeTimerCheck>(),
+    Property::invariant::<NoStaleViewVotes>(),
+    Property::invariant::<VoteDurability<Store>>(),
+    linearizability(Store::checker),
+    Property::eventually::<LogConvergence<View>>(
+        "same_log",
+        "all honest replicas that are up have executed the same batches",
+    ),
+];

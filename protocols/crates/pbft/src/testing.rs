@@ -18,8 +18,7 @@ pub(super) fn node(me: u32) -> Pbft<Kv> {
 
 /// Returns node `me` of a four-node cluster, with `flaw` enabled.
 pub(super) fn flawed(me: u32, flaw: Flaw) -> Pbft<Kv> {
-    let (me, cluster) = (NodeId(me), Cluster::new(vec![Config::default(); 4]));
-    Pbft::new(me, &cluster.with_mutant(me, flaw.name()))
+    Pbft::new(NodeId(me), &Cluster::new(vec![Config { flaw: Some(flaw), ..Config::default() }; 4]))
 }
 
 /// Delivers `message` to `node` and returns the effects.

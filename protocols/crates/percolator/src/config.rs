@@ -4,7 +4,7 @@ use std::num::NonZeroUsize;
 
 use sim_protocol_parts::prelude::*;
 
-use super::released::Flaw;
+use super::flaw::Flaw;
 
 /// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]

@@ -3,7 +3,8 @@
 use sim_protocol_parts::prelude::*;
 
 /// A known bug, switched on by a setting such as `config: { flaw: reads_past_locks }`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
 #[flaw(swarm = "percolator/swarm")]
 #[non_exhaustive]
 pub enum Flaw {

@@ -18,29 +18,32 @@ impl PercolatorNode {
     /// its keys. That transaction could still commit with a timestamp earlier than the snapshot.
     pub(super) fn must_wait(&self, read: &SnapshotRead) -> bool {
         let is_blocked = |key: &Key| self.lock_of(*key).is_some_and(|owner| owner <= read.at);
-        read.keys.iter().any(is_blocked) && self.flaw != Some(Flaw::ReadsPastLocks)
+        read.keys.iter().any(is_blocked) && self.config.flaw != Some(Flaw::ReadsPastLocks)
     }
 
     /// Returns whether `version` is visible in the snapshot at timestamp `at`. This must use the writer's commit
     /// timestamp rather than its start timestamp, because a transaction that started before the snapshot could commit
     /// after the snapshot was read.
     pub(super) fn is_visible(&self, version: &Version, at: Timestamp) -> bool {
-        let since =
-            if self.flaw != Some(Flaw::VisibleByStart) { version.end } else { version.start };
+        let since = if self.config.flaw != Some(Flaw::VisibleByStart) {
+            version.end
+        } else {
+            version.start
+        };
         since <= at
     }
 
     /// Returns the result of reading a version that has been discarded. This must be `None` (unknown), because an empty
     /// list would claim that the key had never been written.
     pub(super) fn discarded_value(&self) -> Option<List> {
-        (self.flaw == Some(Flaw::ForgottenIsNothing)).then(List::default)
+        (self.config.flaw == Some(Flaw::ForgottenIsNothing)).then(List::default)
     }
 
     /// Returns the timestamp that the timestamp oracle persists when it reserves a range of timestamps. It must be the
     /// end of the range, because after a restart the oracle resumes issuing timestamps from just after the persisted
     /// value.
     pub(super) fn limit_to_persist(&self, latest: Timestamp, last: Timestamp) -> Timestamp {
-        if self.flaw != Some(Flaw::ReusesTimestamps) { last } else { latest }
+        if self.config.flaw != Some(Flaw::ReusesTimestamps) { last } else { latest }
     }
 }
 
@@ -52,12 +55,12 @@ impl PercolatorNode {
     pub(super) fn has_conflict(&self, cx: &mut Context<Self>, key: Key, start: Timestamp) -> bool {
         if self.lock_of(key).is_some() {
             cx.reached("found_locked");
-            return self.flaw != Some(Flaw::LocksTwice);
+            return self.config.flaw != Some(Flaw::LocksTwice);
         }
         let latest = self.keys.get(&key).and_then(|versions| versions.latest());
         let Some(latest) = latest.filter(|latest| latest.end > start) else { return false };
         cx.reached("write_conflict");
-        latest.start >= start || self.flaw != Some(Flaw::ComparesStarts)
+        latest.start >= start || self.config.flaw != Some(Flaw::ComparesStarts)
     }
 
     /// Makes a lock durable before confirming it to the client. This is necessary because the client commits as soon as
@@ -65,7 +68,7 @@ impl PercolatorNode {
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, locked: Record) {
         cx.write(locked);
-        if self.flaw != Some(Flaw::LockNotDurable) {
+        if self.config.flaw != Some(Flaw::LockNotDurable) {
             cx.flush();
         }
     }
@@ -73,7 +76,7 @@ impl PercolatorNode {
     /// Returns whether to report a commit as successful. If the transaction was aborted before the commit request
     /// arrived, the client must be told so.
     pub(super) fn is_confirmed(&self, is_committed: bool) -> bool {
-        is_committed || self.flaw == Some(Flaw::CommitsWithoutLock)
+        is_committed || self.config.flaw == Some(Flaw::CommitsWithoutLock)
     }
 
     /// Asks the node that stores a transaction's primary key for the transaction's outcome, since it may already have
@@ -85,7 +88,7 @@ impl PercolatorNode {
         primary_node: NodeId,
         start: Timestamp,
     ) {
-        if self.flaw != Some(Flaw::UndoesWhenInDoubt) {
+        if self.config.flaw != Some(Flaw::UndoesWhenInDoubt) {
             cx.send(primary_node, Message::Inquire { start });
             cx.set_timer(Timer::Doubt(start), self.config.patience);
         } else {
@@ -97,7 +100,7 @@ impl PercolatorNode {
     /// the transaction cannot later lock its primary key and commit.
     #[track_caller]
     pub(super) fn abort_unknown(&mut self, cx: &mut Context<Self>, start: Timestamp) {
-        if self.flaw != Some(Flaw::ForgetsWhatItUndid) {
+        if self.config.flaw != Some(Flaw::ForgetsWhatItUndid) {
             self.settle(cx, start, TransactionOutcome::Undone);
         }
     }

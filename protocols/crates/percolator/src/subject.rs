@@ -8,7 +8,6 @@ use sim_protocol_parts::read_back;
 use sim_protocol_parts::transactions::{self, consistent};
 
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
     AtomicCommit, Config, EventualLockRelease, FirstCommitterWins, LockDurability,
@@ -46,7 +45,6 @@ impl Subject for PercolatorSubject {
         .answers_within(Duration::from_secs(5))
         .does_not_guarantee(&["serializable"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {

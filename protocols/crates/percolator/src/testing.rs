@@ -13,7 +13,7 @@ pub(super) type Node = TestNode<PercolatorNode>;
 
 /// Creates one of two nodes. Node 0 stores `x`, and node 1 stores `y`.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
-    Node::flawed(me, 2, Config::default(), flaw.map(|flaw| flaw.name()))
+    Node::new(me, 2, Config { flaw, ..Config::default() })
 }
 
 /// Fires the lock timer of the transaction that started at `start`.

@@ -3,7 +3,8 @@
 use sim_protocol_parts::prelude::*;
 
 /// A known bug, switched on by a setting such as `config: { flaw: answers_alone }`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
 #[flaw(swarm = "primary_backup/swarm")]
 #[non_exhaustive]
 pub enum Flaw {

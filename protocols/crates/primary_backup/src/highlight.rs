@@ -1,14 +1,11 @@
 //! Selects what the HTML view shows: the view that each node believes in, and each server's data.
 
 use sim_protocol_parts::highlight::StateSummaryWriter;
-use sim_protocol_parts::store::CheckedStore;
+use sim_protocol_parts::store::Store;
 
 use super::PrimaryBackupNode;
 
-pub(super) fn highlight<M: CheckedStore>(
-    node: &PrimaryBackupNode<M>,
-    highlights: &mut dyn StateSummaryWriter,
-) {
+pub(super) fn highlight(node: &PrimaryBackupNode<Store>, highlights: &mut dyn StateSummaryWriter) {
     let view = match node {
         PrimaryBackupNode::ViewService(service) => service.view,
         PrimaryBackupNode::Server(server) => server.view,

@@ -17,7 +17,7 @@ impl ViewService {
     /// Returns whether the backup may be promoted to primary. This is safe only once the primary has acknowledged the
     /// current view. Before that, the backup may not have received the primary's state.
     pub(super) fn may_promote_backup(&self) -> bool {
-        self.acknowledged || self.flaw == Some(Flaw::MovesOnUnacknowledged)
+        self.acknowledged || self.config.flaw == Some(Flaw::MovesOnUnacknowledged)
     }
 }
 
@@ -32,7 +32,7 @@ impl<M: StateMachine> Server<M> {
         id: RequestId,
         command: M::Command,
     ) {
-        if self.flaw != Some(Flaw::ReadsAlone) {
+        if self.config.flaw != Some(Flaw::ReadsAlone) {
             return self.on_request(cx, id, command);
         }
         match self.state.machine().read(&command) {
@@ -44,7 +44,7 @@ impl<M: StateMachine> Server<M> {
     /// Returns the number of operations whose replies may be sent. An operation may be answered only once it would
     /// survive a failure of this server.
     pub(super) fn replyable_length(&self) -> u64 {
-        if self.flaw != Some(Flaw::AnswersAlone) {
+        if self.config.flaw != Some(Flaw::AnswersAlone) {
             self.replicated_length()
         } else {
             self.state.length()
@@ -55,14 +55,14 @@ impl<M: StateMachine> Server<M> {
     /// has no backup.
     pub(super) fn is_replaceable(&self, primary: &PrimaryState<M>) -> bool {
         let is_replaceable = primary.is_backed_up() || self.view.backup.is_none();
-        is_replaceable || self.flaw == Some(Flaw::ReadyAtOnce)
+        is_replaceable || self.config.flaw == Some(Flaw::ReadyAtOnce)
     }
 
     /// Returns whether the backup has all operations, so that there is nothing to send.
     pub(super) fn is_up_to_date(&self, primary: &PrimaryState<M>) -> bool {
         // With the `PromotesItself` bug enabled, the backup treats updates as heartbeats, so the primary must keep
         // sending them even when they are empty.
-        primary.unacknowledged.is_empty() && self.flaw != Some(Flaw::PromotesItself)
+        primary.unacknowledged.is_empty() && self.config.flaw != Some(Flaw::PromotesItself)
     }
 }
 
@@ -71,20 +71,21 @@ impl<M: StateMachine> Server<M> {
     /// Returns whether the server has received a message recently. A server that can send but not receive cannot do its
     /// job, so it must eventually stop pinging and be replaced.
     pub(super) fn is_receiving(&self, silence: u64) -> bool {
-        silence <= self.config.patience.as_nanos() || self.flaw == Some(Flaw::DeafServerStays)
+        silence <= self.config.patience.as_nanos()
+            || self.config.flaw == Some(Flaw::DeafServerStays)
     }
 
     /// Returns whether to install the state that the primary has transferred. A transfer that arrives late must not
     /// overwrite newer operations.
     pub(super) fn should_install(&self, has_more: bool) -> bool {
-        !has_more || self.flaw == Some(Flaw::LateStateInstalled)
+        !has_more || self.config.flaw == Some(Flaw::LateStateInstalled)
     }
 
     /// Syncs the forwarded operations to disk. The backup must do this before acknowledging them, because the primary
     /// replies to the clients as soon as it receives the acknowledgement.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<PrimaryBackupNode<M>>) {
-        if self.flaw != Some(Flaw::AcknowledgesBeforeSync) {
+        if self.config.flaw != Some(Flaw::AcknowledgesBeforeSync) {
             cx.flush();
         }
     }
@@ -92,7 +93,7 @@ impl<M: StateMachine> Server<M> {
     /// Builds the reply to a deposed primary. The reply announces the current view, so that the old primary stops
     /// confirming operations that the new primary does not have.
     pub(super) fn answer_to_deposed(&self, view: u64) -> Message<M> {
-        if self.flaw != Some(Flaw::ObeysOldPrimary) {
+        if self.config.flaw != Some(Flaw::ObeysOldPrimary) {
             return Message::View(self.view);
         }
         Message::Acknowledge { view, length: self.state.length() }
@@ -102,7 +103,7 @@ impl<M: StateMachine> Server<M> {
     /// backup cannot tell a crash from a partition, so it leaves replacing the primary to the view service.
     #[track_caller]
     pub(super) fn watch(&self, cx: &mut Context<PrimaryBackupNode<M>>, primary: NodeId) {
-        if self.flaw == Some(Flaw::PromotesItself) {
+        if self.config.flaw == Some(Flaw::PromotesItself) {
             cx.set_timer(Timer::Silence(primary), self.config.patience);
         }
     }

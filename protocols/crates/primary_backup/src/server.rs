@@ -5,7 +5,6 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::LogSummary;
 use sim_protocol_parts::state::{Operation, ReplicatedStateMachine};
 
-use super::flaw::Flaw;
 use super::primary::PrimaryState;
 use super::wire::{Message, Record, Timer, View};
 use super::{Config, PrimaryBackupNode, VIEW_SERVICE};
@@ -15,7 +14,6 @@ use super::{Config, PrimaryBackupNode, VIEW_SERVICE};
 pub struct Server<M: StateMachine> {
     pub(super) me: NodeId,
     pub(super) config: Config,
-    pub(super) flaw: Option<Flaw>,
     /// The latest view known to this server.
     pub(super) view: View,
     pub(super) state: ReplicatedStateMachine<M>,
@@ -28,9 +26,9 @@ pub struct Server<M: StateMachine> {
 }
 
 impl<M: StateMachine> Server<M> {
-    pub(super) fn new(me: NodeId, config: Config, flaw: Option<Flaw>) -> Self {
+    pub(super) fn new(me: NodeId, config: Config) -> Self {
         let (view, state) = (View::default(), ReplicatedStateMachine::default());
-        Self { me, config, flaw, view, state, state_view: 0, primary: None, silent: 0 }
+        Self { me, config, view, state, state_view: 0, primary: None, silent: 0 }
     }
 
     /// Returns the latest view known to this server.
@@ -216,6 +214,7 @@ impl<M: StateMachine> Server<M> {
 
 #[cfg(test)]
 mod tests {
+    use super::super::flaw::Flaw;
     use super::super::testing::{Node, PUT, node, view};
     use super::*;
     use sim_protocol_parts::kv::Kv;

@@ -15,7 +15,7 @@ pub(super) const GET: Command = Command::Get { key: Key(0) };
 
 /// Creates node `me` in a cluster of four. Node 0 is the view service.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
-    Node::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
+    Node::new(me, 4, Config { flaw, ..Config::default() })
 }
 
 pub(super) const fn view(number: u64, primary: u32, backup: Option<u32>) -> View {

@@ -14,8 +14,7 @@ use super::{
 /// The node that divides queries into tasks.
 #[derive(Clone, Debug)]
 pub struct Coordinator {
-    config: Config,
-    pub(super) flaw: Option<Flaw>,
+    pub(super) config: Config,
     /// The number of the most recent query execution.
     latest: u64,
     /// The latest query of each client.
@@ -43,8 +42,8 @@ pub(super) struct TaskState {
 }
 
 impl Coordinator {
-    pub(super) const fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, latest: 0, queries: SortedMap::new() }
+    pub(super) const fn new(config: Config) -> Self {
+        Self { config, latest: 0, queries: SortedMap::new() }
     }
 
     pub(super) fn on_start(&mut self, cx: &mut Cx) {
@@ -79,7 +78,7 @@ impl Coordinator {
         query.open = self.config.tasks() as usize;
         query.tasks = vec![TaskState::default(); query.open];
         for task in 0..self.config.tasks() {
-            query.attempt(cx, &self.config, task, self.flaw);
+            query.attempt(cx, &self.config, task, self.config.flaw);
         }
     }
 
@@ -132,7 +131,7 @@ impl Coordinator {
 
     /// Reruns the task or its whole query, depending on the retry policy.
     pub(super) fn execute_again(&mut self, cx: &mut Cx, run: ExecutionId, task: u32) {
-        let (config, flaw) = (self.config, self.flaw);
+        let (config, flaw) = (self.config, self.config.flaw);
         match config.retry {
             RetryPolicy::Task => {
                 let Some(query) = self.open(run) else { return };

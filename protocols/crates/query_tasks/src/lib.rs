@@ -45,9 +45,8 @@ mod config;
 mod coordinator;
 mod early;
 mod exchange;
-pub mod flaw;
+mod flaw;
 mod highlight;
-mod released;
 mod renames;
 mod rules;
 mod subject;
@@ -63,7 +62,7 @@ pub use self::checks::NoMissingOutputs;
 pub use self::config::{Config, RetryPolicy};
 pub use self::coordinator::Coordinator;
 pub use self::exchange::ExchangeNode;
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::subject::QueryTasksSubject;
 pub use self::wire::{
     ExecutionId, Message, QueryResult, Record, RowRange, SumQuery, TaskAttempt, Timer,
@@ -100,11 +99,10 @@ impl Protocol for Node {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
-        let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         match me {
-            COORDINATOR => Self::Coordinator(Coordinator::new(config, flaw)),
-            EXCHANGE => Self::Exchange(ExchangeNode::new(flaw)),
-            _ => Self::Worker(Worker { config, flaw }),
+            COORDINATOR => Self::Coordinator(Coordinator::new(config)),
+            EXCHANGE => Self::Exchange(ExchangeNode::new(config.flaw)),
+            _ => Self::Worker(Worker { config }),
         }
     }
 

@@ -14,15 +14,15 @@ impl Coordinator {
     /// Returns the initial value of the counter from which execution IDs are assigned. It must be higher than any value
     /// used before a crash, because the exchange node may still hold outputs with the old IDs.
     pub(super) fn first_number(&self, now: Time) -> u64 {
-        if self.flaw != Some(Flaw::BeginsAtOne) { now.as_nanos() } else { 0 }
+        if self.config.flaw != Some(Flaw::BeginsAtOne) { now.as_nanos() } else { 0 }
     }
 
     /// Reruns a task that has timed out, because its worker may have crashed. The task cannot be skipped, since the
     /// query result must include all rows.
     #[track_caller]
     pub(super) fn retry(&mut self, cx: &mut Cx, run: ExecutionId, task: u32, has_others: bool) {
-        let omits_task = self.flaw == Some(Flaw::AnswersWithout) && has_others;
-        if !omits_task && self.flaw != Some(Flaw::WaitsForTheDead) {
+        let omits_task = self.config.flaw == Some(Flaw::AnswersWithout) && has_others;
+        if !omits_task && self.config.flaw != Some(Flaw::WaitsForTheDead) {
             self.execute_again(cx, run, task);
         } else if omits_task {
             self.collect(cx, run);
@@ -42,7 +42,7 @@ impl Worker {
     /// the output. Sending the output is not enough, because the message may be lost.
     #[track_caller]
     pub(super) fn report(&self, cx: &mut Cx, attempt: TaskAttempt, is_stored: bool) {
-        let is_finished = is_stored != (self.flaw == Some(Flaw::FinishesBeforeStoring));
+        let is_finished = is_stored != (self.config.flaw == Some(Flaw::FinishesBeforeStoring));
         if is_finished {
             cx.send(COORDINATOR, Message::Finished(attempt));
         }

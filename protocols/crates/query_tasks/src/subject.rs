@@ -7,7 +7,6 @@ use sim_protocol_parts::prelude::*;
 
 use super::checks::ExactlyOnceChecker;
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{Config, NoMissingOutputs, Node, QueryResult, RetryPolicy, SumQuery};
 
@@ -43,7 +42,6 @@ impl Subject for QueryTasksSubject {
         .varies(&[("tasks", &["1", "4"]), ("work", &["10ms"])])
         .answers_within(Duration::from_secs(10));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
 
     /// Returns the number of nodes needed to make progress: the coordinator, the exchange node and one worker.
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {

@@ -14,7 +14,7 @@ pub(super) use sim_protocol_parts::testing::TestNode;
 /// nodes 2 and 3 are workers.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Node> {
     let tasks = NonZeroU16::new(2).expect("2 is not zero");
-    TestNode::flawed(me, 4, Config { tasks, ..Config::default() }, flaw.map(|flaw| flaw.name()))
+    TestNode::new(me, 4, Config { tasks, flaw, ..Config::default() })
 }
 
 /// Returns the ID of execution `number` of client 0's query.

@@ -1,13 +1,11 @@
 //! A worker, which executes tasks and is stateless apart from its timers.
 
-use super::flaw::Flaw;
 use super::{Config, Cx, EXCHANGE, Message, RowRange, TaskAttempt, Timer};
 
 /// A node that executes tasks.
 #[derive(Clone, Copy, Debug)]
 pub struct Worker {
     pub(super) config: Config,
-    pub(super) flaw: Option<Flaw>,
 }
 
 impl Worker {

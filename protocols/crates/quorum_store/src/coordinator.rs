@@ -125,11 +125,11 @@ impl QuorumStore {
         if operation.id != id {
             cx.reached("late_answer");
         }
-        if !operation.is_answered_by(id, key, self.flaw) {
+        if !operation.is_answered_by(id, key, self.config.flaw) {
             return;
         }
         let id = operation.id;
-        operation.record_response(from, stored, self.flaw);
+        operation.record_response(from, stored, self.config.flaw);
         if operation.replied.len() >= self.quorums.read {
             self.finish_query(cx, id);
         }
@@ -200,7 +200,7 @@ impl QuorumStore {
             is_match && operation.phase == RequestPhase::Propagate
         };
         let Some(operation) = operation.filter(is_awaited) else { return };
-        if !operation.count(cx, from, self.flaw) {
+        if !operation.count(cx, from, self.config.flaw) {
             cx.reached("copied_ack");
         }
         if operation.holders.len() >= self.quorums.write {
@@ -280,7 +280,7 @@ mod tests {
         let writes_back = ["reached wrote_back", "-> {n1, n2} Write(c1#3, x = 8 (2/n1))"];
         assert_eq!(deliver_value(&mut reader, 2, 3, stored(1, 1, 7)), writes_back);
         assert_eq!(written(&mut reader, 2, 3, stored(2, 1, 8).version), ["=> c1#3 8"]);
-        flawed.flaw = Some(Flaw::NoWriteBack);
+        flawed.config.flaw = Some(Flaw::NoWriteBack);
         flawed.deliver_request(3, GET);
         assert_eq!(deliver_value(&mut flawed, 2, 3, stored(1, 1, 7)), ["=> c1#3 8"]);
     }
@@ -313,7 +313,7 @@ mod tests {
             );
             node.deliver_request(1, PUT);
             deliver_value(&mut node, 2, 1, VersionedValue::NOTHING);
-            node.flaw = flaw;
+            node.config.flaw = flaw;
             (node.deliver_request(1, PUT).remove(1), node.copy(X).value)
         };
         let sent_again = "-> {n1, n2} Write(c1#1, x = 1 (3/n0))".to_owned();

@@ -60,9 +60,8 @@ mod checks;
 mod config;
 mod coordinator;
 mod early;
-pub mod flaw;
+mod flaw;
 mod highlight;
-mod released;
 mod renames;
 mod replica;
 mod rules;
@@ -82,7 +81,7 @@ pub use self::checks::{
     MonotonicVersions, NoStaleReads, OneValuePerVersion, WriteQuorumDurability,
 };
 pub use self::config::{Config, ConsistencyLevel, QuorumSizes};
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::subject::QuorumStoreSubject;
 pub use self::wire::{Message, Record, Timer, Version, VersionedValue};
 
@@ -93,8 +92,6 @@ sim_protocol_parts::engine!(QuorumStoreSubject);
 pub struct QuorumStore {
     me: NodeId,
     config: Config,
-    /// The known bug that is enabled on this node, if any.
-    flaw: Option<flaw::Flaw>,
     quorums: QuorumSizes,
     /// This node's copy of each key, which is also stored on disk.
     copies: BTreeMap<Key, VersionedValue>,
@@ -128,10 +125,9 @@ impl Protocol for QuorumStore {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let (config, nodes) = (*cluster.config(me), cluster.len());
-        let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
-        let quorums = rules::quorums(&config, nodes, flaw);
+        let quorums = rules::quorums(&config, nodes);
         let (copies, operations) = (BTreeMap::new(), SortedMap::new());
-        Self { me, config, flaw, quorums, copies, operations }
+        Self { me, config, quorums, copies, operations }
     }
 
     fn restore(&mut self, found: RecoveredRecords<Record>) {

@@ -12,9 +12,9 @@ use super::wire::{Message, Record, Version, VersionedValue};
 use super::{Config, QuorumSizes, QuorumStore};
 
 /// Returns the quorum sizes. Read and write quorums must overlap, so that a read always finds the latest write.
-pub(super) fn quorums(config: &Config, nodes: usize, flaw: Option<Flaw>) -> QuorumSizes {
+pub(super) fn quorums(config: &Config, nodes: usize) -> QuorumSizes {
     let quorums = config.quorums(nodes);
-    match flaw {
+    match config.flaw {
         // Bug: with an even number of nodes, two quorums of this size may not overlap.
         Some(Flaw::HalfQuorumOfEven) => {
             QuorumSizes { read: nodes.div_ceil(2), write: nodes.div_ceil(2) }
@@ -31,15 +31,16 @@ impl QuorumStore {
     /// version number, it would overwrite values that other clients have written in the meantime.
     pub(super) fn is_retry(&self, id: RequestId) -> bool {
         let last = self.operations.get(&id.client);
-        last.is_some_and(|last| last.id == id) && self.flaw != Some(Flaw::RetryWritesAgain)
+        last.is_some_and(|last| last.id == id) && self.config.flaw != Some(Flaw::RetryWritesAgain)
     }
 
     /// Keeps trying to complete a request that has not reached a quorum. The request's outcome is still unknown, so the
     /// coordinator cannot report either success or failure.
     #[track_caller]
     pub(super) fn keep_trying(&mut self, cx: &mut Context<Self>, id: RequestId) {
-        let gives_up = matches!(self.flaw, Some(Flaw::DoubtIsFailure | Flaw::UndoesByDeleting));
-        if !gives_up && self.flaw != Some(Flaw::SilenceCountsAsAck) {
+        let gives_up =
+            matches!(self.config.flaw, Some(Flaw::DoubtIsFailure | Flaw::UndoesByDeleting));
+        if !gives_up && self.config.flaw != Some(Flaw::SilenceCountsAsAck) {
             self.propagate(cx, id);
         } else if gives_up {
             self.give_up(cx, id);
@@ -54,7 +55,7 @@ impl QuorumStore {
     fn give_up(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let operation = self.operations.remove(&id.client);
         if let Some(CoordinatedRequest { key, task: OperationKind::Write(_), .. }) = operation
-            && self.flaw == Some(Flaw::UndoesByDeleting)
+            && self.config.flaw == Some(Flaw::UndoesByDeleting)
         {
             self.copies.remove(&key);
             cx.persist(Record { key, stored: VersionedValue::NOTHING, chosen_for: None });
@@ -72,7 +73,7 @@ impl QuorumStore {
         key: Key,
         newest: VersionedValue,
     ) {
-        if self.flaw != Some(Flaw::NoWriteBack) {
+        if self.config.flaw != Some(Flaw::NoWriteBack) {
             self.store(cx, key, newest);
             self.propagate(cx, id);
         } else {
@@ -84,7 +85,7 @@ impl QuorumStore {
     /// reported, or that this node has already assigned and stored.
     pub(super) fn next_version(&self, cx: &Context<Self>, key: Key, newest: Version) -> Version {
         let mut number = newest.max(self.copy(key).version).number + 1;
-        if self.flaw == Some(Flaw::VersionByClock) {
+        if self.config.flaw == Some(Flaw::VersionByClock) {
             // Bug: the version number comes from the wall clock. If this node's clock is behind an earlier writer's
             // clock, the new write gets an older version and is lost.
             number = cx.wall().as_nanos().max(1);
@@ -95,7 +96,7 @@ impl QuorumStore {
     /// Makes a version durable before it is sent, so that this node cannot reuse it for another value after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, id: RequestId, record: Record) {
-        if self.flaw != Some(Flaw::TellsBeforeItStores) {
+        if self.config.flaw != Some(Flaw::TellsBeforeItStores) {
             return cx.persist(record);
         }
         cx.broadcast(Message::Write { id, key: record.key, stored: record.stored });
@@ -151,7 +152,7 @@ impl QuorumStore {
     /// Stores a version only if it is newer than the local one, because writes can arrive out of order.
     #[track_caller]
     pub(super) fn store_newer(&mut self, cx: &mut Context<Self>, key: Key, stored: VersionedValue) {
-        if self.flaw != Some(Flaw::LateWriteOverwrites) {
+        if self.config.flaw != Some(Flaw::LateWriteOverwrites) {
             return self.store(cx, key, stored);
         }
         if stored.version < self.copy(key).version {
@@ -164,7 +165,7 @@ impl QuorumStore {
     /// survives a crash.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<Self>) {
-        if self.flaw != Some(Flaw::AckNotDurable) {
+        if self.config.flaw != Some(Flaw::AckNotDurable) {
             cx.flush();
         }
     }
@@ -173,7 +174,7 @@ impl QuorumStore {
     /// write would appear to be newer than the deletion.
     pub(super) fn insert(&mut self, key: Key, stored: VersionedValue) {
         self.copies.insert(key, stored);
-        if stored.value.is_none() && self.flaw == Some(Flaw::NoTombstone) {
+        if stored.value.is_none() && self.config.flaw == Some(Flaw::NoTombstone) {
             self.copies.remove(&key);
         }
     }

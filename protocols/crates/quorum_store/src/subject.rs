@@ -11,7 +11,6 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;
 
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
     Config, ConsistencyLevel, MonotonicVersions, NoStaleReads, OneValuePerVersion, QuorumStore,
@@ -42,7 +41,6 @@ impl Subject for QuorumStoreSubject {
         .survives(PermanentCrashTolerance::Minority)
         .varies(&[("anti_entropy", &["50ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {

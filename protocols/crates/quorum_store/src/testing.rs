@@ -16,7 +16,7 @@ pub(super) const GET: Command = Command::Get { key: X };
 
 /// Creates one node of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
-    Node::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
+    Node::new(me, 3, Config { flaw, ..Config::default() })
 }
 
 pub(super) const fn stored(number: u64, by: u32, value: u64) -> VersionedValue {

@@ -6,7 +6,7 @@ use sim_core::units::PartsPerMillion;
 use sim_protocol_parts::prelude::*;
 
 use super::disk::DiskWriteMode;
-use super::released::Flaw;
+use super::flaw::Flaw;
 
 /// A node's settings. The defaults are those of the paper (Raft §9.3).
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]

@@ -8,7 +8,7 @@ use serde::Serialize;
 use sim_core::engine::StateReconstructor;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::store::CheckedStore;
+use sim_protocol_parts::store::{self, Store};
 
 use super::log::{Entry, EntryId, EntryPayload, Index, Log, Term};
 use super::progress::LeaderState;
@@ -48,15 +48,15 @@ pub(super) enum TraceEvent {
 
 /// The node states reconstructed from a trace.
 #[derive(Default)]
-pub(super) struct TracedCluster<M: CheckedStore> {
+pub(super) struct TracedCluster {
     /// Each node's state and restart count.
-    nodes: Vec<(Raft<M>, u32)>,
+    nodes: Vec<(Raft<Store>, u32)>,
     /// Maps each entry to the digest of the first observed log that ended with it. The flag is true if the digest is
     /// synthetic, which happens when the entry was first seen in a snapshot.
     digests: BTreeMap<EntryId, (u64, bool)>,
 }
 
-impl<M: CheckedStore> StateReconstructor<Raft<M>> for TracedCluster<M> {
+impl StateReconstructor<Raft<Store>> for TracedCluster {
     type Event = TraceEvent;
 
     const JUDGES: &'static [[&'static str; 2]] = &[
@@ -74,7 +74,7 @@ impl<M: CheckedStore> StateReconstructor<Raft<M>> for TracedCluster<M> {
         node: NodeId,
         event: TraceEvent,
         named: &mut dyn FnMut(&str) -> NodeId,
-    ) -> Result<(&Raft<M>, u32), String> {
+    ) -> Result<(&Raft<Store>, u32), String> {
         self.add(node);
         let (state, restarts) = &mut self.nodes[node.index()];
         match event {
@@ -108,7 +108,7 @@ impl<M: CheckedStore> StateReconstructor<Raft<M>> for TracedCluster<M> {
                 if term > state.term {
                     state.enter(term);
                 }
-                let entry = entry::<M>(term, value.as_deref());
+                let entry = entry(term, value.as_deref());
                 if index > base && state.log.entry(index) != Some(&entry) {
                     state.log.truncate(index);
                     state.log.append(entry);
@@ -146,7 +146,7 @@ impl<M: CheckedStore> StateReconstructor<Raft<M>> for TracedCluster<M> {
     fn tell(
         &mut self,
         node: NodeId,
-        state: &Raft<M>,
+        state: &Raft<Store>,
         has_restarted: bool,
         name: &dyn Fn(NodeId) -> String,
     ) -> Vec<TraceEvent> {
@@ -170,7 +170,7 @@ impl<M: CheckedStore> StateReconstructor<Raft<M>> for TracedCluster<M> {
         if state.is_leader() && (is_new || !led) {
             events.push(TraceEvent::Leader { term });
         }
-        events.extend(changes::<M>(&before.log, &state.log));
+        events.extend(changes(&before.log, &state.log));
         if state.commit != committed {
             events.push(TraceEvent::Commit { index: state.commit });
         }
@@ -178,7 +178,7 @@ impl<M: CheckedStore> StateReconstructor<Raft<M>> for TracedCluster<M> {
     }
 }
 
-impl<M: CheckedStore> TracedCluster<M> {
+impl TracedCluster {
     /// Extends `nodes` to include `node`.
     fn add(&mut self, node: NodeId) {
         while self.nodes.len() <= node.index() {
@@ -188,7 +188,7 @@ impl<M: CheckedStore> TracedCluster<M> {
     }
 }
 
-impl<M: CheckedStore> Raft<M> {
+impl Raft<Store> {
     /// If `term` differs from the current term, switches to it, clears the vote and becomes a follower.
     fn enter(&mut self, term: Term) {
         if term != self.term {
@@ -198,7 +198,7 @@ impl<M: CheckedStore> Raft<M> {
 }
 
 /// Creates a placeholder entry whose command is a hash of `value`.
-fn entry<M: CheckedStore>(term: Term, value: Option<&str>) -> Entry<M::Command> {
+fn entry(term: Term, value: Option<&str>) -> Entry<store::Command> {
     let action = value.map_or(EntryPayload::Noop, |value| {
         let id = RequestId { client: ClientId(0), number: 0 };
         let command = Command::Put { key: Key(0), value: content(&value) };
@@ -208,7 +208,7 @@ fn entry<M: CheckedStore>(term: Term, value: Option<&str>) -> Entry<M::Command> 
 }
 
 /// Returns the events that turn the log `before` into `now`.
-fn changes<M: CheckedStore>(before: &Log<M::Command>, now: &Log<M::Command>) -> Vec<TraceEvent> {
+fn changes(before: &Log<store::Command>, now: &Log<store::Command>) -> Vec<TraceEvent> {
     let mut events = Vec::new();
     if before.digest() == now.digest() && before.base() == now.base() {
         return events;

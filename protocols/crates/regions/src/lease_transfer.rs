@@ -130,7 +130,7 @@ impl Server {
         }
         let (epoch, from, asked) = (claim.epoch, claim.committed, claim.asked);
         let mine = Rc::new(self.replicas[&shard].part(from));
-        let latest = rules::latest(promises.values().chain([&mine]), self.flaw);
+        let latest = rules::latest(promises.values().chain([&mine]), self.config.flaw);
         let mut part = LogSuffix::clone(latest.unwrap_or(&mine));
         part.epoch = epoch;
         part.entries

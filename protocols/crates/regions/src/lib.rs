@@ -61,13 +61,12 @@ mod balance;
 mod checks;
 mod config;
 mod early;
-pub mod flaw;
+mod flaw;
 mod highlight;
 mod history;
 mod lease_transfer;
 mod leaseholder;
 mod placement;
-mod released;
 mod renames;
 mod replica;
 mod rows;
@@ -92,9 +91,9 @@ pub use self::checks::{
     MultiRegionDurability, OneLeaseholderPerEpoch, OneShardPerRow,
 };
 pub use self::config::Config;
+pub use self::flaw::Flaw;
 pub use self::history::{BoundedStaleness, LinearizabilityChecker, ReadYourWrites};
 pub use self::leaseholder::LeaseholderState;
-pub use self::released::Flaw;
 pub use self::replica::Replica;
 pub use self::rows::ShardState;
 pub use self::session::ClientSession;
@@ -118,7 +117,6 @@ pub struct Server {
     me: NodeId,
     nodes: u32,
     config: Config,
-    flaw: Option<flaw::Flaw>,
     placement: RegionMap,
     /// The region that each node is really in, for use by the invariants. This differs from `placement` only when the
     /// `IgnoresRegions` bug is enabled.
@@ -200,14 +198,12 @@ impl Protocol for Server {
         &[Aspect::new(checks::APPLIED, checks::applied_digest)];
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
-        let flaw = released::flaw_of(cluster.mutant(me), cluster.config(me).flaw);
         let true_placement = RegionMap::new(me, cluster);
-        let placement = rules::placement(&true_placement, me, cluster, flaw);
+        let placement = rules::placement(&true_placement, me, cluster);
         let mut server = Self {
             me,
             nodes: cluster.size(),
             config: *cluster.config(me),
-            flaw,
             placement,
             true_placement,
             replicas: SortedMap::new(),

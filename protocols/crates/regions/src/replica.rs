@@ -138,7 +138,7 @@ impl Server {
             return; // That leaseholder has since given up the lease.
         }
         let mut renews = true;
-        if rules::accepts_epoch(part.epoch, replica.promised, self.flaw) {
+        if rules::accepts_epoch(part.epoch, replica.promised, self.config.flaw) {
             if replica.leaseholder != Some(from) {
                 (replica.leaseholder, replica.leaseholder_state) = (Some(from), None);
             }

@@ -19,9 +19,8 @@ pub(super) fn placement(
     true_placement: &RegionMap,
     me: NodeId,
     cluster: &Cluster<Config>,
-    flaw: Option<Flaw>,
 ) -> RegionMap {
-    if flaw != Some(Flaw::IgnoresRegions) {
+    if cluster.config(me).flaw != Some(Flaw::IgnoresRegions) {
         true_placement.clone()
     } else {
         RegionMap::round_robin(me, cluster)
@@ -31,7 +30,7 @@ pub(super) fn placement(
 /// Rules for shards.
 impl Server {
     fn has_flaw(&self, flaw: Flaw) -> bool {
-        self.flaw == Some(flaw)
+        self.config.flaw == Some(flaw)
     }
 
     /// Returns the shard that owns `key`. Among the shards in the key's region, this is the last one that starts at or
@@ -201,8 +200,9 @@ impl Server {
         let first = self.shard(txn.keys.0);
         let is_lost =
             |replica: &Replica| replica.leaseholder_state.is_none() && cx.now() >= replica.lease;
-        let decides_alone = matches!(self.flaw, Some(Flaw::CommitsAlone | Flaw::AbortsAlone))
-            && self.replicas.get(&first).is_some_and(is_lost);
+        let decides_alone =
+            matches!(self.config.flaw, Some(Flaw::CommitsAlone | Flaw::AbortsAlone))
+                && self.replicas.get(&first).is_some_and(is_lost);
         if !decides_alone {
             return self.send_to_leaseholder(cx, first, Message::AskOutcome(txn));
         }

@@ -48,7 +48,7 @@ impl Server {
         from: Key,
         leaseholder: NodeId,
     ) {
-        let (me, new, flaw) = (self.me, ShardId(from.0), self.flaw);
+        let (me, new, flaw) = (self.me, ShardId(from.0), self.config.flaw);
         // First tell the other replicas that the split is committed, so that they create the new shard before they
         // receive its first update.
         self.update(cx, shard);

@@ -13,7 +13,6 @@ use sim_protocol_parts::words::split_words;
 use super::checks::EpochPromiseSafety;
 use super::flaw::Flaw;
 use super::placement::RegionMap;
-use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
     Atomicity, BoundedStaleness, ClientOperation, ClientSession, CommittedLogAgreement, Config,
@@ -66,7 +65,6 @@ impl Subject for RegionsSubject {
         .keeps_members_after(&["split"])
         .answers_within(Duration::from_secs(3));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
         RegionMap::new(NodeId(0), cluster).quorum()

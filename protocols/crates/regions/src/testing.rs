@@ -17,7 +17,7 @@ pub(super) const Y: Key = Key(1);
 
 /// Starts one of three nodes, each in its own region. Node 0 holds the lease for `x`, and node 1 for `y`.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
-    let mut node = Node::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()));
+    let mut node = Node::new(me, 3, Config { flaw, ..Config::default() });
     node.boot();
     node
 }

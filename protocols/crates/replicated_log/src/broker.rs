@@ -2,7 +2,6 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::flaw::Flaw;
 use super::leader::LeaderState;
 use super::log::Log;
 use super::wire::{DiskRecord, LeaderAndIsr, Message, Record, Timer};
@@ -15,7 +14,6 @@ pub struct Broker {
     /// The IDs of all brokers, including this one.
     replicas: NodeSet,
     pub(super) config: Config,
-    pub(super) flaw: Option<Flaw>,
     /// The latest known leader and in-sync replicas. This is stored on disk. Otherwise, a restarted broker could follow
     /// the leader of an older epoch and truncate committed records.
     pub(super) state: LeaderAndIsr,
@@ -27,9 +25,9 @@ pub struct Broker {
 }
 
 impl Broker {
-    pub(super) fn new(me: NodeId, replicas: NodeSet, config: Config, flaw: Option<Flaw>) -> Self {
+    pub(super) fn new(me: NodeId, replicas: NodeSet, config: Config) -> Self {
         let (state, log) = (LeaderAndIsr::default(), Log::default());
-        Self { me, replicas, config, flaw, state, log, high_watermark: 0, leadership: None }
+        Self { me, replicas, config, state, log, high_watermark: 0, leadership: None }
     }
 
     /// Returns the latest known leader and in-sync replicas.

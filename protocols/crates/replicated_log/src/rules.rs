@@ -12,7 +12,7 @@ use super::wire::{DiskRecord, LogEnd};
 
 impl Broker {
     fn has_flaw(&self, flaw: Flaw) -> bool {
-        self.flaw == Some(flaw)
+        self.config.flaw == Some(flaw)
     }
 }
 
@@ -112,7 +112,7 @@ impl Broker {
         let mut replicas = self.state.isr.clone();
         let Some(requested) = &leadership.requested_isr else { return replicas };
         replicas.extend(requested);
-        match self.flaw {
+        match self.config.flaw {
             Some(Flaw::RemovesUnregistered) => requested.clone(),
             Some(Flaw::IgnoresJoining) => self.state.isr.clone(),
             _ => replicas,
@@ -140,7 +140,7 @@ impl Controller {
     #[track_caller]
     pub(super) fn store(&self, cx: &mut Context<ReplicatedLogNode>) {
         let state = DiskRecord::LeaderAndIsr(self.state.clone());
-        if self.flaw != Some(Flaw::EpochNotDurable) {
+        if self.config.flaw != Some(Flaw::EpochNotDurable) {
             cx.persist(state);
         } else {
             cx.write(state);

@@ -8,7 +8,6 @@ use sim_protocol_parts::replies::ReplyConsistency;
 use super::flaw::Flaw;
 use super::operations::OPERATIONS;
 use super::quantities::QUANTITIES;
-use super::released::MUTANTS;
 use super::wire::{Epoch, Message, Timer};
 use super::{
     Acks, CommittedPrefixAgreement, Config, ContiguousOffsets, IsrConvergence, NoDuplicateRecords,
@@ -49,7 +48,6 @@ impl Subject for ReplicatedLogSubject {
             ("fetch_wait", &["20ms", "100ms"]),
         ]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     /// Returns the number of brokers needed to make progress, which is `min_insync_replicas`. The controller is not

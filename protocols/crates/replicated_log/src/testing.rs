@@ -11,7 +11,7 @@ pub(super) type Node = TestNode<ReplicatedLogNode>;
 
 /// Creates node `me` of a four-node cluster, in which node 0 is the controller.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
-    Node::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
+    Node::new(me, 4, Config { flaw, ..Config::default() })
 }
 
 /// Builds a `LeaderAndIsr` whose epoch equals its version.

@@ -4,7 +4,6 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
-use super::flaw::Flaw;
 use super::wire::{BookingRequest, Message, Outcome, Record, Timer};
 use super::{COORDINATOR, Config, SagaDefinitionName, SagaNode};
 
@@ -12,7 +11,7 @@ use super::{COORDINATOR, Config, SagaDefinitionName, SagaNode};
 /// compensates by cancelling the earlier reservations.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Coordinator {
-    config: Config,
+    pub(super) config: Config,
     /// The trips in progress.
     pub(super) trips: SortedMap<RequestId, TripProgress>,
     /// The outcomes of finished trips.
@@ -27,7 +26,6 @@ pub struct Coordinator {
     /// For each trip, the name of its saga definition and the steps that the definition had when the trip started. A
     /// trip with no entry here uses all services.
     pub(super) trip_steps: SortedMap<RequestId, (SagaDefinitionName, Vec<NodeId>)>,
-    pub(super) flaw: Option<Flaw>,
 }
 
 /// The progress of a trip.
@@ -55,7 +53,7 @@ impl TripProgress {
 }
 
 impl Coordinator {
-    pub(super) fn new(config: Config, flaw: Option<Flaw>, services: Vec<NodeId>) -> Self {
+    pub(super) fn new(config: Config, services: Vec<NodeId>) -> Self {
         Self {
             config,
             trips: SortedMap::new(),
@@ -64,7 +62,6 @@ impl Coordinator {
             definitions: SortedMap::new(),
             answered: Sessions::default(),
             trip_steps: SortedMap::new(),
-            flaw,
         }
     }
 
@@ -266,6 +263,7 @@ impl Coordinator {
 
 #[cfg(test)]
 mod tests {
+    use super::super::flaw::Flaw;
     use super::super::testing::{self, ID, X};
     use super::*;
     use sim_protocol_parts::testing::TestNode;
@@ -320,7 +318,7 @@ mod tests {
         }
         let mut flawed = correct.clone();
         if let SagaNode::Coordinator(coordinator) = &mut *flawed {
-            coordinator.flaw = Some(Flaw::SkipsWhoIsSilent);
+            coordinator.config.flaw = Some(Flaw::SkipsWhoIsSilent);
         }
         let back = correct.fire_timer(Timer::Silence(ID));
         assert_eq!(back[..2], ["reached gave_up", "reached went_back"]);

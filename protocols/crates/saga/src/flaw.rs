@@ -3,7 +3,8 @@
 use sim_protocol_parts::prelude::*;
 
 /// A known bug, switched on by a setting such as `config: { flaw: skips_who_is_silent }`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
 #[flaw(swarm = "saga/swarm")]
 #[non_exhaustive]
 pub enum Flaw {

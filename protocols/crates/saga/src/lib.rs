@@ -46,9 +46,8 @@ mod checks;
 mod coordinator;
 mod definitions;
 mod early;
-pub mod flaw;
+mod flaw;
 mod highlight;
-mod released;
 mod renames;
 mod rules;
 mod service;
@@ -68,7 +67,7 @@ pub use self::coordinator::Coordinator;
 pub use self::definitions::{
     NamedSagaNode, NamedSagaRecord, Reply, Request, SagaDefinitionName, SagaProtocol,
 };
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::service::Service;
 pub use self::subject::{NamedSagaSubject, SagaSubject};
 pub use self::wire::{BookingRequest, Message, Outcome, Record, Timer};
@@ -117,13 +116,12 @@ impl Protocol for SagaNode {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
-        let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         match me {
             COORDINATOR => {
                 let services = cluster.peers(me).into_iter().collect();
-                Self::Coordinator(Coordinator::new(config, flaw, services))
+                Self::Coordinator(Coordinator::new(config, services))
             }
-            _ => Self::Service(Service::new(config, flaw)),
+            _ => Self::Service(Service::new(config)),
         }
     }
 

@@ -2,7 +2,6 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::flaw::Flaw;
 use super::wire::{Message, Record};
 use super::{COORDINATOR, Config, SagaNode};
 
@@ -10,8 +9,7 @@ use super::{COORDINATOR, Config, SagaNode};
 /// log individual steps.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Service {
-    config: Config,
-    pub(super) flaw: Option<Flaw>,
+    pub(super) config: Config,
     /// Maps each trip to the day for which it has reserved a seat.
     pub(super) seats: SortedMap<RequestId, Key>,
     /// The trips that were undone. Delayed requests for them are ignored.
@@ -19,8 +17,8 @@ pub struct Service {
 }
 
 impl Service {
-    pub(super) const fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, seats: SortedMap::new(), undone: BTreeSet::new() }
+    pub(super) const fn new(config: Config) -> Self {
+        Self { config, seats: SortedMap::new(), undone: BTreeSet::new() }
     }
 
     /// Returns the trips that hold a reservation.
@@ -82,6 +80,7 @@ impl Service {
 mod tests {
     use sim_core::id::ClientId;
 
+    use super::super::flaw::Flaw;
     use super::super::testing::{self, ID, X};
     use super::*;
     use sim_protocol_parts::testing::TestNode;

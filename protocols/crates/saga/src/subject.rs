@@ -10,7 +10,6 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::wire::{BookingRequest, Message, Outcome, Timer};
 use super::{
     COORDINATOR, Config, NamedSagaNode, NamedSagaTermination, NoDuplicateSteps, Reply, Request,
@@ -47,8 +46,7 @@ impl Subject for SagaSubject {
     const PROPERTIES: &'static [Property<Self>] = &properties::<Self, SagaTermination>();
     const OPT_IN_PROPERTIES: &'static [&'static str] = &["isolated"];
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::All);
-    const FLAWS: &'static [subject::Flaw] =
-        Flaw::TABLE.split_at(Flaw::TABLE.len() - MUTANTS.len()).0;
+    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
@@ -114,7 +112,6 @@ impl Subject for NamedSagaSubject {
         ])
         .does_not_guarantee(&["isolated"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {

@@ -11,5 +11,5 @@ pub(super) const X: Key = Key(0);
 
 /// Creates node `me` of a three-node cluster, in which node 0 is the coordinator.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<SagaNode> {
-    TestNode::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
+    TestNode::new(me, 3, Config { flaw, ..Config::default() })
 }

@@ -7,9 +7,9 @@ use sim_protocol_parts::copies::ConvergentReplica;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::BlockedNodeTracker;
 
+use super::SharedTextNode;
 use super::edit_map::EditMap;
 use super::wire::{Edit, Reply, TextChange};
-use super::{NodeConfig, SharedTextNode};
 
 /// The interface through which the generic invariants inspect a collaborative editor. It allows them to check other
 /// editor implementations too.
@@ -22,7 +22,7 @@ pub trait CollaborativeEditor: ConvergentReplica<Copy = String> {
     fn confirms(reply: &Self::Reply) -> bool;
 }
 
-impl<C: NodeConfig> CollaborativeEditor for SharedTextNode<C> {
+impl CollaborativeEditor for SharedTextNode {
     fn knows(&self) -> Cow<'_, [u32]> {
         self.known().into()
     }
@@ -42,8 +42,8 @@ pub struct UniqueEditIds {
     edits: EditMap<Edit>,
 }
 
-impl<C: NodeConfig> Invariant<SharedTextNode<C>> for UniqueEditIds {
-    fn observe(&mut self, step: &Step<'_, SharedTextNode<C>>) -> Result<(), String> {
+impl Invariant<SharedTextNode> for UniqueEditIds {
+    fn observe(&mut self, step: &Step<'_, SharedTextNode>) -> Result<(), String> {
         for edit in edits(step) {
             let first = self.edits.get_or_insert(edit.name, *edit);
             if first != edit {
@@ -127,8 +127,8 @@ pub struct TextIntegrity {
     nodes: SortedMap<NodeId, (u32, EditMap<()>)>,
 }
 
-impl<C: NodeConfig> Invariant<SharedTextNode<C>> for TextIntegrity {
-    fn observe(&mut self, step: &Step<'_, SharedTextNode<C>>) -> Result<(), String> {
+impl Invariant<SharedTextNode> for TextIntegrity {
+    fn observe(&mut self, step: &Step<'_, SharedTextNode>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let shown = || state.text().letters().iter().filter(|letter| !letter.is_erased);
         let (incarnation, typed) = self.nodes.entry(step.node).or_default();
@@ -162,8 +162,8 @@ impl<C: NodeConfig> Invariant<SharedTextNode<C>> for TextIntegrity {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct StableCharacterOrder;
 
-impl<C: NodeConfig> Invariant<SharedTextNode<C>> for StableCharacterOrder {
-    fn observe(&mut self, step: &Step<'_, SharedTextNode<C>>) -> Result<(), String> {
+impl Invariant<SharedTextNode> for StableCharacterOrder {
+    fn observe(&mut self, step: &Step<'_, SharedTextNode>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         for edit in edits(step) {
             let TextChange::Type { letter, after, before, .. } = edit.change else { continue };
@@ -190,10 +190,10 @@ impl<C: NodeConfig> Invariant<SharedTextNode<C>> for StableCharacterOrder {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoInterleaving;
 
-impl<C: NodeConfig> Invariant<SharedTextNode<C>> for NoInterleaving {
-    fn observe(&mut self, step: &Step<'_, SharedTextNode<C>>) -> Result<(), String> {
+impl Invariant<SharedTextNode> for NoInterleaving {
+    fn observe(&mut self, step: &Step<'_, SharedTextNode>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
-        if state.settings().collect_tombstones {
+        if state.config.collect_tombstones {
             return Ok(());
         }
         let text = state.text();
@@ -217,8 +217,8 @@ pub struct BoundedTombstones {
     many: BlockedNodeTracker<(usize, usize)>,
 }
 
-impl<C: NodeConfig> LivenessChecker<SharedTextNode<C>> for BoundedTombstones {
-    fn observe(&mut self, step: &Step<'_, SharedTextNode<C>>) {
+impl LivenessChecker<SharedTextNode> for BoundedTombstones {
+    fn observe(&mut self, step: &Step<'_, SharedTextNode>) {
         let Some(text) = step.state.map(SharedTextNode::text) else { return };
         let (erased, visible) = (text.tombstones(), text.visible());
         self.many.see(step.time, step.node, (erased > visible).then_some((erased, visible)));
@@ -245,9 +245,7 @@ impl<C: NodeConfig> LivenessChecker<SharedTextNode<C>> for BoundedTombstones {
 }
 
 /// The edits that a node made or received in a step.
-fn edits<'a, C: NodeConfig>(
-    step: &'a Step<'_, SharedTextNode<C>>,
-) -> impl Iterator<Item = &'a Edit> {
+fn edits<'a>(step: &'a Step<'_, SharedTextNode>) -> impl Iterator<Item = &'a Edit> {
     step.records().flat_map(|record| record.edits.iter())
 }
 

@@ -7,10 +7,10 @@
 
 use sim_protocol_parts::prelude::*;
 
+use super::SharedTextNode;
 use super::wire::{Edit, TextChange};
-use super::{NodeConfig, SharedTextNode};
 
-impl<C: NodeConfig> SharedTextNode<C> {
+impl SharedTextNode {
     /// Records which edits the peer `from` has on disk, as given by its version vector.
     pub(super) fn note_report(&mut self, from: NodeId, peer_version: &[u32]) {
         if peer_version[from.index()] > self.known[from.index()] {
@@ -55,16 +55,16 @@ mod tests {
     use sim_protocol_parts::testing::step;
 
     use super::super::wire::{Command, Message, Timer};
-    use super::super::{Settings, StableCharacterOrder, StrongConvergence, TextIntegrity};
+    use super::super::{Config, StableCharacterOrder, StrongConvergence, TextIntegrity};
     use super::*;
 
-    type Node = SharedTextNode<Settings>;
+    type Node = SharedTextNode;
 
     /// Three nodes edit the text and collect tombstones while messages are reordered, duplicated and lost.
     #[test]
     fn the_invariants_hold_while_letters_are_dropped() {
-        let settings = Settings { collect_tombstones: true, ..Settings::default() };
-        let cluster = Cluster::new(vec![settings; 3]);
+        let config = Config { collect_tombstones: true, ..Config::default() };
+        let cluster = Cluster::new(vec![config; 3]);
         let mut collected = 0;
         for seed in 0..100 {
             let mut draw = RngKey::new(seed).draw();

@@ -1,33 +1,14 @@
 //! The configuration of a node.
 
-use std::fmt::Debug;
-
 use sim_protocol_parts::prelude::*;
 
 use super::Flaw;
 
-/// A subset of a node's configuration, kept for backward compatibility. Scenarios use [`Settings`], which has more
-/// options.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Config {
-    /// How often a node asks a random peer for missing edits.
-    pub anti_entropy: Duration,
-    /// The known bug to enable on this node, if any.
-    pub flaw: Option<Flaw>,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Self { anti_entropy: Duration::from_millis(200), flaw: None }
-    }
-}
-
-/// The full configuration of a node.
+/// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
-pub struct Settings {
+pub struct Config {
     /// How often a node exchanges missing edits with a random peer.
     pub anti_entropy: Duration,
     /// Whether nodes send individual edits or their full state.
@@ -49,19 +30,13 @@ pub enum PropagationMode {
     State,
 }
 
-impl Default for Settings {
+impl Default for Config {
     fn default() -> Self {
-        Config::default().into()
+        Self {
+            anti_entropy: Duration::from_millis(200),
+            spread: PropagationMode::Edits,
+            collect_tombstones: false,
+            flaw: None,
+        }
     }
 }
-
-impl From<Config> for Settings {
-    fn from(Config { anti_entropy, flaw }: Config) -> Self {
-        Self { anti_entropy, spread: PropagationMode::Edits, collect_tombstones: false, flaw }
-    }
-}
-
-/// A type that can configure a node: either [`Config`] or [`Settings`].
-pub trait NodeConfig: Copy + Debug + Into<Settings> + 'static {}
-
-impl<C: Copy + Debug + Into<Settings> + 'static> NodeConfig for C {}

@@ -3,9 +3,9 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Command, Edit, EditId, Message, Record, Reply, TextChange};
-use super::{NodeConfig, PropagationMode, SharedTextNode};
+use super::{PropagationMode, SharedTextNode};
 
-impl<C: NodeConfig> SharedTextNode<C> {
+impl SharedTextNode {
     /// Executes a request locally without waiting for other nodes, and broadcasts the resulting edits.
     pub(super) fn edit(&mut self, cx: &mut Context<Self>, id: RequestId, command: &Command) {
         if self.done.get(&id.client).is_some_and(|done| *done >= id.number) {
@@ -19,7 +19,7 @@ impl<C: NodeConfig> SharedTextNode<C> {
         };
         self.done.insert(id.client, id.number);
         self.persist(cx, Record { edits: Rc::clone(&edits), asked: Some(id) });
-        if self.settings().spread == PropagationMode::Edits {
+        if self.config.spread == PropagationMode::Edits {
             cx.broadcast(Message::Edits(edits));
         }
         cx.reply(id, Reply::Done);

@@ -7,7 +7,7 @@ use super::SharedTextNode;
 /// The length of the longest text that is displayed. Building a longer one after every step would take quadratic time.
 const MAX_CHARACTERS: usize = 1_000;
 
-pub(super) fn highlight<C>(node: &SharedTextNode<C>, highlights: &mut dyn StateSummaryWriter) {
+pub(super) fn highlight(node: &SharedTextNode, highlights: &mut dyn StateSummaryWriter) {
     highlights.number("characters", node.text.visible() as u64);
     highlights.field("tombstones", &node.text.tombstones());
     highlights.field("version vector", &node.known);

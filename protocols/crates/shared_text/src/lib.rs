@@ -26,7 +26,7 @@
 //! With [`PropagationMode::State`], nodes periodically send their entire set of edits instead of individual ones. The
 //! receiver takes the union with its own set, so states can safely be reordered or duplicated.
 //!
-//! With [`Settings::collect_tombstones`], a node discards a tombstone once every node has the deletion on disk. Memory
+//! With [`Config::collect_tombstones`], a node discards a tombstone once every node has the deletion on disk. Memory
 //! use then depends on the visible text rather than on its entire history.
 //!
 //! # Assumptions
@@ -54,11 +54,10 @@ mod collecting;
 mod config;
 mod edit_map;
 mod editing;
-pub mod flaw;
+mod flaw;
 mod highlight;
 mod order;
 mod positions;
-mod released;
 mod renames;
 mod replication;
 mod rules;
@@ -76,21 +75,19 @@ pub use self::checks::{
     BoundedTombstones, CollaborativeEditor, NoInterleaving, NoLostEdits, StableCharacterOrder,
     StrongConvergence, TextIntegrity, UniqueEditIds,
 };
-pub use self::config::{Config, NodeConfig, PropagationMode, Settings};
-pub use self::released::Flaw;
-pub use self::subject::{LegacySharedTextSubject, SharedTextSubject};
+pub use self::config::{Config, PropagationMode};
+pub use self::flaw::Flaw;
+pub use self::subject::SharedTextSubject;
 pub use self::text::{Letter, Text};
 pub use self::wire::{ChildSide, Command, Edit, EditId, Message, Record, Reply, TextChange, Timer};
 
 sim_protocol_parts::engine!(SharedTextSubject);
 
-/// A node with a copy of the text. `C` is either [`Config`] or [`Settings`].
+/// A node with a copy of the text.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct SharedTextNode<C = Config> {
+pub struct SharedTextNode {
     me: NodeId,
-    config: C,
-    /// The known bug that is enabled on this node, if any.
-    flaw: Option<flaw::Flaw>,
+    config: Config,
     text: Text,
     /// The applied edits that a peer may still need, in causal order.
     edits: Vec<Edit>,
@@ -104,7 +101,7 @@ pub struct SharedTextNode<C = Config> {
     collected: Vec<u32>,
 }
 
-impl<C: NodeConfig> SharedTextNode<C> {
+impl SharedTextNode {
     /// This node's copy of the text.
     #[must_use]
     pub const fn text(&self) -> &Text {
@@ -116,13 +113,9 @@ impl<C: NodeConfig> SharedTextNode<C> {
     pub fn known(&self) -> &[u32] {
         &self.known
     }
-
-    fn settings(&self) -> Settings {
-        self.config.into()
-    }
 }
 
-impl<C: NodeConfig> ConvergentReplica for SharedTextNode<C> {
+impl ConvergentReplica for SharedTextNode {
     type Copy = String;
 
     fn copy(&self) -> String {
@@ -130,24 +123,22 @@ impl<C: NodeConfig> ConvergentReplica for SharedTextNode<C> {
     }
 }
 
-impl<C: NodeConfig> Protocol for SharedTextNode<C> {
-    type Config = C;
+impl Protocol for SharedTextNode {
+    type Config = Config;
     type Message = Message;
     type Timer = Timer;
     type Request = Command;
     type Reply = Reply;
     type Record = Record;
 
-    fn new(me: NodeId, cluster: &Cluster<C>) -> Self {
+    fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
-        let Settings { collect_tombstones, flaw, .. } = config.into();
-        let flaw = released::flaw_of(cluster.mutant(me), flaw);
+        let Config { collect_tombstones, flaw, .. } = config;
         let known = vec![0; cluster.len()];
         let reporting = if collect_tombstones { cluster.len() } else { 0 };
         Self {
             me,
             config,
-            flaw,
             text: Text::new(collect_tombstones, flaw),
             edits: Vec::new(),
             done: SortedMap::new(),

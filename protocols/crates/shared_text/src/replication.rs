@@ -4,7 +4,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Edit, EditId, Message, Record, TextChange, Timer};
-use super::{NodeConfig, PropagationMode, Settings, SharedTextNode};
+use super::{Config, PropagationMode, SharedTextNode};
 
 /// The result of receiving an edit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -17,10 +17,10 @@ pub(super) enum ApplyOutcome {
     TooEarly,
 }
 
-impl<C: NodeConfig> SharedTextNode<C> {
+impl SharedTextNode {
     /// Asks a random peer for missing edits, or sends it the full state, depending on the configuration.
     pub(super) fn sync_with_peer(&mut self, cx: &mut Context<Self>) {
-        let Settings { spread, collect_tombstones, anti_entropy, .. } = self.settings();
+        let Config { spread, collect_tombstones, anti_entropy, .. } = self.config;
         let another = cx.sample(1);
         if collect_tombstones {
             self.clean_up(cx);
@@ -36,7 +36,7 @@ impl<C: NodeConfig> SharedTextNode<C> {
 
     /// Sends this node's version vector to peers, which reply with any missing edits.
     fn report(&self, cx: &mut Context<Self>, to: NodeSet) {
-        if self.settings().collect_tombstones {
+        if self.config.collect_tombstones {
             // Flush before sending the version vector. Peers use it to decide which tombstones to discard, so the edits
             // that it covers must not be lost in a crash.
             cx.flush();
@@ -46,7 +46,7 @@ impl<C: NodeConfig> SharedTextNode<C> {
 
     /// Handles a peer's version vector by sending the edits that the peer is missing.
     pub(super) fn on_known(&mut self, cx: &mut Context<Self>, from: NodeId, known: &[u32]) {
-        let Settings { spread, collect_tombstones, .. } = self.settings();
+        let Config { spread, collect_tombstones, .. } = self.config;
         if collect_tombstones {
             self.note_report(from, known);
         }
@@ -172,9 +172,8 @@ mod tests {
 
     #[test]
     fn states_are_merged_in_any_order_and_any_number_of_times() {
-        let settings = Settings { spread: PropagationMode::State, ..Settings::default() };
-        let mut nodes =
-            [0, 1, 2].map(|me| TestNode::<SharedTextNode<Settings>>::new(me, 3, settings));
+        let config = Config { spread: PropagationMode::State, ..Config::default() };
+        let mut nodes = [0, 1, 2].map(|me| TestNode::<SharedTextNode>::new(me, 3, config));
         let types = |word: &str| Command::Type { word: word.into(), at: 0 };
         let does = nodes[0].deliver_request(1, types("ab"));
         assert_eq!(does.len(), 3, "it writes, flushes and replies: {does:?}");
@@ -194,9 +193,8 @@ mod tests {
 
     #[test]
     fn an_erased_letter_is_dropped_when_all_nodes_have_the_erasure_on_disk() {
-        let settings = Settings { collect_tombstones: true, ..Settings::default() };
-        let mut nodes =
-            [0, 1, 2].map(|me| TestNode::<SharedTextNode<Settings>>::new(me, 3, settings));
+        let config = Config { collect_tombstones: true, ..Config::default() };
+        let mut nodes = [0, 1, 2].map(|me| TestNode::<SharedTextNode>::new(me, 3, config));
         nodes[0].deliver_request(1, Command::Type { word: "abc".into(), at: 0 });
         nodes[0].deliver_request(2, Command::Erase { letters: 1, at: 1 });
         let edits = Message::Edits(nodes[0].edits.as_slice().into());
@@ -204,7 +202,7 @@ mod tests {
         nodes[2].deliver_message(0, edits);
         let d = Command::Type { word: "d".into(), at: 0 };
         nodes[2].deliver_request(1, d);
-        let tombstones = |nodes: &mut [TestNode<SharedTextNode<Settings>>; 3]| {
+        let tombstones = |nodes: &mut [TestNode<SharedTextNode>; 3]| {
             nodes[0].fire_timer(Timer::AntiEntropy);
             nodes[0].text().tombstones()
         };

@@ -7,15 +7,15 @@ use super::flaw::Flaw;
 use super::positions::LogootPositions;
 use super::text::Text;
 use super::wire::{ChildSide, Edit, EditId, Message, Record, TextChange};
-use super::{NodeConfig, PropagationMode, SharedTextNode};
+use super::{PropagationMode, SharedTextNode};
 
 /// Rules for edits.
-impl<C: NodeConfig> SharedTextNode<C> {
+impl SharedTextNode {
     /// Makes edits durable before they are broadcast, so that this node cannot reuse their IDs after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, edits: Record) {
         cx.write(edits);
-        if self.flaw != Some(Flaw::TellsBeforeItStores) {
+        if self.config.flaw != Some(Flaw::TellsBeforeItStores) {
             cx.flush();
         }
     }
@@ -23,7 +23,7 @@ impl<C: NodeConfig> SharedTextNode<C> {
     /// Resends the edits that a peer is missing, because the original broadcast may have been lost.
     #[track_caller]
     pub(super) fn resend(&self, cx: &mut Context<Self>, to: NodeId, edits: Vec<Edit>) {
-        if self.flaw != Some(Flaw::TellsOnce) {
+        if self.config.flaw != Some(Flaw::TellsOnce) {
             cx.reached("told_again");
             cx.send(to, Message::Edits(edits.into()));
         }
@@ -32,8 +32,8 @@ impl<C: NodeConfig> SharedTextNode<C> {
     /// Merges a peer's edits or full state. Local edits must be kept, because the peer may not have them.
     #[track_caller]
     pub(super) fn merge(&mut self, cx: &mut Context<Self>, edits: &[Edit]) {
-        if self.flaw != Some(Flaw::ReplacesTheState)
-            || self.settings().spread != PropagationMode::State
+        if self.config.flaw != Some(Flaw::ReplacesTheState)
+            || self.config.spread != PropagationMode::State
         {
             return self.on_edits(cx, edits);
         }
@@ -46,13 +46,13 @@ impl<C: NodeConfig> SharedTextNode<C> {
     /// Returns the new version vector entry for an edit's author when the edit arrives a second time. A duplicate must
     /// leave the entry unchanged.
     pub(super) fn version_after_duplicate(&self, known: u32) -> u32 {
-        if self.flaw != Some(Flaw::CountsCopies) { known } else { known + 1 }
+        if self.config.flaw != Some(Flaw::CountsCopies) { known } else { known + 1 }
     }
 
     /// Returns whether `number` is the next sequence number expected from the edit's author. Edits must be applied in
     /// order, because a skipped edit would never be resent.
     pub(super) fn is_next(&self, number: u32, known: u32) -> bool {
-        number == known + 1 || self.flaw == Some(Flaw::TakesTheLatest)
+        number == known + 1 || self.config.flaw == Some(Flaw::TakesTheLatest)
     }
 
     /// Applies `edit` to the text if this node knows all the letters that the edit refers to. Returns whether the edit
@@ -62,13 +62,14 @@ impl<C: NodeConfig> SharedTextNode<C> {
             self.text.change(edit);
             return true;
         }
-        self.flaw == Some(Flaw::DropsEarlyErasures) && matches!(edit.change, TextChange::Erase(_))
+        self.config.flaw == Some(Flaw::DropsEarlyErasures)
+            && matches!(edit.change, TextChange::Erase(_))
     }
 
     /// Discards the tombstones that no future edit can refer to, so that memory use does not grow forever.
     #[track_caller]
     pub(super) fn clean_up(&mut self, cx: &mut Context<Self>) {
-        if self.flaw != Some(Flaw::KeepsTombstones) {
+        if self.config.flaw != Some(Flaw::KeepsTombstones) {
             self.collect(cx);
         }
     }

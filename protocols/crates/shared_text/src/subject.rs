@@ -6,73 +6,59 @@ use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
-    BoundedTombstones, Config, NoInterleaving, NoLostEdits, NodeConfig, Settings, SharedTextNode,
-    StableCharacterOrder, StrongConvergence, TextIntegrity, UniqueEditIds,
+    BoundedTombstones, Config, NoInterleaving, NoLostEdits, SharedTextNode, StableCharacterOrder,
+    StrongConvergence, TextIntegrity, UniqueEditIds,
 };
 
 /// A text that users edit together.
 #[derive(Clone, Copy, Debug)]
 pub struct SharedTextSubject;
 
-/// Like [`SharedTextSubject`], but limited to the options in [`Config`].
-#[derive(Clone, Copy, Debug)]
-pub struct LegacySharedTextSubject;
+impl Subject for SharedTextSubject {
+    type Protocol = SharedTextNode;
+    type Client = StickyClient<Command>;
 
-macro_rules! subject {
-    ($subject:ty, $config:ty) => {
-        impl Subject for $subject {
-            type Protocol = SharedTextNode<$config>;
-            type Client = StickyClient<Command>;
-
-            const NAME: &'static str = "shared_text";
-            const RENAMES: subject::Renames = crate::renames::RENAMES;
-            const PROMISE: &'static str =
-                "users see their own edits immediately, even offline, and all copies \
+    const NAME: &'static str = "shared_text";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
+    const PROMISE: &'static str = "users see their own edits immediately, even offline, and all copies \
                  eventually converge";
-            const MESSAGES: &'static [&'static str] = Message::NAMES;
-            const TIMERS: &'static [&'static str] = Timer::NAMES;
-            const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-            const USAGE: subject::Usage = crate::usage::USAGE;
-            const POINTS: &'static [CoveragePoint] = POINTS;
-            const PROPERTIES: &'static [Property<Self>] = &properties();
-            const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
-            const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-                .with(&[FaultClass::ClockJumps])
-                .needs(RequiredNodes::AtLeast(1))
-                .cluster_sizes(&[2, 3, 4, 5])
-                .varies(&[
-                    ("spread", &["edits", "state"]),
-                    ("anti_entropy", &["50ms", "250ms"]),
-                    ("collect_tombstones", &["true"]),
-                ])
-                .does_not_guarantee(&["few_tombstones"]);
+    const MESSAGES: &'static [&'static str] = Message::NAMES;
+    const TIMERS: &'static [&'static str] = Timer::NAMES;
+    const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
+    const POINTS: &'static [CoveragePoint] = POINTS;
+    const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
+        .needs(RequiredNodes::AtLeast(1))
+        .cluster_sizes(&[2, 3, 4, 5])
+        .varies(&[
+            ("spread", &["edits", "state"]),
+            ("anti_entropy", &["50ms", "250ms"]),
+            ("collect_tombstones", &["true"]),
+        ])
+        .does_not_guarantee(&["few_tombstones"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-            const MUTANTS: &'static [&'static str] = MUTANTS;
-            const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
+    const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-            fn fault_model_for(cluster: &Cluster<$config>) -> FaultModel {
-                let periods = cluster.configs().iter().map(|config| config.anti_entropy);
-                periods.fold(Self::FAULT_MODEL, |model, period| model.settles_within(30, period))
-            }
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        let periods = cluster.configs().iter().map(|config| config.anti_entropy);
+        periods.fold(Self::FAULT_MODEL, |model, period| model.settles_within(30, period))
+    }
 
-            fn quorum(_: &Cluster<$config>) -> usize {
-                1
-            }
+    fn quorum(_: &Cluster<Config>) -> usize {
+        1
+    }
 
-            fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
-                crate::highlight::highlight(node, highlights);
-            }
-        }
-    };
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
-subject!(SharedTextSubject, Settings);
-subject!(LegacySharedTextSubject, Config);
-
-const OPERATIONS: OperationsOf<LegacySharedTextSubject> = OperationTable {
+const OPERATIONS: OperationsOf<SharedTextSubject> = OperationTable {
     names: &["type", "erase", "read"],
     draw,
     parse: |text, _| command(text),
@@ -152,21 +138,19 @@ const POINTS: &[CoveragePoint] = &[
     ),
 ];
 
-const fn properties<C: NodeConfig, S: Subject<Protocol = SharedTextNode<C>>>() -> [Property<S>; 8] {
-    [
-        Property::invariant::<StrongConvergence>(),
-        Property::invariant::<TextIntegrity>(),
-        Property::invariant::<StableCharacterOrder>(),
-        Property::invariant::<NoInterleaving>(),
-        Property::invariant::<UniqueEditIds>(),
-        Property::invariant::<NoLostEdits>(),
-        Property::eventually::<ReplicaConvergence<String>>(
-            "same_text",
-            "all nodes that are up have the same text",
-        ),
-        Property::goal::<BoundedTombstones>(),
-    ]
-}
+const PROPERTIES: &[Property<SharedTextSubject>] = &[
+    Property::invariant::<StrongConvergence>(),
+    Property::invariant::<TextIntegrity>(),
+    Property::invariant::<StableCharacterOrder>(),
+    Property::invariant::<NoInterleaving>(),
+    Property::invariant::<UniqueEditIds>(),
+    Property::invariant::<NoLostEdits>(),
+    Property::eventually::<ReplicaConvergence<String>>(
+        "same_text",
+        "all nodes that are up have the same text",
+    ),
+    Property::goal::<BoundedTombstones>(),
+];
 
 #[cfg(test)]
 mod tests {

@@ -11,7 +11,7 @@ pub(super) type Node = TestNode<SharedTextNode>;
 
 /// Creates node `me` of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
-    Node::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
+    Node::new(me, 3, Config { flaw, ..Config::default() })
 }
 
 /// Simulates a user typing `word` on `node`, and returns the message that the node would broadcast.

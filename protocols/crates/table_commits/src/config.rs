@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::released::Flaw;
+use super::flaw::Flaw;
 
 /// A node's configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]

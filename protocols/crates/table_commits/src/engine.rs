@@ -11,8 +11,7 @@ use super::{AttemptId, CATALOGUE, Config, Cx, FileId, Message, STORE, Snapshot};
 #[derive(Clone, Debug)]
 pub struct QueryEngine {
     me: NodeId,
-    config: Config,
-    pub(super) flaw: Option<Flaw>,
+    pub(super) config: Config,
     /// The most recent value of the counter used to generate attempt IDs and file IDs.
     pub(super) latest: u64,
     pub(super) operations: SortedMap<ClientId, TransactionState>,
@@ -37,8 +36,8 @@ pub(super) struct TransactionState {
 }
 
 impl QueryEngine {
-    pub(super) fn new(me: NodeId, config: Config, flaw: Option<Flaw>) -> Self {
-        Self { me, config, flaw, latest: 0, operations: SortedMap::new() }
+    pub(super) fn new(me: NodeId, config: Config) -> Self {
+        Self { me, config, latest: 0, operations: SortedMap::new() }
     }
 
     /// Starts a transaction. If the request is a retry, resends the last message for that transaction instead.
@@ -104,19 +103,21 @@ impl QueryEngine {
             return; // A duplicate, or a reply to an earlier attempt.
         };
         match message {
-            Message::Loaded(_, _, Some(committed)) if skips_committed_requests(self.flaw) => {
+            Message::Loaded(_, _, Some(committed))
+                if skips_committed_requests(self.config.flaw) =>
+            {
                 cx.reached("already_committed");
                 let found = operation.in_doubt.iter().find(|(attempt, _)| *attempt == committed);
                 let found = found.map(|(_, found)| found.clone()).unwrap_or_default();
                 operation.reply(cx, found);
             }
-            Message::Loaded(_, snapshot, _) => operation.read(cx, snapshot, self.flaw),
+            Message::Loaded(_, snapshot, _) => operation.read(cx, snapshot, self.config.flaw),
             Message::Contents(_, lists) => {
                 let Some(lists) = lists.into_iter().collect::<Option<Vec<List>>>() else {
                     cx.reached("snapshot_expired");
                     return self.begin(cx, client);
                 };
-                operation.record_reads(lists, self.flaw);
+                operation.record_reads(lists, self.config.flaw);
                 if operation.transaction.appends.is_empty() {
                     return operation.reply(cx, operation.found());
                 }

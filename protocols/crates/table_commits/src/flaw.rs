@@ -3,7 +3,8 @@
 use sim_protocol_parts::prelude::*;
 
 /// A known bug, switched on by a setting such as `config: { flaw: no_compare_and_swap }`.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
+#[serde(rename_all = "snake_case")]
 #[flaw(swarm = "table_commits/swarm")]
 #[non_exhaustive]
 pub enum Flaw {

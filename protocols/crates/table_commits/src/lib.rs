@@ -51,9 +51,8 @@ mod checks;
 mod config;
 mod early;
 mod engine;
-pub mod flaw;
+mod flaw;
 mod highlight;
-mod released;
 mod renames;
 mod rules;
 mod store;
@@ -71,7 +70,7 @@ pub use self::catalogue::Catalogue;
 pub use self::checks::{LinearHistory, NoMissingFiles};
 pub use self::config::Config;
 pub use self::engine::QueryEngine;
-pub use self::released::Flaw;
+pub use self::flaw::Flaw;
 pub use self::store::ObjectStore;
 pub use self::subject::TableCommitsSubject;
 pub use self::wire::{AttemptId, FileId, Files, Message, Record, Snapshot, Timer};
@@ -109,11 +108,10 @@ impl Protocol for Node {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
-        let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         match me {
-            CATALOGUE => Self::Catalogue(Catalogue::new(flaw)),
-            STORE => Self::Store(ObjectStore::new(config, flaw)),
-            _ => Self::Engine(QueryEngine::new(me, config, flaw)),
+            CATALOGUE => Self::Catalogue(Catalogue::new(config.flaw)),
+            STORE => Self::Store(ObjectStore::new(config)),
+            _ => Self::Engine(QueryEngine::new(me, config)),
         }
     }
 

@@ -22,7 +22,7 @@ impl ObjectStore {
     /// immediately, because a commit in progress may be about to add it, or a reader of an older snapshot may still
     /// need it.
     pub(super) fn retention(&self) -> Duration {
-        if self.flaw != Some(Flaw::RemovesOrphansAtOnce) {
+        if self.config.flaw != Some(Flaw::RemovesOrphansAtOnce) {
             self.config.retention
         } else {
             Duration::ZERO
@@ -34,7 +34,7 @@ impl ObjectStore {
     /// that has since been committed. A correct store first requests the current snapshot, and assumes that the reply
     /// is only as recent as that request.
     pub(super) fn trusts_undated_lists(&self) -> bool {
-        matches!(self.flaw, Some(Flaw::TrustsLateLists | Flaw::RemovesOrphansAtOnce))
+        matches!(self.config.flaw, Some(Flaw::TrustsLateLists | Flaw::RemovesOrphansAtOnce))
     }
 }
 
@@ -58,12 +58,13 @@ impl QueryEngine {
         (to, message): (NodeId, Message),
     ) -> bool {
         let is_commit = matches!(message, Message::Commit(..));
-        let is_flawed = matches!(self.flaw, Some(Flaw::RepeatsInDoubt | Flaw::DeletesInDoubt));
+        let is_flawed =
+            matches!(self.config.flaw, Some(Flaw::RepeatsInDoubt | Flaw::DeletesInDoubt));
         if !is_flawed || !is_commit {
             cx.send(to, message);
             return true;
         }
-        if self.flaw == Some(Flaw::DeletesInDoubt) {
+        if self.config.flaw == Some(Flaw::DeletesInDoubt) {
             self.delete(cx, client);
             cx.send(to, message);
             return true;

@@ -4,7 +4,6 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::List;
 
-use super::flaw::Flaw;
 use super::rules::unmarks_used_files;
 use super::{AttemptId, CATALOGUE, Config, Cx, FileId, Files, Message, Record, Timer};
 
@@ -12,7 +11,6 @@ use super::{AttemptId, CATALOGUE, Config, Cx, FileId, Files, Message, Record, Ti
 #[derive(Clone, Debug)]
 pub struct ObjectStore {
     pub(super) config: Config,
-    pub(super) flaw: Option<Flaw>,
     pub(super) files: SortedMap<FileId, List>,
     /// The files that the current snapshot does not reference, each with the time at which the store first found it to
     /// be unused.
@@ -20,8 +18,8 @@ pub struct ObjectStore {
 }
 
 impl ObjectStore {
-    pub(super) fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, files: SortedMap::new(), unused: SortedMap::new() }
+    pub(super) fn new(config: Config) -> Self {
+        Self { config, files: SortedMap::new(), unused: SortedMap::new() }
     }
 
     pub(super) fn handle(&mut self, cx: &mut Cx, from: NodeId, message: Message) {
@@ -68,7 +66,7 @@ impl ObjectStore {
 
     /// Marks every file that is not in `used` as unused, and clears that mark from the files that are in `used`.
     fn mark(&mut self, used: &Files, now: Time) {
-        if unmarks_used_files(self.flaw) {
+        if unmarks_used_files(self.config.flaw) {
             for file in used.values() {
                 self.unused.remove(file);
             }
@@ -111,6 +109,7 @@ mod tests {
     use sim_core::time::Duration;
 
     use super::super::Snapshot;
+    use super::super::flaw::Flaw;
     use super::super::testing::{attempt, node};
     use super::*;
     use sim_protocol_parts::kv::Key;

@@ -9,7 +9,6 @@ use sim_protocol_parts::transactions::{self, consistent};
 
 use super::checks::UniqueFileAndAttemptIds;
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{Config, LinearHistory, NoMissingFiles, Node, STORE};
 
@@ -55,7 +54,6 @@ impl Subject for TableCommitsSubject {
         .configured(&[("retention", "24s")])
         .varies(&[("clean", &["10ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {

@@ -9,7 +9,7 @@ use super::{AttemptId, Config, Node};
 /// Creates node `me` of a four-node cluster. Node 0 is the catalogue, node 1 is the object store, and the others are
 /// query engines.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Node> {
-    TestNode::flawed(me, 4, Config::default(), flaw.map(|flaw| flaw.name()))
+    TestNode::new(me, 4, Config { flaw, ..Config::default() })
 }
 
 /// Returns the ID of an attempt by the first query engine (node 2) to execute the first client request. `number` is the

@@ -3,15 +3,13 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
-use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record, Request, Timer};
 use super::{Config, TwoPhaseCommitNode};
 
 /// The node that collects votes and decides each transaction.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Coordinator {
-    config: Config,
-    pub(super) flaw: Option<Flaw>,
+    pub(super) config: Config,
     /// The transactions that are still undecided, or whose commit some participant has not yet acknowledged. A
     /// transaction that is not listed here has either been aborted, or been committed by every participant.
     pub(super) transactions: SortedMap<RequestId, TransactionPhase>,
@@ -29,8 +27,8 @@ pub(super) enum TransactionPhase {
 }
 
 impl Coordinator {
-    pub(super) fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, transactions: SortedMap::new(), answers: Sessions::default() }
+    pub(super) fn new(config: Config) -> Self {
+        Self { config, transactions: SortedMap::new(), answers: Sessions::default() }
     }
 
     /// Starts the first phase of the transaction that a client has requested.

@@ -44,10 +44,9 @@
 mod checks;
 mod coordinator;
 mod early;
-pub mod flaw;
+mod flaw;
 mod highlight;
 mod participant;
-mod released;
 mod renames;
 mod rules;
 mod subject;
@@ -61,8 +60,8 @@ pub use self::checks::{
     VoteDurability,
 };
 pub use self::coordinator::Coordinator;
+pub use self::flaw::Flaw;
 pub use self::participant::Participant;
-pub use self::released::Flaw;
 pub use self::subject::TwoPhaseCommitSubject;
 pub use self::wire::{Message, Outcome, Record, Request, Timer};
 
@@ -115,10 +114,9 @@ impl Protocol for TwoPhaseCommitNode {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
-        let flaw = released::flaw_of(cluster.mutant(me), config.flaw);
         match me {
-            COORDINATOR => Self::Coordinator(Coordinator::new(config, flaw)),
-            _ => Self::Participant(Participant::new(config, flaw)),
+            COORDINATOR => Self::Coordinator(Coordinator::new(config)),
+            _ => Self::Participant(Participant::new(config)),
         }
     }
 

@@ -2,15 +2,13 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record, Timer};
 use super::{COORDINATOR, Config, TwoPhaseCommitNode};
 
 /// A node that votes on transactions and follows the coordinator's decisions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Participant {
-    config: Config,
-    pub(super) flaw: Option<Flaw>,
+    pub(super) config: Config,
     /// The transactions for which this participant has voted yes but has not yet received the decision. The participant
     /// must remain able to either commit or abort them.
     pub(super) in_doubt: BTreeSet<RequestId>,
@@ -19,8 +17,8 @@ pub struct Participant {
 }
 
 impl Participant {
-    pub(super) const fn new(config: Config, flaw: Option<Flaw>) -> Self {
-        Self { config, flaw, in_doubt: BTreeSet::new(), settled: BTreeMap::new() }
+    pub(super) const fn new(config: Config) -> Self {
+        Self { config, in_doubt: BTreeSet::new(), settled: BTreeMap::new() }
     }
 
     /// Returns the transactions for which this participant has voted yes but has not yet received the decision.
@@ -130,14 +128,15 @@ mod tests {
     use sim_core::chance::Probability;
     use sim_core::protocol::Protocol;
 
+    use super::super::flaw::Flaw;
     use super::*;
     use sim_protocol_parts::testing::{TestNode, request};
 
     const ID: RequestId = request(1);
 
     fn participant(flaw: Option<Flaw>) -> TestNode<TwoPhaseCommitNode> {
-        let config = Config { refuse: Probability::from_percent(10), ..Config::default() };
-        TestNode::flawed(1, 3, config, flaw.map(|flaw| flaw.name()))
+        let config = Config { refuse: Probability::from_percent(10), flaw, ..Config::default() };
+        TestNode::new(1, 3, config)
     }
 
     const ASKS: [&str; 2] = ["-> n0 Vote(c1#1, yes)", "timer Doubt(c1#1) in 200ms"];

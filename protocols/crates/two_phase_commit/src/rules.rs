@@ -13,7 +13,7 @@ impl Coordinator {
     /// Returns the outcome of a transaction when a participant's vote does not arrive. The transaction must abort,
     /// because that participant may have voted no.
     pub(super) fn outcome_without_vote(&self) -> Outcome {
-        if self.flaw != Some(Flaw::SilenceIsConsent) {
+        if self.config.flaw != Some(Flaw::SilenceIsConsent) {
             Outcome::Aborted
         } else {
             Outcome::Committed
@@ -30,10 +30,11 @@ impl Coordinator {
         outcome: Outcome,
         decided: Record,
     ) {
-        let skips_record = self.flaw == Some(Flaw::AbortNotDurable) && outcome == Outcome::Aborted;
+        let skips_record =
+            self.config.flaw == Some(Flaw::AbortNotDurable) && outcome == Outcome::Aborted;
         if !skips_record {
             cx.write(decided);
-            if self.flaw != Some(Flaw::DecisionNotDurable) {
+            if self.config.flaw != Some(Flaw::DecisionNotDurable) {
                 cx.flush();
             }
         }
@@ -43,7 +44,7 @@ impl Coordinator {
     /// must be remembered. Otherwise, a participant that missed the decision and asks about it later would be told that
     /// the transaction aborted.
     pub(super) fn remembers(&self, outcome: Outcome) -> bool {
-        outcome == Outcome::Committed && self.flaw != Some(Flaw::ForgetsUnacknowledged)
+        outcome == Outcome::Committed && self.config.flaw != Some(Flaw::ForgetsUnacknowledged)
     }
 }
 
@@ -52,7 +53,7 @@ impl Participant {
     #[track_caller]
     pub(super) fn log_vote(&self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId) {
         cx.write(Record::Prepared(id));
-        if self.flaw != Some(Flaw::VoteNotDurable) {
+        if self.config.flaw != Some(Flaw::VoteNotDurable) {
             cx.flush();
         }
     }
@@ -61,17 +62,17 @@ impl Participant {
     /// it does not know whether the other participants have committed or aborted.
     #[track_caller]
     pub(super) fn wait(&mut self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId) {
-        if !matches!(self.flaw, Some(Flaw::AbortsWhenBlocked | Flaw::CommitsWhenBlocked)) {
+        if !matches!(self.config.flaw, Some(Flaw::AbortsWhenBlocked | Flaw::CommitsWhenBlocked)) {
             return self.vote_yes(cx, id);
         }
-        let commits = self.flaw == Some(Flaw::CommitsWhenBlocked);
+        let commits = self.config.flaw == Some(Flaw::CommitsWhenBlocked);
         self.settle(cx, id, if commits { Outcome::Committed } else { Outcome::Aborted });
     }
 
     /// Remembers a transaction's outcome. Otherwise a delayed duplicate of `Prepare` would look like a new transaction.
     pub(super) fn remember(&mut self, id: RequestId, outcome: Outcome) {
         self.in_doubt.remove(&id);
-        if self.flaw != Some(Flaw::ForgetsWhatItDid) {
+        if self.config.flaw != Some(Flaw::ForgetsWhatItDid) {
             self.settled.insert(id, outcome);
         }
     }

@@ -5,7 +5,6 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::wire::{Message, Outcome, Request, Timer};
 use super::{
     Atomicity, COORDINATOR, Config, NoUnilateralDecision, ReplyMatchesOutcome,
@@ -37,7 +36,6 @@ impl Subject for TwoPhaseCommitSubject {
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[("refuse", &["10%"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     /// Returns whether two nodes are interchangeable, which is the case if both are participants with the same

@@ -47,12 +47,11 @@
 
 mod checkpoint;
 mod checks;
-pub mod flaw;
+mod flaw;
 mod format;
 mod highlight;
 mod log;
 mod recovery;
-mod released;
 mod renames;
 mod rules;
 mod subject;
@@ -70,8 +69,8 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::state::{Operation, ReplicatedStateMachine};
 
 pub use self::checks::{BoundedLogLength, NoLostWrites, PrefixConsistentRecovery};
+pub use self::flaw::Flaw;
 pub use self::format::Entry;
-pub use self::released::Flaw;
 pub use self::subject::WriteAheadLogSubject;
 
 sim_protocol_parts::engine!(WriteAheadLogSubject);
@@ -97,7 +96,6 @@ impl Default for Config {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct WriteAheadLog {
     config: Config,
-    flaw: Option<flaw::Flaw>,
     /// The result of applying all entries that are known to be durable.
     state: ReplicatedStateMachine<Kv>,
     /// Appended entries that are not known to be durable, oldest first.
@@ -132,7 +130,6 @@ impl Protocol for WriteAheadLog {
         let config = *cluster.config(me);
         Self {
             config,
-            flaw: released::flaw_of(cluster.mutant(me), config.flaw),
             state: ReplicatedStateMachine::default(),
             waiting: VecDeque::new(),
             segments: Vec::new(),

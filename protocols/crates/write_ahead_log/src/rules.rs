@@ -18,7 +18,7 @@ impl WriteAheadLog {
     /// contents were synced.
     #[track_caller]
     pub(super) fn sync_segment_name(&self, cx: &mut Context<Self>) {
-        if self.flaw != Some(Flaw::NoDirectorySync) {
+        if self.config.flaw != Some(Flaw::NoDirectorySync) {
             cx.persist(FileOperation::SyncDirectory);
         }
     }
@@ -28,7 +28,7 @@ impl WriteAheadLog {
     #[track_caller]
     pub(super) fn sync_entry(&mut self, cx: &mut Context<Self>, lsn: u64) {
         cx.sync(Tag(lsn));
-        if self.flaw == Some(Flaw::AnswersBeforeSync) {
+        if self.config.flaw == Some(Flaw::AnswersBeforeSync) {
             self.on_durable(cx, lsn);
         }
     }
@@ -37,7 +37,7 @@ impl WriteAheadLog {
     /// cache, so simply retrying the sync would succeed without writing them.
     #[track_caller]
     pub(super) fn write_again(&self, cx: &mut Context<Self>) {
-        if self.flaw != Some(Flaw::SyncsAgain) {
+        if self.config.flaw != Some(Flaw::SyncsAgain) {
             self.waiting.iter().for_each(|entry| self.write(cx, entry));
         }
     }
@@ -48,7 +48,7 @@ impl WriteAheadLog {
     /// Syncs the new snapshot, which must be durable before it replaces the old one.
     #[track_caller]
     pub(super) fn sync_snapshot(&self, cx: &mut Context<Self>, file: &str) {
-        if self.flaw != Some(Flaw::MarkerBeforeSnapshot) {
+        if self.config.flaw != Some(Flaw::MarkerBeforeSnapshot) {
             cx.persist(FileOperation::Sync { file: file.into() });
         }
     }
@@ -57,7 +57,7 @@ impl WriteAheadLog {
     /// crash could bring back the old snapshot after the log entries needed to recover from it were deleted.
     #[track_caller]
     pub(super) fn sync_snapshot_name(&self, cx: &mut Context<Self>) {
-        if self.flaw != Some(Flaw::TruncatesBeforeMarker) {
+        if self.config.flaw != Some(Flaw::TruncatesBeforeMarker) {
             cx.persist(FileOperation::SyncDirectory);
         }
     }
@@ -65,13 +65,13 @@ impl WriteAheadLog {
     /// Returns the sequence number of the last entry that the snapshot covers. Entries that are still waiting for a
     /// sync must not be counted, because they exist only in the log.
     pub(super) fn last_covered(&self) -> u64 {
-        if self.flaw != Some(Flaw::CoversWaiting) { self.snapshot } else { self.last() }
+        if self.config.flaw != Some(Flaw::CoversWaiting) { self.snapshot } else { self.last() }
     }
 
     /// Returns the next log segment that can be deleted because the snapshot covers all of its entries. Deleting such
     /// segments keeps the log short.
     pub(super) fn removable(&self, covered: u64) -> Option<u64> {
-        self.covered(covered).filter(|_| self.flaw != Some(Flaw::NeverTruncates))
+        self.covered(covered).filter(|_| self.config.flaw != Some(Flaw::NeverTruncates))
     }
 }
 
@@ -80,7 +80,7 @@ impl WriteAheadLog {
     /// Returns how recovery validates entries. It must verify checksums, because a torn entry can look like a different
     /// valid one.
     pub(super) fn check(&self) -> VerificationMode {
-        if self.flaw != Some(Flaw::NoChecksum) {
+        if self.config.flaw != Some(Flaw::NoChecksum) {
             VerificationMode::Checksum
         } else {
             VerificationMode::Skipped
@@ -90,7 +90,7 @@ impl WriteAheadLog {
     /// Returns whether recovery should apply an entry. It must skip every entry that comes after a missing or
     /// incomplete entry.
     pub(super) fn applies(&self, is_after_gap: bool) -> bool {
-        !is_after_gap || self.flaw == Some(Flaw::GoesOnAfterGap)
+        !is_after_gap || self.config.flaw == Some(Flaw::GoesOnAfterGap)
     }
 
     /// Syncs the directory before recovery removes the segments that the snapshot covers. If the previous process was
@@ -98,7 +98,7 @@ impl WriteAheadLog {
     /// but keep the removal.
     #[track_caller]
     pub(super) fn sync_recovered_snapshot(&self, cx: &mut Context<Self>) {
-        if self.flaw != Some(Flaw::RecoveryTrustsPageCache) {
+        if self.config.flaw != Some(Flaw::RecoveryTrustsPageCache) {
             cx.persist(FileOperation::SyncDirectory);
         }
     }
@@ -108,7 +108,7 @@ impl WriteAheadLog {
     #[track_caller]
     pub(super) fn sync_earlier_segments(&self, cx: &mut Context<Self>) {
         let Some((_, earlier)) = self.segments.split_last() else { return };
-        if self.flaw != Some(Flaw::RecoveryTrustsPageCache) {
+        if self.config.flaw != Some(Flaw::RecoveryTrustsPageCache) {
             for &first in earlier {
                 cx.write(FileOperation::Sync { file: segment(first) });
             }
@@ -119,7 +119,7 @@ impl WriteAheadLog {
     /// incomplete entry and lose everything that was appended after it.
     #[track_caller]
     pub(super) fn remove_unapplied(&mut self, cx: &mut Context<Self>) {
-        if self.flaw != Some(Flaw::KeepsTheTail) {
+        if self.config.flaw != Some(Flaw::KeepsTheTail) {
             self.truncate_tail(cx);
         }
     }

@@ -7,7 +7,6 @@ use sim_protocol_parts::read_back;
 
 use super::checks::NoObsoleteSegments;
 use super::flaw::Flaw;
-use super::released::MUTANTS;
 use super::{BoundedLogLength, Config, NoLostWrites, PrefixConsistentRecovery, WriteAheadLog};
 
 /// A [`Kv`] store with a write-ahead log.
@@ -32,7 +31,6 @@ impl Subject for WriteAheadLogSubject {
         .cluster_sizes(&[1])
         .varies(&[("checkpoint_every", &["1", "3", "30"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn quorum(_: &Cluster<Config>) -> usize {

@@ -1,11 +1,10 @@
 //! The state machine that the built-in consensus protocols replicate: the registers of [`kv`], and beside them the lists
 //! of [`appends`]. With one type for both, each protocol is compiled only once.
 //!
-//! A run that uses no list is hashed and printed exactly as with [`Kv`], so saved failures keep their fingerprints.
+//! A run that uses no list is hashed and printed exactly as with [`Kv`].
 
 mod checker;
 mod operations;
-mod released;
 #[cfg(test)]
 mod tests;
 
@@ -14,7 +13,6 @@ use itertools::Either;
 pub use self::operations::{
     LIST_SUBSTITUTES, OPERATIONS, OPERATIONS_WITH_ADMIN, REPLY_KINDS_WITH_ADMIN, read_request,
 };
-pub use self::released::without_lists;
 use crate::appends::{self, List, Lists};
 use crate::highlight::{StateSummaryWriter, show_keys};
 use crate::kv::{self, Kv};
@@ -75,47 +73,23 @@ impl StateMachine for Store {
     }
 }
 
-/// What a protocol's `Subject` needs from its state machine. The catalogue uses [`Store`], and the released subjects
-/// use [`Kv`].
-pub trait CheckedStore: StateMachine<Command: From<kv::Command>> {
+impl Store {
     /// Creates a linearizability checker.
-    fn checker() -> Box<dyn HistoryChecker<Self::Command, Self::Output>>;
+    #[must_use]
+    pub fn checker() -> Box<dyn HistoryChecker<Command, Output>> {
+        checker::linearizable(Kv::linearizable())
+    }
 
     /// Creates a linearizability checker for a history that also has administrative requests.
-    fn checker_with_admin() -> AdminChecker<Self::Command, Self::Output>;
+    #[must_use]
+    pub fn checker_with_admin() -> Box<dyn HistoryChecker<Request<Command>, Reply<Output>>> {
+        checker::linearizable(KvStoreModel::linearizable())
+    }
 
     /// Displays the first keys.
-    fn highlight(&self, highlights: &mut dyn StateSummaryWriter);
-}
-
-type AdminChecker<C, O> = Box<dyn HistoryChecker<Request<C>, Reply<O>>>;
-
-impl CheckedStore for Store {
-    fn checker() -> Box<dyn HistoryChecker<Command, Output>> {
-        checker::linearizable(Kv::checker())
-    }
-
-    fn checker_with_admin() -> AdminChecker<Command, Output> {
-        checker::linearizable(Kv::checker_with_admin())
-    }
-
-    fn highlight(&self, highlights: &mut dyn StateSummaryWriter) {
-        self.registers.highlight(highlights);
+    pub fn highlight(&self, highlights: &mut dyn StateSummaryWriter) {
+        show_keys(highlights, self.registers.iter());
         show_keys(highlights, self.lists.iter());
-    }
-}
-
-impl CheckedStore for Kv {
-    fn checker() -> Box<dyn HistoryChecker<kv::Command, kv::Output>> {
-        Self::linearizable()
-    }
-
-    fn checker_with_admin() -> AdminChecker<kv::Command, kv::Output> {
-        KvStoreModel::linearizable()
-    }
-
-    fn highlight(&self, highlights: &mut dyn StateSummaryWriter) {
-        show_keys(highlights, self.iter());
     }
 }
 

@@ -34,17 +34,8 @@ pub struct TestNode<P> {
 impl<P: Protocol> TestNode<P> {
     /// Creates node `me` in a cluster of `nodes` identically configured nodes.
     pub fn new(me: u32, nodes: u32, config: P::Config) -> Self {
-        Self::flawed(me, nodes, config, None)
-    }
-
-    /// Like [`new`](Self::new), with the named flaw enabled.
-    pub fn flawed(me: u32, nodes: u32, config: P::Config, flaw: Option<&'static str>) -> Self {
         let me = NodeId(me);
         let cluster = Cluster::new(vec![config; nodes as usize]);
-        let cluster = match flaw {
-            Some(flaw) => cluster.with_mutant(me, flaw),
-            None => cluster,
-        };
         Self { node: P::new(me, &cluster), me, nodes }
     }
 
