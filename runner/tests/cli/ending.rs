@@ -170,8 +170,6 @@ fn a_correct_set_gets_its_final_reads() {
 fn the_default_swarm_draws_sole_losses() {
     let scenario = "{ protocol: cache, swarm: all, run: { seeds: 5..6 }, config: { flaw: needs_every_replica } }";
     assert_stuck(scenario, &[]);
-    let earlier = sweep(&Sandbox::new(), scenario, &["swarm.version=2"], 3);
-    assert_eq!(earlier["failures"], Value::Array(Vec::new()));
 }
 
 #[test]

@@ -124,7 +124,6 @@ fn odd_seeds_are_calm_and_faults_wait_for_the_election_under_ptrace() {
     }
     assert!(counts.iter().skip(1).step_by(2).all(|count| *count <= 2), "{counts:?}");
     assert!(counts.iter().step_by(4).all(|count| *count > 2), "{counts:?}");
-    assert!(faults(&drawn(sandbox, 1, "swarm.version=2")).len() > 2);
 }
 
 #[test]
@@ -163,7 +162,6 @@ fn a_long_fault_has_a_rest_and_longer_limits_unless_the_chaos_phase_is_written_u
     let length = longest("about=open");
     assert!(length > Duration::from_secs(10), "{length}");
     assert!(longest("run.chaos=4s") <= Duration::from_secs(4));
-    assert!(longest("swarm.version=3") < Duration::from_secs(4));
 
     let scenario = drawn(sandbox, 5, "about=open");
     let run = scenario.get("run").unwrap();
@@ -201,7 +199,6 @@ fn pauses_and_large_values_depend_on_the_kind_of_run_under_ptrace() {
     let pauses = [0, 1, 2, 3].map(|seed| setting(seed, "pauses", "about=open").unwrap());
     assert_eq!(pauses, ["false", "false", "false", "true"]);
     assert_eq!(setting(0, "pauses", "config.pauses=true").unwrap(), "true");
-    assert_eq!(setting(0, "pauses", "swarm.version=3").unwrap(), "true");
 
     let large = |seed: &str| {
         let flags =

@@ -89,14 +89,12 @@ fn a_long_outage_finds_an_eviction_and_names_the_declaration() {
 }
 
 #[test]
-fn written_times_and_earlier_versions_keep_every_run_short() {
+fn written_times_keep_every_run_short() {
     let catalogue = Catalogue::empty().with::<Evicting>();
-    for keys in ["swarm: all, run: { chaos: 10s }", "swarm: { extends: all, version: 2 }"] {
-        let scenario = prepare(&catalogue, &format!("{{ protocol: evicting, {keys} }}"));
-        for seed in [50, 150] {
-            let report = scenario.worker().report(seed);
-            assert!(report.has_passed() && report.ended.as_millis() <= 30_000, "{report:?}");
-        }
+    let scenario = prepare(&catalogue, "{ protocol: evicting, swarm: all, run: { chaos: 10s } }");
+    for seed in [50, 150] {
+        let report = scenario.worker().report(seed);
+        assert!(report.has_passed() && report.ended.as_millis() <= 30_000, "{report:?}");
     }
 }
 

@@ -149,13 +149,11 @@ fn a_regression_without_a_pause_still_finds_a_narrower_race_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
-fn the_preset_switches_pauses_on_from_version_2_under_ptrace() {
-    for (version, key, has_pauses) in
-        [(2, "", true), (2, ", pauses: false", false), (2, ", kernel: 1", false), (1, "", false)]
-    {
+fn the_preset_switches_pauses_on_under_ptrace() {
+    for (key, has_pauses) in [("", true), (", pauses: false", false)] {
         let scenario = RACE.replace("[lost], pauses: memory", &format!("[done]{key}"));
         let scenario = scenario.replace("for: 2s, ", "") + "clients: ~\n";
-        let sandbox = &sandbox(&format!("{scenario}swarm: {{ extends: all, version: {version} }}"));
+        let sandbox = &sandbox(&format!("{scenario}swarm: all"));
         find_failure(sandbox);
         let plan = sandbox.json("failure.json")["plan"].to_string();
         assert_eq!(plan.contains("pauses: true"), has_pauses, "{plan}");

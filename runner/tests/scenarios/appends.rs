@@ -14,8 +14,8 @@ fn about_half_of_the_runs_use_lists_instead_of_registers() {
 }
 
 #[test]
-fn a_written_workload_an_earlier_version_and_a_long_run_keep_the_registers() {
-    for setting in ["clients.mix={ put: 1, get: 1 }", "swarm.version=1", "clients.rate=100000/s"] {
+fn a_written_workload_and_a_long_run_keep_the_registers() {
+    for setting in ["clients.mix={ put: 1, get: 1 }", "clients.rate=100000/s"] {
         assert_eq!(count(&written(&source("raft", &[setting]), 20), "append: "), 0, "{setting}");
     }
 }

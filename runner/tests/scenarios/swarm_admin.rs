@@ -53,7 +53,6 @@ fn the_scenario_decides_whether_the_swarm_manages_the_requests() {
         ("hash_ring", &[mix][..], 1),
         ("hash_ring", &[mix, "expect.eventually.reply=5s"], 0),
         ("hash_ring", &["faults=[{ cut: B -> C, at: 0s }]"], 0),
-        ("raft", &["swarm.version=1"], 0),
         ("raft", &["clients.until=8s"], 0),
         ("raft", &["faults=[{ crash: A, at: 1s }]", "expect.eventually.same_log=18s"], 0),
         ("registry", &[], 0),
@@ -119,7 +118,6 @@ fn mistakes_are_reported() {
     for (given, message) in [
         ("clients.admin={ operations: [ad] }", "unknown operation `ad`"),
         ("clients.admin={ until: 1s }", "required key `operations`"),
-        ("swarm.version=5", "has no version `5`"),
     ] {
         assert!(error(&source("raft", &[given])).contains(message), "{given}");
     }

@@ -11,7 +11,7 @@ use sim_core::units::InclusiveRange;
 use sim_yaml::Node;
 
 use super::diagnostics::{Diagnostics, given, section, span_of};
-use crate::compile::swarm_all::{ALL, EXTENDS, PresetVersion};
+use crate::compile::swarm_all::{ALL, EXTENDS};
 use crate::draw::clock_jumps::JumpSettings;
 use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::{did_you_mean, remove_at, set, set_at, write};
@@ -36,7 +36,6 @@ pub(super) fn swarm(
         let what = "`startup` only applies to a swarm that extends `all`";
         diagnostics.error(&startup.span, what, "add `extends: all`, or remove this key");
     }
-    check_version(diagnostics, spec);
     let network = section(&spec.network);
     let none = RandomFaultsSpec::default();
     let faults = section(&spec.faults).unwrap_or(&none);
@@ -88,16 +87,6 @@ pub(super) fn unknown_name(tree: &Node) -> Option<ScenarioDiagnostic> {
     let name = word.text().filter(|name| *name != ALL)?;
     let help = write(ALL).because("it generates every kind of fault that the protocol tolerates");
     Some(ScenarioDiagnostic::at(word.span.clone(), format!("unknown swarm `{name}`")).help(help))
-}
-
-fn check_version(diagnostics: &mut Diagnostics<'_>, spec: &SwarmSpec) {
-    let Some(version) = &spec.version else { return };
-    if spec.extends.is_none() {
-        let what = "`version` only applies to a swarm that extends `all`";
-        diagnostics.error(&version.span, what, "add `extends: all`, or remove this key");
-    }
-    let unknown = |text: &str| format!("`swarm: all` has no version `{text}`");
-    named(diagnostics, version, &PresetVersion::ALL, "The versions are", unknown);
 }
 
 fn keep_each(

@@ -17,7 +17,6 @@ mod section;
 mod settings;
 mod standalone;
 mod timing;
-mod version;
 
 use std::cell::RefCell;
 use std::ops::Range;
@@ -38,7 +37,6 @@ use self::section::{Section, key};
 pub(crate) use self::settings::configured;
 pub(crate) use self::timing::slow_case;
 use self::timing::{Timing, excessive_round_trip, has_written_delays};
-pub(crate) use self::version::PresetVersion;
 use crate::NodeConfigs;
 use crate::compile::section;
 use crate::error::ScenarioDiagnostic;

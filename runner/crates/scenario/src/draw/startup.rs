@@ -18,8 +18,6 @@ use crate::ending::ServedBy;
 pub struct MeasuredStartup {
     /// When each node had served each kind of request that it was going to serve.
     pub serving: Time,
-    /// The latency of a quick request after that.
-    pub latency: Duration,
     /// The nodes that got requests, for each operation that all of them served.
     pub served_by: ServedBy,
 }
@@ -30,8 +28,8 @@ impl MeasuredStartup {
 
     /// Creates a measurement.
     #[must_use]
-    pub const fn new(serving: Time, latency: Duration, served_by: ServedBy) -> Self {
-        Self { serving, latency, served_by }
+    pub const fn new(serving: Time, served_by: ServedBy) -> Self {
+        Self { serving, served_by }
     }
 
     /// The time is rounded up, so that most edits of a program leave the faults of each seed where they were.
@@ -98,7 +96,7 @@ impl CompiledScenario {
             clients.set("until", Some(until));
         }
         self.generators.actions.startup = delay;
-        tactics.begin_faults_at(delay, measured.latency);
+        tactics.begin_faults_at(delay);
 
         // A restart may take as long as the first start did.
         let usual = self.startup.unwrap_or_default();

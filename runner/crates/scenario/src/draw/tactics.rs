@@ -16,7 +16,6 @@ mod shifting_partitions;
 mod single_faults;
 mod sole_loss;
 mod substitutes;
-mod version_3;
 mod workload;
 
 use sim_core::chance::Probability;
@@ -98,22 +97,11 @@ pub(crate) struct SwarmRandomizer {
     leading_role: Option<&'static str>,
     final_reads: Option<FinalReads>,
     /// This is `None` if there are no calm runs.
-    calm_style: Option<CalmStyle>,
+    calm_runs: Option<CalmRuns>,
     /// Is set if the nodes are Linux programs whose clients have no written pace.
     load: Option<Load>,
     /// Whether the clients of a busy run could not disturb anything else that the scenario or the swarm schedules.
     may_be_busy: bool,
-    /// The measured latency, which determines the length of a busy run in [`version_3`].
-    latency_of_requests: Option<Duration>,
-}
-
-/// Where a calm run gets its faults from.
-#[derive(Clone, Debug)]
-pub(crate) enum CalmStyle {
-    /// The run keeps at most two of the faults that were drawn for a storm, as in [`version_3`].
-    PartOfStorm,
-    /// The run has one or two new faults instead, of the kinds that `faults: each` tries.
-    SingleFaults(CalmRuns),
 }
 
 /// The choices of one seed that precede its faults.
@@ -214,10 +202,9 @@ impl SwarmRandomizer {
             latency: model.latency,
             startup,
             measured_start: None,
-            calm_style: None,
+            calm_runs: None,
             load: None,
             may_be_busy: false,
-            latency_of_requests: None,
             deaths: model.deaths,
             messages: facts.messages.len(),
             all_messages: facts.messages.len() + facts.embedded_messages.len(),
@@ -239,11 +226,11 @@ impl SwarmRandomizer {
     pub(crate) fn adapt_to_linux(
         &mut self,
         written: &Node,
-        calm_style: CalmStyle,
+        calm_runs: CalmRuns,
         has_clients: bool,
         has_actions: bool,
     ) {
-        self.calm_style = Some(calm_style);
+        self.calm_runs = Some(calm_runs);
         self.load = Load::new(written).filter(|_| has_clients);
         self.may_be_busy = self.load.as_ref().is_some_and(Load::allows_busy_runs)
             && self.checks_safety
@@ -252,8 +239,8 @@ impl SwarmRandomizer {
     }
 
     /// Applies the measurement of the start-up.
-    pub(crate) const fn begin_faults_at(&mut self, start: Duration, latency: Duration) {
-        (self.measured_start, self.latency_of_requests) = (Some(start), Some(latency));
+    pub(crate) const fn begin_faults_at(&mut self, start: Duration) {
+        self.measured_start = Some(start);
     }
 
     /// Spaces out the crashes for nodes that need this long to start.
@@ -262,16 +249,13 @@ impl SwarmRandomizer {
     }
 
     pub(crate) fn run_kinds(&self, base: &EnvironmentSettings) -> RunKinds {
-        let has_busy_runs = self.may_be_busy && self.latency_of_requests.is_some();
-        let (has_long_faults, has_aimed_runs) = match &self.calm_style {
-            Some(CalmStyle::SingleFaults(runs)) => {
-                (runs.may_be_long(), runs.may_aim() && self.checks_safety)
-            }
-            Some(CalmStyle::PartOfStorm) | None => (false, false),
-        };
+        let has_busy_runs = self.may_be_busy && self.measured_start.is_some();
+        let calm_runs = self.calm_runs.as_ref();
+        let has_long_faults = calm_runs.is_some_and(CalmRuns::may_be_long);
+        let has_aimed_runs = calm_runs.is_some_and(CalmRuns::may_aim) && self.checks_safety;
         RunKinds {
             liveness: self.checks_safety.then(|| SeedPattern::multiples_of(liveness_period(base))),
-            calm: self.calm_style.is_some().then_some(SeedPattern::CALM),
+            calm: calm_runs.is_some().then_some(SeedPattern::CALM),
             busy: has_busy_runs.then_some(SeedPattern::BUSY),
             long_fault: has_long_faults.then_some(SeedPattern::LONG_FAULT),
             aimed: has_aimed_runs.then_some(SeedPattern::AIMED),

@@ -326,8 +326,6 @@ pub(crate) struct SwarmSpec {
     pub(crate) faults: OptionalField<RandomFaultsSpec>,
     pub(crate) majority_remains: OptionalField<Probability>,
     pub(crate) beyond_budget: OptionalField<Probability>,
-    /// The version of the preset, which determines the run that each seed stands for.
-    pub(crate) version: OptionalField<String>,
 }
 
 /// The ranges from which each seed draws its network parameters (`swarm.network`).

@@ -184,7 +184,7 @@ impl ScenarioSource {
 
     /// The version of `swarm: all` in a scenario that names none.
     #[doc(hidden)]
-    pub const LATEST_SWARM_VERSION: u32 = crate::compile::swarm_all::PresetVersion::LATEST;
+    pub const LATEST_SWARM_VERSION: u32 = 4;
 
     /// Makes `swarm: all` draw the runs that it drew before the key `swarm.version` existed.
     #[doc(hidden)]

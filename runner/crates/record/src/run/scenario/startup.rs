@@ -63,11 +63,7 @@ pub(super) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<Mea
             }
         }
         let serving = serving(run)?;
-        Some(MeasuredStartup::new(
-            serving,
-            quick_latency(run),
-            served_by(run, runs.facts.operations),
-        ))
+        Some(MeasuredStartup::new(serving, served_by(run, runs.facts.operations)))
     })
 }
 
@@ -93,16 +89,4 @@ fn served_by(run: &dyn Simulator, operations: &[&'static str]) -> ServedBy {
     let kinds = served.keys().filter_map(|(node, kind)| node.and(*kind));
     let common = kinds.filter(|kind| is_common(*kind));
     common.map(|kind| (operations[kind], nodes.iter().copied().collect())).collect()
-}
-
-/// Returns the lower quartile of the successes' latencies. Those that wait for the slowest disk would make a busy run with a
-/// faster one too long.
-fn quick_latency(run: &dyn Simulator) -> Duration {
-    let mut latencies = Vec::new();
-    run.operations(&mut |operation| {
-        let ended = operation.ended.filter(|_| operation.is_success());
-        latencies.extend(ended.map(|it| it.time.since(operation.invoked.time)));
-    });
-    latencies.sort_unstable();
-    latencies[latencies.len() / 4]
 }

@@ -4,9 +4,9 @@ use sim_core::check::builtin;
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
 use sim_yaml::Node;
 
+use super::at;
 use super::model::ConfiguredModel;
 use super::properties::written_limits;
-use super::{PresetVersion, at};
 use crate::read::schema::ScenarioDocument;
 
 /// Where the runs that check liveness get their administrative requests from.
@@ -37,11 +37,7 @@ impl AdminSource {
         // Such a protocol may only finish a change when further requests arrive.
         let may_lack_requests =
             has(&["clients", "until"]) && !model.faults.tolerates(FaultClass::SilentClients);
-        if PresetVersion::of(written) == PresetVersion::V1
-            || has(&["clients", "admin"])
-            || may_lack_node
-            || may_lack_requests
-        {
+        if has(&["clients", "admin"]) || may_lack_node || may_lack_requests {
             return Self::None;
         }
         if has(&["clients", "mix"]) { Self::WrittenMix } else { Self::Drawn }

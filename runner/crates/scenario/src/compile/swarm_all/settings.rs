@@ -6,10 +6,9 @@ use sim_core::engine::ProtocolMetadata;
 use sim_core::subject::{FaultModel, Renames};
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
-use super::{EXTENDS, PresetVersion, at, requested};
+use super::{EXTENDS, at, requested};
 use crate::ConfigVariations;
 use crate::compile::{MAX_COMBINATIONS, MAX_NODES};
-use crate::read::kernel_revision::has_first_kernel;
 
 /// Returns the scenario with the model's `config` and the long form of `swarm: all`, or `None` if it has no preset.
 /// `model_of` returns the model of the written cluster, given its size.
@@ -25,13 +24,7 @@ pub(crate) fn configured(
     let size = written.get("nodes").and_then(|nodes| {
         nodes.text().map_or_else(|| nodes.items().len().try_into().ok(), |count| count.parse().ok())
     });
-    // The only default of programs is `pauses`, which neither the first preset nor the first kernel had.
-    if facts.runs_programs
-        && (has_first_kernel(written) || PresetVersion::of(written) == PresetVersion::V1)
-    {
-        return Some(tree);
-    }
-    // That default depends on the program, so it needs a cluster even if none is written.
+    // The only default of programs, `pauses`, depends on the program, so it needs a cluster even if none is written.
     let size = size.or_else(|| facts.runs_programs.then_some(1));
     let model = size
         .filter(|size| (1..=MAX_NODES).contains(size))

@@ -15,8 +15,8 @@ use sim_core::trap::{
 };
 
 use super::{
-    CalmStyle, FaultStrategy, INSTANT, LONG_RUN, SwarmRandomizer, Tactics, apart, ends, failovers,
-    liveness_period, load, pick, shifting_partitions, sole_loss, version_3,
+    FaultStrategy, INSTANT, LONG_RUN, SwarmRandomizer, Tactics, apart, ends, failovers,
+    liveness_period, load, pick, shifting_partitions, sole_loss,
 };
 use crate::compile::swarm_all::percent;
 use crate::draw::DrawnRun;
@@ -184,29 +184,18 @@ pub(crate) fn lengthen(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 }
 
 pub(crate) fn calm_down(tactics: &Tactics<'_>, run: &mut DrawnRun) {
-    if !tactics.kind.is_calm {
-        return;
-    }
-    let (randomizer, draw) = (tactics.randomizer, &mut tactics.stream("calm run"));
-    let start = randomizer.first_fault(tactics.swarm.chaos);
-    run.world.traps.truncate(tactics.base.traps.len());
-    if let Some(CalmStyle::SingleFaults(runs)) = &randomizer.calm_style {
-        return runs.replace_faults(tactics, start, run, draw);
-    }
-    version_3::keep_few_faults(run, start, draw);
-    if let Some(latency) = randomizer.latency_of_requests.filter(|_| tactics.kind.is_busy) {
-        version_3::fit_to_requests(run, randomizer.first_fault(run.world.chaos), latency);
+    let randomizer = tactics.randomizer;
+    if let Some(runs) = randomizer.calm_runs.as_ref().filter(|_| tactics.kind.is_calm) {
+        let start = randomizer.first_fault(tactics.swarm.chaos);
+        run.world.traps.truncate(tactics.base.traps.len());
+        runs.replace_faults(tactics, start, run, &mut tactics.stream("calm run"));
     }
 }
 
 /// Only a run that checks liveness has a use for a long time without faults, and a Linux program makes that time expensive.
 pub(crate) fn end_after_recovery(tactics: &Tactics<'_>, run: &mut DrawnRun) {
     let Tactics { randomizer, kind, swarm, .. } = tactics;
-    if matches!(randomizer.calm_style, Some(CalmStyle::SingleFaults(_)))
-        && randomizer.may_be_busy
-        && kind.safety_only
-        && !kind.is_busy
-    {
+    if randomizer.may_be_busy && kind.safety_only && !kind.is_busy {
         load::end_after_recovery(run, randomizer.first_fault(swarm.chaos));
     }
 }

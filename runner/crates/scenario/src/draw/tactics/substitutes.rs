@@ -7,7 +7,7 @@ use sim_core::time::Duration;
 use sim_core::world::EnvironmentSettings;
 use sim_yaml::Node;
 
-use crate::compile::swarm_all::{PresetVersion, at, percent};
+use crate::compile::swarm_all::{at, percent};
 
 /// A run that may send more requests than this keeps its operations. Appends make the state grow, so a protocol that
 /// often takes snapshots would need quadratic time for them.
@@ -25,8 +25,7 @@ impl Substitutes {
     pub(super) fn new(written: &Node, facts: &ProtocolMetadata) -> Self {
         // Scripted requests are meant to meet the random ones, so both must use the same objects.
         let choices = [&["clients", "mix"][..], &["swarm", "clients", "mix"], &["script"]];
-        let applies = PresetVersion::of(written) >= PresetVersion::V2
-            && choices.iter().all(|path| at(written, path).is_none());
+        let applies = choices.iter().all(|path| at(written, path).is_none());
         let index = |name| facts.operations.iter().position(|it| *it == name);
         let declared = facts.fault_model.substitutes.iter().filter(|_| applies);
         Self {
