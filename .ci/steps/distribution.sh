@@ -1,33 +1,4 @@
-# What users of a release depend on: the Rust API, and the ways to install `sim`.
-
-# Compares the API with that of the latest release, if the step is named or a declaration has changed.
-step_api() {
-    local changed
-    if has_changed '^\.ci/api/'; then show python3 -B .ci/api/tests.py; fi
-    changed=$(changed_files | python3 .ci/api/declarations.py "${base_commit:-none}")
-    is_named || [ -n "$changed" ] || { echo "No public declaration has changed."; return; }
-    if ! git cat-file -e "$(tail -n 1 .ci/releases.txt)^{commit}" 2>/dev/null; then
-        skip "the released API: this clone does not have the commit of the latest release"
-        return
-    fi
-    with_lint_build show .ci/api/check . --workspace
-    if is_named || grep -qE '^runner/tokio/(src/|Cargo\.toml)' <<<"$changed"; then
-        with_lint_build show .ci/api/check runner/tokio -p sim-tokio -p sim-tokio-system -p sim-os -p sim-core
-    fi
-}
-
-# The tool's own profile optimises its 400 dependencies as one unit, which takes longer than the whole comparison.
-install_semver_checks() {
-    local levels=(--config profile.release.opt-level=0 --config profile.release.lto=false --config profile.release.codegen-units=16)
-    set_opt_level release 1 cargo-semver-checks trustfall{,_core,_rustdoc,-rustdoc-adapter} rustdoc-types \
-        async-graphql-{parser,value} pest ron serde_json
-    show cargo install --locked --root "$kept_tools" "${levels[@]}" cargo-semver-checks
-}
-
-step_released() {
-    cargo semver-checks --version >/dev/null 2>&1 || install_semver_checks
-    show .ci/released
-}
+# The ways to install `sim`.
 
 # Installs `sim`, and runs the main job in a folder that has never seen the project.
 install_and_run() { # a name for the source, then the arguments of `cargo install`

@@ -74,13 +74,13 @@ step_docs() { RUSTDOCFLAGS="-D warnings" with_lint_build show cargo doc --worksp
 step_workflows() {
     ! is_quick || is_named || has_changed '^\.ci/|^\.github/workflows/|\.sh$' || return 0
     if has_tool shellcheck; then
-        show shellcheck --external-sources --check-sourced .ci/{run,packages,release,released,swarms,if-affected} \
-            .ci/{api/check,api/rustdoc,mutants/run,outages/run} .ci/outages/{common,apps/*}/*.sh \
+        show shellcheck --external-sources --check-sourced .ci/{run,packages,release,swarms,if-affected} \
+            .ci/{mutants/run,outages/run} .ci/outages/{common,apps/*}/*.sh \
             sim-core/benches/{instructions,peers,swarms}.sh
     else
         skip "the CI scripts: shellcheck is not installed"
     fi
-    lint_python .ci/{affected,feature_sets,pack_wheel}.py .ci/api/*.py
+    lint_python .ci/{affected,feature_sets,pack_wheel}.py
     lint_python .ci/reference/*.py
     if has_tool actionlint; then
         show actionlint .github/workflows/*.yml

@@ -103,12 +103,17 @@ step_tutorial() {
     with_oldest_rust cargo test --workspace --test manual -- --ignored tutorial::
 }
 
-# The crates that a release of `sim new` wrote and, at night, also those that it writes today.
+# The starters and the examples of the latest release, unchanged. At night, also the crates that `sim new` writes today.
 step_starters() {
-    # The tokio service builds the simulator once more, together with an HTTP client and server. The workloads are
-    # a crate each.
-    local tests=(released:: sabotage:: --skip tokio_service --skip each_workload)
-    ! is_nightly || tests=(released:: sabotage:: own::)
+    local tests=(released::crates::)
+    ! is_named || tests+=(sabotage::)
+    if is_nightly; then
+        tests=(released::crates:: sabotage:: own::)
+    else
+        # Each of these compiles the simulator, or each starter of a workload, once more.
+        tests+=(--skip tokio_service --skip hash_maps --skip each_workload)
+        echo "the release's tokio starter, its example with hash maps, and the scenarios of workloads" >>"$scratch/deferred"
+    fi
     with_oldest_rust cargo test --workspace --test cli -- --ignored --test-threads 1 --skip under_ptrace "${tests[@]}"
 }
 

@@ -17,7 +17,7 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
-        # The sample depends on what changed since BASE, and `api` builds the latest release.
+        # The sample depends on what changed since BASE.
         with: { fetch-depth: 0 }
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy
       # `.ci/run` installs its linters with it.

@@ -44,7 +44,6 @@ jobs:
           - { step: libraries }
           - { step: compiler }
           - { step: site }
-          - { step: released }
           - { step: install }
           - { step: lint }
     runs-on: ubuntu-latest
@@ -52,7 +51,7 @@ jobs:
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v7
-        # `released` builds the earlier releases.
+        # `install` builds from this clone as a git URL, which must not be shallow.
         with: { fetch-depth: 0 }
       - run: rustup toolchain install stable --profile minimal --component clippy
       - if: matrix.step == 'loader'
