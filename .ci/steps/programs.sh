@@ -147,7 +147,7 @@ step_linux() {
     fi
     with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored "${left_out[@]}"
     sabotage_linux_program
-    SIM=$sim with_oldest_rust cargo test --workspace --test cli under_ptrace -- --ignored --show-output | tee "$scratch/ptrace.log"
+    SIM=$sim with_oldest_rust cargo test --workspace --test cli --test scenarios under_ptrace -- --ignored --show-output | tee "$scratch/ptrace.log"
     if grep -q '^SKIPPED' "$scratch/ptrace.log"; then
         # This is not a missing tool, so STRICT does not apply.
         grep '^SKIPPED' "$scratch/ptrace.log" >>"$scratch/inapplicable"

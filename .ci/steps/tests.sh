@@ -9,7 +9,8 @@ step_tests() {
 
 # `tests` compares the runs of the debug build with the ledger, so the two steps show that both builds agree.
 step_ledger() {
-    local compare=(cargo test --workspace --test scenarios ledger:: -- --ignored) selected
+    # The steps `linux` and `service` check the rows that need ptrace or a build of their own.
+    local compare=(cargo test --workspace --test scenarios ledger:: -- --ignored --skip under_ptrace --skip tokio_service) selected
     if is_quick; then
         selected=$(affected protocols)
         if [ -n "$selected" ]; then
@@ -136,10 +137,12 @@ compare_fingerprints() { show diff "$scratch"/fingerprints.{test,release}; }
 
 # Tokio services under `swarm: all`. They have no libraries, and nothing is optimised, so that their build is short.
 step_service() {
-    is_due "the tokio service" '^(sim-core/src|runner/(tokio/(src|system|tests)|crates/(os|scenario|record|search)/src))/' || return 0
+    is_due "the tokio service" '^(sim-core/src|runner/(tests/ledger|tokio/(src|system|tests)|crates/(os|scenario|record|search)/src))/' || return 0
     local levels=()
     set_opt_level dev 0 sim-core rand_chacha
     (cd runner/tokio && show cargo test --locked --target-dir ../../target/service "${levels[@]}" --package sim-tokio --test default_swarm --test slow_and_stopping)
+    (cd runner/tokio && show cargo build --locked --target-dir ../../target/service "${levels[@]}" --package sim-tokio --example counter_service)
+    SERVICE=target/service/debug/examples/counter_service with_oldest_rust cargo test --workspace --test scenarios tokio_service -- --ignored
 }
 
 step_tokio() {

@@ -7,33 +7,34 @@
 //! | `schedules` | the faults, scripted requests and settings of 200 seeds, which are not simulated |
 //!
 //! `PROTOCOLS="raft paxos"` selects rows, `SIM` names the binary that simulates, and `BLESS=1` records the results.
+//! [`folders`] adds tables, Linux programs and a tokio service.
 
+mod file;
+mod folders;
 mod row;
 mod standalone;
 mod summary;
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::num::NonZeroUsize;
-use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::{env, fs, thread};
+use std::{env, thread};
 
 use sim_runner::Catalogue;
 
+use self::file::{Ledger, LedgerFile};
 use self::row::Row;
 use crate::root;
 
-const RECORD: &str = "BLESS=1 cargo test --workspace --test scenarios ledger:: -- --ignored";
-const COLUMNS: [&str; 3] = ["runs", "summary", "schedules"];
-
-/// The hashes of each scenario, in the order of [`COLUMNS`].
-type Ledger = BTreeMap<String, Vec<String>>;
+fn file() -> LedgerFile {
+    let path = root().join("runner/tests/ledger.txt");
+    LedgerFile { path, columns: &["runs", "summary", "schedules"] }
+}
 
 #[test]
 fn every_scenario_has_its_recorded_runs() {
     let rows = Row::all();
-    assert_recorded(&rows, &measure(&rows, |row| vec![row.runs()]));
+    file().compare(rows.keys(), &measure(&rows, |row| vec![row.runs()]));
 }
 
 #[test]
@@ -41,13 +42,7 @@ fn every_scenario_has_its_recorded_runs() {
 fn every_scenario_has_its_recorded_behaviour() {
     let rows = Row::all();
     let measured = measure(&rows, |row| vec![row.runs(), row.summary(), row.schedules()]);
-    if env::var_os("BLESS").is_some() {
-        let mut ledger = read();
-        ledger.retain(|name, _| rows.contains_key(name));
-        ledger.extend(measured.clone());
-        write(&ledger);
-    }
-    assert_recorded(&rows, &measured);
+    file().bless_and_compare(rows.keys(), &measured);
 }
 
 #[test]
@@ -62,27 +57,6 @@ fn every_seed_of_a_default_swarm_is_the_run_of_its_standalone_scenario() {
         .flat_map(|(name, all)| all.iter().map(move |it| format!("{name}: {it}")));
     let lines = Vec::from_iter(lines);
     assert!(lines.is_empty(), "{}", lines.join("\n"));
-}
-
-fn path() -> PathBuf {
-    root().join("runner/tests/ledger.txt")
-}
-
-fn read() -> Ledger {
-    let text = fs::read_to_string(path()).expect("the ledger can be read");
-    let parse = |line: &str| {
-        let mut words = line.split_whitespace().map(String::from);
-        Some((words.next()?, words.collect()))
-    };
-    text.lines().filter(|line| !line.starts_with('#')).filter_map(parse).collect()
-}
-
-fn write(ledger: &Ledger) {
-    let mut text = format!("# Written by `{RECORD}`.\n# scenario {}\n", COLUMNS.join(" "));
-    for (name, hashes) in ledger {
-        writeln!(text, "{name} {}", hashes.join(" ")).expect("writing to a string cannot fail");
-    }
-    fs::write(path(), text).expect("the ledger can be written");
 }
 
 pub(crate) fn selected_protocols() -> Vec<String> {
@@ -114,25 +88,4 @@ fn measure(rows: &BTreeMap<String, Row>, hashes: fn(&Row) -> Vec<String>) -> Led
         let workers: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
         workers.into_iter().flat_map(|it| it.join().expect("every scenario runs")).collect()
     })
-}
-
-fn assert_recorded(rows: &BTreeMap<String, Row>, measured: &Ledger) {
-    let ledger = read();
-    let removed = ledger.keys().filter(|name| !rows.contains_key(*name));
-    let mut differences: Vec<_> = removed.map(|name| format!("{name}: no such scenario")).collect();
-    for (name, hashes) in measured {
-        for (index, (column, hash)) in COLUMNS.iter().zip(hashes).enumerate() {
-            let recorded = ledger.get(name).and_then(|hashes| hashes.get(index));
-            let recorded = recorded.map_or("nothing", String::as_str);
-            if hash != recorded {
-                differences
-                    .push(format!("{name}: `{column}` is {hash}, but {recorded} is recorded"));
-            }
-        }
-    }
-    assert!(
-        differences.is_empty(),
-        "{}\nIf this change of behaviour is intended, run `{RECORD}`.",
-        differences.join("\n")
-    );
 }
