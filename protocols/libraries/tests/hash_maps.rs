@@ -53,7 +53,7 @@ fn the_seed_decides_the_order_only_if_the_test_asks_for_it() {
     let mut worker = scenario.worker();
     ORDERS.lock().unwrap().clear();
     for seed in (0..10).chain(0..10) {
-        assert!(worker.report(seed).has_passed());
+        assert!(worker.run(seed).has_passed());
     }
     assert_eq!(ORDERS.lock().unwrap().len(), 20, "one order for each seed and node");
 

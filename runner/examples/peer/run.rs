@@ -103,7 +103,7 @@ impl Workload {
         let mut worker = prepared.worker();
         let mut counts = BenchmarkTotals::default();
         for run in 0..runs {
-            counts.add(&worker.report(seed.wrapping_add(run)));
+            counts.add(&worker.run(seed.wrapping_add(run)));
         }
         drop(worker);
         counts.seen = NodeCounters::take();

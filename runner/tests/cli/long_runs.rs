@@ -78,7 +78,7 @@ fn prepare(
 #[test]
 fn a_long_outage_finds_an_eviction_and_names_the_declaration() {
     let catalogue = Catalogue::empty().with::<Evicting>();
-    let report = prepare(&catalogue, "{ protocol: evicting, swarm: all }").worker().report(50);
+    let report = prepare(&catalogue, "{ protocol: evicting, swarm: all }").worker().run(50);
     assert_eq!(report.violated().map(|(property, _)| property), Some("nobody_is_evicted"));
     assert!(report.warnings.iter().any(|it| it.text.contains("faults_end_within")), "{report:?}");
 
@@ -93,7 +93,7 @@ fn written_times_keep_every_run_short() {
     let catalogue = Catalogue::empty().with::<Evicting>();
     let scenario = prepare(&catalogue, "{ protocol: evicting, swarm: all, run: { chaos: 10s } }");
     for seed in [50, 150] {
-        let report = scenario.worker().report(seed);
+        let report = scenario.worker().run(seed);
         assert!(report.has_passed() && report.ended.as_millis() <= 30_000, "{report:?}");
     }
 }
@@ -106,7 +106,7 @@ fn no_outage_of_gossip_outlasts_its_tombstones() {
             format!("{{ protocol: gossip, config: {{ tombstone_ttl: {ttl} }}, swarm: all }}");
         let scenario = prepare(&Catalogue::standard(), &text);
         let mut summary = scenario.summary(650..651, 1);
-        summary.add_report(&scenario.worker().report(650));
+        summary.add(&scenario.worker().run(650));
         summary.extent().unwrap().longest_fault()
     };
     assert!(longest("15s") < Duration::from_secs(15));
@@ -119,7 +119,7 @@ fn a_pass_names_the_timers_that_never_fired() {
     let scenario = prepare(&catalogue, "{ protocol: declared, swarm: all }");
     let unfired = |seeds: std::ops::Range<u64>| {
         let (mut summary, mut worker) = (scenario.summary(seeds.clone(), 1), scenario.worker());
-        seeds.for_each(|seed| summary.add_report(&worker.report(seed)));
+        seeds.for_each(|seed| summary.add(&worker.run(seed)));
         summary.extent().unwrap().unfired_timers().collect::<Vec<_>>().join(" ")
     };
     assert_eq!(unfired(0..9), "Archive RotateKey");
@@ -130,9 +130,9 @@ fn a_pass_names_the_timers_that_never_fired() {
 fn the_scenario_of_a_long_run_keeps_its_longer_limits() {
     let (catalogue, text) = (Catalogue::standard(), "{ protocol: raft, swarm: all }");
     let scenario = prepare(&catalogue, text);
-    let (drawn, explicit) = (scenario.worker().report(50), scenario.as_scenario(text, 50, None));
+    let (drawn, explicit) = (scenario.worker().run(50), scenario.as_scenario(text, 50, None));
     let written = prepare(&catalogue, &explicit);
-    assert_eq!(written.worker().report(50).fingerprint, drawn.fingerprint, "{explicit}");
+    assert_eq!(written.worker().run(50).fingerprint, drawn.fingerprint, "{explicit}");
     let limits = written.expectations().eventually;
     assert!(limits.iter().all(|(_, limit)| *limit > Duration::from_secs(30)), "{explicit}");
 }

@@ -135,7 +135,7 @@ fn scenario(behaviour: &str, expect: &str, more: &str) -> Box<dyn PreparedScenar
 /// Returns the result of `property` in a run in which two syncs in a row fail.
 fn result(behaviour: &str, property: &str, exemptions: &str) -> PropertyResult {
     let expect = format!("always: [{property}], {exemptions}");
-    let results = scenario(behaviour, &expect, FAILING_DISK).worker().report(0).results;
+    let results = scenario(behaviour, &expect, FAILING_DISK).worker().run(0).results;
     results.into_iter().find(|(name, _)| *name == property).expect("it is listed").1
 }
 
@@ -212,7 +212,7 @@ fn a_run_that_verified_nothing_has_not_checked_the_property() {
 #[test]
 fn the_property_is_not_part_of_all_and_does_not_change_a_run() {
     let [without, with] = ["always: all", "always: [all, state_is_restored]"]
-        .map(|expect| scenario("Rewrites", expect, FAILING_DISK).worker().report(0));
+        .map(|expect| scenario("Rewrites", expect, FAILING_DISK).worker().run(0));
     assert!(without.results.iter().all(|(name, _)| *name != RESTORED));
     assert!(with.results.contains(&(RESTORED, PropertyResult::Held)));
     assert_eq!(without.fingerprint, with.fingerprint);
@@ -226,7 +226,7 @@ fn an_exemption_is_reported_if_no_run_needs_it() {
         let scenarios = faults.map(|faults| scenario("RollsBack", expect, faults));
         let mut summary = scenarios[0].summary(0..2, 1);
         for (seed, scenario) in (0..).zip(&scenarios) {
-            summary.add_report(&scenario.worker().report(seed));
+            summary.add(&scenario.worker().run(seed));
         }
         let [warning] = summary.warnings() else { panic!("{:?}", summary.warnings()) };
         assert!(warning.starts_with("`field typo` under `may_lose` matched nothing"), "{warning}");

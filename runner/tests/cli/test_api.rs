@@ -181,7 +181,7 @@ fn a_test_that_proves_nothing_fails_and_saves_nothing() {
 fn omitting_kind_and_role_is_reported() {
     let source = ScenarioSource::new("lock.yaml", format!("{SCENARIO}    protocol: lock"));
     let scenario = Catalogue::empty().with::<Lock>().prepare(&source).unwrap();
-    let warnings = scenario.worker().report(0).warnings;
+    let warnings = scenario.worker().run(0).warnings;
     let topics: Vec<_> = warnings.iter().map(|warning| &*warning.topic).collect();
     assert_eq!(topics, ["Protocol::role", "Protocol::kind"]);
 }
@@ -213,7 +213,7 @@ impl Protocol for Sleeper {
 fn omitting_on_timer_is_reported() {
     let source = ScenarioSource::new("sleeper.yaml", "{ protocol: sleeper, swarm: all }");
     let scenario = Catalogue::empty().with::<Sleeper>().prepare(&source).unwrap();
-    assert_eq!(scenario.worker().report(0).warnings[0].topic, "Protocol::on_timer");
+    assert_eq!(scenario.worker().run(0).warnings[0].topic, "Protocol::on_timer");
 }
 
 #[test]

@@ -128,7 +128,7 @@ fn the_workload_stops_at_the_same_time_when_the_faults_are_listed() {
     let swarm = prepare(text);
     for seed in 0..30 {
         let listed = prepare(&swarm.as_scenario(text, seed, None));
-        let [drawn, listed] = [&swarm, &listed].map(|it| it.worker().report(seed).fingerprint);
+        let [drawn, listed] = [&swarm, &listed].map(|it| it.worker().run(seed).fingerprint);
         assert_eq!(drawn, listed, "seed {seed}");
     }
 }

@@ -84,7 +84,7 @@ fn draw(catalogue: &Catalogue, source: &ScenarioSource, table: &Path) -> Vec<Plo
             assertions: Vec::new(),
             file: None,
             cell,
-            verdict: no_runs.conclusion(),
+            verdict: no_runs.verdict(),
             seeds: 0,
             service: ServiceMetrics::of(&no_runs),
             successes: ServiceMetrics::of_successes(&no_runs),

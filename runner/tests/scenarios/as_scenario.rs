@@ -1,6 +1,7 @@
 //! Tests that a run can be exported as a scenario that lists its faults and settings explicitly, and that the exported
 //! scenario reproduces the run.
 
+use sim_record::run::report::RunReport;
 use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::VerdictKind;
 use sim_runner::Catalogue;
@@ -29,14 +30,19 @@ pub(super) fn check(source: &ScenarioSource, seed: u64) -> String {
     let explicit = ScenarioSource::new("explicit.yaml", text.clone());
     let same = prepare(&explicit);
     assert_eq!(same.seeds(), seed..seed + 1);
-    let (mut one, other) = (scenario.worker().run(seed), same.worker().run(seed));
+    let (one, other) = (scenario.worker().run(seed), same.worker().run(seed));
     assert_eq!(one.fingerprint, other.fingerprint, "seed {seed}\n{text}");
-    // Ignore the measurements, because the generated scenario has no `measure` section.
-    one.readings.clear();
-    assert_eq!(format!("{one:?}"), format!("{other:?}"), "seed {seed}\n{text}");
+    assert_eq!(comparable(&one), comparable(&other), "seed {seed}\n{text}");
     // Exporting the exported scenario again must produce the same text.
     assert_eq!(same.as_scenario(&text, seed, None), text);
     text
+}
+
+/// Describes what an exported run must repeat. That excludes the measurements, because the exported scenario has no
+/// `measure` section.
+fn comparable(run: &RunReport) -> String {
+    let results = (run.violation(), run.undecided(), Vec::from_iter(run.held()), &run.culprit);
+    format!("{:?}", (results, run.ended, &run.counters, &run.operations, &run.taken))
 }
 
 #[test]
@@ -102,8 +108,8 @@ fn the_scenario_of_a_passing_seed_passes_although_a_drawn_trigger_never_fires() 
     let verdict = |source: &ScenarioSource| {
         let scenario = prepare(source);
         let mut summary = scenario.summary(8..9, 1);
-        summary.add_report(&scenario.worker().report(8));
-        summary.conclusion().kind()
+        summary.add(&scenario.worker().run(8));
+        summary.verdict().kind()
     };
     assert_eq!([&swarm, &standalone].map(verdict), [VerdictKind::Passed; 2]);
     let as_written = standalone.with_overrides(&["rules=~".into()]).unwrap();
@@ -178,7 +184,7 @@ fn a_written_byzantine_node_counts_towards_those_of_the_swarm() {
     for seed in 0..60 {
         assert_eq!(scenario.as_scenario(text, seed, None).matches("byzantine:").count(), 1);
     }
-    assert!(scenario.worker().report(48).has_passed());
+    assert!(scenario.worker().run(48).has_passed());
 }
 
 #[test]

@@ -122,7 +122,7 @@ fn a_search_never_passes_what_a_run_within_its_bounds_fails() {
                 ["run.for=20ms", "network={ latency: 10us..1ms }", "expect={ always: all }"];
             let scenario = prepare(&path, &[&short[..], &[&flaw]].concat());
             let (depth, mut worker) = (scenario.exploration().unwrap().1, scenario.worker());
-            let fails = (0..20).map(|seed| worker.report(seed)).any(|run| {
+            let fails = (0..20).map(|seed| worker.run(seed)).any(|run| {
                 let is_within = run.counters.timers == 0 && run.counters.events <= depth.into();
                 is_within && run.violated().is_some()
             });

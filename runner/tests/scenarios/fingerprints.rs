@@ -9,7 +9,7 @@ use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
-use sim_search::sweep::{SweepSettings, sweep};
+use sim_search::sweep::{SummaryDetail, SweepSettings, sweep};
 
 use crate::{files_below, root};
 
@@ -39,7 +39,7 @@ pub(super) fn run(
     let stop = AtomicBool::new(false);
     let notes = WorkerOptions { signatures: true, coverage: false };
     let plan = SweepSettings { seeds, jobs, fail_fast, remembered: 3, notes, stop: &stop };
-    sweep(scenario, &plan, |_, _| ControlFlow::Continue(()))
+    sweep(scenario, &plan, SummaryDetail::Totals, |_, _| ControlFlow::Continue(()))
 }
 
 #[test]

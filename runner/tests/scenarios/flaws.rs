@@ -15,7 +15,7 @@ use sim_record::run::scenario::catalogue::CatalogueEntry;
 use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
-use sim_search::sweep::{SweepSettings, sweep};
+use sim_search::sweep::{SummaryDetail, SweepEvent, SweepSettings, sweep};
 
 use crate::root;
 
@@ -73,7 +73,7 @@ fn check(entry: &dyn CatalogueEntry, flaw: &Flaw) -> Result<(), String> {
     let seeds = flawed.seeds();
     let mut worker = flawed.worker();
     for seed in seeds.clone().chain(SEEDS) {
-        let report = worker.report(seed);
+        let report = worker.run(seed);
         match report.violated() {
             Some((property, evidence)) if property == flaw.breaks => {
                 if !names_its_subject(&evidence.text, &text) {
@@ -89,7 +89,7 @@ fn check(entry: &dyn CatalogueEntry, flaw: &Flaw) -> Result<(), String> {
     let correct = prepare(&path, &["config.flaw=none".into(), always])?;
     let mut worker = correct.worker();
     for seed in seeds.chain(SEEDS) {
-        let report = worker.report(seed);
+        let report = worker.run(seed);
         if !report.has_passed() {
             return Err(format!("{path} without the flaw, seed {seed}: {:?}", report.results));
         }
@@ -117,7 +117,8 @@ fn bless(entry: &dyn CatalogueEntry, flaw: &Flaw) {
     let plan =
         SweepSettings { seeds, jobs: 2, fail_fast: false, remembered: 1, notes, stop: &stop };
     let mut seed = None;
-    sweep(&*scenario, &plan, |summary, outcome| {
+    sweep(&*scenario, &plan, SummaryDetail::Totals, |summary, event| {
+        let SweepEvent::Counted(outcome) = event else { return ControlFlow::Continue(()) };
         if !summary.failures.contains_key(flaw.breaks) {
             return ControlFlow::Continue(());
         }

@@ -3,8 +3,7 @@
 
 use std::fs;
 
-#[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_record::released::SweepVerdict;
+use sim_record::verdict::VerdictKind;
 
 use crate::fingerprints::{prepare, run};
 use crate::root;
@@ -42,8 +41,8 @@ fn every_command_of_the_index_gives_its_answer() {
         // Choose seeds that the fingerprint test does not already run.
         let summary = run(&*prepare(path, &overrides), 2..4, 1, false);
         assert_ne!(
-            summary.verdict(),
-            SweepVerdict::Failed,
+            summary.verdict().kind(),
+            VerdictKind::Failed,
             "`{command_line}`: {:?}",
             summary.failures
         );

@@ -7,6 +7,7 @@
 
 mod appends;
 mod as_scenario;
+mod compiled;
 mod controls;
 mod current_names;
 mod diagnosis;

@@ -11,8 +11,9 @@ use sim_core::fault::FaultKind;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::time::{Duration, Time};
 use sim_core::world::{Endpoint, LinkSettings};
-use sim_scenario::{Scenario, ScenarioErrors, ScenarioSource, load, protocol_of};
+use sim_scenario::{ScenarioErrors, ScenarioSource, protocol_of};
 
+use crate::compiled::{Compiled, compiled};
 use crate::register::{RegisterFlaw, StubRegisterSubject};
 use crate::scenarios_in;
 
@@ -59,49 +60,56 @@ fn overrides_change_what_is_loaded() {
     let source = ScenarioSource::read("tests/good/everything.yaml").expect("the scenario is valid");
     let overrides = ["network.loss=7%", "run.for=30s", "config.flaw=forgets"].map(str::to_owned);
     let source = source.with_overrides(&overrides).expect("the overrides are valid");
-    let scenario = load::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
-    assert_eq!(scenario.outline.world.network.link.loss.ppm(), 70_000);
-    assert_eq!(scenario.outline.world.end, Time::ZERO + Duration::from_secs(30));
-    assert_eq!(scenario.configs.of(NodeId(0)).flaw, Some(RegisterFlaw::Forgets));
+    let scenario =
+        compiled::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+    assert_eq!(scenario.plan.outline.world.network.link.loss.ppm(), 70_000);
+    assert_eq!(scenario.plan.outline.world.end, Time::ZERO + Duration::from_secs(30));
+    assert_eq!(scenario.config_of(NodeId(0)).flaw, Some(RegisterFlaw::Forgets));
 }
 
 #[test]
 fn a_node_config_overrides_individual_cluster_settings() {
     let source = ScenarioSource::read("tests/good/everything.yaml").expect("the scenario is valid");
-    let scenario = load::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+    let scenario =
+        compiled::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let ms = Duration::from_millis;
-    let own = scenario.configs.of(NodeId(3));
+    let own = scenario.config_of(NodeId(3));
     assert_eq!((own.heartbeat, own.timeout), (ms(10), DelayDistribution::Fixed(ms(200))));
-    assert_eq!(scenario.configs.of(NodeId(0)).heartbeat, ms(50));
-    assert_eq!(scenario.configs.cluster(9).len(), 9, "a swarm may draw more nodes than are named");
+    assert_eq!(scenario.config_of(NodeId(0)).heartbeat, ms(50));
+    assert_eq!(
+        scenario.plan.configs.cluster(9).len(),
+        9,
+        "a swarm may draw more nodes than are named"
+    );
 }
 
 #[test]
 fn keys_that_an_upgrade_does_not_set_keep_their_value() {
     let source = ScenarioSource::read("tests/good/everything.yaml").expect("the scenario is valid");
-    let scenario = load::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+    let scenario =
+        compiled::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let ms = Duration::from_millis;
-    let upgrades = scenario.configs.upgrades().iter();
+    let upgrades = scenario.plan.configs.upgrades().iter().map(|id| scenario.values.config_of(*id));
     let upgrades: Vec<_> = upgrades.map(|config| (config.heartbeat, config.timeout)).collect();
-    let usual = scenario.configs.of(NodeId(0)).timeout;
+    let usual = scenario.config_of(NodeId(0)).timeout;
     let second = DelayDistribution::Fixed(ms(100));
     assert_eq!(upgrades, [(ms(20), usual), (ms(20), usual), (ms(20), second)]);
 }
 
 /// Loads a scenario with four nodes and three regions, using the given network settings and faults.
-fn distant(network: &str, faults: &str) -> Scenario<StubRegisterSubject> {
+fn distant(network: &str, faults: &str) -> Compiled<StubRegisterSubject> {
     let text = format!(
         "{{ protocol: register, network: {{ latency: 1ms, {network} }}, faults: [{faults}], nodes: [\
          {{ name: A, region: us }}, {{ name: B, region: eu }}, {{ name: C, region: asia }}, D], \
          run: {{ for: 9s, seeds: 0..1 }}, expect: {{ always: [linearizable] }} }}"
     );
-    load(&ScenarioSource::new("x.yaml", text)).unwrap_or_else(|errors| panic!("{errors}"))
+    compiled(&ScenarioSource::new("x.yaml", text)).unwrap_or_else(|errors| panic!("{errors}"))
 }
 
 #[test]
 fn latency_between_regions_is_symmetric_by_default() {
     let regions = "regions: { us -> eu: 45ms, eu -> asia: 120ms, asia -> eu: 130ms }";
-    let latency = distant(regions, "").outline.world.network.regions.latency;
+    let latency = distant(regions, "").plan.outline.world.network.regions.latency;
     let between = |from, to| latency.get(&(from, to)).copied();
     let ms = |length| Some(DelayDistribution::Fixed(Duration::from_millis(length)));
     assert_eq!([between(0, 1), between(1, 0)], [ms(45), ms(45)]);
@@ -115,7 +123,7 @@ fn a_link_that_becomes_lossy_keeps_its_latency() {
     let network =
         format!("{regions}, links: {{ A -> B: {{ loss: 1% }}, B -> D: {{ latency: 7ms }} }}");
     let faults = "{ link: all, at: 1s, loss: 5% }, { link: A -> B, at: 2s, latency: 3ms }";
-    let world = distant(&network, faults).outline.world;
+    let world = distant(&network, faults).plan.outline.world;
     let [a, b, c, d] = [0, 1, 2, 3].map(|seat| Endpoint::Seat(MachineId(seat)));
     let ms = |length| DelayDistribution::Fixed(Duration::from_millis(length));
     assert_eq!(world.network.overrides[&(a, b)].latency, ms(45));
@@ -147,8 +155,9 @@ fn files_are_read_as_people_save_and_type_them() {
     let load = |path: &Path| {
         let source = ScenarioSource::read(path).unwrap_or_else(|errors| panic!("{errors}"));
         let scenario =
-            load::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
-        format!("{scenario:?}")
+            compiled::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+        let plan = &scenario.plan;
+        format!("{:?}", (&plan.outline, &plan.configs, &plan.script, &plan.asks, &scenario.values))
     };
     let expected = load(Path::new("tests/good/everything.yaml"));
     let folder = tempfile::tempdir().expect("a temporary folder");
@@ -180,8 +189,8 @@ fn files_are_read_as_people_save_and_type_them() {
     }
 }
 
-fn read(path: &Path) -> Result<Scenario<StubRegisterSubject>, ScenarioErrors> {
+fn read(path: &Path) -> Result<Compiled<StubRegisterSubject>, ScenarioErrors> {
     let source = ScenarioSource::read(path)?;
     protocol_of(&source, &["gossip", "raft", "register"])?;
-    load(&source)
+    compiled(&source)
 }

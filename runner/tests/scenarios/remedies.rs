@@ -3,9 +3,10 @@
 
 use std::path::Path;
 
-use sim_scenario::{Scenario, ScenarioErrors, ScenarioSource, load, protocol_of};
+use sim_scenario::{ScenarioErrors, ScenarioSource, protocol_of};
 use sim_scenario::{corrected, messages};
 
+use crate::compiled::{Compiled, compiled};
 use crate::register::StubRegisterSubject;
 use crate::transcripts::{self, SET, difference};
 
@@ -87,12 +88,12 @@ fn best<'t>(text: &str, error: &str, after: &'t [String]) -> Option<&'t String> 
     helpful.min_by_key(|after| read(after).err().map_or(0, |errors| errors.count()))
 }
 
-fn read(text: &str) -> Result<Scenario<StubRegisterSubject>, ScenarioErrors> {
+fn read(text: &str) -> Result<Compiled<StubRegisterSubject>, ScenarioErrors> {
     let mut source = ScenarioSource::new(Path::new("x.yaml"), text);
     if let Some(given) = text.lines().next().and_then(|first| first.strip_prefix(SET)) {
         let overrides: Vec<String> = given.split(" ; ").map(str::to_owned).collect();
         source = source.with_overrides(&overrides)?;
     }
     protocol_of(&source, &["gossip", "raft", "register"])?;
-    load(&source)
+    compiled(&source)
 }

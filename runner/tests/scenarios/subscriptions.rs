@@ -34,7 +34,7 @@ fn assert_same_results(catalogue: &Catalogue, name: &str, overrides: &[String]) 
     for seed in scenario.seeds().take(2) {
         let [subscribed, traced] = workers.each_mut().map(|worker| {
             let outcome = worker.run(seed);
-            (format!("{:?}", outcome.verdict), outcome.fingerprint)
+            (format!("{:?}", (outcome.violation(), outcome.undecided())), outcome.fingerprint)
         });
         assert_eq!(subscribed, traced, "{name} {overrides:?}, seed {seed}");
     }

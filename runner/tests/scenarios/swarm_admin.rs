@@ -1,7 +1,6 @@
 //! Tests liveness after administrative requests, under `swarm: all` and with `clients.admin`.
 
-#[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_record::released::SweepVerdict;
+use sim_record::verdict::VerdictKind;
 use sim_scenario::ScenarioSource;
 
 use crate::as_scenario::check;
@@ -25,7 +24,7 @@ fn a_property_is_only_checked_in_runs_that_have_its_change() {
     for (protocol, property) in [("hash_ring", "settled"), ("raft", "no_change_pending")] {
         let checks = |overrides| {
             let summary = sweep(&source(protocol, overrides), 17);
-            assert_eq!(summary.verdict(), SweepVerdict::Held, "{protocol}");
+            assert_eq!(summary.verdict().kind(), VerdictKind::Passed, "{protocol}");
             summary.judged.get(property).is_some_and(|runs| *runs > 0)
         };
         assert!(checks(&[]) && !checks(&["clients.admin=~"]), "{protocol}");

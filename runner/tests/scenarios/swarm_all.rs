@@ -2,8 +2,7 @@
 //! can restrict those faults.
 
 use sim_core::fault::FaultCategory;
-#[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_record::released::SweepVerdict;
+use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
@@ -73,7 +72,7 @@ fn every_fault_model_names_what_its_protocol_has() {
 #[test]
 fn raft_passes_and_its_flaws_are_found() {
     let correct = sweep(&source("raft", &[]), 40);
-    assert_eq!(correct.verdict(), SweepVerdict::Held, "{:?}", correct.failures);
+    assert_eq!(correct.verdict().kind(), VerdictKind::Passed, "{:?}", correct.failures);
     // The second flaw shows up only with an even number of nodes. The third needs a non-default config setting, which
     // the scenario gets only because the fault model varies that setting.
     for flaw in ["no_up_to_date_check", "half_quorum_of_even", "snapshot_without_sessions"] {

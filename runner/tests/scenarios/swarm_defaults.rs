@@ -3,24 +3,21 @@
 use sim_core::time::{Duration, Time};
 use sim_protocols::raft::RaftSubject;
 use sim_runner::Catalogue;
-use sim_scenario::{ScenarioSettings, ScenarioSource, load};
+use sim_scenario::{ScenarioSettings, ScenarioSource};
 
 use crate::as_scenario::check;
+use crate::compiled::compiled;
 use crate::swarm_all::{count, error, source, sweep, written};
 
 fn raft(overrides: &[&str]) -> ScenarioSettings {
-    load::<RaftSubject>(&source("raft", overrides)).unwrap_or_else(|it| panic!("{it}")).outline
+    compiled::<RaftSubject>(&source("raft", overrides))
+        .unwrap_or_else(|it| panic!("{it}"))
+        .plan
+        .outline
 }
 
 fn warnings(protocol: &str, overrides: &[&str]) -> String {
     sweep(&source(protocol, overrides), 1).warnings().join("\n")
-}
-
-#[test]
-fn the_shipped_swarm_loads_as_a_typed_scenario() {
-    let text = include_str!("../../../scenarios/raft/swarm.yaml");
-    let scenario = load::<RaftSubject>(&ScenarioSource::new("swarm.yaml", text)).expect("it loads");
-    assert!(scenario.outline.swarm.is_some_and(|swarm| swarm.crash.is_some()));
 }
 
 #[test]

@@ -90,7 +90,7 @@ fn faults_that_are_left_out_are_listed() {
 
 #[test]
 fn a_sweep_that_is_too_short_for_liveness_asks_for_more_seeds() {
-    let verdict = format!("{:?}", sweep(&source("crdt", &[]), 9).verdict());
+    let verdict = sweep(&source("crdt", &[]), 9).verdict().why().join("\n");
     assert!(verdict.contains("run at least 100 seeds"), "{verdict}");
 }
 

@@ -1,8 +1,7 @@
 //! Tests `swarm: all` at the limits of a fault model: slow environments, small clusters and recovering nodes.
 
 use sim_core::fault::FaultCategory;
-#[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_record::released::SweepVerdict;
+use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
@@ -139,7 +138,7 @@ fn the_preset_draws_no_timeout_that_a_written_round_trip_exceeds() {
 #[test]
 fn a_cluster_that_lacks_a_role_runs_with_a_warning() {
     let summary = sweep(&source("cache", &["nodes=1", "swarm.node_count=[1]"]), 9);
-    assert!(!summary.has_failed() && summary.verdict() != SweepVerdict::Held);
+    assert!(!summary.has_failed() && summary.verdict().kind() != VerdictKind::Passed);
     assert!(summary.warnings().concat().contains("needs at least 2 nodes to make progress"));
 
     let text = "protocol: lock_service\nnodes: 1\nscript: [{ at: 1ms, through: A, do: acquire x }]\n\
@@ -150,7 +149,7 @@ fn a_cluster_that_lacks_a_role_runs_with_a_warning() {
 #[test]
 fn runs_outlast_slow_rounds() {
     let summary = sweep(&source("byzantine_generals", &["config.round=1s"]), 9);
-    assert_eq!(summary.verdict(), SweepVerdict::Held);
+    assert_eq!(summary.verdict().kind(), VerdictKind::Passed);
 }
 
 #[test]
@@ -174,6 +173,6 @@ fn values_that_defeat_the_swarm_are_named() {
 
 #[test]
 fn a_short_sweep_has_requests_after_its_faults() {
-    assert_eq!(sweep(&source("saga", &[]), 20).verdict(), SweepVerdict::Held);
-    assert_eq!(sweep(&source("lock_manager", &[]), 20).verdict(), SweepVerdict::Held);
+    assert_eq!(sweep(&source("saga", &[]), 20).verdict().kind(), VerdictKind::Passed);
+    assert_eq!(sweep(&source("lock_manager", &[]), 20).verdict().kind(), VerdictKind::Passed);
 }

@@ -134,7 +134,7 @@ fn a_pass_names_the_sleeps_that_never_ended() {
     let scenario = Catalogue::empty().with::<Journal>().prepare(&source).unwrap();
     let unfired = |seeds: std::ops::Range<u64>| {
         let (mut summary, mut worker) = (scenario.summary(seeds.clone(), 1), scenario.worker());
-        seeds.for_each(|seed| summary.add_report(&worker.report(seed)));
+        seeds.for_each(|seed| summary.add(&worker.run(seed)));
         Vec::from_iter(summary.extent().unwrap().unfired_timers().map(String::from))
     };
     let [rotation, hourly] = ["from_secs(120)", "from_secs(3_600)"].map(|code| {

@@ -6,7 +6,6 @@
 //! | [`trace`] | describes a run event by event, as data and as text |
 //! | [`measures`] | measures quantities in a run, and estimates them over many |
 //! | [`verdict`] | sums up the runs of a sweep, and decides what they show |
-//! | [`released`] | converts to and from the types of earlier releases |
 //!
 //! Each type whose name ends in `Recorder` observes a run and captures one aspect of it as plain data. That data does
 //! not depend on the protocol's types or on how it will be displayed.
@@ -14,7 +13,6 @@
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 
 pub mod measures;
-pub mod released;
 pub mod run;
 pub mod trace;
 pub mod verdict;

@@ -31,20 +31,17 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::ops::Range;
 
-use serde::de::DeserializeOwned;
 use sim_core::chance::Probability;
 use sim_core::check::durability::Exemption;
-use sim_core::client::{Expectation, ScriptExpectations, ScriptPosition, ScriptedTask};
+use sim_core::client::{ScriptExpectations, ScriptedTask};
 use sim_core::engine::{
-    AdminRequests, ConfigId, CrashLimit, ProtocolMetadata, ResultId, TaskId, TypedValueStore,
-    ValueStore,
+    AdminRequests, ConfigId, CrashLimit, ProtocolMetadata, ResultId, TaskId, ValueStore,
 };
 use sim_core::explore::StateSpaceBounds;
 use sim_core::fault::FaultPlan;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
 use sim_core::schedule::ScheduledDecision;
-use sim_core::subject::{ConfigOf, ResultOf, Subject, TaskOf};
 use sim_core::swarm::SwarmSettings;
 use sim_core::time::{Duration, Time};
 use sim_core::world::{EnvironmentSettings, TrafficLimits};
@@ -99,22 +96,7 @@ use sim_text::names::NodeNames;
 use sim_text::suggest;
 use sim_text::words::many;
 
-/// A scenario that is ready to run.
-pub struct Scenario<S: Subject> {
-    /// Everything that does not depend on the protocol's types.
-    pub outline: ScenarioSettings,
-    /// The protocol configuration of each node.
-    pub configs: NodeConfigs<ConfigOf<S>>,
-    /// The node configs for each combination of the [settings that vary by seed](ScenarioSettings::knobs). Empty if all
-    /// seeds use the same settings.
-    pub turned: Vec<NodeConfigs<ConfigOf<S>>>,
-    /// The scripted requests submitted directly to nodes, in chronological order.
-    pub script: Vec<ScriptedTask<TaskOf<S>, ResultOf<S>>>,
-    /// The scripted requests of each workload client, in chronological order. Empty if there are none.
-    pub asks: Vec<Vec<ScriptedClientRequest<TaskOf<S>>>>,
-}
-
-/// A type-erased scenario that is ready to run. Protocol-specific values are kept in a [`ValueStore`], and referred to
+/// A scenario that is ready to run. Protocol-specific values are kept in a [`ValueStore`], and referred to
 /// by ID.
 pub struct CompiledScenario {
     /// The parts of the scenario that do not depend on the protocol's types.
@@ -314,16 +296,6 @@ impl ExpectedProperties {
     }
 }
 
-impl<C> NodeConfigs<C> {
-    fn map<D>(&self, to: impl Fn(&C) -> D) -> NodeConfigs<D> {
-        NodeConfigs {
-            usual: to(&self.usual),
-            own: self.own.iter().map(|(node, own)| (*node, to(own))).collect(),
-            upgrades: self.upgrades.iter().map(&to).collect(),
-        }
-    }
-}
-
 impl<C: Clone> NodeConfigs<C> {
     /// Returns the config of every node in a cluster of the given size.
     #[must_use]
@@ -341,14 +313,6 @@ impl<C: Clone> NodeConfigs<C> {
     #[must_use]
     pub fn upgrades(&self) -> &[C] {
         &self.upgrades
-    }
-}
-
-impl<S: Subject> Scenario<S> {
-    /// Returns the node configs to use for the run with the given seed.
-    #[must_use]
-    pub fn configs_of(&self, seed: u64) -> &NodeConfigs<ConfigOf<S>> {
-        configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
     }
 }
 
@@ -384,48 +348,10 @@ impl CompiledScenario {
 
     /// Returns the node configs to use for the run with the given seed.
     pub fn configs_of(&self, seed: u64) -> &NodeConfigs<ConfigId> {
-        configs_of(&self.configs, &self.turned, &self.outline.knobs, seed)
-    }
-
-    /// Converts this type-erased scenario into a typed `Scenario` by looking up each value ID in `terms`.
-    fn typed<S: Subject>(self, terms: &TypedValueStore<S>) -> Scenario<S> {
-        let typed = |configs: &NodeConfigs<ConfigId>| {
-            configs.map(|config| terms.config_of(*config).clone())
-        };
-        let ask = |ask: &ScriptedClientRequest<TaskId>| ScriptedClientRequest {
-            at: ask.at,
-            task: terms.task_of(ask.task).clone(),
-        };
-        Scenario {
-            configs: typed(&self.configs),
-            turned: self.turned.iter().map(typed).collect(),
-            script: self.script.iter().map(|line| terms.scripted(line)).collect(),
-            asks: self.asks.iter().map(|asks| asks.iter().map(ask).collect()).collect(),
-            outline: self.outline,
+        match &self.turned[..] {
+            [] => &self.configs,
+            turned => &turned[self.outline.knobs.combination(seed)],
         }
-    }
-}
-
-fn configs_of<'a, C>(
-    usual: &'a NodeConfigs<C>,
-    turned: &'a [NodeConfigs<C>],
-    knobs: &ConfigVariations,
-    seed: u64,
-) -> &'a NodeConfigs<C> {
-    match turned {
-        [] => usual,
-        turned => &turned[knobs.combination(seed)],
-    }
-}
-
-impl<S: Subject> fmt::Debug for Scenario<S> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Scenario")
-            .field("outline", &self.outline)
-            .field("configs", &self.configs)
-            .field("script", &self.script)
-            .field("asks", &self.asks)
-            .finish_non_exhaustive()
     }
 }
 
@@ -540,54 +466,6 @@ pub fn protocol_of(source: &ScenarioSource, known: &[&str]) -> Result<String, Sc
 fn misspelt<'t>(tree: &'t Node, key: &str) -> Option<&'t Node> {
     let similar = |text: &str| suggest::closest(text, [key]).is_some();
     tree.entries().iter().map(|(key, _)| key).find(|key| key.text().is_some_and(similar))
-}
-
-/// Parses and compiles a scenario for the protocol `S`.
-///
-/// For `swarm: all`, the result holds the preset's ranges, faults and properties. A `Catalogue` makes further choices for
-/// each seed, so it draws different runs from the same scenario.
-///
-/// A `Scenario` has fewer kinds of expectation, so its script treats `ok` like `answered`, and `no_reply` like `not_ok`.
-///
-/// # Errors
-///
-/// Returns all errors in the scenario.
-pub fn load<S>(source: &ScenarioSource) -> Result<Scenario<S>, ScenarioErrors>
-where
-    S: Subject,
-    ConfigOf<S>: DeserializeOwned + Default,
-{
-    let mut terms = TypedValueStore::<S>::default();
-    let compiled =
-        compile(&ParsedScenario::new(source)?, &ProtocolMetadata::of::<S>(), &mut terms)?;
-    let CompiledScenario { traffic, answered_within, asks, queue, measured, .. } = &compiled;
-    let waits = *queue && asks.is_empty();
-    let has_extra_checks =
-        answered_within.is_some() || !measured.is_empty() || compiled.restore_check.is_some();
-    let GeneratorSettings { kill_share, clock_jumps, .. } = &compiled.generators;
-    let has_extra_faults = compiled.preset.is_none()
-        && (!kill_share.is_never()
-            || clock_jumps.is_some()
-            || compiled.seeded_resume && !compiled.outline.world.seeded_ties);
-    let has_limits = compiled.crash_limit.is_some()
-        || compiled.admin.is_some()
-        || *traffic != TrafficLimits::default();
-    if has_extra_faults || has_limits || has_extra_checks || waits || !compiled.tries_every_node {
-        let what = "a `Scenario` does not support link or node capacity limits, `answered_within`, \
-             `measured`, `state_is_restored`, `queue`, `admin`, `resume`, `down`, `try_every_node`, or random kills and jumps";
-        return Err(
-            source.errors(vec![ScenarioDiagnostic::new(what).help("run it through a `Catalogue`")])
-        );
-    }
-    let is_supported = |(position, expected): (&ScriptPosition, &Expectation<ResultId>)| {
-        matches!(position, ScriptPosition::Line(_)) && !matches!(expected, Expectation::Kind(_))
-    };
-    if !compiled.expectations.iter().all(is_supported) {
-        let what = "a `Scenario` does not support `expect` with `by`, or a word that stands for several replies";
-        let help = "write `value` before an exact reply, or run it through a `Catalogue`";
-        return Err(source.errors(vec![ScenarioDiagnostic::new(what).help(help)]));
-    }
-    Ok(compiled.typed(&terms))
 }
 
 /// Compiles a scenario for the protocol that `facts` describes. `terms` parses the protocol-specific values.

@@ -364,7 +364,7 @@ fn of_runs(summary: &SweepSummary, unfinished: &UnfinishedSeeds) -> Verdict {
             TimeBudget::GRACE
         ))]);
     }
-    summary.conclusion()
+    summary.verdict()
 }
 
 /// Prevents a pass if a seed failed too late to be included in the summary.

@@ -37,7 +37,7 @@ pub fn survives(catalogue: &Catalogue, bytes: &[u8]) -> Result<LoadOutcome, Stri
         Ok(scenario) => scenario,
         Err(errors) => return refused(&errors),
     };
-    match scenario.worker().report(scenario.seeds().start).violated() {
+    match scenario.worker().run(scenario.seeds().start).violated() {
         Some((builtin::NO_PANIC, evidence)) => Err(evidence.text.clone()),
         _ => Ok(LoadOutcome::Ran),
     }

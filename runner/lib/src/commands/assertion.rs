@@ -91,7 +91,7 @@ fn failure_of(
     } else if let Some(shown) = summary.failures.keys().find_map(|property| summary.shown(property))
     {
         let mut story = Vec::new();
-        let told = scenario.replay(shown.seed, None, &TextTraceOptions::default(), &mut story);
+        let told = scenario.write_trace(shown.seed, None, &TextTraceOptions::default(), &mut story);
         told.expect("writing to memory cannot fail");
         report = format!("{report}\n\n{}", String::from_utf8_lossy(&story));
     }

@@ -200,7 +200,7 @@ impl CounterexampleWriter<'_> {
         let path = self.place();
         outputs::check(&path, &[&self.source.path])?;
         let retold = self.catalogue.prepare(&ScenarioSource::new(path.clone(), text.clone()))?;
-        let outcome = retold.worker().report(0);
+        let outcome = retold.worker().run(0);
         if let Some((_, reason)) = outcome.undecided() {
             return Ok(Some(reason.clone()));
         }
@@ -262,7 +262,7 @@ impl CounterexampleWriter<'_> {
             width,
             ..TextTraceOptions::default()
         };
-        written.replay(seed, None, &options, out)?;
+        written.write_trace(seed, None, &options, out)?;
         let replay = CommandPrefix::of_this_process().replay(&shown, seed, &[]);
         writeln!(out, "\nfile        {shown}\nto replay it:\n  {replay}\n")?;
         Ok(None)

@@ -262,8 +262,7 @@ impl FailingRun {
         let written = ScenarioSource::new(source.path.clone(), text);
         let standalone = Standalone::compile(catalogue, (original, seed), &written).map_err(bug)?;
         let outcome = run(standalone.scenario(), seed);
-        let expected =
-            known.map_or_else(|| Cow::Owned(original.worker().report(seed)), Cow::Borrowed);
+        let expected = known.map_or_else(|| Cow::Owned(original.worker().run(seed)), Cow::Borrowed);
         let comparison = standalone
             .compare(RunIdentity::of(&expected), RunIdentity::of(&outcome))
             .map_err(bug)?;
@@ -315,9 +314,7 @@ impl FailingRun {
 
 /// Runs a seed, and collects what identifies its failure.
 fn run(scenario: &dyn PreparedScenario, seed: u64) -> RunReport {
-    scenario
-        .worker_noting(WorkerOptions { signatures: true, ..WorkerOptions::default() })
-        .report(seed)
+    scenario.worker_noting(WorkerOptions { signatures: true, ..WorkerOptions::default() }).run(seed)
 }
 
 /// Describes a wrong standalone scenario as the error of a command.

@@ -196,7 +196,7 @@ fn own_first_fingerprint(
     stored: u64,
 ) -> u64 {
     let seed = summary.seeds.start;
-    let own = scenario.worker().report(seed).fingerprint;
+    let own = scenario.worker().run(seed).fingerprint;
     if own != stored {
         summary.add_setting_warnings(vec![format!(
             "these results describe the build that ran the shards; this build runs seed {seed} differently"
@@ -373,7 +373,7 @@ fn check_failures(
     let summary = report.summary;
     for failure in summary.failures.keys().flat_map(|property| summary.to_keep(property, most)) {
         let seed = failure.seed;
-        if worker.report(seed).fingerprint != failure.fingerprint {
+        if worker.run(seed).fingerprint != failure.fingerprint {
             let hint = scenario
                 .runs_natively()
                 .then(|| format!(". {}", NondeterministicSeed::PROCESSOR_HINT));

@@ -179,7 +179,7 @@ impl<'t> ShardRun<'t> {
         })?;
         if summary.has_failed() {
             let mut report = SweepReport::interim(&path, slice.source, sweep.scenario, summary);
-            report.verdict = summary.conclusion().with_warnings(summary.warnings());
+            report.verdict = summary.verdict().with_warnings(summary.warnings());
             let session =
                 ExecutionDetails { elapsed, jobs: settings.jobs, invocation, results: None };
             self.lines.extend(label.map(|label| format!("{label}:")));

@@ -7,9 +7,8 @@ use std::{env, fs};
 
 use serde_json::Value;
 use sim_core::hash::content;
-#[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_record::released::SweepVerdict;
 use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::verdict::VerdictKind;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 
@@ -69,8 +68,8 @@ impl Row {
         }
         let summary = run(&*self.prepare(), 0..seeds, 1, false);
         assert_ne!(
-            summary.verdict(),
-            SweepVerdict::Failed,
+            summary.verdict().kind(),
+            VerdictKind::Failed,
             "{}: {:?}",
             self.name,
             summary.failures

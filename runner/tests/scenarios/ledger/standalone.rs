@@ -31,7 +31,7 @@ pub(super) fn differences(row: &Row) -> Vec<String> {
             is_named(&swarm.expectations().eventually) && !is_named(&expected.eventually)
         };
         let describe = |scenario: &dyn PreparedScenario| {
-            let report = scenario.worker().report(seed);
+            let report = scenario.worker().run(seed);
             let results =
                 report.results.into_iter().filter_map(|(property, result)| match result {
                     // The standalone scenario leaves out the liveness properties that its seed does not check.

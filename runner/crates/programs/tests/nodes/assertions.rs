@@ -46,7 +46,7 @@ fn expect(overrides: &[&str], name: &str, kinds: &[&str]) -> SweepSummary {
     let source = ScenarioSource::new("test.yaml", SCENARIO).with_overrides(&overrides);
     let summary =
         sweep_source(&source.expect("the keys exist")).unwrap_or_else(|errors| panic!("{errors}"));
-    let verdict = summary.conclusion();
+    let verdict = summary.verdict();
     let found: Value =
         verdict.reasons().iter().chain(verdict.remarks()).map(|it| json!(it.kind)).collect();
     assert_eq!(
@@ -272,7 +272,7 @@ fn on_an_earlier_kernel_only_a_regression_may_miss_a_sometimes() {
         let run = format!("config.env.RUN=say always fine true true; say {missed} false");
         let source = ScenarioSource::new("test.yaml", format!("{comment}{scenario}"));
         let source = source.with_overrides(&[run, "config.kernel=1".into()]).unwrap();
-        let verdict = sweep_source(&source).unwrap().conclusion();
+        let verdict = sweep_source(&source).unwrap().verdict();
         assert_eq!(verdict.kind().name(), expected, "{verdict:?}");
         assert!(format!("{verdict:?}").contains("AssertionUnreached"), "{verdict:?}");
         let is_run_unchecked =

@@ -22,7 +22,7 @@ fn expect(script: &str, done: &str, verdict: &str) {
          expect: {{ always: [assertions, stays_up] }}"
     );
     let summary = sweep_source(&ScenarioSource::new("test.yaml", text));
-    let found = summary.unwrap_or_else(|errors| panic!("{errors}")).conclusion();
+    let found = summary.unwrap_or_else(|errors| panic!("{errors}")).verdict();
     assert_eq!(found.kind().name(), verdict, "{script}: {found:?}");
 }
 

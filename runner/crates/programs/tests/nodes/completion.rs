@@ -50,7 +50,7 @@ pub(crate) fn expect(scenario: &str, script: &str, overrides: &[&str], verdict: 
     let summary = sweep_source(&source(scenario, script, overrides));
     let summary = summary.unwrap_or_else(|errors| panic!("{errors}"));
     assert!(verdict != "passed" || summary.warnings().is_empty(), "{:?}", summary.warnings());
-    let found = summary.conclusion();
+    let found = summary.verdict();
     assert_eq!(found.kind().name(), verdict, "{script}: {found:?}");
     assert!(format!("{found:?}").contains(text), "{script}: {found:?}");
 }
@@ -232,7 +232,7 @@ fn a_program_that_gives_up_on_its_disk_in_every_run_does_not_pass() {
     {
         let script = format!("[ ! -e dirty ] || {recovery}; {work}; echo finished");
         let summary = sweep_source(&source(PROGRAM, &script, &overrides)).unwrap();
-        let found = summary.conclusion();
+        let found = summary.verdict();
         assert_eq!(found.kind().name(), verdict, "{found:?}");
         assert!(format!("{found:?}").contains(text), "{found:?}");
     }
@@ -561,7 +561,7 @@ fn a_disk_error_only_excuses_giving_up() {
             let script =
                 format!("echo 1; sleep 1; seq 9999 >f || {{ {reaction}; }}; echo finished");
             let overrides = [&*faults, "config.done=finished", "run.for=9s"];
-            let found = sweep_source(&source(scenario, &script, &overrides)).unwrap().conclusion();
+            let found = sweep_source(&source(scenario, &script, &overrides)).unwrap().verdict();
             assert_eq!(
                 found.kind().name(),
                 reason.map_or("passed", |_| "inconclusive"),

@@ -91,7 +91,7 @@ fn giving_up_after_a_disk_error_hides_no_report() {
                 "if mkdir started; then sleep 1; seq 9999 >f && sync f || exit 1; echo {word}; fi; echo finished"
             );
             let summary = sweep_source(&source(PROGRAM, &script, &[FINITE, &[&fault]].concat()));
-            assert_eq!(summary.unwrap().conclusion().kind().name(), verdict, "{fault}");
+            assert_eq!(summary.unwrap().verdict().kind().name(), verdict, "{fault}");
         }
     }
 }

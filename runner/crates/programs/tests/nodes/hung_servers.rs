@@ -234,7 +234,7 @@ fn a_damaged_disk_does_not_excuse_the_hangs_of_other_nodes() {
     for (intact, verdict) in [("$NODE", "passed"), ("n0", "failed")] {
         let script = server_that_once(6, &format!("[ $NODE = {intact} ] || sleep 9d"));
         let summary = sweep_source(&source(PROGRAM, &script, &[CLIENTS, &damage].concat()));
-        assert_eq!(summary.unwrap().conclusion().kind().name(), verdict);
+        assert_eq!(summary.unwrap().verdict().kind().name(), verdict);
     }
 }
 
@@ -483,7 +483,7 @@ fn a_regression_of_an_earlier_release_notices_an_exit_of_its_server() {
         let scenario = format!("{SHRUNK}{PROGRAM}");
         let summary =
             sweep_source(&source(&scenario, &server_that_once(4, command), &settings)).unwrap();
-        let found = summary.conclusion();
+        let found = summary.verdict();
         assert_eq!(found.kind().name(), verdict, "{found:?}");
         assert!(format!("{found:?}").contains(text), "{found:?}");
         assert!(summary.warnings().concat().contains("revision 1"));

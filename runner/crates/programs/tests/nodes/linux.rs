@@ -21,8 +21,8 @@ fn a_call_that_is_not_simulated_makes_the_sweep_inconclusive() {
         catalogue.prepare(&ScenarioSource::new("test.yaml", text)).expect("the scenario is valid");
     let mut summary = prepared.summary(prepared.seeds(), 1);
     summary.add(&prepared.worker().run(0));
-    let verdict = format!("{:?}", summary.verdict());
-    assert!(verdict.starts_with("Inconclusive"), "{verdict}");
+    let verdict = crate::described_verdict(&summary);
+    assert!(verdict.starts_with("inconclusive"), "{verdict}");
     assert!(verdict.contains("`msgget`, which is not simulated"), "{verdict}");
 }
 

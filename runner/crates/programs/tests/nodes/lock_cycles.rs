@@ -49,7 +49,7 @@ fn a_wait_that_proves_nothing_is_not_suspected() {
 fn the_released_key_for_lock_waits_gets_a_remark() {
     let settings = ["config.done=finished", "config.allowed_lock_waits=[work]"];
     let summary = sweep_source(&source(PROGRAM, "echo finished", &settings)).unwrap();
-    assert_eq!(summary.conclusion().kind().name(), "passed");
+    assert_eq!(summary.verdict().kind().name(), "passed");
     assert!(summary.warnings().concat().contains("`allowed_lock_waits` has no effect"));
 }
 

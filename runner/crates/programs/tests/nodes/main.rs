@@ -29,6 +29,7 @@ mod written_lines;
 use std::fmt::Write as _;
 
 use serde_json::{Value, json};
+use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::ScenarioSource;
@@ -60,7 +61,7 @@ fn catalogue() -> Catalogue {
 fn sweep_source(source: &ScenarioSource) -> Result<SweepSummary, String> {
     let prepared = catalogue().prepare(source).map_err(|it| it.to_string())?;
     let (mut summary, mut worker) = (prepared.summary(prepared.seeds(), 1), prepared.worker());
-    prepared.seeds().for_each(|seed| summary.add_report(&worker.report(seed)));
+    prepared.seeds().for_each(|seed| summary.add(&worker.run(seed)));
     Ok(summary)
 }
 
@@ -118,4 +119,13 @@ fn to(receiver: &str, body: Value) -> Value {
 
 fn init_ok() -> Value {
     to("c0", json!({ "type": "init_ok", "in_reply_to": 1 }))
+}
+
+/// Describes a sweep's verdict as `passed`, or as its kind followed by the reasons.
+fn described_verdict(summary: &SweepSummary) -> String {
+    let verdict = summary.verdict();
+    match verdict.kind() {
+        VerdictKind::Passed => verdict.kind().name().to_owned(),
+        kind => format!("{}: {}", kind.name(), verdict.why().join("; ")),
+    }
 }

@@ -2,8 +2,7 @@
 //! tested with both a correct and a flawed program.
 
 use serde_json::{Value, json};
-#[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
-use sim_record::released::SweepVerdict;
+use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::SweepSummary;
 
 use crate::{IDLE, faults, init_ok, scripted_program, sweep, to, try_sweep, violation};
@@ -89,7 +88,7 @@ fn a_point_is_counted_and_triggers_a_fault() {
     let scenario = format!(
         "{REQUESTS}faults: [{{ crash: it, when: {{ reached: voted }} }}]\nexpect: {{ sometimes: [voted] }}"
     );
-    let is_unmet = |summary: &SweepSummary| matches!(summary.verdict(), SweepVerdict::Unmet(_));
+    let is_unmet = |summary: &SweepSummary| summary.verdict().kind() == VerdictKind::Unmet;
     let summary = sweep(&[reaches("wrote"), reaches("voted")], &scenario);
     let times = ["wrote", "voted"].map(|point| summary.reached[point].times);
     assert_eq!((times, faults(&summary), is_unmet(&summary)), ([3, 1], 1, false));
@@ -119,7 +118,7 @@ fn an_invariant_is_not_checked_if_no_state_is_published() {
     for property in ["never_falls", "agreement", "one_leader_per_term"] {
         let scenario = format!("{config}\n{}", IDLE.replace("no_panic", property));
         let silent = sweep(&[scripted_program(&[vec![init_ok()]])], &scenario);
-        assert!(matches!(silent.verdict(), SweepVerdict::Inconclusive(_)), "{property}");
+        assert_eq!(silent.verdict().kind(), VerdictKind::Inconclusive, "{property}");
         let publishing = sweep(&[publishes(&[json!({ "x": 1, "role": "follower" })])], &scenario);
         assert_eq!(publishing.judged[property], 1);
         let is_unused =

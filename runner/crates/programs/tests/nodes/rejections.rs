@@ -57,7 +57,7 @@ fn a_node_must_serve_what_the_scenario_lists_for_it() {
 fn the_standalone_scenario_of_a_seed_has_the_same_ending() {
     let doubts = |source: &ScenarioSource| {
         let scenario = catalogue().prepare(source).unwrap();
-        scenario.doubts(&scenario.worker().report(0))
+        scenario.doubts(&scenario.worker().run(0))
     };
     // Every success follows this fault, so `served_by` decides whether the two nodes are peers.
     let fault = "faults=[{ pause: n1, at: 0s, until: 10ms }]";

@@ -60,7 +60,7 @@ fn sweep(overrides: &[&str]) -> SweepSummary {
 #[track_caller]
 fn passes(overrides: &[&str]) -> SweepSummary {
     let summary = sweep(overrides);
-    assert_eq!(format!("{:?}", summary.verdict()), "Held", "{}", violation(&summary));
+    assert_eq!(summary.verdict().kind().name(), "passed", "{}", violation(&summary));
     summary
 }
 
@@ -124,9 +124,9 @@ fn a_server_that_ends_is_restarted_and_only_a_disk_error_excuses_it() {
 #[ignore = "needs ptrace and cc"]
 fn a_client_that_ends_makes_the_run_inconclusive() {
     let verdict =
-        format!("{:?}", sweep(&["script=[{ at: 1s, through: n1, do: echo 1 }]"]).verdict());
+        crate::described_verdict(&sweep(&["script=[{ at: 1s, through: n1, do: echo 1 }]"]));
     assert!(
-        verdict.starts_with("Inconclusive")
+        verdict.starts_with("inconclusive")
             && verdict.contains("client on n1 ended: it exited with code 5"),
         "{verdict}"
     );
@@ -183,9 +183,9 @@ fn prepare_completes_once_in_each_run_before_the_server_starts() {
         passes(&[script, &fault, point[0], point[1]]);
     }
     for script in ["config.prepare=exit 4", "config.prepare=sleep 1 &"] {
-        let verdict = format!("{:?}", sweep(&[script]).verdict());
+        let verdict = crate::described_verdict(&sweep(&[script]));
         assert!(
-            verdict.starts_with("Inconclusive") && verdict.contains("`prepare` script"),
+            verdict.starts_with("inconclusive") && verdict.contains("`prepare` script"),
             "{verdict}"
         );
     }

@@ -108,7 +108,7 @@ fn a_declined_call_is_not_blamed_for_obeying_the_signal() {
         let script = format!(
             "exec perl -le 'socket S, 15, 1, 0; $SIG{{TERM}} = sub {{ exit {code} }}; print q(round) while sleep 1'"
         );
-        let found = sweep_source(&source(PROGRAM, &script, &restart)).unwrap().conclusion();
+        let found = sweep_source(&source(PROGRAM, &script, &restart)).unwrap().verdict();
         assert_eq!(found.kind().name(), expected, "{found:?}");
         assert_eq!(format!("{:?}", found.reasons()).contains("AF_KEY"), code == 1, "{found:?}");
     }

@@ -31,7 +31,7 @@ fn verdict(lines: &[&str], mode: &str) -> String {
     let text = format!("{}\n{faults}\nrun: {{ for: 8s, seeds: 0..1 }}", lines.join("\n"));
     let text = text.replace("MODE", mode).replace("PROGRAM", &PROGRAM);
     match sweep_source(&ScenarioSource::new("test.yaml", text)) {
-        Ok(summary) => format!("{:?}", summary.verdict()),
+        Ok(summary) => crate::described_verdict(&summary),
         Err(errors) => errors.to_string(),
     }
 }
@@ -40,7 +40,7 @@ fn verdict(lines: &[&str], mode: &str) -> String {
 fn assert_excused(lines: &[&str], mode: &str) {
     let verdict = verdict(lines, mode);
     assert!(
-        verdict.starts_with("Inconclusive") && verdict.contains(EXCUSE),
+        verdict.starts_with("inconclusive") && verdict.contains(EXCUSE),
         "{lines:?} {mode}: {verdict}"
     );
 }
@@ -48,7 +48,7 @@ fn assert_excused(lines: &[&str], mode: &str) {
 #[track_caller]
 fn assert_violated(lines: &[&str], mode: &str) {
     let verdict = verdict(lines, mode);
-    assert!(verdict.starts_with("Failed"), "{lines:?} {mode}: {verdict}");
+    assert!(verdict.starts_with("failed"), "{lines:?} {mode}: {verdict}");
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn a_node_that_waits_for_a_declined_call_is_inconclusive() {
 #[ignore = "needs ptrace and cc"]
 fn a_call_that_was_repeated_while_the_node_worked_excuses_nothing() {
     for system in [NODE, SERVER, REMOTE_SERVER] {
-        assert_eq!(verdict(&[system, LOAD, REPLY], "metrics-works"), "Held");
+        assert_eq!(verdict(&[system, LOAD, REPLY], "metrics-works"), "passed");
         assert_violated(&[system, LOAD, REPLY], "metrics-hangs");
         assert_violated(&[system, LOAD, STILL_WORKS], "metrics-recovery-hangs");
     }

@@ -50,9 +50,9 @@ fn trace(head: &str, seed: u64) -> Vec<String> {
     let (lines, mut summary) = (Arc::new(Lines::default()), prepared.summary(seed..seed + 1, 1));
     sim_probe::scope(|| {
         Probe::for_machines(&(lines.clone() as _), ["all"].into_iter())[0].enter(Time::ZERO);
-        summary.add_report(&prepared.worker().report(seed));
+        summary.add(&prepared.worker().run(seed));
     });
-    assert_eq!(format!("{:?}", summary.verdict()), "Held");
+    assert_eq!(summary.verdict().kind().name(), "passed");
     let lines = lines.0.lock().expect("no thread has panicked").clone();
     assert!(lines.len() > 1_000, "the calls are traced");
     lines

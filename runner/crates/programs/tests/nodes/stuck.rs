@@ -39,7 +39,7 @@ fn a_wait_is_a_deadlock_only_if_nothing_can_end_it() {
             assert!(found.contains("it deadlocked"), "{mode}: {found}");
         }
         for mode in ["timeout", "alarm"] {
-            assert_eq!(format!("{:?}", sweep(mode).verdict()), "Held", "{mode}");
+            assert_eq!(sweep(mode).verdict().kind().name(), "passed", "{mode}");
         }
     }
 }
@@ -52,7 +52,7 @@ fn a_crashed_child_of_a_server_violates_stays_up() {
         found.starts_with("stays_up") && found.contains("crashed: it was killed by SIGSEGV"),
         "{found}"
     );
-    assert_eq!(format!("{:?}", server("child-is-terminated").verdict()), "Held");
+    assert_eq!(server("child-is-terminated").verdict().kind().name(), "passed");
 }
 
 #[test]
@@ -62,10 +62,10 @@ fn the_verdict_lists_declined_calls_and_crashed_children() {
     for sweep in [program, server] {
         assert!(sweep("child-faults").warnings().concat().contains("SIGSEGV"));
         let summary = sweep("probes");
-        assert_eq!(format!("{:?}", summary.verdict()), "Held");
+        assert_eq!(summary.verdict().kind().name(), "passed");
         assert!(summary.warnings().concat().contains(declined));
-        let verdict = format!("{:?}", sweep("gives-up").verdict());
-        assert!(verdict.starts_with("Inconclusive") && verdict.contains(declined), "{verdict}");
+        let verdict = crate::described_verdict(&sweep("gives-up"));
+        assert!(verdict.starts_with("inconclusive") && verdict.contains(declined), "{verdict}");
     }
 }
 
@@ -77,7 +77,7 @@ fn verdict_alone(config: &str) -> &'static str {
          run: {{ for: 5s, seeds: 0..1 }}\nexpect: {{ always: [assertions, stays_up] }}"
     );
     let summary = sweep_source(&ScenarioSource::new("test.yaml", text));
-    summary.unwrap_or_else(|errors| panic!("{errors}")).conclusion().kind().name()
+    summary.unwrap_or_else(|errors| panic!("{errors}")).verdict().kind().name()
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn a_signal_from_an_action_may_end_a_wait_after_the_done_line() {
              run: {{ for: 3s, seeds: 0..1 }}\nexpect: {{ always: [stays_up] }}",
             *PROGRAM
         );
-        let found = sweep_source(&ScenarioSource::new("test.yaml", text)).unwrap().conclusion();
+        let found = sweep_source(&ScenarioSource::new("test.yaml", text)).unwrap().verdict();
         assert_eq!(found.kind().name(), verdict, "{found:?}");
     }
 }
@@ -168,7 +168,7 @@ fn a_server_that_only_starts_in_the_ending_does_not_pass() {
             "protocol: linux\nnodes: [n0]\nconfig: {{ command: sh -c 'echo up; sleep 99', prepare: sleep {delay}, forbid: [wrong] }}\n\
              run: {{ for: 5s, seeds: 0..1 }}\nexpect: {{ always: [stays_up] }}"
         );
-        let found = sweep_source(&ScenarioSource::new("test.yaml", text)).unwrap().conclusion();
+        let found = sweep_source(&ScenarioSource::new("test.yaml", text)).unwrap().verdict();
         assert_eq!(found.kind().name(), verdict, "{found:?}");
     }
 }

@@ -39,12 +39,12 @@ fn patched(program: &str, from: &str, to: &str) -> String {
 }
 
 /// Describes the outcome of a sweep. Returns the first violation if there is one, the reason if a check was undecided,
-/// or `held` if all checks passed.
+/// or `passed` if all checks passed.
 fn verdict(summary: &SweepSummary) -> String {
     match (violation(summary), summary.undecided.values().next()) {
         (violation, _) if !violation.is_empty() => violation,
         (_, Some(undecided)) => format!("undecided: {}", undecided.lowest[0].1),
-        _ => format!("{:?}", summary.verdict()).to_lowercase(),
+        _ => crate::described_verdict(summary),
     }
 }
 
@@ -90,7 +90,7 @@ fn a_store_that_loses_an_acknowledged_write_is_not_linearizable() {
     let scenario = script(&["read 0", "write 0 7", "read 0"], "linearizable");
     let reads =
         |last| sweep(&[replying(&[error(20), json!({ "type": "write_ok" }), last])], &scenario);
-    assert_verdict(&reads(json!({ "type": "read_ok", "value": 7 })), "held");
+    assert_verdict(&reads(json!({ "type": "read_ok", "value": 7 })), "passed");
     let lost = verdict(&reads(error(20)));
     assert!(lost.starts_with("linearizable: "), "{lost}");
     assert!(lost.ends_with("c1#3 read 0: the key does not exist"), "{lost}");
@@ -105,10 +105,10 @@ fn a_store_without_cas_does_not_pass() {
         let program = replying(&[written, read, cas.clone(), cas.clone(), cas]);
         sweep(&[program], &script(&requests, "linearizable"))
     };
-    assert_verdict(&store(json!({ "type": "cas_ok" })), "held");
+    assert_verdict(&store(json!({ "type": "cas_ok" })), "passed");
     assert_verdict(&store(error(22)), "undecided: `cas` requests kept being refused");
     // A follower may be unable to serve the request, which says nothing about its condition.
-    assert_verdict(&store(error(11)), "held");
+    assert_verdict(&store(error(11)), "passed");
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn a_program_that_serves_no_request_does_not_pass() {
 fn a_transaction_without_its_accesses_is_a_violation() {
     let scenario = script(&[r#"txn [["append",0,7],["r",0,null]]"#], "strict_serializable");
     let returns = |txn| sweep(&[replying(&[json!({ "type": "txn_ok", "txn": txn })])], &scenario);
-    assert_verdict(&returns(json!([["append", 0, 7], ["r", 0, [7]]])), "held");
+    assert_verdict(&returns(json!([["append", 0, 7], ["r", 0, [7]]])), "passed");
     assert_verdict(&returns(json!([])), "strict_serializable: reply does not match request");
 }
 
@@ -135,7 +135,7 @@ fn a_register_that_was_never_written_is_null() {
             let txn = [vec![json!(["r", 0, value])], write.clone()].concat();
             sweep(&[replying(&[json!({ "type": "txn_ok", "txn": txn })])], &scenario)
         };
-        assert_verdict(&reads(json!(null)), "held");
+        assert_verdict(&reads(json!(null)), "passed");
         let zero = reads(json!(0));
         assert_verdict(&zero, "read_committed: garbage read");
         let message = &zero.failures["read_committed"].lowest[0].violation.message;
@@ -169,7 +169,7 @@ fn identifiers_beyond_64_bits_are_compared_exactly() {
     };
     for digits in ["3689348814741910323", "34028236692093846346337460743176821145"] {
         let [one, next] = [3, 4].map(|last| format!("{digits}{last}"));
-        assert_verdict(&ids(&one, &next), "held");
+        assert_verdict(&ids(&one, &next), "passed");
         let duplicate = format!("unique_ids: duplicate: c1#1 and c1#2 both returned {one}");
         assert_verdict(&ids(&one, &one), &duplicate);
     }
@@ -200,7 +200,7 @@ fn nodes_start_with_different_clocks() {
         .replace(r#"(func (export "_start") (call $receive)"#, start);
     // The program only answers one request.
     let once = ["expect.evidence=optional"];
-    assert_verdict(&shipped("calm/unique-ids", Some(&program), &once), "held");
+    assert_verdict(&shipped("calm/unique-ids", Some(&program), &once), "passed");
     let same = shipped("calm/unique-ids", Some(&program), &["nodes=[n0, n1, n2]"]);
     assert_verdict(&same, "unique_ids: duplicate");
 }
@@ -231,7 +231,7 @@ fn nodes_have_ten_seconds_to_converge() {
     {
         let until =
             |end| format!("faults=[{{ partition: 'n0 | {others}', at: 0s, until: {end} }}]");
-        assert_verdict(&shipped(workload, None, &[&until("14800ms")]), "held");
+        assert_verdict(&shipped(workload, None, &[&until("14800ms")]), "passed");
         // The clients send their final reads at 15 s. If a fault is still active at that time, the check is
         // inconclusive.
         assert_verdict(&shipped(workload, None, &[&until("16s")]), "undecided: the last reads");
@@ -264,8 +264,8 @@ fn the_envelope_names_an_existing_sender_and_nothing_else() {
             &script(&["generate"], "unique_ids"),
         ))
     };
-    assert_eq!(sends("src", json!("n0")), "held");
-    assert_eq!(sends("id", json!(7)), "held");
+    assert_eq!(sends("src", json!("n0")), "passed");
+    assert_eq!(sends("id", json!(7)), "passed");
     for (field, value, why) in [
         ("src", Value::Null, "`src` is null"),
         ("src", json!(""), "`src` is \"\""),

@@ -1,12 +1,7 @@
-//! The outcome of a single run, in a form that does not depend on the protocol's types.
+//! The statistics of the clients' operations in one run.
 
 use serde::{Deserialize, Serialize};
 use sim_core::Duration;
-
-#[expect(clippy::disallowed_types, reason = "the path is released")]
-pub use crate::released::RunOutcome;
-#[expect(clippy::disallowed_types, reason = "the path is released")]
-pub use crate::released::Verdict;
 
 /// The results of clients' operations.
 #[derive(Clone, Default, Debug)]

@@ -1,5 +1,6 @@
 //! Everything that one run shows, in a form that does not depend on the protocol's types.
 
+use sim_core::check::Violation;
 use sim_core::counters::RunCounters;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind, Warning};
 use sim_core::{MachineId, RequestId, Time};
@@ -80,6 +81,14 @@ impl RunReport {
             PropertyResult::Violated(evidence) => Some((*property, evidence)),
             _ => None,
         })
+    }
+
+    /// The violated property, its message, and where in the run the violation was detected.
+    #[must_use]
+    pub fn violation(&self) -> Option<Violation> {
+        let (property, evidence) = self.violated()?;
+        let DetectionPoint { time, event, machine } = self.detected;
+        Some(Violation { property, time, event, seat: machine, message: evidence.text.clone() })
     }
 
     /// The assertions that the run's programs reported.

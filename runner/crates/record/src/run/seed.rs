@@ -15,3 +15,4 @@ pub(crate) mod seed_runner;
 pub mod signature;
 mod smoke_requests;
 pub(crate) mod statistics;
+mod text_results;

@@ -33,6 +33,8 @@ use sim_core::{Duration, RequestId, Time};
 
 use sim_text::names::NodeNames;
 
+use crate::run::report::RunReport;
+
 pub use chain::CausalEventChain;
 #[doc(hidden)]
 pub use chain::ChainTarget;
@@ -64,8 +66,7 @@ pub struct RunTrace {
     /// The event that reports the violation, if there was one. It is always the last event.
     pub violation: Option<EventId>,
     /// The outcome of the run.
-    #[expect(clippy::disallowed_types, reason = "the field is released")]
-    pub outcome: crate::released::RunOutcome,
+    pub outcome: RunReport,
 }
 
 /// Selects which part of a run to record. Faults, crashes, restarts and the violation are recorded even if they fall

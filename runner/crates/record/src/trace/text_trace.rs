@@ -22,7 +22,7 @@ use sim_core::id::{ClientId, RequestId};
 use crate::run::report::RunReport;
 use crate::trace::line::LineStyle;
 use crate::trace::named_environment::EnvironmentWithNames;
-use crate::trace::text_trace_options::{LogLayout, StateFilter, TextTraceOptions};
+use crate::trace::text_trace_options::{StateFilter, TextTraceOptions};
 use crate::trace::trace_buffer::TraceBuffer;
 
 pub(crate) use header::{TraceHeader, build_header};
@@ -34,7 +34,6 @@ pub(crate) struct TextTrace<'a> {
     pub(crate) trace_buffer: &'a TraceBuffer,
     pub(crate) environment: &'a EnvironmentWithNames,
     pub(crate) options: &'a TextTraceOptions,
-    pub(crate) log_layout: LogLayout,
     pub(crate) opening: TraceHeader,
     /// The names of the protocol's message types. If this is empty, a message's type is the first word of its `Debug`
     /// output.
@@ -55,7 +54,7 @@ impl TextTrace<'_> {
         let printer = TracePrinter {
             color: self.options.color,
             width: self.options.width.max(40),
-            log_layout: self.log_layout,
+            log_layout: self.options.log_layout,
         };
         let violation = report.violation();
         if violation.is_none() && self.options.around_violation.is_some() {

@@ -32,11 +32,12 @@ pub struct TextTraceOptions {
     pub color: bool,
     /// The maximum length of an output line, in characters.
     pub width: usize,
+    /// How to print a log message that is wider than that.
+    pub log_layout: LogLayout,
 }
 
 /// How to print a log message that is wider than the trace.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum LogLayout {
     /// Wrap it like any other line.
     Wrapped,
@@ -73,6 +74,7 @@ impl Default for TextTraceOptions {
             states: StateFilter::None,
             color: false,
             width: 80,
+            log_layout: LogLayout::Wrapped,
         }
     }
 }

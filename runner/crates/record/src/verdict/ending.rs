@@ -204,7 +204,7 @@ mod tests {
             if seed == 7 {
                 change(&mut report);
             }
-            summary.add_report(&report);
+            summary.add(&report);
         }
         summary
     }
@@ -212,14 +212,14 @@ mod tests {
     #[test]
     fn one_run_that_is_stuck_or_loses_data_prevents_a_pass() {
         for always in [&["a"][..], &["a", builtin::STILL_WORKS, builtin::DURABLE]] {
-            assert_eq!(sweep(always, |_| {}).conclusion().kind(), VerdictKind::Passed);
+            assert_eq!(sweep(always, |_| {}).verdict().kind(), VerdictKind::Passed);
             let summary = sweep(always, |report| {
                 report.results.truncate(1);
                 let results = [ReasonKind::Stuck, ReasonKind::DataLoss]
                     .map(|it| PropertyResult::not_checked(it, "x"));
                 report.results.extend(PROPERTIES.into_iter().zip(results));
             });
-            let verdict = summary.conclusion();
+            let verdict = summary.verdict();
             assert_eq!(
                 (verdict.kind(), summary.undecided_seed()),
                 (VerdictKind::Inconclusive, Some(7))
@@ -239,15 +239,15 @@ mod tests {
     #[test]
     fn a_violation_counts_even_if_the_property_is_not_listed() {
         let stuck = || (builtin::STILL_WORKS, Evidence::new(FailureKind::Stuck, "x").into());
-        let verdict = sweep(&["a"], |report| report.results.push(stuck())).conclusion();
+        let verdict = sweep(&["a"], |report| report.results.push(stuck())).verdict();
         assert_eq!(verdict.kind(), VerdictKind::Failed);
         assert_eq!(verdict.headline(), "still_works was violated in 1 of 100 runs");
     }
 
     #[test]
     fn a_remark_has_its_own_kind_and_leaves_the_verdict_line_alone() {
-        let verdict = sweep(&["a"], |report| report.ending.remarks.push(EndingRemark::Overloaded))
-            .conclusion();
+        let verdict =
+            sweep(&["a"], |report| report.ending.remarks.push(EndingRemark::Overloaded)).verdict();
         assert_eq!(verdict.headline(), "all expectations met in 100 runs");
         let [remark] = verdict.remarks() else { panic!("{verdict:?}") };
         assert_eq!(remark.kind, VerdictReasonKind::Overloaded);

@@ -7,6 +7,7 @@ mod missing_coverage;
 pub mod over_time;
 mod service;
 pub mod shard;
+mod warning_keys;
 
 use std::cmp::Reverse;
 use std::collections::btree_map::Entry;
@@ -386,7 +387,7 @@ impl SweepSummary {
     }
 
     /// Adds one run to the summary. Runs must be added in seed order.
-    pub fn add_report(&mut self, outcome: &RunReport) {
+    pub fn add(&mut self, outcome: &RunReport) {
         self.ran += 1;
         self.evidence.merge(&outcome.evidence);
         self.add_warnings(&outcome.warnings, 1);

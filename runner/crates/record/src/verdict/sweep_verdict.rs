@@ -29,8 +29,8 @@ const RACE_WITHOUT_VARIATIONS: &str = "one run cannot show that a race is gone; 
 impl SweepSummary {
     /// The verdict as far as the summary alone can tell. It assumes that the runs are deterministic and that none is
     /// missing, so commands and tests get theirs from `Sweep::conclude` in `sim-search`.
-    #[doc(hidden)]
-    pub fn conclusion(&self) -> Verdict {
+    #[must_use]
+    pub fn verdict(&self) -> Verdict {
         if self.ran == 0 {
             return Verdict::inconclusive(vec![NothingToCheck.with_text("no seed ran")]);
         }
@@ -441,8 +441,8 @@ mod tests {
 
     fn says(expectations: Expectations, reports: &[RunReport]) -> Verdict {
         let mut summary = SweepSummary::new(expectations, 0..reports.len() as u64, 3);
-        reports.iter().for_each(|report| summary.add_report(report));
-        summary.conclusion()
+        reports.iter().for_each(|report| summary.add(report));
+        summary.verdict()
     }
 
     fn reason(verdict: Verdict) -> String {
@@ -498,12 +498,10 @@ mod tests {
             let mut summary = SweepSummary::new(expectations, 0..runs, 3).expecting(vec![expected]);
             for seed in 0..runs {
                 let reached = MeasuredValue::Reached((seed % 2 == 0).then_some(Time::ZERO));
-                summary.add_report(&RunReport {
-                    readings: vec![reached],
-                    ..RunReport::example(&[], None)
-                });
+                summary
+                    .add(&RunReport { readings: vec![reached], ..RunReport::example(&[], None) });
             }
-            summary.conclusion()
+            summary.verdict()
         };
         assert_passes(says("45%..55%", 10));
         assert_eq!(kinds(&says("60%..70%", 4)), (VerdictKind::Inconclusive, vec![TooFewSeeds]));
@@ -580,7 +578,7 @@ mod tests {
         };
         let mut summary = SweepSummary::new(expectations, 0..3, 3);
         for property in ["a", "no_panic", "z"] {
-            summary.add_report(&RunReport::example(&["script"], broken(property)));
+            summary.add(&RunReport::example(&["script"], broken(property)));
         }
         let rows: Vec<&str> = property_results(&summary).iter().map(|row| row.property).collect();
         assert_eq!(rows, ["z", "script", "a", "no_panic"]);
@@ -644,7 +642,7 @@ mod tests {
     #[test]
     fn simulated_time_adds_up_beyond_what_one_run_can_last() {
         let mut summary = SweepSummary::new(Expectations::default(), 0..2, 3);
-        (0..2).for_each(|_| summary.add_report(&RunReport::example(&[], None)));
+        (0..2).for_each(|_| summary.add(&RunReport::example(&[], None)));
         assert_eq!(summary.simulated_ns, 2 * u128::from(u64::MAX));
     }
 }

@@ -255,7 +255,7 @@ mod tests {
 
     fn sweep(expectations: Expectations, runs: Vec<RunReport>) -> SweepSummary {
         let mut summary = SweepSummary::new(expectations, 0..runs.len() as u64, 1);
-        (0..).zip(runs).for_each(|(seed, run)| summary.add_report(&RunReport { seed, ..run }));
+        (0..).zip(runs).for_each(|(seed, run)| summary.add(&RunReport { seed, ..run }));
         summary
     }
 
@@ -271,13 +271,13 @@ mod tests {
         let groups = summary.unchecked_runs(&property_results(&summary)[0]);
         let groups: Vec<_> = groups.iter().map(|it| (it.kind, it.runs, it.seed)).collect();
         assert_eq!(groups, [(NothingToCheck, 2, Some(1)), (EndedEarly, 1, Some(2))]);
-        assert_eq!(summary.conclusion().kind(), Passed);
+        assert_eq!(summary.verdict().kind(), Passed);
     }
 
     #[test]
     fn a_property_must_be_checked_in_a_run_with_a_fault() {
         let runs = vec![run(0, None), run(1, Some(ReasonKind::NothingToCheck))];
-        let verdict = sweep(always(), runs).conclusion();
+        let verdict = sweep(always(), runs).verdict();
         assert_eq!(
             (verdict.kind(), verdict.reasons()[0].kind),
             (Inconclusive, NotCheckedUnderFaults)
@@ -289,7 +289,7 @@ mod tests {
         let mut violated = run(1, Some(ReasonKind::EndedEarly));
         violated.results.push(("b", Evidence::new(FailureKind::Invariant, "").into()));
         let expectations = Expectations { violated: vec!["b"], ..always() };
-        let verdict = sweep(expectations, vec![run(0, None), violated]).conclusion();
+        let verdict = sweep(expectations, vec![run(0, None), violated]).verdict();
         assert_eq!((verdict.kind(), verdict.remarks()[0].kind), (Passed, NotCheckedUnderFaults));
     }
 
@@ -303,7 +303,7 @@ mod tests {
             let eventually = vec![("a", Duration::from_secs(1))];
             let mut summary = sweep(Expectations { eventually, ..Expectations::default() }, runs);
             summary.conditions.samples_liveness = is_sampled;
-            assert_eq!(summary.conclusion().kind(), kind, "{is_sampled}, {seeds}");
+            assert_eq!(summary.verdict().kind(), kind, "{is_sampled}, {seeds}");
         }
     }
 }

@@ -55,7 +55,7 @@ impl Sweep<'_> {
         );
         longer.seeds.end = seed + longer.ran;
         let added = many(longer.ran.checked_sub(1)?, "more seed");
-        let text = if longer.conclusion().kind() == VerdictKind::Passed {
+        let text = if longer.verdict().kind() == VerdictKind::Passed {
             *summary = longer;
             format!("seed {seed} violated nothing, and {added} ran to check what it could not")
         } else if longer.has_failed() {
@@ -70,5 +70,5 @@ impl Sweep<'_> {
 fn only_lacks_evidence(summary: &SweepSummary) -> bool {
     summary.broken_runs() == 0
         && summary.undecided.is_empty()
-        && summary.conclusion().kind() == VerdictKind::Inconclusive
+        && summary.verdict().kind() == VerdictKind::Inconclusive
 }

@@ -7,7 +7,7 @@ use sim_record::verdict::summary::{Failure, SweepSummary};
 
 use super::Sweep;
 use crate::determinism::{RunDivergence, parting};
-use crate::sweep::{SummaryDetail, SweepEvent, SweepSettings, watched};
+use crate::sweep::{SummaryDetail, SweepEvent, SweepSettings, sweep};
 
 /// The result of running seeds twice.
 #[derive(Clone, Debug)]
@@ -102,17 +102,16 @@ impl Sweep<'_> {
             stop: self.settings.stop,
         };
         let (mut expected, mut differing) = (fingerprints.iter(), None);
-        let repeated =
-            watched(self.scenario, &settings, SummaryDetail::Totals, |summary, event| {
-                if let SweepEvent::Counted(run) = event
-                    && expected.next() != Some(&run.fingerprint)
-                {
-                    differing = Some(run.seed);
-                    return ControlFlow::Break(());
-                }
-                on_event(summary, event);
-                ControlFlow::Continue(())
-            });
+        let repeated = sweep(self.scenario, &settings, SummaryDetail::Totals, |summary, event| {
+            if let SweepEvent::Counted(run) = event
+                && expected.next() != Some(&run.fingerprint)
+            {
+                differing = Some(run.seed);
+                return ControlFlow::Break(());
+            }
+            on_event(summary, event);
+            ControlFlow::Continue(())
+        });
         let seeds = repeated.ran;
         match differing {
             Some(seed) => {

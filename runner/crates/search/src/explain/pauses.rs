@@ -123,7 +123,7 @@ impl Pauses {
             return None;
         }
         let plain = catalogue.prepare(&ScenarioSource::new("explained.yaml", plain)).ok()?;
-        let without_pauses = RerunResult::of(&plain.worker().report(seed), property);
+        let without_pauses = RerunResult::of(&plain.worker().run(seed), property);
         let idle = described.extract_if(.., |it| !it.is_overtaken).count();
         lines::add(&mut described, scenario, seed, fingerprint);
         Some(Self { count, described, earlier, idle, without_pauses })

@@ -84,7 +84,7 @@ impl<'a> VariationRunner<'a> {
     }
 
     fn run(&self, worker: &mut dyn SimulationWorker, variation: &RunVariation) -> RerunOutcome {
-        let outcome = worker.report_variation(self.seed, variation);
+        let outcome = worker.run_variation(self.seed, variation);
         let runs = self.runs.fetch_add(1, Ordering::Relaxed) + 1;
         self.progress.tried(runs, self.deadline.elapsed());
         match outcome.violated() {

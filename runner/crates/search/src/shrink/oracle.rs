@@ -95,7 +95,7 @@ impl ControlScenario {
         let mut worker = scenario.worker();
         (0..self.tries).take_while(|_| !oracle.deadline.is_over()).any(|further| {
             *runs += 1;
-            oracle.passes_as_control(&self.draft, &worker.report(seed.wrapping_add(further)))
+            oracle.passes_as_control(&self.draft, &worker.run(seed.wrapping_add(further)))
         })
     }
 }
@@ -111,7 +111,7 @@ impl CandidateTester<'_> {
         let comparisons = self.comparisons(draft);
         let mut worker = self.worker(&*scenario);
         let mut fails = |seed: u64, trial: &mut TrialResult| {
-            let outcome = worker.report(seed);
+            let outcome = worker.run(seed);
             if !self.has_failed(&outcome) {
                 return None;
             }
@@ -158,7 +158,7 @@ impl CandidateTester<'_> {
         let Some(scenario) = self.load(draft) else { return Vec::new() };
         let mut worker = self.worker(&*scenario);
         let seeds = seeds.into_iter().take_while(|_| !self.deadline.is_over());
-        seeds.filter(|seed| self.has_failed(&worker.report(*seed))).collect()
+        seeds.filter(|seed| self.has_failed(&worker.run(*seed))).collect()
     }
 
     /// Counts the seeds in `0..of` on which a scenario fails. Returns `None` if the time runs out.
@@ -171,7 +171,7 @@ impl CandidateTester<'_> {
         let Some(scenario) = self.load(draft) else { return Some(0) };
         let mut worker = scenario.worker();
         worker.seek_only_violations();
-        let mut fails = |seed| u64::from(self.violates_property(&worker.report(seed)));
+        let mut fails = |seed| u64::from(self.violates_property(&worker.run(seed)));
         (0..of).map(|seed| deadline.run(|| fails(seed))).sum()
     }
 
@@ -190,7 +190,7 @@ impl CandidateTester<'_> {
         let Some(scenario) = self.load(&control) else { return 0 };
         let mut worker = scenario.worker();
         let mut reaches = |tries: &u64| {
-            self.passes_as_control(&control, &worker.report(draft.seed.wrapping_add(tries - 1)))
+            self.passes_as_control(&control, &worker.run(draft.seed.wrapping_add(tries - 1)))
         };
         let mut tries = (1..=MAX_FAULT_FREE_SEEDS).take_while(|_| !self.deadline.is_over());
         tries.find(|tries| reaches(tries)).unwrap_or(0)
@@ -228,13 +228,13 @@ impl CandidateTester<'_> {
         let unchecked = map([("always", list(vec![scalar(builtin::NO_PANIC)]))]);
         let continued = recovery::with_time_to_recover(draft, failed, self.original_length);
         let continued = self.load(&continued.with("expect", Some(unchecked)));
-        continued.is_some_and(|scenario| is_answered(&scenario.worker().report(failed.seed)))
+        continued.is_some_and(|scenario| is_answered(&scenario.worker().run(failed.seed)))
     }
 
     /// Whether a failing scenario passes when its faults are removed.
     pub(super) fn needs_faults(&self, draft: &CandidateScenario) -> bool {
         let control = self.fault_free(draft);
-        let run = |scenario: Box<dyn PreparedScenario>| scenario.worker().report(control.seed);
+        let run = |scenario: Box<dyn PreparedScenario>| scenario.worker().run(control.seed);
         self.load(&control).is_some_and(|scenario| self.passes_as_control(&control, &run(scenario)))
     }
 
@@ -281,7 +281,7 @@ impl CandidateTester<'_> {
             if passed == seeds {
                 break;
             }
-            let Some(outcome) = deadline.run(|| worker.report(seed)) else { break };
+            let Some(outcome) = deadline.run(|| worker.run(seed)) else { break };
             if !self.passes_as_control(&control, &outcome) {
                 return ReferenceRunResult::Failed(seed);
             }
@@ -347,7 +347,7 @@ impl CandidateTester<'_> {
         let noting =
             Self { signature: FailureFingerprint::of(outcome, MatchStrictness::Moment), ..self };
         let Some(scenario) = self.load(draft) else { return strict };
-        let outcome = noting.worker(&*scenario).report(draft.seed);
+        let outcome = noting.worker(&*scenario).run(draft.seed);
         Self { signature: FailureFingerprint::of(&outcome, MatchStrictness::Moment), ..self }
     }
 
@@ -358,7 +358,7 @@ impl CandidateTester<'_> {
     ) -> Option<(CandidateScenario, RunReport)> {
         let correct =
             draft.without_flaw().filter(|_| self.is_scripted() && self.control.is_same_code())?;
-        let outcome = self.load(&correct)?.worker().report(correct.seed);
+        let outcome = self.load(&correct)?.worker().run(correct.seed);
         self.has_failed(&outcome).then_some((correct, outcome))
     }
 

@@ -235,7 +235,7 @@ impl<'a> RegressionSweep<'a> {
         let unpinned = &self.variations.unpinned;
         let draft = unpinned.with("faults", None).with("schedule", None);
         draft.prepare(self.catalogue).is_some_and(|scenario| {
-            let report = scenario.worker().report(draft.seed);
+            let report = scenario.worker().run(draft.seed);
             report.has_passed() && scenario.doubts(&report).is_empty()
         })
     }
@@ -245,7 +245,7 @@ impl<'a> RegressionSweep<'a> {
     fn unreached_assertion(&self) -> Result<Option<String>, ScenarioErrors> {
         let Some(message) = &self.assertion else { return Ok(None) };
         let scenario = self.catalogue.prepare(self.source)?;
-        let report = scenario.worker().report(scenario.seeds().end - 1);
+        let report = scenario.worker().run(scenario.seeds().end - 1);
         Ok((!self.reaches_assertion(&report)).then(|| {
             format!(
                 "no run reached the assertion {message:?}, for which this scenario was shrunk; if that is intended, \
@@ -266,7 +266,7 @@ impl<'a> RegressionSweep<'a> {
             Some(scenario) => scenario,
             None => self.variation(number)?.scenario,
         };
-        let report = scenario.worker().report(draft.seed);
+        let report = scenario.worker().run(draft.seed);
         let outcome = match (report.violated(), obstacle(&report)) {
             (Some((name, _)), _) if !scenario.expectations().violated.contains(&name) => {
                 Outcome::Violated

@@ -378,7 +378,7 @@ fn confirmed_by_control(
 }
 
 fn run(search: &Shrinker<'_>, draft: &CandidateScenario) -> Option<RunReport> {
-    Some(search.oracle.load(draft)?.worker().report(draft.seed))
+    Some(search.oracle.load(draft)?.worker().run(draft.seed))
 }
 
 /// Calls `task` with the numbers below `count`, until a result is enough or the time is up.

@@ -60,7 +60,7 @@ pub(super) fn extend(
     // A violation that is only found at the end of a run may not survive its extension.
     let still_fails = failure.ended < Time::ZERO + draft.duration()
         || (longer.prepare(search.oracle.catalogue))
-            .is_some_and(|it| search.oracle.has_failed(&it.worker().report(longer.seed)));
+            .is_some_and(|it| search.oracle.has_failed(&it.worker().run(longer.seed)));
     if still_fails { longer } else { draft }
 }
 

@@ -15,7 +15,7 @@ use sim_scenario::ScenarioSource;
 pub(super) fn with_search<T>(text: &str, test: impl FnOnce(&mut Shrinker<'_>) -> T) -> T {
     let catalogue = Catalogue::from_iter(sim_protocols::engines());
     let scenario = catalogue.prepare(&ScenarioSource::new("test.yaml", text)).unwrap();
-    let mut reports = (0..200).map(|seed| scenario.worker().report(seed));
+    let mut reports = (0..200).map(|seed| scenario.worker().run(seed));
     let outcome = reports.find(|report| report.violated().is_some()).expect("a seed fails");
     let options = ShrinkOptions {
         catalogue: &catalogue,

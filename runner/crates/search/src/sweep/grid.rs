@@ -249,7 +249,7 @@ impl GridWorkers<'_> {
     fn summary(&self, cell: usize) -> SweepSummary {
         let Sweep { scenario, settings, .. } = &self.sweeps[cell];
         let mut summary = scenario.summary(settings.seeds.clone(), settings.remembered);
-        self.first_runs(cell).for_each(|run| summary.add_report(&run.report));
+        self.first_runs(cell).for_each(|run| summary.add(&run.report));
         summary
     }
 }
@@ -296,7 +296,7 @@ impl<'w> Shared<'w> {
         let began = self.clock.elapsed().as_nanos();
         status.since.store(began, Ordering::Relaxed);
         status.seed.store(unit.seed, Ordering::Relaxed);
-        let report = watch::watched_adaptively(watch, || worker.report(unit.seed));
+        let report = watch::watched_adaptively(watch, || worker.run(unit.seed));
         status.seed.store(ThreadStatus::NONE, Ordering::Relaxed);
         let took = Duration::from_nanos(self.clock.elapsed().as_nanos() - began);
         Some(FinishedRun { report: report?, took })

@@ -68,12 +68,12 @@ pub(super) fn search(
         if stop.load(Ordering::Relaxed) {
             return None;
         }
-        let outcome = flawed.report(seed);
+        let outcome = flawed.run(seed);
         search.seeds += 1;
         search.simulated_ns += u128::from(outcome.ended.since(Time::ZERO).as_nanos());
         search.events += outcome.counters.events;
         if let Some(correct) = &mut correct {
-            let outcome = correct.report(seed);
+            let outcome = correct.run(seed);
             search.triggered += u64::from(is_triggered(&outcome));
             let failed = failure(&outcome).map(|property| (seed, property));
             search.innocent_failed = search.innocent_failed.or(failed);

@@ -43,10 +43,10 @@ impl<'a> HistoryExporter<'a> {
     ) -> Result<Self, String> {
         let report = match recording {
             Some(recording) => {
-                let retraced = scenario.retrace_with_report(seed, recording);
-                retraced.map_err(|why| format!("the file is corrupt: {why}"))?.1
+                let retraced = scenario.retrace(seed, recording);
+                retraced.map_err(|why| format!("the file is corrupt: {why}"))?.outcome
             }
-            None => scenario.worker().report(seed),
+            None => scenario.worker().run(seed),
         };
         let expectations = scenario.expectations();
         Ok(Self {

@@ -83,7 +83,7 @@ impl TimelineEditor<'_> {
             about.replay.clear();
         }
         let entry = self.catalogue.entry_of(self.scenario);
-        let violated = run.violated().map(|(property, _)| property);
+        let violated = run.outcome.violated().map(|(property, _)| property);
         let blocking = self.playable(seed).blocking(&changes, &played, violated);
         about.play = Some(InteractiveTimelineState {
             blocking: blocking.into_iter().map(AddedScenarioEntry::to_string).collect(),

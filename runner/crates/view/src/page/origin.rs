@@ -36,7 +36,7 @@ impl<'a> RunOrigin<'a> {
     pub fn about(&self, run: &RunTrace) -> RunMetadata<'a> {
         let Self { catalogue, path, source, scenario, excerpt } = *self;
         let path = paths::anywhere(path);
-        let violated = run.violated().map(|(property, _)| property);
+        let violated = run.outcome.violated().map(|(property, _)| property);
         let goals = scenario.expectations().eventually.into_iter().map(|(goal, _)| goal);
         let mut liveness = goals.chain([builtin::ANSWERED_WITHIN]);
         let rests = scenario.rests_of(run.outcome.seed).into_iter();
@@ -97,13 +97,11 @@ pub fn property_description(
     about.map(|(_, _, about)| about).or_else(|| built_in.map(|[_, about]| about))
 }
 
-/// Returns the requests for which having a reply and succeeding differ. A released trace cannot record that, so this repeats
-/// the run, which costs far less than recording it. Programs are not repeated, because none of their replies is a failure.
+/// Returns the requests for which having a reply and succeeding differ. The timeline of a program goes by its replies,
+/// because none of them is a failure.
 fn exceptions(scenario: &dyn PreparedScenario, run: &RunTrace) -> BTreeSet<RequestId> {
-    if scenario.runs_programs() || run.operations.is_empty() {
+    if scenario.runs_programs() {
         return BTreeSet::new();
     }
-    let report = scenario.worker().report(run.outcome.seed);
-    let is_same = report.fingerprint == run.outcome.fingerprint;
-    report.service.exceptions.into_iter().filter(|_| is_same).collect()
+    run.outcome.service.exceptions.iter().copied().collect()
 }

@@ -74,7 +74,7 @@ fn objection(scenario: &dyn PreparedScenario, shrunk_seed: u64) -> Option<(u64, 
     let mut worker = scenario.worker();
     let (mut has_passed, mut lack_of_evidence) = (false, None);
     for seed in (0..SEEDS).chain([shrunk_seed]) {
-        let report = worker.report(seed);
+        let report = worker.run(seed);
         match (report.violated(), report.undecided()) {
             (Some((_, evidence)), _) => return Some((seed, evidence.text.clone())),
             (_, Some((_, reason))) if shrink::obstacle(&report).is_some() => {

@@ -10,7 +10,6 @@ use sim_core::{Duration, Time};
 use super::{ReplayTarget, at};
 use crate::commands::args::ReplayArgs;
 use sim_record::run::process::watch::{self, RunProgress};
-use sim_record::run::report::RunReport;
 use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
 use sim_search::progress::StatusLine;
 use sim_text::durations::rough;
@@ -34,7 +33,7 @@ pub(super) fn excerpt(args: &ReplayArgs, has_states: bool) -> TraceCaptureOption
 pub(super) fn record(
     run: &ReplayTarget,
     excerpt: &TraceCaptureOptions,
-) -> anyhow::Result<(RunTrace, RunReport)> {
+) -> anyhow::Result<RunTrace> {
     let (line, reached) = (Rc::new(RefCell::new(StatusLine::new(false))), Rc::new(Cell::default()));
     let watch = {
         let (line, reached, seed) = (Rc::clone(&line), Rc::clone(&reached), run.seed);
@@ -47,7 +46,7 @@ pub(super) fn record(
             ControlFlow::Continue(())
         }
     };
-    let record = || run.scenario.excerpt_with_report(run.seed, run.recording(), excerpt);
+    let record = || run.scenario.excerpt(run.seed, run.recording(), excerpt);
     let recorded = watch::watched(watch, record).flatten();
     line.borrow().over();
     let Some(recorded) = recorded else {

@@ -23,8 +23,7 @@ pub(super) fn all(
     let notations = || exports.iter().map(|export| export.format);
     let has_states = notations().any(|notation| notation == ExportFormat::Events);
     let events = notations().any(ExportFormat::has_events);
-    let events = events
-        .then(|| excerpt::record(run, &excerpt::excerpt(args, has_states)).map(|(trace, _)| trace));
+    let events = events.then(|| excerpt::record(run, &excerpt::excerpt(args, has_states)));
     let events = events.transpose()?;
     // Generate all the exports before writing any, so that nothing is written if one of the formats cannot represent
     // the run.

@@ -79,7 +79,7 @@ fn write_trace(
     let render = |states, deadline: Deadline<'_>| {
         let options = TextTraceOptions { everything: true, states, ..Default::default() };
         let mut out = BufferWithDeadline { bytes: Vec::new(), deadline };
-        deadline.run(|| scenario.replay(run.outcome.seed, None, &options, &mut out))?.ok()?;
+        deadline.run(|| scenario.write_trace(run.outcome.seed, None, &options, &mut out))?.ok()?;
         Some(out.bytes)
     };
     let (mut lines, mut text) = (vec![indented(path)], None);

@@ -78,7 +78,7 @@ impl KernelControl {
                 &ParsedScenario::new(&self.source)?.on_latest_kernel(original.scenario.kind()),
             )
         });
-        Ok(SeedRunner::new(compiled.as_ref()?).report(seed))
+        Ok(SeedRunner::new(compiled.as_ref()?).run(seed))
     }
 }
 

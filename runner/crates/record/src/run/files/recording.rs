@@ -11,6 +11,7 @@ pub(crate) use self::decision_log::DecisionLog;
 pub use self::decision_log::RecordedDecisions;
 pub(crate) use self::event_log::EventLogRecorder;
 pub use self::event_log::{CompactEventLog, EventLogEntry};
+use crate::run::report::RunReport;
 
 /// The random decisions and the events of a run, stored so that a later build can replay it.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -38,8 +39,7 @@ pub struct ReplayDivergence {
 #[derive(Debug)]
 pub struct ReplayResult {
     /// The outcome of the run.
-    #[expect(clippy::disallowed_types, reason = "the field is released")]
-    pub outcome: crate::released::RunOutcome,
+    pub outcome: RunReport,
     /// The first divergence from the recording, if any.
     pub departure: Option<ReplayDivergence>,
     /// The number of recorded decisions for which the current build of the simulator would have made a different random

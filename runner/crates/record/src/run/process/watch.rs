@@ -10,13 +10,12 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
 use sim_core::engine::Simulator;
-use sim_core::process::host::HostEnvironment;
+use sim_core::process::host::{Caveat, HostEnvironment};
 use sim_core::process::on_own_thread;
 use sim_core::report::{Warning, collect_warnings};
 use sim_core::{Duration, Time};
 use tracing::dispatcher;
 
-use crate::released::warning_from_caveat;
 use crate::run::process::stopwatch::Stopwatch;
 use crate::run::process::{panics, signals, std_clocks};
 
@@ -132,6 +131,18 @@ pub(crate) fn session<T>(
     let (result, mut warnings) = done.expect("the work was called once");
     warnings.extend(caveats.iter().map(warning_from_caveat));
     (result, warnings)
+}
+
+/// Converts a warning of the form `TOPIC: DETAILS`.
+pub(crate) fn warning_from_text(text: &str) -> Warning {
+    Warning::new(text.split_once(": ").map_or(text, |(topic, _)| topic), text)
+}
+
+fn warning_from_caveat(caveat: &Caveat) -> Warning {
+    let mut warning = warning_from_text(&caveat.text);
+    warning.can_hide_violation = caveat.can_hide_violation;
+    warning.can_cause_violation = caveat.can_cause_violation;
+    warning
 }
 
 /// Calls `run` on a new thread, because the standard library draws the keys of hash maps once for each thread.

@@ -92,7 +92,7 @@ impl<'a> EditableRun<'a> {
             };
             let changes: Vec<AddedScenarioEntry> = changes.iter().filter_map(relieve).collect();
             self.with(&changes).is_ok_and(|other| {
-                let report = other.scenario.worker().report(self.seed);
+                let report = other.scenario.worker().run(self.seed);
                 let is_same =
                     report.violated().is_some_and(|(violated, _)| Some(violated) == property);
                 !other.has_lost_goals && !is_same
@@ -197,7 +197,7 @@ mod tests {
         let added = |entry: &&str| AddedScenarioEntry { to: "faults", entry: (*entry).into() };
         let changes: Vec<AddedScenarioEntry> = faults.iter().map(added).collect();
         let played = playable.with(&changes).unwrap_or_else(|errors| panic!("{errors}"));
-        let property = played.scenario.worker().report(0).violated().map(|(property, _)| property);
+        let property = played.scenario.worker().run(0).violated().map(|(property, _)| property);
         let blamed = playable.blocking(&changes, &played, property);
         (
             property,

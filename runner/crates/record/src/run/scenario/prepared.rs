@@ -21,7 +21,7 @@ use crate::run::seed::history::Operation;
 use crate::run::seed::inspection::Inspection;
 use crate::trace::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions};
 use crate::trace::state::StateHistory;
-use crate::trace::text_trace_options::{LogLayout, TextTraceOptions};
+use crate::trace::text_trace_options::TextTraceOptions;
 use crate::verdict::VerdictKind;
 use crate::verdict::evidence::SweepEvidence;
 use crate::verdict::summary::over_time::RunTimeSeries;
@@ -165,7 +165,7 @@ pub trait PreparedScenario: Send + Sync {
         if report.has_passed() {
             // The question is only which properties were checked. Evidence and warnings are weighed by a sweep.
             let mut summary = self.summary(0..1, 1);
-            summary.add_report(&RunReport {
+            summary.add(&RunReport {
                 warnings: Vec::new(),
                 evidence: SweepEvidence::default(),
                 ..report.clone()
@@ -185,8 +185,8 @@ pub trait PreparedScenario: Send + Sync {
         summary.conditions.evidence = None;
         summary.conditions.requires_assertions = false;
         summary.conditions.is_race_without_variations = false;
-        summary.add_report(report);
-        let verdict = summary.conclusion();
+        summary.add(report);
+        let verdict = summary.verdict();
         match verdict.kind() {
             VerdictKind::Inconclusive => verdict.why(),
             _ => Vec::new(),
@@ -211,7 +211,7 @@ pub trait PreparedScenario: Send + Sync {
     /// Records a seed like [`record`](Self::record), but always runs it to its end, and returns its report.
     #[doc(hidden)]
     fn record_with_report(&self, seed: u64) -> (Recording, RunReport) {
-        (Recording::empty(), self.worker().report(seed))
+        (Recording::empty(), self.worker().run(seed))
     }
     /// Rewrites the scenario's source so that it explicitly lists the faults and settings generated from `seed`. If
     /// `retraced` is given, also adds a `schedule` entry for each recorded decision that the current build would
@@ -233,42 +233,18 @@ pub trait PreparedScenario: Send + Sync {
     ///
     /// Returns an error if the recording cannot be read.
     fn retrace(&self, seed: u64, recording: &Recording) -> Result<ReplayResult, String>;
-    /// Like [`retrace`](Self::retrace), but also returns the run's report.
-    #[doc(hidden)]
-    fn retrace_with_report(
-        &self,
-        seed: u64,
-        recording: &Recording,
-    ) -> Result<(ReplayResult, RunReport), String> {
-        let replayed = self.retrace(seed, recording)?;
-        let report = replayed.outcome.clone().into();
-        Ok((replayed, report))
-    }
     /// Runs the scenario with the given seed, and writes a text trace of the run. If `recording` is given, random
     /// decisions are replayed from it.
     ///
     /// # Errors
     /// Fails if the trace cannot be written.
-    #[expect(clippy::disallowed_types, reason = "the signature is released")]
-    fn replay(
-        &self,
-        seed: u64,
-        recording: Option<&Recording>,
-        options: &TextTraceOptions,
-        out: &mut dyn io::Write,
-    ) -> io::Result<crate::released::RunOutcome>;
-    /// Like [`replay`](Self::replay), but returns a report.
-    #[doc(hidden)]
     fn write_trace(
         &self,
         seed: u64,
         recording: Option<&Recording>,
         options: &TextTraceOptions,
-        _log_layout: LogLayout,
         out: &mut dyn io::Write,
-    ) -> io::Result<RunReport> {
-        self.replay(seed, recording, options, out).map(Into::into)
-    }
+    ) -> io::Result<RunReport>;
     /// Runs the scenario with the given seed, and returns a structured trace of the run. If `recording` is given,
     /// random decisions are replayed from it.
     fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> RunTrace;
@@ -287,18 +263,6 @@ pub trait PreparedScenario: Send + Sync {
     ) -> Option<RunTrace> {
         let _ = excerpt;
         Some(self.chronicle(seed, recording))
-    }
-    /// Like [`excerpt`](Self::excerpt), but also returns the run's report.
-    #[doc(hidden)]
-    fn excerpt_with_report(
-        &self,
-        seed: u64,
-        recording: Option<&Recording>,
-        excerpt: &TraceCaptureOptions,
-    ) -> Option<(RunTrace, RunReport)> {
-        let trace = self.excerpt(seed, recording, excerpt)?;
-        let report = trace.outcome.clone().into();
-        Some((trace, report))
     }
     /// Runs the scenario with the given seed and the changes in `variation`, and returns a structured trace of the run.
     fn chronicle_otherwise(&self, seed: u64, variation: &RunVariation) -> RunTrace;
@@ -391,40 +355,15 @@ pub struct WorkerOptions {
 /// Runs one scenario repeatedly with different seeds, reusing allocations between runs.
 pub trait SimulationWorker {
     /// Runs the scenario with this seed, and checks its properties.
-    #[expect(clippy::disallowed_types, reason = "the signature is released")]
-    fn run(&mut self, seed: u64) -> crate::released::RunOutcome;
+    fn run(&mut self, seed: u64) -> RunReport;
     /// Runs the scenario with the given seed, but injects one wrong reply by substituting an earlier reply to the same
-    /// type of request. Returns the outcome and, if a reply was replaced, the type of its request.
-    #[expect(clippy::disallowed_types, reason = "the signature is released")]
-    fn run_swapped(&mut self, seed: u64) -> (crate::released::RunOutcome, Option<String>) {
-        (self.run(seed), None)
-    }
-    /// Lets later runs skip the expensive checks that can only turn a pass into an inconclusive result.
-    #[doc(hidden)]
-    fn seek_only_violations(&mut self) {}
-    /// Returns a time series of the requests and faults in the most recent run, or `None` if this worker does not
-    /// record it.
-    #[doc(hidden)]
-    fn over_time(&self) -> Option<RunTimeSeries> {
-        None
-    }
+    /// type of request. Returns the report and, if a reply was replaced, the type of its request.
+    fn run_swapped(&mut self, seed: u64) -> (RunReport, Option<String>);
     /// Runs the scenario with the given seed and the changes in `variation`, such as overridden decisions or an earlier
     /// end time.
-    #[expect(clippy::disallowed_types, reason = "the signature is released")]
-    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation)
-    -> crate::released::RunOutcome;
-
-    /// Like [`run`](Self::run), but returns the result of each property and the run's warnings.
-    fn report(&mut self, seed: u64) -> RunReport {
-        self.run(seed).into()
-    }
-    /// Like [`run_swapped`](Self::run_swapped), but returns a report.
-    fn report_swapped(&mut self, seed: u64) -> (RunReport, Option<String>) {
-        let (outcome, request) = self.run_swapped(seed);
-        (outcome.into(), request)
-    }
-    /// Like [`run_otherwise`](Self::run_otherwise), but returns a report.
-    fn report_variation(&mut self, seed: u64, variation: &RunVariation) -> RunReport {
-        self.run_otherwise(seed, variation).into()
-    }
+    fn run_variation(&mut self, seed: u64, variation: &RunVariation) -> RunReport;
+    /// Lets later runs skip the expensive checks that can only turn a pass into an inconclusive result.
+    fn seek_only_violations(&mut self);
+    /// Returns a time series of the requests and faults in the most recent run.
+    fn over_time(&self) -> RunTimeSeries;
 }

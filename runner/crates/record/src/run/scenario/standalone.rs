@@ -143,7 +143,7 @@ impl<'a> Standalone<'a> {
             return Ok(Comparison::Same);
         }
         let repeats = |scenario: &dyn PreparedScenario, run: RunIdentity| {
-            (0..REPETITIONS).all(|_| RunIdentity::of(&scenario.worker().report(self.seed)) == run)
+            (0..REPETITIONS).all(|_| RunIdentity::of(&scenario.worker().run(self.seed)) == run)
         };
         if !(repeats(self.original, original) && repeats(self.scenario(), standalone)) {
             return Ok(Comparison::Nondeterministic);
@@ -173,8 +173,7 @@ mod tests {
         let overrides = Vec::from_iter(overrides.iter().map(ToString::to_string));
         let written = ScenarioSource::new("y.yaml", original.as_scenario(&source.text, SEED, None));
         let written = written.with_overrides(&overrides).unwrap();
-        let run =
-            |scenario: &dyn PreparedScenario| RunIdentity::of(&scenario.worker().report(SEED));
+        let run = |scenario: &dyn PreparedScenario| RunIdentity::of(&scenario.worker().run(SEED));
         Standalone::compile(&catalogue, (&*original, SEED), &written)
             .and_then(|it| it.compare(run(&*original), run(it.scenario())))
             .map_err(|wrong| wrong.to_string())

@@ -9,11 +9,11 @@ use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 use sim_core::world::RunLimits;
 use sim_scenario::required_point;
 
-use crate::released::text_results;
 use crate::run::process::own_source::OwnSource;
 use crate::run::process::{panics, watch};
 use crate::run::programs::conditions::declines_every_cas;
 use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::seed::text_results;
 use crate::run::seed::{reply_deadline, restore_check};
 use crate::verdict::evidence::verified_by_data_flow;
 

@@ -27,27 +27,7 @@ pub(crate) struct SeedRunner<'a> {
 }
 
 impl SimulationWorker for SeedRunner<'_> {
-    #[expect(clippy::disallowed_types, reason = "the signature is released")]
-    fn run(&mut self, seed: u64) -> crate::released::RunOutcome {
-        self.report(seed).into()
-    }
-
-    #[expect(clippy::disallowed_types, reason = "the signature is released")]
-    fn run_otherwise(
-        &mut self,
-        seed: u64,
-        variation: &RunVariation,
-    ) -> crate::released::RunOutcome {
-        self.report_variation(seed, variation).into()
-    }
-
-    #[expect(clippy::disallowed_types, reason = "the signature is released")]
-    fn run_swapped(&mut self, seed: u64) -> (crate::released::RunOutcome, Option<String>) {
-        let (report, request) = self.report_swapped(seed);
-        (report.into(), request)
-    }
-
-    fn report(&mut self, seed: u64) -> RunReport {
+    fn run(&mut self, seed: u64) -> RunReport {
         let (runs, notes) = (self.runs, self.notes);
         let (mut report, (coverage, causes)) = self.run_with(seed, |setup| {
             let coverage =
@@ -68,11 +48,11 @@ impl SimulationWorker for SeedRunner<'_> {
         self.checker.has_control_runs = false;
     }
 
-    fn over_time(&self) -> Option<RunTimeSeries> {
-        Some(RunTimeSeries::of(&*self.simulation, self.checker.ended))
+    fn over_time(&self) -> RunTimeSeries {
+        RunTimeSeries::of(&*self.simulation, self.checker.ended)
     }
 
-    fn report_variation(&mut self, seed: u64, variation: &RunVariation) -> RunReport {
+    fn run_variation(&mut self, seed: u64, variation: &RunVariation) -> RunReport {
         // A control run would repeat the seed without the variation.
         let usual = std::mem::replace(&mut self.checker.has_control_runs, false);
         let runs = self.runs;
@@ -81,7 +61,7 @@ impl SimulationWorker for SeedRunner<'_> {
         report
     }
 
-    fn report_swapped(&mut self, seed: u64) -> (RunReport, Option<String>) {
+    fn run_swapped(&mut self, seed: u64) -> (RunReport, Option<String>) {
         let (report, ()) = self.run_with(seed, |setup| setup.plan.swaps_a_reply = true);
         (report, self.simulation.swapped().map(str::to_owned))
     }
@@ -232,7 +212,7 @@ pub(super) mod tests {
         panics::install();
         let runs = runs::<RaftWithPanickingChecker>(SCENARIO);
         let mut runner = SeedRunner::new(&runs);
-        let broken = runner.report(0);
+        let broken = runner.run(0);
         let (property, reason) = broken.undecided().unwrap();
         assert_eq!((property, reason.kind), ("linearizable", ReasonKind::CheckerPanic));
         let message = &reason.text;
@@ -240,7 +220,7 @@ pub(super) mod tests {
             message.starts_with("the checker for linearizable panicked: I give up"),
             "{message}"
         );
-        let next = runner.report(1);
+        let next = runner.run(1);
         assert!(next.has_passed(), "{next:?}");
         assert_eq!(Vec::from_iter(next.held()), ["linearizable"]);
     }
@@ -251,7 +231,7 @@ pub(super) mod tests {
         let mut scenario = SCENARIO.to_owned();
         scenario.replace_range(clients, "");
         let runs = runs::<RaftSubject>(&scenario);
-        let outcome = SeedRunner::new(&runs).report(0);
+        let outcome = SeedRunner::new(&runs).run(0);
         assert!(outcome.has_passed(), "{outcome:?}");
         assert_eq!(outcome.held().next(), None);
     }

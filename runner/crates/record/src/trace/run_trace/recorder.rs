@@ -208,7 +208,7 @@ impl TraceRecorder {
             messages: self.messages.into_vec(),
             operations,
             violation: self.violation,
-            outcome: report.into(),
+            outcome: report,
         };
         (chronicle, self.lines.finish())
     }

@@ -124,7 +124,7 @@ fn a_message_in_a_clog_outlasts_a_crash_of_its_receiver() {
         faults: [{ clog: A -> B, at: 0s, until: 2s }, { cut: B -> A, at: 1s, until: 1200ms }, \
         { crash: B, at: 1500ms, until: 1600ms }], expect: { always: all } }";
     let chronicle = prepared(&ScenarioSource::new("clog.yaml", scenario)).chronicle(0, None);
-    assert!(chronicle.violation.is_none(), "{:?}", chronicle.outcome.verdict);
+    assert!(chronicle.violation.is_none(), "{:?}", chronicle.outcome.violated());
     let first = chronicle.messages.iter().find(|message| chronicle.name(message.from) == "A");
     let DeliveryStatus::Received(at) = first.expect("a vote").end else { panic!("{first:?}") };
     assert_eq!(chronicle.event(at).time.as_nanos(), 2_000_000_000);
@@ -181,7 +181,7 @@ fn a_stale_read_is_blamed_where_it_returned() {
         .expect("there are two operations");
     assert_eq!((read.asked.as_str(), read.told.as_deref()), ("get z", Some("absent")));
     assert_eq!(violation.cause.or(violation.before), read.completed);
-    assert!(chronicle.violated().is_some());
+    assert!(chronicle.outcome.violated().is_some());
 }
 
 #[test]

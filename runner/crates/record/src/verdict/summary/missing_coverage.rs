@@ -13,7 +13,7 @@ impl SweepSummary {
     /// Whether a required coverage point, triggered fault or sample is missing, which further seeds could supply.
     #[doc(hidden)]
     pub fn lacks_coverage(&self) -> bool {
-        let verdict = self.conclusion();
+        let verdict = self.verdict();
         let mut reasons = verdict.reasons().iter().chain(verdict.remarks());
         reasons.any(|reason| matches!(reason.kind, PointMissed | TooFewSeeds | LivenessNotSampled))
             || verdict.reasons().iter().any(|reason| reason.kind == AssertionUnreached)

@@ -20,14 +20,15 @@ use crate::measures::coverage::{Coverage, HitCounts};
 use crate::measures::histogram::Histogram;
 use crate::measures::service::{Successes, SweepService};
 use crate::measures::throughput::Throughput;
-use crate::released::{warning_from_text, warning_keys};
 use crate::run::files::file_parts::StoredViolation;
 use crate::run::outcome::AvailabilitySamples;
+use crate::run::process::watch::warning_from_text;
 use crate::run::report::RunReport;
 use crate::run::seed::signature::FailureGroupKey;
 use crate::verdict::VerdictReasonKind;
 use crate::verdict::ending::EndingTally;
 use crate::verdict::evidence::SweepEvidence;
+use crate::verdict::summary::warning_keys;
 use crate::verdict::unchecked::UncheckedTally;
 
 /// The serializable summary of one shard.
@@ -564,7 +565,7 @@ mod tests {
 
     fn sweep(seeds: std::ops::Range<u64>) -> SweepSummary {
         let mut summary = SweepSummary::new(expectations(), seeds.clone(), 5);
-        seeds.for_each(|seed| summary.add_report(&outcome(seed)));
+        seeds.for_each(|seed| summary.add(&outcome(seed)));
         summary
     }
 
@@ -610,17 +611,17 @@ mod tests {
             )
         };
         let (run, mut written, mut merged) = (RunReport::example(&[], None), empty(), empty());
-        written.add_report(&run);
+        written.add(&run);
         let text = serde_json::to_string(&ShardSummary::of(&written)).unwrap();
         let text =
             text.replace(r#""unchecked":"#, r#""unchecked_reasons":{"a":"it was idle"},"other":"#);
         let mut shard: ShardSummary = serde_json::from_str(&text).unwrap();
         shard.migrate_to_schema_4();
         shard.add_to(&mut merged, std::iter::once(Ok(PerRunData::of(&run)))).unwrap();
-        let verdict = merged.conclusion();
+        let verdict = merged.verdict();
         assert_eq!(verdict.why(), ["a was never checked, because it was idle"]);
         assert_eq!(verdict.remarks()[0].kind, VerdictReasonKind::OlderShards);
-        assert!(written.conclusion().remarks().is_empty());
+        assert!(written.verdict().remarks().is_empty());
     }
 
     #[test]

@@ -35,7 +35,7 @@ use crate::trace::run_trace::{
 };
 use crate::trace::state::StateHistory;
 use crate::trace::text_trace::{TextTrace, build_header};
-use crate::trace::text_trace_options::{LogLayout, TextTraceOptions};
+use crate::trace::text_trace_options::TextTraceOptions;
 use crate::verdict::summary::{Expectations, SweepSummary};
 use sim_scenario::each::{EachFault, Rehearsal, RowTemplate};
 use sim_scenario::regression::RegressionSettings;
@@ -256,14 +256,6 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn retrace(&self, seed: u64, recording: &Recording) -> Result<ReplayResult, String> {
-        Ok(self.retrace_with_report(seed, recording)?.0)
-    }
-
-    fn retrace_with_report(
-        &self,
-        seed: u64,
-        recording: &Recording,
-    ) -> Result<(ReplayResult, RunReport), String> {
         let adjust = |setup: &mut RunSetup| {
             let tape =
                 Rc::new(RefCell::new(self.tape(&setup.plan).replaying(&recording.decisions)));
@@ -280,18 +272,7 @@ impl PreparedScenario for RunnableScenario {
             // task delay that is not listed in it is disabled.
             entries.extend_from_slice(tape.task_delays());
         }
-        Ok((ReplayResult { outcome: outcome.clone().into(), departure, changed, entries }, outcome))
-    }
-
-    #[expect(clippy::disallowed_types, reason = "the signature is released")]
-    fn replay(
-        &self,
-        seed: u64,
-        recording: Option<&Recording>,
-        options: &TextTraceOptions,
-        out: &mut dyn io::Write,
-    ) -> io::Result<crate::released::RunOutcome> {
-        self.write_trace(seed, recording, options, LogLayout::Wrapped, out).map(Into::into)
+        Ok(ReplayResult { outcome, departure, changed, entries })
     }
 
     fn write_trace(
@@ -299,7 +280,6 @@ impl PreparedScenario for RunnableScenario {
         seed: u64,
         recording: Option<&Recording>,
         options: &TextTraceOptions,
-        log_layout: LogLayout,
         out: &mut dyn io::Write,
     ) -> io::Result<RunReport> {
         let _notes = log_capture::capture(self.log_level(options.everything));
@@ -324,7 +304,6 @@ impl PreparedScenario for RunnableScenario {
             trace_buffer,
             environment,
             options,
-            log_layout,
             opening: build_header(
                 seed,
                 environment,
@@ -352,15 +331,6 @@ impl PreparedScenario for RunnableScenario {
         recording: Option<&Recording>,
         excerpt: &TraceCaptureOptions,
     ) -> Option<RunTrace> {
-        Some(self.excerpt_with_report(seed, recording, excerpt)?.0)
-    }
-
-    fn excerpt_with_report(
-        &self,
-        seed: u64,
-        recording: Option<&Recording>,
-        excerpt: &TraceCaptureOptions,
-    ) -> Option<(RunTrace, RunReport)> {
         // Only a finished run tells where its violation is. Running it again costs little, unless it has programs.
         let is_sampled = excerpt.has_states && excerpt.has_highlights && !self.runs_programs();
         let finished = is_sampled
@@ -382,8 +352,7 @@ impl PreparedScenario for RunnableScenario {
             recorder
         };
         let (report, recorder) = watch::watched(watch, || record_trace(self, seed, adjust))?;
-        let report = self.on_its_own(report);
-        Some((recorder.chronicle(report.clone()).0, report))
+        Some(recorder.chronicle(self.on_its_own(report)).0)
     }
 
     fn chronicle_otherwise(&self, seed: u64, variation: &RunVariation) -> RunTrace {

@@ -229,11 +229,10 @@ pub(super) fn render(
         options,
         opening,
         messages: &[],
-        log_layout: crate::trace::text_trace_options::LogLayout::Wrapped,
         expected_violations: &[],
         expected_points: std::collections::BTreeMap::new(),
         scripted,
-        offending: judge.map(crate::released::operations_in).unwrap_or_default(),
+        offending: judge.map(crate::trace::named_operations::operations_in).unwrap_or_default(),
     };
     text_trace.render(&report, &mut output).expect("writing to a vector cannot fail");
     String::from_utf8(output).expect("the trace is UTF-8")

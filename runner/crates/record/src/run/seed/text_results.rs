@@ -1,10 +1,11 @@
-//! Converts the results of the released interfaces through which a failure can only be reported as a `String`.
+//! Converts the results of the interfaces that report a failure as a `String`, such as `Invariant::check`.
+
+mod anomaly;
 
 use sim_core::check::builtin::{ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT};
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 
-use super::anomaly;
-use super::offending_operations::operations_blamed;
+use crate::trace::named_operations::operations_blamed;
 
 /// Converts the result with which a run stopped, if it is the text of an `Invariant`, a `LivenessChecker`, a panic or
 /// `fail_node`.
@@ -36,7 +37,7 @@ pub(crate) fn of_history(property: &str, result: PropertyResult) -> PropertyResu
 }
 
 /// Gives unclassified evidence the anomaly and the requests that its text names.
-pub(super) fn classify(property: &str, is_in_step: bool, mut evidence: Evidence) -> PropertyResult {
+fn classify(property: &str, is_in_step: bool, mut evidence: Evidence) -> PropertyResult {
     if !is_in_step && ![ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT].contains(&property) {
         let name = anomaly::named(&evidence.text).map(|name| name.to_owned().into());
         evidence.kind = name.map_or(FailureKind::WrongReply, FailureKind::Anomaly);

@@ -26,7 +26,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn released_keys_keep_their_meaning() {
+    fn a_key_has_the_kind_and_the_topic() {
         for (key, kind) in [
             ("backup", WarningKind::General),
             ("unreached:backup", WarningKind::UnreachedPoint),

@@ -242,13 +242,9 @@ mod tests {
             let path = format!("{}/../../../scenarios/{flaw}.yaml", env!("CARGO_MANIFEST_DIR"));
             let scenario = ScenarioSource::read(path)
                 .and_then(|source| Catalogue::from_iter(sim_protocols::engines()).prepare(&source));
-            let report = scenario.unwrap_or_else(|errors| panic!("{errors}")).worker().report(0);
+            let report = scenario.unwrap_or_else(|errors| panic!("{errors}")).worker().run(0);
             let (_, evidence) = report.violated().unwrap_or_else(|| panic!("{flaw} passes"));
             assert_eq!(report.anomaly(), anomaly, "{flaw}: {evidence}");
-            let parsed = crate::run::report::RunReport::from(
-                crate::run::outcome::RunOutcome::from(report.clone()),
-            );
-            assert_eq!(parsed.anomaly(), anomaly, "{flaw}: {evidence}");
         }
         assert_eq!(named("lost element: c1#1 added 1"), Some("lost element"));
         assert_eq!(named("not within 2s of the last fault: there is no leader"), None);

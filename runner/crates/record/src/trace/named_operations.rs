@@ -7,7 +7,7 @@ use sim_core::RequestId;
 /// Returns the operations that a violation message identifies as the cause. These are all operations named in its first
 /// line, plus the operation at the start of each indented line below it. Operations mentioned anywhere else are
 /// ignored, because they only appear as results or context.
-pub(super) fn operations_blamed(verdict: &str) -> BTreeSet<RequestId> {
+pub(crate) fn operations_blamed(verdict: &str) -> BTreeSet<RequestId> {
     let (sentence, below) = verdict.split_once('\n').unwrap_or((verdict, ""));
     let below = below.lines().take_while(|line| line.starts_with(' '));
     let first = below.filter_map(|line| operation(line.split_whitespace().next()?));
@@ -15,7 +15,7 @@ pub(super) fn operations_blamed(verdict: &str) -> BTreeSet<RequestId> {
 }
 
 /// Finds all operation IDs, such as `c3#17`, in `text`.
-pub fn operations_in(text: &str) -> BTreeSet<RequestId> {
+pub(crate) fn operations_in(text: &str) -> BTreeSet<RequestId> {
     let words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '#');
     words.filter_map(operation).collect()
 }

@@ -2,7 +2,7 @@
 
 use sim_core::check::durability::RestoreAudit;
 
-use super::offending_operations::operations_in;
+use super::named_operations::operations_in;
 
 /// What a line contributes to a message. The most important kinds come first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
