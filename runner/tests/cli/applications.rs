@@ -292,15 +292,6 @@ fn a_saved_failure_keeps_the_limit_with_which_it_ran_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_saved_failure_records_the_latest_kernel_under_ptrace() {
-    let sandbox = &sandbox(&ONE_DOWN.replace("[n1 start 3]", "[n1 start 3, n2 start 3]"));
-    expect(sandbox, "run", &[], 1, &[]);
-    assert!(sandbox.read("results/a/failures/assertions-0.json").contains("kernel: 4"));
-    expect(sandbox, "run", &["config.kernel=5"], 2, &["revisions 1 to 4"]);
-}
-
-#[test]
-#[ignore = "needs ptrace"]
 fn a_random_action_avoids_an_exempt_node_under_ptrace() {
     let swarm = "swarm: { enable_chance: 100%, faults: { actions: { note: { every: 1s, target: rolling } } } }";
     let nodes = "[n0, { name: n1, no_random_faults: true }, n2]";

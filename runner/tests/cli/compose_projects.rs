@@ -39,7 +39,6 @@ fn a_shared_volume_starts_with_the_image_and_survives_a_power_cut_under_ptrace()
     );
     expect(sandbox, &[CRASH, &write, &read], 0, "share has no disk faults: `v`");
     expect(sandbox, &[CRASH, &read], 1, "finally_read on web failed");
-    expect(sandbox, &["config.kernel=2", &write, &read], 2, "cannot share `v`");
 }
 
 #[test]
@@ -67,7 +66,6 @@ fn a_volume_inside_a_bind_mount_has_the_files_of_the_image_under_ptrace() {
     sandbox.shell("mkdir src; touch src/note").assert_code(0);
     let read = script("db", "finally_read", "ls /etc/note /etc/app/a; test ! -e /etc/key");
     expect(sandbox, &[&read], 0, "PASSED");
-    expect(sandbox, &["config.kernel=2", &read], 1, "FAILED");
 }
 
 #[test]
@@ -103,7 +101,6 @@ fn a_wall_clock_steps_back_to_before_the_start_under_ptrace() {
                  test $(date +%F):$(date -r /tmp/f +%F) = 2025-12-30:2025-12-30";
     let check = script("db", "finally_date", check);
     expect(sandbox, &[jump, &check], 0, "PASSED");
-    expect(sandbox, &[jump, &check, "config.kernel=3"], 1, "finally_date on db failed");
 }
 
 #[test]
@@ -118,9 +115,6 @@ fn published_ports_names_and_ipv6_sockets_work_under_ptrace() {
     let names = "network ipv6; test $(cat /etc/hostname) = box; getent ahostsv4 shop-db-1; \
                  getent ahostsv4 db.shop_default; if getent ahostsv4 other; then exit 1; fi";
     expect(sandbox, &[&script("web", "finally_names", names)], 0, "PASSED");
-    // Revision 3 has no `::1`. Its pass is then repeated on the latest revision, which has.
-    let earlier = script("web", "finally_names", "network ipv6 disabled");
-    expect(sandbox, &[&earlier, "config.kernel=3"], 3, "in a control run on the latest kernel");
 
     let command = |name, line| format!("config.tests.{name}=./network {line}");
     let check = command("finally_get", "require 8080");
@@ -234,8 +228,6 @@ fn the_conventions_of_antithesis_apply_under_ptrace() {
     with(&["config.known_failures=[anytime_old]"], 0, "1 failed as known");
     with(&["config.known_failures=[anytime_old on db]"], 0, "1 failed as known");
     with(&["config.known_failures=[anytime_o]"], 1, "anytime_old on db failed");
-    // The earlier rule accepts the failure, but the control run on the latest kernel does not.
-    with(&["config.known_failures=[anytime_o]", "config.kernel=3"], 3, "1 failed as known");
     with(&["config.known_failures=[^anytime_o]"], 0, "1 failed as known");
     with(&["config.known_failures=['']"], 2, "is empty");
     expect(

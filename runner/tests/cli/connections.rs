@@ -50,9 +50,6 @@ fn a_paused_server_behaves_like_one_that_linux_has_stopped_under_ptrace() {
         assert_in_order(&trace(sandbox, seed, &fault), &expected);
         assert_in_order(&trace(sandbox, seed, &action), &expected);
     }
-    // A saved failure of an earlier revision still has a frozen kernel.
-    let earlier = trace(sandbox, 0, &[fault[0], "config.kernel=3"]);
-    assert!(earlier.contains("happens(queued[i], POLLOUT) = 0"), "{earlier}");
 }
 
 #[test]

@@ -228,20 +228,18 @@ fn a_crash_follows_a_new_kind_of_line_and_not_a_new_number_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_rate_adds_at_most_64_clients_and_none_on_an_earlier_kernel_under_ptrace() {
+fn a_rate_adds_at_most_64_clients_under_ptrace() {
     let sandbox = &with_scenario(SWARM);
-    let unanswered = |rate: &str, kernel: &str| {
+    let unanswered = |rate: &str| {
         let clients =
             format!("clients={{ count: 1, rate: {rate}, timeout: 4s, mix: {{ ping: 1 }} }}");
-        let settings =
-            ["swarm=~", "run={ for: 12s, seeds: 1 }", "config.env.SILENT=7", &clients, kernel];
+        let settings = ["swarm=~", "run={ for: 12s, seeds: 1 }", "config.env.SILENT=7", &clients];
         let flags = settings.into_iter().flat_map(|setting| ["--set", setting]);
         sandbox.sim(&Vec::from_iter(["run", "a.yaml"].into_iter().chain(flags))).assert_code(0);
         sandbox.json("results/a/summary.json")["facts"]["unanswered"].as_u64().unwrap()
     };
-    assert!((4..25).contains(&unanswered("10/s", "config.kernel=4")));
-    assert_eq!(unanswered("100/s", "config.kernel=4"), 65);
-    assert_eq!(unanswered("10/s", "config.kernel=3"), 1);
+    assert!((4..25).contains(&unanswered("10/s")));
+    assert_eq!(unanswered("100/s"), 65);
 }
 
 #[test]

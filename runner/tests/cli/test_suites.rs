@@ -91,7 +91,6 @@ fn a_failure_after_inotify_or_a_terminal_is_inconclusive_under_ptrace() {
     }
     run(sandbox, "test: ./runner inotify 0", "2").assert_code(0);
     run(sandbox, "test: ./runner probe 100", "2").assert_code(1);
-    run(sandbox, "test: ./runner inotify 100, kernel: 3", "2").assert_code(1);
 }
 
 #[test]
@@ -128,9 +127,6 @@ fn a_test_changes_only_its_own_copy_of_its_files_under_ptrace() {
 
     sandbox.write("own.sh", "#!/bin/sh -e\ntest -z \"$(ls -A)\"\ntouch \"$0.out\"\n");
     run(sandbox, "test: ./own.sh", "2").assert_code(0);
-
-    let earlier = run(sandbox, "test: touch tests/new, image: [tests], kernel: 3", "1");
-    assert!(earlier.assert_code(1).out.contains("Read-only file system"));
 }
 
 #[test]

@@ -31,9 +31,6 @@ fn a_kill_leaves_a_prefix_of_whole_pages_under_ptrace() {
     }
     let after_write = SCENARIO.replace("reached: writing", "reached: printed");
     run(&after_write, &[]).assert_code(0);
-    // On the earlier kernel, a write has one part.
-    run(&SCENARIO.replace("reached: writing", "reached: wrote"), &["--set=config.kernel=2"])
-        .assert_code(0);
 
     // `O_DSYNC` covers both parts.
     let power_cut = after_write.replace("kill:", "crash:");

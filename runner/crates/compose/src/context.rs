@@ -6,12 +6,11 @@ use std::rc::Rc;
 
 use crate::document::Document;
 use crate::source::{Decoding, Position, read_text};
-use crate::{Diagnostic, MergeRules, Project};
+use crate::{Diagnostic, Project};
 
 #[derive(Default)]
 pub(crate) struct Context {
     pub(crate) variables: BTreeMap<String, String>,
-    pub(crate) merge_rules: MergeRules,
     /// The files that `extends` has named, so that each is parsed once for each set of [variables](Position::variables).
     pub(crate) documents: BTreeMap<(PathBuf, Rc<BTreeMap<String, String>>), Document>,
     pub(crate) included_projects: usize,

@@ -30,7 +30,6 @@ mod volumes;
 pub use dependencies::Condition;
 pub use diagnostic::Diagnostic;
 pub use health::HealthCheck;
-pub use merge::MergeRules;
 pub use mounts::{Mount, MountSource};
 pub use project::{Inspection, Project};
 pub use restart::RestartPolicy;

@@ -12,7 +12,7 @@ use crate::env_file::{self, Format};
 use crate::item::Item;
 use crate::merge::{merge, normalise};
 use crate::source::{Decoding, Position, real_path};
-use crate::{Diagnostic, MergeRules, keys};
+use crate::{Diagnostic, keys};
 
 /// Merges a file and its override files. `depth` is the number of `include` keys that have led to them.
 pub(crate) fn combine(
@@ -24,14 +24,12 @@ pub(crate) fn combine(
     for document in documents {
         keys::PROJECT.check_spelling(&document.root)?;
         let document = Document { root: with_includes(cx, document, depth)?, ..document.clone() };
-        if let Some(services) = document.root.entry("services").filter(|it| it.is_null())
-            && cx.merge_rules == MergeRules::Compose
-        {
+        if let Some(services) = document.root.entry("services").filter(|it| it.is_null()) {
             return Err(services.at.diagnostic("`services` is empty", "remove this key"));
         }
         let root = document.root.map_services(|service| extended(cx, &document, service, 0))?;
         merged = merge(cx, &[], &document.tagged.discard(&[], &merged), &root)?;
-        merged = normalise(cx.merge_rules, &merged)?;
+        merged = normalise(&merged)?;
     }
     Ok(merged)
 }
@@ -72,7 +70,7 @@ fn extended_file(cx: &mut Context, file: &Item) -> Result<Document, Diagnostic> 
     let mut start = cx.open(&path, &file.at, Decoding::Strict)?;
     start.variables = file.at.variables.clone();
     let mut document = ParsedFile::new(start)?.substitute(cx)?;
-    document.root = normalise(cx.merge_rules, &document.root)?;
+    document.root = normalise(&document.root)?;
     cx.documents.insert(key, document.clone());
     Ok(document)
 }

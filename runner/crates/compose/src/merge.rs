@@ -8,18 +8,6 @@ use crate::context::Context;
 use crate::item::Item;
 use crate::{Diagnostic, environment, mounts};
 
-/// How the files of a project are merged.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
-pub enum MergeRules {
-    /// As in Compose.
-    #[default]
-    Compose,
-    /// The rules under which earlier releases saved their failures. A later entry of `depends_on` replaces the earlier one, lists
-    /// keep their repetitions, `compose.override.yaml` is preferred to `compose.override.yml`, and `COMPOSE_FILE` is ignored.
-    Legacy,
-}
-
 /// Merges the values that two files have at `path`. See `MergeYaml` in compose-go's `override/merge.go`.
 pub(crate) fn merge(
     cx: &mut Context,
@@ -33,16 +21,13 @@ pub(crate) fn merge(
         _ if later.is_null() => return Ok(earlier.clone()),
         _ if earlier.is_null() => return Ok(later.clone()),
         ["healthcheck", "test"] => return Ok(later.clone()),
-        ["depends_on", _] if cx.merge_rules == MergeRules::Legacy => return Ok(later.clone()),
         ["depends_on" | "networks"] => {
             return merge_maps(cx, path, &as_map(earlier)?, &as_map(later)?);
         }
         ["environment"] => [assignments(cx, earlier)?, assignments(cx, later)?].concat(),
         ["extra_hosts"] => {
             let (earlier, mut later) = (assignments(cx, earlier)?, assignments(cx, later)?);
-            if cx.merge_rules == MergeRules::Compose {
-                later.retain(|host| earlier.iter().all(|it| it.text() != host.text()));
-            }
+            later.retain(|host| earlier.iter().all(|it| it.text() != host.text()));
             [earlier, later].concat()
         }
         ["env_file" | "tmpfs"] => [earlier.items()?, later.items()?].concat(),
@@ -115,10 +100,10 @@ fn assignments(cx: &mut Context, item: &Item) -> Result<Vec<Item>, Diagnostic> {
 
 /// Gives the services the form in which the next file finds them. See `Canonical` in compose-go's `transform/canonical.go`, and
 /// `EnforceUnicity` in its `override/uncity.go`. A list in which a repetition has no effect is left as it is.
-pub(crate) fn normalise(rules: MergeRules, root: &Item) -> Result<Item, Diagnostic> {
+pub(crate) fn normalise(root: &Item) -> Result<Item, Diagnostic> {
     let normalise_key = |item: &Item| match &*item.key {
         "depends_on" | "networks" => as_map(item),
-        _ if rules == MergeRules::Legacy || !item.is_list() => Ok(item.clone()),
+        _ if !item.is_list() => Ok(item.clone()),
         "volumes" | "configs" | "secrets" => {
             Ok(item.with_items(without_repetitions(item.items()?, mounts::target)))
         }

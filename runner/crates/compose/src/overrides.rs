@@ -4,30 +4,23 @@
 
 use std::path::{Path, PathBuf};
 
+use crate::Diagnostic;
 use crate::context::Context;
 use crate::source::{Position, real_path};
-use crate::{Diagnostic, MergeRules};
 
 /// Returns the overrides of `file`, given the files that are [`listed`].
-pub(crate) fn implied(rules: MergeRules, file: &Path, listed: &[PathBuf]) -> Vec<PathBuf> {
+pub(crate) fn implied(file: &Path, listed: &[PathBuf]) -> Vec<PathBuf> {
     match listed.split_first() {
-        Some((first, others))
-            if rules == MergeRules::Compose
-                && has_default_name(file)
-                && real_path(first) == real_path(file) =>
-        {
+        Some((first, others)) if has_default_name(file) && real_path(first) == real_path(file) => {
             others.to_vec()
         }
-        _ => Vec::from_iter(usual(rules, file)),
+        _ => Vec::from_iter(usual(file)),
     }
 }
 
 /// Returns the first override file with a default name that exists beside `file`, if that has a default name too.
-pub(crate) fn usual(rules: MergeRules, file: &Path) -> Option<PathBuf> {
-    let extensions = match rules {
-        MergeRules::Compose => ["yml", "yaml"],
-        MergeRules::Legacy => ["yaml", "yml"],
-    };
+pub(crate) fn usual(file: &Path) -> Option<PathBuf> {
+    let extensions = ["yml", "yaml"];
     let names = STEMS.iter().flat_map(|stem| extensions.map(|it| format!("{stem}.override.{it}")));
     names.map(|name| file.with_file_name(name)).find(|it| has_default_name(file) && it.is_file())
 }

@@ -9,10 +9,7 @@ use crate::document::{ParsedFile, not_a_compose_file};
 use crate::env_file::{self, Format};
 use crate::item::Item;
 use crate::source::{Decoding, Position, real_path};
-use crate::{
-    Diagnostic, MergeRules, Service, Volume, dependencies, keys, loader, network, overrides,
-    volumes,
-};
+use crate::{Diagnostic, Service, Volume, dependencies, keys, loader, network, overrides, volumes};
 
 /// The services of a compose file.
 #[derive(Clone, Debug, Default)]
@@ -54,7 +51,7 @@ impl Project {
     ///
     /// Returns the first reason why the project is invalid or cannot be simulated.
     pub fn read(file: &Path, variables: &BTreeMap<String, String>) -> Result<Self, Diagnostic> {
-        let overrides = Self::implied_overrides(MergeRules::Compose, file, variables);
+        let overrides = Self::implied_overrides(file, variables);
         let Inspection { project, refusals } = Self::inspect(file, &overrides, variables);
         match refusals.into_iter().next() {
             Some(refusal) => Err(refusal),
@@ -65,23 +62,19 @@ impl Project {
     /// Returns the file that Compose merges into one with a default name, such as `compose.override.yaml`, if that exists.
     #[must_use]
     pub fn usual_override(file: &Path) -> Option<PathBuf> {
-        overrides::usual(MergeRules::Compose, file)
+        overrides::usual(file)
     }
 
     /// Returns the files that Compose merges into one with a default name: those that follow it in `COMPOSE_FILE`, or else the
     /// [usual one](Self::usual_override).
     #[must_use]
-    pub fn implied_overrides(
-        rules: MergeRules,
-        file: &Path,
-        variables: &BTreeMap<String, String>,
-    ) -> Vec<PathBuf> {
+    pub fn implied_overrides(file: &Path, variables: &BTreeMap<String, String>) -> Vec<PathBuf> {
         let (mut cx, start) = (Context::default(), Position::start(file, ""));
         cx.variables.clone_from(variables);
         // An error occurs again when the project is read.
         let listed =
             read_variables(&mut cx, &start).and_then(|()| overrides::listed(&mut cx, &start));
-        overrides::implied(rules, file, &listed.unwrap_or_default())
+        overrides::implied(file, &listed.unwrap_or_default())
     }
 
     /// Reads a compose file and its override files as `docker compose -f FILE -f OVERRIDE` does, and lists every refusal.
@@ -91,19 +84,7 @@ impl Project {
         overrides: &[PathBuf],
         variables: &BTreeMap<String, String>,
     ) -> Inspection {
-        Self::inspect_with(MergeRules::Compose, file, overrides, variables)
-    }
-
-    /// Like [`inspect`](Self::inspect), with a choice of rules.
-    #[must_use]
-    pub fn inspect_with(
-        rules: MergeRules,
-        file: &Path,
-        overrides: &[PathBuf],
-        variables: &BTreeMap<String, String>,
-    ) -> Inspection {
         let mut cx = Context::default();
-        cx.merge_rules = rules;
         cx.variables.clone_from(variables);
         let project = read_project(&mut cx, file, overrides);
         let project = cx.or_refuse(project).flatten();

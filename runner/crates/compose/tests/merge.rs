@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use sim_compose::{Condition, MergeRules, MountSource, Project, Service};
+use sim_compose::{Condition, MountSource, Project, Service};
 
 const OVERRIDE: &str = "compose.override.yaml";
 const WAITING: &str = "depends_on: {b: {condition: service_healthy}}";
@@ -103,7 +103,7 @@ fn an_included_project_has_its_own_folder_and_variables() {
 }
 
 #[test]
-fn the_legacy_rules_keep_the_results_of_earlier_releases() {
+fn an_override_keeps_the_condition_and_the_order_of_the_env_files() {
     let base = services(&format!("{WAITING}, env_file: [e, f]"), "");
     let files = [
         ("compose.yaml", &*base),
@@ -111,13 +111,8 @@ fn the_legacy_rules_keep_the_results_of_earlier_releases() {
         ("e", "X=e"),
         ("f", "X=f"),
     ];
-    for (rules, expected) in [
-        (MergeRules::Compose, (Condition::Healthy, "X=f")),
-        (MergeRules::Legacy, (Condition::Started, "X=e")),
-    ] {
-        let a = read_with(rules, &files).services.remove(0);
-        assert_eq!((a.dependencies[0].1, &*variables(&a)), expected);
-    }
+    let a = read(&files).services.remove(0);
+    assert_eq!((a.dependencies[0].1, &*variables(&a)), (Condition::Healthy, "X=f"));
 }
 
 fn services(a: &str, b: &str) -> String {
@@ -136,10 +131,6 @@ fn variables(service: &Service) -> String {
 }
 
 fn read(files: &[(&str, &str)]) -> Project {
-    read_with(MergeRules::Compose, files)
-}
-
-fn read_with(rules: MergeRules, files: &[(&str, &str)]) -> Project {
     let folder = tempfile::tempdir().expect("a temporary folder");
     for (name, text) in files {
         let path = folder.path().join(name);
@@ -147,8 +138,8 @@ fn read_with(rules: MergeRules, files: &[(&str, &str)]) -> Project {
         fs::write(path, text).expect("a writable folder");
     }
     let (file, variables) = (folder.path().join("compose.yaml"), [].into());
-    let overrides = Project::implied_overrides(rules, &file, &variables);
-    let inspection = Project::inspect_with(rules, &file, &overrides, &variables);
+    let overrides = Project::implied_overrides(&file, &variables);
+    let inspection = Project::inspect(&file, &overrides, &variables);
     assert_eq!(inspection.refusals, []);
     inspection.project.expect("a project")
 }

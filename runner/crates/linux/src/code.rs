@@ -19,7 +19,6 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use object::read::elf::ElfFile64;
 use object::{LittleEndian, ReadCache};
 use sim_core::hash::content;
-use sim_os::KernelRevision;
 
 pub(crate) use self::cpython::CPython;
 use self::host_instructions::HostInstruction;
@@ -40,22 +39,21 @@ pub(crate) struct CodeFile {
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum FileVersion {
-    OnHost { device: u64, inode: u64, changed: (i64, i64), revision: KernelRevision },
+    OnHost { device: u64, inode: u64, changed: (i64, i64) },
     Simulated { hash: u64 },
 }
 
 impl CodeFile {
-    pub(crate) fn on_host(path: &Path, revision: KernelRevision) -> Option<Arc<Self>> {
+    pub(crate) fn on_host(path: &Path) -> Option<Arc<Self>> {
         let file = File::open(path).ok()?;
         let metadata = file.metadata().ok()?;
         let version = FileVersion::OnHost {
             device: metadata.dev(),
             inode: metadata.ino(),
             changed: (metadata.ctime(), metadata.ctime_nsec()),
-            revision,
         };
         Some(Self::cached(version, || Self {
-            host_instructions: host_instructions::find(&ReadCache::new(file), revision),
+            host_instructions: host_instructions::find(&ReadCache::new(file)),
             pause_sites: OnceLock::new(),
             own_sites: OnceLock::new(),
             cpython: OnceLock::new(),
@@ -65,7 +63,7 @@ impl CodeFile {
 
     pub(crate) fn with_contents(contents: &[u8]) -> Arc<Self> {
         Self::cached(FileVersion::Simulated { hash: content(contents) }, || Self {
-            host_instructions: host_instructions::find(contents, KernelRevision::LATEST),
+            host_instructions: host_instructions::find(contents),
             pause_sites: PauseSites::find(contents).into(),
             own_sites: own_sites::find(contents).into(),
             cpython: CPython::find(contents).into(),

@@ -74,10 +74,6 @@ impl Guest {
         self.sockets.network.update_peers(addresses, names);
     }
 
-    pub(crate) fn has_project_network(&self) -> bool {
-        self.is_container() && self.options.revision.has(sim_os::Rule::ProjectNetwork)
-    }
-
     pub(crate) fn is_container(&self) -> bool {
         self.image.container.is_some()
     }

@@ -2,7 +2,6 @@
 //! set up so that these instructions fault, which lets us intercept them.
 
 use iced_x86::{Mnemonic, Register};
-use sim_os::Rule;
 
 use crate::abi::field;
 use crate::guest::Guest;
@@ -99,10 +98,8 @@ impl Guest {
         }
         registers.rip += instruction.len() as u64;
         self.thread_mut().registers = registers;
-        let is_uniform = self.options.revision.has(Rule::UniformInstructions);
         Some(match mnemonic {
             Rdtsc | Rdtscp => InstructionCost::OneCall,
-            Cpuid if !is_uniform && rewritten.is_none() => InstructionCost::OneCall,
             _ => InstructionCost::Free,
         })
     }

@@ -5,7 +5,7 @@ mod lock_cycles;
 use std::collections::BTreeSet;
 
 use sim_core::{NodeId, Time};
-use sim_os::{FileHandle, FileKind, Readiness, Rule};
+use sim_os::{FileHandle, FileKind, Readiness};
 
 use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::buffering::is_shell;
@@ -195,9 +195,7 @@ impl Guest {
     /// Whether a thread is reading from an earlier stage of its pipeline, as `tee` does.
     fn reads_from_own_job(&self, process: &Process, thread: &Thread) -> bool {
         let Registers { orig_rax, rdi, .. } = thread.registers;
-        self.options.revision.has(Rule::DeadlocksWithoutRequests)
-            && orig_rax == libc::SYS_read as u64
-            && self.is_fed_by_own_job(process, rdi as u32)
+        orig_rax == libc::SYS_read as u64 && self.is_fed_by_own_job(process, rdi as u32)
     }
 
     /// Whether a descriptor is an unnamed pipe that other processes of the job can write to, and no others.

@@ -65,8 +65,6 @@ pub struct GuestOptions {
     pub is_main_init: bool,
     /// This machine's index in `hosts`.
     pub node: u32,
-    /// The rules that the kernel follows.
-    pub revision: sim_os::KernelRevision,
     /// Where threads can be paused between system calls.
     pub pauses: sim_os::PauseMode,
     /// Additional read-only files, by absolute path.
@@ -232,23 +230,15 @@ impl Guest {
         let hosts: Vec<&str> = options.hosts.iter().map(String::as_str).collect();
         let mut network =
             NetworkStack::new(NodeId(options.node), hosts.len().max(1) as u32, &hosts, salt);
-        if image.container.is_some() && options.revision.has(sim_os::Rule::ProjectNetwork) {
+        if image.container.is_some() {
             let further = options.further_names.iter().cloned();
             network = network.with_name_server(options.names().chain(further).collect());
-        }
-        if options.revision.has(sim_os::Rule::OrdinaryLoopback) {
-            network = network.with_ordinary_loopback();
         }
         let mut machine = Machine::new(fs, random);
         if options.is_line_buffered {
             machine.separate_server_streams();
         }
-        if options.revision.has(sim_os::Rule::WaitQueues) {
-            machine.enable_wait_queues();
-        }
-        if options.revision.has(sim_os::Rule::OrderedEvents) {
-            machine.order_events();
-        }
+        machine.enable_wait_queues();
         let tracee = Rc::new(Tracee::spawn());
         let init = if options.is_main_init { 0 } else { INIT };
         Ok(Self {
@@ -259,13 +249,15 @@ impl Guest {
             boot_id: salt,
             clock: GuestClock::default(),
             scheduler: Scheduler::new(salt, options.is_server),
-            pauses: Pauses::new(options.pauses, options.revision, salt),
+            pauses: Pauses::new(options.pauses, salt),
             endless_steps: EndlessSteps::of_boot(salt),
             divided_write: None,
             sockets: SocketTable::new(
-                network.with_fast_recovery().with_addresses(options.addresses.clone()),
+                network
+                    .with_ordinary_loopback()
+                    .with_fast_recovery()
+                    .with_addresses(options.addresses.clone()),
                 options.address_of(options.node),
-                options.revision,
             )
             .forwarding(options.forwarded_ports.clone()),
             options,
@@ -409,9 +401,7 @@ impl Guest {
 
 /// Populates a new file system with its initial files, and returns the inode of the home directory.
 fn mount(fs: &mut FileSystem, options: &GuestOptions, disk: &Disk) -> sim_os::Result<InodeId> {
-    if options.revision.has(sim_os::Rule::PooledStarts) {
-        fs.use_stable_numbers();
-    }
+    fs.use_stable_numbers();
     image::install_builtins(fs, options)?;
     sdk::install(fs, options)?;
     let home = fs.resolve(InodeId::ROOT, image::HOME, true)?;

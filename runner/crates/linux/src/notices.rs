@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use nix::errno::Errno;
-use sim_os::Rule;
 use syscalls::Sysno;
 
 use crate::guest::{Guest, JobId};
@@ -123,11 +122,7 @@ impl Guest {
             }
         };
         let call = format!("{call} ({:?})", Errno::from_raw(errno));
-        if self.options.revision.has(Rule::RepeatedDeclines) {
-            self.notices
-                .recent
-                .insert((JobId(job), format!("{call} in {}", self.process.executable)));
-        }
+        self.notices.recent.insert((JobId(job), format!("{call} in {}", self.process.executable)));
         // A call that is declined again, as in a periodic probe, did not end the program the first time.
         if self.notices.declined.insert((job, call.clone())) {
             if self.notices.test == Some(job) && self.needs_missing_feature() {
@@ -189,9 +184,7 @@ impl Guest {
 
     /// Declares that a job is the machine's test runner, which goes on to its next test after one has failed.
     pub const fn treat_as_test(&mut self, job: JobId) {
-        if self.options.revision.has(Rule::MissingFeatures) {
-            self.notices.test = Some(job.0);
-        }
+        self.notices.test = Some(job.0);
     }
 
     /// Returns the declined calls that can explain the failure of [the test](Self::treat_as_test), whatever it has read since.

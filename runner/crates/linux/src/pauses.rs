@@ -22,7 +22,7 @@ mod unsupported;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use sim_os::{KernelRevision, PauseMode, Rule};
+use sim_os::PauseMode;
 
 use self::budget::Budget;
 use self::listed::PauseDecisions;
@@ -78,11 +78,10 @@ pub(crate) struct Pauses {
 }
 
 impl Pauses {
-    pub(crate) fn new(mode: PauseMode, revision: KernelRevision, salt: u64) -> Self {
+    pub(crate) fn new(mode: PauseMode, salt: u64) -> Self {
         let mut strategy = Strategy::draw(mode, salt);
-        let priorities = strategy
-            .filter(|_| revision.has(Rule::PrioritySchedules))
-            .and_then(|it| PrioritySchedule::draw(mode, salt, it.is_spare_seed));
+        let priorities =
+            strategy.and_then(|it| PrioritySchedule::draw(mode, salt, it.is_spare_seed));
         if let Some(strategy) = &mut strategy {
             strategy.searches_loops &= priorities.is_none();
         }
@@ -213,8 +212,7 @@ impl Guest {
         for code in table.code.iter_mut().filter(|it| !it.has_pause_traps && !it.was_writable) {
             code.has_pause_traps = true;
             // Lazy binding would use up the pauses, and it has no races of interest.
-            if self.options.revision.has(Rule::PrioritySchedules)
-                && loader.is_some_and(|base| code.is_of_file_at(base))
+            if loader.is_some_and(|base| code.is_of_file_at(base))
                 && !code.file.pause_sites().implements_threads
             {
                 continue;

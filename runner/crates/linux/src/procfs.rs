@@ -8,7 +8,7 @@ mod machine;
 mod network;
 mod process;
 
-use sim_os::{BuiltinFsEntry, FileHandle, InodeId, KernelRevision, Machine, Rule};
+use sim_os::{BuiltinFsEntry, FileHandle, InodeId, Machine};
 
 use crate::guest::Guest;
 use crate::termination::SyscallResult;
@@ -29,13 +29,11 @@ fn is_within(path: &str, directory: &str) -> bool {
 pub(crate) const TERMINAL_MULTIPLEXER: &str = "/dev/ptmx";
 
 /// Returns the inode number of an open file. That of a socket must fit into the 32 bits that sock_diag(7) has for it.
-pub(crate) fn inode_number(machine: &Machine, handle: FileHandle, revision: KernelRevision) -> u64 {
+pub(crate) fn inode_number(machine: &Machine, handle: FileHandle) -> u64 {
     /// No file of the file system has a number as high as this.
     const FIRST_UNNAMED: u32 = 3 << 29;
     match machine.metadata(handle).number {
-        number if number > u32::MAX.into() && revision.has(Rule::MoreCalls) => {
-            (FIRST_UNNAMED | number as u32).into()
-        }
+        number if number > u32::MAX.into() => (FIRST_UNNAMED | number as u32).into(),
         number => number,
     }
 }
@@ -57,10 +55,8 @@ impl Guest {
             ["proc", "self", rest @ ..] | ["dev", rest @ ..] => [&["proc", &own], rest].concat(),
             _ => names,
         };
-        let has_more_calls = self.options.revision.has(Rule::MoreCalls);
         // All processes are in the same network namespace, so their entries `net` are links.
         if let ["proc", pid, "net", rest @ ..] = &names[..]
-            && has_more_calls
             && pid.parse::<Tid>().is_ok()
         {
             self.prepare_lookup(&format!("/proc/net/{}", rest.join("/")))?;
@@ -71,7 +67,7 @@ impl Guest {
             Some(pid) => self.process_files(pid, &names[2..]),
             None => self.machine_files(),
         };
-        if has_more_calls && matches!(names[..], ["proc"] | ["proc", "net", ..]) {
+        if matches!(names[..], ["proc"] | ["proc", "net", ..]) {
             entries.extend(self.network_files());
         }
         if wanted == "proc" {
@@ -91,7 +87,7 @@ impl Guest {
         // Descriptors, threads and the process itself may have gone.
         match pid {
             // What the process had while it lived is gone, but its directory may be open.
-            Some(pid) if self.shows_zombie(pid) => {
+            Some(pid) if self.zombies.contains_key(&pid) => {
                 if let Some(name) = names.get(2) {
                     self.machine.fs().uninstall(&format!("proc/{pid}/{name}"));
                 }
@@ -100,7 +96,7 @@ impl Guest {
                 self.machine.fs().uninstall(&format!("proc/{pid}"))
             }
             // The directory itself must stay, because a program may have it open and look up names in it.
-            Some(pid) if has_more_calls && matches!(names[2..], [] | ["fd" | "task"]) => {
+            Some(pid) if matches!(names[2..], [] | ["fd" | "task"]) => {
                 let fs = self.machine.fs();
                 for name in ["fd", "task"]
                     .into_iter()
@@ -114,7 +110,7 @@ impl Guest {
                     }
                 }
             }
-            Some(_) if matches!(names[2..], ["fd" | "task"] | ["fd" | "task", _]) => {
+            Some(_) if matches!(names[2..], ["fd" | "task", _]) => {
                 self.machine.fs().uninstall(&wanted)
             }
             _ => {}
@@ -131,13 +127,10 @@ impl Guest {
 
     /// Removes the directories of the processes that have gone since they were last looked up.
     fn remove_reaped_processes(&mut self) {
-        if !self.options.revision.has(Rule::VisibleZombies) {
-            return;
-        }
         let fs = self.machine.fs();
         let listing = fs.resolve(InodeId::ROOT, "proc", false).and_then(|it| fs.list(it));
         for pid in listing.iter().flatten().filter_map(|it| it.name.parse::<Tid>().ok()) {
-            if self.find_process(pid).is_none() && !self.shows_zombie(pid) {
+            if self.find_process(pid).is_none() && !self.zombies.contains_key(&pid) {
                 self.machine.fs().uninstall(&format!("proc/{pid}"));
             }
         }
@@ -147,20 +140,11 @@ impl Guest {
     fn missing_name(&self, names: &[&str], pid: Option<Tid>) -> Option<String> {
         match (names, pid) {
             (["sys", ..] | [_, _, "fd", ..] | [_, _, "task", _], _) => None,
-            (["proc", "net", name, ..], _)
-                if network::OPTIONAL.contains(name)
-                    && self.options.revision.has(Rule::MoreCalls) =>
-            {
-                None
-            }
+            (["proc", "net", name, ..], _) if network::OPTIONAL.contains(name) => None,
             // Only Ubuntu's kernels have this file.
-            (["proc", "version_signature"], _)
-                if self.options.revision.has(Rule::MissingFeatures) =>
-            {
-                None
-            }
+            (["proc", "version_signature"], _) => None,
             // Only a security module fills this directory.
-            ([_, _, "attr", ..], _) if self.options.revision.has(Rule::MoreCalls) => None,
+            ([_, _, "attr", ..], _) => None,
             (_, None) => Some(format!("/{}", names.join("/"))),
             (_, Some(pid)) => {
                 let general =

@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use iced_x86::{Instruction, Mnemonic};
-use sim_os::{InodeId, Rule};
+use sim_os::InodeId;
 
 use crate::code::{CPython, CodeFile};
 use crate::guest::Guest;
@@ -132,11 +132,11 @@ impl Guest {
     }
 
     fn code_file(&mut self, ino: InodeId) -> SyscallResult<Option<Arc<CodeFile>>> {
-        let (fs, revision) = (self.machine.fs(), self.options.revision);
+        let fs = self.machine.fs();
         if let Some(path) = fs.image_path(ino).and_then(|path| self.image.use_file(path)) {
-            return Ok(CodeFile::on_host(&path, revision));
+            return Ok(CodeFile::on_host(&path));
         }
-        if !revision.has(Rule::UniformInstructions) || fs.read(ino, 0, 4)? != b"\x7fELF" {
+        if fs.read(ino, 0, 4)? != b"\x7fELF" {
             return Ok(None);
         }
         let length = fs.metadata(ino).length as usize;
@@ -146,8 +146,7 @@ impl Guest {
     /// Fails if the current thread has faulted at what may be a copy of a trap, because that is not the program's fault.
     pub(crate) fn reject_copied_trap(&self) -> Result<(), Termination> {
         let (traps, address) = (&self.process.memory.borrow().traps, self.thread().registers.rip);
-        if self.options.revision.has(Rule::UniformInstructions)
-            && traps.locate(address).is_none()
+        if traps.locate(address).is_none()
             && self.tracee.instruction_at(address).is_some_and(|it| it.mnemonic() == Mnemonic::Hlt)
         {
             let fix = if self.job_has_pauses() { "; set `config.pauses` to false" } else { "" };

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use sim_core::Time;
 use sim_core::hash::content;
 use sim_core::rng::RngKey;
-use sim_os::{FileHandle, ResourceLimit, Rule};
+use sim_os::{FileHandle, ResourceLimit};
 use sim_text::words::grouped;
 
 pub(crate) use self::endless::EndlessSteps;
@@ -181,12 +181,6 @@ impl Scheduler {
     /// Returns the result of `rdrand`.
     pub(crate) fn random_word(&mut self) -> u64 {
         self.draw(u64::MAX)
-    }
-
-    /// Shuffles results whose order Linux does not promise. This does not affect the choice of threads.
-    pub(crate) fn shuffle<T>(&self, now: u64, items: &mut [T]) {
-        let mut draw = self.key.about_both(now, u64::MAX).draw();
-        (1..items.len()).for_each(|last| items.swap(last, draw.below(last as u64 + 1) as usize));
     }
 
     fn stall(&mut self) -> u64 {
@@ -441,9 +435,6 @@ impl Guest {
 impl Guest {
     /// Adds the current thread to the wait queues of `files`, and returns the condition with which its call must block.
     pub(crate) fn change_of(&mut self, files: &[FileHandle]) -> WaitCondition {
-        if !self.options.revision.has(Rule::WaitQueues) {
-            return self.any_change();
-        }
         self.thread_mut().is_in_wait_queues = true;
         files.iter().for_each(|file| self.machine.wait_for(self.current, *file));
         WaitCondition::Files
@@ -512,8 +503,7 @@ impl Guest {
     pub(crate) fn sched_yield(&mut self) -> SyscallResult {
         self.scheduler.yields = true;
         let previous = self.thread().previous_call.map(|(number, _)| number.cast_signed());
-        if self.options.revision.has(Rule::FreeYields)
-            && previous == Some(libc::SYS_sched_yield)
+        if previous == Some(libc::SYS_sched_yield)
             && self.thread().free_yields < FREE_YIELDS
             && !self.shares_memory()
         {

@@ -4,9 +4,7 @@ mod library;
 mod records;
 mod shared_object;
 
-use sim_os::{
-    BuiltinFsEntry, Device, FileHandle, FileSystem, InodeId, PauseMode, ResourceLimit, Rule,
-};
+use sim_os::{BuiltinFsEntry, Device, FileHandle, FileSystem, InodeId, PauseMode, ResourceLimit};
 
 pub(crate) use self::records::RecordAssembler;
 use crate::guest::{Guest, GuestOptions};
@@ -48,16 +46,14 @@ pub(crate) fn install(fs: &mut FileSystem, options: &GuestOptions) -> sim_os::Re
         &format!("{directory}/sdk.jsonl"),
         BuiltinFsEntry::Device(Device::Channel(channel)),
     )?;
-    if options.revision.has(Rule::SdkConventions) {
-        fs.install(STOP_FAULTS.1.trim_start_matches('/'), BuiltinFsEntry::Program(Vec::new()))?;
-    }
+    fs.install(STOP_FAULTS.1.trim_start_matches('/'), BuiltinFsEntry::Program(Vec::new()))?;
     fs.install(LIBRARY, BuiltinFsEntry::File(library::build(options.pauses != PauseMode::Off)))
 }
 
 impl Guest {
     /// Handles a program that would not find the library or the output file, and so would lose its assertions.
     pub(crate) fn note_sdk_lookup(&mut self, path: &str) -> SyscallResult<()> {
-        if !self.lacks_sdk_channel() {
+        if self.options.sdk_channel.is_some() {
             return Ok(());
         }
         // This is what a shell makes of `$ANTITHESIS_OUTPUT_DIR/sdk.jsonl` if the variable is not set.
@@ -94,8 +90,7 @@ impl Guest {
 
     /// Returns the inode of an open file if that is a `.jsonl` file below the output directory, besides `sdk.jsonl`.
     fn other_output_file(&mut self, handle: FileHandle) -> Option<InodeId> {
-        let ino =
-            self.machine.ino(handle).filter(|_| self.options.revision.has(Rule::SdkConventions))?;
+        let ino = self.machine.ino(handle)?;
         let path = self.machine.fs().path_of(ino)?;
         (path.ends_with(".jsonl") && path.strip_prefix(SDK_DIRECTORY)?.starts_with('/'))
             .then_some(ino)
@@ -104,10 +99,6 @@ impl Guest {
     pub(crate) fn is_sdk_file(&self, handle: FileHandle) -> bool {
         let channel = self.machine.writable_channel(handle);
         channel.is_some() && channel == self.options.sdk_channel
-    }
-
-    fn lacks_sdk_channel(&self) -> bool {
-        self.options.sdk_channel.is_none() && self.options.revision.has(Rule::SdkLibrary)
     }
 
     /// Handles a system call whose number Linux does not define.
@@ -136,7 +127,7 @@ impl Guest {
         handle: FileHandle,
         bytes: &[u8],
     ) -> SyscallResult<bool> {
-        if bytes.starts_with(ASSERTION_START) && self.lacks_sdk_channel() {
+        if bytes.starts_with(ASSERTION_START) && self.options.sdk_channel.is_none() {
             self.demand_sdk_channel()?;
         }
         let Some(channel) = self.options.sdk_channel else { return Ok(false) };

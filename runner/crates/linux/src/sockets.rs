@@ -22,7 +22,7 @@ use std::net::{SocketAddr, SocketAddrV4};
 
 use sim_core::{NodeId, Time};
 use sim_os::net::{self, NetworkEvent, NetworkStack, Packet, PortBinding, StreamId};
-use sim_os::{FileHandle, FileKind, KernelRevision, Machine, Readiness};
+use sim_os::{FileHandle, FileKind, Machine, Readiness};
 
 pub(crate) use self::address::{SocketAddress, UnixSocketName};
 use self::attempts::AttemptLog;
@@ -82,8 +82,6 @@ pub(crate) struct Socket {
 enum SocketState {
     Unconnected,
     Listener(PortBinding),
-    /// A listener with `IPV6_V6ONLY` on a machine without `::1`, which nothing can reach.
-    Ipv6Listener,
     Stream(StreamId),
     Datagram(PortBinding),
     UnixListener {
@@ -174,15 +172,10 @@ pub(crate) struct SocketTable {
     /// The ports of `localhost` that lead to other machines.
     forwarded_ports: BTreeMap<u16, SocketAddrV4>,
     attempts: AttemptLog,
-    revision: KernelRevision,
 }
 
 impl SocketTable {
-    pub(crate) fn new(
-        network: NetworkStack,
-        address: std::net::Ipv4Addr,
-        revision: KernelRevision,
-    ) -> Self {
+    pub(crate) fn new(network: NetworkStack, address: std::net::Ipv4Addr) -> Self {
         let (outgoing, open, handles, unix_names, changed) = Default::default();
         Self {
             network,
@@ -197,7 +190,6 @@ impl SocketTable {
             chosen_ports: 0,
             forwarded_ports: BTreeMap::new(),
             attempts: AttemptLog::default(),
-            revision,
         }
     }
 
@@ -326,7 +318,7 @@ impl SocketTable {
                 Readiness::WRITE.with(Readiness::READ, !replies.is_empty())
             }
             // A connected Unix socket is a pair of pipes, whose readiness `Machine` computes itself.
-            SocketState::UnixStream | SocketState::Ipv6Listener => Readiness::NONE,
+            SocketState::UnixStream => Readiness::NONE,
             SocketState::Datagram(binding) if self.network.has_udp_error(binding) => {
                 Readiness::WRITE.with(Readiness::ERROR, true)
             }

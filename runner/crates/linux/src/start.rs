@@ -6,7 +6,7 @@
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng as _, SeedableRng as _};
 use sim_core::hash::content;
-use sim_os::{Rule, START_DATE};
+use sim_os::START_DATE;
 use syscalls::Sysno;
 
 use crate::abi::{MILLISECOND, SECOND, int};
@@ -56,7 +56,6 @@ impl Guest {
         kind: StartKind,
     ) -> Result<JobId, Termination> {
         let (pid, number, longest_seed, date) = match kind {
-            _ if !self.options.revision.has(Rule::PooledStarts) => return self.spawn(command),
             StartKind::FirstOfNode
                 if command.executable.is_python && !self.boot_id.is_multiple_of(FRESH_ODDS) =>
             {

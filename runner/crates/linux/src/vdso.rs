@@ -6,7 +6,6 @@
 //! increments add up to that amount, each function falls back to making a system call. As a result, the clock always
 //! increases, and a program that busy-waits on the clock still advances the simulation.
 
-use sim_os::Rule;
 use syscalls::Sysno;
 
 use crate::abi::{CStructBuilder, PAGE};
@@ -125,9 +124,9 @@ const FUNCTIONS: &[Function] = &[
     Function { name: 52, offset: CODE + 0x100, code: TIME },
 ];
 
-/// Builds a minimal shared object that exports `functions`. See elf(5) and vdso(7).
-fn shared_object(functions: &[Function]) -> CStructBuilder {
-    let count = functions.len() as u32;
+/// Builds a minimal shared object that exports [`FUNCTIONS`]. See elf(5) and vdso(7).
+fn shared_object() -> CStructBuilder {
+    let count = FUNCTIONS.len() as u32;
     let (version_name, version_hash, version_index) = (22, 0x03ae_75f6, 2);
     let (dt_versym, dt_verdef) = (0x6fff_fff0, 0x6fff_fffc);
     let (dt_hash, dt_strtab, dt_symtab, dt_strsz, dt_syment) = (4, 5, 6, 10, 11);
@@ -152,7 +151,7 @@ fn shared_object(functions: &[Function]) -> CStructBuilder {
     let file = file.words([DYNAMIC, DYNAMIC, DYNAMIC, size, size, 8]);
     let file = file.pad_to(DYNAMIC as usize).words(dynamic.concat());
     // The symbol table has the mandatory null symbol, followed by our functions as global symbols in section 1.
-    let file = functions.iter().fold(file.pad_to(SYMBOLS as usize + 24), |file, it| {
+    let file = FUNCTIONS.iter().fold(file.pad_to(SYMBOLS as usize + 24), |file, it| {
         file.u32(it.name).u16(0x12).u16(1).words([it.offset, it.code.len() as u64])
     });
     // The hash table has one bucket, whose chain leads from symbol 1 to the last one.
@@ -164,15 +163,13 @@ fn shared_object(functions: &[Function]) -> CStructBuilder {
         (0..count).fold(file.pad_to(VERSIONS as usize).u16(0), |file, _| file.u16(version_index));
     let file = file.pad_to(DEFINITIONS as usize).u16(1).u16(0).u16(version_index).u16(1);
     let file = file.u32(version_hash).u32(20).u32(0).u32(version_name);
-    functions.iter().fold(file, |file, it| file.pad_to(it.offset as usize).bytes(it.code))
+    FUNCTIONS.iter().fold(file, |file, it| file.pad_to(it.offset as usize).bytes(it.code))
 }
 
 impl Guest {
     pub(crate) fn map_vdso(&mut self) -> SyscallResult<()> {
         self.map_zeros(VDSO, 2 * PAGE, READ_WRITE)?;
-        let functions =
-            if self.options.revision.has(Rule::VdsoTime) { FUNCTIONS } else { &FUNCTIONS[..1] };
-        self.tracee.put(VDSO, shared_object(functions))?;
+        self.tracee.put(VDSO, shared_object())?;
         let data =
             [DATA, PAGE, READ_WRITE as u64, (libc::MAP_SHARED | libc::MAP_FIXED) as u64, 0, 0];
         self.tracee.map_host_file(&self.tracee.clock_page.path(), libc::O_RDWR, data).map_err(

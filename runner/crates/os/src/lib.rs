@@ -38,7 +38,6 @@ pub mod net;
 mod pause_mode;
 mod pipe;
 mod poll;
-mod revision;
 mod syncs;
 mod wait_queues;
 
@@ -58,7 +57,6 @@ pub use self::machine::{FileHandle, Machine, OpenFlags, OpenMode, SeekOrigin};
 pub use self::pause_mode::PauseMode;
 pub use self::pipe::SOCKET_CAPACITY;
 pub use self::poll::{PollInterest, Readiness, TriggerMode};
-pub use self::revision::{KernelRevision, Rule};
 
 /// The wall clock at the start of every run, in nanoseconds since 1970: 1 January 2026, 0:00 UTC.
 pub const START_DATE: u64 = 1_767_225_600_000_000_000;

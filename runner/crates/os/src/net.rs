@@ -174,8 +174,7 @@ impl NetworkStack {
     /// Enables fast recovery: once a retransmission is acknowledged, all other outstanding segments are resent, much as
     /// on Linux.
     ///
-    /// By default, each lost segment is resent only after a separate timeout. This remains the default so that failing
-    /// runs of tokio services can still be replayed if an earlier version of the simulator saved them.
+    /// By default, each lost segment is resent only after a separate timeout, which is how tokio services behave.
     #[must_use]
     pub const fn with_fast_recovery(mut self) -> Self {
         self.interface.recovers_fast = true;

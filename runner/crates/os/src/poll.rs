@@ -207,8 +207,7 @@ impl Machine {
 
     /// If `poller` is an `epoll` instance for which `file` has become ready, adds that file to the end of its ready list.
     pub(crate) fn enqueue(&mut self, poller: FileHandle, file: FileHandle) {
-        while self.wait_queues.orders_events
-            && let KernelObject::Poller(watches) = &self.description(poller).object
+        while let KernelObject::Poller(watches) = &self.description(poller).object
             && let Some(index) = (watches.iter())
                 .position(|it| it.file == file && !it.is_queued && self.event(it).is_some())
             && let Ok(watches) = self.watches(poller)

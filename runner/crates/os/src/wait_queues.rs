@@ -26,8 +26,6 @@ struct Edges {
 #[derive(Default)]
 pub(crate) struct WaitQueues {
     is_enabled: bool,
-    /// See [`Machine::order_events`].
-    pub(crate) orders_events: bool,
     graph: BTreeMap<Vertex, Edges>,
     woken: Vec<u32>,
 }
@@ -81,17 +79,11 @@ impl WaitQueues {
 /// Waiting for particular files. A *waiter* is a number that the front end chooses, such as the ID of a thread.
 impl Machine {
     /// Makes a change in the readiness of a file wake [its waiters](Self::wait_for), instead of advancing
-    /// [`changes`](Self::changes). Call this before any file is opened.
+    /// [`changes`](Self::changes). `epoll` then reports files in the order in which they became ready, as Linux
+    /// does. Call this before any file is opened.
     pub fn enable_wait_queues(&mut self) {
         assert!(self.descriptions.is_empty(), "an open file would be missing from the queues");
         self.wait_queues.is_enabled = true;
-    }
-
-    /// Makes `epoll` report files in the order in which they became ready, as Linux does. This needs wait queues.
-    #[doc(hidden)]
-    pub fn order_events(&mut self) {
-        assert!(self.wait_queues.is_enabled, "only the queues lead from a file to its pollers");
-        self.wait_queues.orders_events = true;
     }
 
     /// Wakes `waiter` whenever `file` may have become ready, and when it is closed.
@@ -123,11 +115,9 @@ impl Machine {
     pub(crate) fn note_change_of(&mut self, changed: Vertex) {
         if self.wait_queues.is_enabled {
             self.wait_queues.wake(changed);
+            self.enqueue_in_pollers(changed);
         } else {
             self.changes += 1;
-        }
-        if self.wait_queues.orders_events {
-            self.enqueue_in_pollers(changed);
         }
     }
 

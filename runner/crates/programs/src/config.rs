@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
-use sim_os::{CrashModel, KernelRevision, Rule};
+use sim_os::CrashModel;
 
 use crate::flaw::Flaw;
 use crate::guest::Runtime;
@@ -52,8 +52,6 @@ struct RawConfig {
     fsync: FsyncSemantics,
     image: Vec<String>,
     strace: bool,
-    #[serde(deserialize_with = "kernel_revision")]
-    kernel: KernelRevision,
     #[serde(deserialize_with = "crate::pause_mode::parse")]
     pauses: sim_os::PauseMode,
     pause_only: PauseList,
@@ -65,21 +63,15 @@ impl TryFrom<RawConfig> for Config {
     fn try_from(keys: RawConfig) -> Result<Self, String> {
         let RawConfig { program, args, runtime, state, service, workload, flaw, topology, .. } =
             keys;
-        let RawConfig { env, fsync, image, strace, kernel, pauses, pause_only, .. } = keys;
-        let options = ProgramOptions { env, fsync, image, strace, kernel, pauses, pause_only };
+        let RawConfig { env, fsync, image, strace, pauses, pause_only, .. } = keys;
+        let options = ProgramOptions { env, fsync, image, strace, pauses, pause_only };
         // `swarm: all` and `shrink` set the keys for pauses on all nodes, of which only some may run a program.
         let pause_only = options.pause_only.clone();
         let program = match program {
             Some(program) => Some(program.with_options(options)?),
             // Releases have accepted `fsync: ext4` without a program.
             None if options
-                == ProgramOptions {
-                    kernel,
-                    fsync,
-                    pauses,
-                    pause_only,
-                    ..ProgramOptions::default()
-                }
+                == ProgramOptions { fsync, pauses, pause_only, ..ProgramOptions::default() }
                 && fsync != FsyncSemantics::Posix
                 || service.is_some() =>
             {
@@ -107,16 +99,8 @@ pub(crate) struct ProgramOptions {
     pub(crate) image: Vec<String>,
     /// Whether to add a Linux program's system calls to the trace.
     pub(crate) strace: bool,
-    pub(crate) kernel: KernelRevision,
     pub(crate) pauses: sim_os::PauseMode,
     pub(crate) pause_only: PauseList,
-}
-
-/// Parses the key `kernel`.
-pub(crate) fn kernel_revision<'de, D: serde::Deserializer<'de>>(
-    deserializer: D,
-) -> Result<KernelRevision, D::Error> {
-    u32::deserialize(deserializer)?.try_into().map_err(serde::de::Error::custom)
 }
 
 impl ProgramOptions {
@@ -144,10 +128,10 @@ pub(crate) enum FsyncSemantics {
 }
 
 impl FsyncSemantics {
-    pub(crate) const fn model(self, kernel: KernelRevision) -> CrashModel {
+    pub(crate) const fn model(self) -> CrashModel {
         match self {
-            Self::Ext4 if kernel.has(Rule::Ext4Defaults) => CrashModel::Ext4,
-            Self::Ext4 | Self::Ext4Strict => CrashModel::Ext4Strict,
+            Self::Ext4 => CrashModel::Ext4,
+            Self::Ext4Strict => CrashModel::Ext4Strict,
             Self::Posix => CrashModel::Posix,
         }
     }

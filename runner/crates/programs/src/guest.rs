@@ -10,9 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
 use sim_core::{Duration, Time};
-use sim_os::{
-    BuiltinFsEntry, Disk, Effect, FileSystem, FileSystemSettings, Machine, Rule, SyncTicket,
-};
+use sim_os::{BuiltinFsEntry, Disk, Effect, FileSystem, FileSystemSettings, Machine, SyncTicket};
 
 use crate::config::{Config, ProgramOptions};
 use crate::limits::WasmLimit;
@@ -62,7 +60,6 @@ impl TryFrom<String> for Runtime {
 pub(crate) struct WasiProcess {
     system: SharedWasiState,
     instance: Box<dyn Instance>,
-    has_early_dates: bool,
 }
 
 /// A WebAssembly module that has been instantiated by either the interpreter or the compiler.
@@ -92,10 +89,9 @@ impl WasiProcess {
         disk: &Disk,
         random: ChaCha8Rng,
     ) -> Result<Self, Termination> {
-        // Keep directories out of the trace. They would change the fingerprint, and failures that were saved by earlier
-        // versions of `sim` would no longer replay.
+        // The trace of a WASI program only shows the changes of its files.
         let settings = FileSystemSettings {
-            model: options.fsync.model(options.kernel),
+            model: options.fsync.model(),
             stores_directories: false,
             is_limited: true,
         };
@@ -119,13 +115,12 @@ impl WasiProcess {
             #[cfg(feature = "compiler")]
             Runtime::Compiler => program.compiled.instance(system.clone()),
         };
-        Ok(Self { system, instance, has_early_dates: options.kernel.has(Rule::EarlyDates) })
+        Ok(Self { system, instance })
     }
 }
 
 impl RunningProgram for WasiProcess {
     fn set_clocks(&mut self, monotonic: Time, wall: Time, wall_deficit: Duration) {
-        let wall_deficit = if self.has_early_dates { wall_deficit } else { Duration::ZERO };
         self.system.lock().set_clocks(monotonic, wall, wall_deficit);
     }
 

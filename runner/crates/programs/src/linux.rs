@@ -6,7 +6,7 @@ use rand_chacha::ChaCha8Rng;
 use sim_core::report::{Warning, warn};
 use sim_core::{Duration, Time};
 use sim_linux::{Command, Guest, JobId, Notice, SDK_VARIABLES, StartKind};
-use sim_os::{Disk, Effect, Rule, SyncTicket};
+use sim_os::{Disk, Effect, SyncTicket};
 use sim_probe::assertions::AssertionOutcome;
 
 use crate::config::ProgramOptions;
@@ -50,10 +50,9 @@ impl Executable {
         is_first: bool,
     ) -> Result<Box<dyn RunningProgram>, Termination> {
         let machine = sim_linux::GuestOptions {
-            revision: options.kernel,
             pauses: options.pauses,
             hosts: vec![name.into()],
-            disk_model: options.fsync.model(options.kernel),
+            disk_model: options.fsync.model(),
             trace_calls: options.strace,
             sdk_channel_on_demand: Some(0),
             ..sim_linux::GuestOptions::default()
@@ -62,9 +61,8 @@ impl Executable {
         let mut guest = Guest::on_disk(image, machine, disk, random)?;
         guest.skip_searches_for_rare_races();
         options.pause_only.0.iter().for_each(|pauses| guest.pause_only(pauses));
-        let sdk_variables = SDK_VARIABLES.iter().filter(|(name, _)| {
-            options.kernel.has(Rule::SdkLibrary) && !options.env.contains_key(*name)
-        });
+        let sdk_variables =
+            SDK_VARIABLES.iter().filter(|(name, _)| !options.env.contains_key(*name));
         let sdk_variables = sdk_variables.map(|(name, value)| format!("{name}={value}"));
         let command = Command {
             executable: self.0.clone(),

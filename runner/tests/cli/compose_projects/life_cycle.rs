@@ -2,8 +2,6 @@
 
 use super::{Sandbox, expect, project, script, two_services};
 
-const OLD_KERNEL: &str = "config.kernel=3";
-
 /// These tests expect the effects of their faults, so they would fail in a control run.
 const NEEDS_FAULTS: &str = "config.control_runs=none";
 
@@ -37,13 +35,6 @@ fn only_a_running_service_has_names_under_ptrace() {
     let restart =
         ["config.actions.bounce.restart=1s", "script=[{ at: 1s, through: db, do: bounce }]"];
     expect(sandbox, &[NEEDS_FAULTS, restart[0], restart[1], &gone], 0, "PASSED");
-    expect(
-        sandbox,
-        &[NEEDS_FAULTS, OLD_KERNEL, &fault("kill"), &gone],
-        1,
-        "echo yes yes yes yes yes yes",
-    );
-
     let hosts = has_words("/etc/hosts", "127.0.0.1 localhost 10.0.0.2 web");
     expect(sandbox, &[&hosts], 0, "PASSED");
     // A program from the host uses the name server too.
@@ -129,7 +120,6 @@ fn a_restart_waits_for_the_grace_period_and_then_kills_the_container_under_ptrac
     restart("stop_grace_period: 0s", &[], killed, (0, "web was killed"));
     let own = "config.actions.bounce.grace=1s";
     restart("stop_grace_period: 1m", &[own], killed, (0, "within its `grace`"));
-    restart("stop_grace_period: 1m", &[OLD_KERNEL], drained, (1, "echo started locked started"));
     let driver = script("web", "singleton_driver_a", "sleep 11; echo survived >>/log");
     let schedule = "config.test_schedule=[{ run: singleton_driver_a on web, at: 500ms }, { run: finally_read on web }]";
     restart("", &[&driver, schedule], drained, (0, "PASSED"));
@@ -210,7 +200,6 @@ volumes: {{ v: {{}} }}"
     let all = fault("crash", "cache,web,db");
     write("true");
     expect(sandbox, &[&check, &all], 0, "PASSED");
-    expect(sandbox, &[&check, &all, OLD_KERNEL], 1, "the server on web ended");
     for some in [fault("crash", "web,db"), fault("kill", "web,db")] {
         expect(sandbox, &[&check, &some], 1, "the server on web ended");
     }

@@ -36,8 +36,8 @@ static int connect4(int port) {
     return connect(socket(AF_INET, SOCK_STREAM, 0), (struct sockaddr *)&address, sizeof address) ? errno : 0;
 }
 
-// This also passes on Linux. To remove `::1`, use a network namespace with `net.ipv6.conf.all.disable_ipv6`.
-static void check_ipv6(int has_loopback) {
+// This also passes on Linux.
+static void check_ipv6(void) {
     int both = socket6(0);
     CHECK(listen6(both, "::", 7001) == 0);
     CHECK(listen6(socket6(1), "::", 7001) == EADDRINUSE);
@@ -49,8 +49,8 @@ static void check_ipv6(int has_loopback) {
     CHECK(strcmp(inet_ntop(AF_INET6, &peer.sin6_addr, text, sizeof text), "::ffff:127.0.0.1") == 0);
     CHECK(connect6(socket6(0), "::ffff:127.0.0.1", 7001) == 0);
     CHECK(connect6(socket6(1), "::ffff:127.0.0.1", 7001) == ENETUNREACH);
-    CHECK(connect6(socket6(0), "::1", 7001) == (has_loopback ? 0 : EADDRNOTAVAIL));
-    CHECK(listen6(socket6(0), "::1", 7003) == (has_loopback ? 0 : EADDRNOTAVAIL));
+    CHECK(connect6(socket6(0), "::1", 7001) == 0);
+    CHECK(listen6(socket6(0), "::1", 7003) == 0);
 
     CHECK(listen6(socket6(1), "::", 7002) == 0);
     CHECK(connect4(7002) == ECONNREFUSED);
@@ -60,7 +60,7 @@ static void check_ipv6(int has_loopback) {
 
 int main(int count, char **arguments) {
     if (strcmp(arguments[1], "ipv6") == 0) {
-        check_ipv6(arguments[2] == NULL);
+        check_ipv6();
     } else if (strcmp(arguments[1], "serve") == 0) {
         int listener = socket6(0);
         CHECK(listen6(listener, "::", 80) == 0);

@@ -33,6 +33,4 @@ fn a_command_of_the_host_that_probes_for_ipv6_can_fail_under_ptrace() {
     let run = ["run", "a.yaml", "--set=config.tests.finally_probe=./probe"];
     let text = sandbox.sim(&run).assert_code(1).words();
     assert!(text.contains("exited with code 7") && !text.contains("AF_INET6"), "{text}");
-    let text = sandbox.sim(&[&run[..], &["--set=config.kernel=3"]].concat()).assert_code(3).words();
-    assert!(text.contains("declined `socket` with AF_INET6"), "{text}");
 }

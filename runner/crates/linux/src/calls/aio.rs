@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytemuck::{Pod, Zeroable};
 use sim_core::rng::RngKey;
-use sim_os::{Errno, Error, FileHandle, Machine, Rule, SyncScope, SyncTicket};
+use sim_os::{Errno, Error, FileHandle, Machine, SyncScope, SyncTicket};
 
 use self::direct::{DirectTransfer, Direction};
 use super::io::{IoBuffers, flagged, non_negative};
@@ -273,10 +273,7 @@ impl Guest {
         // Appends take their places in the order of their submission, and ext4 waits for each.
         let appends = direction == Direction::Write
             && (self.machine.flags(file).append || request.transfer_flags & libc::RWF_APPEND != 0);
-        if self.options.revision.has(Rule::DelayedAio)
-            && self.machine.mode(file).is_direct
-            && !appends
-        {
+        if self.machine.mode(file).is_direct && !appends {
             return self
                 .prepare_direct_transfer(file, direction, buffers, options)
                 .map(Progress::InFlight);

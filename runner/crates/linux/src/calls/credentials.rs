@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use sim_os::{Caller, InodeId, Owner, Rule};
+use sim_os::{Caller, InodeId, Owner};
 
 use crate::abi::{CStructBuilder, field};
 use crate::guest::Guest;
@@ -98,7 +98,7 @@ impl Guest {
                 is_privileged: credentials.effective_capabilities & DAC_OVERRIDE != 0,
                 sees_host: self.process.sees_host,
             }));
-        } else if self.options.revision.has(Rule::OwnerPermissions) {
+        } else {
             // The only user owns every file, so the files keep the default owner, and `stat` substitutes the user's IDs.
             self.machine.fs().set_caller(Some(Caller::default()));
         }

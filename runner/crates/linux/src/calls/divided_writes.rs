@@ -4,7 +4,7 @@
 //! `generic_perform_write` in `mm/filemap.c`. Here, the machine's step ends after the first part. No thread runs before the
 //! second, which takes the place of the inode's lock, so only a fault can see the state in between.
 
-use sim_os::{FileHandle, FileKind, Rule, SeekOrigin};
+use sim_os::{FileHandle, FileKind, SeekOrigin};
 
 use super::io::TransferOptions;
 use crate::abi::PAGE;
@@ -18,7 +18,7 @@ impl Guest {
         length: usize,
         options: TransferOptions,
     ) -> Option<usize> {
-        if length as u64 <= PAGE || !self.options.revision.has(Rule::DividedWrites) {
+        if length as u64 <= PAGE {
             return None;
         }
         let (ino, metadata) = (self.machine.ino(handle)?, self.machine.metadata(handle));

@@ -6,8 +6,8 @@ use libc::{
 };
 use sim_core::files::SECTOR;
 use sim_os::{
-    Errno, Error, FileHandle, FileKind, FileSystem, Machine, Readiness, ResourceLimit, Rule,
-    SeekOrigin, SyncScope, SyncTicket,
+    Errno, Error, FileHandle, FileKind, FileSystem, Machine, Readiness, ResourceLimit, SeekOrigin,
+    SyncScope, SyncTicket,
 };
 
 use crate::abi::{field, int};
@@ -84,9 +84,6 @@ impl Guest {
         to: IoBuffers,
         options: TransferOptions,
     ) -> SyscallResult {
-        if options.never_waits && !self.options.revision.has(Rule::MoreCalls) {
-            return decline(libc::EOPNOTSUPP, "with RWF_NOWAIT");
-        }
         self.check_alignment(handle, to, options)?;
         self.read_into(handle, self.buffers(to)?, options)
     }
@@ -103,7 +100,6 @@ impl Guest {
         if options.flags & (MSG_WAITALL | MSG_DONTWAIT | libc::MSG_PEEK) != MSG_WAITALL
             || room <= LONGEST_WAIT_FOR_ALL
             || self.machine.flags(handle).nonblocking
-            || !self.options.revision.has(Rule::MoreCalls)
         {
             return self.read_into(handle, buffers, options);
         }
@@ -198,8 +194,8 @@ impl Guest {
     ) -> SyscallResult {
         // Only some file systems can do buffered writes without waiting, and ext4 is not among them.
         if options.never_waits
-            && (self.machine.ino(handle).is_some() && !self.machine.mode(handle).is_direct
-                || !self.options.revision.has(Rule::MoreCalls))
+            && self.machine.ino(handle).is_some()
+            && !self.machine.mode(handle).is_direct
         {
             return decline(libc::EOPNOTSUPP, "with RWF_NOWAIT");
         }
@@ -420,9 +416,6 @@ impl Guest {
             | libc::SYNC_FILE_RANGE_WRITE
             | libc::SYNC_FILE_RANGE_WAIT_AFTER;
         let handle = self.handle(descriptor)?;
-        if !self.options.revision.has(Rule::MoreCalls) {
-            return Ok(0);
-        }
         non_negative(non_negative(offset)? + non_negative(length)?)?;
         match self.machine.ino(handle) {
             _ if flags & !KNOWN != 0 => fail(libc::EINVAL),

@@ -1,6 +1,6 @@
 //! Advisory locks on files.
 
-use sim_os::{Errno, FileHandle, LockMode, LockOwner, RecordLock, Rule, SeekOrigin};
+use sim_os::{Errno, FileHandle, LockMode, LockOwner, RecordLock, SeekOrigin};
 
 use crate::abi::{CStructBuilder, field, int};
 use crate::guest::Guest;
@@ -32,11 +32,7 @@ impl Guest {
         };
         let wanted = self.read_lock(handle, owner, argument)?;
         if matches!(command, libc::F_GETLK | libc::F_OFD_GETLK) {
-            let conflict =
-                file.and_then(|file| match self.options.revision.has(Rule::LockQueries) {
-                    true => self.machine.query_lock(file, wanted),
-                    false => self.machine.conflicting_lock(file, wanted),
-                });
+            let conflict = file.and_then(|file| self.machine.query_lock(file, wanted));
             return self.tracee.put(argument, describe(conflict));
         }
         let access = self.machine.flags(handle);

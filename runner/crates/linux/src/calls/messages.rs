@@ -111,7 +111,7 @@ impl Guest {
                     libc::IPPROTO_IPV6,
                     libc::IPV6_PKTINFO | libc::IPV6_TCLASS | libc::IPV6_HOPLIMIT,
                     libc::AF_INET,
-                ) if self.sockets.has_ipv6_loopback() => {}
+                ) => {}
                 _ => {
                     return unsupported(format!(
                         "with ancillary data of level {level} and type {kind}"

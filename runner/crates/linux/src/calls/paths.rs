@@ -4,7 +4,7 @@ use libc::{
     O_ACCMODE, O_APPEND, O_CLOEXEC, O_CREAT, O_DIRECT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME,
     O_NOCTTY, O_NOFOLLOW, O_NONBLOCK, O_PATH, O_SYNC, O_TMPFILE, O_TRUNC,
 };
-use sim_os::{Access, FileHandle, FileKind, InodeId, OpenFlags, OpenOptions, Rule, SeekOrigin};
+use sim_os::{Access, FileHandle, FileKind, InodeId, OpenFlags, OpenOptions, SeekOrigin};
 
 use super::check_flags;
 use super::descriptors::O_LARGEFILE;
@@ -96,13 +96,9 @@ impl Guest {
         if path.is_empty() && flags & libc::AT_EMPTY_PATH != 0 {
             return Ok(FileTarget::Inode(base));
         }
-        let spelt = self
-            .descriptor_by_spelling(&path)
-            .and_then(|it| self.machine.ino(self.handle(it).ok()?));
-        Ok(match (open_file, spelt) {
-            (Some(handle), _) => self.target_of(handle),
-            (_, Some(ino)) if follows => FileTarget::Inode(ino),
-            _ => FileTarget::Inode(self.machine.fs().resolve(base, &path, follows)?),
+        Ok(match open_file {
+            Some(handle) => self.target_of(handle),
+            None => FileTarget::Inode(self.machine.fs().resolve(base, &path, follows)?),
         })
     }
 
@@ -124,9 +120,6 @@ impl Guest {
 
     /// Looks up a descriptor for a call that changes the attributes of its file.
     pub(super) fn opened_target(&self, descriptor: u64) -> SyscallResult<FileTarget> {
-        if !self.options.revision.has(Rule::MoreCalls) {
-            return self.file(descriptor).map(FileTarget::Inode);
-        }
         Ok(self.target_of(self.opened(descriptor)?))
     }
 
@@ -153,17 +146,7 @@ impl Guest {
             return self.finish_opening_pipe(pipe, flags);
         }
         let follows = flags & O_NOFOLLOW == 0 && flags & (O_CREAT | O_EXCL) != O_CREAT | O_EXCL;
-        let PreparedPath { base, mut path, open_file } =
-            self.read_path(directory, path, follows)?;
-        if let Some(descriptor) = self.descriptor_by_spelling(&path) {
-            // If the descriptor refers to a regular file, open the file again so that it gets its own file position, as
-            // on Linux. A stream has no position, so it is enough to duplicate the descriptor.
-            let file = self.machine.ino(self.handle(descriptor).or(fail(libc::ENOENT))?);
-            match file.and_then(|ino| self.machine.fs().path_of(ino)) {
-                Some(name) => path = name,
-                None => return self.duplicate(descriptor, 0, flags & O_CLOEXEC != 0),
-            }
-        }
+        let PreparedPath { base, path, open_file } = self.read_path(directory, path, follows)?;
         check_flags(flags, OPEN_FLAGS)?;
         let has = |flag: i32| flags & flag != 0;
         let options = OpenOptions {
@@ -326,9 +309,7 @@ impl Guest {
         if fs.metadata(ino).kind != FileKind::Directory {
             return fail(libc::ENOTDIR);
         }
-        if self.options.revision.has(Rule::OwnerPermissions) {
-            fs.check_access(ino, Access::EXECUTE)?;
-        }
+        fs.check_access(ino, Access::EXECUTE)?;
         fs.retain(ino);
         fs.release(std::mem::replace(&mut self.process.directory, ino));
         Ok(0)

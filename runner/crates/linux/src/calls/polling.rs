@@ -155,10 +155,7 @@ impl Guest {
         }
         self.replace_mask_during_call(mask)?;
         let poller = self.handle(epoll)?;
-        let mut events = self.machine.take_events(poller, int(max_events) as usize)?;
-        if !self.options.revision.has(sim_os::Rule::OrderedEvents) {
-            self.scheduler.shuffle(self.clock.now, &mut events);
-        }
+        let events = self.machine.take_events(poller, int(max_events) as usize)?;
         if events.is_empty() {
             self.sleep_on_files(&[poller], timeout)?;
         }

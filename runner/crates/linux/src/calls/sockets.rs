@@ -5,7 +5,7 @@ use libc::{
     AF_INET, AF_UNIX, MSG_DONTWAIT, MSG_NOSIGNAL, MSG_TRUNC, MSG_WAITALL, SOCK_CLOEXEC, SOCK_DGRAM,
     SOCK_NONBLOCK, SOCK_SEQPACKET, SOCK_STREAM,
 };
-use sim_os::{FileHandle, Rule, VolumeUse};
+use sim_os::{FileHandle, VolumeUse};
 
 use super::check_flags;
 use super::io::{IoBuffers, TransferOptions};
@@ -34,22 +34,18 @@ fn with_type(domain: i32, kind: i32) -> String {
 /// Creating and connecting sockets.
 impl Guest {
     pub(super) fn socket(&mut self, domain: i32, kind: i32, number: i32) -> SyscallResult {
-        let is_ipv6 = domain == libc::AF_INET6
-            && (self.has_project_network() || self.sockets.has_ipv6_loopback());
+        let is_ipv6 = domain == libc::AF_INET6;
         let domain = if is_ipv6 { AF_INET } else { domain };
         let protocol = match (domain, kind & !TYPE_FLAGS, number) {
             (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => SocketProtocol::Tcp,
             (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => SocketProtocol::Udp,
             (AF_UNIX, SOCK_STREAM | SOCK_SEQPACKET, 0 | AF_UNIX) => SocketProtocol::Unix,
             (AF_UNIX, SOCK_DGRAM, 0 | AF_UNIX) => SocketProtocol::UnixDatagram,
-            (libc::AF_NETLINK, SOCK_DGRAM | libc::SOCK_RAW, libc::NETLINK_ROUTE) => {
-                SocketProtocol::Netlink(number)
-            }
-            (libc::AF_NETLINK, SOCK_DGRAM | libc::SOCK_RAW, libc::NETLINK_SOCK_DIAG)
-                if self.options.revision.has(Rule::MoreCalls) =>
-            {
-                SocketProtocol::Netlink(number)
-            }
+            (
+                libc::AF_NETLINK,
+                SOCK_DGRAM | libc::SOCK_RAW,
+                libc::NETLINK_ROUTE | libc::NETLINK_SOCK_DIAG,
+            ) => SocketProtocol::Netlink(number),
             (libc::AF_NETLINK, ..) => {
                 return decline(libc::EPROTONOSUPPORT, format!("with the netlink family {number}"));
             }
@@ -293,7 +289,6 @@ impl Guest {
             // There is never any urgent data, because it cannot be sent.
             SOCK_STREAM if flags & libc::MSG_OOB != 0 => return fail(libc::EINVAL),
             SOCK_STREAM => {}
-            SOCK_SEQPACKET if !self.options.revision.has(Rule::MoreCalls) => {}
             _ => flags &= !MSG_WAITALL,
         }
         check_flags(

@@ -64,7 +64,7 @@ impl Guest {
         let (ino, Metadata { kind, number, permissions, links, length, modified }) = match target {
             FileTarget::Inode(ino) => (Some(ino), self.machine.fs().metadata(ino)),
             FileTarget::Unnamed(handle) => {
-                let number = inode_number(&self.machine, handle, self.options.revision);
+                let number = inode_number(&self.machine, handle);
                 (None, Metadata { number, ..self.machine.metadata(handle) })
             }
         };

@@ -1,7 +1,7 @@
 //! Clocks and sleeping.
 
 use sim_core::{Duration, Time};
-use sim_os::{Rule, START_DATE};
+use sim_os::START_DATE;
 
 use crate::abi::{CStructBuilder, MICROSECOND, SECOND};
 use crate::guest::Guest;
@@ -76,10 +76,8 @@ impl Guest {
     /// Subtracts this much from the wall clock that [`set_clocks`](Self::set_clocks) sets next, because a `Time` cannot be before
     /// the start of the run.
     pub fn set_wall_deficit(&mut self, deficit: Duration) {
-        if self.options.revision.has(Rule::EarlyDates) {
-            self.machine.set_wall_deficit(deficit);
-            self.clock.wall_deficit = deficit.as_nanos();
-        }
+        self.machine.set_wall_deficit(deficit);
+        self.clock.wall_deficit = deficit.as_nanos();
     }
 
     /// Decodes the ID of a clock, if it is one of processor time.

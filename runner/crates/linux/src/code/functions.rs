@@ -3,7 +3,6 @@
 use addr2line::gimli::{self, BaseAddresses, CieOrFde, EhFrame, UnwindSection as _};
 use iced_x86::{Decoder, DecoderOptions, Instruction, Mnemonic, Register};
 use object::{Object as _, ObjectSection as _, ObjectSymbol, ReadRef, SectionKind, SymbolKind};
-use sim_os::{KernelRevision, Rule};
 
 use super::{Elf, go};
 
@@ -24,7 +23,6 @@ impl Function<'_> {
 /// Returns the functions of those sections whose code `is_relevant` accepts.
 pub(super) fn functions<'a, R: ReadRef<'a>>(
     elf: &Elf<'a, R>,
-    revision: KernelRevision,
     is_relevant: impl Fn(&[u8]) -> bool,
 ) -> Vec<Function<'a>> {
     let (mut found, mut all) = (Vec::new(), None);
@@ -32,7 +30,7 @@ pub(super) fn functions<'a, R: ReadRef<'a>>(
         if let (Ok(code), Some((offset, _))) = (section.data(), section.file_range())
             && is_relevant(code)
         {
-            let all = all.get_or_insert_with(|| boundaries(elf, revision));
+            let all = all.get_or_insert_with(|| boundaries(elf));
             found.extend(all.iter().filter_map(|(address, size)| {
                 let start = address.checked_sub(section.address())?;
                 let code = code.get(start as usize..)?.get(..*size as usize)?;
@@ -106,7 +104,7 @@ fn main_offset<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<u64> {
 }
 
 /// Returns the address and size of each function.
-fn boundaries<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>, revision: KernelRevision) -> Vec<(u64, u64)> {
+fn boundaries<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Vec<(u64, u64)> {
     let symbols =
         elf.symbols().chain(elf.dynamic_symbols()).filter(|it| it.kind() == SymbolKind::Text);
     let mut functions: Vec<_> = symbols.map(|it| (it.address(), it.size())).collect();
@@ -124,7 +122,7 @@ fn boundaries<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>, revision: KernelRevision) ->
             }
         }
     }
-    if elf.symbol_table().is_none() && revision.has(Rule::UniformInstructions) {
+    if elf.symbol_table().is_none() {
         functions.extend(go::boundaries(elf).unwrap_or_default());
     }
     functions.sort_unstable();

@@ -4,7 +4,6 @@ use iced_x86::{Instruction, Mnemonic};
 use memchr::memmem::Finder;
 use object::read::elf::ProgramHeader as _;
 use object::{LittleEndian, ReadRef, elf};
-use sim_os::KernelRevision;
 
 use super::Elf;
 use super::functions::{Function, functions};
@@ -20,12 +19,12 @@ pub(crate) struct HostInstruction {
     pub(crate) prefixes: u64,
 }
 
-pub(super) fn find<'a>(file: impl ReadRef<'a>, revision: KernelRevision) -> Vec<HostInstruction> {
+pub(super) fn find<'a>(file: impl ReadRef<'a>) -> Vec<HostInstruction> {
     let Some(elf) = Elf::parse(file).ok().filter(|it| !needs_avx(it)) else { return Vec::new() };
     // Decoding is slow, so first look for the opcodes.
     let opcodes = [Finder::new(&[ESCAPE, 0xa2]), Finder::new(&[ESCAPE, 0xc7])];
     let has_opcode = |code: &[u8]| opcodes.iter().any(|it| it.find(code).is_some());
-    let functions = functions(&elf, revision, has_opcode);
+    let functions = functions(&elf, has_opcode);
     functions.iter().filter(|it| has_opcode(it.code)).flat_map(find_in).collect()
 }
 

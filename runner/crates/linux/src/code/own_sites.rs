@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 
 use iced_x86::{Instruction, Mnemonic, OpKind, Register};
 use object::{Object as _, ObjectSection as _, ObjectSymbol as _, ReadRef, SymbolKind};
-use sim_os::KernelRevision;
 
 use super::Elf;
 use super::functions::{Function, functions, main_function, symbol_offset};
@@ -51,7 +50,7 @@ pub(super) fn find<'a>(file: impl ReadRef<'a>) -> Vec<u64> {
         let range = elf.section_by_name(name).and_then(|it| it.file_range());
         range.map_or(0..0, |(start, size)| start..start.saturating_add(size))
     });
-    let mut own = functions(&elf, KernelRevision::LATEST, |_| true);
+    let mut own = functions(&elf, |_| true);
     own.retain(|it| {
         !runtime.contains(&it.offset) && !stubs.iter().any(|stub| stub.contains(&it.offset))
     });

@@ -4,7 +4,6 @@
 
 use iced_x86::{Instruction, Mnemonic, OpKind, Register};
 use object::{Object as _, ObjectSymbol as _, ReadRef};
-use sim_os::KernelRevision;
 
 use super::Elf;
 use super::functions::{functions, includes_own_code};
@@ -55,7 +54,7 @@ impl PauseSites {
     pub(super) fn find<'a>(file: impl ReadRef<'a>) -> Self {
         let mut sites = Self::default();
         let Ok(elf) = Elf::parse(file) else { return sites };
-        let known = functions(&elf, KernelRevision::LATEST, |_| true);
+        let known = functions(&elf, |_| true);
         sites.has_functions = includes_own_code(&elf, &known);
         sites.implements_threads =
             elf.dynamic_symbols().any(|it| it.is_definition() && it.name() == Ok("pthread_create"));

@@ -24,7 +24,7 @@ const MAX_LINKS: u32 = 40;
 /// What the paths of the files in shared volumes start with. No other path has two slashes in a row.
 const VOLUMES: &str = "//";
 
-/// Before revision 3 there is no name server, so the lookup of a name that is not in `/etc/hosts` should fail soon.
+/// The `resolv.conf` of a container, which names the embedded name server.
 const RESOLVER: &str = "nameserver 127.0.0.11\noptions ndots:0 timeout:1 attempts:1\n";
 
 /// Where the bytes of a file are.

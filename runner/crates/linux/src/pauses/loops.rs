@@ -3,8 +3,6 @@
 //! Each lap takes a little longer than the one before, so a runtime such as Go's soon preempts the thread, and a thread that
 //! sleeps soon wakes up. The trap stays for the next time, until one of the limits shows that it is in the wrong place.
 
-use sim_os::Rule;
-
 use super::AfterTrap;
 use super::spinning::execute_original;
 use super::traps::Trap;
@@ -40,7 +38,7 @@ impl Guest {
     /// Sets a trap at an instruction that the current thread keeps repeating, unless that is in generated code.
     pub(crate) fn set_loop_trap(&self, address: u64) -> Result<(), Termination> {
         let table = &mut self.process.memory.borrow_mut().traps;
-        if !self.options.revision.has(Rule::LoopTraps) || !table.may_have_trap(address) {
+        if !table.may_have_trap(address) {
             return Ok(());
         }
         table.pauses.set_spin_hint(&self.tracee, address)?;

@@ -1,6 +1,6 @@
 //! The links of `/proc/PID/fd`, which lead to open files even if those have no name; see symlink(7) on "magic links".
 
-use sim_os::{BuiltinFsEntry, DescriptorTable, FileHandle, InodeId, Rule};
+use sim_os::{BuiltinFsEntry, DescriptorTable, FileHandle, InodeId};
 
 use crate::guest::Guest;
 use crate::termination::{SyscallResult, fail};
@@ -19,18 +19,16 @@ pub(crate) struct PreparedPath {
 impl Guest {
     /// Installs the links that lead into `/proc`. As in a container, the output of process 1 is the machine's log.
     pub(crate) fn with_descriptor_links(mut self) -> Self {
-        if self.options.revision.has(Rule::MoreCalls) {
-            self.process.descriptors = DescriptorTable::of_server(&mut self.machine, self.init);
-            for (path, target) in [
-                ("proc/self", "1"),
-                ("dev/fd", "/proc/self/fd"),
-                ("dev/stdin", "/proc/self/fd/0"),
-                ("dev/stdout", "/proc/self/fd/1"),
-                ("dev/stderr", "/proc/self/fd/2"),
-            ] {
-                // This only fails if the scenario has put a file in the place of the directory.
-                let _ = self.machine.fs().install(path, BuiltinFsEntry::Symlink(target.into()));
-            }
+        self.process.descriptors = DescriptorTable::of_server(&mut self.machine, self.init);
+        for (path, target) in [
+            ("proc/self", "1"),
+            ("dev/fd", "/proc/self/fd"),
+            ("dev/stdin", "/proc/self/fd/0"),
+            ("dev/stdout", "/proc/self/fd/1"),
+            ("dev/stderr", "/proc/self/fd/2"),
+        ] {
+            // This only fails if the scenario has put a file in the place of the directory.
+            let _ = self.machine.fs().install(path, BuiltinFsEntry::Symlink(target.into()));
         }
         self
     }
@@ -43,7 +41,7 @@ impl Guest {
         mut path: String,
         follows: bool,
     ) -> SyscallResult<PreparedPath> {
-        if !self.options.revision.has(Rule::MoreCalls) || path.is_empty() {
+        if path.is_empty() {
             self.prepare_lookup(&path)?;
             return Ok(PreparedPath { base, path, open_file: None });
         }
@@ -86,21 +84,6 @@ impl Guest {
             _ => return None,
         };
         Some((target, rest))
-    }
-
-    /// Returns the descriptor that a path such as `/dev/stdout` stands for in a kernel without these links.
-    pub(crate) fn descriptor_by_spelling(&self, path: &str) -> Option<u64> {
-        match path {
-            _ if self.options.revision.has(Rule::MoreCalls) => None,
-            "/dev/stdin" => Some(0),
-            "/dev/stdout" => Some(1),
-            "/dev/stderr" => Some(2),
-            _ => path
-                .strip_prefix("/dev/fd/")
-                .or_else(|| path.strip_prefix("/proc/self/fd/"))?
-                .parse()
-                .ok(),
-        }
     }
 }
 

@@ -101,7 +101,7 @@ impl Guest {
             tcp.len(),
             udp.len()
         );
-        let mut files = vec![
+        vec![
             file("proc/net/dev", [DEVICE_HEADER, &devices.concat()].concat()),
             file("proc/net/icmp", internet_table(&[], "")),
             file("proc/net/raw", internet_table(&[], "")),
@@ -112,8 +112,7 @@ impl Guest {
             file("proc/net/udp", internet_table(&udp, "0")),
             file("proc/net/udp6", ipv6),
             file("proc/net/unix", unix_table(&unix)),
-        ];
-        files.extend(self.sockets.has_ipv6_loopback().then(|| file("proc/net/if_inet6", IF_INET6)));
-        files
+            file("proc/net/if_inet6", IF_INET6),
+        ]
     }
 }

@@ -1,6 +1,6 @@
 //! The files of `/proc/PID`.
 
-use sim_os::{BuiltinFsEntry, Device, FileHandle, FileKind, ResourceLimit, Rule};
+use sim_os::{BuiltinFsEntry, Device, FileHandle, FileKind, ResourceLimit};
 
 use super::machine::{mount_info, mounts};
 use super::{Entries, file, inode_number};
@@ -41,21 +41,19 @@ impl Guest {
                 format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", STACK.start, STACK.end),
             ),
         ];
-        if self.options.revision.has(Rule::MoreCalls) {
-            entries.push(("net".into(), BuiltinFsEntry::Symlink("../net".into())));
-            // Sanitizers read their options from this file.
-            entries.push(file("environ", terminated(&process.environment)));
-            let counters = [
-                "rchar",
-                "wchar",
-                "syscr",
-                "syscw",
-                "read_bytes",
-                "write_bytes",
-                "cancelled_write_bytes",
-            ];
-            entries.push(file("io", counters.map(|it| format!("{it}: 0\n")).concat()));
-        }
+        entries.push(("net".into(), BuiltinFsEntry::Symlink("../net".into())));
+        // Sanitizers read their options from this file.
+        entries.push(file("environ", terminated(&process.environment)));
+        let counters = [
+            "rchar",
+            "wchar",
+            "syscr",
+            "syscw",
+            "read_bytes",
+            "write_bytes",
+            "cancelled_write_bytes",
+        ];
+        entries.push(file("io", counters.map(|it| format!("{it}: 0\n")).concat()));
         entries.extend(self.thread_files(process, pid, threads.len()));
         for tid in threads.iter().filter(|_| wants("task")) {
             entries.extend(
@@ -85,16 +83,12 @@ impl Guest {
     }
 
     fn name_of_file(&mut self, handle: FileHandle) -> String {
-        let number = inode_number(&self.machine, handle, self.options.revision);
+        let number = inode_number(&self.machine, handle);
         match (self.machine.named_inode(handle), self.machine.metadata(handle).kind) {
             (Some(ino), _) => {
                 self.machine.fs().path_of(ino).unwrap_or_else(|| format!("/#{number} (deleted)"))
             }
-            _ if self.machine.device(handle) == Some(Device::Null)
-                && self.options.revision.has(Rule::MoreCalls) =>
-            {
-                "/dev/null".into()
-            }
+            _ if self.machine.device(handle) == Some(Device::Null) => "/dev/null".into(),
             (_, FileKind::Pipe) => format!("pipe:[{number}]"),
             (_, FileKind::Socket) => format!("socket:[{number}]"),
             _ => format!("anon_inode:[{number}]"),
@@ -121,13 +115,8 @@ impl Guest {
         status.files()
     }
 
-    /// Whether `/proc` has a directory for a process that has exited, but has not been reaped.
-    pub(super) fn shows_zombie(&self, pid: Tid) -> bool {
-        self.zombies.contains_key(&pid) && self.options.revision.has(Rule::VisibleZombies)
-    }
-
     fn zombie_files(&self, pid: Tid) -> Entries {
-        let Some(zombie) = self.zombies.get(&pid).filter(|_| self.shows_zombie(pid)) else {
+        let Some(zombie) = self.zombies.get(&pid) else {
             return Vec::new();
         };
         let status = TaskStatus {

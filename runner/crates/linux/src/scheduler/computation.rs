@@ -7,8 +7,6 @@
 //! The host's CPU time is not deterministic, but the number of clock reads is, and garbage collectors read the clock as
 //! they work. The vDSO turns every 50th consecutive read into a system call, which is counted here.
 
-use sim_os::Rule;
-
 use crate::abi::MICROSECOND;
 use crate::guest::Guest;
 
@@ -58,17 +56,13 @@ impl Guest {
 
     /// Records a call of `gettimeofday` or `time`.
     pub(crate) fn note_date_call(&mut self) {
-        if self.options.revision.has(Rule::VdsoTime) {
-            self.thread_mut().backoff.computation.date_calls += 1;
-        }
+        self.thread_mut().backoff.computation.date_calls += 1;
     }
 
     /// Records that the current thread reads a clock with a system call.
     pub(crate) fn note_clock_call(&mut self, clock: i32) {
         // For the other clocks, every read is a call, so it says little about the work in between.
-        if matches!(clock, libc::CLOCK_REALTIME | libc::CLOCK_MONOTONIC)
-            && self.options.revision.has(Rule::ChargedComputation)
-        {
+        if matches!(clock, libc::CLOCK_REALTIME | libc::CLOCK_MONOTONIC) {
             self.thread_mut().backoff.computation.count_clock_call();
         }
     }

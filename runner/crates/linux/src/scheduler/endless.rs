@@ -5,7 +5,6 @@
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use sim_core::hash::content;
-use sim_os::Rule;
 use sim_probe::endless::{self, StepStart};
 
 use crate::calls::signals::saved;
@@ -50,9 +49,7 @@ impl Guest {
 
     /// Reports that the current thread has not stopped since it had these registers.
     pub(super) fn report_endless_step(&self, registers: Registers) {
-        if self.options.revision.has(Rule::LoopTraps) {
-            endless::report(self.step_start(registers));
-        }
+        endless::report(self.step_start(registers));
     }
 
     /// If the current thread is about to run forever, advances it into its loop, and sets a trap there.

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use sim_os::net::{PeerAddress, PortBinding, PortSharing, StreamId};
-use sim_os::{FileHandle, Machine, Readiness, Rule};
+use sim_os::{FileHandle, Machine, Readiness};
 
 use super::{
     Socket, SocketAddress, SocketProtocol, SocketState, SocketTable, UnixSocketName, ipv6,
@@ -42,13 +42,11 @@ impl SocketTable {
                 sharing = Some(PortSharing::Balanced);
             } else if is_udp && both(libc::SO_REUSEADDR) {
                 sharing = Some(PortSharing::Latest);
-            } else if !both(libc::SO_REUSEADDR)
-                || matches!(other.state, SocketState::Listener(_) | SocketState::Ipv6Listener)
-            {
+            } else if !both(libc::SO_REUSEADDR) || matches!(other.state, SocketState::Listener(_)) {
                 return fail(libc::EADDRINUSE);
             }
         }
-        if is_udp && !self.is_unreachable(socket) {
+        if is_udp {
             let binding = match sharing {
                 Some(sharing) => self.network.open_shared_udp(effective, sharing),
                 None => self.network.open_udp(effective)?,
@@ -168,16 +166,7 @@ impl SocketTable {
             (SocketProtocol::Udp | SocketProtocol::UnixDatagram, _) => {
                 return fail(libc::EOPNOTSUPP);
             }
-            (
-                _,
-                SocketState::Listener(_)
-                | SocketState::Ipv6Listener
-                | SocketState::UnixListener { .. },
-            ) => return Ok(()),
-            (SocketProtocol::Tcp, SocketState::Unconnected) if self.is_unreachable(socket) => {
-                self.bound_address(handle)?;
-                SocketState::Ipv6Listener
-            }
+            (_, SocketState::Listener(_) | SocketState::UnixListener { .. }) => return Ok(()),
             (SocketProtocol::Tcp, SocketState::Unconnected) => {
                 let at = self.bound_address(handle)?;
                 let at = self.get(handle)?.effective_address(at);
@@ -211,7 +200,6 @@ impl SocketTable {
                 (accepted.options, accepted.is_ipv6) = (options, is_ipv6);
                 self.set_stream(handle, stream).map(|()| handle)
             }
-            SocketState::Ipv6Listener => fail(libc::EAGAIN),
             SocketState::UnixListener { ref mut waiting, .. } => {
                 let Some(handle) = waiting.pop_front() else { return fail(libc::EAGAIN) };
                 // Wake any process that is blocked in `connect` because the backlog was full.
@@ -332,7 +320,7 @@ impl SocketTable {
         let Some(&found) = self.unix_names.get(name) else { return fail(libc::ECONNREFUSED) };
         match name {
             _ if self.get(found)?.kind() == self.get(handle)?.kind() => Ok(found),
-            UnixSocketName::File(_) if self.revision.has(Rule::MoreCalls) => fail(libc::EPROTOTYPE),
+            UnixSocketName::File(_) => fail(libc::EPROTOTYPE),
             _ => fail(libc::ECONNREFUSED),
         }
     }

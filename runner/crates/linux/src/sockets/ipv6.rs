@@ -1,12 +1,12 @@
 //! IPv6 sockets, on a machine whose only IPv6 address is `::1`; see ipv6(7).
 //!
 //! Such a socket reaches other machines through IPv4-mapped addresses. It is therefore an ordinary TCP or UDP socket that
-//! writes its addresses differently. Earlier revisions lack `::1`, as with `net.ipv6.conf.all.disable_ipv6`.
+//! writes its addresses differently.
 
 use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 
 use libc::{AF_INET, AF_INET6};
-use sim_os::{FileHandle, Rule};
+use sim_os::FileHandle;
 
 use super::{Socket, SocketAddress, SocketProtocol, SocketTable};
 use crate::abi::{CStructBuilder, field, int};
@@ -48,15 +48,6 @@ impl Socket {
 }
 
 impl SocketTable {
-    pub(crate) const fn has_ipv6_loopback(&self) -> bool {
-        self.revision.has(Rule::OrdinaryLoopback)
-    }
-
-    /// Whether nothing can reach a socket, which then takes no port of the network stack.
-    pub(super) fn is_unreachable(&self, socket: &Socket) -> bool {
-        socket.is_ipv6_only() && !self.has_ipv6_loopback()
-    }
-
     pub(crate) fn use_ipv6(&mut self, handle: FileHandle) -> SyscallResult<()> {
         let socket = self.change(handle)?;
         (socket.is_ipv6, socket.requested) = (true, ANY);
@@ -74,7 +65,7 @@ impl SocketTable {
         if !socket.is_ipv6 {
             return SocketAddress::decode(socket.protocol.family(), bytes);
         }
-        let (is_ipv6_only, has_loopback) = (socket.is_ipv6_only(), self.has_ipv6_loopback());
+        let is_ipv6_only = socket.is_ipv6_only();
         let family = bytes.get(..2).map(|it| int(field(it, 0, 2)));
         let (ip, port) = match (family, role) {
             (Some(AF_INET), AddressRole::Peer)
@@ -92,10 +83,9 @@ impl SocketTable {
         match (ip, role) {
             (IpAddr::V4(_), AddressRole::Local) if is_ipv6_only => return fail(libc::EINVAL),
             (IpAddr::V4(_), AddressRole::Peer) if is_ipv6_only => return fail(libc::ENETUNREACH),
-            (IpAddr::V4(_), _) | (IpAddr::V6(Ipv6Addr::UNSPECIFIED), AddressRole::Local) => {}
-            (IpAddr::V6(Ipv6Addr::UNSPECIFIED | Ipv6Addr::LOCALHOST), _) if has_loopback => {}
-            (_, AddressRole::Peer) if has_loopback => return fail(libc::ENETUNREACH),
-            _ => return fail(libc::EADDRNOTAVAIL),
+            (IpAddr::V4(_) | IpAddr::V6(Ipv6Addr::UNSPECIFIED | Ipv6Addr::LOCALHOST), _) => {}
+            (_, AddressRole::Peer) => return fail(libc::ENETUNREACH),
+            (_, AddressRole::Local) => return fail(libc::EADDRNOTAVAIL),
         }
         Ok(SocketAddress::Internet(SocketAddr::new(ip, port)))
     }

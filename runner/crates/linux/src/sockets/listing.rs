@@ -84,7 +84,7 @@ impl SocketTable {
     ) -> Vec<InternetEntry> {
         let (mut entries, mut streams) = (Vec::new(), Vec::new());
         for (handle, socket) in self.open.iter().filter(|(_, it)| it.protocol == protocol) {
-            let inode = inode_number(machine, *handle, self.revision) as u32;
+            let inode = inode_number(machine, *handle) as u32;
             let (state, queues) = match socket.state {
                 SocketState::Listener(binding) => {
                     let (waiting, capacity) = self.network.accept_queue(binding);
@@ -122,7 +122,7 @@ impl SocketTable {
     }
 
     pub(crate) fn list_unix(&self, machine: &Machine) -> Vec<UnixEntry> {
-        let inode = |handle| inode_number(machine, handle, self.revision) as u32;
+        let inode = |handle| inode_number(machine, handle) as u32;
         let entry = |(&handle, socket): (&FileHandle, &Socket)| {
             let SocketAddress::Unix(name) = socket.name() else { return None };
             let (state, queues) = match &socket.state {

@@ -77,7 +77,7 @@ impl SocketTable {
                 (libc::RTM_NEWLINK, self.interfaces.iter().map(link).collect())
             }
             libc::RTM_GETADDR if is_dump => {
-                let has_ipv6 = self.has_ipv6_loopback() && [0, IPV6].contains(family);
+                let has_ipv6 = [0, IPV6].contains(family);
                 let ipv6 = has_ipv6.then(|| ipv6_address(&self.interfaces[0]));
                 (libc::RTM_NEWADDR, of_family.map(address).chain(ipv6).collect())
             }

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use libc::{IPPROTO_IP, IPPROTO_TCP, SOL_SOCKET};
 use sim_core::Duration;
+use sim_os::FileHandle;
 use sim_os::net::{KeepaliveSettings, TcpTimeouts};
-use sim_os::{FileHandle, Rule};
 
 use super::{SocketAddress, SocketProtocol, SocketState, SocketTable};
 use crate::abi::{CStructBuilder, MICROSECOND, SECOND, field, int};
@@ -114,29 +114,24 @@ fn option_type(name: OptionName) -> SyscallResult<SocketOptionType> {
             | libc::IPV6_MULTICAST_HOPS
             | libc::IPV6_MULTICAST_ALL,
         ] => SocketOptionType::Number { default: 0, minimum: -1 },
-        [libc::IPPROTO_IPV6, _] => match loopback_option_type(name) {
-            Some(kind) => kind,
-            None => return decline(libc::ENOPROTOOPT, names::with_socket_option(name)),
-        },
-        _ => return unsupported(names::with_socket_option(name)),
-    })
-}
-
-/// Returns the value type of an option that only exists on machines with `::1`. A server that finds that address expects
-/// these options too.
-const fn loopback_option_type(name: OptionName) -> Option<SocketOptionType> {
-    let [libc::IPPROTO_IPV6, option] = name else { return None };
-    Some(match option {
         // These ask for ancillary data.
-        libc::IPV6_RECVPKTINFO
-        | libc::IPV6_RECVHOPLIMIT
-        | libc::IPV6_RECVTCLASS
-        | libc::IPV6_RECVORIGDSTADDR => SocketOptionType::Switch,
+        [
+            libc::IPPROTO_IPV6,
+            libc::IPV6_RECVPKTINFO
+            | libc::IPV6_RECVHOPLIMIT
+            | libc::IPV6_RECVTCLASS
+            | libc::IPV6_RECVORIGDSTADDR,
+        ] => SocketOptionType::Switch,
         // These have no effect, because datagrams are not divided into fragments.
-        libc::IPV6_DONTFRAG => SocketOptionType::Switch,
-        libc::IPV6_MTU => SocketOptionType::Number { default: 0, minimum: 0 },
-        libc::IPV6_MTU_DISCOVER => SocketOptionType::Number { default: 1, minimum: 0 },
-        _ => return None,
+        [libc::IPPROTO_IPV6, libc::IPV6_DONTFRAG] => SocketOptionType::Switch,
+        [libc::IPPROTO_IPV6, libc::IPV6_MTU] => SocketOptionType::Number { default: 0, minimum: 0 },
+        [libc::IPPROTO_IPV6, libc::IPV6_MTU_DISCOVER] => {
+            SocketOptionType::Number { default: 1, minimum: 0 }
+        }
+        [libc::IPPROTO_IPV6, _] => {
+            return decline(libc::ENOPROTOOPT, names::with_socket_option(name));
+        }
+        _ => return unsupported(names::with_socket_option(name)),
     })
 }
 
@@ -192,23 +187,11 @@ impl SocketOptions {
 }
 
 impl SocketTable {
-    /// Declines an option of an IPv6 socket that the kernel's revision lacks.
-    fn check_revision(&self, handle: FileHandle, name: OptionName) -> SyscallResult<()> {
-        if !self.has_ipv6_loopback()
-            && self.get(handle)?.is_ipv6
-            && loopback_option_type(name).is_some()
-        {
-            return decline(libc::ENOPROTOOPT, names::with_socket_option(name));
-        }
-        Ok(())
-    }
-
     pub(crate) fn option(
         &mut self,
         handle: FileHandle,
         name: OptionName,
     ) -> SyscallResult<CStructBuilder> {
-        self.check_revision(handle, name)?;
         let socket = self.get(handle)?;
         let (empty, value) = (CStructBuilder::default(), socket.options.value(name));
         let number = match (name, socket.protocol) {
@@ -223,13 +206,10 @@ impl SocketTable {
             // Java uses this option to ask which of the network card's receive queues serves the socket. Return 0,
             // which means no queue.
             ([SOL_SOCKET, SO_INCOMING_NAPI_ID], _) => 0,
-            ([SOL_SOCKET, libc::SO_ACCEPTCONN], _) => matches!(
-                socket.state,
-                SocketState::Listener(_)
-                    | SocketState::Ipv6Listener
-                    | SocketState::UnixListener { .. }
-            )
-            .into(),
+            ([SOL_SOCKET, libc::SO_ACCEPTCONN], _) => {
+                matches!(socket.state, SocketState::Listener(_) | SocketState::UnixListener { .. })
+                    .into()
+            }
             (
                 [SOL_SOCKET, libc::SO_PEERCRED],
                 SocketProtocol::Unix | SocketProtocol::UnixDatagram,
@@ -289,8 +269,6 @@ impl SocketTable {
     ) -> SyscallResult<()> {
         /// The default of `net.core.rmem_max` and `wmem_max`.
         const LARGEST_BUFFER: u64 = 212_992;
-        self.check_revision(handle, name)?;
-        let has_more_calls = self.revision.has(Rule::MoreCalls);
         let socket = self.change(handle)?;
         match (name[0], socket.protocol) {
             (libc::IPPROTO_IPV6, _) if !socket.is_ipv6 => return fail(libc::ENOPROTOOPT),
@@ -305,7 +283,7 @@ impl SocketTable {
         }
         let read = |offset, size| {
             // The options of IP can also be given as a single byte.
-            let is_byte = name[0] == IPPROTO_IP && bytes.len() < size && has_more_calls;
+            let is_byte = name[0] == IPPROTO_IP && bytes.len() < size;
             let size = if is_byte { 1 } else { size };
             if offset + size <= bytes.len() {
                 Ok(field(bytes, offset, size))
@@ -322,7 +300,7 @@ impl SocketTable {
                 return Ok(());
             }
             // The kernel need not explain an error.
-            [libc::SOL_NETLINK, libc::NETLINK_EXT_ACK] if has_more_calls => return Ok(()),
+            [libc::SOL_NETLINK, libc::NETLINK_EXT_ACK] => return Ok(()),
             [SOL_SOCKET, libc::SO_SNDLOWAT | libc::SO_TYPE | libc::SO_ERROR] => {
                 return fail(libc::ENOPROTOOPT);
             }

@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 
-use sim_os::{FileHandle, Machine, Readiness, Rule};
+use sim_os::{FileHandle, Machine, Readiness};
 
 use super::{SocketAddress, SocketProtocol, SocketState, SocketTable};
 use crate::guest::JobId;
@@ -214,14 +214,11 @@ impl SocketTable {
             }
             // Stop listening. Servers call `shutdown` on a listening socket in order to wake a thread that is blocked
             // in `accept`.
-            SocketState::Listener(_) | SocketState::Ipv6Listener if reading => {
-                self.set_state(handle, SocketState::Unconnected)
-            }
-            SocketState::Listener(_) | SocketState::Ipv6Listener => Ok(()),
+            SocketState::Listener(_) if reading => self.set_state(handle, SocketState::Unconnected),
+            SocketState::Listener(_) => Ok(()),
             SocketState::Netlink(_) => fail(libc::EOPNOTSUPP),
             SocketState::Unconnected
-                if self.get(handle)?.protocol == SocketProtocol::UnixDatagram
-                    && self.revision.has(Rule::MoreCalls) =>
+                if self.get(handle)?.protocol == SocketProtocol::UnixDatagram =>
             {
                 self.shut_down_datagrams(handle, reading, writing)
             }

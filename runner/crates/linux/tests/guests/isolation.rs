@@ -186,16 +186,6 @@ fn the_processor_is_simulated_even_in_a_stripped_program() {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
-fn the_seed_orders_the_results_of_epoll_in_revision_3() {
-    let (program, revision) = (program(), 3.try_into().unwrap());
-    let order =
-        |seed| program.simulate(LaunchOptions { revision, ..with(&["epoll"]) }, seed).0.concat();
-    let orders: BTreeSet<String> = (0..30).map(order).collect();
-    assert_eq!(Vec::from_iter(orders), ["012", "021", "102", "120", "201", "210"]);
-}
-
-#[test]
-#[ignore = "needs ptrace and cc"]
 fn polling_for_files_is_slowed_down_but_searching_is_not() {
     assert_eq!(program().simulate(with(&["lookups"]), 0).0, ["0 s", "7 s"]);
 }

@@ -27,18 +27,17 @@ struct LaunchOptions {
     arguments: Vec<String>,
     image: Vec<String>,
     pauses: sim_os::PauseMode,
-    revision: sim_os::KernelRevision,
 }
 
 fn start(
     executable: Executable,
-    LaunchOptions { arguments, image, pauses, revision }: LaunchOptions,
+    LaunchOptions { arguments, image, pauses }: LaunchOptions,
     seed: u64,
 ) -> Result<Guest, Termination> {
     let image = executable.image(&image).expect("the paths exist");
     let mut guest = Guest::boot(
         image,
-        sim_linux::GuestOptions { pauses, revision, ..sim_linux::GuestOptions::default() },
+        sim_linux::GuestOptions { pauses, ..sim_linux::GuestOptions::default() },
         &[],
         ChaCha8Rng::seed_from_u64(seed),
     )?;

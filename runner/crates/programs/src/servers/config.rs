@@ -115,8 +115,6 @@ pub(crate) struct Config {
     pub(super) fsync: Option<FsyncSemantics>,
     /// Whether to add system calls to the trace.
     pub(super) strace: bool,
-    #[serde(deserialize_with = "crate::config::kernel_revision")]
-    pub(super) kernel: sim_os::KernelRevision,
     /// Where threads can be paused between system calls.
     #[serde(deserialize_with = "crate::pause_mode::parse")]
     pub(super) pauses: sim_os::PauseMode,

@@ -8,12 +8,10 @@
 //! | `missing_features` | another seed | Can the test pass without `inotify` and terminals? |
 //! | `interruptions` | no faults from a crash on | Has that crash hidden a hang or a failure? |
 //! | `script` | an unanswered request is repeated | Had the server hung? |
-//! | `kernel` | the latest kernel | Does a pass depend on an earlier revision? |
 
 pub(crate) mod baseline;
 mod hidden;
 mod interruptions;
-pub(crate) mod kernel;
 mod missing_features;
 mod script;
 mod stalls;
@@ -62,23 +60,14 @@ impl FinishedRun<'_> {
         let rule = self
             .rule
             .filter(|rule| self.has_ended && !rule.may_be_stuck && self.machines.have_booted());
-        let kernel = self.scenario.kernel_control();
-        if rule.is_none() && kernel.is_none() {
-            return;
-        }
+        let Some(rule) = rule else { return };
         let preview = self.preview(report, findings);
         if !preview.has_passed() {
             return;
         }
-        let doubt = rule.and_then(|rule| {
-            interruptions::examine(self, rule, &preview.ending, report)
-                .or_else(|| script::examine(self, rule))
-        });
-        match (doubt, kernel) {
-            (Some(doubt), _) => findings.doubts.push(doubt),
-            (None, Some(kernel)) => findings.doubts.extend(kernel.examine(report, self.scenario)),
-            (None, None) => {}
-        }
+        let doubt = interruptions::examine(self, rule, &preview.ending, report)
+            .or_else(|| script::examine(self, rule));
+        findings.doubts.extend(doubt);
     }
 
     /// Returns the report that the run would have without further findings.

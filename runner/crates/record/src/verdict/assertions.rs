@@ -142,11 +142,6 @@ impl AssertionTallies {
         }
     }
 
-    /// Makes the assertions about coverage optional, because a single run cannot be expected to reach them.
-    pub(crate) fn require_only_always(&mut self) {
-        self.0.iter_mut().for_each(|it| it.is_optional |= it.kind != AssertionKind::Always);
-    }
-
     pub(crate) fn iter(&self) -> impl Iterator<Item = &AssertionTally> {
         self.0.iter()
     }

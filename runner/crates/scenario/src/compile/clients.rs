@@ -22,7 +22,6 @@ use crate::read::de::{MapEntries, Spanned};
 use crate::read::schema::{
     ClientsSpec, OptionalField, PercentOrWeight, ScenarioDocument, ScriptedRequestSpec,
 };
-use crate::read::splice::has_config;
 use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::NodeNames;
 use sim_text::suggest;
@@ -158,11 +157,9 @@ pub(super) fn queue(document: &ScenarioDocument) -> bool {
     queue.unwrap_or_else(|| has_client_scripts(document))
 }
 
-/// Returns how many clients `clients.rate` may add for programs, in which each takes a thread or a connection. Runs that
-/// were stored with an earlier revision of the kernel had none.
-pub(super) fn spare_clients(written: &Node, facts: &ProtocolMetadata) -> u32 {
-    let is_earlier = has_config(written, "kernel", |it| matches!(it.text(), Some("1" | "2" | "3")));
-    if facts.runs_programs && !is_earlier { 64 } else { 0 }
+/// Returns how many clients `clients.rate` may add for programs, in which each takes a thread or a connection.
+pub(super) const fn spare_clients(facts: &ProtocolMetadata) -> u32 {
+    if facts.runs_programs { 64 } else { 0 }
 }
 
 /// Returns open-loop pacing for scripted clients, because each of their requests becomes due at the time given in the

@@ -40,8 +40,6 @@ impl Variations {
         // A listed pause names an address in one build, so it would miss the race in any other.
         let mut exact = pauses::unpinned(draft.with("regression", None))
             .with_list("schedule", schedule.clone());
-        // An earlier kernel only serves to repeat the exact case, and lacks the later checks.
-        exact = exact.on_latest_kernel();
         if !has_ending {
             // Leaving out the schedule must not add an ending, for which the scenario was not shrunk.
             exact = exact.with_ending(Some(disabled_section()));

@@ -100,9 +100,7 @@ impl Scenario<'_> {
             (None, Some(first)) => ComposeFiles::Listed(first, listed.collect()),
             (file, _) => ComposeFiles::Single(file.unwrap_or_default().into()),
         };
-        let kernel = text("kernel").and_then(|it| it.parse::<u32>().ok()?.try_into().ok());
-        let Some(project) = files.inspect(&variables.collect(), kernel.unwrap_or_default()).project
-        else {
+        let Some(project) = files.inspect(&variables.collect()).project else {
             return self.fill(&["nodes"], list(vec![scalar("n0")]));
         };
         let plain_test = config.get("test").filter(|it| it.value != Value::Null);

@@ -21,7 +21,7 @@ use serde_json::json;
 use sim_core::id::ClientId;
 use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_linux::Executable;
-use sim_os::{Disk, PauseMode, Rule, SharedVolume, Snapshot};
+use sim_os::{Disk, PauseMode, SharedVolume, Snapshot};
 use sim_probe::assertions::RunAssertions;
 use sim_probe::machine::{MachineReport, RunLink};
 use sim_probe::{Observation, Probe, endless};
@@ -229,14 +229,10 @@ impl ClusterInstallation {
 /// Removes the settings in which a swarm and the rows of a table differ, so that they all share one installation.
 fn without_run_settings(config: &Config) -> Config {
     let mut config = config.clone();
-    if config.kernel.has(Rule::SharedInstallation) {
-        (config.pauses, config.control_runs) = (PauseMode::Off, None);
-        (config.test_interval, config.start_delay) = (None, None);
-        // The other actions bring programs, which the set-up may rely on.
-        config
-            .actions
-            .retain(|_, it| it.run.is_some() || it.damage.is_some() || it.upgrade.is_some());
-    }
+    (config.pauses, config.control_runs) = (PauseMode::Off, None);
+    (config.test_interval, config.start_delay) = (None, None);
+    // The other actions bring programs, which the set-up may rely on.
+    config.actions.retain(|_, it| it.run.is_some() || it.damage.is_some() || it.upgrade.is_some());
     config
 }
 

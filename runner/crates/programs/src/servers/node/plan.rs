@@ -23,7 +23,6 @@ use sim_core::report::{Evidence, ReasonKind};
 use sim_core::subject::Subject as _;
 use sim_core::{Duration, NodeId};
 use sim_linux::{Command, GuestOptions, HostFileSystemView, TestFolder};
-use sim_os::Rule;
 use sim_probe::test_kind::TestKind;
 use sim_text::intern::intern;
 
@@ -55,8 +54,7 @@ pub(super) const ACTION_LOG: &str = "/dev/sim/actions";
 /// The input of a crash test's check.
 pub(super) const PRINTED_FILE: &str = "/dev/sim/printed";
 
-/// Links a test's files into its working directory. Containers and earlier kernel revisions use this instead of a
-/// [`TestFolder`].
+/// Links a test's files into its working directory. Containers use this instead of a [`TestFolder`].
 const LINK_FILES: &str = r#"for file in /app/*; do [ ! -e "$file" ] || [ -e "/data/${file#/app/}" ] || ln -s "$file" /data; done"#;
 
 /// How long a test command may take by default. Only a late final command is a violation, so its limit is generous.
@@ -180,8 +178,7 @@ impl LaunchPlan {
         };
         let mut setup = render("setup", &config.setup)?;
         let plain_test = tests.iter().find(|it| it.kind == TestKind::Plain);
-        let test_folder =
-            plain_test.filter(|_| inside.is_none()).and_then(|it| planner.test_folder(it));
+        let test_folder = plain_test.filter(|_| inside.is_none()).map(|it| planner.test_folder(it));
         if plain_test.is_some() && test_folder.is_none() && !config.image.is_empty() {
             setup = Some(format!("{}\n{LINK_FILES}", setup.unwrap_or_default()));
         }
@@ -288,7 +285,7 @@ impl LaunchPlan {
     }
 
     pub(super) fn stop_grace_period(&self) -> Option<Duration> {
-        self.service.as_ref()?.stop_grace_period
+        Some(self.service.as_ref()?.stop_grace_period)
     }
 
     pub(super) fn error(&self, key: &'static str, what: String, fix: &str) -> ConfigError {
@@ -394,21 +391,19 @@ impl<'a> LaunchPlanBuilder<'a> {
             self.layout.service(self.node).into_iter().flat_map(|it| it.extra_hosts.clone()),
         );
         // Like the machine that runs Docker, a node outside the project reaches the published ports.
-        if config.service.is_none() && config.kernel.has(Rule::ProjectNetwork) {
+        if config.service.is_none() {
             network.forwarded_ports = self.layout.published_ports();
         }
         GuestOptions {
             own_name: self.layout.ambiguous_hostname(self.node).cloned(),
-            revision: config.kernel,
             pauses: config.pauses,
             node: self.node.0,
             files,
-            sdk_channel: (config.listens_to_sdks() && config.kernel.has(Rule::SdkLibrary))
-                .then_some(SDK_CHANNEL),
+            sdk_channel: config.listens_to_sdks().then_some(SDK_CHANNEL),
             is_server: true,
-            disk_model: config.fsync.unwrap_or(usual_model).model(config.kernel),
+            disk_model: config.fsync.unwrap_or(usual_model).model(),
             trace_calls: config.strace,
-            is_line_buffered: config.needs_every_line() && config.kernel.has(Rule::LineBuffering),
+            is_line_buffered: config.needs_every_line(),
             ..network
         }
     }

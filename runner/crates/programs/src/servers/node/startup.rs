@@ -12,7 +12,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 use sim_core::check::fail_assertion;
 use sim_core::{Duration, NodeId, Time};
 use sim_linux::host_cpu_time;
-use sim_os::Rule;
 use sim_probe::machine::{FinalCheck, Idleness};
 use sim_probe::test_kind::TestKind;
 use sim_probe::test_load::MachineTraits;
@@ -153,8 +152,7 @@ impl Startup<'_> {
         traits.only_tests = plan.only_tests();
         if let Some(service) = &plan.service {
             traits.has_dependants = service.has_dependants;
-            let may_move =
-                !service.has_fixed_address && plan.machine.revision.has(Rule::RunningNames);
+            let may_move = !service.has_fixed_address;
             let is_free = |address: &Ipv4Addr| self.plans.iter().all(|it| it.address() != *address);
             traits.spare_address = (plan.address()..).find(is_free).filter(|_| may_move);
         }

@@ -3,7 +3,6 @@
 use regex_lite::Regex;
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, MachinePrograms};
 use sim_core::{NodeId, hash};
-use sim_os::Rule;
 use sim_probe::test_kind::TestKind;
 
 use super::LaunchPlan;
@@ -42,7 +41,7 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
     if let Some(period) = plan.stop_grace_period() {
         review.remark(node, ConfigDiagnosticKind::StopGracePeriod(period), "");
     }
-    if plan.service.is_none() && config.kernel.has(Rule::RunningNames) {
+    if plan.service.is_none() {
         review.remark(
             node,
             ConfigDiagnosticKind::SetOnce { key: "address", hash: hash::content(&config.address) },

@@ -8,7 +8,6 @@ use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSub
 use sim_core::subject::{CoveragePoint, Flaw, NameKind, Renames};
 use sim_histories::{Model, Specification};
 
-use crate::run::controls::kernel::KernelControl;
 use crate::run::scenario::prepared::PreparedScenario;
 use crate::run::scenario::runnable::RunnableScenario;
 use crate::run::scenario::startup;
@@ -285,12 +284,6 @@ impl RegisteredProtocol {
             && let Some(measured) = startup::measure(&runnable, patience)
         {
             runnable.scenario.allow_for_startup(measured);
-        }
-        if self.facts.runs_programs
-            && let Some(source) = parsed.source_if_kernel_is_earlier()
-        {
-            runnable.kernel_control =
-                Some(Box::new(KernelControl::new(self.clone(), source.clone())));
         }
         Ok(runnable)
     }

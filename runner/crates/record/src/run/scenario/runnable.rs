@@ -25,7 +25,6 @@ use tracing::Level;
 
 pub(crate) use self::start::RunSetup;
 use crate::measures::measure::{MeasuredQuantity, QuantityKind};
-use crate::run::controls::kernel::KernelControl;
 use crate::run::files::recording::{DecisionLog, EventLogRecorder};
 use crate::run::process::watch;
 use crate::trace::named_environment::EnvironmentWithNames;
@@ -43,8 +42,6 @@ pub(crate) struct RunnableScenario {
     pub(crate) seeds_hash_maps: bool,
     /// Whether the command will also run variations of this scenario.
     pub(crate) relies_on_variations: bool,
-    /// Set if programs run on an earlier revision of the kernel.
-    pub(super) kernel_control: Option<Box<KernelControl>>,
     /// The scripted operations of each client.
     listed: Vec<Vec<TaskId>>,
 }
@@ -58,15 +55,7 @@ impl RunnableScenario {
         let facts = sim_scenario::with_declared_names(facts, &*terms);
         let asks = scenario.asks.iter();
         let listed = asks.map(|asks| asks.iter().map(|ask| ask.task).collect()).collect();
-        Self {
-            scenario,
-            terms,
-            facts,
-            seeds_hash_maps: false,
-            relies_on_variations: false,
-            kernel_control: None,
-            listed,
-        }
+        Self { scenario, terms, facts, seeds_hash_maps: false, relies_on_variations: false, listed }
     }
 
     pub(crate) const fn outline(&self) -> &ScenarioSettings {
@@ -76,11 +65,6 @@ impl RunnableScenario {
     /// The rules that all seeds share. Only the ending differs between them, and [`RunSetup`] has that of one seed.
     pub(crate) const fn rules(&self) -> &RunRules {
         &self.scenario.rules
-    }
-
-    /// Returns the control run on the latest kernel, if a pass needs one. Variations run on that kernel anyway.
-    pub(crate) fn kernel_control(&self) -> Option<&KernelControl> {
-        self.kernel_control.as_deref().filter(|_| !self.relies_on_variations)
     }
 
     /// The names of the nodes.

@@ -2,7 +2,7 @@
 
 use regex_lite::Regex;
 use sim_core::report::{Evidence, Warning, WarningKind, warn};
-use sim_os::{BuiltinFsEntry, Device, Rule};
+use sim_os::{BuiltinFsEntry, Device};
 use sim_probe::Observation;
 use sim_probe::assertions::{AssertionKind, AssertionOutcome};
 use sim_text::intern::intern;
@@ -65,9 +65,7 @@ impl Host {
         outcome: AssertionOutcome,
         is_optional: bool,
     ) {
-        // An earlier revision can lose assertions, so its control run decides which ones must be reached.
         let is_optional = is_optional
-            || !self.plan.machine.revision.has(Rule::SdkLibrary)
             || is_listed(&self.plan.optional_assertions, &key.0)
             || is_listed(&self.plan.known_failures, &key.0);
         self.link.report().assertions.add(key, outcome, is_optional);
@@ -76,8 +74,7 @@ impl Host {
     /// Whether `known_failures` has one of the names of a test command.
     pub(super) fn is_known_test(&self, test: &TestCommand) -> bool {
         let mut names = test.short_names.iter().chain([&test.name]);
-        self.plan.machine.revision.has(Rule::WholeKnownFailures)
-            && names.any(|name| is_listed(&self.plan.known_failures, name))
+        names.any(|name| is_listed(&self.plan.known_failures, name))
     }
 
     /// Counts the failure of an assertion if the config lists it as known, and returns whether it does. `test` is the test

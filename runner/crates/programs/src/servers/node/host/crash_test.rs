@@ -7,7 +7,7 @@
 use sim_core::Time;
 use sim_core::report::FailureKind;
 use sim_linux::{JobId, Leftover, Termination};
-use sim_os::{BuiltinFsEntry, Rule};
+use sim_os::BuiltinFsEntry;
 use sim_text::intern::intern;
 
 use super::assertions::warn_unless_reached;
@@ -106,8 +106,7 @@ impl Host {
 
     /// In a cluster, any node can reach [`CHECKED`], so each also has a point of its own.
     fn own_check_point(&self) -> Option<&'static str> {
-        let machine = &self.plan.machine;
-        (machine.hosts.len() > 1 && machine.revision.has(Rule::Completion))
+        (self.plan.machine.hosts.len() > 1)
             .then(|| intern(&format!("{CHECKED}_on_{}", self.plan.host())))
     }
 
@@ -135,9 +134,7 @@ impl Host {
     }
 
     fn move_deadline_of_check(&mut self, to: Option<Time>) {
-        if self.plan.machine.revision.has(Rule::Completion)
-            && let CrashTestPhase::Checking { deadline, .. } = &mut self.crash_test
-        {
+        if let CrashTestPhase::Checking { deadline, .. } = &mut self.crash_test {
             *deadline = to;
         }
     }
@@ -151,9 +148,7 @@ impl Host {
     /// Emits the last line of a workload or a check that will never complete it.
     pub(super) fn flush_crash_test(&mut self, ended_job: Option<JobId>) {
         let is_over = |job| ended_job == Some(job) || self.is_parked(job);
-        if self.plan.machine.revision.has(Rule::LineBuffering)
-            && self.crash_test.job().is_some_and(is_over)
-        {
+        if self.crash_test.job().is_some_and(is_over) {
             self.guest.machine().flush_standard_streams();
         }
     }
@@ -185,7 +180,6 @@ impl Host {
         leftover: Option<Leftover>,
         stack: &str,
     ) -> Result<(), ConfigError> {
-        let checks_completion = self.plan.machine.revision.has(Rule::Completion);
         let has_met_disk_error = self.has_disk_error()
             && matches!(self.crash_test, CrashTestPhase::Checking { had_disk_error: false, .. });
         let is_check = matches!(self.crash_test, CrashTestPhase::Checking { .. });
@@ -194,9 +188,7 @@ impl Host {
         let lacks_done_line = self.awaits_done_line_of_workload();
         self.crash_test = CrashTestPhase::Idle;
         self.forget_deadline_of_check();
-        if let Some(leftover) =
-            leftover.filter(|_| checks_completion && *end == Termination::Exited(0))
-        {
+        if let Some(leftover) = leftover.filter(|_| *end == Termination::Exited(0)) {
             return Err(self.unfinished_child(key, &format!("`{key}`"), &leftover));
         }
         match end {
@@ -215,7 +207,7 @@ impl Host {
                 return Err(self.plan.error(key, failure, "correct the command"));
             }
             // The run does not reach `checked`, so it is no evidence either.
-            _ if has_met_disk_error && checks_completion => {}
+            _ if has_met_disk_error => {}
             _ if is_check => self.fail_check("failed check", &format!("{end}{stack}")),
             _ if self.has_bad_disk() => self.note_failure_on_bad_disk(end),
             _ => self.fail("failed workload", failure + stack),
@@ -227,14 +219,8 @@ impl Host {
     /// workload printed nothing.
     fn report_missing_input(&mut self) {
         let has_input = self.notes(|notes| notes.printed.as_ref().is_some_and(|it| !it.is_empty()));
-        if has_input || self.guest.is_watched_file_unread() {
-            return;
-        }
-        if self.plan.machine.revision.has(Rule::Completion) {
+        if !has_input && !self.guest.is_watched_file_unread() {
             self.link.report().has_check_without_input = true;
-        } else {
-            let text = "the workload printed no line before a crash; if it should have, make it flush its standard output";
-            warn_unless_reached(CHECK_HAD_INPUT, text.into());
         }
     }
 

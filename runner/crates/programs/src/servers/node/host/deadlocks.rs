@@ -2,7 +2,6 @@
 
 use sim_core::Time;
 use sim_linux::JobId;
-use sim_os::Rule;
 
 use super::{ConfigError, CrashTestPhase, Host, HostOutput, RESTART_DELAY, ServerPhase};
 use crate::linux::DEADLOCKED;
@@ -58,9 +57,7 @@ impl Host {
         job: JobId,
         key: &'static str,
     ) -> Result<Option<&'static str>, ConfigError> {
-        if !self.plan.machine.revision.has(Rule::DeadlocksWithoutRequests)
-            || self.guest.futex_waiters(job) < 2
-        {
+        if self.guest.futex_waiters(job) < 2 {
             return Ok(None);
         }
         if self.guest.awaits_own_thread(job) && !self.guest.may_be_woken_by_signal(job) {

@@ -2,7 +2,6 @@
 
 use sim_core::{Duration, Time};
 use sim_linux::Termination;
-use sim_os::Rule;
 
 use super::Host;
 
@@ -63,7 +62,7 @@ impl Host {
 
     /// Returns why a test that has failed on a bad disk has probably not just given up. Damaged data can be read at any time.
     pub(super) fn why_not_given_up(&mut self, end: &Termination) -> Option<String> {
-        if !self.plan.machine.revision.has(Rule::Completion) || self.has_damaged_data() {
+        if self.has_damaged_data() {
             None
         } else if *end == Termination::Killed(SIGSEGV) {
             Some(format!(

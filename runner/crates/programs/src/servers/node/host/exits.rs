@@ -4,7 +4,6 @@ use sim_compose::RestartPolicy;
 use sim_core::report::{ReasonKind, Warning, warn};
 use sim_core::{Duration, Time};
 use sim_linux::{JobExit, JobId, Leftover, Termination};
-use sim_os::Rule;
 
 use super::{ConfigError, HEALTH_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase};
 use crate::servers::config::StopSignal;
@@ -54,9 +53,7 @@ impl Host {
 
     /// Lets the helpers of a program that is the test, such as `tee`, finish after it has exited.
     pub(super) fn await_children(&mut self, job: JobId) {
-        if self.plan.machine.revision.has(Rule::Completion) {
-            self.guest.await_children(job, CHILDREN_LIMIT);
-        }
+        self.guest.await_children(job, CHILDREN_LIMIT);
     }
 
     pub(super) fn on_exit(

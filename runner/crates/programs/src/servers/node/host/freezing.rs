@@ -3,7 +3,6 @@
 //! The supervisor is frozen with them, so it starts nothing and enforces no deadline until the pause is over.
 
 use sim_core::{NodeId, Time};
-use sim_os::Rule;
 use sim_os::net::Packet;
 
 use super::{Host, HostInput};
@@ -19,9 +18,7 @@ pub(super) enum FreezeState {
 
 impl Host {
     pub(in crate::servers::node) fn freeze(&mut self) {
-        if self.plan.machine.revision.has(Rule::FrozenProcesses) {
-            self.freeze = FreezeState::Frozen;
-        }
+        self.freeze = FreezeState::Frozen;
     }
 
     pub(in crate::servers::node) fn is_frozen(&self) -> bool {

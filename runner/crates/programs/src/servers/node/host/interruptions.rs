@@ -2,7 +2,6 @@
 
 use sim_core::NodeId;
 use sim_core::report::{Warning, WarningKind, warn};
-use sim_os::Rule;
 use sim_os::net::Packet;
 
 use super::Host;
@@ -43,8 +42,7 @@ impl Host {
     pub(super) fn examines_every_interruption(&self) -> bool {
         let (plan, cluster) = (&self.plan, &self.plan.cluster);
         let by_default = (cluster.checks_logs || !cluster.is_project)
-            && !(cluster.has_client || cluster.has_test_commands)
-            && plan.machine.revision.has(Rule::Completion);
+            && !(cluster.has_client || cluster.has_test_commands);
         plan.control_runs.map_or(by_default, |it| it == ControlRuns::All)
     }
 }

@@ -1,7 +1,6 @@
 //! Starts and stops a container as Docker does.
 
 use sim_core::{Duration, NodeId, Time};
-use sim_os::Rule;
 use sim_probe::machine::POLL_INTERVAL;
 
 use super::{ConfigError, Host, HostInput};
@@ -43,13 +42,13 @@ impl RestartBackoff {
 }
 
 impl Host {
-    pub(super) fn has_container_life_cycle(&self) -> bool {
-        self.plan.image_name.is_some() && self.plan.machine.revision.has(Rule::ContainerLifeCycle)
+    pub(super) fn is_container(&self) -> bool {
+        self.plan.image_name.is_some()
     }
 
     /// Ends a container whose main program has been stopped. As after a `kill`, nothing but its disk is left.
     pub(super) fn end_container(&mut self) {
-        if self.has_container_life_cycle() {
+        if self.is_container() {
             self.cancel_health_check();
             self.kill_tests_in_container();
             self.guest.reset_container();

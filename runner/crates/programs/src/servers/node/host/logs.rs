@@ -4,7 +4,6 @@ use std::borrow::Cow;
 
 use regex_lite::Regex;
 use sim_linux::{JobExit, Termination};
-use sim_os::Rule;
 
 use super::{Host, HostOutput, ServerPhase};
 use crate::log::{clipped, without_colours};
@@ -49,23 +48,17 @@ impl Host {
     /// A server's first start often logs errors that later ones must not, so the installation is exempt. A program without
     /// clients begins its test as soon as it is ready, however.
     fn is_exempt_from_forbid(&self) -> bool {
-        let is_testing = matches!(self.phase, ServerPhase::Ready(Some(_)))
-            && !self.plan.cluster.is_driven()
-            && self.plan.machine.revision.has(Rule::Completion);
+        let is_testing =
+            matches!(self.phase, ServerPhase::Ready(Some(_))) && !self.plan.cluster.is_driven();
         self.is_installing && !is_testing
     }
 
     /// Returns whether the line has failed the run.
     pub(super) fn fail_if_forbidden(&mut self, program: &str, line: &LogLine<'_>) -> bool {
-        let is_shown = if self.plan.machine.revision.has(Rule::LineBuffering) {
-            LogLine::shows
-        } else {
-            LogLine::matches
-        };
         if self.is_exempt_from_forbid() {
             return false;
         }
-        if let Some(pattern) = self.plan.forbidden.iter().find(|it| is_shown(line, it)) {
+        if let Some(pattern) = self.plan.forbidden.iter().find(|it| line.shows(it)) {
             let text = format!(
                 "the {program} on {} logged a forbidden line: {}",
                 self.plan.host(),
@@ -92,7 +85,7 @@ impl Host {
     /// A line may never get its newline, because a machine has no step when it crashes or when its run ends. It therefore counts
     /// as soon as it matches however it continues. `^error$` must not match the beginning of `errors: 0`.
     pub(super) fn check_incomplete_lines(&mut self) {
-        if self.plan.forbidden.is_empty() || !self.plan.machine.revision.has(Rule::LineBuffering) {
+        if self.plan.forbidden.is_empty() {
             return;
         }
         for line in self.incomplete_lines() {
@@ -117,10 +110,7 @@ impl Host {
     /// A line that is forbidden as it stands might have continued harmlessly, so it is neither a violation nor a pass.
     pub(super) fn find_cut_off_line(&mut self) -> Option<String> {
         let plan = self.plan.clone();
-        if plan.forbidden.is_empty()
-            || self.is_exempt_from_forbid()
-            || !plan.machine.revision.has(Rule::LineBuffering)
-        {
+        if plan.forbidden.is_empty() || self.is_exempt_from_forbid() {
             return None;
         }
         let is_forbidden = |line: &String| {
@@ -143,20 +133,17 @@ impl Host {
 
     /// Whether the server has died of the signal that was to stop it, possibly in the middle of a line.
     pub(super) fn is_cut_short(&self, exit: &JobExit) -> bool {
-        self.plan.machine.revision.has(Rule::LineBuffering)
-            && self.actions.stopping_server() == Some(exit.job)
+        self.actions.stopping_server() == Some(exit.job)
             && matches!(exit.end, Termination::Killed(_))
     }
 
     /// Logs the lines that a stopped server has not completed, without matching them as whole lines.
     pub(super) fn drop_incomplete_lines(&mut self) {
-        if self.plan.machine.revision.has(Rule::LineBuffering) {
-            self.report_cut_off_line();
-            for line in self.guest.machine().take_incomplete_server_lines() {
-                self.server_log.add(&line);
-                self.report_log("server", &line);
-                self.events.push(HostOutput::ServerLog(line));
-            }
+        self.report_cut_off_line();
+        for line in self.guest.machine().take_incomplete_server_lines() {
+            self.server_log.add(&line);
+            self.report_log("server", &line);
+            self.events.push(HostOutput::ServerLog(line));
         }
     }
 
@@ -169,9 +156,7 @@ impl Host {
                 self.progress.is_workload_done = true;
             }
             self.fail_if_forbidden("crash test", &line);
-            if self.plan.machine.revision.has(Rule::CrashTestPoints) {
-                self.events.extend(line.matching(&self.plan.points).map(HostOutput::Reached));
-            }
+            self.events.extend(line.matching(&self.plan.points).map(HostOutput::Reached));
         }
         self.report_log("client", &line);
         self.client_log.add(&line);

@@ -1,7 +1,6 @@
 //! Tells the run whether a program that gets no requests has done anything, and whether it has finished.
 
 use sim_linux::{JobExit, JobId, Termination};
-use sim_os::Rule;
 use sim_probe::machine::{Idleness, Stage};
 use sim_probe::programs::{LONGEST_SLEEP, Role, State};
 
@@ -110,9 +109,7 @@ impl Host {
 
     /// Whether the server will never complete the line that it has begun, which `forbid` must still see.
     pub(super) fn has_parked_server(&self) -> bool {
-        self.plan.machine.revision.has(Rule::Completion)
-            && !self.plan.forbidden.is_empty()
-            && self.phase.job().is_some_and(|job| self.is_parked(job))
+        !self.plan.forbidden.is_empty() && self.phase.job().is_some_and(|job| self.is_parked(job))
     }
 
     pub(super) fn waits_forever(&self, job: JobId) -> bool {
@@ -163,9 +160,6 @@ impl Host {
         let plan = &self.plan;
         if plan.progress.is_some() && plan.done.is_none() {
             return Some(Role::LogsProgress);
-        }
-        if !plan.machine.revision.has(Rule::Completion) {
-            return None;
         }
         if let Some(test) = &plan.crash_test {
             return Some(if test.done.is_some() { Role::LogsDone } else { Role::Workload });
@@ -219,15 +213,14 @@ impl Host {
         if plan.cluster.is_driven() || !plan.checks_itself() {
             return;
         }
-        let needs_evidence = plan.machine.revision.has(Rule::DeadlocksWithoutRequests);
         let has_line = plan.awaits_line();
         let only_forbids = !plan.has_sdk && plan.crash_test.is_none() && !has_line;
         let mut report = self.link.report();
         if !self.is_ready() {
             report.idleness = Some(Idleness::NotReady);
-        } else if needs_evidence && only_forbids && !self.progress.has_logged {
+        } else if only_forbids && !self.progress.has_logged {
             report.idleness = Some(Idleness::EmptyLog);
-        } else if needs_evidence && plan.crash_test.is_some() && !self.progress.has_progressed {
+        } else if plan.crash_test.is_some() && !self.progress.has_progressed {
             report.idleness = Some(Idleness::IdleWorkload);
         } else {
             // The ending has no faults, so its work only counts if the scenario has asked for a line.

@@ -11,7 +11,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use sim_core::NodeId;
-use sim_os::Rule;
 use sim_os::net::Packet;
 
 use super::life_cycle::PostponedStart;
@@ -45,7 +44,7 @@ impl Host {
         state: &Rc<ProjectState>,
         plans: &[Arc<LaunchPlan>],
     ) {
-        if self.plan.service.is_some() && self.plan.machine.revision.has(Rule::RunningNames) {
+        if self.plan.service.is_some() {
             state.on_boot(self.plan.node(), plans);
             self.supervisor().service.has_completed &= !state.is_awaiting_start(self.plan.node());
             let addresses = plans.iter().map(|plan| plan.address()).collect();

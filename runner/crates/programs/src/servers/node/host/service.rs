@@ -55,7 +55,7 @@ pub(super) struct ServiceState {
     doubtful_delay: Duration,
     pub(super) backoff: RestartBackoff,
     pub(super) postponed: Option<PostponedStart>,
-    /// It is `None` in the kernel revisions in which names and addresses are fixed.
+    /// It is `None` unless the node is a service that has joined its project.
     pub(super) project: Option<ProjectView>,
 }
 
@@ -233,7 +233,7 @@ impl Host {
         self.cancel_health_check();
         let may_be_declined =
             exit.end != exit.status && self.link.orders().stage > Stage::Scheduled;
-        let backs_off = self.has_container_life_cycle();
+        let backs_off = self.is_container();
         let mut supervisor = self.supervisor();
         let (history, has_succeeded) =
             (&mut supervisor.service, exit.status == Termination::Exited(0));

@@ -9,7 +9,6 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use sim_core::report::ReasonKind;
 use sim_core::{Duration, Time};
 use sim_linux::{ConnectionAttempts, JobId, Termination};
-use sim_os::Rule;
 use sim_probe::Observation;
 use sim_probe::assertions::{AssertionKind, AssertionOutcome};
 use sim_probe::machine::{Idleness, POLL_INTERVAL, Stage};
@@ -327,9 +326,8 @@ impl Host {
             }
             None => false,
         };
-        let lacks_name = self.plan.machine.revision.has(Rule::RunningNames)
-            && lookups
-                .is_some_and(|it| note_attempt(&mut report.unresolved_names, driver, it.err()));
+        let lacks_name =
+            lookups.is_some_and(|it| note_attempt(&mut report.unresolved_names, driver, it.err()));
         lacks_address || lacks_name
     }
 

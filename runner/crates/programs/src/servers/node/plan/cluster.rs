@@ -7,7 +7,6 @@ use std::path::PathBuf;
 use sim_compose::{Project, Service};
 use sim_core::{Duration, NodeId};
 use sim_linux::GuestOptions;
-use sim_os::Rule;
 use sim_probe::test_kind::TestKind;
 
 use super::volumes::InitialVolumes;
@@ -117,18 +116,6 @@ impl<'a> ClusterLayout<'a> {
                 return Err(ConfigError::new(
                     node,
                     "reuse_first_start",
-                    what,
-                    "set it in the top-level `config`",
-                ));
-            }
-            let differs = |rule| config.kernel.has(rule) != first.kernel.has(rule);
-            if config.compose.is_some()
-                && (differs(Rule::ProjectVolumes) || differs(Rule::RunningNames))
-            {
-                let what = "the nodes of a project must have the same kernel revision";
-                return Err(ConfigError::new(
-                    node,
-                    "kernel",
                     what,
                     "set it in the top-level `config`",
                 ));
@@ -251,8 +238,7 @@ impl<'a> ClusterLayout<'a> {
     /// `buildHostsFile` of Moby's `daemon/libnetwork/sandbox_dns_unix.go`.
     pub(super) fn network_of(&self, node: NodeId) -> GuestOptions {
         let mut network = self.network.clone();
-        if self.service(node).is_some() && self.configs[node.index()].kernel.has(Rule::RunningNames)
-        {
+        if self.service(node).is_some() {
             for (other, _) in self.nodes().filter(|(other, _)| self.service(*other).is_some()) {
                 network.aliases.retain(|(_, address)| *address != self.network.address_of(other.0));
                 network.unlisted_hosts.extend((other != node).then_some(other.0));

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use sim_compose::Service;
 use sim_images::{Image, ImageError};
 use sim_linux::{Command, ContainerRoot, ContainerUser, Executable, GuestOptions};
-use sim_os::{KernelRevision, MountMode, Owner};
+use sim_os::{MountMode, Owner};
 
 use super::{ConfigError, LaunchPlanBuilder};
 use crate::cache;
@@ -80,13 +80,6 @@ impl LaunchPlanBuilder<'_> {
             (None, Some(service)) => ("compose", service.image.clone()),
             (None, None) => return Ok(None),
         };
-        if self.config.kernel == KernelRevision::FIRST {
-            return Err(self.error(
-                "kernel",
-                "the first kernel has no containers",
-                "remove this key",
-            ));
-        }
         let image = open_image(&name, self.config.images.as_deref())
             .map_err(|it| self.error(key, it.what, it.fix))?;
         Ok(Some((key, name, image)))

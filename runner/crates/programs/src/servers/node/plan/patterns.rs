@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use regex_lite::Regex;
-use sim_os::Rule;
 use sim_text::intern::intern;
 
 use super::{ConfigError, LaunchPlanBuilder};
@@ -45,11 +44,8 @@ impl LaunchPlanBuilder<'_> {
     }
 
     fn pattern_text(&self, key: &'static str, template: &str) -> Result<String, ConfigError> {
-        let mut pattern = self.render(key, template)?;
         // Within double quotes, YAML turns the word boundary `\b` into a backspace, which would never match.
-        if self.config.kernel.has(Rule::LineBuffering) {
-            pattern = pattern.replace('\x08', r"\b");
-        }
+        let pattern = self.render(key, template)?.replace('\x08', r"\b");
         // Strip the trailing newline of a YAML block scalar, which would stop the pattern from matching any log line.
         Ok(pattern.trim_end_matches('\n').into())
     }
@@ -59,7 +55,7 @@ impl LaunchPlanBuilder<'_> {
         const KEY: &str = "known_failures";
         let compile = |template: &String| {
             let entry = self.pattern_text(KEY, template)?;
-            if entry.starts_with('^') || !self.config.kernel.has(Rule::WholeKnownFailures) {
+            if entry.starts_with('^') {
                 return self.pattern(KEY, template);
             }
             let refuse = |what| {

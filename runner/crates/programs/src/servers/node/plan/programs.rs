@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 use sim_linux::{
     Command, Executable, HostFileSystemView, SDK_DIRECTORY, SDK_VARIABLES, STOP_FAULTS,
 };
-use sim_os::Rule;
 
 use super::{ConfigError, CrashTest, LaunchPlanBuilder, PRINTED_FILE, SDK_OUTPUT};
 
@@ -278,21 +277,13 @@ impl LaunchPlanBuilder<'_> {
         written.entry("GOMAXPROCS".into()).or_insert_with(|| "1".into());
         if self.config.listens_to_sdks() {
             written.insert("ANTITHESIS_SDK_LOCAL_OUTPUT".into(), SDK_OUTPUT.into());
-            if self.config.kernel.has(Rule::SdkLibrary) {
-                written.insert("ANTITHESIS_OUTPUT_DIR".into(), SDK_DIRECTORY.into());
-            }
-            if self.config.kernel.has(Rule::SdkConventions) {
-                written.insert(STOP_FAULTS.0.into(), STOP_FAULTS.1.into());
-            }
-        } else if self.config.antithesis.is_none() && self.config.kernel.has(Rule::SdkLibrary) {
+            written.insert("ANTITHESIS_OUTPUT_DIR".into(), SDK_DIRECTORY.into());
+            written.insert(STOP_FAULTS.0.into(), STOP_FAULTS.1.into());
+        } else if self.config.antithesis.is_none() {
             // Without these variables, a program may drop its assertions, and nothing would show that it has any.
             for (name, value) in SDK_VARIABLES {
                 written.entry(name.into()).or_insert_with(|| value.into());
             }
-        }
-        // Later kernels make Python flush whole lines. Without a buffer, it splits each line into several writes.
-        if self.config.needs_every_line() && !self.config.kernel.has(Rule::LineBuffering) {
-            written.entry("PYTHONUNBUFFERED".into()).or_insert_with(|| "1".into());
         }
         Ok(written.iter().map(|(name, value)| format!("{name}={value}")).collect())
     }

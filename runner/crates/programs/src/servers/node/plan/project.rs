@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use sim_compose::{Inspection, MergeRules, Project};
+use sim_compose::{Inspection, Project};
 use sim_core::NodeId;
-use sim_os::{KernelRevision, Rule};
 
 use super::ConfigError;
 use super::container::{USUAL_FOLDER, open_image};
@@ -14,15 +13,11 @@ use crate::servers::config::ComposeFiles;
 
 impl ComposeFiles {
     /// Returns the main file, and those that override it.
-    fn paths(
-        &self,
-        variables: &BTreeMap<String, String>,
-        kernel: KernelRevision,
-    ) -> (&Path, Vec<PathBuf>) {
+    fn paths(&self, variables: &BTreeMap<String, String>) -> (&Path, Vec<PathBuf>) {
         match self {
             Self::Single(file) => {
                 let file = Path::new(file);
-                (file, Project::implied_overrides(merge_rules(kernel), file, variables))
+                (file, Project::implied_overrides(file, variables))
             }
             Self::Listed(file, others) => {
                 (Path::new(file), others.iter().map(PathBuf::from).collect())
@@ -33,15 +28,10 @@ impl ComposeFiles {
     pub(in crate::servers::node) fn inspect(
         &self,
         variables: &BTreeMap<String, String>,
-        kernel: KernelRevision,
     ) -> Inspection {
-        let (file, overrides) = self.paths(variables, kernel);
-        Project::inspect_with(merge_rules(kernel), file, &overrides, variables)
+        let (file, overrides) = self.paths(variables);
+        Project::inspect(file, &overrides, variables)
     }
-}
-
-const fn merge_rules(kernel: KernelRevision) -> MergeRules {
-    if kernel.has(Rule::ComposeMerging) { MergeRules::Compose } else { MergeRules::Legacy }
 }
 
 /// Reads the project, if there is one. An error lists all refusals, or all missing images.
@@ -49,7 +39,7 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<Project>, ConfigError> {
     let config = &configs[0];
     let Some(files) = &config.compose else { return Ok(None) };
     let error = |what, fix| ConfigError::new(NodeId(0), "compose", what, fix);
-    let Inspection { project, refusals, .. } = files.inspect(&config.vars, config.kernel);
+    let Inspection { project, refusals, .. } = files.inspect(&config.vars);
     if let Some((first, others)) = refusals.split_first() {
         let others = others.iter().map(|it| format!("\nalso: {}; {}", it.what, it.fix));
         return Err(error(first.what.clone(), first.fix.clone() + &String::from_iter(others)));
@@ -68,7 +58,7 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<Project>, ConfigError> {
         true => first.what.clone(),
         false => format!("{}; also missing: {}", first.what, others.join(", ")),
     };
-    let (file, overrides) = files.paths(&config.vars, config.kernel);
+    let (file, overrides) = files.paths(&config.vars);
     let paths = [vec![file.to_owned()], overrides].concat();
     let folder = Path::new(config.images.as_deref().unwrap_or(USUAL_FOLDER));
     let command =
@@ -93,14 +83,14 @@ pub(crate) fn review_project(
     };
     let variables = BTreeMap::new();
     if let ComposeFiles::Single(_) = compose {
-        let (file, added) = compose.paths(&variables, KernelRevision::LATEST);
+        let (file, added) = compose.paths(&variables);
         let folder = file.parent().unwrap_or(file);
         for file in &added {
             shown_files
                 .push(shown_files[0].with_file_name(file.strip_prefix(folder).unwrap_or(file)));
         }
     }
-    let Inspection { project, refusals, .. } = compose.inspect(&variables, KernelRevision::LATEST);
+    let Inspection { project, refusals, .. } = compose.inspect(&variables);
     let command = project.map(|project| {
         let images =
             project.services.iter().map(|it| it.image.as_str()).filter(|it| !it.is_empty());

@@ -3,7 +3,6 @@
 use sim_compose::{Condition, RestartPolicy, Service};
 use sim_core::{Duration, NodeId};
 use sim_linux::Command;
-use sim_os::Rule;
 
 use super::container::Container;
 use super::{ConfigError, LaunchPlanBuilder};
@@ -26,8 +25,8 @@ pub(crate) struct ServicePlan {
     pub(crate) dependencies: Vec<(NodeId, Condition)>,
     pub(crate) health_check: Option<HealthCheck>,
     pub(crate) restart: RestartPolicy,
-    /// How long it may take to obey its stop signal. Earlier kernel revisions have no such period.
-    pub(crate) stop_grace_period: Option<Duration>,
+    /// How long it may take to obey its stop signal.
+    pub(crate) stop_grace_period: Duration,
     /// How long its container does nothing in the start-up.
     pub(crate) start_delay: Option<Duration>,
     /// Whether the compose file or the scenario has chosen its address.
@@ -75,7 +74,7 @@ impl LaunchPlanBuilder<'_> {
                 .collect(),
             health_check: health_check(service, container).filter(|_| self.config.ready.is_none()),
             restart: service.restart,
-            stop_grace_period: grace_period_of(service, self.config),
+            stop_grace_period: grace_period_of(service),
             start_delay: self.config.start_delay,
             has_fixed_address: service.address.or(self.config.address).is_some(),
             has_dependants: [Condition::Started, Condition::Healthy, Condition::Completed]
@@ -100,14 +99,14 @@ impl LaunchPlanBuilder<'_> {
 /// Returns the grace period of the service that a node runs, without building its plan.
 pub(in crate::servers) fn stop_grace_period(config: &Config) -> Option<Duration> {
     let (name, files) = config.service.as_ref().zip(config.compose.as_ref())?;
-    let project = files.inspect(&config.vars, config.kernel).project?;
-    grace_period_of(project.services.iter().find(|it| it.name == *name)?, config)
+    let project = files.inspect(&config.vars).project?;
+    project.services.iter().find(|it| it.name == *name).map(grace_period_of)
 }
 
 /// Compose rounds the period down to whole seconds; see `ToSeconds` in its `pkg/compose/convert.go`.
-fn grace_period_of(service: &Service, config: &Config) -> Option<Duration> {
+fn grace_period_of(service: &Service) -> Duration {
     let period = service.stop_grace_period.unwrap_or(STOP_GRACE_PERIOD).min(LONGEST);
-    config.kernel.has(Rule::ContainerLifeCycle).then(|| Duration::from_secs(period.as_secs()))
+    Duration::from_secs(period.as_secs())
 }
 
 /// Each setting comes from the service, or else from the image. Zero means that it is not set.

@@ -1,7 +1,5 @@
 //! Finds the signal with which a container is asked to stop.
 
-use sim_os::Rule;
-
 use super::LaunchPlanBuilder;
 use super::container::Container;
 use crate::servers::config::StopSignal;
@@ -19,10 +17,6 @@ impl LaunchPlanBuilder<'_> {
     pub(super) fn stop_signal(&self, container: &mut Container) -> i32 {
         let (image, usual) = (container.image.clone(), StopSignal::Term.number());
         let of_image = image.config().stop_signal.as_deref();
-        if !self.config.kernel.has(Rule::StopSignals) {
-            let is_interrupt = matches!(of_image, Some("SIGINT" | "INT" | "2"));
-            return if is_interrupt { StopSignal::Int.number() } else { usual };
-        }
         let of_service = self.layout.service(self.node).and_then(|it| it.stop_signal.as_deref());
         let Some(name) = of_service.or(of_image) else { return usual };
         number(name).unwrap_or_else(|| {

@@ -6,7 +6,6 @@ use regex_lite::Regex;
 use sim_core::{Duration, NodeId};
 use sim_linux::{Command, TestFolder};
 use sim_os::LayerKind;
-use sim_os::Rule;
 use sim_probe::test_kind::TestKind;
 
 use super::container::Container;
@@ -224,24 +223,18 @@ impl LaunchPlanBuilder<'_> {
             .and_then(|it| it.command([program].into_iter().chain(arguments)));
         match inside {
             Some(command) => Ok(command),
-            None if key == PLAIN_KEY
-                && container.is_none()
-                && self.config.kernel.has(Rule::TestFiles) =>
-            {
-                self.plain_test(key, line)
-            }
+            None if key == PLAIN_KEY && container.is_none() => self.plain_test(key, line),
             None => self.tool(key, line),
         }
     }
 
     /// Returns where a plain test finds its writable files.
-    pub(super) fn test_folder(&self, test: &TestCommand) -> Option<TestFolder> {
-        let has_copy = self.config.kernel.has(Rule::TestFiles);
+    pub(super) fn test_folder(&self, test: &TestCommand) -> TestFolder {
         let has_listed_files = !self.config.image.is_empty();
-        has_copy.then(|| match has_listed_files || test.command.executable.sees_current_folder() {
+        match has_listed_files || test.command.executable.sees_current_folder() {
             true => TestFolder::WorkingDirectory,
             false => TestFolder::App,
-        })
+        }
     }
 
     /// A runner that finds no tests usually exits with 0.

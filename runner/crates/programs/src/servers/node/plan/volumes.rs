@@ -7,7 +7,7 @@ use std::sync::Arc;
 use sim_compose::{Mount, MountSource, Project, VolumePart};
 use sim_core::NodeId;
 use sim_linux::{ContainerRoot, FileTree};
-use sim_os::{KernelRevision, MountMode, Owner, Rule};
+use sim_os::{MountMode, Owner};
 use sim_text::stamps;
 
 use super::container::{Container, absolute_path};
@@ -24,15 +24,11 @@ pub(super) struct InitialVolumes {
 impl InitialVolumes {
     pub(super) fn of(layout: &ClusterLayout<'_>) -> Result<Self, ConfigError> {
         let Some(project) = &layout.project else { return Ok(Self::default()) };
-        let kernel = layout.configs[0].kernel;
-        if !kernel.has(Rule::ProjectVolumes) {
-            return refuse_shared_folders(project).map(|()| Self::default());
-        }
         let (mut trees, mut warnings) = (Vec::new(), Vec::new());
         for volume in &project.volumes {
             trees.push(match &volume.host_path {
                 Some(path) if volume.is_shared => {
-                    Some(read_bind(path, kernel, &mut warnings)?.unwrap_or_else(FileTree::empty))
+                    Some(read_bind(path, &mut warnings)?.unwrap_or_else(FileTree::empty))
                 }
                 Some(_) => None,
                 None => Some(FileTree::empty()),
@@ -105,35 +101,14 @@ fn shared_mount_point(
     Some((part.index, part.path.clone() + inner))
 }
 
-/// Earlier kernels give each mount its own copy, which they only accept for a single file.
-fn refuse_shared_folders(project: &Project) -> Result<(), ConfigError> {
-    let is_folder =
-        |mount: &Mount| !matches!(&mount.source, MountSource::Bind(path) if path.is_file());
-    for (index, volume) in project.volumes.iter().enumerate().filter(|(_, it)| it.is_shared) {
-        let users = project.services.iter().filter(|service| {
-            parts(&service.mounts).any(|(mount, part)| part.index == index && is_folder(mount))
-        });
-        if users.count() > 1 {
-            let what =
-                format!("this kernel revision cannot share `{}` among services", volume.name);
-            return Err(ConfigError::new(NodeId(0), "kernel", what, "remove this key"));
-        }
-    }
-    Ok(())
-}
-
 /// Reads the source of a bind mount. Returns `None` if it does not exist, in which case Docker creates a directory.
-fn read_bind(
-    source: &Path,
-    kernel: KernelRevision,
-    warnings: &mut Vec<String>,
-) -> Result<Option<FileTree>, ConfigError> {
+fn read_bind(source: &Path, warnings: &mut Vec<String>) -> Result<Option<FileTree>, ConfigError> {
     // A sweep must not change what later runs see.
     let results = Path::new("results").canonicalize().ok();
     let is_hidden = |path: &Path| {
         path.ends_with(".git")
             || path.ends_with("results") && path.canonicalize().ok() == results
-            || kernel.has(Rule::HiddenResults) && stamps::is_results_folder(path)
+            || stamps::is_results_folder(path)
     };
     match FileTree::of_host(source, is_hidden) {
         Ok(tree) => Ok(Some(tree)),
@@ -170,8 +145,7 @@ impl LaunchPlanBuilder<'_> {
     ) -> Result<(), ConfigError> {
         let image = container.image.clone();
         let is_hidden = |target: &&str| {
-            self.config.kernel.has(Rule::ProjectVolumes)
-                && mounts.iter().all(|it| it.target != *target)
+            mounts.iter().all(|it| it.target != *target)
                 && mounts.iter().any(|it| Path::new(target).starts_with(&it.target))
         };
         // The image's other volumes are already in place.
@@ -223,7 +197,7 @@ impl LaunchPlanBuilder<'_> {
             (MountSource::Volume, None) => root.add_directory(target, Owner::ROOT),
             (MountSource::Text(text), None) => root.add_text(target, text.clone(), owner),
             (MountSource::Bind(source), None) => {
-                match read_bind(source, self.config.kernel, &mut container.warnings)? {
+                match read_bind(source, &mut container.warnings)? {
                     Some(tree) => root.add_tree(target, &tree, Some(owner)),
                     None => root.add_directory(target, owner),
                 }
@@ -245,7 +219,6 @@ impl LaunchPlanBuilder<'_> {
     pub(super) fn keep_visible(&self, container: &mut Container, target: &str) {
         if let Some((project, service)) =
             self.layout.project.as_ref().zip(self.layout.service(self.node))
-            && self.config.kernel.has(Rule::ProjectVolumes)
             && shared_mount_point(project, &service.mounts, target).is_some()
         {
             container.root.keep_private(target);
