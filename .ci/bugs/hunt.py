@@ -30,7 +30,15 @@ CONTROLS = {
     "rocksdb": "config.env.ROCKSDB_OPTIONS=avoid_flush_during_recovery=0",
 }
 KILLS_ONLY = "faults=[{kill: n0, when: {reached: syncing, chance: 2%, times: 6}, lasting: 10ms}]"
-NO_TORN_WRITES = ("disk.lose_unsynced=100%", "config.kernel=2")
+# A kill can divide a write, whereas a power cut that loses all unsynced data leaves no part of it.
+POWER_CUTS_ONLY = (
+    "faults=["
+    "{crash: n0, when: {reached: syncing, chance: 1.5%, times: 5, after: 0ms..4ms}, lasting: 10ms},"
+    "{crash: n0, when: {reached: maintaining, chance: 15%, times: 2, after: 0ms..30ms},"
+    " lasting: 10ms},"
+    "{crash: n0, when: {reached: opening, chance: 25%, times: 2, after: 0ms..40ms}, lasting: 10ms}]"
+)
+NO_TORN_WRITES = ("disk.lose_unsynced=100%", POWER_CUTS_ONLY)
 # A bug that only a few seeds hit can be missed on another installation, so EITHER allows that.
 PASSES, FAILS, EITHER = (0,), (1,), (0, 1)
 

@@ -8,7 +8,7 @@
 #   from 17 faults, 141 requests, 3 nodes, 32.0s, 4,190 events
 #   to   5 faults, 89 requests, 3 nodes, 56.0s, 6,997 events
 # Some choices are random: other seeds may pass.
-#   sim replay shrunk/pysyncobj-201.yaml --seed 14
+#   sim run shrunk/pysyncobj-201.yaml
 about: Reproduces a violation of the `linearizable` property.
 protocol: linux
 nodes: [n0, n1, n2]
@@ -17,7 +17,6 @@ config:
   env:
     ME: '{{ address }}'
     ALL: '{% for n in nodes %}{{ n.address }} {% endfor %}'
-  kernel: 2
 disk: { fsync: 0s, lose_unsynced: 100%, torn_write: 0% }
 clients: { count: 3 }
 script:

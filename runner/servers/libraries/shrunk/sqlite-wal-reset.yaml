@@ -17,7 +17,7 @@ nodes:
           at: libsqlite3.so.0.8.6+0x1023f2
           after: 2662169us
           for: 3047us
-config: { kernel: 2, command: ./wal-reset, ready: up, forbid: [lost rows], pauses: atomics }
+config: { command: ./wal-reset, ready: up, forbid: [lost rows], pauses: atomics }
 run: { for: 30s, seeds: 6..7, ending: { enabled: false } }
 expect: { always: [assertions] }
 regression: { variations: 200 }

@@ -24,7 +24,6 @@ config:
     flip_bit: { damage: '*/streams/events/msgs/*.blk' }
   antithesis: false
   optional_assertions: [.*]
-  kernel: 2
 network: { latency: 1ms..5ms }
 clients: { count: 3, timeout: 3s }
 script:

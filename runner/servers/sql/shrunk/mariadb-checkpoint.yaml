@@ -22,7 +22,6 @@ config:
     /etc/schema.sql: "CREATE DATABASE app;\nCREATE TABLE app.t (id INT PRIMARY KEY, filler VARBINARY(4000));\n"
     /etc/work.sql: "DELIMITER //\nLOOP\n  SELECT IFNULL(MAX(id), 0) INTO @last FROM t;\n  INSERT INTO t SELECT @last + seq, REPEAT('x', 4000) FROM seq_1_to_20;\n  SELECT @last + 20;\n  DO SLEEP(0.01);\nEND LOOP //\n"
     /etc/check.sh: "last=$(tail -n 1)\nfound=$(mariadb --defaults-file=/etc/my.cnf --execute \"SELECT COUNT(*) FROM t WHERE id <= 0$last\")\necho \"found $found of $last acknowledged rows\" >&2\ntest \"$found\" -eq \"0$last\"\n"
-  kernel: 2
 disk: { fsync: 1ms..5ms }
 faults:
   - crash: n0
