@@ -9,7 +9,6 @@ use serde_json::{Value, json};
 use sim_record::verdict::summary::SweepSummary;
 use sim_scenario::ScenarioSource;
 
-use crate::completion::SHRUNK;
 use crate::{sweep_source, violation};
 
 /// `say KIND MESSAGE HIT CONDITION` writes an assertion without a newline. The installation ends during the first sleep.
@@ -254,30 +253,6 @@ fn a_program_for_maelstrom_finds_the_output_files() {
             let found = violation(&sweep_source(&ScenarioSource::new("test.yaml", text)).unwrap());
             assert_eq!(found.contains("an assertion failed"), !condition, "{file}: {found}");
         }
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn on_an_earlier_kernel_only_a_regression_may_miss_a_sometimes() {
-    // Revision 1 does not set `ANTITHESIS_OUTPUT_DIR`, and only reads records that end with a newline.
-    let file = "${ANTITHESIS_SDK_LOCAL_OUTPUT:-$ANTITHESIS_OUTPUT_DIR/sdk.jsonl}";
-    let scenario =
-        SCENARIO.replace("$ANTITHESIS_OUTPUT_DIR/sdk.jsonl", file).replace("}}'", r"}}\n'");
-    for (comment, missed, expected) in [
-        ("", "sometimes rare true", "inconclusive"),
-        (SHRUNK, "sometimes rare true", "passed"),
-        (SHRUNK, "always rare false", "inconclusive"),
-    ] {
-        let run = format!("config.env.RUN=say always fine true true; say {missed} false");
-        let source = ScenarioSource::new("test.yaml", format!("{comment}{scenario}"));
-        let source = source.with_overrides(&[run, "config.kernel=1".into()]).unwrap();
-        let verdict = sweep_source(&source).unwrap().verdict();
-        assert_eq!(verdict.kind().name(), expected, "{verdict:?}");
-        assert!(format!("{verdict:?}").contains("AssertionUnreached"), "{verdict:?}");
-        let is_run_unchecked =
-            format!("{verdict:?}").contains("a declared `always` was not reached");
-        assert_eq!(is_run_unchecked, missed.starts_with("always"), "{verdict:?}");
     }
 }
 

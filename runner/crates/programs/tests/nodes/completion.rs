@@ -27,9 +27,6 @@ run: { for: 3s, seeds: 0..1 }
 expect: { always: [assertions] }
 "#;
 
-/// The comment that marks a regression of an earlier release.
-pub(crate) const SHRUNK: &str =
-    "# Shrunk from seed 0 of a.yaml:\n#   from 2 faults\n#   to   1 fault";
 pub(crate) const TWO_NODES: [&str; 2] = ["nodes=[n0, n1]", "config.env.NODE='{{ name }}'"];
 pub(crate) const LATE_CRASH: &str = "faults=[{ crash: n0, at: 2s, until: 2500ms }]";
 pub(crate) const POLL: &str = "until [ -e never ]; do sleep 1; done";
@@ -75,21 +72,6 @@ fn the_ending_waits_for_a_program_to_finish() {
         (&format!("({POLL}) & sleep 5"), "inconclusive", "before its children"),
     ] {
         expect(PROGRAM, &format!("echo up; {rest}"), &[], verdict, text);
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn a_pass_on_an_earlier_kernel_must_hold_on_the_latest() {
-    for kernel in ["config.kernel=1", "nodes=[{ name: n0, config: { kernel: 1 } }]"] {
-        for (script, verdict, text) in [
-            ("echo up; sleep 5", "passed", ""),
-            (&format!("echo up; {POLL}"), "inconclusive", "may have hung"),
-            ("sleep 1000", "inconclusive", "logged no line"),
-            ("echo up; sleep 5; echo wrong", "inconclusive", "forbidden line"),
-        ] {
-            expect(PROGRAM, script, &[kernel], verdict, text);
-        }
     }
 }
 
@@ -420,13 +402,6 @@ fn a_forbidden_line_does_not_stay_in_a_buffer() {
     // `sed` prints with stdio, and then waits for more input. The output must still not count as a terminal.
     let script = "echo up; [ ! -t 1 ] || exit 1; (sleep 1; echo $WORD; sleep 1000d) | sed -n p";
     expect(PROGRAM, script, &["config.env.WORD=wrong"], "failed", "assertions");
-    expect(
-        PROGRAM,
-        script,
-        &["config.env.WORD=wrong", "config.kernel=1"],
-        "inconclusive",
-        "forbidden line",
-    );
     // A program that asks by itself still sees the pipe.
     let piped = format!("perl -e '-p STDOUT or print STDERR qq(wrong\\n)' | cat; {script} | cat");
     expect(
@@ -478,8 +453,6 @@ fn slashes_around_a_forbidden_pattern_hide_no_line() {
         let overrides = [&*format!("config.forbid=['{pattern}']"), "config.done=finished"];
         expect(PROGRAM, &format!("echo {line}; echo finished"), &overrides, verdict, "");
     }
-    let old_kernel = ["config.forbid=[/wrong/]", "config.done=finished", "config.kernel=1"];
-    expect(PROGRAM, "echo wrong; echo finished", &old_kernel, "inconclusive", "slashes");
 }
 
 #[test]

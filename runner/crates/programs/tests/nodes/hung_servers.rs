@@ -2,7 +2,7 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::completion::{PROGRAM, SHRUNK, TWO_NODES, expect, source};
+use crate::completion::{PROGRAM, TWO_NODES, expect, source};
 use crate::control_runs::{ACTION, CRASH, KILL, RESTART};
 use crate::sweep_source;
 
@@ -353,8 +353,7 @@ fn a_server_must_respond_to_the_script_of_a_reproduction() {
     let script = "script=[{ at: 1s, by: c1, do: ping 1 1 }, { at: 1900ms, by: c1, do: ping 1 1 }]";
     let regression = "regression={ variations: 0 }";
     for origin in [
-        &["config.kernel=1"][..],
-        &[regression],
+        &[regression][..],
         &[regression, "run.ending.limit=9s"],
         &[regression, "faults=[{ kill: n0, at: 1950ms }]"],
         &["schedule=[{ message: 'c1 -> n0 request#1', delay: 2ms }]"],
@@ -471,21 +470,5 @@ fn a_node_that_is_restarted_for_a_slow_handler_must_work() {
             forking_server("sleep 9")
         );
         expect(PROGRAM, &server, &settings, verdict, text);
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn a_regression_of_an_earlier_release_notices_an_exit_of_its_server() {
-    let settings = [CLIENTS, &["config.kernel=1", "expect.always=[assertions]"]].concat();
-    for (command, verdict, text) in [("true", "passed", ""), ("exit 1", "inconclusive", "stays_up")]
-    {
-        let scenario = format!("{SHRUNK}{PROGRAM}");
-        let summary =
-            sweep_source(&source(&scenario, &server_that_once(4, command), &settings)).unwrap();
-        let found = summary.verdict();
-        assert_eq!(found.kind().name(), verdict, "{found:?}");
-        assert!(format!("{found:?}").contains(text), "{found:?}");
-        assert!(summary.warnings().concat().contains("revision 1"));
     }
 }

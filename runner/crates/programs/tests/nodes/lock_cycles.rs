@@ -61,10 +61,9 @@ fn the_threads_of_a_scripted_server_are_checked_in_a_reproduction() {
     // The installation is the first start.
     let command = format!("sh -c 'rmdir started; exec $0 $@' {program}");
     let image = format!("config.image=[{program}]");
-    for origin in ["regression={ variations: 0 }", "config.kernel=1"] {
-        let settings =
-            [CLIENT, PING, "config.ready=round", "clients={ count: 1 }", script, origin, &image];
-        expect_modes(&command, &["ordered"], &settings, "passed", "");
-        expect_modes(&command, &["cycle"], &settings, "failed", "still_works");
-    }
+    let regression = "regression={ variations: 0 }";
+    let settings =
+        [CLIENT, PING, "config.ready=round", "clients={ count: 1 }", script, regression, &image];
+    expect_modes(&command, &["ordered"], &settings, "passed", "");
+    expect_modes(&command, &["cycle"], &settings, "failed", "still_works");
 }

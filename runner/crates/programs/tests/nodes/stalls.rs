@@ -92,9 +92,8 @@ fn a_call_that_the_server_does_not_keep_repeating_excuses_nothing() {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
-fn waiting_does_not_excuse_a_wrong_answer_or_an_older_failure() {
+fn waiting_does_not_excuse_a_wrong_answer() {
     assert_violated(&[SERVER, LOAD, "expect: { always: [unique_ids] }"], "duplicates-polls");
-    assert_violated(&[&SERVER.replace("ready:", "kernel: 1, ready:"), LOAD, REPLY], "polls");
 }
 
 #[test]

@@ -42,7 +42,6 @@ fn a_direct_request_is_in_flight_until_it_completes() {
         ("correct", "", CRASH, true),
         ("buffered", "", CRASH, true),
         ("reuses", "", CRASH, false),
-        ("reuses", "kernel: 1", CRASH, true),
         ("assumes-order", "", CRASH, false),
         ("syncs-early", "", CRASH, false),
         ("syncs-another", "", CRASH, false),
@@ -62,7 +61,6 @@ fn only_ext4_saves_old_writes_even_while_the_node_is_paused_or_killed() {
     assert!(survives(workload, "fsync: ext4", late));
     assert!(!survives(workload, "fsync: ext4", "{ crash: n0, at: 20s, until: 30s }"));
     assert!(!survives(workload, "", late));
-    assert!(!survives(workload, "fsync: ext4\n  kernel: 1", late));
     for fault in ["pause", "kill"] {
         let faults = format!("{{ {fault}: n0, at: 1s, until: 55s }}, {late}");
         assert!(survives(workload, "fsync: ext4", &faults), "{fault}");
