@@ -286,7 +286,7 @@ fn a_saved_failure_keeps_the_limit_with_which_it_ran_under_ptrace() {
     expect(released, "run", &[], 1, &["forbidden line: n1 start 3"]);
     let saved =
         released.read(failure).replace(", actions: false", "").replace("actions: false", "");
-    released.write(failure, &saved.replace("\"schema\": 8", "\"schema\": 4"));
+    released.write(failure, &saved.replace("\"schema\": 9", "\"schema\": 4"));
     assert!(released.sim(&["replay", failure]).assert_code(1).out.contains("n1 start 3"));
 }
 

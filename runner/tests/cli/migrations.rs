@@ -7,6 +7,8 @@ use std::path::Path;
 
 use super::sandbox::{CommandOutput, Sandbox};
 
+const DIVERGES: &str = "The runs diverge at event ";
+
 /// Replays a saved failure after changing its format version from `written` to `schema`.
 fn replay(name: &str, written: u32, schema: u32) -> CommandOutput {
     let file =
@@ -30,16 +32,18 @@ fn echo_still_sends_numbers() {
 fn a_read_of_a_missing_key_is_still_refused() {
     let old = replay("reads_its_own_copy.json", 3, 3).assert_code(1).words();
     assert!(old.contains("VIOLATED: linearizable"), "{old}");
-    let new = replay("reads_its_own_copy.json", 3, 4).assert_code(3).words();
-    assert!(new.contains("NOT THE SAME RUN"), "{new}");
+    assert!(!old.contains(DIVERGES), "{old}");
+    let new = replay("reads_its_own_copy.json", 3, 4).words();
+    assert!(new.contains(DIVERGES), "{new}");
 }
 
 #[test]
 fn a_client_still_retries_at_the_same_nodes() {
     let old = replay("skips_a_node.json", 4, 4).assert_code(1).words();
     assert!(old.contains("VIOLATED: leader_completeness"), "{old}");
-    let new = replay("skips_a_node.json", 4, 5).assert_code(3).words();
-    assert!(new.contains("NOT THE SAME RUN"), "{new}");
+    assert!(!old.contains(DIVERGES), "{old}");
+    let new = replay("skips_a_node.json", 4, 5).words();
+    assert!(new.contains(DIVERGES), "{new}");
 }
 
 #[test]
@@ -60,21 +64,23 @@ fn ok_still_accepts_a_failure_reply() {
 }
 
 #[test]
-fn an_earlier_ending_follows_the_current_rules() {
-    let old = replay("other_ending.json", 7, 7).assert_code(1).words();
-    assert!(old.contains("VIOLATED: still_works"), "{old}");
-    assert!(old.contains("up to its scheduled end. Its ending follows the rules"), "{old}");
-    let new = replay("other_ending.json", 7, 8).words();
-    assert!(new.contains("NOT THE SAME RUN"), "{new}");
+fn a_run_with_another_ending_still_fails_and_says_where_it_differs() {
+    let replay = replay("other_ending.json", 7, 7).assert_code(1).words();
+    assert!(replay.contains("VIOLATED: still_works"), "{replay}");
+    assert!(replay.contains(DIVERGES), "{replay}");
 }
 
-/// In version 3 of `swarm: all`, this seed has a sole loss instead.
+/// The shard's build drew another run from this seed than this build does.
 #[test]
-fn a_shard_keeps_the_second_version_of_the_swarm() {
+fn a_shard_whose_failure_cannot_be_repeated_still_fails() {
     let (folder, sandbox) =
         (concat!(env!("CARGO_MANIFEST_DIR"), "/tests/schema_7"), Sandbox::new());
-    sandbox.sim(&["merge", folder]).assert_code(1);
-    let saved = "results/s/failures/answered_is_kept-37.json";
-    let replay = sandbox.sim(&["replay", saved]).assert_code(1).words();
-    assert!(replay.contains("C became the primary in view 5"), "{replay}");
+    for extra in [&[][..], &["--any-build"]] {
+        let merged = sandbox.sim(&[&["merge", folder], extra].concat()).assert_code(1).words();
+        assert!(merged.contains("C became the primary in view 5"), "{merged}");
+        assert!(merged.contains("this build cannot repeat seed 37"), "{merged}");
+        let summary = sandbox.json("results/s/summary.json");
+        assert_eq!(summary["failures"][0]["count"], 1);
+        assert!(!sandbox.at("results/s/failures").exists());
+    }
 }

@@ -115,7 +115,7 @@ fn shards_that_do_not_belong_together_are_refused() {
 
 /// Converts a shard file to version 1 of the format, which has no checksum.
 fn of_schema_1(shard: &[u8]) -> Vec<u8> {
-    let (now, then) = (br#"{"schema":6,"#, br#"{"schema":1,"#);
+    let (now, then) = (br#"{"schema":7,"#, br#"{"schema":1,"#);
     let rest = shard.strip_prefix(now).expect("a shard begins with its schema");
     [then, &rest[..rest.len() - size_of::<u64>()]].concat()
 }

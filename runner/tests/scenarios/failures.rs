@@ -198,7 +198,7 @@ fn a_run_that_differs_from_the_saved_one_names_the_first_event() {
             trail["events"] = vec![Value::from(changed.join(" "))].into();
         });
         let (code, output) = replay(&path);
-        assert_eq!(code, 3, "{file:?}: {output}");
+        assert_eq!(code, 1, "{file:?}: {output}");
         let value = read(&file);
         let label = label.parse::<usize>().expect("the value is a number");
         let now =
@@ -232,7 +232,7 @@ fn a_changed_decision_leads_to_another_event() {
     let first =
         events(&value).iter().position(|event| event.ends_with(&asks)).expect("c1 sends a request");
     let (code, output) = replay(&path);
-    assert_eq!(code, 3, "{output}");
+    assert_eq!(code, 1, "{output}");
     assert!(output.contains(&format!("The runs diverge at event {}.", first + 1)), "{output}");
 }
 
@@ -244,7 +244,7 @@ fn a_run_with_another_violation_is_not_the_same() {
     });
     let (code, output) = replay(&path);
     assert_eq!(code, 3, "{output}");
-    assert!(output.contains("but the saved run violated log_matching"), "{output}");
+    assert!(output.contains("NOT REPRODUCED: the saved run violated log_matching"), "{output}");
     assert!(output.contains("whereas this run violates one_leader_per_term: "), "{output}");
     // Switch the bug off in the saved scenario. The replay must then diverge from the recording.
     let (_folder, path) = modified(&file, |value| {
@@ -260,6 +260,46 @@ fn a_run_with_another_violation_is_not_the_same() {
     let (code, output) = replay(&path);
     assert_eq!(code, 3, "{output}");
     assert!(output.contains("The runs diverge at event "), "{output}");
+    assert!(output.contains("doctored.json --seeds 0..100 --fail-fast"), "{output}");
+}
+
+#[test]
+fn a_sweep_of_a_saved_failure_runs_its_plan() {
+    let (file, out) = (one_file(), tempfile::tempdir().expect("a temporary folder"));
+    let seed = read(&file)["violation"]["seed"].as_str().unwrap().to_owned();
+    let run =
+        ["run", file.to_str().unwrap(), "--out", out.path().to_str().unwrap(), "--seed", &seed];
+    let (code, output) = sim(&run);
+    assert_eq!(code, 1, "{output}");
+    assert!(output.contains("one_leader_per_term was violated"), "{output}");
+}
+
+#[test]
+fn an_override_changes_the_plan_and_gives_an_ordinary_verdict() {
+    for file in files("failures") {
+        // The seed of the second file no longer gives the recorded decisions.
+        let (_folder, reseeded) =
+            modified(&file, |value| value["violation"]["seed"] = "987654321".into());
+        for file in [file, reseeded] {
+            let with = |set| sim(&["replay", file.to_str().unwrap(), "--set", set]);
+            let (code, output) = with("about=harmless");
+            assert_eq!(code, 1, "{file:?}: {output}");
+            let (code, output) = with("config.flaw=none");
+            assert_eq!(code, 0, "{file:?}: {output}");
+        }
+    }
+}
+
+#[test]
+fn an_override_that_cannot_change_a_plan_is_refused() {
+    let file = one_file();
+    for command in ["replay", "run", "shrink", "explain", "show"] {
+        for set in ["swarm.faults.crash.every=1s", "clock.drift=0%", "run.chaos=1s"] {
+            let (code, output) = sim(&[command, file.to_str().unwrap(), "--set", set]);
+            assert_eq!(code, 2, "{output}");
+            assert!(output.contains(&format!("--set {set} cannot change")), "{output}");
+        }
+    }
 }
 
 #[test]
@@ -274,37 +314,24 @@ fn a_damaged_file_is_refused_and_says_why() {
     let (_folder, path) = modified(&file, |value| value["schema"] = 99.into());
     let (code, output) = replay(&path);
     assert_eq!(code, 2, "{output}");
-    assert!(output.contains("it has schema 99, but this build reads only 1 to 8"), "{output}");
+    assert!(output.contains("it has schema 99, but this build reads only 1 to 9"), "{output}");
 }
 
-/// Files in format version 1 store only a seed and a fingerprint. Replaying such a file must either reproduce the
-/// original run or report that the new run differs.
+/// These files have no decisions, so their replay depends on what this build draws from the seed.
 #[test]
-fn files_of_schema_1_are_the_same_run_or_report_a_difference() {
+fn files_of_schema_1_violate_their_property_or_name_a_sweep() {
     let files = files("failures/schema_1");
     assert!(!files.is_empty());
     for file in files {
         let value = read(&file);
         assert_eq!(value["schema"], 1);
         let (code, output) = replay(&file);
-        match code {
-            1 => {
-                let message =
-                    value["violation"]["message"].as_str().expect("the value is a string");
-                assert!(output.contains(message), "{output}");
-            }
-            3 => assert!(
-                output.contains("A schema 1 file does not record the run's decisions"),
-                "{output}"
-            ),
+        let expected = match code {
+            1 => format!("VIOLATED: {}", value["property"].as_str().unwrap()),
+            3 => "--seeds 0..100 --fail-fast".into(),
             code => panic!("{file:?} ends with {code}: {output}"),
-        }
-        let (_folder, path) = modified(&file, |value| {
-            value["violation"]["fingerprint"] = "0123456789abcdef".into();
-        });
-        let (code, output) = replay(&path);
-        assert_eq!(code, 3, "{output}");
-        assert!(output.contains("the saved failure's is 0123456789abcdef"), "{output}");
+        };
+        assert!(output.contains(&expected), "{output}");
     }
 }
 

@@ -2,6 +2,7 @@
 //!
 //! | folder | job |
 //! |---|---|
+//! | `migrate` | turns a file of any release into the current form |
 //! | `read` | decodes the file, applies `--set`, and deserializes the YAML. The protocol comes first, because it determines the type of `config` |
 //! | `compile` | adds the defaults of `swarm: all`, resolves names, and validates |
 //! | `draw` | draws the environment and the faults of each seed from the compiled scenario |
@@ -19,6 +20,7 @@ mod draw;
 pub mod each;
 pub mod ending;
 mod error;
+pub mod migrate;
 mod node_kind;
 pub mod quantity;
 mod read;
@@ -75,9 +77,6 @@ use self::quantity::ExpectedRange;
 pub use self::read::added_names::warn_of_added_names;
 pub use self::read::bare_config::{config_keys, parse_config};
 pub use self::read::built_in::BuiltInScenarios;
-pub use self::read::kernel_revision::{
-    LATEST as LATEST_KERNEL, move_to_latest_kernel, with_latest_kernel,
-};
 pub use self::read::matrix::{Matrix, MatrixCell};
 pub use self::read::renamed_files::path_under;
 pub use self::read::seeds::SeedRange;
@@ -493,7 +492,6 @@ pub fn compile(
     compiled.warnings.extend(unused.iter().map(|warning| warning.with_line_number(&source.text)));
     found.extend(unused);
     compiled.warnings.extend(warnings::of_overrides(&source.overrides, tree, facts.renames));
-    compiled.warnings.extend(parsed.remark_on_kernel().filter(|_| facts.runs_programs));
     warnings::print(source, found);
     Ok(compiled)
 }

@@ -6,7 +6,6 @@ pub(crate) mod built_in;
 pub(crate) mod de;
 pub(crate) mod fault_spec;
 pub mod json_schema;
-pub(crate) mod kernel_revision;
 pub mod lines;
 pub(crate) mod matrix;
 pub(crate) mod overrides;

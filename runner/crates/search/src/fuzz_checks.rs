@@ -32,7 +32,10 @@ pub fn survives(catalogue: &Catalogue, bytes: &[u8]) -> Result<LoadOutcome, Stri
     }
     // Limit the number of events, so that the run is short regardless of the scenario's duration.
     let few = [String::from("limits.events=500")];
-    let prepared = source.with_overrides(&few).and_then(|source| catalogue.prepare(&source));
+    let prepared = catalogue
+        .migrated(source)
+        .and_then(|source| source.with_overrides(&few))
+        .and_then(|source| catalogue.prepare(&source));
     let scenario = match prepared {
         Ok(scenario) => scenario,
         Err(errors) => return refused(&errors),

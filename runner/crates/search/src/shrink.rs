@@ -570,8 +570,12 @@ impl ShrinkResult {
                 None => draft.with_ending(None).with("expect", Some(expecting_violation(&expect))),
             };
         }
-        let plan = self.regression.as_ref().filter(|_| !is_lesson);
-        let draft = draft.with("regression", plan.map(|plan| plan.settings.section()));
+        let settings = self.regression.as_ref().map(|plan| plan.settings.clone());
+        // The migration recognises the oldest regressions of programs by the lack of this section.
+        let settings = settings
+            .or_else(|| (draft.kind != sim_scenario::NodeKind::InProcess).then(Default::default));
+        let draft =
+            draft.with("regression", settings.filter(|_| !is_lesson).map(|it| it.section()));
         draft.tidied().with_current_names().text()
     }
 }

@@ -29,9 +29,8 @@ fn try_page(catalogue: &Catalogue, query: &str) -> anyhow::Result<Vec<u8>> {
     let name = all("scenario").pop();
     let source = match (&name, all("yaml").pop()) {
         (Some(name), None) => catalogue.read(name)?,
-        (None, Some(text)) => {
-            ScenarioSource::from_bytes(Path::new("mine.yaml"), text.into_bytes())?
-        }
+        (None, Some(text)) => catalogue
+            .migrated(ScenarioSource::from_bytes(Path::new("mine.yaml"), text.into_bytes())?)?,
         _ => bail!(
             "the URL must specify one scenario, either by name (?scenario=partition) or as text (?yaml=…)"
         ),

@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 use sim_core::Duration;
 use sim_core::subject::{Flaw, Renames};
 
-use super::{INCONCLUSIVE, apply_overrides, prepare, results, seed_or_only};
+use super::{INCONCLUSIVE, prepare, seed_or_only, stored_plan};
 use crate::commands::args;
 use sim_record::run::files::saved_failure::{self, SavedFailure};
 use sim_record::run::process::signals;
@@ -85,24 +85,20 @@ pub(super) fn find_run(
         let run = || FailingRun::of_seed(catalogue, (source, &*prepared), seed, None);
         return essential(deadline, &*prepared).run(run).unwrap_or(out_of_time);
     }
-    results::ensure_not_archived(path)?;
-    let kept = saved_failure::read(path)?;
-    let changed = apply_overrides(catalogue, kept.source.clone(), &scenario.changes)?;
-    let seed = seed.unwrap_or(kept.seed);
+    let saved = stored_plan::read(catalogue, path)?;
+    let plan = stored_plan::changed(catalogue, &saved.plan, &scenario.changes)?;
+    let seed = seed.unwrap_or(saved.seed);
     let _ends = signals::exit_on_signal(format!("seed {seed}"));
-    if seed != kept.seed || !changed.overrides.is_empty() {
-        let prepared = catalogue.prepare(&changed)?;
-        let run = || FailingRun::of_seed(catalogue, (changed, &*prepared), seed, None);
-        return essential(deadline, &*prepared).run(run).unwrap_or(out_of_time);
-    }
-    // Check the original scenario for a `swarm` section. The standalone scenario that was saved for this run lists its
-    // faults explicitly, so it does not show whether they were generated at random.
-    let has_drawn_faults = kept.source.has_swarm();
-    let drawn_sizes = drawn_sizes(catalogue, &kept.source);
-    let plan = kept.run.as_ref().map_or(&kept.source, |(plan, _)| plan);
-    let prepared = catalogue.prepare(plan)?;
-    let run =
-        essential(deadline, &*prepared).run(|| reproduce_saved(catalogue, &kept, plan, &*prepared));
+    let prepared = catalogue.prepare(&plan)?;
+    let run = essential(deadline, &*prepared).run(|| {
+        match seed == saved.seed && plan.overrides.is_empty() {
+            true => reproduce_saved(catalogue, &saved, &*prepared),
+            false => FailingRun::of_seed(catalogue, (plan, &*prepared), seed, None),
+        }
+    });
+    // A plan lists its faults, so only the scenario of the sweep shows whether they were drawn.
+    let has_drawn_faults = saved.source.has_swarm();
+    let drawn_sizes = drawn_sizes(catalogue, &saved.source);
     Ok(run.unwrap_or(out_of_time)?.map(|run| FailingRun { has_drawn_faults, drawn_sizes, ..run }))
 }
 
@@ -114,22 +110,21 @@ fn drawn_sizes(catalogue: &Catalogue, source: &ScenarioSource) -> Option<Vec<u32
 /// recorded decisions instead.
 fn reproduce_saved(
     catalogue: &Catalogue,
-    kept: &SavedFailure,
-    plan: &ScenarioSource,
+    saved: &SavedFailure,
     scenario: &dyn PreparedScenario,
 ) -> anyhow::Result<Result<FailingRun, NoFailure>> {
-    let same_failure = |run: FailingRun| match &kept.property {
-        Some(was) if was != run.property => Err(NoFailure::NotReproduced),
-        _ => Ok(run),
+    let SavedFailure { plan, seed, recording, .. } = saved;
+    let same_failure = |run: FailingRun| match run.property == saved.property {
+        true => Ok(run),
+        false => Err(NoFailure::NotReproduced),
     };
-    let drawn = FailingRun::of_seed(catalogue, (plan.clone(), scenario), kept.seed, None)?;
-    let drawn = drawn.and_then(same_failure);
-    let Some((_, recording)) = kept.run.as_ref().filter(|_| drawn.is_err()) else {
-        return Ok(drawn);
-    };
-    let retraced = scenario.retrace(kept.seed, recording).map_err(anyhow::Error::msg)?;
-    let text = scenario.as_scenario(&plan.text, kept.seed, Some(&retraced));
-    Ok(FailingRun::of(catalogue, plan.clone(), kept.seed, text)?.and_then(same_failure))
+    let drawn = FailingRun::of_seed(catalogue, (plan.clone(), scenario), *seed, None)?;
+    if let Ok(run) = drawn.and_then(same_failure) {
+        return Ok(Ok(run));
+    }
+    let retraced = scenario.retrace(*seed, recording).map_err(anyhow::Error::msg)?;
+    let text = scenario.as_scenario(&plan.text, *seed, Some(&retraced));
+    Ok(FailingRun::of(catalogue, plan.clone(), *seed, text)?.and_then(same_failure))
 }
 
 /// Tells the user that the run did not fail, and returns the exit code for the command.

@@ -24,7 +24,7 @@ use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
-use sim_search::conclusion::{Conclusion, NondeterministicSeed, Sweep, SweepResult};
+use sim_search::conclusion::{Conclusion, Sweep, SweepResult};
 use sim_search::sweep::SweepSettings;
 use sim_text::words::many;
 use sim_view::invocation::{CommandPrefix, quoted};
@@ -73,7 +73,7 @@ pub(super) fn merge(
 ) -> anyhow::Result<u8> {
     let ends = signals::exit_on_signal(String::from("the merge"));
     let reports = ReportWriter::new(&args.formats, args.quiet, color, 1).verbose(args.verbose);
-    let (source, mut sweeps) = collect(args)?;
+    let (source, mut sweeps) = collect(catalogue, args)?;
     let invocation = CommandPrefix::of_this_process();
     let first = sweeps.first_entry().expect("the scenario was read from a shard");
     let shard = first.get().files.values().next().expect("the sweep was read from a shard");
@@ -87,7 +87,7 @@ pub(super) fn merge(
     let Shards { sweep, files } = first.remove();
     let scenario = super::variations::prepare(catalogue, &source, true)?;
     let scenario = scenario.as_ref();
-    let merged = merge_shards(scenario, &sweep, files.values())?;
+    let merged = merge_shards(catalogue, scenario, &sweep, files.values())?;
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
         let failures = describe_failures(&sweep.scenario, &merged.summary, &invocation);
@@ -162,10 +162,15 @@ impl Merge<'_> {
         trusts_determinism: bool,
     ) -> anyhow::Result<Conclusion> {
         let is_own_build = sweep.program == shards::program();
-        let first = match is_own_build || self.args.any_build || trusts_determinism {
+        let first = match is_own_build || trusts_determinism {
             true => first,
             false => first.map(|stored| own_first_fingerprint(scenario, &mut summary, stored)),
         };
+        // If this build ran the shards, then a difference is nondeterminism, which the verdict reports.
+        let lost = (!is_own_build).then(|| {
+            let mut worker = scenario.worker();
+            summary.repeat_failures(sweep.max_failures.max(1), |seed| worker.run(seed))
+        });
         let settings = SweepSettings {
             seeds: sweep.seeds.clone(),
             jobs: 1,
@@ -178,12 +183,8 @@ impl Merge<'_> {
         merged.saved_failures = sweep.max_failures;
         let result = SweepResult::of_shards(summary, first);
         let result = if trusts_determinism { result.trusting_determinism() } else { result };
-        let conclusion = merged.conclude(result, |_, _| {})?;
-        // If this build ran the shards, then a difference is nondeterminism, which the verdict reports.
-        if !is_own_build || conclusion.difference().is_none() {
-            let report = SweepReport::new(&sweep.scenario.path, source, scenario, &conclusion);
-            check_failures(report.prepared, &report, sweep.max_failures)?;
-        }
+        let mut conclusion = merged.conclude(result, |_, _| {})?;
+        conclusion.verdict.add_remarks(lost.into_iter().flatten());
         Ok(conclusion)
     }
 }
@@ -207,7 +208,10 @@ fn own_first_fingerprint(
 
 /// Finds the shard files and checks that they all belong to the same scenario. Returns that, and the shards of each of its
 /// cells. A single sweep counts as the first cell.
-fn collect(args: &MergeArgs) -> anyhow::Result<(ScenarioSource, BTreeMap<usize, Shards>)> {
+fn collect(
+    catalogue: &Catalogue,
+    args: &MergeArgs,
+) -> anyhow::Result<(ScenarioSource, BTreeMap<usize, Shards>)> {
     let mut first: Option<(SweepParameters, ScenarioSource, PathBuf)> = None;
     let mut cells = BTreeMap::new();
     let check = |(one, known): (&Path, &SweepParameters),
@@ -222,7 +226,7 @@ fn collect(args: &MergeArgs) -> anyhow::Result<(ScenarioSource, BTreeMap<usize, 
     for folder in &args.folders {
         let found = shards::find(folder);
         for path in found.with_context(|| format!("cannot read {}", folder.display()))? {
-            let (header, _) = shards::open(&path)?;
+            let (header, _) = shards::open(catalogue, &path)?;
             let (known, _, first) = first.get_or_insert_with(|| {
                 // From here on, any error would leave the result of an earlier merge in place.
                 results::withdraw_pass(&ResultsFolder::of_shard(
@@ -242,7 +246,7 @@ fn collect(args: &MergeArgs) -> anyhow::Result<(ScenarioSource, BTreeMap<usize, 
             }
             match files.entry(header.shard) {
                 Entry::Vacant(none) => drop(none.insert(path)),
-                Entry::Occupied(known) => compare(known.get(), &path)?,
+                Entry::Occupied(known) => compare(catalogue, known.get(), &path)?,
             }
         }
     }
@@ -253,8 +257,9 @@ fn collect(args: &MergeArgs) -> anyhow::Result<(ScenarioSource, BTreeMap<usize, 
 }
 
 /// Compares two result files for the same shard, and returns an error if their runs differ.
-fn compare(one: &Path, other: &Path) -> anyhow::Result<()> {
-    let ((header, runs), (_, others)) = (shards::open(one)?, shards::open(other)?);
+fn compare(catalogue: &Catalogue, one: &Path, other: &Path) -> anyhow::Result<()> {
+    let ((header, runs), (_, others)) =
+        (shards::open(catalogue, one)?, shards::open(catalogue, other)?);
     let shard = Shard { number: header.shard, of: header.sweep.of };
     for (seed, (run, other_run)) in (shard.seeds(&header.sweep.seeds)).zip(runs.zip(others)) {
         if run? != other_run? {
@@ -342,6 +347,7 @@ struct MergedShards {
 
 /// Merges the shard files, which must be sorted by shard number.
 fn merge_shards<'a>(
+    catalogue: &Catalogue,
     scenario: &dyn PreparedScenario,
     sweep: &SweepParameters,
     files: impl Iterator<Item = &'a PathBuf>,
@@ -349,7 +355,7 @@ fn merge_shards<'a>(
     let summary = scenario.summary(sweep.seeds.clone(), sweep.remembered);
     let mut merged = MergedShards { summary, first: None, elapsed: Duration::ZERO, jobs: 0 };
     for path in files {
-        let (header, runs) = shards::open(path)?;
+        let (header, runs) = shards::open(catalogue, path)?;
         let runs = runs.inspect(|run| {
             let fingerprint = run.as_ref().ok().map(|run| run.fingerprint);
             merged.first = merged.first.or(fingerprint);
@@ -360,31 +366,6 @@ fn merge_shards<'a>(
         merged.jobs = merged.jobs.max(header.jobs);
     }
     Ok(merged)
-}
-
-/// Checks that this build reproduces each failure that is about to be saved. A failure is saved by rerunning its seed,
-/// so if this build behaves differently from the build that ran the shards, it could record the wrong run.
-fn check_failures(
-    scenario: &dyn PreparedScenario,
-    report: &SweepReport<'_>,
-    most: usize,
-) -> anyhow::Result<()> {
-    let mut worker = scenario.worker();
-    let summary = report.summary;
-    for failure in summary.failures.keys().flat_map(|property| summary.to_keep(property, most)) {
-        let seed = failure.seed;
-        if worker.run(seed).fingerprint != failure.fingerprint {
-            let hint = scenario
-                .runs_natively()
-                .then(|| format!(". {}", NondeterministicSeed::PROCESSOR_HINT));
-            bail!(
-                "seed {seed} gives a different run here than in its shard: merge with the same \
-                 build that ran the shards{}",
-                hint.unwrap_or_default()
-            );
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]

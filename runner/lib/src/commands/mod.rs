@@ -23,6 +23,7 @@ mod run;
 mod shard;
 mod shell;
 mod shrink;
+mod stored_plan;
 pub(crate) mod test;
 #[cfg(test)]
 mod tests;
@@ -108,7 +109,7 @@ const INCONCLUSIVE: u8 = 3;
 fn prepare(
     catalogue: &Catalogue,
     scenario: &ScenarioArgs,
-) -> Result<(ScenarioSource, Box<dyn PreparedScenario>), ScenarioErrors> {
+) -> anyhow::Result<(ScenarioSource, Box<dyn PreparedScenario>)> {
     let source = read(catalogue, scenario)?;
     let prepared = catalogue.prepare(&source)?;
     Ok((source, prepared))
@@ -123,9 +124,14 @@ fn cells(source: ScenarioSource) -> Result<Vec<ScenarioSource>, ScenarioErrors> 
     }
 }
 
-/// Reads a scenario's source, and applies the command-line overrides.
-fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> Result<ScenarioSource, ScenarioErrors> {
-    apply_overrides(catalogue, catalogue.read(scenario.path())?, &scenario.changes)
+/// Reads a scenario or the plan of a saved failure, and applies the command-line overrides.
+fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> anyhow::Result<ScenarioSource> {
+    match stored_plan::of_file(catalogue, scenario.path()) {
+        Some(plan) => stored_plan::changed(catalogue, &plan, &scenario.changes),
+        None => {
+            Ok(apply_overrides(catalogue, catalogue.read(scenario.path())?, &scenario.changes)?)
+        }
+    }
 }
 
 /// Returns the seed given on the command line. If none was given, falls back to the scenario's seed, provided that the
@@ -161,9 +167,7 @@ fn apply_overrides(
 
 /// Prints a scenario with the command-line overrides applied.
 fn show(catalogue: &Catalogue, scenario: &ScenarioArgs, color: ColorMode) -> anyhow::Result<u8> {
-    let source = catalogue.read(scenario.path())?;
-    let source = apply_overrides(catalogue, source, &scenario.changes)?;
-    print(&source.text, color)
+    print(&read(catalogue, scenario)?.text, color)
 }
 
 /// Prints the JSON schema of scenarios.

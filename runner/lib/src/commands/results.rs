@@ -161,14 +161,14 @@ pub(crate) fn write(
     let folder = results.claim()?;
     let mut failures = FailureStore::lock(&folder, results)?.replacing(provisional);
     let summary = report.summary;
-    let to_keep = |property: &str| summary.to_keep(property, max_failures);
-    if summary.failures.keys().any(|property| !to_keep(property).is_empty()) {
+    let to_save = |property: &str| summary.to_save(property, max_failures);
+    if summary.failures.keys().any(|property| !to_save(property).is_empty()) {
         // Replace the old summary first, so that the folder never contains new failures together with a stale summary.
         write_summary(&folder, &report.unfinished())?;
     }
     let mut first_bug = None;
     for property in summary.failures.keys() {
-        for failure in to_keep(property) {
+        for failure in to_save(property) {
             // Recording is slow, so failing seeds are rerun here instead of being recorded during the sweep.
             let name = failure_name(property, failure);
             let (file, bug) = recorded_failure::recorded(

@@ -71,7 +71,7 @@ pub(super) fn of_grid<'a>(
     };
     let mut slices = Vec::new();
     for (index, (sweep, (source, _))) in sweeps.iter_mut().zip(grid.cells).enumerate() {
-        let cell = GridCell { index, of, text: GridCell::hash(source), seeds: seeds.clone() };
+        let cell = GridCell { index, of, text: Some(GridCell::hash(source)), seeds: seeds.clone() };
         slices.push(Slice::cut(sweep, source, shard.shifted(index as u64), Some(cell)));
     }
     let mut run = ShardRun::new(task, shard);

@@ -130,7 +130,6 @@ pub(super) fn file_text(
         replay,
     };
     let body = shrunk.text(&opening.about(), run.is_lesson || as_lesson);
-    let body = sim_scenario::with_latest_kernel(&body);
     format!("{}{body}", opening.comment(shrunk))
 }
 
@@ -142,7 +141,7 @@ pub(super) fn check(
     shrunk: &ShrinkResult,
     path: &Path,
 ) -> anyhow::Result<FailingRun> {
-    let source = ScenarioSource::read(path)?;
+    let source = catalogue.read(path)?;
     let text = source.text.clone();
     match FailingRun::of(catalogue, source, shrunk.seed(), text)? {
         Ok(written) if written.property == run.property => Ok(written),

@@ -192,7 +192,9 @@ impl Test {
         let completed = source.clone().with_overrides(&defaults);
         let completed =
             completed.map_err(|errors| self.catalogue.prepare(&source).err().unwrap_or(errors))?;
-        let source = ScenarioSource { overrides: Vec::new(), ..completed };
+        // The migration needs the protocol, which may be one of the defaults.
+        let source =
+            self.catalogue.migrated(ScenarioSource { overrides: Vec::new(), ..completed })?;
         self.catalogue.overridden(source, &self.overrides)
     }
 }

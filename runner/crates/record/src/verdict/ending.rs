@@ -177,11 +177,11 @@ impl SweepSummary {
 
     /// Returns a remark if some runs had no ending because an earlier release ran them.
     pub(super) fn remark_on_older_shards(&self) -> Option<VerdictReason> {
-        (self.older_runs > 0).then(|| {
+        (self.runs_without_ending > 0).then(|| {
             VerdictReasonKind::OlderShards.with_text(format!(
                 "shards of an earlier release ran {} without an ending; run them again to check that the system \
                  still works and has its data",
-                many(self.older_runs, "seed")
+                many(self.runs_without_ending, "seed")
             ))
         })
     }

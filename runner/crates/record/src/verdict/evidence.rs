@@ -8,7 +8,6 @@
 
 mod errors;
 mod gap;
-mod released;
 mod sweep;
 #[cfg(test)]
 mod tests;
@@ -69,7 +68,7 @@ impl RequestCounts {
 }
 
 /// What the requests of one or more histories achieved.
-#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize)]
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct RequestEvidence {
     kinds: BTreeMap<String, RequestCounts>,
 }

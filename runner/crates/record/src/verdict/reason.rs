@@ -102,6 +102,8 @@ pub enum VerdictReasonKind {
     DamagedDisks,
     /// Some runs come from the shards of a release whose runs had no ending.
     OlderShards,
+    /// A failing seed of a shard does not violate its property in the build that merged it.
+    NotRepeated,
     /// A flaw was switched on, and caused no violation.
     FlawNotExposed,
     /// Counts the cells of a grid or the scenarios of a suite, each of which has reasons of its own.

@@ -5,6 +5,7 @@ mod evidence;
 mod message_pattern;
 mod missing_coverage;
 pub mod over_time;
+mod repeated_failures;
 mod service;
 pub mod shard;
 mod warning_keys;
@@ -188,7 +189,9 @@ pub struct SweepSummary {
     /// Whether a request met each written fault in some run.
     pub(crate) met_faults: Vec<bool>,
     /// The number of runs from shards before schema 4, which had no ending and lack the three tallies above.
-    pub(crate) older_runs: u64,
+    pub(crate) runs_without_ending: u64,
+    /// If another build ran the seeds, the failures that this build has repeated, by seed.
+    repeated_failures: Option<BTreeMap<u64, Failure>>,
     /// For each property in `undecided`, the kind of reason that its lowest seed gave.
     pub(crate) undecided_kinds: BTreeMap<&'static str, VerdictReasonKind>,
     /// The lowest seed on which a control run has cast doubt, and the last instant that the two runs have in common.
@@ -283,6 +286,15 @@ fn add_to_group<K: Ord>(ways: &mut BTreeMap<K, FailureGroup>, key: K, more: Fail
 }
 
 impl Failure {
+    fn new(run: &RunReport, violation: Violation) -> Self {
+        Self {
+            seed: run.seed,
+            fingerprint: run.fingerprint,
+            culprit: run.culprit.clone(),
+            violation,
+        }
+    }
+
     /// A sort key that prefers shorter runs, which are easier to debug.
     const fn cost(&self) -> (u64, u64) {
         (self.violation.event, self.seed)
@@ -343,7 +355,8 @@ impl SweepSummary {
             unchecked: UncheckedTally::default(),
             endings: EndingTally::default(),
             met_faults: Vec::new(),
-            older_runs: 0,
+            runs_without_ending: 0,
+            repeated_failures: None,
             undecided_kinds: BTreeMap::new(),
             failed_control_run: None,
             anomalies: BTreeMap::new(),
@@ -513,12 +526,7 @@ impl SweepSummary {
     }
 
     fn add_failure(&mut self, outcome: &RunReport, violation: &Violation) {
-        let failure = || Failure {
-            seed: outcome.seed,
-            fingerprint: outcome.fingerprint,
-            culprit: outcome.culprit.clone(),
-            violation: violation.clone(),
-        };
+        let failure = || Failure::new(outcome, violation.clone());
         let way = || FailureGroup { count: 1, cheapest: failure() };
         self.add_by_message(way());
         let failures = self.failures.entry(violation.property).or_default();

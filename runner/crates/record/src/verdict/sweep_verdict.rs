@@ -209,7 +209,7 @@ impl SweepSummary {
 
     /// Describes each written fault that no request met. A violation may have ended the runs before a request could.
     fn faults_without_requests(&self) -> impl Iterator<Item = VerdictReason> + '_ {
-        let is_known = self.broken_runs() == 0 && self.older_runs == 0;
+        let is_known = self.broken_runs() == 0 && self.runs_without_ending == 0;
         let faults = self.conditions.fault_windows.iter().zip(&self.met_faults);
         faults.filter(move |(_, is_met)| is_known && !**is_met).map(|(fault, _)| {
             FaultWithoutRequests.with_text(format!("no request met {} in any run", fault.name))

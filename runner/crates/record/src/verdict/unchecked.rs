@@ -101,11 +101,6 @@ impl UncheckedTally {
         self.violated_faulty_runs += later.violated_faulty_runs;
     }
 
-    /// Adds the reason from a shard of schema 3, which does not say how many runs gave it.
-    pub(crate) fn add_uncounted(&mut self, property: &str, text: &str) {
-        self.count(property, NothingToCheck, 0, None, text);
-    }
-
     pub(crate) const fn has_faulty_runs(&self) -> bool {
         self.faulty_runs > 0
     }
@@ -174,7 +169,11 @@ impl SweepSummary {
                 held.saturating_sub(row.runs),
                 "the sweep lacks evidence that the system worked",
             ),
-            (OlderShards, self.older_runs, "shards of an earlier release do not record the reason"),
+            (
+                OlderShards,
+                self.runs_without_ending,
+                "shards of an earlier release do not record the reason",
+            ),
             (EndedEarly, u64::MAX, without_result),
         ] {
             let runs = rest.min(limit);
@@ -218,7 +217,7 @@ impl SweepSummary {
     /// A sweep in which no fault occurred at all has a reason of its own.
     fn held_only_without_faults(&self, property: &str) -> bool {
         self.unchecked.faulty_runs > 0
-            && self.older_runs == 0
+            && self.runs_without_ending == 0
             && !self.has_failed()
             && !self.is_lesson(property)
             && !self.unchecked.held_under_faults.contains(property)

@@ -7,14 +7,11 @@ use std::ops::Range;
 
 use sim_yaml::{Node, Value};
 
-use crate::ScenarioSource;
 use crate::compile::swarm_all::{self, Requester};
 use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::{cut, set};
-use crate::read::overrides;
 use crate::read::splice::follow;
 use crate::read::written_text::WrittenText;
-use crate::read::yaml;
 
 /// Returns an error for each empty key that would remove defaults. `settings` are those that `swarm: all` adds to `config`.
 pub(crate) fn errors(
@@ -62,24 +59,14 @@ pub(crate) fn null_expectations(text: &str, tree: &Node) -> Vec<Range<usize>> {
     nulls.filter(|span| text[span.clone()].eq_ignore_ascii_case("null")).collect()
 }
 
-impl ScenarioSource {
-    /// Gives an explicit value to each empty key that removes defaults, because saved failures may contain such keys.
-    #[doc(hidden)]
-    pub fn with_explicit_removals(mut self) -> Self {
-        // Any errors are reported when the scenario is compiled.
-        let Ok(tree) = yaml::parse(&self.text) else { return self };
-        let original = self.text.clone();
-        visit(&WrittenText::new(&original, &tree), &tree, &[], &mut |path, _| {
-            let Some(value) = explicit_value(path) else { return };
-            let assignment = format!("{}={value}", path.join("."));
-            if removed_by(&tree, path).is_some()
-                && let Ok(text) = overrides::apply(&self.text, &assignment)
-            {
-                self.text = text;
-            }
-        });
-        self
-    }
+/// Returns an override for each empty key that would remove defaults, which says so explicitly.
+pub(crate) fn explicit_removals(text: &WrittenText<'_>, tree: &Node) -> Vec<String> {
+    let mut assignments = Vec::new();
+    visit(text, tree, &[], &mut |path, _| {
+        let value = removed_by(tree, path).and_then(|_| explicit_value(path));
+        assignments.extend(value.map(|value| format!("{}={value}", path.join("."))));
+    });
+    assignments
 }
 
 /// What an empty key would remove.

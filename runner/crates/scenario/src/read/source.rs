@@ -1,13 +1,11 @@
 //! Locates, reads and edits the source text of a scenario.
 
-use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read as _};
 use std::path::{Path, PathBuf};
 
 use serde::de::DeserializeOwned;
 use sim_core::subject::Renames;
-use sim_yaml::Node;
 
 use crate::BuiltInScenarios;
 use crate::compile::warnings;
@@ -98,7 +96,7 @@ impl ScenarioSource {
     #[doc(hidden)]
     pub fn from_bytes(path: &Path, bytes: Vec<u8>) -> Result<Self, ScenarioErrors> {
         match decode(bytes) {
-            Ok(text) => Ok(Self::new(path, text).with_kernel_of_regression()),
+            Ok(text) => Ok(Self::new(path, text)),
             Err(problem) => Err(ScenarioErrors::file(&paths::shown(path), problem)),
         }
     }
@@ -145,146 +143,6 @@ impl ScenarioSource {
     pub fn without_warnings(self) -> Self {
         warnings::suppress(&self.path);
         self
-    }
-
-    /// Sets `clients: { queue: true }` if the scenario has a workload.
-    #[doc(hidden)]
-    pub fn queued(self) -> Self {
-        let has_load = yaml::parse(&self.text).is_ok_and(|tree| {
-            tree.get("clients").is_some_and(|clients| clients.get("count").is_some())
-        });
-        match overrides::apply(&self.text, "clients.queue=true") {
-            Ok(text) if has_load => Self { text, ..self },
-            // Leave the source unchanged. If it has errors, they are reported later, when the scenario is compiled.
-            _ => self,
-        }
-    }
-
-    /// Makes paused nodes resume as they did before the key `resume` existed, unless the scenario has that key.
-    #[doc(hidden)]
-    pub fn resuming_in_arrival_order(self) -> Self {
-        let follows_ties = yaml::parse(&self.text).is_ok_and(|tree| {
-            tree.get("ties").and_then(Node::text) == Some("seeded") && tree.get("resume").is_none()
-        });
-        match overrides::apply(&self.text, "resume=arrival") {
-            Ok(text) if follows_ties => Self { text, ..self },
-            _ => self,
-        }
-    }
-
-    /// Makes clients retry as they did before the key `try_every_node` existed, if the scenario can have requests.
-    #[doc(hidden)]
-    pub fn without_trying_every_node(self) -> Self {
-        let has_requests = self.has_swarm() || self.has(&["clients"]) || self.has(&["script"]);
-        match overrides::apply(&self.text, "try_every_node=false") {
-            Ok(text) if has_requests => Self { text, ..self },
-            _ => self,
-        }
-    }
-
-    /// The version of `swarm: all` in a scenario that names none.
-    #[doc(hidden)]
-    pub const LATEST_SWARM_VERSION: u32 = 4;
-
-    /// Makes `swarm: all` draw the runs that it drew before the key `swarm.version` existed.
-    #[doc(hidden)]
-    pub fn with_first_swarm_version(self) -> Self {
-        self.with_swarm_version(1)
-    }
-
-    /// Makes `swarm: all` draw the runs of this version, unless the scenario names one.
-    #[doc(hidden)]
-    pub fn with_swarm_version(self, version: u32) -> Self {
-        let has_preset = yaml::parse(&self.text)
-            .is_ok_and(|tree| crate::compile::swarm_all::requested(&tree).is_some());
-        let applies = has_preset && !self.has(&["swarm", "version"]);
-        match applies.then(|| overrides::apply(&self.text, &format!("swarm.version={version}"))) {
-            Some(Ok(text)) => Self { text, ..self },
-            _ => self,
-        }
-    }
-
-    /// Exempts a server's actions from `down`, as before the key `down.actions` existed.
-    #[doc(hidden)]
-    pub fn with_unlimited_actions(self) -> Self {
-        let is_affected = self.tree_for("linux").is_some_and(|tree| {
-            tree.get("down").is_some_and(|down| matches!(down.value, sim_yaml::Value::Map(_)))
-        });
-        match is_affected.then(|| overrides::apply(&self.text, "down.actions=false")) {
-            Some(Ok(text)) => Self { text, ..self },
-            _ => self,
-        }
-    }
-
-    /// Renames an operation in `clients.mix` and in the script, if the scenario uses `protocol`.
-    #[doc(hidden)]
-    pub fn with_operation_renamed(self, protocol: &str, from: &str, to: &str) -> Self {
-        // Ignore parse errors here. They are reported later, when the scenario is compiled.
-        let Some(tree) = self.tree_for(protocol) else { return self };
-        let mix = follow(&tree, &["clients", "mix"]).into_iter().flat_map(Node::entries);
-        let script = tree.get("script").into_iter().flat_map(Node::items);
-        let operations = mix.map(|(name, _)| name).chain(script.filter_map(|line| line.get("do")));
-        self.with_first_word_replaced(operations, from, to)
-    }
-
-    /// Replaces `expect: ok` in the script with `answered`, which is what it meant before it required a success.
-    #[doc(hidden)]
-    pub fn accepting_failure_replies(mut self) -> Self {
-        let Ok(tree) = yaml::parse(&self.text) else { return self };
-        // `null` used to mean no expectation. The replacement has the same length, so all positions stay valid.
-        for span in crate::compile::empty_keys::null_expectations(&self.text, &tree) {
-            self.text.replace_range(span, "~   ");
-        }
-        let script = tree.get("script").into_iter().flat_map(Node::items);
-        self.with_first_word_replaced(
-            script.filter_map(|line| line.get("expect")),
-            "ok",
-            "answered",
-        )
-    }
-
-    /// Edits those of the `scalars` that begin with the word `from`.
-    fn with_first_word_replaced<'t>(
-        self,
-        scalars: impl Iterator<Item = &'t Node>,
-        from: &str,
-        to: &str,
-    ) -> Self {
-        // Collect the positions into a set to remove duplicates. A YAML alias has the same source position as the
-        // anchor that it refers to.
-        let starts: BTreeSet<usize> = scalars
-            .filter(|node| {
-                node.text().and_then(|text| text.split_whitespace().next()) == Some(from)
-            })
-            .filter_map(|node| {
-                Some(node.span.start + self.text.get(node.span.clone())?.find(from)?)
-            })
-            .collect();
-        let mut text = self.text;
-        for start in starts.into_iter().rev() {
-            text.replace_range(start..start + from.len(), to);
-        }
-        Self { text, ..self }
-    }
-
-    /// Sets `clients.mix` to a single operation, if the scenario uses `protocol` and has a random workload without a
-    /// `mix`.
-    #[doc(hidden)]
-    pub fn with_default_mix(self, protocol: &str, operation: &str) -> Self {
-        let lacks_mix = self.tree_for(protocol).is_some_and(|tree| {
-            let has = |key: &str| follow(&tree, &["clients", key]).is_some();
-            (has("rate") || has("think")) && !has("mix")
-        });
-        match overrides::apply(&self.text, &format!("clients.mix={{ {operation}: 1 }}")) {
-            Ok(text) if lacks_mix => Self { text, ..self },
-            _ => self,
-        }
-    }
-
-    /// Parses the scenario, and returns its tree only if it uses `protocol`.
-    fn tree_for(&self, protocol: &str) -> Option<Node> {
-        let tree = yaml::parse(&self.text).ok()?;
-        (tree.get("protocol")?.text()? == protocol).then_some(tree)
     }
 
     /// Deserializes a YAML file that is not a scenario, reporting errors in the same style as for scenarios. `what` is

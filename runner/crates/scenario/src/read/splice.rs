@@ -201,7 +201,7 @@ fn end(text: &str, node: &Node) -> usize {
 }
 
 /// Returns whether a list or map is written in flow style, which begins with a bracket.
-fn is_flow(text: &str, node: &Node) -> bool {
+pub(crate) fn is_flow(text: &str, node: &Node) -> bool {
     matches!(text.get(node.span.clone()), Some("[" | "{"))
 }
 

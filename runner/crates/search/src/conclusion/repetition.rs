@@ -78,7 +78,7 @@ impl Sweep<'_> {
         let saved = if self.scenario.runs_natively() { self.saved_failures } else { 0 };
         summary.failures.keys().flat_map(move |property| {
             let shown = usize::from(!summary.is_lesson(property));
-            summary.to_keep(property, saved.max(shown))
+            summary.to_save(property, saved.max(shown))
         })
     }
 

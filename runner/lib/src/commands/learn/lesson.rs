@@ -381,7 +381,7 @@ impl<'a> ExerciseSession<'a> {
     /// Reads a scenario from the learner's exercise folder. The commands shown to the learner refer to this file, so
     /// testing with it ensures that they reproduce the same runs.
     fn source(&self, name: &str) -> anyhow::Result<ScenarioSource> {
-        Ok(ScenarioSource::read(self.at(&course::file_of(name)))?)
+        Ok(self.grader.catalogue.read(self.at(&course::file_of(name)))?)
     }
 
     fn at(&self, path: &str) -> PathBuf {

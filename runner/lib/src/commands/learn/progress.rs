@@ -26,8 +26,7 @@ pub(super) struct LearnerProgress {
     pub(super) exercise: String,
     /// The hash of the most recently tested program.
     pub(super) program: String,
-    /// The language and source hash of the most recently tested solution. Files written by earlier releases lack this
-    /// field.
+    /// The language and source hash of the most recently tested solution.
     #[serde(default)]
     solution: Option<(Language, String)>,
     /// The scenarios that passed the last time they were run. Each maps to the hash of the program that passed it.

@@ -38,7 +38,9 @@ pub(super) fn merge(
     let is_same = |grid: &Grid<'_>| {
         let mut stored = cells.values().filter_map(|it| it.sweep.cell.as_ref());
         grid.cells.len() == of
-            && stored.all(|it| it.text == GridCell::hash(&grid.cells[it.index].0))
+            && stored.all(|it| {
+                it.text.as_ref().is_none_or(|hash| *hash == GridCell::hash(&grid.cells[it.index].0))
+            })
     };
     let Some(grid) = grid.filter(is_same) else {
         bail!(
@@ -57,7 +59,7 @@ pub(super) fn merge(
         };
         let absent = (1..=sweep.of).filter(|slice| !files.contains_key(slice));
         missing.extend(absent.map(|slice| sweep.shard_of(slice).number));
-        merged.push((index, sweep, merge_shards(&**scenario, sweep, files.values())?));
+        merged.push((index, sweep, merge_shards(catalogue, &**scenario, sweep, files.values())?));
     }
     if !missing.is_empty() {
         let failures = merged.iter().flat_map(|(index, _, shards)| {

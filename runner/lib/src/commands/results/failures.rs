@@ -91,7 +91,7 @@ impl<'a> FailureStore<'a> {
         for file in failures_in(folder)? {
             match scenario_of(&file).filter(|scenario| self.results.is_own_path(&scenario.path)) {
                 Some(_) if stamps::is_unchanged(&file, &origin) => outputs::remove(&file, &origin)?,
-                // Earlier releases wrote no stamps, and the user has asked to delete their failures too.
+                // Without a stamp, the stored overrides are the only sign of where the file came from.
                 Some(scenario) if !stamps::is_stamped(&file) && scenario.overrides == overrides => {
                     fs::remove_file(&file)
                         .with_context(|| format!("cannot remove {}", file.display()))?;

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::{MATRIX, SUMMARY, read_report};
 use sim_record::run::files::file_parts::ScenarioIdentity;
 use sim_record::run::files::shards;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_scenario::{ScenarioSource, path_under};
 use sim_text::paths;
 use sim_text::stamps::{self, StampFolder};
@@ -91,7 +92,8 @@ impl ResultsFolder {
             .with_context(|| format!("cannot write results to {}", folder.display()))?;
         write(&choose_numbered(&folder.join("shards"), |candidate| {
             let files = shards::find(candidate).unwrap_or_default();
-            match files.iter().find_map(|file| Some(shards::open(file).ok()?.0.sweep.scenario)) {
+            let open = |file: &PathBuf| shards::open(&Catalogue::empty(), file).ok();
+            match files.iter().find_map(open).map(|(header, _)| header.sweep.scenario) {
                 Some(ScenarioIdentity { path, overrides, .. })
                     if self.is_own_path(&path) && overrides == self.overrides =>
                 {
@@ -164,7 +166,7 @@ impl Owner {
         Some(Self { file: owner.file.map(|file| paths::absolute(&folder.join(file))), ..owner })
     }
 
-    /// Finds the owner of a folder that an earlier release wrote, or that was copied without its hidden files.
+    /// Finds the owner of a folder without stamps, such as one that was copied without its hidden files.
     fn reported_in(folder: &Path) -> Option<Self> {
         let reports = [(SUMMARY, "/scenario/path"), (MATRIX, "/scenario")];
         let path = reports.into_iter().find_map(|(file, key)| {

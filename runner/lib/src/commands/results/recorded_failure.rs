@@ -5,12 +5,11 @@ use std::path::Path;
 use sim_record::run::files::file_hashes::FileHashes;
 use sim_record::run::files::file_parts::{BuildInfo, StoredViolation};
 use sim_record::run::files::recording::Recording;
-use sim_record::run::files::saved_failure::{
-    SCHEMA, SavedFailureFile, lines_to_store, stored_plan,
-};
+use sim_record::run::files::saved_failure::{SavedFailureFile, lines_to_store, stored_scenario};
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::run::scenario::standalone::{RunIdentity, Standalone, WrongStandalone};
 use sim_record::verdict::summary::Failure;
+use sim_scenario::migrate::FAILURE_SCHEMA;
 use sim_text::inputs;
 use sim_view::report::SweepReport;
 
@@ -21,7 +20,7 @@ pub(super) fn unrecorded(
     failure: &Failure,
 ) -> SavedFailureFile {
     SavedFailureFile {
-        schema: SCHEMA,
+        schema: FAILURE_SCHEMA,
         build: BuildInfo::this(),
         property: property.into(),
         expected: report.summary.is_lesson(property),
@@ -46,7 +45,7 @@ pub(super) fn recorded(
     path: &Path,
 ) -> (SavedFailureFile, Option<WrongStandalone>) {
     let (mut file, seed) = (unrecorded(report, property, failure), failure.seed);
-    let source = stored_plan(path, &file.plan, SCHEMA.into());
+    let source = stored_scenario(path, &file.plan);
     let recorded =
         Standalone::compile(catalogue, (report.prepared, seed), &source).and_then(|it| {
             let ((recording, run), read) =

@@ -51,7 +51,7 @@ impl TestSession<'_> {
         // A test has only one protocol, so another name in the file is a former name of the node's type.
         let source =
             catalogue.read(path)?.with_overrides(&[format!("protocol={}", self.test.protocol)])?;
-        let source = ScenarioSource { overrides: Vec::new(), ..source };
+        let source = catalogue.migrated(ScenarioSource { overrides: Vec::new(), ..source })?;
         let scenario = variations::prepare(catalogue, &source, true)?;
         let variations = VariationPolicy::WrittenOrSeeds(SEEDS_OF_OLDER_FILES);
         let run = |sweep: &Sweep<'_>| sweep.run_and_conclude(TimeBudget::new(None));

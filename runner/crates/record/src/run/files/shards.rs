@@ -16,17 +16,12 @@ use sim_core::hash::content;
 
 use crate::run::files::file_parts::{BuildInfo, ScenarioIdentity};
 use crate::run::report::RunReport;
+use crate::run::scenario::catalogue::Catalogue;
 use crate::verdict::summary::shard::{PerRunData, ShardSummary};
-use sim_scenario::ScenarioSource;
-use sim_scenario::seeds;
+use sim_scenario::{ScenarioSource, migrate, seeds};
 use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_text::words::hex;
-
-/// The version of the file format. Schema 1 had no checksum, schema 2 ran its scenario with other defaults, the runs
-/// of schema 3 had no ending, and those of schema 4 used the first versions of `swarm: all` and of the kernel. Schema 5 used
-/// the second version of `swarm: all`, and recorded no outages.
-const SCHEMA: u32 = 6;
 
 /// The size in bytes of each binary value in the file, including the trailing checksum.
 const WORD: u64 = size_of::<u64>() as u64;
@@ -134,8 +129,9 @@ pub struct GridCell {
     pub index: usize,
     /// The number of cells.
     pub of: usize,
-    /// A hash of the cell's scenario, which `sim merge` derives from that of the grid again.
-    pub text: String,
+    /// A hash of the cell's scenario, which `sim merge` derives from that of the grid again. It is `None` if the
+    /// migration has changed that scenario.
+    pub text: Option<String>,
     /// The seeds of every cell, unless each has its own.
     pub seeds: Option<Range<u64>>,
 }
@@ -217,10 +213,7 @@ pub fn program() -> String {
 /// The JSON header on the first line of a shard file. It is followed by per-run data, which [`ShardReader`] reads.
 #[derive(Serialize, Deserialize)]
 pub struct ShardHeader {
-    schema: u32,
-    /// The version of `swarm: all` in a scenario that names none. Releases up to version 3 did not store it.
-    #[serde(default)]
-    swarm_version: Option<u32>,
+    schema: u64,
     /// The slice of the seeds that this shard ran, counted from 1. See [`SweepParameters::shard_of`].
     pub shard: u64,
     /// The sweep that the shard belongs to.
@@ -234,25 +227,14 @@ pub struct ShardHeader {
 }
 
 impl ShardHeader {
-    /// Returns the scenario, migrated so that its seeds give the runs that they gave in the shard.
+    /// Returns the scenario of the sweep.
     pub fn source(&self) -> ScenarioSource {
         let SweepParameters { scenario, text, .. } = &self.sweep;
-        let source = ScenarioSource {
+        ScenarioSource {
             path: PathBuf::from(&scenario.path),
             name: scenario.name.clone(),
             text: text.clone(),
             overrides: scenario.overrides.clone(),
-        };
-        // The last builds that wrote shards of schemas 2 to 5 wrote saved failures of schemas 4 to 7.
-        match self.schema {
-            ..=2 => crate::run::files::saved_failure::migrated(source, 4),
-            3 => crate::run::files::saved_failure::migrated(source, 5),
-            4 => crate::run::files::saved_failure::migrated(source, 6),
-            5 => crate::run::files::saved_failure::migrated(source, 7),
-            _ => match self.swarm_version.unwrap_or(3) {
-                ScenarioSource::LATEST_SWARM_VERSION => source,
-                earlier => source.with_swarm_version(earlier),
-            },
         }
     }
 }
@@ -305,9 +287,8 @@ impl ShardWriter {
         // Only a repetition of the same runs makes a shard obsolete.
         let origin = format!("shard {}..{} {}", sweep.seeds.start, sweep.seeds.end, sweep.text);
         let shard = shard.number;
-        let swarm_version = Some(ScenarioSource::LATEST_SWARM_VERSION);
         let header =
-            ShardHeader { schema: SCHEMA, swarm_version, shard, sweep, elapsed_ms, jobs, sums };
+            ShardHeader { schema: migrate::SHARD_SCHEMA, shard, sweep, elapsed_ms, jobs, sums };
         let header = serde_json::to_string(&header)?;
         let write = |file: &mut dyn io::Write| {
             failed?;
@@ -363,12 +344,12 @@ pub fn find(path: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(found)
 }
 
-/// Opens a shard file, and returns its header and a reader for its per-run data.
-pub fn open(path: &Path) -> anyhow::Result<(ShardHeader, ShardReader)> {
+/// Opens a shard file of any release, and returns its header and a reader for its per-run data.
+pub fn open(catalogue: &Catalogue, path: &Path) -> anyhow::Result<(ShardHeader, ShardReader)> {
     let open = || {
         let file = File::open(path)?;
         let length = file.metadata()?.len();
-        read(file, length)
+        read(catalogue, file, length)
     };
     open().with_context(|| format!("{} is not a complete shard file", shown(path)))
 }
@@ -384,10 +365,14 @@ fn has_checksum(file: &mut File, length: u64) -> io::Result<bool> {
     Ok(u64::from_le_bytes(last) == u64::from(sum.sum.finalize()))
 }
 
-fn read(mut file: File, length: u64) -> anyhow::Result<(ShardHeader, ShardReader)> {
+fn read(
+    catalogue: &Catalogue,
+    mut file: File,
+    length: u64,
+) -> anyhow::Result<(ShardHeader, ShardReader)> {
     #[derive(Deserialize)]
     struct SchemaVersion {
-        schema: u32,
+        schema: u64,
     }
     let is_intact = has_checksum(&mut file, length)?;
     let mut file = BufReader::new(file);
@@ -395,18 +380,12 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(ShardHeader, ShardReader
     (&mut file).take(MAX_HEADER_LENGTH).read_until(b'\n', &mut line)?;
     let schema = serde_json::from_slice(&line).map(|SchemaVersion { schema }| schema);
     let checksum = match schema {
-        Ok(1) => 0,
-        _ if !is_intact => {
-            bail!("it has changed since it was written: copy it again, or run this shard again")
-        }
-        Ok(2..=SCHEMA) => WORD,
-        Ok(schema) => bail!("it has schema {schema}, but this build reads only 1 to {SCHEMA}"),
-        Err(error) => return Err(error.into()),
+        Ok(schema) if !migrate::shard_has_checksum(schema) => 0,
+        _ if is_intact => WORD,
+        _ => bail!("it has changed since it was written: copy it again, or run this shard again"),
     };
-    let mut header: ShardHeader = serde_json::from_slice(&line)?;
-    if header.schema < 4 {
-        header.sums.migrate_to_schema_4();
-    }
+    let current = migrate::shard_header(&line, &|protocol| catalogue.renames(protocol));
+    let header: ShardHeader = serde_json::from_slice(&current.map_err(anyhow::Error::msg)?)?;
     let SweepParameters { seeds: all, of, .. } = &header.sweep;
     let shard = format!("{}/{of}", header.shard).parse::<Shard>().map_err(anyhow::Error::msg)?;
     if header.sweep.cell.as_ref().is_some_and(|cell| cell.index >= cell.of) {

@@ -11,7 +11,7 @@ use sim_histories::{Model, Specification};
 use crate::run::scenario::prepared::PreparedScenario;
 use crate::run::scenario::runnable::RunnableScenario;
 use crate::run::scenario::startup;
-use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, ScenarioSource};
+use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, ScenarioSource, migrate};
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
 pub struct Catalogue {
@@ -88,7 +88,20 @@ impl Catalogue {
     /// name.
     #[doc(hidden)]
     pub fn read(&self, path: impl AsRef<Path>) -> Result<ScenarioSource, ScenarioErrors> {
-        ScenarioSource::find(path, self.scenarios())
+        self.migrated(ScenarioSource::find(path, self.scenarios())?)
+    }
+
+    /// Brings a scenario that a user has stored into the current form.
+    #[doc(hidden)]
+    pub fn migrated(&self, source: ScenarioSource) -> Result<ScenarioSource, ScenarioErrors> {
+        let text = migrate::scenario(&source.text, &|protocol| self.renames(protocol));
+        Ok(ScenarioSource { text, ..source })
+    }
+
+    /// Returns a protocol's former names, for the migration.
+    pub(crate) fn renames(&self, protocol: &str) -> Renames {
+        let entry = self.entries.iter().find(|entry| entry.facts.name == protocol);
+        entry.map_or(Renames::NONE, |entry| entry.facts.renames)
     }
 
     /// Returns the renames of a scenario's protocol, or none if the scenario does not name a known protocol.

@@ -8,7 +8,6 @@ use sim_core::check::Verified;
 use sim_core::client::ErrorReply;
 use sim_core::engine::{OperationView, Simulator};
 
-use super::released::{EarlierEvidence, StoredEvidence};
 use super::{EvidenceGap, RequestCounts, RequestEnd, RequestEvidence};
 use crate::verdict::assertions::AssertionTallies;
 
@@ -35,7 +34,7 @@ pub(crate) struct EvidenceRule {
 
 /// The evidence of one or more runs.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
-#[serde(from = "StoredEvidence")]
+#[serde(default)]
 pub(crate) struct SweepEvidence {
     pub(super) runs: u64,
     pub(crate) requests: RequestEvidence,
@@ -47,7 +46,15 @@ pub(crate) struct SweepEvidence {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_message_in_ending: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) earlier: Option<EarlierEvidence>,
+    overall: Option<OverallEvidence>,
+}
+
+/// The evidence of a shard that has no counts for each property. It applies to every property of the history.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+struct OverallEvidence {
+    verified: Verified,
+    /// Whether requests had stopped succeeding at the end of some run.
+    has_stopped: bool,
 }
 
 impl SweepEvidence {
@@ -81,12 +88,14 @@ impl SweepEvidence {
         for (property, counts) in &later.verified {
             *self.verified.entry(property.clone()).or_default() += *counts;
         }
-        if let Some(earlier) = &later.earlier {
-            self.earlier.get_or_insert_default().merge(earlier);
+        if let Some(later) = &later.overall {
+            let overall = self.overall.get_or_insert_default();
+            overall.verified += later.verified;
+            overall.has_stopped |= later.has_stopped;
         }
     }
 
-    /// Whether there is evidence of each of a sweep's runs. Shards of earlier releases may have none.
+    /// Whether there is evidence of each of a sweep's runs. A shard may have none.
     pub(crate) const fn covers(&self, runs: u64) -> bool {
         self.runs == runs
     }
@@ -94,9 +103,9 @@ impl SweepEvidence {
     /// Returns everything that the runs have failed to show about one property.
     pub(crate) fn gaps(&self, rule: &EvidenceRule, property: &str) -> Vec<EvidenceGap> {
         let verified =
-            self.verified.get(property).or_else(|| Some(&self.earlier.as_ref()?.verified));
+            self.verified.get(property).or_else(|| Some(&self.overall.as_ref()?.verified));
         let mut gaps = self.requests.gaps_except(&rule.unanswered, verified);
-        if self.earlier.as_ref().is_some_and(|earlier| earlier.has_stopped) {
+        if self.overall.as_ref().is_some_and(|overall| overall.has_stopped) {
             gaps.push(EvidenceGap::StoppedAnswering);
         }
         gaps

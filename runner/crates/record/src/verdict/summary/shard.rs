@@ -31,7 +31,8 @@ use crate::verdict::evidence::SweepEvidence;
 use crate::verdict::summary::warning_keys;
 use crate::verdict::unchecked::UncheckedTally;
 
-/// The serializable summary of one shard.
+/// The serializable summary of one shard. A field with a default is a measurement that a shard may lack, in which case the merged
+/// sweep does not report it.
 #[derive(Serialize, Deserialize)]
 pub struct ShardSummary {
     ran: u64,
@@ -49,19 +50,14 @@ pub struct ShardSummary {
     served: AvailabilitySamples,
     failures: BTreeMap<InternedName, StoredFailures>,
     undecided: BTreeMap<InternedName, (u64, Vec<(u64, String)>)>,
-    /// Defaults to empty, because shard files from earlier releases do not have this field.
     #[serde(default)]
     over_time: TimeSeries,
-    /// Defaults to empty, for the same reason.
     #[serde(default)]
     evidence: SweepEvidence,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     warning_topics: BTreeMap<String, String>,
-    /// What schema 3 had in place of `unchecked`.
-    #[serde(default, skip_serializing)]
-    unchecked_reasons: BTreeMap<InternedName, String>,
     #[serde(default)]
     unchecked: UncheckedTally,
     #[serde(default)]
@@ -72,8 +68,8 @@ pub struct ShardSummary {
     throughput: Throughput,
     #[serde(default)]
     service: SweepService,
-    #[serde(skip)]
-    older_runs: u64,
+    #[serde(default)]
+    runs_without_ending: u64,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     undecided_kinds: BTreeMap<InternedName, VerdictReasonKind>,
     /// A seed, and a time in nanoseconds.
@@ -132,10 +128,9 @@ struct StoredFailures {
     count: u64,
     lowest: Vec<StoredViolation>,
     ways: Vec<(StoredFailureGroupKey, u64, StoredViolation)>,
-    /// Defaults to empty, because shard files from earlier releases do not have this field.
     #[serde(default)]
     anomalies: Vec<(String, u64, StoredViolation)>,
-    /// The size and the shortest run of each group of similar messages. Defaults to empty, for the same reason.
+    /// The size and the shortest run of each group of similar messages.
     #[serde(default)]
     messages: Vec<(u64, StoredViolation)>,
 }
@@ -209,12 +204,11 @@ impl ShardSummary {
                 .iter()
                 .map(|((kind, topic), text)| (warning_keys::encode(*kind, topic), text.clone()))
                 .collect(),
-            unchecked_reasons: BTreeMap::new(),
             unchecked: summary.unchecked.clone(),
             endings: summary.endings.clone(),
             met_faults: summary.met_faults.clone(),
             service: summary.service.clone(),
-            older_runs: summary.older_runs,
+            runs_without_ending: summary.runs_without_ending,
             failed_control_run: summary
                 .failed_control_run
                 .map(|(seed, end)| (seed, end.as_nanos())),
@@ -223,14 +217,6 @@ impl ShardSummary {
                 .iter()
                 .map(|(property, kind)| (InternedName(property), *kind))
                 .collect(),
-        }
-    }
-
-    /// Converts the summary of an earlier schema, whose runs had no ending.
-    pub(crate) fn migrate_to_schema_4(&mut self) {
-        self.older_runs = self.ran;
-        for (InternedName(property), why) in std::mem::take(&mut self.unchecked_reasons) {
-            self.unchecked.add_uncounted(property, &why);
         }
     }
 
@@ -298,11 +284,10 @@ impl ShardSummary {
         summary.unchecked.merge(self.unchecked);
         summary.endings.merge(self.endings);
         summary.add_met_faults(&self.met_faults);
-        summary.older_runs += self.older_runs;
+        summary.runs_without_ending += self.runs_without_ending;
         let control_run = self.failed_control_run.map(|(seed, end)| (seed, Time::from_nanos(end)));
         summary.failed_control_run = summary.failed_control_run.or(control_run);
         for (InternedName(property), (count, lowest)) in self.undecided {
-            // Shards of earlier releases have only the text of a reason.
             let kind = self.undecided_kinds.get(&InternedName(property)).copied();
             let kind = kind.unwrap_or(VerdictReasonKind::Undecided);
             summary.undecided_kinds.entry(property).or_insert(kind);
@@ -329,7 +314,7 @@ impl StoredFailures {
         let mut by_message = Vec::new();
         for (shape, count, cheapest) in self.ways {
             let group = FailureGroup { count, cheapest: failure(property, cheapest)? };
-            // An earlier release kept only one message for each signature.
+            // Without groups of messages, each signature stands for one.
             by_message.extend(self.messages.is_empty().then(|| group.clone()));
             add_to_group(&mut failures.ways, shape.signature(), group);
         }
@@ -599,29 +584,6 @@ mod tests {
         let mut merged = SweepSummary::new(expectations(), 0..50, 5);
         shard.add_to(&mut merged, (0..50).map(|seed| Ok(PerRunData::of(&outcome(seed))))).unwrap();
         assert_eq!(merged.undecided_kinds["agreement"], VerdictReasonKind::Undecided);
-    }
-
-    #[test]
-    fn a_shard_of_schema_3_keeps_its_reason_and_is_known_to_have_no_endings() {
-        let empty = || {
-            SweepSummary::new(
-                Expectations { always: vec!["a"], ..Expectations::default() },
-                0..1,
-                1,
-            )
-        };
-        let (run, mut written, mut merged) = (RunReport::example(&[], None), empty(), empty());
-        written.add(&run);
-        let text = serde_json::to_string(&ShardSummary::of(&written)).unwrap();
-        let text =
-            text.replace(r#""unchecked":"#, r#""unchecked_reasons":{"a":"it was idle"},"other":"#);
-        let mut shard: ShardSummary = serde_json::from_str(&text).unwrap();
-        shard.migrate_to_schema_4();
-        shard.add_to(&mut merged, std::iter::once(Ok(PerRunData::of(&run)))).unwrap();
-        let verdict = merged.verdict();
-        assert_eq!(verdict.why(), ["a was never checked, because it was idle"]);
-        assert_eq!(verdict.remarks()[0].kind, VerdictReasonKind::OlderShards);
-        assert!(written.verdict().remarks().is_empty());
     }
 
     #[test]

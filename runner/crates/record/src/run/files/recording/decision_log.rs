@@ -169,8 +169,7 @@ impl DecisionLog {
         }
         let cursor = self.lanes.get_mut(lane).expect("the lane was just inserted");
         let noted = cursor.tokens.get(cursor.next).and_then(|token| T::parse(token));
-        // If the recording has no task delays, use zero. Such recordings come from earlier releases, which never
-        // delayed tasks.
+        // A node without recorded task delays had none.
         let noted =
             if lane.is_task_delay() && cursor.tokens.is_empty() { T::parse("0") } else { noted };
         cursor.next += 1;

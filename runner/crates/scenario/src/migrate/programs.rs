@@ -1,0 +1,77 @@
+//! Keeps the meaning of a scenario of programs that was written for an earlier revision of the kernel.
+
+use sim_yaml::{Node, Value, in_brackets, list, scalar};
+
+use super::document::{Document, Edit, Part};
+use crate::ending::STAYS_UP;
+
+/// `stored` is the revision that the scenario ran on, unless it names another.
+pub(super) fn migrate(document: &mut Document, stored: Option<u32>) {
+    let is_linux = document.protocol() == Some("linux");
+    if !is_linux && document.protocol() != Some("maelstrom") {
+        return;
+    }
+    let is_first_regression = is_first_regression(document);
+    let named = document.get(&["config", "kernel"]).and_then(|it| it.text()?.parse().ok());
+    let revision = named.or(stored).or(is_first_regression.then_some(1));
+    document.remove_version(|path| setting(path) == Some("kernel"));
+    if revision == Some(1) {
+        // `ext4` had the rules of `ext4-strict`, and was the default for Linux programs.
+        if is_linux && !document.has(&["config", "fsync"]) {
+            document.set("config.fsync=ext4-strict");
+        }
+        document.edit(|part| match part {
+            Part::Value { path, text: "ext4" } if setting(path) == Some("fsync") => {
+                Some(Edit::Replace("ext4-strict".into()))
+            }
+            _ => None,
+        });
+        if is_first_regression && document.has(&["config", "client"]) {
+            restore_stays_up(document);
+        }
+    }
+    if revision.is_some_and(|revision| revision <= 3) {
+        // An entry could match any part of a message. One that begins with `^` still need not match up to the end.
+        document.edit(|part| match part {
+            Part::Value { path, text }
+                if setting(path) == Some("known_failures") && !text.starts_with('^') =>
+            {
+                Some(Edit::Replace(format!("^(?s:.*)(?:{})", text.trim_end_matches('\n'))))
+            }
+            _ => None,
+        });
+    }
+}
+
+/// Returns the setting of a config that `path` leads to.
+fn setting<'p>(path: &[&'p str]) -> Option<&'p str> {
+    match path {
+        ["config", key] | ["nodes" | "faults" | "swarm", "config", key] => Some(key),
+        _ => None,
+    }
+}
+
+/// Whether this regression was shrunk before regressions had a section of their own and kernels had revisions. Only its opening
+/// comment distinguishes it from a written scenario. Longer lines are wrapped, so others can come between these three.
+fn is_first_regression(document: &Document) -> bool {
+    let mut comment = document.text().lines().take_while(|line| line.starts_with('#'));
+    comment.any(|line| line.starts_with("# Shrunk ") && line.contains(" from seed "))
+        && comment.any(|line| line.starts_with("#   from "))
+        && comment.next().is_some_and(|line| line.starts_with("#   to   "))
+        && !document.has(&["regression"])
+        && !document.has(&["expect", "violated"])
+}
+
+/// The shrinker removed this property from such a regression, so a correction could crash the server unnoticed.
+fn restore_stays_up(document: &mut Document) {
+    let mut always = match document.get(&["expect", "always"]) {
+        None => Vec::new(),
+        Some(Node { value: Value::List(properties), .. }) => properties.clone(),
+        Some(_) => return,
+    };
+    // The user may also have written `not stays_up`.
+    if !always.iter().any(|it| it.text().is_some_and(|name| name.ends_with(STAYS_UP))) {
+        always.push(scalar(STAYS_UP));
+        document.set(&format!("expect.always={}", in_brackets(&list(always))));
+    }
+}

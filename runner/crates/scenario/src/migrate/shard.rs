@@ -1,0 +1,115 @@
+//! Migrates the header of a shard. The values of the runs that follow it have never changed their form.
+
+use std::io;
+
+use serde::Serialize as _;
+use serde_json::ser::{CompactFormatter, Formatter};
+use serde_json::{Value, json};
+
+use super::document::Document;
+use super::{RenamesOf, defaults, finish, names, schema_of};
+
+/// The schema of the shards that this build writes.
+pub const SHARD_SCHEMA: u64 = 7;
+
+/// Whether a shard of this schema ends with a checksum.
+#[must_use]
+pub const fn shard_has_checksum(schema: u64) -> bool {
+    schema > 1
+}
+
+/// Migrates the first line of a shard. A key that is missing or has the wrong type is left for the reader to report.
+///
+/// # Errors
+/// Says why the line is not the header of a shard that this build can read.
+pub fn shard_header(line: &[u8], renames_of: RenamesOf<'_>) -> Result<Vec<u8>, String> {
+    let original: Value = serde_json::from_slice(line).map_err(|error| error.to_string())?;
+    let schema = schema_of(&original, SHARD_SCHEMA)?;
+    let mut header = original.clone();
+    migrate_scenario(&mut header, schema, renames_of);
+    if let Some(sums) = header.get_mut("sums").filter(|sums| sums.is_object() && schema < 4) {
+        add_missing_ending(sums);
+    }
+    header["schema"] = SHARD_SCHEMA.into();
+    if header == original {
+        return Ok(line.to_vec());
+    }
+    let mut line = Vec::new();
+    let mut serializer = serde_json::Serializer::with_formatter(&mut line, WideIntegers);
+    header.serialize(&mut serializer).map_err(|error| error.to_string())?;
+    Ok(line)
+}
+
+fn migrate_scenario(header: &mut Value, schema: u64, renames_of: RenamesOf<'_>) {
+    let Some(stored) = header["sweep"]["text"].as_str() else { return };
+    // The last builds that wrote shards of schemas 2 to 5 wrote saved failures of schemas 4 to 7.
+    let failure_schema = schema.max(2) + 2;
+    // The first release with schema 6 had the third kernel, and did not record its version of `swarm: all`.
+    let is_third_kernel = schema == 6 && header["swarm_version"].is_null();
+    let kernel = defaults::kernel(failure_schema).or(is_third_kernel.then_some(3));
+    let mut document = Document::new(stored);
+    let renames = renames_of(document.protocol().unwrap_or_default());
+    defaults::restore(&mut document, failure_schema);
+    let text = finish(document, kernel, renames_of);
+    if text != stored {
+        header["sweep"]["text"] = text.into();
+        // The hash of a cell's text no longer applies.
+        if let Some(hash) = header.pointer_mut("/sweep/cell/text") {
+            *hash = Value::Null;
+        }
+    }
+    if let Some(Value::Array(overrides)) = header.pointer_mut("/sweep/scenario/overrides") {
+        let is_version = |given: &&str| {
+            ["config.kernel=", "swarm.version="].iter().any(|key| given.starts_with(key))
+        };
+        let kept = overrides.iter().filter_map(Value::as_str).filter(|it| !is_version(it));
+        *overrides = kept.map(|given| names::assignment(given, renames).into()).collect();
+    }
+}
+
+/// Converts the totals of runs that had no ending, and whose checkers counted nothing.
+fn add_missing_ending(sums: &mut Value) {
+    sums["runs_without_ending"] = sums["ran"].clone();
+    if let Value::Object(reasons) = &sums["unchecked_reasons"] {
+        // These reasons do not say how many runs gave them.
+        let reasons = reasons.iter().map(|(property, text)| {
+            let group =
+                json!({ "kind": "nothing_to_check", "runs": 0, "seed": null, "text": text });
+            (property.clone(), json!([group]))
+        });
+        sums["unchecked"] = json!({
+            "reasons": Value::from_iter(reasons),
+            "held_under_faults": [], "faulty_runs": 0, "violated_faulty_runs": 0,
+        });
+    }
+
+    let Value::Object(recovery) = &sums["evidence"]["recovery"] else { return };
+    let mut groups = recovery.get("groups").and_then(Value::as_array).into_iter().flatten();
+    let has_stopped = groups.any(|group| group["stalled"] != 0)
+        || recovery
+            .get("stopped_kinds")
+            .and_then(Value::as_object)
+            .is_some_and(|it| !it.is_empty());
+    // These are lower bounds, because such a shard only says whether anything was written and read.
+    let requests = &sums["evidence"]["requests"];
+    let tried = |key| u64::from(requests[key] == "tried" || requests[key] == "achieved");
+    let achieved = |key| u64::from(requests[key] == "achieved");
+    let verified = json!({
+        "writes": tried("writes"), "acknowledged_writes": achieved("writes"),
+        "reads": tried("reads"), "observed_writes": achieved("reads"),
+        "other_replies": u64::from(requests["has_other"] == true),
+    });
+    sums["evidence"]["overall"] = json!({ "verified": verified, "has_stopped": has_stopped });
+}
+
+/// Writes a total of nanoseconds as an integer again. A [`Value`] holds one above 2^64 as the nearest float.
+struct WideIntegers;
+
+impl Formatter for WideIntegers {
+    fn write_f64<W: ?Sized + io::Write>(&mut self, writer: &mut W, value: f64) -> io::Result<()> {
+        match value >= u64::MAX as f64 {
+            true => write!(writer, "{value:.0}"),
+            false => CompactFormatter.write_f64(writer, value),
+        }
+    }
+}
