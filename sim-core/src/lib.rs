@@ -30,7 +30,7 @@
 //! let mut world = EnvironmentSettings::calm(3, at(100));
 //! world.network.link.latency = Duration::from_millis(1).into();
 //! let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
-//! world.faults.push(Fault { at: at(2), until: Some(at(50)), kind });
+//! world.faults.push(Fault::new(at(2), Some(at(50)), kind));
 //!
 //! let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
 //! let mut setup = SimulationSetup::<MaxGossipNode, SingleReplyClient<MaxGossipNode>>::new(1, world, cluster);

@@ -174,7 +174,7 @@ fn lasting_faults() -> Vec<Fault> {
         },
         FaultKind::Corrupt { seats: of(4), lie: lie(ByzantineBehaviour::Parrot) },
     ];
-    kinds.into_iter().map(|kind| Fault { at: Time::ZERO, until: None, kind }).collect()
+    kinds.into_iter().map(|kind| Fault::new(Time::ZERO, None, kind)).collect()
 }
 
 /// Runs the same simulation twice, and returns the number of allocations and the number of events in the second run.

@@ -79,6 +79,16 @@ fn a_break_ends_old_connections_and_spares_new_ones_under_ptrace() {
         assert!(!text.contains(RESET), "{text}");
     }
 
+    for fault in [
+        "{ break_connections: node, at: 2s, silently: true }",
+        "{ break_connections: it, when: { step: start, nth: 1, after: 2s }, silently: true }",
+    ] {
+        assert_in_order(&run(fault), &["are silently dropped", "second use: no reply"]);
+        sandbox.sim(&["run", "a.yaml", &format!("--set=faults=[{fault}]")]).assert_code(0);
+        let counts = &sandbox.json("results/a/summary.json")["exercised"]["faults"];
+        assert_eq!(counts["break_connections"], 3, "{counts}");
+    }
+
     // The kernel of a paused node sends its reset at once, and its program finds out later.
     let text = run("{ pause: n0, at: 1500ms, until: 6s }, { break_connections: n0, at: 2s }");
     let (server, client) = (format!("server: {RESET}"), format!("second use: {RESET}"));

@@ -22,6 +22,7 @@ mod exports;
 mod facts;
 mod fair_shrinks;
 mod fault_tables;
+mod fault_targets;
 mod faults;
 mod former_names;
 #[cfg(unix)]

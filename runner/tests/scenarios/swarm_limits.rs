@@ -94,7 +94,8 @@ fn a_recovering_node_counts_as_down() {
         |source: &ScenarioSource, seeds| -> SweepSummary { run(&*prepare(source), seeds, 1, true) };
     let crashes = |summary: SweepSummary| {
         assert!(!summary.has_failed(), "{:?}", summary.failures);
-        summary.totals.faults[FaultCategory::Crash as usize]
+        let count = |family: FaultCategory| summary.totals.faults[family as usize];
+        count(FaultCategory::Crash) + count(FaultCategory::Kill)
     };
     let limited = source("diskless", &[]);
     assert!(crashes(sweep(&limited, 0..200)) > 200);

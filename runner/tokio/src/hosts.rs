@@ -293,7 +293,7 @@ impl Sim {
                 FaultKind::Partition { groups }
             }
         };
-        Fault { at: at(during.start), until: Some(at(during.end)), kind }
+        Fault::new(at(during.start), Some(at(during.end)), kind)
     }
 }
 

@@ -160,11 +160,7 @@ fn a_stream_keeps_every_byte_in_order_under_loss_and_partitions() {
         world.network.link.duplicate = Probability::from_percent(5);
         world.network.link.reorder = Probability::from_percent(20);
         let groups = [0, 1].map(|seat| vec![Endpoint::Seat(MachineId(seat))]).into();
-        world.faults.push(Fault {
-            at: at(100),
-            until: Some(at(2_000)),
-            kind: FaultKind::Partition { groups },
-        });
+        world.faults.push(Fault::new(at(100), Some(at(2_000)), FaultKind::Partition { groups }));
         let run = simulate(seed, world, reads_the_pattern, writes_the_pattern);
         assert!(log(&run, 0)[0].ends_with("300000 end"), "{:?}", log(&run, 0));
         fingerprints.insert(run.fingerprint());
@@ -177,7 +173,7 @@ fn a_stream_keeps_every_byte_in_order_under_loss_and_partitions() {
 fn a_restarted_node_resets_the_streams_of_its_predecessor() {
     let mut world = world(60_000);
     let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
-    world.faults.push(Fault { at: at(15), until: Some(at(500)), kind: crash });
+    world.faults.push(Fault::new(at(15), Some(at(500)), crash));
     let run = simulate(3, world, reads_the_pattern, writes_the_pattern);
     let end = &log(&run, 1)[0];
     assert!(end.ends_with("connection reset"), "{end}");
@@ -437,7 +433,7 @@ fn a_crash_keeps_the_files_that_were_synced() {
     let mut world = world(1_000);
     world.disk.lose_unsynced = Probability::from_percent(100);
     let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
-    world.faults.push(Fault { at: at(500), until: Some(at(600)), kind: crash });
+    world.faults.push(Fault::new(at(500), Some(at(600)), crash));
     let run = simulate(1, world, program, idle);
     assert_eq!(log(&run, 0), ["600 hello false"]);
     print_fingerprints("files/crash", [run.fingerprint()]);
@@ -466,12 +462,15 @@ fn o_sync_makes_a_write_durable_and_a_kill_loses_nothing() {
     };
     let found = |program: fn(Node<TestProgram>) -> BoxedFuture, kind: FaultKind| {
         let mut world = world(1_000);
-        let fault = |start| Fault { at: at(start), until: Some(at(start + 1)), kind: kind.clone() };
+        let fault = |start| Fault::new(at(start), Some(at(start + 1)), kind.clone());
         world.faults.extend([100, 200].map(fault));
         log(&simulate(1, world, program, idle), 0)
     };
     let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
     assert_eq!(found(ext4, crash.clone()), ["201 x"]);
     assert_eq!(found(writes_with_o_sync, crash), ["201 "], "the name was never synced");
-    assert_eq!(found(writes_with_o_sync, FaultKind::kill(MachineId(0))), ["201 xx"]);
+    assert_eq!(
+        found(writes_with_o_sync, FaultKind::Kill { seats: vec![MachineId(0)] }),
+        ["201 xx"]
+    );
 }

@@ -313,11 +313,9 @@ pub struct MidStepCrash {
 /// # use sim_core::{Duration, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 /// # setup.world.disk.fsync = Duration::from_millis(20).into();
-/// # setup.world.faults.push(Fault {
-/// #     at: Time::ZERO + Duration::from_millis(5),
-/// #     until: Some(Time::ZERO + Duration::from_millis(6)),
-/// #     kind: FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false },
-/// # });
+/// # let at = |millis| Time::ZERO + Duration::from_millis(millis);
+/// # let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
+/// # setup.world.faults.push(Fault::new(at(5), Some(at(6)), crash));
 ///
 /// /// Makes every write survive a crash, even if it was not synced.
 /// struct LosslessDisks;

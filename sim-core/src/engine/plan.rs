@@ -9,7 +9,6 @@ use crate::check::durability::Exemption;
 use crate::contract::client::{ScriptExpectations, ScriptedTask};
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
-use crate::environment::fault::FaultPlan;
 use crate::environment::timing::TimingPlan;
 use crate::environment::world::{EnvironmentSettings, TrafficLimits};
 use crate::run::sim::{CrashLimit, SeedChange};
@@ -75,9 +74,6 @@ pub struct RunPlan {
     pub seed: u64,
     /// The environment, including the fault schedule.
     pub world: EnvironmentSettings,
-    /// If set, this plan replaces the fault schedule in `world`.
-    #[doc(hidden)]
-    pub faults: Option<FaultPlan>,
     /// The capacity limits of links and nodes.
     pub traffic: TrafficLimits,
     /// The config of each node.
@@ -209,7 +205,6 @@ impl RunPlan {
         Self {
             seed,
             world,
-            faults: None,
             traffic: TrafficLimits::default(),
             cluster,
             upgrades: Vec::new(),
@@ -241,7 +236,6 @@ impl Debug for RunPlan {
         f.debug_struct("Plan")
             .field("seed", &self.seed)
             .field("world", &self.world)
-            .field("faults", &self.faults)
             .field("load", &self.load)
             .finish_non_exhaustive()
     }

@@ -473,7 +473,6 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         let (timing, seed) = (plan.timing.take(), plan.seed);
         let traffic = std::mem::take(&mut plan.traffic);
         let (begins_when_free, swaps_a_reply) = (plan.begins_when_free, plan.swaps_a_reply);
-        let faults = plan.faults.take();
         let has_expectations = !plan.expectations.is_empty()
             && plan.demands.iter().any(|demand| demand.property == builtin::SCRIPT);
         let script_checker =
@@ -493,10 +492,10 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         }
         let simulation = match &mut self.simulation {
             Some(simulation) => {
-                simulation.restart_with_plan(setup, faults);
+                simulation.restart(setup);
                 simulation
             }
-            empty => empty.insert(Simulation::with_plan(setup, faults)),
+            empty => empty.insert(Simulation::new(setup)),
         };
         if let Some(checker) = script_checker {
             simulation.script_checker = checker;

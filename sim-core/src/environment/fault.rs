@@ -1,20 +1,15 @@
 //! The faults that can be injected into a run.
 
+use std::collections::BTreeMap;
+
 use crate::environment::adversary::{ByzantineAttack, ByzantineBehaviour};
 use crate::environment::network::LinkSettings;
-use crate::values::id::Endpoint;
-use crate::values::id::MachineId;
+use crate::values::id::{Endpoint, MachineId, NodeId};
 use crate::values::time::Time;
 
 mod disk_fault;
-mod plan;
-pub(crate) mod released;
 
 pub use self::disk_fault::DiskFault;
-#[doc(hidden)]
-pub use self::plan::{FaultEffect, FaultOrigin, FaultPlan, PlannedFault};
-use self::released::KILL;
-#[doc(hidden)]
 pub use crate::contract::process::host::ConnectionBreak;
 
 /// A fault that is scheduled to start at a fixed time.
@@ -27,8 +22,8 @@ pub use crate::contract::process::host::ConnectionBreak;
 /// let at = |millis| Time::ZERO + Duration::from_millis(millis);
 /// let kind = |seat| FaultKind::Crash { seats: vec![MachineId(seat)], mid_step: false };
 /// setup.world.faults = vec![
-///     Fault { at: at(20), until: Some(at(40)), kind: kind(0) },
-///     Fault { at: at(50), until: None, kind: kind(1) },
+///     Fault::new(at(20), Some(at(40)), kind(0)),
+///     Fault::new(at(50), None, kind(1)),
 /// ];
 /// let mut run = Simulation::new(setup);
 /// run.run();
@@ -43,6 +38,41 @@ pub struct Fault {
     pub until: Option<Time>,
     /// The kind of fault.
     pub kind: FaultKind,
+    /// Where the fault came from.
+    pub origin: FaultOrigin,
+}
+
+impl Fault {
+    /// Creates a [written](FaultOrigin::Written) fault.
+    #[must_use]
+    pub const fn new(at: Time, until: Option<Time>, kind: FaultKind) -> Self {
+        Self { at, until, kind, origin: FaultOrigin::Written }
+    }
+}
+
+/// Where a fault came from. Generators may change or remove a drawn fault, but never a written one.
+///
+/// ```
+/// use sim_core::fault::FaultOrigin;
+///
+/// assert!(FaultOrigin::Drawn("clock jumps").is_drawn() && !FaultOrigin::Triggered.is_drawn());
+/// ```
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FaultOrigin {
+    /// The scenario or the caller of the engine lists it.
+    Written,
+    /// The generator with this name drew it from the seed.
+    Drawn(&'static str),
+    /// A [trigger](crate::trap::Trigger) or the run's ending added it during the run.
+    Triggered,
+}
+
+impl FaultOrigin {
+    /// Whether a generator drew the fault before the run.
+    #[must_use]
+    pub const fn is_drawn(self) -> bool {
+        matches!(self, Self::Drawn(_))
+    }
 }
 
 /// A kind of fault, such as a crash, or an action that ends a fault, such as a restart.
@@ -55,7 +85,7 @@ pub struct Fault {
 ///
 /// let group = |seats: &[u32]| seats.iter().map(|&seat| Endpoint::Seat(MachineId(seat))).collect();
 /// let kind = FaultKind::Partition { groups: vec![group(&[0, 1]), group(&[2])] };
-/// setup.world.faults.push(Fault { at: Time::ZERO, until: None, kind });
+/// setup.world.faults.push(Fault::new(Time::ZERO, None, kind));
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// let seen = |seat| run.process(MachineId(seat)).map(|node| node.seen);
@@ -92,6 +122,14 @@ pub enum FaultKind {
         /// The new settings.
         link: LinkSettings,
     },
+    /// Breaks the TCP connections that are established between these machines and the others. This is instantaneous, and
+    /// new connections work.
+    BreakConnections {
+        /// The affected machines.
+        seats: Vec<MachineId>,
+        /// What the ends of each connection see.
+        how: ConnectionBreak,
+    },
     /// Processes crash and lose their volatile state (rule 4 in the crate docs). They restart when the fault ends.
     Crash {
         /// The processes to crash.
@@ -100,21 +138,28 @@ pub enum FaultKind {
         /// produces effects.
         mid_step: bool,
     },
-    /// Crashed processes restart.
+    /// Processes end, and restart when the fault ends.
+    ///
+    /// Unlike a crash, a kill leaves the machine running. The new process therefore sees all earlier writes to
+    /// [files](crate::files), although unsynced writes can still be lost in a later crash. Any log records that the
+    /// process wrote become durable.
+    Kill {
+        /// The processes to kill.
+        seats: Vec<MachineId>,
+    },
+    /// Crashed or killed processes restart.
     Restart {
         /// The processes to restart.
         seats: Vec<MachineId>,
     },
-    /// Crashes a process and restarts it with a new config, such as a new version or different settings. The process
+    /// Crashes processes and restarts each with a new config, such as a new version or different settings. A process
     /// restarts when the fault ends, or immediately if the fault has no end time. It keeps the new config afterwards.
-    ///
-    /// This variant is also used to represent a [kill](Self::kill), because adding a separate variant would be a
-    /// breaking change.
     Upgrade {
-        /// The process to upgrade.
-        seat: MachineId,
-        /// The new config, as an index into the upgrades of [`SimulationSetup`](crate::SimulationSetup).
-        to: u32,
+        /// The processes to upgrade.
+        seats: Vec<MachineId>,
+        /// The new config of each node that `seats` can refer to, as an index into the upgrades of
+        /// [`SimulationSetup`](crate::SimulationSetup).
+        configs: BTreeMap<NodeId, usize>,
     },
     /// Processes pause, and their inputs are queued. They resume when the fault ends.
     Pause {
@@ -156,6 +201,11 @@ pub enum FaultKind {
         /// The kind of disk fault.
         ails: DiskFault,
     },
+    /// Holds back the syncs of the nodes' disks, which all complete when the fault ends.
+    DiskStalls {
+        /// The affected nodes.
+        seats: Vec<MachineId>,
+    },
     /// Enables a legal but unusual code path in the protocol. See [`Context::buggify`](crate::Context::buggify).
     Buggify {
         /// The name of the fault injection site, as declared by the protocol.
@@ -177,7 +227,7 @@ impl FaultKind {
     /// The name of the fault in scenarios and traces.
     #[must_use]
     pub const fn name(&self) -> &'static str {
-        if matches!(self, Self::Upgrade { to: KILL, .. }) { "kill" } else { self.family().name() }
+        self.family().name()
     }
 
     /// Returns the category under which this fault is counted.
@@ -188,7 +238,9 @@ impl FaultKind {
             Self::Cut { .. } => FaultCategory::Cut,
             Self::Clog { .. } => FaultCategory::Clog,
             Self::Link { .. } => FaultCategory::Link,
-            Self::Crash { .. } | Self::Upgrade { to: KILL, .. } => FaultCategory::Crash,
+            Self::BreakConnections { .. } => FaultCategory::BreakConnections,
+            Self::Crash { .. } => FaultCategory::Crash,
+            Self::Kill { .. } => FaultCategory::Kill,
             Self::Restart { .. } => FaultCategory::Restart,
             Self::Upgrade { .. } => FaultCategory::Upgrade,
             Self::Pause { .. } => FaultCategory::Pause,
@@ -198,6 +250,7 @@ impl FaultKind {
             Self::Jump { .. } => FaultCategory::Jump,
             Self::ClockStops { .. } => FaultCategory::ClockStops,
             Self::Disk { ails, .. } => ails.family(),
+            Self::DiskStalls { .. } => FaultCategory::DiskStalls,
             Self::Buggify { .. } => FaultCategory::Buggify,
             Self::Corrupt { .. } => FaultCategory::Corrupt,
             Self::Heal => FaultCategory::Heal,
@@ -234,8 +287,11 @@ impl FaultKind {
             Self::Cut { from, to } | Self::Clog { from, to } | Self::Link { from, to, .. } => {
                 FaultTargets::Link { from, to }
             }
-            Self::Crash { seats, .. }
+            Self::BreakConnections { seats, .. }
+            | Self::Crash { seats, .. }
+            | Self::Kill { seats }
             | Self::Restart { seats }
+            | Self::Upgrade { seats, .. }
             | Self::Pause { seats }
             | Self::Resume { seats }
             | Self::Start { seats }
@@ -243,8 +299,8 @@ impl FaultKind {
             | Self::Jump { seats, .. }
             | Self::ClockStops { seats }
             | Self::Disk { seats, .. }
+            | Self::DiskStalls { seats }
             | Self::Corrupt { seats, .. } => FaultTargets::Nodes(seats),
-            Self::Upgrade { seat, .. } => FaultTargets::Nodes(std::slice::from_ref(seat)),
             Self::Buggify { site } => FaultTargets::Site(site),
             Self::Heal => FaultTargets::All,
         }
@@ -256,8 +312,7 @@ impl FaultKind {
         if let FaultTargets::Nodes(seats) = self.targets() { seats } else { &[] }
     }
 
-    /// Replaces each machine that this fault targets with the machines that `by` returns for it. There are two
-    /// exceptions: the target of an upgrade is never replaced, and a kill only uses the first machine returned, if any.
+    /// Replaces each machine that this fault targets with the machines that `by` returns for it.
     pub fn replace_seats(&mut self, by: &mut dyn FnMut(MachineId) -> Vec<MachineId>) {
         let mut ends = |list: &mut Vec<Endpoint>| {
             let old = std::mem::take(list);
@@ -274,8 +329,11 @@ impl FaultKind {
                 ends(from);
                 ends(to);
             }
-            Self::Crash { seats, .. }
+            Self::BreakConnections { seats, .. }
+            | Self::Crash { seats, .. }
+            | Self::Kill { seats }
             | Self::Restart { seats }
+            | Self::Upgrade { seats, .. }
             | Self::Pause { seats }
             | Self::Resume { seats }
             | Self::Start { seats }
@@ -283,12 +341,11 @@ impl FaultKind {
             | Self::Jump { seats, .. }
             | Self::ClockStops { seats }
             | Self::Disk { seats, .. }
+            | Self::DiskStalls { seats }
             | Self::Corrupt { seats, .. } => {
                 *seats = std::mem::take(seats).into_iter().flat_map(by).collect();
             }
-            Self::Upgrade { seat, to: KILL } => *seat = by(*seat).first().copied().unwrap_or(*seat),
-            // An upgrade keeps its target, because its new config was written for that specific node.
-            Self::Upgrade { .. } | Self::Buggify { .. } | Self::Heal => {}
+            Self::Buggify { .. } | Self::Heal => {}
         }
     }
 }
@@ -299,8 +356,8 @@ impl FaultKind {
 /// use sim_core::MachineId;
 /// use sim_core::fault::{FaultKind, FaultTargets};
 ///
-/// let upgrade = FaultKind::Upgrade { seat: MachineId(2), to: 0 };
-/// assert_eq!(upgrade.targets(), FaultTargets::Nodes(&[MachineId(2)]));
+/// let kill = FaultKind::Kill { seats: vec![MachineId(2)] };
+/// assert_eq!(kill.targets(), FaultTargets::Nodes(&[MachineId(2)]));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FaultTargets<'a> {
@@ -336,7 +393,7 @@ pub enum AvailabilityChange {
     Ends,
 }
 
-/// The categories under which faults are counted.
+/// The categories under which faults are counted. Shards store the counts by position, so a new category goes at the end.
 ///
 /// ```
 /// use sim_core::fault::{FaultCategory, FaultKind};
@@ -356,7 +413,7 @@ pub enum FaultCategory {
     Clog,
     /// A change to a link's settings.
     Link,
-    /// A process crashes or is killed, and loses its volatile state.
+    /// A process crashes, and loses its volatile state.
     Crash,
     /// A crashed process is restarted.
     Restart,
@@ -396,11 +453,17 @@ pub enum FaultCategory {
     Delay,
     /// A single message is duplicated by an event-triggered fault.
     Copy,
+    /// A process is killed, while its machine keeps running.
+    Kill,
+    /// A disk that completes no sync.
+    DiskStalls,
+    /// The TCP connections of a machine break.
+    BreakConnections,
 }
 
 impl FaultCategory {
     /// All fault categories, in the order in which the fault counters are indexed.
-    pub const ALL: [Self; 24] = [
+    pub const ALL: [Self; 27] = [
         Self::Partition,
         Self::Cut,
         Self::Clog,
@@ -425,6 +488,9 @@ impl FaultCategory {
         Self::Drop,
         Self::Delay,
         Self::Copy,
+        Self::Kill,
+        Self::DiskStalls,
+        Self::BreakConnections,
     ];
 
     /// Returns the name used for this category in scenarios and traces.
@@ -439,11 +505,10 @@ impl FaultCategory {
         matches!(self.row().1, FaultDurationKind::Lasts)
     }
 
-    /// Returns whether faults in this category can be started by a [trigger](crate::trap::Trigger), as well as at a
-    /// fixed time.
+    /// Returns whether this is a crash or a kill. Both leave a node down until the fault ends or the node is restarted.
     #[must_use]
-    pub const fn may_wait(self) -> bool {
-        matches!(self.row().2, StartCondition::Any)
+    pub const fn is_crash_or_kill(self) -> bool {
+        matches!(self, Self::Crash | Self::Kill)
     }
 
     /// Returns whether faults in this category begin or end an outage of existing cluster members, or `None` if they do
@@ -451,40 +516,40 @@ impl FaultCategory {
     /// disk.
     #[must_use]
     pub const fn outage(self) -> Option<AvailabilityChange> {
-        self.row().3
+        self.row().2
     }
 
-    const fn row(
-        self,
-    ) -> (&'static str, FaultDurationKind, StartCondition, Option<AvailabilityChange>) {
+    const fn row(self) -> (&'static str, FaultDurationKind, Option<AvailabilityChange>) {
         use AvailabilityChange::{Begins, Ends};
         use FaultDurationKind::{Instant, Lasts};
-        use StartCondition::{Any, Timed};
         match self {
-            Self::Partition => ("partition", Lasts, Any, None),
-            Self::Cut => ("cut", Lasts, Any, None),
-            Self::Clog => ("clog", Lasts, Any, None),
-            Self::Link => ("link", Lasts, Any, None),
-            Self::Crash => ("crash", Lasts, Any, Some(Begins)),
-            Self::Restart => ("restart", Instant, Timed, Some(Ends)),
-            Self::Upgrade => ("upgrade", Lasts, Timed, Some(Begins)),
-            Self::Pause => ("pause", Lasts, Any, Some(Begins)),
-            Self::Resume => ("resume", Instant, Timed, Some(Ends)),
-            Self::Start => ("start", Instant, Timed, None),
-            Self::Leave => ("leave", Instant, Timed, None),
-            Self::Jump => ("jump", Instant, Any, None),
-            Self::ClockStops => ("clock_stops", Lasts, Any, None),
-            Self::DiskFails => ("disk_fails", Lasts, Any, None),
-            Self::DiskFull => ("disk_full", Lasts, Any, None),
-            Self::DiskSlow => ("disk_slow", Lasts, Any, None),
-            Self::DiskRots => ("disk_rots", Instant, Any, None),
-            Self::DiskForgets => ("disk_forgets", Instant, Any, None),
-            Self::Buggify => ("buggify", Lasts, Timed, None),
-            Self::Corrupt => ("corrupt", Lasts, Timed, None),
-            Self::Heal => ("heal", Instant, Timed, None),
-            Self::Drop => ("drop", Instant, Any, None),
-            Self::Delay => ("delay", Instant, Any, None),
-            Self::Copy => ("copy", Instant, Any, None),
+            Self::Partition => ("partition", Lasts, None),
+            Self::Cut => ("cut", Lasts, None),
+            Self::Clog => ("clog", Lasts, None),
+            Self::Link => ("link", Lasts, None),
+            Self::Crash => ("crash", Lasts, Some(Begins)),
+            Self::Restart => ("restart", Instant, Some(Ends)),
+            Self::Upgrade => ("upgrade", Lasts, Some(Begins)),
+            Self::Pause => ("pause", Lasts, Some(Begins)),
+            Self::Resume => ("resume", Instant, Some(Ends)),
+            Self::Start => ("start", Instant, None),
+            Self::Leave => ("leave", Instant, None),
+            Self::Jump => ("jump", Instant, None),
+            Self::ClockStops => ("clock_stops", Lasts, None),
+            Self::DiskFails => ("disk_fails", Lasts, None),
+            Self::DiskFull => ("disk_full", Lasts, None),
+            Self::DiskSlow => ("disk_slow", Lasts, None),
+            Self::DiskRots => ("disk_rots", Instant, None),
+            Self::DiskForgets => ("disk_forgets", Instant, None),
+            Self::Buggify => ("buggify", Lasts, None),
+            Self::Corrupt => ("corrupt", Lasts, None),
+            Self::Heal => ("heal", Instant, None),
+            Self::Drop => ("drop", Instant, None),
+            Self::Delay => ("delay", Instant, None),
+            Self::Copy => ("copy", Instant, None),
+            Self::Kill => ("kill", Lasts, Some(Begins)),
+            Self::DiskStalls => ("disk_stalls", Lasts, None),
+            Self::BreakConnections => ("break_connections", Instant, None),
         }
     }
 }
@@ -493,10 +558,4 @@ impl FaultCategory {
 enum FaultDurationKind {
     Lasts,
     Instant,
-}
-
-/// Whether a fault must start at a fixed time, or can also be started by a trigger.
-enum StartCondition {
-    Timed,
-    Any,
 }

@@ -20,7 +20,7 @@ pub use self::outages::{AffectedNodeLimit, OutageSettings, OutageTarget};
 pub use self::priorities::MessagePrioritySettings;
 pub use self::shapes::{PartitionSettings, PartitionShape};
 pub use self::traps::TriggeredFaultSettings;
-use crate::environment::fault::{Fault, FaultCategory, FaultKind};
+use crate::environment::fault::{Fault, FaultCategory, FaultKind, FaultOrigin};
 use crate::environment::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
 use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::hash::content;
@@ -238,21 +238,6 @@ impl SwarmSettings {
     /// Panics if a range's lower bound exceeds its upper bound, or if the list of partition shapes is empty.
     #[must_use]
     pub fn draw(&self, base: &EnvironmentSettings, keys: &RootRngKeys) -> EnvironmentSettings {
-        let mut world = self.draw_unsorted(base, keys);
-        // `sort_by_cached_key` is stable like `sort_by_key`, but generates far less code when the element type is
-        // large.
-        world.faults.sort_by_cached_key(|fault| fault.at);
-        world
-    }
-
-    /// Like [`draw`](Self::draw), but the drawn faults follow those of `base`, so that a caller can tell them apart.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn draw_unsorted(
-        &self,
-        base: &EnvironmentSettings,
-        keys: &RootRngKeys,
-    ) -> EnvironmentSettings {
         let mut world = base.clone();
         world.chaos = self.chaos;
         if !self.node_count.is_empty() {
@@ -292,6 +277,7 @@ impl SwarmSettings {
                 &mut keys.nemesis.about(SwarmFeature::PermanentFailures as u64).draw(),
             );
         }
+        world.sort_faults();
         world
     }
 
@@ -357,7 +343,7 @@ impl SwarmSettings {
         for &site in &self.sites {
             if key.about(content(site)).draw().below(4) == 0 {
                 let kind = FaultKind::Buggify { site };
-                world.faults.push(Fault { at: Time::ZERO, until: Some(self.chaos), kind });
+                world.faults.push(drawn_fault(Time::ZERO, Some(self.chaos), kind));
             }
         }
     }
@@ -369,7 +355,7 @@ impl SwarmSettings {
         let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
         let all: Vec<Endpoint> = seats.chain(clients).collect();
         let kind = FaultKind::Link { from: all.clone(), to: all, link };
-        world.faults.push(Fault { at: Time::ZERO, until: Some(self.chaos), kind });
+        world.faults.push(drawn_fault(Time::ZERO, Some(self.chaos), kind));
     }
 
     /// Chooses a random value from `span` to use for a feature, such as the message loss rate. Returns `None` if the
@@ -430,6 +416,11 @@ fn u32_below(draw: &mut KeyedRng, bound: u32) -> u32 {
 
 fn pick<'a, T>(from: &'a [T], draw: &mut KeyedRng) -> &'a T {
     &from[draw.index(from.len())]
+}
+
+/// Creates a fault that was drawn from the ranges of a [`SwarmSettings`].
+const fn drawn_fault(at: Time, until: Option<Time>, kind: FaultKind) -> Fault {
+    Fault { at, until, kind, origin: FaultOrigin::Drawn("ranges") }
 }
 
 #[cfg(test)]

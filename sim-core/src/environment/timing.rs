@@ -97,7 +97,8 @@ pub enum CountedNode {
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Triggered {
-    /// The [triggered fault](crate::trap::TriggeredFault) with this index, whose own trigger then does not apply.
+    /// The [triggered fault](crate::trap::TriggeredFault) with this index, whose trigger is
+    /// [`Effect`](crate::trap::Trigger::Effect).
     Fault(usize),
     /// The line of the script that goes through the node at the trigger's latest time.
     ScriptLine,

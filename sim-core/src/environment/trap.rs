@@ -87,6 +87,15 @@ impl TriggeredFault {
         }
     }
 
+    /// Returns the fault that the trap injects, or `None` if it interrupts a step or tampers with a message.
+    #[must_use]
+    pub const fn kind(&self) -> Option<&FaultKind> {
+        match &self.blow {
+            TriggeredAction::Fault(kind) => Some(kind),
+            TriggeredAction::CutStep | TriggeredAction::Tamper(_) => None,
+        }
+    }
+
     /// Returns whether the trap targets whichever node already has the trigger's role at the time the trap is armed.
     pub(crate) const fn targets_current_role(&self) -> bool {
         matches!(self.when, Trigger::Role(_)) && matches!(self.nth, Some(0))
@@ -116,6 +125,7 @@ pub const NEW_LOG_LINE: &str = "new_log_line";
 ///     Trigger::Step(StepKind::Start) => "it starts".to_owned(),
 ///     Trigger::Step(step) => format!("it begins a step for {step:?}"),
 ///     Trigger::Persisted => "what it wrote is durable".to_owned(),
+///     Trigger::Effect => "it has had a number of effects".to_owned(),
 /// };
 /// assert_eq!(says(&Trigger::Message(MessageKindId(0))), "it sends Number");
 /// ```
@@ -131,6 +141,9 @@ pub enum Trigger {
     Step(StepKind),
     /// A flush has completed, but the effects that were waiting for it have not been applied yet.
     Persisted,
+    /// A node has had a number of effects. The run's [`EffectTrigger`](crate::timing::EffectTrigger) for this fault
+    /// specifies the node and the number.
+    Effect,
 }
 
 /// The action that an event-triggered fault (a [`TriggeredFault`]) takes when it fires.
@@ -233,7 +246,9 @@ pub const fn another(number: u32) -> MachineId {
 /// The maximum number of randomly chosen nodes that one fault can target.
 pub const MOST_OTHERS: u32 = 1_000;
 
-const fn is_placeholder(seat: MachineId) -> bool {
+/// Whether `seat` stands for machines that are only chosen when a trigger fires.
+#[must_use]
+pub const fn is_placeholder(seat: MachineId) -> bool {
     seat.0 >= REST.0 - MOST_OTHERS
 }
 

@@ -1,7 +1,7 @@
 //! The environment of a run as plain data: everything except the protocol and the seed.
 
 use crate::environment::clock::Clock;
-use crate::environment::fault::Fault;
+use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::trap::TriggeredFault;
 use crate::values::id::{MachineId, NodeId};
 use crate::values::rng::RootRngKeys;
@@ -46,7 +46,8 @@ pub struct EnvironmentSettings {
     pub clocks: ClockSettings,
     /// The settings of the clients that generate the workload. Scripted requests are configured separately.
     pub clients: ClientSettings,
-    /// The fault schedule.
+    /// The fault schedule. Its order is part of the run: simultaneous faults begin in this order, and the fingerprint
+    /// includes the index of each. A run appends the faults that it triggers.
     pub faults: Vec<Fault>,
     /// Faults that are triggered by protocol events.
     pub traps: Vec<TriggeredFault>,
@@ -141,18 +142,35 @@ impl EnvironmentSettings {
     /// let mut world = EnvironmentSettings::calm(3, Time::ZERO);
     /// let lie = ByzantineAttack { how: ByzantineBehaviour::Twins, towards: None };
     /// let kind = FaultKind::Corrupt { seats: vec![MachineId(1)], lie };
-    /// world.faults.push(Fault { at: Time::ZERO, until: None, kind });
+    /// world.faults.push(Fault::new(Time::ZERO, None, kind));
     /// world.seat_twins();
     /// assert_eq!(world.twins, [NodeId(1)]);
     /// ```
     pub fn seat_twins(&mut self) {
-        let doubled = self.faults.iter().flat_map(|fault| fault.kind.doubles());
-        for &seat in doubled {
+        let doubled = Vec::from_iter(self.fault_kinds().flat_map(FaultKind::doubles).copied());
+        for seat in doubled {
             let node = NodeId(seat.0);
             if !self.twins.contains(&node) {
                 self.twins.push(node);
             }
         }
+    }
+
+    /// Returns the kinds of the scheduled faults, followed by those of the faults that wait for a trigger.
+    pub fn fault_kinds(&self) -> impl Iterator<Item = &FaultKind> {
+        let scheduled = self.faults.iter().map(|fault| &fault.kind);
+        scheduled.chain(self.traps.iter().filter_map(TriggeredFault::kind))
+    }
+
+    /// Returns the scheduled faults that generators have drawn.
+    pub fn drawn_faults(&self) -> impl Iterator<Item = &Fault> {
+        self.faults.iter().filter(|fault| fault.origin.is_drawn())
+    }
+
+    /// Sorts the scheduled faults by their start. Simultaneous faults keep their order.
+    pub fn sort_faults(&mut self) {
+        // This generates far less code than `sort_by_key` when the elements are large.
+        self.faults.sort_by_cached_key(|fault| fault.at);
     }
 
     /// Returns the skew and drift of a machine's clock in the run with the given random keys.
@@ -185,8 +203,8 @@ impl EnvironmentSettings {
     ///
     /// let at = |secs| Time::ZERO + Duration::from_secs(secs);
     /// let mut world = EnvironmentSettings::calm(3, at(10));
-    /// world.faults.push(Fault { at: at(2), until: Some(at(5)), kind: FaultKind::Heal });
-    /// world.faults.push(Fault { at: at(20), until: None, kind: FaultKind::Heal });
+    /// world.faults.push(Fault::new(at(2), Some(at(5)), FaultKind::Heal));
+    /// world.faults.push(Fault::new(at(20), None, FaultKind::Heal));
     /// assert_eq!(world.last_fault(), at(5), "the other one comes after the end");
     /// ```
     #[must_use]

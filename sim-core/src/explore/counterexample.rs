@@ -262,7 +262,7 @@ impl CounterexampleBuilder {
     fn crashed(&mut self, node: NodeId) {
         let kind = FaultKind::Crash { seats: vec![MachineId(node.0)], mid_step: false };
         self.down.push((node, Outage::BetweenSteps(self.crashes.len())));
-        self.crashes.push(Fault { at: self.now, until: Some(self.now + BEAT), kind });
+        self.crashes.push(Fault::new(self.now, Some(self.now + BEAT), kind));
     }
 
     fn arrived(&mut self, content: u64, step: Transition) {

@@ -139,12 +139,6 @@ pub trait TraceObserver<P: Protocol, C: Client<P>> {
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         let _ = (number, time, fingerprint);
     }
-
-    /// Called when a phase of the run's ending begins.
-    #[doc(hidden)]
-    fn ending(&mut self, time: Time, phase: EndingPhase) {
-        let _ = (time, phase);
-    }
 }
 
 /// A phase of the *ending*, in which a run continues after its scheduled end to show that the system still works.
@@ -184,10 +178,6 @@ impl<P: Protocol, C: Client<P>, T: TraceObserver<P, C>> TraceObserver<P, C> for 
 
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         self.borrow_mut().event_over(number, time, fingerprint);
-    }
-
-    fn ending(&mut self, time: Time, phase: EndingPhase) {
-        self.borrow_mut().ending(time, phase);
     }
 }
 
@@ -344,6 +334,11 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     Violated {
         /// The name of the violated property, and an explanation of the violation.
         violation: &'a Violation,
+    },
+    /// A phase of the run's ending begins.
+    Ending {
+        /// The phase.
+        phase: EndingPhase,
     },
 }
 

@@ -190,6 +190,7 @@ fn describe<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> String {
         TraceEvent::FaultEnds { fault } => format!("{} ends", fault.kind.family().name()),
         TraceEvent::Sprung { seat: MachineId(me), .. } => format!("s{me}! springs a trap"),
         TraceEvent::Tampered => "tampered".to_owned(),
+        TraceEvent::Ending { phase } => format!("ending {phase:?}"),
         TraceEvent::Lied { seat: MachineId(me), honest, lied } => {
             format!("s{me}! forges {lied:?} instead of {honest:?}")
         }
@@ -278,7 +279,7 @@ pub(crate) fn with_fault(
     until: u64,
     kind: FaultKind,
 ) -> EnvironmentSettings {
-    world.faults.push(Fault { at: at(from), until: Some(at(until)), kind });
+    world.faults.push(Fault::new(at(from), Some(at(until)), kind));
     world
 }
 
@@ -288,7 +289,7 @@ pub(crate) fn with_permanent(
     from: u64,
     kind: FaultKind,
 ) -> EnvironmentSettings {
-    world.faults.push(Fault { at: at(from), until: None, kind });
+    world.faults.push(Fault::new(at(from), None, kind));
     world
 }
 

@@ -205,7 +205,7 @@ fn upgraded(world: &EnvironmentSettings) -> (TestSimulation, EventLog) {
 }
 
 fn upgrade() -> FaultKind {
-    FaultKind::Upgrade { seat: MachineId(0), to: 0 }
+    FaultKind::Upgrade { seats: vec![MachineId(0)], configs: [(NodeId(0), 0)].into() }
 }
 
 #[test]

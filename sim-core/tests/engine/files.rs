@@ -82,7 +82,7 @@ fn found(seed: u64, syncs: &'static [&'static str], at: u64, faults: &[Fault]) -
     world.disk.torn_write = Probability::from_percent(20);
     let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
     world.faults = faults.to_vec();
-    world.faults.push(Fault { at: ms(at), until: Some(ms(at + 1)), kind });
+    world.faults.push(Fault::new(ms(at), Some(ms(at + 1)), kind));
     let setup =
         SimulationSetup::<TwoSectorWriter, NoClient>::new(seed, world, Cluster::new(vec![syncs]));
     let mut run = Simulation::new(setup);
@@ -110,7 +110,7 @@ fn a_crash_keeps_any_part_of_the_unsynced_writes() {
 #[test]
 fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
     let kill =
-        |until| Fault { at: ms(2), until: Some(ms(until)), kind: FaultKind::kill(MachineId(0)) };
+        |until| Fault::new(ms(2), Some(ms(until)), FaultKind::Kill { seats: vec![MachineId(0)] });
     // Schedule the machine crash after the end of the run, so that the process is killed but the machine stays up.
     assert_eq!(all_found(&[], 200, &[kill(3)]), [Some(28)].into());
     let any = all_found(&[], 50, &[]);
@@ -125,7 +125,7 @@ fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
 #[test]
 fn a_failing_disk_may_keep_some_of_the_writes() {
     let kind = FaultKind::Disk { seats: vec![MachineId(0)], ails: DiskFault::Fails };
-    let refuses = Fault { at: ms(1), until: Some(ms(10)), kind };
+    let refuses = Fault::new(ms(1), Some(ms(10)), kind);
     let some = [None, Some(0), Some(14), Some(28)].into();
     assert_eq!(all_found(EVERYTHING, 50, &[refuses]), some, "but none of them torn");
 }
@@ -134,7 +134,7 @@ fn a_failing_disk_may_keep_some_of_the_writes() {
 fn a_full_disk_accepts_no_write_and_bit_rot_changes_a_sector() {
     let disk = |at, until, ails| {
         let kind = FaultKind::Disk { seats: vec![MachineId(0)], ails };
-        Fault { at: ms(at), until, kind }
+        Fault::new(ms(at), until, kind)
     };
     assert_eq!(all_found(EVERYTHING, 50, &[disk(1, Some(ms(60)), DiskFault::Full)]), [None].into());
     let rots = disk(20, None, DiskFault::Rots { place: Probability::ALWAYS });

@@ -451,7 +451,7 @@ fn a_process_whose_persist_failed_restarts_when_its_disk_works_again() {
     let mut world = world(1, ms(1), 50);
     let at = |millis| sim_core::Time::ZERO + ms(millis);
     let kind = disk_fault(0, DiskFault::Fails);
-    world.faults.push(sim_core::fault::Fault { at: at(5), until: Some(at(20)), kind });
+    world.faults.push(sim_core::fault::Fault::new(at(5), Some(at(20)), kind));
     let (run, log) = play(1, world, |node| {
         Box::pin(async move {
             node.sleep(ms(10)).await;

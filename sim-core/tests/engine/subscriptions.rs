@@ -84,7 +84,7 @@ impl TraceObserver<Ticker, SingleReplyClient<Ticker>> for SilentTrace {
 fn observed(subscription: Subscription, checkers: usize, traced: bool) -> Vec<u64> {
     let mut world = EnvironmentSettings::calm(1, Time::from_nanos(75));
     let kind = FaultKind::Restart { seats: vec![MachineId(0)] };
-    world.faults.push(Fault { at: Time::from_nanos(60), until: None, kind });
+    world.faults.push(Fault::new(Time::from_nanos(60), None, kind));
     let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![()]));
     setup.script.push(ScriptedTask {
         at: Time::from_nanos(15),

@@ -95,7 +95,7 @@ fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
         world.traps = vec![TriggeredFault { nth, from: at(50), times: 1, ..set }];
         // Crash both nodes at 40 ms, and keep them down until the time given by `until`.
         let down = FaultKind::Crash { seats: vec![MachineId(0), MachineId(1)], mid_step: false };
-        let down = until.map(|until| Fault { at: at(40), until: Some(until), kind: down });
+        let down = until.map(|until| Fault::new(at(40), Some(until), down));
         world.faults.extend(down);
         simulate(test_setup(3, &world, sends)).1.when_nanos("crash begins")
     };
@@ -158,7 +158,7 @@ fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
     let mut world = two();
     world.traps = vec![TriggeredFault { lasting: Some(ms(500).into()), times: 1, ..cut }];
     let kind = FaultKind::Pause { seats: vec![MachineId(1)] };
-    world.faults = vec![Fault { at: at(40), until: None, kind }];
+    world.faults = vec![Fault::new(at(40), None, kind)];
     let (run, log) = simulate(test_setup(3, &world, sends));
     assert_eq!(log.starting("s1! crashes").len(), 1);
     assert_eq!(run.status(MachineId(1)), ProcessStatus::Paused, "the fault is permanent");

@@ -130,7 +130,7 @@ mod tests {
         world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(20)).into();
         world.clocks.skew = (Duration::ZERO, Duration::from_millis(50));
         let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: true };
-        world.faults.push(Fault { at: at(50), until: Some(at(60)), kind });
+        world.faults.push(Fault::new(at(50), Some(at(60)), kind));
         let cluster = Cluster::new(vec![Config::default(); 3]);
         let mut setup =
             SimulationSetup::<ClockNode, StickyClient<Request>>::new(seed, world, cluster);

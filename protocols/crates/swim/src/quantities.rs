@@ -1,6 +1,5 @@
 //! Failure detector metrics, such as detection time, that can be measured over many runs.
 
-use sim_core::fault::FaultCategory;
 use sim_protocol_parts::prelude::*;
 
 use super::SwimSubject;
@@ -28,7 +27,7 @@ type Run = RunOf<SwimSubject>;
 /// Returns the members that the scenario crashes permanently, with the time of each crash.
 fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
     let permanent = run.world().faults.iter().filter(|fault| fault.until.is_none());
-    let crashes = permanent.filter(|fault| fault.kind.family() == FaultCategory::Crash);
+    let crashes = permanent.filter(|fault| fault.kind.family().is_crash_or_kill());
     crashes.flat_map(|fault| fault.kind.seats().iter().map(|seat| (NodeId(seat.0), fault.at)))
 }
 

@@ -1,4 +1,4 @@
-//! Draws the environment and the [`FaultPlan`] of a seed, by applying [`GENERATORS`] to what the scenario has written.
+//! Draws the environment, the faults and the actions of a seed, by applying [`GENERATORS`] to what the scenario has written.
 
 pub(crate) mod actions;
 mod adjustments;
@@ -19,7 +19,7 @@ use std::sync::{Arc, LazyLock};
 use sim_core::chance::Probability;
 use sim_core::client::ScriptedTask;
 use sim_core::engine::{AdminRequests, ProtocolMetadata, ResultId, TaskId};
-use sim_core::fault::{FaultEffect, FaultKind, FaultOrigin, FaultPlan, PlannedFault};
+use sim_core::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::rng::RootRngKeys;
 use sim_core::swarm::SwarmSettings;
 use sim_core::time::{Duration, Time};
@@ -27,7 +27,7 @@ use sim_core::timing::TimingPlan;
 use sim_core::world::EnvironmentSettings;
 
 use self::Generator::{Always, Swarm, SwarmAll};
-use self::actions::Actions;
+use self::actions::{Actions, PlannedAction};
 use self::behaviours::BehaviourCycle;
 use self::clock_jumps::JumpSettings;
 use self::tactics::{SwarmRandomizer, Tactics, generators};
@@ -77,7 +77,7 @@ enum Generator {
     SwarmAll(fn(&Tactics<'_>, &mut DrawnRun)),
 }
 
-/// The settings of the generators, apart from the ranges in the released [`SwarmSettings`].
+/// The settings of the generators, apart from the ranges in [`SwarmSettings`].
 pub(crate) struct GeneratorSettings {
     /// The additional randomisation of `swarm: all`.
     pub(crate) tactics: Option<SwarmRandomizer>,
@@ -110,10 +110,10 @@ pub(crate) type GeneratedRequest<'a> = (ScriptedTask<TaskId, ResultId>, &'a str)
 
 /// What a seed has drawn.
 pub struct DrawnRun {
-    /// The environment, whose own list of scheduled faults is empty.
+    /// The environment, with the written and drawn faults.
     pub world: EnvironmentSettings,
-    /// The written and drawn faults.
-    pub plan: FaultPlan,
+    /// The written and drawn actions of operators.
+    pub actions: Vec<PlannedAction>,
     /// The requests that stop early and need not be answered.
     pub admin: Option<AdminRequests>,
     /// Whether the run has an ending, but no liveness properties.
@@ -128,9 +128,8 @@ pub struct DrawnRun {
 }
 
 impl DrawnRun {
-    /// Returns the environment with the released form of the plan, which is what observers of the run see.
-    pub fn to_released(&self) -> EnvironmentSettings {
-        EnvironmentSettings { faults: self.plan.to_released(), ..self.world.clone() }
+    fn drawn_actions(&self) -> impl Iterator<Item = &PlannedAction> {
+        self.actions.iter().filter(|action| action.origin.is_drawn())
     }
 
     fn timing_mut(&mut self) -> &mut TimingPlan {
@@ -138,8 +137,8 @@ impl DrawnRun {
     }
 
     /// Appends a fault of the current generator.
-    fn add(&mut self, at: Time, until: Option<Time>, effect: impl Into<FaultEffect>) {
-        self.plan.entries.push(PlannedFault::new(at, until, self.origin, effect.into()));
+    fn add(&mut self, at: Time, until: Option<Time>, kind: FaultKind) {
+        self.world.faults.push(Fault { at, until, kind, origin: self.origin });
     }
 }
 
@@ -158,10 +157,9 @@ impl CompiledScenario {
         let inputs = Inputs { scenario: self, seed, keys: OnceCell::new(), tactics };
         let mut world = base.clone();
         world.seat_twins();
-        world.faults.clear();
         let mut run = DrawnRun {
             world,
-            plan: self.written_faults.clone(),
+            actions: self.written_actions.clone(),
             admin: self.admin.clone(),
             skips_liveness: false,
             timing: self.timing.clone(),
@@ -177,7 +175,6 @@ impl CompiledScenario {
                 (Swarm(_), None, _) | (SwarmAll(_), _, None) => {}
             }
         }
-        assert!(run.world.faults.is_empty(), "a generator must add its faults to the plan");
         run
     }
 
@@ -185,7 +182,7 @@ impl CompiledScenario {
     pub fn generated_requests(&self, run: &DrawnRun, seed: u64) -> Vec<GeneratedRequest<'_>> {
         let GeneratorSettings { tactics, actions, .. } = &self.generators;
         let reads = tactics.iter().flat_map(|it| it.script(&self.outline.world, &run.world, seed));
-        run.plan.drawn().filter_map(|fault| actions.request(fault)).chain(reads).collect()
+        run.drawn_actions().map(|action| actions.request(action)).chain(reads).collect()
     }
 }
 
@@ -195,9 +192,6 @@ fn draw_from_ranges(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnR
     let base = &inputs.scenario.outline.world;
     run.world = match &inputs.tactics {
         Some(tactics) => tactics.draw_from_ranges(),
-        None => swarm.draw_unsorted(base, inputs.keys()),
+        None => swarm.draw(base, inputs.keys()),
     };
-    let drawn = run.world.faults.drain(..).skip(base.faults.len());
-    run.plan.entries.extend(drawn.map(|fault| PlannedFault::from_released(fault, run.origin)));
-    run.plan.sort();
 }

@@ -40,7 +40,6 @@ use sim_core::engine::{
     AdminRequests, ConfigId, CrashLimit, ProtocolMetadata, ResultId, TaskId, ValueStore,
 };
 use sim_core::explore::StateSpaceBounds;
-use sim_core::fault::FaultPlan;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
 use sim_core::schedule::ScheduledDecision;
@@ -58,6 +57,7 @@ pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles, par
 use self::compile::{empty_keys, warnings};
 pub use self::config_usage::ConfigUsage;
 use self::draw::GeneratorSettings;
+pub use self::draw::actions::PlannedAction;
 pub use self::draw::config_variations::ConfigVariations;
 pub use self::draw::run_kinds::{RunKinds, SeedPattern};
 pub use self::draw::startup::MeasuredStartup;
@@ -155,8 +155,8 @@ pub struct CompiledScenario {
     pub timing: Option<std::sync::Arc<sim_core::timing::TimingPlan>>,
     /// The settings under `clients.admin`.
     pub(crate) admin: Option<AdminRequests>,
-    /// The faults and actions that the scenario lists, in chronological order.
-    pub written_faults: FaultPlan,
+    /// The actions that the script lists, in chronological order.
+    pub(crate) written_actions: Vec<PlannedAction>,
     /// The time and the task of each scripted request to which a real server must respond. Operators' actions can correctly
     /// take longer than a client's timeout, and generated requests may meet any fault.
     pub required_requests: BTreeSet<(Time, TaskId)>,

@@ -154,8 +154,19 @@ impl CompiledScenario {
     pub fn planned_faults(&self) -> Vec<FaultCategory> {
         let (outline, required) = (&self.outline, &self.rules.faults);
         let drawn = outline.swarm.iter().flat_map(|swarm| swarm.families());
+        let drawn = drawn.flat_map(|family| [Some(family), substitute(family)]).flatten();
         let triggered = outline.world.traps.iter().take(required.triggers);
         let triggered = triggered.map(|trap| trap.blow.family());
         required.kinds.iter().copied().chain(drawn).chain(triggered).collect()
+    }
+}
+
+/// Returns the kind of fault that generators may draw in place of one for which a swarm has settings.
+const fn substitute(family: FaultCategory) -> Option<FaultCategory> {
+    match family {
+        FaultCategory::Crash => Some(FaultCategory::Kill),
+        FaultCategory::DiskSlow => Some(FaultCategory::DiskStalls),
+        FaultCategory::Partition => Some(FaultCategory::BreakConnections),
+        _ => None,
     }
 }

@@ -85,12 +85,11 @@ pub const TASK_DELAY: &str = "Sleep(TaskDelay)";
 /// How a fault breaks the established TCP connections of a machine.
 ///
 /// ```
-/// use sim_core::fault::{ConnectionBreak, FaultEffect};
+/// use sim_core::fault::{ConnectionBreak, FaultKind};
 ///
-/// let (machine, how) = (sim_core::MachineId(0), ConnectionBreak::Silent);
-/// assert_eq!(FaultEffect::BreakConnections { machine, how }.name(), "break_connections");
+/// let (seats, how) = (vec![sim_core::MachineId(0)], ConnectionBreak::Silent);
+/// assert_eq!(FaultKind::BreakConnections { seats, how }.name(), "break_connections");
 /// ```
-#[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ConnectionBreak {
     /// Both ends get a reset.

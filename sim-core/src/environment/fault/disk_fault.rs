@@ -18,8 +18,8 @@ use crate::values::chance::{DelayDistribution, Probability};
 /// // disk.
 /// let rots = disk(DiskFault::Rots { place: Probability::ALWAYS });
 /// setup.world.faults = vec![
-///     Fault { at: at(5), until: None, kind: rots },
-///     Fault { at: at(98), until: Some(at(99)), kind: crash },
+///     Fault::new(at(5), None, rots),
+///     Fault::new(at(98), Some(at(99)), crash),
 /// ];
 /// let mut run = Simulation::new(setup);
 /// run.run();

@@ -1,9 +1,9 @@
 //! Randomly chooses which nodes are Byzantine and how they misbehave, for runs with randomly generated faults (swarm
 //! testing).
 
-use super::{Span, SwarmSettings, between, pick, u32_below};
+use super::{Span, SwarmSettings, between, drawn_fault, pick, u32_below};
 use crate::environment::adversary::{ByzantineAttack, ByzantineBehaviour};
-use crate::environment::fault::{Fault, FaultKind};
+use crate::environment::fault::FaultKind;
 use crate::environment::world::EnvironmentSettings;
 use crate::values::id::{MachineId, NodeId, NodeSet};
 use crate::values::rng::KeyedRng;
@@ -82,7 +82,7 @@ impl SwarmSettings {
                 seats: vec![MachineId(node)],
                 lie: ByzantineAttack { how, towards },
             };
-            world.faults.push(Fault { at, until: None, kind });
+            world.faults.push(drawn_fault(at, None, kind));
         }
     }
 }

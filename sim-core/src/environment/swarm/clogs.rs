@@ -1,7 +1,7 @@
 //! Generates clogs. A clog is a fault in which network links hold back messages for a while, and then deliver them all
 //! at once.
 
-use super::{Span, SwarmSettings, between, ends, shuffled};
+use super::{Span, SwarmSettings, between, drawn_fault, ends, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::world::EnvironmentSettings;
 use crate::values::chance::Probability;
@@ -81,9 +81,5 @@ impl SwarmSettings {
 fn clog(seat: MachineId, others: &[MachineId], at: Time, until: Time) -> [Fault; 2] {
     let (one, rest) = (ends(&[seat]), ends(others));
     let (out, into) = ((one.clone(), rest.clone()), (rest, one));
-    [out, into].map(|(from, to)| Fault {
-        at,
-        until: Some(until),
-        kind: FaultKind::Clog { from, to },
-    })
+    [out, into].map(|(from, to)| drawn_fault(at, Some(until), FaultKind::Clog { from, to }))
 }

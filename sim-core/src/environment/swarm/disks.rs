@@ -2,9 +2,9 @@
 
 use super::{
     AffectedNodeLimit, OutageSettings, Span, SwarmFeature, SwarmSettings, between, chance_between,
-    u32_below,
+    drawn_fault, u32_below,
 };
-use crate::environment::fault::{DiskFault, Fault, FaultKind};
+use crate::environment::fault::{DiskFault, FaultKind};
 use crate::environment::world::EnvironmentSettings;
 use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::id::MachineId;
@@ -153,7 +153,7 @@ impl SwarmSettings {
             let damaged = others.filter(|&other| is_damaged(world, other)).count();
             if damaged < at_most.of(world.nodes) {
                 let kind = FaultKind::Disk { seats: vec![seat], ails };
-                world.faults.push(Fault { at, until: None, kind });
+                world.faults.push(drawn_fault(at, None, kind));
             }
         }
     }
@@ -174,6 +174,7 @@ pub(super) fn is_damaged(world: &EnvironmentSettings, seat: MachineId) -> bool {
 mod tests {
     use super::super::OutageTarget;
     use super::*;
+    use crate::environment::fault::Fault;
 
     #[test]
     fn permanent_faults_hit_at_most_a_minority_and_the_remaining_majority_is_intact() {

@@ -1,7 +1,7 @@
 //! Generates random node outages: crashes, pauses and stopped clocks.
 
-use super::{Span, SwarmSettings, between, ends, pick, shuffled, u32_below};
-use crate::environment::fault::{Fault, FaultKind};
+use super::{Span, SwarmSettings, between, drawn_fault, ends, pick, shuffled, u32_below};
+use crate::environment::fault::FaultKind;
 use crate::environment::world::EnvironmentSettings;
 use crate::values::chance::Probability;
 use crate::values::id::MachineId;
@@ -155,7 +155,7 @@ impl SwarmSettings {
                 let all = (0..world.nodes).map(MachineId);
                 let rest: Vec<MachineId> = all.filter(|seat| !seats.contains(seat)).collect();
                 let kind = FaultKind::Cut { from: ends(&rest), to: ends(seats) };
-                cuts.push(Fault { at, until: Some(until), kind });
+                cuts.push(drawn_fault(at, Some(until), kind));
             }
         }
         world.faults.extend(cuts);
@@ -201,7 +201,7 @@ impl SwarmSettings {
                 let until = if never && gone < most_gone { None } else { Some(until) };
                 gone += usize::from(until.is_none());
                 back[seat.index()] = until.unwrap_or(Time::MAX);
-                world.faults.push(Fault { at, until, kind });
+                world.faults.push(drawn_fault(at, until, kind));
             }
             if until > self.chaos {
                 return;

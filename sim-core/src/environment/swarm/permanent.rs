@@ -2,8 +2,8 @@
 //! the nodes is still working.
 
 use super::disks::is_damaged;
-use super::{AffectedNodeLimit, SwarmSettings, ends, shuffled};
-use crate::environment::fault::{Fault, FaultKind};
+use super::{AffectedNodeLimit, SwarmSettings, drawn_fault, ends, shuffled};
+use crate::environment::fault::FaultKind;
 use crate::environment::world::{Endpoint, EnvironmentSettings};
 use crate::values::id::{ClientId, MachineId, NodeId, NodeSet};
 use crate::values::rng::KeyedRng;
@@ -37,7 +37,7 @@ impl SwarmSettings {
                 // in that case.
                 _ => FaultKind::Cut { from: ends(&[seat]), to: ends(&order) },
             };
-            world.faults.push(Fault { at: self.chaos, until: None, kind });
+            world.faults.push(drawn_fault(self.chaos, None, kind));
         }
         let core: NodeSet = order.into_iter().map(|MachineId(node)| NodeId(node)).collect();
         world.core = core.iter().collect();

@@ -1,7 +1,7 @@
 //! Generates message priorities, to find bugs that need a rare delivery order rather than a fault.
 
-use super::{Span, SwarmSettings, between, ends, pick, shuffled, u32_below};
-use crate::environment::fault::{Fault, FaultKind};
+use super::{Span, SwarmSettings, between, drawn_fault, ends, pick, shuffled, u32_below};
+use crate::environment::fault::FaultKind;
 use crate::environment::world::{EnvironmentSettings, LinkSettings};
 use crate::values::id::MachineId;
 use crate::values::rng::KeyedRng;
@@ -73,7 +73,7 @@ impl SwarmSettings {
             let (from, to, link) = (ends(&[from]), ends(&to), LinkSettings { latency, ..link });
             if !to.is_empty() {
                 let kind = FaultKind::Link { from, to, link };
-                world.faults.push(Fault { at, until: Some(self.chaos), kind });
+                world.faults.push(drawn_fault(at, Some(self.chaos), kind));
             }
         }
     }

@@ -1,6 +1,6 @@
 //! Generates network partitions of various shapes.
 
-use super::{Span, SwarmSettings, between, ends, pick, shuffled};
+use super::{Span, SwarmSettings, between, drawn_fault, ends, pick, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::world::EnvironmentSettings;
 use crate::values::id::MachineId;
@@ -97,7 +97,7 @@ impl SwarmSettings {
                 world.faults.extend(flapping(&order, (at, until), draw));
             } else {
                 let kinds = divide(shape, order, draw).into_iter();
-                world.faults.extend(kinds.map(|kind| Fault { at, until: Some(until), kind }));
+                world.faults.extend(kinds.map(|kind| drawn_fault(at, Some(until), kind)));
             }
             at = until;
         }
@@ -112,10 +112,12 @@ fn flapping(order: &[MachineId], (at, until): (Time, Time), draw: &mut KeyedRng)
     let turn = until.since(at).as_nanos() / (2 * flaps);
     let begins = |flap: u64| at.saturating_add(Duration::from_nanos(2 * flap * turn));
     let (alone, rest) = order.split_at(1);
-    let flap = |flap| Fault {
-        at: begins(flap),
-        until: Some(begins(flap).saturating_add(Duration::from_nanos(turn))),
-        kind: FaultKind::Partition { groups: vec![ends(alone), ends(rest)] },
+    let flap = |flap| {
+        drawn_fault(
+            begins(flap),
+            Some(begins(flap).saturating_add(Duration::from_nanos(turn))),
+            FaultKind::Partition { groups: vec![ends(alone), ends(rest)] },
+        )
     };
     // Generate no faults if each period of isolation would round down to zero nanoseconds.
     (0..flaps).filter(|_| turn > 0).map(flap).collect()

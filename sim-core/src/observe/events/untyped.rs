@@ -6,7 +6,7 @@
 use std::fmt::Debug;
 use std::panic::Location;
 
-use super::{Effect, EndingPhase, Event, Input, Message, Observer, ProcessView};
+use super::{Effect, Event, Input, Message, Observer, ProcessView};
 use crate::contract::client::{Client, NodeResponse};
 use crate::contract::context;
 use crate::contract::protocol::Protocol;
@@ -100,6 +100,7 @@ impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAda
                 TraceEvent::FaultEnds { fault } => Event::FaultEnds { fault },
                 TraceEvent::Sprung { seat, fault } => Event::Sprung { seat: *seat, fault },
                 TraceEvent::Tampered => Event::Tampered,
+                TraceEvent::Ending { phase } => Event::Ending { phase: *phase },
                 TraceEvent::Lied { seat, honest, lied } => {
                     let (honest, forged) = (all(honest), all(lied));
                     let event = Event::Lied { seat: *seat, honest: &honest, forged: &forged };
@@ -136,10 +137,6 @@ impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAda
 
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         self.0.event_over(number, time, fingerprint);
-    }
-
-    fn ending(&mut self, time: Time, phase: EndingPhase) {
-        self.0.happened(time, &Event::Ending { phase });
     }
 }
 

@@ -7,10 +7,10 @@ use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::contract::supervision::Supervision;
-use crate::environment::fault::{Fault, FaultKind, FaultOrigin, PlannedFault};
+use crate::environment::fault::{Fault, FaultKind, FaultOrigin};
 use crate::environment::network::{EndpointIndex, Link};
 use crate::environment::world::RunLimits;
-use crate::observe::trace::EndingPhase;
+use crate::observe::trace::{EndingPhase, TraceEvent};
 use crate::run::node::Node;
 use crate::values::id::{ClientId, MachineId, NodeId};
 use crate::values::time::{Duration, Time};
@@ -122,7 +122,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             EndingStep::EndFault(fault) => {
                 self.end_fault(fault);
-                self.state.faults[fault as usize] = None;
+                self.state.cancelled_faults.insert(fault);
                 self.state.last_fault = self.state.now;
             }
             EndingStep::SetDelays(delay) => {
@@ -135,9 +135,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     fn begin_phase(&mut self, phase: EndingPhase) {
-        if let Some(trace) = &mut self.trace {
-            trace.ending(self.state.now, phase);
-        }
+        self.emit(|| TraceEvent::Ending { phase });
         if phase == EndingPhase::Begins {
             self.state.begin_ending();
             (self.workload, self.scheduler) = (None, None);
@@ -164,17 +162,16 @@ impl RunState {
         self.swap = self.swap.take().filter(|swap| swap.done().is_some());
         self.armed = ArmedTraps::default();
         self.armed.expires = Time::MAX;
-        for fault in &mut self.faults {
-            fault.take_if(|fault| fault.at > self.now);
-        }
+        let pending = (0..).zip(&self.world.faults).filter(|(_, fault)| fault.at > self.now);
+        self.cancelled_faults.extend(pending.map(|(index, _)| index));
     }
 
     /// Adds a fault that begins now, and returns its index.
     fn add_fault(&mut self, kind: FaultKind) -> u32 {
-        let index = u32::try_from(self.faults.len()).expect("a run has fewer than 2³² faults");
-        let fault = Fault { at: self.now, until: None, kind };
-        self.faults.push(Some(PlannedFault::from_released(fault.clone(), FaultOrigin::Triggered)));
-        self.world.faults.push(fault);
+        let index =
+            u32::try_from(self.world.faults.len()).expect("a run has fewer than 2³² faults");
+        let origin = FaultOrigin::Triggered;
+        self.world.faults.push(Fault { at: self.now, until: None, kind, origin });
         self.last_fault = self.now;
         index
     }

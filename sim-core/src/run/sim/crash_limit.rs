@@ -5,7 +5,7 @@
 use super::{RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
-use crate::environment::fault::{FaultEffect, FaultKind, FaultOrigin, PlannedFault, released};
+use crate::environment::fault::{Fault, FaultKind, FaultOrigin};
 use crate::environment::swarm::AffectedNodeLimit;
 use crate::run::node::Node;
 use crate::values::id::MachineId;
@@ -68,7 +68,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Removes the targets that must not crash from a fault that is about to begin.
     pub(super) fn apply_crash_limit(&mut self, fault: u32) {
         if let Some(allowance) = self.allowance() {
-            self.state.narrow_fault(fault as usize, allowance);
+            self.state.narrow_fault(fault, allowance);
         }
     }
 
@@ -86,18 +86,19 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
 impl RunState {
     /// Restricts a fault to the targets that fit in `allowance`, and skips it if none does.
-    fn narrow_fault(&mut self, index: usize, allowance: Allowance) {
-        let fault = &mut self.faults[index];
-        let skipped = fault.take_if(|fault| !allowance.narrow(&mut fault.effect));
-        if let Some(PlannedFault { origin: FaultOrigin::Written, at, effect, .. }) = skipped {
-            let text = format!(
-                "`down.at_most` skipped a listed fault, first the {} at {at:?}",
-                effect.name()
-            );
+    fn narrow_fault(&mut self, index: u32, mut allowance: Allowance) {
+        let Fault { at, kind, origin, .. } = &mut self.world.faults[index as usize];
+        let (FaultKind::Crash { seats, .. } | FaultKind::Kill { seats }) = kind else { return };
+        seats.retain(|&seat| allowance.take(seat));
+        if !seats.is_empty() {
+            return;
+        }
+        self.cancelled_faults.insert(index);
+        if *origin == FaultOrigin::Written {
+            let name = kind.name();
+            let text = format!("`down.at_most` skipped a listed fault, first the {name} at {at:?}");
             warn(Warning::new("down.at_most", text));
         }
-        let shown = fault.as_ref().and_then(PlannedFault::to_released);
-        self.world.faults[index].kind = shown.map_or(released::SKIPPED, |fault| fault.kind);
     }
 }
 
@@ -114,20 +115,5 @@ impl Allowance {
         let fits = self.down.len() + usize::from(is_new) <= self.at_most;
         self.down.extend((fits && is_new).then_some(seat));
         fits
-    }
-
-    /// Removes the targets that do not fit, and returns whether anything is left of the effect.
-    fn narrow(mut self, effect: &mut FaultEffect) -> bool {
-        match effect {
-            FaultEffect::Basic { kind: FaultKind::Crash { seats, .. } } => {
-                seats.retain(|&seat| self.take(seat));
-                !seats.is_empty()
-            }
-            FaultEffect::Kill { machine } => self.take(*machine),
-            FaultEffect::Basic { .. }
-            | FaultEffect::BreakConnections { .. }
-            | FaultEffect::StallDisk { .. }
-            | FaultEffect::Action { .. } => true,
-        }
     }
 }

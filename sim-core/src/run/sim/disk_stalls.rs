@@ -39,7 +39,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[cold]
     pub(super) fn begin_stall(&mut self, fault: u32, machine: MachineId) {
         self.state.stalls.faults.push((fault, machine));
-        self.state.counters.fault(FaultCategory::DiskSlow);
+        self.state.counters.fault(FaultCategory::DiskStalls);
     }
 
     /// Completes the disk's syncs in their original order. If another fault still stalls it, they are held again.

@@ -1,11 +1,11 @@
 //! Starts and ends each kind of fault.
 
-use super::Simulation;
 use super::lifecycle::PageCacheRetention;
+use super::{RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Context;
 use crate::contract::protocol::Protocol;
-use crate::environment::fault::{FaultCategory, FaultEffect, FaultKind};
+use crate::environment::fault::{Fault, FaultCategory, FaultKind};
 use crate::environment::network::LinkState;
 use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
@@ -17,65 +17,67 @@ use crate::values::time::Time;
 /// streams that generate the fault schedule.
 const MID_STEP: u64 = u64::MAX;
 
+impl RunState {
+    /// Returns a fault, unless it has been cancelled. This is a copy, because the steps that the fault causes can trigger
+    /// further faults, which are appended to the same list.
+    fn fault_in_force(&self, number: u32) -> Option<Fault> {
+        let is_cancelled = self.cancelled_faults.contains(&number);
+        (!is_cancelled).then(|| self.world.faults[number as usize].clone())
+    }
+}
+
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn begin_fault(&mut self, number: u32) {
+        if self.state.cancelled_faults.contains(&number) {
+            return;
+        }
         self.apply_crash_limit(number);
-        // Moving the fault out and back avoids a copy of its lists of nodes.
-        let Some(fault) = self.state.faults[number as usize].take() else { return };
-        if let Some(trace) = &mut self.trace {
-            let fault = &self.state.world.faults[number as usize];
-            trace.happened(self.state.now, &TraceEvent::FaultBegins { fault });
+        if let Some(fault) = self.state.fault_in_force(number) {
+            self.emit(|| TraceEvent::FaultBegins { fault: &fault });
+            self.apply_fault(number, &fault.kind, fault.until);
         }
-        match &fault.effect {
-            FaultEffect::Basic { kind } => self.begin_basic_fault(number, kind, fault.until),
-            FaultEffect::Kill { machine } => {
-                self.begin_crash(number, *machine, false, PageCacheRetention::Kept);
-            }
-            FaultEffect::BreakConnections { machine, how } => {
-                self.break_connections(*machine, *how)
-            }
-            FaultEffect::StallDisk { machine } => self.begin_stall(number, *machine),
-            FaultEffect::Action { .. } => unreachable!("an action runs as a request"),
-        }
-        self.state.faults[number as usize] = Some(fault);
     }
 
     #[inline(never)]
     pub(super) fn end_fault(&mut self, number: u32) {
-        let Some(fault) = self.state.faults[number as usize].take() else { return };
-        if let Some(trace) = &mut self.trace {
-            let fault = &self.state.world.faults[number as usize];
-            trace.happened(self.state.now, &TraceEvent::FaultEnds { fault });
+        if let Some(fault) = self.state.fault_in_force(number) {
+            self.emit(|| TraceEvent::FaultEnds { fault: &fault });
+            self.undo_fault(number, &fault.kind);
         }
-        match &fault.effect {
-            FaultEffect::Basic { kind } => self.end_basic_fault(number, kind),
-            FaultEffect::Kill { machine } => self.release(*machine, FaultCause::Fault(number)),
-            FaultEffect::BreakConnections { .. } => {}
-            FaultEffect::StallDisk { machine } => self.end_stall(number, *machine),
-            FaultEffect::Action { .. } => unreachable!("an action runs as a request"),
-        }
-        self.state.faults[number as usize] = Some(fault);
     }
 
-    fn begin_basic_fault(&mut self, number: u32, kind: &FaultKind, until: Option<Time>) {
+    fn apply_fault(&mut self, number: u32, kind: &FaultKind, until: Option<Time>) {
         let (network, id) = (&mut self.state.network, number as usize);
         match kind {
             FaultKind::Partition { groups } => network.partition(id, groups),
             FaultKind::Cut { from, to } => network.cut(id, from, to),
             FaultKind::Clog { from, to } => network.clog(id, from, to),
             FaultKind::Link { from, to, link } => network.change(id, from, to, *link),
+            FaultKind::BreakConnections { seats, how } => {
+                return seats.iter().for_each(|&seat| self.break_connections(seat, *how));
+            }
             FaultKind::Crash { seats, mid_step } => {
                 for &seat in seats {
                     self.begin_crash(number, seat, *mid_step, PageCacheRetention::Lost);
                 }
                 return;
             }
+            FaultKind::Kill { seats } => {
+                for &seat in seats {
+                    self.begin_crash(number, seat, false, PageCacheRetention::Kept);
+                }
+                return;
+            }
             FaultKind::Restart { seats } | FaultKind::Start { seats } => {
                 return self.each(kind, seats, &|sim, seat| sim.restart_seat(seat));
             }
-            FaultKind::Upgrade { seat, to } => {
-                return self.begin_upgrade(number, *seat, *to, until.is_none());
+            FaultKind::Upgrade { seats, configs } => {
+                for &seat in seats {
+                    let config = configs[&self.nodes[seat.index()].identity];
+                    self.begin_upgrade(number, seat, config, until.is_none());
+                }
+                return;
             }
             FaultKind::Pause { seats } => {
                 return self.each(kind, seats, &|sim, seat| sim.pause(number, seat));
@@ -101,6 +103,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                     sim.nodes[seat.index()].disk.add_fault(number, *ails)
                 });
             }
+            FaultKind::DiskStalls { seats } => {
+                return seats.iter().for_each(|&seat| self.begin_stall(number, seat));
+            }
             FaultKind::Corrupt { seats, lie } => {
                 for &seat in seats {
                     self.begin_corruption(number, seat, lie);
@@ -115,7 +120,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.counters.fault(kind.family());
     }
 
-    fn end_basic_fault(&mut self, number: u32, kind: &FaultKind) {
+    fn undo_fault(&mut self, number: u32, kind: &FaultKind) {
         match kind {
             FaultKind::Partition { .. }
             | FaultKind::Cut { .. }
@@ -134,7 +139,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                     self.release(seat, FaultCause::Fault(number));
                 }
             }
-            FaultKind::Upgrade { seat, .. } => self.release(*seat, FaultCause::Fault(number)),
+            FaultKind::Kill { seats } | FaultKind::Upgrade { seats, .. } => {
+                for &seat in seats {
+                    self.release(seat, FaultCause::Fault(number));
+                }
+            }
             FaultKind::Pause { seats } => {
                 for &seat in seats {
                     if self.nodes[seat.index()].paused_by.release(FaultCause::Fault(number)) {
@@ -150,12 +159,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                     }
                 }
             }
+            FaultKind::DiskStalls { seats } => {
+                for &seat in seats {
+                    self.end_stall(number, seat);
+                }
+            }
             FaultKind::Corrupt { seats, lie } => {
                 for &seat in seats {
                     self.end_corruption(number, seat, lie);
                 }
             }
-            FaultKind::Restart { .. }
+            FaultKind::BreakConnections { .. }
+            | FaultKind::Restart { .. }
             | FaultKind::Resume { .. }
             | FaultKind::Start { .. }
             | FaultKind::Leave { .. }
@@ -207,7 +222,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if !node.status.is_alive() || (mid_step && node.has_pending_crash()) {
             return;
         }
-        self.state.counters.fault(FaultCategory::Crash);
+        self.state.counters.fault(match cache {
+            PageCacheRetention::Kept => FaultCategory::Kill,
+            PageCacheRetention::Lost => FaultCategory::Crash,
+        });
         if mid_step {
             // Derive the random key from the time and the node rather than from the fault's index. This keeps the crash
             // point the same if another fault is removed from the schedule.
@@ -219,12 +237,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Upgrades a node. A process that is already down gets the new configuration when it starts.
-    fn begin_upgrade(&mut self, fault: u32, seat: MachineId, to: u32, at_once: bool) {
+    fn begin_upgrade(&mut self, fault: u32, seat: MachineId, config: usize, at_once: bool) {
         let node = &mut self.nodes[seat.index()];
         if node.status == ProcessStatus::Left {
             return;
         }
-        self.cluster.upgrade(node.identity, self.upgrades[to as usize].clone());
+        self.cluster.upgrade(node.identity, self.upgrades[config].clone());
         self.state.counters.fault(FaultCategory::Upgrade);
         if node.status == ProcessStatus::Absent {
             return;

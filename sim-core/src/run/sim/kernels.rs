@@ -21,7 +21,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn break_connections(&mut self, seat: MachineId, how: ConnectionBreak) {
         let process = self.nodes[seat.index()].process.as_mut();
         if let Some(timer) = process.and_then(|process| process.on_connection_break(how)) {
-            self.state.counters.fault(FaultCategory::Cut);
+            self.state.counters.fault(FaultCategory::BreakConnections);
             self.fire_at_once(seat, timer);
         }
     }

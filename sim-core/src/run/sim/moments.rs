@@ -10,7 +10,6 @@ use crate::contract::client::Client;
 use crate::contract::context::{Context, Effect};
 use crate::contract::decide::StepCause;
 use crate::contract::protocol::{MessageKindId, Protocol};
-use crate::environment::fault::FaultCategory;
 use crate::environment::timing::{
     CountedNode, EffectClass, EffectTrigger, TimingLog, TimingPlan, Triggered,
 };
@@ -191,9 +190,6 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 phase: Phase::AwaitsRequest,
             });
             self.queue.push_before_all(trigger.until, Event::TriggersExpire);
-            if let Triggered::Fault(trap) = trigger.starts {
-                self.state.traps.replace_trigger(trap);
-            }
         }
         if plan.early_end.is_some() {
             self.queue.push_before_all(Time::ZERO, Event::WatchRecovery);
@@ -310,7 +306,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         reached.into_iter().for_each(|index| self.start_triggered(index, seat));
         let next = self.state.now.saturating_add(Duration::from_nanos(1));
         let crash = self.state.world.faults.iter().zip(0..).skip(first).find(|(fault, _)| {
-            let is_crash = fault.kind.family() == FaultCategory::Crash;
+            let is_crash = fault.kind.family().is_crash_or_kill();
             is_crash && fault.at <= next && fault.kind.seats().contains(&seat)
         });
         match crash.filter(|_| !P::DIVIDES_STEPS && self.may_crash(seat)) {

@@ -6,8 +6,8 @@
 
 use std::any::Any;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
-use std::mem::{swap, take};
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::swap;
 use std::rc::Rc;
 
 use super::continuation::EndingState;
@@ -22,7 +22,7 @@ use super::{AdminTasks, CrashLimit};
 use crate::contract::decide::SharedDecider;
 use crate::contract::supervision::Supervision;
 use crate::environment::clock::Clock;
-use crate::environment::fault::{Fault, FaultPlan, PlannedFault};
+use crate::environment::fault::{AvailabilityChange, Fault, FaultKind};
 use crate::environment::network::{LinkCounters, Network};
 use crate::environment::world::EnvironmentSettings;
 use crate::observe::violation::Violation;
@@ -38,9 +38,9 @@ use crate::values::time::{Duration, Time};
 pub(super) struct RunState {
     pub(super) keys: RootRngKeys,
     pub(super) world: EnvironmentSettings,
-    /// The faults that the engine applies, with `None` for each that it has skipped. `world.faults` shows them to
-    /// observers in their released form, under the same indices.
-    pub(super) faults: Vec<Option<PlannedFault>>,
+    /// The indices of the faults whose remaining events have no effect, because the limit on crashes has skipped them, or
+    /// the ending has cancelled or ended them.
+    pub(super) cancelled_faults: BTreeSet<u32>,
     pub(super) now: Time,
     /// The number of events processed since simulated time last advanced.
     pub(super) at_this_instant: u32,
@@ -123,27 +123,22 @@ pub(super) enum InitialEvent {
 
 impl RunState {
     /// Creates the initial state of a run. `configs` is the number of node configs, which must equal the number of
-    /// nodes. A `plan` replaces the faults of `world`.
+    /// nodes.
     pub(super) fn new(
         seed: u64,
         mut world: EnvironmentSettings,
-        plan: Option<FaultPlan>,
         configs: u32,
         reply_within: Option<Duration>,
         decider: Option<SharedDecider>,
     ) -> Self {
         assert_eq!(configs, world.nodes, "the cluster must have one config for each node");
-        let mut plan = plan.unwrap_or_else(|| FaultPlan::from_released(take(&mut world.faults)));
-        plan.entries.retain(|fault| !fault.effect.is_action());
-        world.faults = plan.to_released();
-        assert_eq!(world.faults.len(), plan.entries.len(), "only an action has no released form");
         world.seat_twins();
         let keys = RootRngKeys::new(seed);
         let traps = TriggeredFaultStates::new(&world);
         let network = Network::new(keys.network, world.seats(), &world.network);
         Self {
             keys,
-            faults: plan.entries.into_iter().map(Some).collect(),
+            cancelled_faults: BTreeSet::new(),
             now: Time::ZERO,
             at_this_instant: 0,
             network,
@@ -204,7 +199,7 @@ impl RunState {
     /// Events with the same time are ordered as follows: faults first, then process start-ups, then client events. The
     /// exception is a fault that affects a process at time zero, which is queued after that process has started.
     pub(super) fn queue_initial_events(&self, plan: &mut dyn FnMut(Time, InitialEvent)) {
-        for (number, fault) in (0..).zip(self.faults.iter().flatten()) {
+        for (number, fault) in (0..).zip(&self.world.faults) {
             if !hits_process_at_start(fault) {
                 plan(fault.at, InitialEvent::FaultBegins(number));
             }
@@ -217,7 +212,7 @@ impl RunState {
                 plan(Time::ZERO, InitialEvent::Start(seat));
             }
         }
-        for (number, fault) in (0..).zip(self.faults.iter().flatten()) {
+        for (number, fault) in (0..).zip(&self.world.faults) {
             if hits_process_at_start(fault) {
                 plan(fault.at, InitialEvent::FaultBegins(number));
             }
@@ -282,8 +277,8 @@ impl RunState {
 }
 
 /// Whether a fault ends or pauses a process at time zero.
-fn hits_process_at_start(fault: &PlannedFault) -> bool {
-    fault.effect.stops_process() && fault.at == Time::ZERO
+fn hits_process_at_start(fault: &Fault) -> bool {
+    fault.kind.family().outage() == Some(AvailabilityChange::Begins) && fault.at == Time::ZERO
 }
 
 /// Returns whether a machine starts at time zero. Two kinds of machines are started by a fault instead: nodes that join
@@ -291,6 +286,6 @@ fn hits_process_at_start(fault: &PlannedFault) -> bool {
 fn starts_at_once(world: &EnvironmentSettings, seat: MachineId) -> bool {
     let node = world.identity(seat);
     let own = MachineId(node.0);
-    let creates = |fault: &Fault| seat != own && fault.kind.doubles().contains(&own);
-    !world.late.contains(&node) && !world.faults.iter().any(creates)
+    let creates = |kind: &FaultKind| seat != own && kind.doubles().contains(&own);
+    !world.late.contains(&node) && !world.fault_kinds().any(creates)
 }

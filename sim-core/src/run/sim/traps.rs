@@ -11,7 +11,7 @@ use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::decide::{MidStepCrash, StepCause, ask};
 use crate::contract::protocol::{MessageKindId, Protocol};
-use crate::environment::fault::{Fault, FaultOrigin, PlannedFault};
+use crate::environment::fault::{Fault, FaultOrigin};
 use crate::environment::schedule::StepKind;
 use crate::environment::trap::{
     MessageTampering, Trigger, TriggeredAction, TriggeredFault, TriggeredFaultTargets,
@@ -43,8 +43,6 @@ struct TriggeredFaultState {
     sprung: u32,
     /// The end of the cooldown, after which the fault can be triggered again.
     ready: Time,
-    /// Whether an [`EffectTrigger`](crate::timing::EffectTrigger) fires the fault instead of its own trigger.
-    is_replaced: bool,
 }
 
 /// A protocol event that may trigger a fault.
@@ -77,11 +75,6 @@ impl TriggeredFaultStates {
             states: vec![TriggeredFaultState::default(); world.traps.len()],
             roles: vec![(u32::MAX, ""); seats],
         }
-    }
-
-    /// Switches off the trigger of a fault, so that only [`RunState::fire`] starts it.
-    pub(super) fn replace_trigger(&mut self, number: usize) {
-        self.states[number].is_replaced = true;
     }
 
     /// Returns the role of the process on machine `seat` if its role has changed or it has restarted since the last
@@ -263,10 +256,7 @@ impl RunState {
     fn fire_all(&mut self, it: MachineId, receiver: Option<MachineId>, what: TriggerEvent<'_>) {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
-            if !matches!(trap.blow, TriggeredAction::Fault(_))
-                || !what.matches(&trap.when)
-                || self.traps.states[number].is_replaced
-            {
+            if !matches!(trap.blow, TriggeredAction::Fault(_)) || !what.matches(&trap.when) {
                 continue;
             }
             if let Some(draw) = self.try_fire(number) {
@@ -358,9 +348,7 @@ impl RunState {
         let Some((at, until)) = interval(trap, self.now, least, &mut draw) else { return };
         let Some(kind) = targets.resolve(kind, &mut draw) else { return };
         self.record_firing(number);
-        let fault = Fault { at, until, kind };
-        self.faults.push(Some(PlannedFault::from_released(fault.clone(), FaultOrigin::Triggered)));
-        self.world.faults.push(fault);
+        self.world.faults.push(Fault { at, until, kind, origin: FaultOrigin::Triggered });
     }
 }
 

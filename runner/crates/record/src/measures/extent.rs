@@ -24,7 +24,7 @@ pub struct Extent {
 
 impl Extent {
     pub(crate) fn of_run(simulation: &dyn Simulator, runs_programs: bool) -> Self {
-        use FaultCategory::{Clog, Crash, Cut, DiskSlow, Partition, Pause};
+        use FaultCategory::{Clog, Crash, Cut, DiskSlow, DiskStalls, Kill, Partition, Pause};
         let end = simulation.now();
         let longest_ns = |families: &[FaultCategory]| {
             let faults = simulation.world().faults.iter();
@@ -37,8 +37,8 @@ impl Extent {
         let mut extent = Self {
             runs: 1,
             longest_run_ns: end.since(Time::ZERO).as_nanos(),
-            longest_fault_ns: longest_ns(&[Crash, Pause, Partition, Cut]),
-            longest_slowdown_ns: longest_ns(&[Clog, DiskSlow]),
+            longest_fault_ns: longest_ns(&[Crash, Kill, Pause, Partition, Cut]),
+            longest_slowdown_ns: longest_ns(&[Clog, DiskSlow, DiskStalls]),
             timers: BTreeMap::new(),
         };
         // The engine cannot tell a program's timers apart.
@@ -72,13 +72,13 @@ impl Extent {
         Duration::from_nanos(self.longest_run_ns)
     }
 
-    /// The longest scheduled crash, pause or partition that ended within its run.
+    /// The longest scheduled crash, kill, pause or partition that ended within its run.
     #[must_use]
     pub const fn longest_fault(&self) -> Duration {
         Duration::from_nanos(self.longest_fault_ns)
     }
 
-    /// The longest scheduled clog or slow disk that ended within its run.
+    /// The longest scheduled clog, slow disk or stalled disk that ended within its run.
     #[must_use]
     pub const fn longest_slowdown(&self) -> Duration {
         Duration::from_nanos(self.longest_slowdown_ns)

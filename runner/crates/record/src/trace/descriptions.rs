@@ -8,7 +8,7 @@ use sim_core::chance::Probability;
 use sim_core::client::NodeResponse;
 use sim_core::context::Destination;
 use sim_core::events::{Effect, ErasedRecords, Event, Input};
-use sim_core::fault::{ConnectionBreak, DiskFault, Fault, FaultEffect, FaultKind, FaultTargets};
+use sim_core::fault::{ConnectionBreak, DiskFault, Fault, FaultKind, FaultTargets};
 use sim_core::protocol::{RecoveredEntry, SyncOutcome};
 use sim_core::trace::NonDeliveryReason;
 use sim_core::world::LinkSettings;
@@ -18,9 +18,6 @@ use crate::trace::named_environment::EnvironmentWithNames;
 use sim_scenario::FaultTypeDefinition;
 use sim_text::durations::{delay, length};
 use sim_text::words::share;
-
-/// Ends the description of a failed sync. The released `EventKind::Disk` has no other place for the outcome.
-pub(crate) const SYNC_FAILED: &str = " failed";
 
 /// Describes the input that caused a step.
 pub(crate) fn cause(environment: &EnvironmentWithNames, input: &Input<'_>) -> TraceLine {
@@ -57,7 +54,7 @@ pub(crate) fn cause(environment: &EnvironmentWithNames, input: &Input<'_>) -> Tr
             LineStyle::Plain,
         ),
         Input::Disk { done: SyncOutcome::Failed(tag) } => {
-            let text = format!("sync {}{SYNC_FAILED}", tag.0);
+            let text = format!("sync {} failed", tag.0);
             TraceLine::new("disk", text, LineKind::Disk, LineStyle::Fault)
         }
         _ => unreachable!("a handler has no other input"),
@@ -180,40 +177,12 @@ pub(crate) fn fault_begins(environment: &EnvironmentWithNames, kind: &FaultKind)
     fill_template(environment, kind, FaultTypeDefinition::of(kind).beginning)
 }
 
-/// Like [`fault_begins`], for a fault of the run, whose kind may only approximate its effect.
-pub(crate) fn exact_fault_begins(environment: &EnvironmentWithNames, fault: &Fault) -> String {
-    describe_exactly(environment, fault, |definition| Some(definition.beginning))
-        .unwrap_or_else(|| fault_begins(environment, &fault.kind))
-}
-
 /// Describes the end of a fault.
-pub(crate) fn fault_ends(environment: &EnvironmentWithNames, fault: &Fault) -> String {
-    let released = || match FaultTypeDefinition::of(&fault.kind).end {
-        Some(end) => fill_template(environment, &fault.kind, end),
-        None => format!("end of: {}", fault_begins(environment, &fault.kind)),
-    };
-    describe_exactly(environment, fault, |definition| definition.end).unwrap_or_else(released)
-}
-
-/// Fills in a template of the fault's own definition, if its kind only approximates its effect.
-fn describe_exactly(
-    environment: &EnvironmentWithNames,
-    fault: &Fault,
-    template: fn(&FaultTypeDefinition) -> Option<&'static str>,
-) -> Option<String> {
-    let effect = environment.faults.effect_of(fault)?;
-    let (machine, settings) = match *effect {
-        FaultEffect::BreakConnections { machine, how: ConnectionBreak::Silent } => {
-            (machine, "silently dropped")
-        }
-        FaultEffect::BreakConnections { machine, .. } => (machine, "reset"),
-        FaultEffect::StallDisk { machine } => (machine, ""),
-        _ => return None,
-    };
-    let definition =
-        FaultTypeDefinition::called(effect.name()).expect("the fault has a definition");
-    let text = template(definition)?.replace("{settings}", settings);
-    Some(text.replace("{targets}", &environment.seat(machine)))
+pub(crate) fn fault_ends(environment: &EnvironmentWithNames, kind: &FaultKind) -> String {
+    match FaultTypeDefinition::of(kind).end {
+        Some(end) => fill_template(environment, kind, end),
+        None => format!("end of: {}", fault_begins(environment, kind)),
+    }
 }
 
 /// Fills in the `{key}`, `{targets}` and `{settings}` placeholders in a fault's description.
@@ -242,6 +211,10 @@ fn fill_template(environment: &EnvironmentWithNames, kind: &FaultKind, words: &s
 fn settings(environment: &EnvironmentWithNames, kind: &FaultKind) -> String {
     match kind {
         FaultKind::Link { link, .. } => link_settings(link),
+        FaultKind::BreakConnections { how: ConnectionBreak::Reset, .. } => "reset".into(),
+        FaultKind::BreakConnections { how: ConnectionBreak::Silent, .. } => {
+            "silently dropped".into()
+        }
         FaultKind::Crash { mid_step: true, .. } => " during its next step".into(),
         FaultKind::Jump { by_nanos, .. } => {
             let far = length(Duration::from_nanos(by_nanos.unsigned_abs()));
@@ -353,7 +326,7 @@ pub(crate) fn headline(event: &Event<'_>) -> String {
             format!("{to} x  {from} {}", undelivered(&to, *why))
         }
         Event::FaultBegins { fault } => fault_begins(&environment, &fault.kind),
-        Event::FaultEnds { fault } => fault_ends(&environment, fault),
+        Event::FaultEnds { fault } => fault_ends(&environment, &fault.kind),
         Event::Sprung { fault, .. } => triggered_fault(&environment, fault),
         Event::Tampered => "a trap tampers with the message".into(),
         Event::Lied { seat, .. } => format!("{} deviates", environment.seat(*seat)),

@@ -4,22 +4,20 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use sim_core::events::ProcessView;
-use sim_core::fault::{FaultPlan, PlannedFault};
 use sim_core::id::{ClientId, NodeId, NodeSet};
 use sim_core::subject::Renames;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_core::{MachineId, Time};
 
+use sim_scenario::PlannedAction;
 use sim_text::names::NodeNames;
 
 /// A run's environment, together with its node names.
 pub(crate) struct EnvironmentWithNames {
     pub(crate) names: NodeNames,
     pub(crate) world: EnvironmentSettings,
-    /// The operators' actions, which `world` cannot list among its faults.
-    pub(crate) actions: Vec<PlannedFault>,
-    /// The exact effects of the faults in `world`.
-    pub(crate) faults: FaultPlan,
+    /// The operators' actions.
+    pub(crate) actions: Vec<PlannedAction>,
     /// The current names of coverage points and properties.
     pub(crate) renames: Renames,
     /// Whether long values are printed in full rather than abbreviated.
@@ -28,13 +26,11 @@ pub(crate) struct EnvironmentWithNames {
 
 impl EnvironmentWithNames {
     pub(crate) fn new(names: NodeNames, world: EnvironmentSettings) -> Self {
-        let (actions, faults) = Default::default();
-        Self { names, world, actions, faults, renames: Renames::NONE, in_full: false }
+        Self { names, world, actions: Vec::new(), renames: Renames::NONE, in_full: false }
     }
 
-    pub(crate) fn with_plan(self, mut faults: FaultPlan) -> Self {
-        let actions = faults.entries.extract_if(.., |fault| fault.effect.is_action()).collect();
-        Self { actions, faults, ..self }
+    pub(crate) fn with_actions(self, actions: Vec<PlannedAction>) -> Self {
+        Self { actions, ..self }
     }
 
     pub(crate) fn with_renames(self, renames: Renames) -> Self {

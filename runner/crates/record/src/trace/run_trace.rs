@@ -150,6 +150,8 @@ pub enum EventKind {
     Disk {
         /// A description of what happened to the disk.
         text: String,
+        /// Whether a sync has failed.
+        is_failed_sync: bool,
     },
     /// A flush completes, and the step that was waiting for it resumes.
     Durable,

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use sim_core::client::{Expectation, ScriptExpectations, ScriptPosition, ScriptedTask};
 use sim_core::engine::{AdminRequests, ProtocolMetadata, ResultId, TaskId, ValueStore};
-use sim_core::fault::{FaultEffect, FaultOrigin, FaultPlan, PlannedFault};
+use sim_core::fault::FaultOrigin;
 use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
 use sim_core::time::{Duration, Time};
 use sim_core::units::Rate;
@@ -17,6 +17,7 @@ use super::outcomes;
 use super::swarm::named;
 use super::topology::{MAX_CLIENTS, Topology};
 use crate::ScriptedClientRequest;
+use crate::draw::actions::PlannedAction;
 use crate::error::suggestion::{SuggestedFix, limit, remove, set, write};
 use crate::read::de::{MapEntries, Spanned};
 use crate::read::schema::{
@@ -350,19 +351,20 @@ pub(super) struct CompiledScript {
     pub(super) has_client_operations: bool,
     /// The settings under `clients.admin`, with the lines to which they apply.
     pub(super) admin: Option<AdminRequests>,
+    /// The requests that are operators' actions, in chronological order.
+    pub(super) actions: Vec<PlannedAction>,
 }
 
-/// Reads the script, and adds the requests that are actions to `plan`.
+/// Reads the script.
 pub(super) fn script(
     diagnostics: &mut Diagnostics<'_>,
     (topology, facts): (&Topology, &ProtocolMetadata),
     document: &ScenarioDocument,
     (end, clients): (Time, &ClientSettings),
     terms: &mut dyn ValueStore,
-    plan: &mut FaultPlan,
 ) -> CompiledScript {
     let mut admin = super::admin::admin_requests(diagnostics, facts.operations, document);
-    let mut expectations = ScriptExpectations::new();
+    let (mut expectations, mut actions) = (ScriptExpectations::new(), Vec::new());
     let (mut script, mut asks, mut required_actions) = (Vec::new(), Vec::new(), BTreeSet::new());
     if has_client_scripts(document) {
         asks.resize_with(topology.workload as usize, Vec::new);
@@ -391,8 +393,7 @@ pub(super) fn script(
                 RequestSender::AtNode(node) => Some(MachineId(node.0)),
                 RequestSender::Client(_) => None,
             };
-            let effect = FaultEffect::Action { name, machine };
-            plan.entries.push(PlannedFault::new(at, None, FaultOrigin::Written, effect));
+            actions.push(PlannedAction { at, name, machine, origin: FaultOrigin::Written });
             required_actions.extend((is_required && expect.is_none()).then_some(name));
         } else if is_required {
             required_requests.insert((at, task));
@@ -429,6 +430,7 @@ pub(super) fn script(
         required_requests,
         has_client_operations,
         admin,
+        actions,
     }
 }
 

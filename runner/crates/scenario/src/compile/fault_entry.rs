@@ -1,10 +1,12 @@
 //! Converts an entry of a scenario's `faults` list into faults for the simulation engine. The methods in this module
 //! are called by the builder functions in `KINDS`, the table of fault types.
 
+use std::collections::BTreeMap;
+
 use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::{ConnectionBreak, DiskFault, FaultCategory, FaultEffect, FaultKind};
-use sim_core::id::{ClientId, MachineId, NodeId};
+use sim_core::fault::{ConnectionBreak, DiskFault, FaultCategory, FaultKind};
+use sim_core::id::{ClientId, MachineId, NodeId, NodeSet};
 use sim_core::process::host::PACKET_KINDS;
 use sim_core::trap::{self, TriggeredAction};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
@@ -31,19 +33,12 @@ pub(super) struct FaultEntryCompiler<'a, 't> {
 
 const OPERAND: &str = "a fault builder only reads the operand type that its definition declares";
 
-/// Converts an effect for the released [`TriggeredAction`], from which the engine must get the same effect back.
-pub(super) fn triggered_kind(effect: &FaultEffect) -> FaultKind {
-    let kind = effect.to_released().filter(|kind| FaultEffect::from(kind.clone()) == *effect);
-    kind.expect("only an effect with an exact released form accepts a trigger or a role")
-}
-
 impl FaultEntryCompiler<'_, '_> {
     /// Builds the engine faults for an entry that has a fixed start time.
-    pub(super) fn faults(&mut self) -> Vec<FaultEffect> {
+    pub(super) fn faults(&mut self) -> Vec<FaultKind> {
         match self.named.kind.build {
-            FaultCompileFn::One(build) => build(self).into_iter().map(Into::into).collect(),
-            FaultCompileFn::Many(build) => build(self).into_iter().map(Into::into).collect(),
-            FaultCompileFn::Effects(build) => build(self),
+            FaultCompileFn::One(build) => build(self).into_iter().collect(),
+            FaultCompileFn::Many(build) => build(self),
             FaultCompileFn::Tamper(_) => Vec::new(),
         }
     }
@@ -54,14 +49,13 @@ impl FaultEntryCompiler<'_, '_> {
             FaultCompileFn::Tamper(build) => {
                 build(self).map(TriggeredAction::Tamper).into_iter().collect()
             }
-            _ => self.faults().iter().map(|effect| self.triggered_action(effect)).collect(),
+            _ => self.faults().into_iter().map(|fault| self.triggered_action(fault)).collect(),
         }
     }
 
     /// Converts a fault into the action to perform when its trigger fires. If the fault is a crash with `mid_step` set,
     /// the node crashes partway through the step that fired the trigger.
-    fn triggered_action(&mut self, effect: &FaultEffect) -> TriggeredAction {
-        let fault = triggered_kind(effect);
+    fn triggered_action(&mut self, fault: FaultKind) -> TriggeredAction {
         let FaultKind::Crash { seats, mid_step: true } = &fault else {
             return TriggeredAction::Fault(fault);
         };
@@ -278,19 +272,20 @@ impl FaultEntryCompiler<'_, '_> {
         Some(FaultKind::Crash { seats: self.seats()?, mid_step })
     }
 
-    /// Builds one `kill` fault per node. An entry with a trigger may only name one node, because each of its faults
-    /// would be triggered independently.
-    pub(super) fn kills(&mut self) -> Vec<FaultEffect> {
-        let seats = self.seats().unwrap_or_default();
-        if seats.contains(&trap::REST) || (self.keys.when.is_some() && seats.len() > 1) {
-            let what = "a `kill` fault with a trigger or a role can only name single nodes";
-            self.error(what, "write a separate entry for each node");
+    /// Builds one fault for each node. If the entry has a trigger or a role, it builds a single fault for all of them,
+    /// because several faults would be triggered independently.
+    pub(super) fn per_node(
+        &mut self,
+        kind: impl Fn(Vec<MachineId>) -> FaultKind,
+    ) -> Vec<FaultKind> {
+        let Some(seats) = self.seats() else { return Vec::new() };
+        if self.keys.when.is_some() || seats.iter().copied().any(trap::is_placeholder) {
+            return vec![kind(seats)];
         }
-        seats.into_iter().map(|machine| FaultEffect::Kill { machine }).collect()
+        seats.into_iter().map(|seat| kind(vec![seat])).collect()
     }
 
-    /// Builds one `break_connections` fault per node.
-    pub(super) fn connection_breaks(&mut self) -> Vec<FaultEffect> {
+    pub(super) fn connection_breaks(&mut self) -> Vec<FaultKind> {
         if self.vocabulary.messages != PACKET_KINDS {
             let what = format!(
                 "`{}` needs TCP, but the nodes of `{}` exchange plain messages",
@@ -303,20 +298,18 @@ impl FaultEntryCompiler<'_, '_> {
         }
         let is_silent = given(&self.keys.silently).unwrap_or(false);
         let how = if is_silent { ConnectionBreak::Silent } else { ConnectionBreak::Reset };
-        let machines = self.seats().unwrap_or_default().into_iter();
-        machines.map(|machine| FaultEffect::BreakConnections { machine, how }).collect()
+        self.per_node(|seats| FaultKind::BreakConnections { seats, how })
     }
 
-    /// Builds one `upgrade` fault per node, because each node's new config depends on its old one.
+    /// Builds `upgrade` faults without their configs, which the caller adds.
     pub(super) fn upgrades(&mut self) -> Vec<FaultKind> {
-        let seats = self.seats().unwrap_or_default();
+        let faults = self.per_node(|seats| FaultKind::Upgrade { seats, configs: BTreeMap::new() });
         self.needs(
             "config",
             &self.keys.config,
             "list the settings that the upgrade changes under `config`",
         );
-        // `to: 0` is a placeholder, which the caller replaces with the index of this upgrade.
-        seats.into_iter().map(|seat| FaultKind::Upgrade { seat, to: 0 }).collect()
+        faults
     }
 
     pub(super) fn jump(&mut self) -> Option<FaultKind> {
@@ -347,16 +340,22 @@ impl FaultEntryCompiler<'_, '_> {
         fsync.map(|fsync| DiskFault::Slow { fsync })
     }
 
-    /// Builds one `disk_stalls` fault per node.
-    pub(super) fn stalls(&mut self) -> Vec<FaultEffect> {
-        let machines = self.seats().unwrap_or_default().into_iter();
-        machines.map(|machine| FaultEffect::StallDisk { machine }).collect()
-    }
-
     pub(super) fn disk_corruption(&mut self) -> Option<DiskFault> {
         let help = set("place", "100%").because("100% is the newest record, and 0% is the oldest");
         self.needs("place", &self.keys.place, help);
         given(&self.keys.place).map(|place| DiskFault::Rots { place })
+    }
+
+    /// Resolves the nodes towards which a Byzantine node misbehaves.
+    fn towards(&mut self) -> Option<NodeSet> {
+        let keys = self.keys;
+        let nodes = self.nodes(&keys.towards)?;
+        if nodes.iter().any(|node| trap::is_placeholder(MachineId(node.0))) {
+            let what = "`towards` cannot contain a role or a placeholder";
+            let help = write(self.topology.first());
+            return self.diagnostics.reject(&span(&keys.towards)?, what, help);
+        }
+        Some(nodes.into_iter().collect())
     }
 
     /// Builds a `corrupt` fault, which specifies which nodes become Byzantine, how they misbehave, and whom they
@@ -365,8 +364,15 @@ impl FaultEntryCompiler<'_, '_> {
         let (seats, keys) = (self.seats(), self.keys);
         let how =
             byzantine::how(self.diagnostics, &self.vocabulary.forgeries, &self.named.span, keys);
-        let towards = self.nodes(&keys.towards).map(|nodes| nodes.into_iter().collect());
+        let towards = self.towards();
         let all = how?;
+        if all.contains(&ByzantineBehaviour::Twins)
+            && seats.iter().flatten().copied().any(trap::is_placeholder)
+        {
+            let help = write(self.topology.first())
+                .because("the machine of a twin is added before the run begins");
+            self.error("`twins` cannot target a role or a placeholder", help);
+        }
         let is_whole =
             |how: &&_| matches!(how, ByzantineBehaviour::Twins | ByzantineBehaviour::Amnesia);
         if let Some((span, how)) = span(&keys.towards).zip(all.iter().find(is_whole)) {

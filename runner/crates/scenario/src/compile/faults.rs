@@ -3,24 +3,23 @@
 use std::ops::Range;
 
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::{
-    Fault, FaultCategory, FaultEffect, FaultKind, FaultOrigin, FaultPlan, PlannedFault,
-};
-use sim_core::id::{Endpoint, NodeId};
+use sim_core::fault::{Fault, FaultKind};
+use sim_core::id::Endpoint;
 use sim_core::time::{Duration, Time};
 use sim_core::timing::{EffectTrigger, Triggered};
-use sim_core::trap::TriggeredFault;
+use sim_core::trap::{TriggeredAction, TriggeredFault};
 use sim_core::world::NetworkSettings;
 use sim_yaml::Node;
 
 use super::ambiguous::{self, AmbiguousName};
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span, span_of};
-use super::fault_entry::{FaultEntryCompiler, triggered_kind};
+use super::fault_entry::FaultEntryCompiler;
 use super::kinds::{FaultTypeDefinition, KINDS};
 use super::topology::Topology;
+use super::upgrades::{self, PlannedUpgrade};
 use super::{byzantine, timing, traps};
-use crate::draw::behaviours::BehaviourCycle;
-use crate::error::suggestion::{SuggestedFix, cut_entry, remove, set, write};
+use crate::draw::behaviours::{BehaviourCycle, WrittenFault};
+use crate::error::suggestion::{cut_entry, remove, set, write};
 use crate::read::de::Spanned;
 use crate::read::fault_spec::{FaultClause, FaultOperand, FaultSpec};
 use crate::read::schema::{FaultOptions, ScenarioDocument};
@@ -31,13 +30,12 @@ use sim_text::suggest;
 /// The compiled `faults` section.
 #[derive(Default)]
 pub(super) struct CompiledFaults {
-    pub(super) written: FaultPlan,
-    /// The released form and the position of each fault in `written`, for diagnostics.
+    /// The faults that start at a fixed time, in the order of their entries.
     pub(super) faults: Vec<SpannedFault>,
     pub(super) traps: Vec<TriggeredFault>,
     /// For each triggered fault in `traps`, the scenario entry that defined it.
     pub(super) entries: Vec<TriggeredFaultLocation>,
-    /// The configuration changes made by `upgrade` faults. Each such fault stores an index into this list.
+    /// The configuration changes made by `upgrade` faults, which refer to them by their indices.
     pub(super) upgrades: Vec<PlannedUpgrade>,
     /// The node names that are ambiguous because a role or a placeholder has the same name.
     pub(super) ambiguous: Vec<AmbiguousName>,
@@ -67,14 +65,6 @@ pub(super) struct SpannedFault {
     pub(super) regardless: bool,
 }
 
-/// A planned restart of one node with a changed config.
-pub(super) struct PlannedUpgrade {
-    pub(super) node: NodeId,
-    pub(super) at: Time,
-    /// The index of the upgrade's entry in the scenario's `faults` list.
-    pub(super) entry: usize,
-}
-
 pub(super) fn faults(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
@@ -92,21 +82,7 @@ pub(super) fn faults(
         let Some(named) = only_kind(diagnostics, topology, (at, kinds), &extent) else { continue };
         let FaultClause { kind, span, .. } = named;
         check_extra_keys(diagnostics, kind, written);
-        if keys.when.is_some() && kind.family == FaultCategory::Corrupt {
-            diagnostics.error(
-                span,
-                "`byzantine` does not support `when`",
-                suggest_fixed_time("0ms"),
-            );
-            continue;
-        }
-        // The checks of a trigger only know what the fault's category allows.
-        if keys.when.is_some() && kind.family.may_wait() && !kind.may_wait {
-            let what = format!("`{}` does not support `when`", kind.name());
-            diagnostics.error(span, what, suggest_fixed_time("2s"));
-            continue;
-        }
-        let names = kind.may_wait.then(|| names_at(named));
+        let names = kind.may_wait().then(|| names_at(named));
         if let Some(names) = &names {
             plan.ambiguous.extend(ambiguous::names(
                 diagnostics,
@@ -121,6 +97,8 @@ pub(super) fn faults(
             number: entry,
             name: format!("{} {by}", kind.key),
         };
+        let behaviours = byzantine::behaviours(&vocabulary.forgeries, keys);
+        let cycle = |fault| BehaviourCycle::of(fault, &behaviours);
         if keys.when.is_some() {
             let has_receiver = section(&keys.when).is_some_and(|when| when.message.is_some());
             let trap = traps::trap(diagnostics, vocabulary, named, (at, keys), calm);
@@ -130,7 +108,11 @@ pub(super) fn faults(
             let mut compiler =
                 FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys };
             plan.all_links.extend(compiler.on_all_links());
-            for blow in compiler.actions() {
+            for mut blow in compiler.actions() {
+                if let TriggeredAction::Fault(kind) = &mut blow {
+                    upgrades::add(&mut plan.upgrades, topology, kind, (entry, span), None);
+                }
+                plan.behaviours.extend(cycle(WrittenFault::Triggered(plan.traps.len())));
                 plan.effect_triggers.extend(by_effect.clone().map(|mut trigger| {
                     trigger.starts = Triggered::Fault(plan.traps.len());
                     trigger
@@ -151,28 +133,24 @@ pub(super) fn faults(
         let mut compiler =
             FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys };
         plan.all_links.extend(compiler.on_all_links());
-        let effects = compiler.faults();
+        let kinds = compiler.faults();
         let Some((at, until)) = times else { continue };
-        for mut effect in effects {
+        for mut kind in kinds {
+            let fixed_time = by_role.is_none().then_some(at);
+            upgrades::add(&mut plan.upgrades, topology, &mut kind, (entry, span), fixed_time);
             if let Some((_, role)) = by_role {
-                plan.traps.push(traps::for_role(role, triggered_kind(&effect), (at, until)));
+                plan.behaviours.extend(cycle(WrittenFault::Triggered(plan.traps.len())));
+                plan.traps.push(traps::for_role(role, kind, (at, until)));
                 plan.entries.push(triggered(role));
                 continue;
             }
-            if let FaultEffect::Basic { kind: FaultKind::Upgrade { seat, to }, .. } = &mut effect {
-                *to =
-                    u32::try_from(plan.upgrades.len()).expect("the number of upgrades fits in u32");
-                plan.upgrades.push(PlannedUpgrade { node: NodeId(seat.0), at, entry });
-            }
-            let planned = PlannedFault::new(at, until, FaultOrigin::Written, effect);
-            let fault = planned.to_released().expect("`faults` cannot list an action");
-            let behaviours = byzantine::behaviours(&vocabulary.forgeries, keys);
-            plan.behaviours.extend(BehaviourCycle::of(&planned, behaviours));
-            plan.written.entries.push(planned);
+            let fault = Fault::new(at, until, kind);
+            plan.behaviours.extend(cycle(WrittenFault::Timed(fault.clone())));
             let regardless = given(&keys.regardless).unwrap_or(false);
             plan.faults.push(SpannedFault { fault, span: span.clone(), entry, regardless });
         }
     }
+    upgrades::check_order(diagnostics, &plan.upgrades);
     warn_about_ineffective(diagnostics, &plan, network, document.swarm.is_some());
     plan
 }
@@ -269,7 +247,7 @@ fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultTypeDefinitio
     }
     // Skip faults that tamper with a single message. These faults must have a `when` key, and the validation of `when`
     // already rejects `until`.
-    if kind.is_instant && !kind.tampers() {
+    if !kind.family.has_an_end() && !kind.tampers() {
         reject("until", "this fault is instantaneous");
     }
 }
@@ -326,9 +304,4 @@ fn times(
         diagnostics.error(&field.span, what, write(end).because(COUNTS_FROM_THE_BEGINNING));
     }
     Some((at, until))
-}
-
-/// Builds a suggested fix that replaces a fault's `when` trigger with the fixed start time `at`.
-pub(super) fn suggest_fixed_time(at: &str) -> SuggestedFix {
-    set("at", at).and(remove("when"))
 }

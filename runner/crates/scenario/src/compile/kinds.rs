@@ -2,14 +2,14 @@
 //!
 //! The parser, JSON schema, error messages, triggers, traces and `shrink` all use this table. Each row describes how to
 //! convert a fault in a scenario into one or more faults for the simulation engine. The row's [`FaultCategory`]
-//! determines whether the fault counts as an outage and, by default, whether it has a duration and can be triggered.
+//! determines whether the fault counts as an outage and whether it has a duration.
 
-use sim_core::fault::{DiskFault, FaultCategory, FaultEffect, FaultKind};
+use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
 use sim_core::id::{Endpoint, MachineId};
 use sim_core::trap::{IT, MessageTampering, REST};
 use sim_yaml::Node;
 
-use self::FaultCompileFn::{Effects, Many, One, Tamper};
+use self::FaultCompileFn::{Many, One, Tamper};
 use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};
 use super::fault_entry::FaultEntryCompiler;
 use crate::error::suggestion::{cut_entry, write};
@@ -40,26 +40,22 @@ pub(crate) static KINDS: &[FaultTypeDefinition] = &[
         .with(&["latency", "loss", "duplicate", "reorder"])
         .begins("{targets}: {settings}")
         .ends("{targets}: as before"),
-    FaultTypeDefinition {
-        key: "break_connections",
-        is_instant: true,
-        may_wait: false,
-        ..FaultTypeDefinition::new(
-            FaultCategory::Cut,
-            Nodes,
-            Effects(|entry| entry.connection_breaks()),
-        )
-    }
+    FaultTypeDefinition::new(
+        FaultCategory::BreakConnections,
+        Nodes,
+        Many(|entry| entry.connection_breaks()),
+    )
     .with(&["silently"])
     .begins("the TCP connections of {targets} are {settings}"),
     FaultTypeDefinition::new(FaultCategory::Crash, Nodes, One(|entry| entry.crash()))
         .with(&["mid_step"])
         .begins("crash {targets}{settings}")
         .ends("restart {targets}"),
-    FaultTypeDefinition {
-        key: "kill",
-        ..FaultTypeDefinition::new(FaultCategory::Crash, Nodes, Effects(|entry| entry.kills()))
-    }
+    FaultTypeDefinition::new(
+        FaultCategory::Kill,
+        Nodes,
+        Many(|entry| entry.per_node(|seats| FaultKind::Kill { seats })),
+    )
     .ends("restart {targets}"),
     FaultTypeDefinition::new(
         FaultCategory::Restart,
@@ -123,11 +119,11 @@ pub(crate) static KINDS: &[FaultTypeDefinition] = &[
     .with(&["fsync"])
     .begins("the disk of {targets} is slow: an fsync takes {settings}")
     .ends("the disk of {targets} is back to normal speed"),
-    FaultTypeDefinition {
-        key: "disk_stalls",
-        may_wait: false,
-        ..FaultTypeDefinition::new(FaultCategory::DiskSlow, Nodes, Effects(|entry| entry.stalls()))
-    }
+    FaultTypeDefinition::new(
+        FaultCategory::DiskStalls,
+        Nodes,
+        Many(|entry| entry.per_node(|seats| FaultKind::DiskStalls { seats })),
+    )
     .begins("the disk of {targets} stalls: no fsync completes")
     .ends("the disk of {targets} completes its pending fsyncs"),
     FaultTypeDefinition::new(
@@ -207,10 +203,6 @@ pub struct FaultTypeDefinition {
     pub(crate) key: &'static str,
     /// The category of the engine faults that this type produces.
     pub(crate) family: FaultCategory,
-    /// Whether the fault has no duration, and so no `until`.
-    pub(super) is_instant: bool,
-    /// Whether the fault accepts `when` and roles. A trigger can only hold an effect that has an exact released form.
-    pub(super) may_wait: bool,
     /// The type of value that follows `key` in a scenario, such as a list of nodes for `crash: A,B`.
     pub operand: FaultOperandKind,
     /// The additional keys that only this fault type accepts.
@@ -246,8 +238,6 @@ pub enum FaultOperandKind {
 pub(super) enum FaultCompileFn {
     One(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind>),
     Many(fn(&mut FaultEntryCompiler<'_, '_>) -> Vec<FaultKind>),
-    /// Builds effects that have no variant in [`FaultKind`].
-    Effects(fn(&mut FaultEntryCompiler<'_, '_>) -> Vec<FaultEffect>),
     /// Builds an action that drops, delays or duplicates the message that triggers the fault.
     Tamper(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<MessageTampering>),
 }
@@ -255,18 +245,7 @@ pub(super) enum FaultCompileFn {
 impl FaultTypeDefinition {
     const fn new(family: FaultCategory, operand: FaultOperandKind, build: FaultCompileFn) -> Self {
         let (key, beginning) = (family.name(), "{key} {targets}");
-        let (is_instant, may_wait) = (!family.has_an_end(), family.may_wait());
-        Self {
-            key,
-            family,
-            is_instant,
-            may_wait,
-            operand,
-            extra_keys: &[],
-            build,
-            beginning,
-            end: None,
-        }
+        Self { key, family, operand, extra_keys: &[], build, beginning, end: None }
     }
 
     const fn with(self, extra_keys: &'static [&'static str]) -> Self {
@@ -296,12 +275,17 @@ impl FaultTypeDefinition {
     pub fn is_instant_entry(entry: &Node) -> bool {
         let is_named =
             |kind: &Self| entry.get(kind.key).or_else(|| entry.get(kind.name())).is_some();
-        KINDS.iter().any(|kind| kind.is_instant && is_named(kind))
+        KINDS.iter().any(|kind| !kind.family.has_an_end() && is_named(kind))
     }
 
     /// The current name of the key.
     pub(super) fn name(&self) -> &'static str {
         KEYS.setting(self.key)
+    }
+
+    /// Whether the fault accepts `when` and roles, which all do that are about particular nodes or messages.
+    pub(super) const fn may_wait(&self) -> bool {
+        !matches!(self.operand, Sites | All)
     }
 
     pub(super) const fn tampers(&self) -> bool {

@@ -11,6 +11,7 @@ use sim_core::engine::ProtocolMetadata;
 use sim_core::fault::{AvailabilityChange, Fault, FaultCategory, FaultTargets};
 use sim_core::id::{MachineId, NodeId};
 use sim_core::time::Time;
+use sim_core::trap::TriggeredFault;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 
 use super::diagnostics::{Diagnostics, section};
@@ -80,9 +81,13 @@ pub(super) fn quorum(
     }
 }
 
-/// Whether `needed` nodes are up and connected at some time after the last planned fault.
+/// Whether `needed` nodes are up and connected at some time after the last planned fault. They may be if a trigger can
+/// bring a node back.
 pub(super) fn remains(world: &EnvironmentSettings, needed: usize) -> bool {
-    QuorumChecker { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
+    let repairs =
+        |trap: &TriggeredFault| trap.blow.family().outage() == Some(AvailabilityChange::Ends);
+    world.traps.iter().any(repairs)
+        || QuorumChecker { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
 }
 
 /// Returns whether the cluster membership may change during a run. This is the case if nodes join or leave, or if the

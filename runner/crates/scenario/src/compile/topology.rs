@@ -538,8 +538,8 @@ impl Topology {
         }
         if self.roles.contains(&word) {
             let help = format!(
-                "`{word}` is a role, but a node name is required here. Roles can be used in \
-                 partitions, crashes, pauses, and link, clock and disk faults"
+                "`{word}` is a role, but a node name is required here. A role can only be \
+                 the target of a fault"
             );
             return choose(self.named(), help);
         }

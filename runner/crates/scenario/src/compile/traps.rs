@@ -12,7 +12,6 @@ use super::diagnostics::{
     COUNTS_FROM_THE_BEGINNING, Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, SpannedStr, given,
     section, span,
 };
-use super::faults::suggest_fixed_time;
 use super::{schedule, swarm};
 use crate::error::suggestion::{SuggestedFix, did_you_mean, limit, remove, set, write};
 use crate::read::de::Spanned;
@@ -47,9 +46,9 @@ pub(super) fn trap(
             diagnostics.error(&span, what, remove(key).because(help));
         }
     }
-    if !kind.family.may_wait() {
+    if !kind.may_wait() {
         let what = format!("`{}` does not support `when`", kind.name());
-        diagnostics.error(&named.span, what, suggest_fixed_time("2s"));
+        diagnostics.error(&named.span, what, set("at", "2s").and(remove("when")));
     }
     if let Some(span) = span(&keys.lasting).filter(|_| !kind.family.has_an_end()) {
         let what = format!("{} does not accept the key `lasting`", kind.noun_phrase());
@@ -242,8 +241,7 @@ fn trigger(
             let what = format!("one fault cannot be triggered by both `effect` and `{key}`");
             diagnostics.error(&field.span, what, remove(key).or("start a separate entry"));
         }
-        // An effect trigger replaces this one, which is the closest that observers of the released type can see.
-        return Some(Trigger::Step(StepKind::Request));
+        return Some(Trigger::Effect);
     }
     let Some((key, field)) = said.next() else {
         if !diagnostics.has_error_in(&at.span) {

@@ -2,8 +2,7 @@
 
 use sim_core::chance::Probability;
 use sim_core::engine::ProtocolMetadata;
-use sim_core::fault::{Fault, FaultCategory, FaultEffect, FaultPlan};
-use sim_core::trap::TriggeredAction;
+use sim_core::fault::{Fault, FaultCategory};
 use sim_text::words::many;
 use sim_yaml::Node;
 
@@ -19,7 +18,6 @@ pub(crate) fn unvaried(
     tree: &Node,
     facts: &ProtocolMetadata,
     outline: &ScenarioSettings,
-    written: &FaultPlan,
     generators: &GeneratorSettings,
 ) -> Vec<String> {
     let ScenarioSettings { swarm: Some(swarm), world, knobs, .. } = outline else {
@@ -34,8 +32,9 @@ pub(crate) fn unvaried(
     let planned = world.faults.iter().map(|Fault { kind, .. }| kind.family());
     let trapped = world.traps.iter().map(|trap| trap.blow.family());
     let jumps = generators.clock_jumps.as_ref().map(|_| FaultCategory::Jump);
+    let kills = (!generators.kill_share.is_never()).then_some(FaultCategory::Kill);
     let mut families: Vec<FaultCategory> =
-        planned.chain(trapped).chain(swarm.families()).chain(jumps).collect();
+        planned.chain(trapped).chain(swarm.families()).chain(jumps).chain(kills).collect();
     let disables_minority = !swarm.remains.is_never();
     if disables_minority || swarm.traps.is_some() {
         families.extend([FaultCategory::Crash, FaultCategory::Pause, FaultCategory::Partition]);
@@ -97,16 +96,7 @@ pub(crate) fn unvaried(
         _ => KEYS.setting(family.name()),
     };
     let absent = FaultCategory::ALL.into_iter().filter(|family| !families.contains(family));
-    let mut left_out: Vec<&str> =
-        absent.filter(|family| is_a_gap(*family, facts)).map(name).collect();
-    let kills = |effect: &FaultEffect| matches!(effect, FaultEffect::Kill { .. });
-    let has_kills = !generators.kill_share.is_never()
-        || written.entries.iter().any(|fault| kills(&fault.effect))
-        || (world.traps.iter()).any(|trap| match &trap.blow {
-            TriggeredAction::Fault(kind) => kills(&kind.clone().into()),
-            _ => false,
-        });
-    left_out.extend((facts.has_disk && !has_kills).then_some("kill"));
+    let left_out: Vec<&str> = absent.filter(|family| is_a_gap(*family, facts)).map(name).collect();
     if let [first, rest @ ..] = &left_out[..] {
         fixed.push(format!("faults left out: {first}"));
         fixed.extend(rest.iter().map(ToString::to_string));
@@ -120,10 +110,12 @@ const fn is_a_gap(family: FaultCategory, facts: &ProtocolMetadata) -> bool {
     match family {
         Partition | Cut | Clog | Crash | Upgrade | Pause | Start | Leave | Jump | ClockStops
         | Corrupt => true,
-        DiskFails | DiskFull | DiskSlow | DiskRots | DiskForgets => facts.has_disk,
+        DiskFails | DiskFull | DiskSlow | DiskRots | DiskForgets | Kill => facts.has_disk,
         Buggify => !facts.sites.is_empty(),
         // These only end other faults.
         Restart | Resume | Heal => false,
+        // These are special cases of a slow disk and of a cut link.
+        DiskStalls | BreakConnections => false,
         // These aim the network's latency, loss and duplication at particular links or messages.
         Link | Drop | Delay | Copy => false,
     }

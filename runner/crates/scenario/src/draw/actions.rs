@@ -1,13 +1,13 @@
 //! Schedules operators' actions, such as a compaction or a graceful restart.
 //!
-//! An action is an entry of the fault plan. It reaches its node as a scripted request, so that it has an outcome. Time
-//! limits for liveness begin after the last action.
+//! An action reaches its node as a scripted request, so that it has an outcome. Time limits for liveness
+//! begin after the last action.
 
 use std::collections::BTreeMap;
 
 use sim_core::client::ScriptedTask;
 use sim_core::engine::TaskId;
-use sim_core::fault::{FaultEffect, PlannedFault};
+use sim_core::fault::FaultOrigin;
 use sim_core::hash::content;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::subject::Disruption;
@@ -16,6 +16,19 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::EnvironmentSettings;
 
 use super::{DrawnRun, GeneratedRequest, Inputs};
+
+/// An operator's action in a run. The engine only sees its request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct PlannedAction {
+    /// When the request is sent.
+    pub at: Time,
+    /// The name under which the config declares the action.
+    pub name: &'static str,
+    /// The affected machine, or `None` if a workload client chooses it.
+    pub machine: Option<MachineId>,
+    /// Where the action came from.
+    pub origin: FaultOrigin,
+}
 
 /// The actions of a scenario.
 #[derive(Clone, Default, Debug)]
@@ -80,7 +93,7 @@ pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun
     }
     drawn.sort_by_key(|(at, ..)| *at);
     for (at, machine, name) in drawn {
-        run.add(at, None, FaultEffect::Action { name, machine: Some(machine) });
+        run.actions.push(PlannedAction { at, name, machine: Some(machine), origin: run.origin });
     }
 }
 
@@ -92,24 +105,22 @@ pub(super) fn allow_for_recovery(inputs: &Inputs<'_>, run: &mut DrawnRun) {
 }
 
 impl Actions {
-    /// Returns the request for a drawn fault, if that is an action.
-    pub(super) fn request(&self, fault: &PlannedFault) -> Option<GeneratedRequest<'static>> {
-        let FaultEffect::Action { name, machine } = fault.effect else { return None };
+    /// Returns the request for a drawn action.
+    pub(super) fn request(&self, action: &PlannedAction) -> GeneratedRequest<'static> {
+        let PlannedAction { at, name, machine, .. } = *action;
         let action = self.random.iter().find(|action| action.name == name);
         let task = action.expect("only random actions are drawn").task;
         let through = NodeId(machine.expect("a drawn action has a machine").0);
-        Some((ScriptedTask { at: fault.at, through, task, expect: None }, name))
+        (ScriptedTask { at, through, task, expect: None }, name)
     }
 
     /// Returns when the last action of a run is over, and whether any does permanent damage.
     pub(crate) fn disruption(&self, run: &DrawnRun) -> (Time, bool) {
         let (mut end, mut is_permanent) = (Time::ZERO, false);
-        for fault in &run.plan.entries {
-            if let FaultEffect::Action { name, .. } = fault.effect {
-                let disruption = self.declared[name];
-                end = end.max(end_of(fault.at, disruption, &run.world));
-                is_permanent |= disruption.is_permanent;
-            }
+        for action in &run.actions {
+            let disruption = self.declared[action.name];
+            end = end.max(end_of(action.at, disruption, &run.world));
+            is_permanent |= disruption.is_permanent;
         }
         (end.min(run.world.end), is_permanent)
     }

@@ -1,7 +1,7 @@
 //! Adapts the environment that a seed has drawn to written values that the ranges of a swarm cannot express.
 
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::{FaultEffect, FaultKind, PlannedFault};
+use sim_core::fault::{Fault, FaultKind};
 use sim_core::id::MachineId;
 use sim_core::time::Duration;
 use sim_core::world::{ClockDeviation, Endpoint, LinkSettings, RequestPacing};
@@ -33,13 +33,9 @@ pub(super) fn keep_written_links(inputs: &Inputs<'_>, run: &mut DrawnRun) {
     if !inputs.scenario.preset.as_ref().is_some_and(|preset| preset.keeps_written_links) {
         return;
     }
-    let (base, faults) = (&inputs.scenario.outline.world, &mut run.plan.entries);
-    let drawn = faults.iter().enumerate().find_map(|(index, fault)| match fault.effect {
-        FaultEffect::Basic { kind: FaultKind::Link { link, .. }, .. }
-            if fault.origin.is_drawn() =>
-        {
-            Some((index, link))
-        }
+    let (base, faults) = (&inputs.scenario.outline.world, &mut run.world.faults);
+    let drawn = faults.iter().enumerate().find_map(|(index, fault)| match fault.kind {
+        FaultKind::Link { link, .. } if fault.origin.is_drawn() => Some((index, link)),
         _ => None,
     });
     let Some((index, drawn)) = drawn else { return };
@@ -60,7 +56,7 @@ pub(super) fn keep_written_links(inputs: &Inputs<'_>, run: &mut DrawnRun) {
     let restored = (regions.chain(links))
         .filter(|(from, to, _)| from.iter().any(|one| to.iter().any(|other| one != other)))
         .map(|(from, to, link)| FaultKind::Link { from, to, link })
-        .map(|kind| PlannedFault::new(at, until, run.origin, kind.into()));
+        .map(|kind| Fault { at, until, kind, origin: run.origin });
     let later = faults.split_off(index + 1);
     faults.extend(restored.chain(later));
 }

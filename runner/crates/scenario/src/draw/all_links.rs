@@ -3,7 +3,7 @@
 //! The compiler only knows the nodes that the scenario declares. A seed can draw more or fewer, and a Byzantine node can
 //! have a twin.
 
-use sim_core::fault::{FaultEffect, FaultKind};
+use sim_core::fault::FaultKind;
 use sim_core::id::{ClientId, MachineId};
 use sim_core::trap::TriggeredAction;
 use sim_core::world::Endpoint;
@@ -19,10 +19,8 @@ pub(super) fn extend(inputs: &Inputs<'_>, run: &mut DrawnRun) {
     let clients = (0..run.world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
     let all = Vec::from_iter(machines.chain(clients));
 
-    let timed = run.plan.entries.iter_mut().filter_map(|fault| match &mut fault.effect {
-        FaultEffect::Basic { kind, .. } if !fault.origin.is_drawn() => Some(kind),
-        _ => None,
-    });
+    let timed = run.world.faults.iter_mut().filter(|fault| !fault.origin.is_drawn());
+    let timed = timed.map(|fault| &mut fault.kind);
     let triggered = run.world.traps.iter_mut().filter_map(|trap| match &mut trap.blow {
         TriggeredAction::Fault(kind) => Some(kind),
         _ => None,

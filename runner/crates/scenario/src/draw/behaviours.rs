@@ -1,36 +1,56 @@
 //! Lets the seeds take the behaviours that a Byzantine fault lists in turn.
 
 use sim_core::adversary::ByzantineBehaviour;
-use sim_core::fault::{FaultEffect, FaultKind, PlannedFault};
+use sim_core::fault::{Fault, FaultKind};
+use sim_core::trap::TriggeredAction;
+use sim_core::world::EnvironmentSettings;
 
 use super::{DrawnRun, Inputs};
 
 /// A written fault, which has the first of its behaviours.
 #[derive(Clone)]
 pub(crate) struct BehaviourCycle {
-    written: PlannedFault,
+    written: WrittenFault,
     behaviours: Vec<ByzantineBehaviour>,
+}
+
+/// Identifies a written fault in the environment of any seed.
+#[derive(Clone)]
+pub(crate) enum WrittenFault {
+    /// Drawn faults shift the position of a timed one, so it is found by its value.
+    Timed(Fault),
+    /// The index of a fault that has a trigger or a role.
+    Triggered(usize),
 }
 
 impl BehaviourCycle {
     /// Returns `None` if there is no choice.
-    pub(crate) fn of(written: &PlannedFault, behaviours: Vec<ByzantineBehaviour>) -> Option<Self> {
-        (behaviours.len() > 1).then(|| Self { written: written.clone(), behaviours })
+    pub(crate) fn of(written: WrittenFault, behaviours: &[ByzantineBehaviour]) -> Option<Self> {
+        (behaviours.len() > 1).then(|| Self { written, behaviours: behaviours.to_vec() })
+    }
+}
+
+impl WrittenFault {
+    fn find_in<'a>(&self, world: &'a mut EnvironmentSettings) -> Option<&'a mut FaultKind> {
+        match self {
+            Self::Timed(written) => {
+                Some(&mut world.faults.iter_mut().find(|fault| *fault == written)?.kind)
+            }
+            Self::Triggered(index) => match &mut world.traps.get_mut(*index)?.blow {
+                TriggeredAction::Fault(kind) => Some(kind),
+                TriggeredAction::CutStep | TriggeredAction::Tamper(_) => None,
+            },
+        }
     }
 }
 
 pub(super) fn take_turns(inputs: &Inputs<'_>, run: &mut DrawnRun) {
     for BehaviourCycle { written, behaviours } in &inputs.scenario.generators.behaviours {
-        let fault = run.plan.entries.iter_mut().find(|fault| *fault == written);
-        if let Some(FaultEffect::Basic { kind: FaultKind::Corrupt { lie, .. }, .. }) =
-            fault.map(|fault| &mut fault.effect)
-        {
+        if let Some(FaultKind::Corrupt { lie, .. }) = written.find_in(&mut run.world) {
             lie.how = behaviours[(inputs.seed % behaviours.len() as u64) as usize];
         }
         // Only some behaviours need a second machine.
         run.world.twins.clear();
-        run.world.faults = run.plan.to_released();
         run.world.seat_twins();
-        run.world.faults.clear();
     }
 }

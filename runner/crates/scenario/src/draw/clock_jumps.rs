@@ -25,7 +25,7 @@ pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun
     let mut draw = inputs.keys().nemesis.about(content("jump")).draw();
     if draw.chance(swarm.keep_each) {
         jumps.add(run, &mut draw);
-        run.plan.sort();
+        run.world.sort_faults();
     }
 }
 

@@ -1,7 +1,7 @@
 //! Exempts certain nodes from random faults, such as the nodes that provide built-in services to the programs under
 //! test.
 
-use sim_core::fault::{FaultEffect, FaultKind, FaultPlan, FaultTargets};
+use sim_core::fault::{FaultKind, FaultTargets};
 use sim_core::id::{MachineId, NodeId};
 use sim_core::world::{Endpoint, EnvironmentSettings};
 
@@ -9,21 +9,19 @@ use super::{DrawnRun, Inputs};
 
 pub(super) fn apply(inputs: &Inputs<'_>, run: &mut DrawnRun) {
     if !inputs.scenario.spared.is_empty() {
-        spare(&mut run.world, &mut run.plan, &inputs.scenario.spared);
+        spare(&mut run.world, &inputs.scenario.spared);
     }
 }
 
 /// Removes the `spared` nodes from all generated faults, and drops any fault that has no targets left.
-fn spare(world: &mut EnvironmentSettings, plan: &mut FaultPlan, spared: &[MachineId]) {
+fn spare(world: &mut EnvironmentSettings, spared: &[MachineId]) {
     let spared: Vec<MachineId> = spared.iter().copied().filter(|it| it.0 < world.nodes).collect();
     let mut disables_minority = false;
-    plan.entries.retain_mut(|fault| {
+    world.faults.retain_mut(|fault| {
         if !fault.origin.is_drawn() {
             return true;
         }
-        let FaultEffect::Basic { kind, .. } = &mut fault.effect else {
-            return !includes_any(fault.effect.targets(), &spared);
-        };
+        let kind = &mut fault.kind;
         if !world.core.is_empty() && fault.until.is_none() && fault.at == world.chaos {
             disables_minority = true;
             return spare_from_permanent_fault(kind, &spared);
@@ -34,17 +32,6 @@ fn spare(world: &mut EnvironmentSettings, plan: &mut FaultPlan, spared: &[Machin
         world.core.extend(spared.iter().map(|seat| NodeId(seat.0)));
         world.core.sort_unstable();
         world.core.dedup();
-    }
-}
-
-/// Whether `targets` names one of the `machines`.
-fn includes_any(targets: FaultTargets<'_>, machines: &[MachineId]) -> bool {
-    let is_listed = |end: &Endpoint| matches!(end, Endpoint::Seat(it) if machines.contains(it));
-    match targets {
-        FaultTargets::Sides(sides) => sides.iter().flatten().any(is_listed),
-        FaultTargets::Link { from, to } => from.iter().chain(to).any(is_listed),
-        FaultTargets::Nodes(nodes) => nodes.iter().any(|node| machines.contains(node)),
-        FaultTargets::Site(_) | FaultTargets::All => false,
     }
 }
 
@@ -81,7 +68,7 @@ fn remove_exempt_targets(kind: &mut FaultKind, spared: &[MachineId]) -> bool {
     match kind.targets() {
         FaultTargets::Sides(sides) => sides.len() > 1,
         FaultTargets::Link { from, to } => !from.is_empty() && !to.is_empty(),
-        FaultTargets::Nodes(seats) => seats.iter().any(|seat| !spared.contains(seat)),
+        FaultTargets::Nodes(seats) => !seats.is_empty(),
         FaultTargets::Site(_) | FaultTargets::All => true,
     }
 }
@@ -89,34 +76,28 @@ fn remove_exempt_targets(kind: &mut FaultKind, spared: &[MachineId]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_core::fault::{FaultOrigin, PlannedFault};
+    use sim_core::fault::{Fault, FaultOrigin};
     use sim_core::time::Time;
 
     #[test]
     fn generated_faults_skip_spared_nodes() {
-        let planned = |origin, effect| PlannedFault::new(Time::ZERO, None, origin, effect);
-        let drawn = |effect| planned(FaultOrigin::Drawn("test"), effect);
+        let origin = FaultOrigin::Drawn("test");
+        let drawn = |kind| Fault { at: Time::ZERO, until: None, kind, origin };
         let crash = |machines: &[u32]| {
             let seats = machines.iter().copied().map(MachineId).collect();
-            drawn(FaultKind::Crash { seats, mid_step: false }.into())
+            drawn(FaultKind::Crash { seats, mid_step: false })
         };
-        let kill = |machine| drawn(FaultEffect::Kill { machine: MachineId(machine) });
-        let action = |machine| {
-            drawn(FaultEffect::Action { name: "bounce", machine: Some(MachineId(machine)) })
-        };
+        let kill = |machine| drawn(FaultKind::Kill { seats: vec![MachineId(machine)] });
         let halves =
             [[0, 1], [2, 3]].map(|side| side.map(|seat| Endpoint::Seat(MachineId(seat))).to_vec());
-        let partition = |groups| drawn(FaultKind::Partition { groups }.into());
-        let written = planned(FaultOrigin::Written, crash(&[3]).effect);
-        let mut plan = FaultPlan::default();
-        plan.entries.extend([crash(&[3]), crash(&[0, 3]), written.clone()]);
-        plan.entries.extend([partition(halves.to_vec()), kill(3), kill(1), action(3), action(2)]);
-        spare(&mut EnvironmentSettings::calm(4, Time::ZERO), &mut plan, &[MachineId(3)]);
+        let partition = |groups| drawn(FaultKind::Partition { groups });
+        let written = Fault { origin: FaultOrigin::Written, ..crash(&[3]) };
+        let mut world = EnvironmentSettings::calm(4, Time::ZERO);
+        world.faults.extend([crash(&[3]), crash(&[0, 3]), written.clone()]);
+        world.faults.extend([partition(halves.to_vec()), kill(3), kill(1)]);
+        spare(&mut world, &[MachineId(3)]);
         let [one, mut other] = halves;
         other.pop();
-        assert_eq!(
-            plan.entries,
-            [crash(&[0]), written, partition(vec![one, other]), kill(1), action(2)]
-        );
+        assert_eq!(world.faults, [crash(&[0]), written, partition(vec![one, other]), kill(1)]);
     }
 }

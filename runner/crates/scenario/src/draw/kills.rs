@@ -1,25 +1,25 @@
 //! Draws kills. They take the place of crashes, and thereby obey every limit on crashes.
 
-use sim_core::fault::{FaultEffect, FaultKind};
+use sim_core::fault::FaultKind;
 use sim_core::hash::content;
 
 use super::{DrawnRun, Inputs};
 
 /// Turns a share of the drawn, temporary crashes of single nodes into kills.
 pub(super) fn replace_crashes(inputs: &Inputs<'_>, run: &mut DrawnRun) {
-    if run.plan.drawn().next().is_none() {
+    if run.world.drawn_faults().next().is_none() {
         return;
     }
     let mut draw = inputs.keys().nemesis.about(content("kill")).draw();
-    for fault in &mut run.plan.entries {
+    for fault in &mut run.world.faults {
         // A written crash also consumes a random number. Testing the origin first would change the runs of existing seeds.
-        if let FaultEffect::Basic { kind: FaultKind::Crash { seats, .. }, .. } = &fault.effect
+        if let FaultKind::Crash { seats, .. } = &fault.kind
             && let [machine] = seats[..]
             && fault.until.is_some()
             && draw.chance(inputs.scenario.generators.kill_share)
             && fault.origin.is_drawn()
         {
-            fault.effect = FaultEffect::Kill { machine };
+            fault.kind = FaultKind::Kill { seats: vec![machine] };
             fault.origin = run.origin;
         }
     }

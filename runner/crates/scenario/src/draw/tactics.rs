@@ -463,12 +463,11 @@ impl SwarmRandomizer {
 }
 
 impl Tactics<'_> {
-    /// Draws from this seed's ranges. The drawn faults follow the written ones.
+    /// Draws from this seed's ranges.
     pub(super) fn draw_from_ranges(&self) -> EnvironmentSettings {
         let healthy = (self.kind.faults != FaultStrategy::Mixed)
             .then(|| healthy(&self.swarm, &mut self.stream("network")));
-        let mut world =
-            healthy.as_ref().unwrap_or(&self.swarm).draw_unsorted(&self.base, &self.keys);
+        let mut world = healthy.as_ref().unwrap_or(&self.swarm).draw(&self.base, &self.keys);
         // Set this flag only after generating the faults, because `SwarmSettings::draw` would take it as permission to
         // inject more faults than the protocol tolerates.
         world.safety_only |= self.kind.safety_only;

@@ -4,7 +4,6 @@
 use sim_core::chance::DelayDistribution;
 use sim_core::check::builtin;
 use sim_core::engine::{AdminRequests, ProtocolMetadata};
-use sim_core::fault::FaultPlan;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::rng::RootRngKeys;
 use sim_core::time::{Duration, Time};
@@ -36,14 +35,15 @@ pub fn standalone_scenario(
     decisions: &[ScheduleEntryFields],
 ) -> String {
     let Case { plan: drawn, rules } = &scenario.case(seed, facts);
-    let DrawnRun { world: _, plan, admin, skips_liveness, timing, grace, origin: _ } = drawn;
-    let world = &drawn.to_released();
+    // The drawn actions are among the generated requests.
+    let DrawnRun { world, actions: _, admin, skips_liveness, timing, grace, origin: _ } = drawn;
     let EnvironmentSettings {
         // `ScenarioBuilder::nodes` writes these.
         nodes: _,
         clocks: _,
         // These follow from the faults.
         twins: _,
+        // `ScenarioBuilder::faults` writes these.
         faults: _,
         // No seed changes these, so the text already has them.
         late: _,
@@ -77,7 +77,7 @@ pub fn standalone_scenario(
         builder.config(&scenario.outline.knobs.drawn(seed));
         builder.set("disk", Some(disk_section(disk)));
         builder.limit_triggers();
-        builder.faults(plan, &traps[base.traps.len()..], facts);
+        builder.faults(&traps[base.traps.len()..], facts);
         builder.workload(&base.clients, clients, facts.operations);
         if let (Some(admin), None) = (admin, &scenario.admin) {
             builder.admin(admin, facts);
@@ -275,16 +275,13 @@ impl ScenarioBuilder<'_> {
     }
 
     /// Writes the scenario's original faults, followed by the timed and triggered faults that the seed generated.
-    fn faults(&mut self, plan: &FaultPlan, traps: &[TriggeredFault], facts: &ProtocolMetadata) {
-        // This leaves out the actions, which are written as lines of the script.
-        let drawn: Vec<_> =
-            plan.drawn().filter_map(|it| Some((it.to_released()?, &it.effect))).collect();
+    fn faults(&mut self, traps: &[TriggeredFault], facts: &ProtocolMetadata) {
         let mut faults = self.written("faults");
-        if drawn.iter().any(|(fault, _)| !outages(fault).is_empty()) {
+        if self.world.drawn_faults().any(|fault| !outages(fault).is_empty()) {
             allow_overlapping_outages(&mut faults);
         }
         let writer = FaultWriter { names: self.names, world: self.world };
-        faults.extend(drawn.iter().map(|(fault, effect)| writer.fault(fault, effect)));
+        faults.extend(self.world.drawn_faults().map(|fault| writer.fault(fault)));
         faults.extend(traps.iter().map(|trap| writer.trap(trap, facts)));
         self.set("faults", (!faults.is_empty()).then(|| list(faults)));
     }

@@ -4,8 +4,7 @@ use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::Probability;
 use sim_core::engine::ProtocolMetadata;
 use sim_core::fault::{
-    AvailabilityChange, ConnectionBreak, DiskFault, Fault, FaultCategory, FaultEffect, FaultKind,
-    FaultTargets,
+    AvailabilityChange, ConnectionBreak, DiskFault, Fault, FaultCategory, FaultKind, FaultTargets,
 };
 use sim_core::id::MachineId;
 use sim_core::time::Time;
@@ -18,7 +17,7 @@ use super::case::{delay, shift};
 use super::schedule_entry::step_name;
 use crate::compile::FaultTypeDefinition;
 
-/// Converts the faults of a run into scenario entries.
+/// Converts the faults of a run into scenario entries. Upgrades are left out, because only the scenario has their configs.
 pub fn fault_entries(
     names: &NodeNames,
     world: &EnvironmentSettings,
@@ -26,11 +25,11 @@ pub fn fault_entries(
 ) -> Vec<Node> {
     let writer = FaultWriter { names, world };
     let spell = |fault: &Fault| {
-        let mut node = writer.fault(fault, &fault.kind.clone().into());
-        node.set("regardless", (!outages(fault).is_empty()).then(|| scalar("true")));
+        let mut node = writer.fault(fault);
+        node.set("regardless", fault.kind.family().outage().map(|_| scalar("true")));
         node
     };
-    faults.iter().map(spell).collect()
+    faults.iter().filter(|fault| fault.kind.family() != FaultCategory::Upgrade).map(spell).collect()
 }
 
 /// Sets `allow_overlap: true` on each fault that starts or ends an outage. This allows the fault to target a node that is
@@ -70,9 +69,10 @@ impl FaultWriter<'_> {
             }
             Trigger::Step(step) => ("step", scalar(step_name(step, facts.messages))),
             Trigger::Persisted => ("step", scalar("persisted")),
+            Trigger::Effect => unreachable!("no generator draws a fault that waits for an effect"),
         };
         let (what, extras) = match &trap.blow {
-            TriggeredAction::Fault(kind) => self.effect(&kind.clone().into()),
+            TriggeredAction::Fault(kind) => self.kind(kind),
             TriggeredAction::CutStep => {
                 (("crash", scalar("it")), vec![("mid_step", scalar("true"))])
             }
@@ -103,14 +103,11 @@ impl FaultWriter<'_> {
         map([what].into_iter().chain(extras).chain([when]).chain(lasting))
     }
 
-    /// Builds the entry for `effect`, whose times and released form are in `fault`.
-    pub(super) fn fault(&self, fault: &Fault, effect: &FaultEffect) -> Node {
+    pub(super) fn fault(&self, fault: &Fault) -> Node {
         let since_start = |time: Time| scalar(time.since(Time::ZERO).to_string());
-        let (what, extras) = self.effect(effect);
+        let (what, extras) = self.kind(&fault.kind);
         let mut entries = vec![what, ("at", since_start(fault.at))];
-        let is_instant = matches!(effect, FaultEffect::BreakConnections { .. });
-        entries
-            .extend(fault.until.filter(|_| !is_instant).map(|until| ("until", since_start(until))));
+        entries.extend(fault.until.map(|until| ("until", since_start(until))));
         entries.extend(extras);
         let meets = self.may_overlap(fault);
         entries.extend(meets.then(|| ("regardless", scalar("true"))));
@@ -119,8 +116,8 @@ impl FaultWriter<'_> {
 
     /// Converts a fault to YAML map entries. Returns the entry that gives its type and targets, such as `crash: A`, and
     /// the entries for its other options.
-    fn effect(&self, effect: &FaultEffect) -> (MapEntry, Vec<MapEntry>) {
-        let targets = match effect.targets() {
+    fn kind(&self, kind: &FaultKind) -> (MapEntry, Vec<MapEntry>) {
+        let targets = match kind.targets() {
             FaultTargets::Sides(sides) => {
                 let sides: Vec<String> = sides.iter().map(|side| self.ends(side)).collect();
                 scalar(sides.join(" | "))
@@ -130,22 +127,15 @@ impl FaultWriter<'_> {
             FaultTargets::Site(site) => scalar(site),
             FaultTargets::All => scalar("all"),
         };
-        let extra_keys = match effect {
-            FaultEffect::Basic { kind, .. } => self.extra_keys(kind),
-            FaultEffect::BreakConnections { how: ConnectionBreak::Silent, .. } => {
-                vec![("silently", scalar("true"))]
-            }
-            FaultEffect::Kill { .. }
-            | FaultEffect::BreakConnections { .. }
-            | FaultEffect::StallDisk { .. } => Vec::new(),
-            _ => unreachable!("`{}` cannot be written under `faults`", effect.name()),
-        };
-        ((effect.name(), targets), extra_keys)
+        ((kind.name(), targets), self.extra_keys(kind))
     }
 
     fn extra_keys(&self, kind: &FaultKind) -> Vec<MapEntry> {
         match kind {
             FaultKind::Link { link, .. } => link_entries(link),
+            FaultKind::BreakConnections { how: ConnectionBreak::Silent, .. } => {
+                vec![("silently", scalar("true"))]
+            }
             FaultKind::Crash { mid_step: true, .. } => vec![("mid_step", scalar("true"))],
             FaultKind::Jump { by_nanos, .. } => vec![("by", scalar(shift(*by_nanos)))],
             FaultKind::Disk { ails: DiskFault::Slow { fsync }, .. } => {
@@ -169,7 +159,25 @@ impl FaultWriter<'_> {
             FaultKind::Upgrade { .. } => {
                 unreachable!("upgrades are never generated at random")
             }
-            _ => Vec::new(),
+            FaultKind::Partition { .. }
+            | FaultKind::Cut { .. }
+            | FaultKind::Clog { .. }
+            | FaultKind::BreakConnections { how: ConnectionBreak::Reset, .. }
+            | FaultKind::Crash { mid_step: false, .. }
+            | FaultKind::Kill { .. }
+            | FaultKind::Restart { .. }
+            | FaultKind::Pause { .. }
+            | FaultKind::Resume { .. }
+            | FaultKind::Start { .. }
+            | FaultKind::Leave { .. }
+            | FaultKind::ClockStops { .. }
+            | FaultKind::Disk {
+                ails: DiskFault::Fails | DiskFault::Full | DiskFault::Forgets,
+                ..
+            }
+            | FaultKind::DiskStalls { .. }
+            | FaultKind::Buggify { .. }
+            | FaultKind::Heal => Vec::new(),
         }
     }
 
@@ -223,4 +231,34 @@ fn link_entries(link: &LinkSettings) -> Vec<(&'static str, Node)> {
         ("duplicate", scalar(link.duplicate.to_string())),
         ("reorder", scalar(link.reorder.to_string())),
     ]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn kills_stalls_and_broken_connections_keep_their_names_and_keys() {
+        let seats = || vec![MachineId(1)];
+        let (at, until) = (Time::from_nanos(1_000_000_000), Some(Time::from_nanos(2_000_000_000)));
+        let broken =
+            |how| Fault::new(at, None, FaultKind::BreakConnections { seats: seats(), how });
+        let faults = [
+            Fault::new(at, until, FaultKind::Kill { seats: seats() }),
+            Fault::new(at, until, FaultKind::DiskStalls { seats: seats() }),
+            broken(ConnectionBreak::Reset),
+            broken(ConnectionBreak::Silent),
+        ];
+        let world = EnvironmentSettings::calm(2, Time::MAX);
+        let entries = fault_entries(&NodeNames::letters(2), &world, &faults);
+        assert_eq!(
+            Vec::from_iter(entries.iter().map(sim_yaml::in_brackets)),
+            [
+                "{ kill: B, at: 1s, until: 2s, regardless: true }",
+                "{ disk_stalls: B, at: 1s, until: 2s }",
+                "{ break_connections: B, at: 1s }",
+                "{ break_connections: B, at: 1s, silently: true }",
+            ]
+        );
+    }
 }

@@ -44,7 +44,7 @@ impl EventSummary {
             undelivered: Vec::new(),
             is_planned_end: matches!(&event.what, EventKind::FaultEnds { fault, .. } if fault.until == Some(event.time)),
             lasts_until: match &event.what {
-                EventKind::FaultBegins { fault, .. } => fault.until.filter(|end| *end > fault.at),
+                EventKind::FaultBegins { fault, .. } => fault.until,
                 _ => None,
             },
         }

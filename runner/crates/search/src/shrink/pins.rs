@@ -34,7 +34,8 @@ pub(super) fn with_resolved_traps(
     observed: &CandidateScenario,
 ) -> Option<CandidateScenario> {
     let best = &search.best;
-    let waits = |fault: &Node| fault.get("when").is_some();
+    // An upgrade keeps its trigger, because the run does not record its config.
+    let waits = |fault: &Node| fault.get("when").is_some() && fault.get("upgrade").is_none();
     if !best.list("faults").iter().any(waits) {
         return None;
     }

@@ -214,7 +214,8 @@ fn operations(run: &RunTrace, events: &mut EventWriter<'_>) {
 fn faults(run: &RunTrace, events: &mut EventWriter<'_>) {
     for (id, event) in run.events.iter().enumerate() {
         let EventKind::FaultBegins { fault, text } = &event.what else { continue };
-        let ends = fault.until.map_or_else(|| run.end(), |until| until.min(run.end()));
+        let otherwise = if fault.kind.has_an_end() { run.end() } else { event.time };
+        let ends = fault.until.map_or(otherwise, |until| until.min(run.end()));
         for (ph, time) in [("b", event.time), ("e", ends.max(event.time))] {
             events.push(json!({
                 "ph": ph, "cat": "fault", "id": id, "name": text, "pid": 0, "tid": 0,

@@ -38,21 +38,17 @@ pub(super) fn bands(run: &RunTrace) -> Vec<FaultInterval> {
                 later == event.place && matches!(what, EventKind::Start { .. })
             }),
         }),
-        EventKind::FaultBegins { fault, text } if is_drawn(&fault.kind) && !ends_at_once(fault) => {
-            Some(FaultInterval {
-                kind: fault.kind.family().name(),
-                text: text.clone(),
-                groups: groups(run, fault),
-                direction: match fault.kind.targets() {
-                    FaultTargets::Link { from, to } => {
-                        Some([from, to].map(|ends| places(run, ends)))
-                    }
-                    _ => None,
-                },
-                from: id.0,
-                until: first(run, id, |_, _, what| ends(fault, what)),
-            })
-        }
+        EventKind::FaultBegins { fault, text } if is_drawn(&fault.kind) => Some(FaultInterval {
+            kind: fault.kind.family().name(),
+            text: text.clone(),
+            groups: groups(run, fault),
+            direction: match fault.kind.targets() {
+                FaultTargets::Link { from, to } => Some([from, to].map(|ends| places(run, ends))),
+                _ => None,
+            },
+            from: id.0,
+            until: first(run, id, |_, _, what| ends(fault, what)),
+        }),
         _ => None,
     });
     bands.collect()
@@ -66,7 +62,7 @@ pub(super) fn instants(run: &RunTrace) -> Vec<(usize, &'static str, Vec<usize>)>
         kind => !kind.has_an_end(),
     };
     let instants = run.events.iter().enumerate().filter_map(|(id, event)| match &event.what {
-        EventKind::FaultBegins { fault, .. } if is_instant(&fault.kind) || ends_at_once(fault) => {
+        EventKind::FaultBegins { fault, .. } if is_instant(&fault.kind) => {
             Some((id, fault.kind.family().name(), groups(run, fault).concat()))
         }
         _ => None,
@@ -74,15 +70,14 @@ pub(super) fn instants(run: &RunTrace) -> Vec<(usize, &'static str, Vec<usize>)>
     instants.collect()
 }
 
-/// Returns whether a fault gets its own band on the timeline. Only faults with a duration do. Crashes and upgrades are
-/// excluded, because they are already shown by the band that marks the node as `down`.
+/// Returns whether a fault gets its own band on the timeline. Only faults with a duration do. Crashes, kills and upgrades
+/// are excluded, because they are already shown by the band that marks the node as `down`.
 const fn is_drawn(kind: &FaultKind) -> bool {
-    kind.has_an_end() && !matches!(kind, FaultKind::Crash { .. } | FaultKind::Upgrade { .. })
-}
-
-/// Whether a fault of a kind that usually gets a band has no duration, as when connections break.
-fn ends_at_once(fault: &Fault) -> bool {
-    is_drawn(&fault.kind) && fault.until == Some(fault.at)
+    kind.has_an_end()
+        && !matches!(
+            kind,
+            FaultKind::Crash { .. } | FaultKind::Kill { .. } | FaultKind::Upgrade { .. }
+        )
 }
 
 fn ends(fault: &Fault, what: &EventKind) -> bool {

@@ -7,11 +7,13 @@ use sim_text::words::{grouped, many};
 /// Returns one string for each kind of fault that occurred. The first string is prefixed with the total number of
 /// faults. For example: `3 injected: 2 crashes (1 while handling an event)` and `1 pause`.
 pub(super) fn faults(numbers: [u64; FaultCategory::ALL.len()], cut_steps: u64) -> Vec<String> {
+    // A kill can interrupt a step too, and the counters do not say which fault did.
+    let has_kills = numbers[FaultCategory::Kill as usize] > 0;
     let fault = |family: FaultCategory| match (family, numbers[family as usize]) {
         (_, 0) => None,
         (FaultCategory::Crash, crashes) => {
             let noun = if crashes == 1 { "crash" } else { "crashes" };
-            Some(match cut_steps {
+            Some(match if has_kills { 0 } else { cut_steps } {
                 0 => format!("{} {noun}", grouped(crashes)),
                 cut => format!(
                     "{} {noun} ({} while handling an event)",
@@ -23,6 +25,12 @@ pub(super) fn faults(numbers: [u64; FaultCategory::ALL.len()], cut_steps: u64) -
         (family, count) => Some(many(count, noun(family))),
     };
     let mut faults: Vec<String> = FaultCategory::ALL.into_iter().filter_map(fault).collect();
+    if has_kills && cut_steps > 0 {
+        faults.push(format!(
+            "{} of the crashes and kills while handling an event",
+            grouped(cut_steps)
+        ));
+    }
     match faults.first_mut() {
         Some(first) => *first = format!("{} injected: {first}", grouped(numbers.iter().sum())),
         None => faults.push(String::from("none")),
@@ -52,6 +60,8 @@ pub(super) const fn noun(family: FaultCategory) -> &'static str {
         FaultCategory::Drop => "dropped message",
         FaultCategory::Delay => "delayed message",
         FaultCategory::Copy => "duplicated message",
+        FaultCategory::DiskStalls => "stalled disk",
+        FaultCategory::BreakConnections => "connection break",
         other => other.name(),
     }
 }
@@ -70,5 +80,15 @@ mod tests {
         let some =
             ["10,001 injected: 10,000 crashes (997 while handling an event)", "1 clock jump"];
         assert_eq!(faults(numbers, 997), some);
+        numbers[FaultCategory::Kill as usize] = 2;
+        assert_eq!(
+            faults(numbers, 997),
+            [
+                "10,003 injected: 10,000 crashes",
+                "1 clock jump",
+                "2 kills",
+                "997 of the crashes and kills while handling an event"
+            ]
+        );
     }
 }

@@ -7,8 +7,11 @@ use super::SweepReport;
 
 /// The categories of faults that most protocols should survive, with the fault kinds in each.
 const FAULTS: [(&str, &[FaultCategory]); 4] = [
-    ("partitions", &[FaultCategory::Partition, FaultCategory::Cut]),
-    ("crashes", &[FaultCategory::Crash]),
+    (
+        "partitions",
+        &[FaultCategory::Partition, FaultCategory::Cut, FaultCategory::BreakConnections],
+    ),
+    ("crashes", &[FaultCategory::Crash, FaultCategory::Kill]),
     ("pauses", &[FaultCategory::Pause]),
     (
         "disk faults",
@@ -16,6 +19,7 @@ const FAULTS: [(&str, &[FaultCategory]); 4] = [
             FaultCategory::DiskFails,
             FaultCategory::DiskFull,
             FaultCategory::DiskSlow,
+            FaultCategory::DiskStalls,
             FaultCategory::DiskRots,
             FaultCategory::DiskForgets,
         ],

@@ -64,11 +64,9 @@ fn simulate(seed: u64) {
         ];
         let crash =
             FaultKind::Crash { seats: vec![MachineId(outage.crashed as u32)], mid_step: false };
-        world.faults.extend([crash, FaultKind::Partition { groups }].map(|kind| Fault {
-            at,
-            until,
-            kind,
-        }));
+        world.faults.extend(
+            [crash, FaultKind::Partition { groups }].map(|kind| Fault::new(at, until, kind)),
+        );
     }
     let mut simulation =
         Simulation::<Node>::new(SimulationSetup::new(seed, world, Cluster::new(vec![(); NODES])));

@@ -45,7 +45,7 @@ impl RunState {
         mid_step.clear();
         let mut armed = ArmedTraps { mid_step, expires: Time::MAX, ..ArmedTraps::default() };
         for (number, (trap, state)) in self.world.traps.iter().zip(&self.traps.states).enumerate() {
-            if state.is_replaced || state.is_finished(trap, self.now) {
+            if trap.when == Trigger::Effect || state.is_finished(trap, self.now) {
                 continue;
             }
             armed.watch_roles |= matches!(trap.when, Trigger::Role(_));

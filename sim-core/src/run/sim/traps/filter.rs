@@ -37,6 +37,8 @@ impl TriggerFilter {
             Trigger::Role(_) => ROLE,
             Trigger::Reached(_) => REACHED,
             Trigger::Persisted => PERSISTED,
+            // No single event matches this trigger.
+            Trigger::Effect => 0,
             Trigger::Message(kind) => message(*kind),
             Trigger::Step(StepKind::Start) => START_STEP,
             Trigger::Step(StepKind::Timer(_)) => TIMER_STEP,

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use sim_core::MachineId;
 use sim_core::client::ScriptedTask;
 use sim_core::engine::{Continuation, ResultId, TaskId};
-use sim_core::fault::{Fault, FaultCategory, FaultEffect, PlannedFault};
+use sim_core::fault::{Fault, FaultCategory};
+use sim_scenario::PlannedAction;
 
 use crate::run::ending::cluster::active_faults;
 use crate::run::ending::{EndingRule, survey};
@@ -28,17 +29,17 @@ pub(super) const fn changes_cluster(fault: &Fault) -> bool {
     matches!(fault.kind.family(), FaultCategory::Start | FaultCategory::Upgrade)
 }
 
-fn is_line_of(line: &ScriptedTask<TaskId, ResultId>, action: &PlannedFault) -> bool {
-    let machine = MachineId(line.through.0);
-    line.at == action.at
-        && matches!(action.effect, FaultEffect::Action { machine: Some(it), .. } if it == machine)
+fn is_line_of(line: &ScriptedTask<TaskId, ResultId>, action: &PlannedAction) -> bool {
+    line.at == action.at && action.machine == Some(MachineId(line.through.0))
 }
 
 /// Leaves a run only the given faults, and no scripted action.
-pub(super) fn replace_faults(RunSetup { plan, schedule, .. }: &mut RunSetup, faults: Vec<Fault>) {
+pub(super) fn replace_faults(
+    RunSetup { plan, actions, schedule, .. }: &mut RunSetup,
+    faults: Vec<Fault>,
+) {
     *schedule = None;
-    let entries = plan.faults.take().unwrap_or_default().entries;
-    let actions = Vec::from_iter(entries.iter().filter(|entry| entry.effect.is_action()));
+    let actions = std::mem::take(actions);
     if !actions.is_empty() {
         plan.script.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
         // They are known by the positions of their lines.

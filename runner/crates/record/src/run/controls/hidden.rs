@@ -1,9 +1,9 @@
 //! Starts control runs, and keeps them out of the trace of the run that they examine.
 
-use sim_core::Time;
 use sim_core::check::Violation;
 use sim_core::engine::{Continuation, EndingStep, Simulator};
 use sim_core::fault::FaultKind;
+use sim_core::{MachineId, ProcessStatus, Time};
 use tracing::dispatcher::{self, Dispatch};
 
 use crate::run::ending::prober::Stopped;
@@ -92,9 +92,10 @@ pub(super) const fn just_before(interruption: Time) -> Time {
 fn end_faults(Ending { prober, machines, rule, .. }: &mut Ending<'_>) -> Result<(), Stopped> {
     machines.order(|orders| (orders.are_protected, orders.are_awaited) = (true, true));
     // An ending cancels all later faults, but the program may be waiting for a node that joins late.
-    let later = prober.run.world().faults.iter().filter(|it| it.at > prober.run.now());
-    let starts = later.filter(|it| matches!(it.kind, FaultKind::Start { .. }));
-    let starts = starts.map(|it| EndingStep::Inject(it.kind.clone())).collect();
+    let late = prober.run.world().late.iter().map(|node| MachineId(node.0));
+    let absent = late.filter(|machine| prober.run.status(*machine) == ProcessStatus::Absent);
+    let starts =
+        absent.map(|it| EndingStep::Inject(FaultKind::Start { seats: vec![it] })).collect();
     prober.begin()?;
     prober.take_steps(starts)?;
     prober.end_all_faults(rule)?;

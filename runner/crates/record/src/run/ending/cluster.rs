@@ -270,7 +270,9 @@ pub(crate) fn active_faults(run: &dyn Simulator) -> impl Iterator<Item = (u32, &
 pub(crate) fn is_degradation(kind: &FaultKind) -> bool {
     match kind {
         FaultKind::Link { link, .. } => link.loss != Probability::ALWAYS,
-        FaultKind::Disk { ails: DiskFault::Slow { .. }, .. } | FaultKind::Buggify { .. } => true,
+        FaultKind::Disk { ails: DiskFault::Slow { .. }, .. }
+        | FaultKind::DiskStalls { .. }
+        | FaultKind::Buggify { .. } => true,
         _ => false,
     }
 }

@@ -8,7 +8,7 @@ use sim_core::subject::{
 use sim_core::{Duration, NodeId, Time};
 use sim_scenario::ending::{EndingRules, NeededNodes, ServedBy, Strictness};
 
-use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 
 /// Programs are expected to cope with messages and syncs that take this long. It is the slowest sync that a swarm draws by
 /// default.
@@ -93,13 +93,13 @@ pub(crate) enum Needs {
 }
 
 impl EndingRule {
-    /// Returns the rule for a run, or `None` if the command has no interest in its ending.
+    /// Returns the rule for a run, or `None` if it has no ending or the command has no interest in that.
     pub(crate) fn of(
         scenario: &RunnableScenario,
-        plan: &RunPlan,
-        rules: &EndingRules,
+        setup: &RunSetup,
         cutoff: Time,
     ) -> Option<Box<Self>> {
+        let (plan, rules) = (&setup.plan, setup.ending.as_ref()?);
         let may_end_early = plan
             .timing
             .as_ref()
@@ -131,8 +131,7 @@ impl EndingRule {
         Some(Box::new(Self {
             seed: plan.seed,
             end: plan.world.end,
-            has_actions: (plan.faults.iter().flat_map(|it| &it.entries))
-                .any(|it| it.effect.is_action()),
+            has_actions: !setup.actions.is_empty(),
             cutoff,
             limit,
             extra_time: if slowest > limit { slowest } else { Duration::ZERO },

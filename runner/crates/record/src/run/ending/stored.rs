@@ -5,7 +5,6 @@ use std::ops::RangeInclusive;
 
 use sim_core::Time;
 use sim_core::engine::{Continuation, OperationView};
-use sim_core::fault::FaultCategory;
 use sim_core::history::{HistoryTimestamp, Outcome, Value};
 use sim_core::report::{Evidence, FailureKind};
 use sim_core::subject::{DataAccess, DataEffect};
@@ -273,7 +272,7 @@ fn contents(writes: Vec<Write>, is_real_time: bool) -> Contents {
 
 /// Returns the times at which a crash or a kill has begun.
 pub(super) fn crash_times(run: &dyn Continuation) -> BTreeSet<Time> {
-    let crashes = run.world().faults.iter().filter(|it| it.kind.family() == FaultCategory::Crash);
+    let crashes = run.world().faults.iter().filter(|it| it.kind.family().is_crash_or_kill());
     crashes.map(|fault| fault.at).filter(|at| *at <= run.now()).collect()
 }
 

@@ -2,7 +2,7 @@
 
 use sim_core::Time;
 use sim_core::engine::Simulator;
-use sim_core::fault::{Fault, FaultEffect};
+use sim_core::fault::Fault;
 use sim_scenario::spelling::KEYS;
 
 use crate::run::scenario::runnable::RunnableScenario;
@@ -29,18 +29,12 @@ pub(crate) fn of(scenario: &RunnableScenario) -> Vec<FaultWindow> {
     let timed = faults.iter().map(|fault| {
         let later = &repairs[repairs.partition_point(|repair| repair.at < fault.at)..];
         let repaired = || Some(later.iter().find(|it| is_ended_by(&fault.kind, &it.kind))?.at);
-        let effect = scenario.scenario.written_faults.effect_of(fault);
-        let until = match effect {
-            // A connection stays broken until a request finds out.
-            Some(FaultEffect::BreakConnections { .. }) => None,
-            _ => fault.until.or_else(repaired),
-        };
         FaultWindow {
             from: fault.at,
-            until: until.unwrap_or(Time::MAX),
+            until: fault.until.or_else(repaired).unwrap_or(Time::MAX),
             name: format!(
                 "the `{}` at {}",
-                KEYS.setting(effect.map_or_else(|| fault.kind.name(), FaultEffect::name)),
+                KEYS.setting(fault.kind.name()),
                 fault.at.since(Time::ZERO)
             ),
         }

@@ -21,7 +21,7 @@ pub(super) fn rehearse(runs: &RunnableScenario, seed: u64, period: Range<Time>) 
         let mut timing = sim_scenario::empty_timing(&runs.facts);
         timing.survey_from = Some(period.start);
         setup.plan.timing = Some(Arc::new(timing));
-        setup.ending.as_ref().and_then(|rules| EndingRule::of(runs, &setup.plan, rules, Time::MAX))
+        EndingRule::of(runs, setup, Time::MAX)
     };
     runs.run_unchecked(seed, survey, |run, ending| {
         let is_linux = runs.scenario.kind().is_linux();

@@ -81,8 +81,8 @@ impl RunnableScenario {
     /// Returns the environment and the faults of a seed, with the names of the nodes.
     pub(crate) fn named_environment(&self, seed: u64) -> EnvironmentWithNames {
         let drawn = self.scenario.draw(seed);
-        EnvironmentWithNames::drawn(self.names(), drawn.to_released())
-            .with_plan(drawn.plan)
+        EnvironmentWithNames::drawn(self.names(), drawn.world)
+            .with_actions(drawn.actions)
             .with_renames(self.facts.renames)
     }
 
@@ -130,7 +130,6 @@ impl RunnableScenario {
         let configs = self.scenario.configs_of(seed);
         let cluster = configs.cluster(world.nodes).with_regions(&world.network.regions.of);
         let mut plan = RunPlan::new(seed, world, cluster);
-        plan.faults = Some(drawn.plan);
         plan.upgrades = configs.upgrades().to_vec();
         plan.script.clone_from(&self.scenario.script);
         plan.script.extend(generated.into_iter().map(|(line, _)| line));

@@ -25,7 +25,7 @@ const INTERVAL: Duration = Duration::from_millis(100);
 /// The start-up is over when each node with a client has served each kind of request. A replica may never accept a write, so the others
 /// only get `patience` to follow the first.
 pub(super) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<MeasuredStartup> {
-    let adjust = |RunSetup { plan, schedule, .. }: &mut RunSetup| {
+    let adjust = |RunSetup { plan, actions, schedule, .. }: &mut RunSetup| {
         let world = &mut plan.world;
         if let Some((_, slowest)) = runs.outline().swarm.as_ref().and_then(|swarm| swarm.fsync) {
             world.disk.fsync = DelayDistribution::Fixed(slowest);
@@ -35,7 +35,7 @@ pub(super) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<Mea
         world.faults.clear();
         world.traps.clear();
         world.until.clear();
-        plan.faults = None;
+        actions.clear();
         plan.timing = None;
         plan.script.clear();
         plan.expectations.clear();

@@ -50,12 +50,12 @@ pub(super) struct BegunRun {
 
 impl BegunRun {
     pub(super) fn of(runs: &RunnableScenario, setup: &RunSetup) -> Self {
-        let RunSetup { plan, ending, schedule, cutoff, .. } = setup;
+        let RunSetup { plan, schedule, cutoff, .. } = setup;
         Self {
             seed: plan.seed,
             schedule: schedule.clone(),
-            ending: ending.as_ref().and_then(|rules| EndingRule::of(runs, plan, rules, *cutoff)),
-            long_outage: plan.faults.as_ref().and_then(LongOutage::of),
+            ending: EndingRule::of(runs, setup, *cutoff),
+            long_outage: LongOutage::of(&plan.world.faults),
         }
     }
 }

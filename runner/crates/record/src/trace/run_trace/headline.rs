@@ -4,7 +4,6 @@ use sim_core::subject::Renames;
 use sim_core::world::Endpoint;
 
 use super::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
-use crate::trace::descriptions::SYNC_FAILED;
 
 impl RunTrace {
     /// Gives the events the current names of coverage points and properties, for display. The outcome keeps its identifiers.
@@ -36,7 +35,7 @@ impl RunTrace {
             }
             EventKind::Timer(phase) if self.event(id).place.is_none() => phase.to_string(),
             EventKind::Timer(timer) => format!("timer {timer} fires"),
-            EventKind::Disk { text } => format!("disk: {text}"),
+            EventKind::Disk { text, .. } => format!("disk: {text}"),
             EventKind::Durable => String::from("disk: writes are durable, the step resumes"),
             EventKind::Crash { cut: None } => String::from("crashes"),
             EventKind::Crash { cut: Some((done, of)) } => {
@@ -53,7 +52,7 @@ impl RunTrace {
     #[doc(hidden)]
     #[must_use]
     pub fn is_failed_sync(&self, id: EventId) -> bool {
-        matches!(&self.event(id).what, EventKind::Disk { text } if text.ends_with(SYNC_FAILED))
+        matches!(self.event(id).what, EventKind::Disk { is_failed_sync: true, .. })
     }
 
     /// Describes an effect in one line: `-> B Vote(term 1, granted)`.

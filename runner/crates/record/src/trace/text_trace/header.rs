@@ -1,7 +1,6 @@
 //! The header of a text trace, which lists the nodes, clients and randomly chosen settings.
 
 use sim_core::chance::Probability;
-use sim_core::fault::{FaultEffect, FaultKind};
 use sim_core::trap::{Trigger, TriggeredAction};
 use sim_core::world::{EnvironmentSettings, RequestPacing};
 use sim_core::{Duration, MachineId, Time};
@@ -118,20 +117,17 @@ fn describe_random_settings(
 /// Returns the start time and a description of each fault and action that is scheduled for this run.
 fn faults(environment: &EnvironmentWithNames) -> Vec<(Time, String)> {
     let faults = environment.world.faults.iter().map(|fault| {
-        let what = descriptions::exact_fault_begins(environment, fault);
+        let what = descriptions::fault_begins(environment, &fault.kind);
         let until = match fault.until {
-            Some(until) if until == fault.at => String::new(),
             Some(until) => format!(", until {until}"),
-            None if matches!(fault.kind, FaultKind::Heal) => String::new(),
             None if fault.kind.has_an_end() => ", permanently".into(),
             None => String::new(),
         };
         (fault.at, format!("{what}{until}"))
     });
-    let actions = environment.actions.iter().filter_map(|action| {
-        let FaultEffect::Action { name, machine } = action.effect else { return None };
-        let place = machine.map(|machine| format!(" on {}", environment.seat(machine)));
-        Some((action.at, format!("action {name}{}", place.unwrap_or_default())))
+    let actions = environment.actions.iter().map(|action| {
+        let place = action.machine.map(|machine| format!(" on {}", environment.seat(machine)));
+        (action.at, format!("action {}{}", action.name, place.unwrap_or_default()))
     });
     let mut all: Vec<(Time, String)> = faults.chain(actions).collect();
     all.sort_by_key(|(at, _)| *at);

@@ -105,8 +105,7 @@ fn summary(text_trace: &TextTrace<'_>, report: &RunReport) -> String {
     let lasting = durations::length(report.ended.since(Time::ZERO));
     let events = many(report.counters.events, "event");
     // An action reaches the coverage point of its own name when it has taken effect.
-    let is_action =
-        |point: &str| text_trace.environment.actions.iter().any(|it| it.effect.name() == point);
+    let is_action = |point: &str| text_trace.environment.actions.iter().any(|it| it.name == point);
     let actions = report.counters.reached.iter().filter(|(point, _)| is_action(point));
     let faults = match actions.map(|(_, times)| times).chain(&report.counters.faults).sum() {
         0 => String::new(),

@@ -80,7 +80,7 @@ pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
         (FaultKind::Pause { seats }, FaultKind::Resume { seats: back }) => {
             seats.iter().all(|seat| back.contains(seat))
         }
-        (_, FaultKind::Restart { seats: back }) if earlier.family() == FaultCategory::Crash => {
+        (_, FaultKind::Restart { seats: back }) if earlier.family().is_crash_or_kill() => {
             earlier.seats().iter().all(|seat| back.contains(seat))
         }
         (_, FaultKind::Heal) => {
@@ -306,10 +306,10 @@ mod tests {
     fn overlapping_faults_count_once_and_a_restart_ends_a_crash() {
         let crash = |seat, from, until: Option<u64>| {
             let kind = FaultKind::Crash { seats: vec![MachineId(seat)], mid_step: false };
-            Fault { at: at(from), until: until.map(at), kind }
+            Fault::new(at(from), until.map(at), kind)
         };
         let kind = FaultKind::Restart { seats: vec![MachineId(1)] };
-        let restart = Fault { at: at(40), until: None, kind };
+        let restart = Fault::new(at(40), None, kind);
         let faults = [crash(0, 10, Some(30)), crash(1, 20, None), restart, crash(2, 70, None)];
         let expected =
             [(FaultCategory::Crash, at(10)..at(40)), (FaultCategory::Crash, at(70)..at(100))];

@@ -80,7 +80,7 @@ impl ConfiguredModel {
         let endless = endless_faults(document);
         // A `restart` may end the crash. In doubt, liveness stays checked.
         let loses_needed_node = faults.deaths == PermanentCrashTolerance::None
-            && endless.contains(&FaultCategory::Crash)
+            && endless.iter().any(|kind| kind.is_crash_or_kill())
             && !endless.contains(&FaultCategory::Restart);
         let loses_node = endless.iter().any(loses_node);
         if loses_node {
@@ -149,16 +149,14 @@ fn endless_faults(document: &ScenarioDocument) -> Vec<FaultCategory> {
         .filter_map(|entry| entry.value.as_ref())
         .filter(|fault| fault.keys.until.is_none() && fault.keys.lasting.is_none())
         .flat_map(|fault| &fault.kinds)
-        // Broken connections count as a cut, but the link remains.
-        .filter(|it| !(it.kind.is_instant && it.kind.family.has_an_end()))
         .map(|it| it.kind.family)
         .collect()
 }
 
 /// Whether a fault of this kind takes a node or its data away.
 const fn loses_node(kind: &FaultCategory) -> bool {
-    use FaultCategory::{Crash, Cut, DiskForgets, DiskRots, Leave, Partition, Pause};
-    matches!(kind, Crash | Cut | DiskForgets | DiskRots | Leave | Partition | Pause)
+    use FaultCategory::{Crash, Cut, DiskForgets, DiskRots, Kill, Leave, Partition, Pause};
+    matches!(kind, Crash | Cut | DiskForgets | DiskRots | Kill | Leave | Partition | Pause)
 }
 
 /// Returns the model's cluster sizes. None is smaller than `least`, because the scenario may refer to any of its nodes.

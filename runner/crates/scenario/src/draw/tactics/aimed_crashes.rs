@@ -27,7 +27,7 @@ pub(super) fn trap(
     draw: &mut KeyedRng,
 ) -> Option<TriggeredFault> {
     let kind = match draw.chance(kill_share) {
-        true => FaultKind::kill(IT),
+        true => FaultKind::Kill { seats: vec![IT] },
         false => FaultKind::Crash { seats: vec![IT], mid_step: false },
     };
     let action = TriggeredAction::Fault(kind);

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::{FaultEffect, FaultOrigin, PlannedFault};
+use sim_core::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::schedule::StepKind;
@@ -22,6 +22,7 @@ use super::{INSTANT, LONG_RUN, Tactics, aimed_crashes, pick};
 use crate::compile::swarm_all::at;
 use crate::compile::timing::rest_margin;
 use crate::draw::DrawnRun;
+use crate::draw::actions::PlannedAction;
 use crate::draw::run_kinds::SeedPattern;
 
 /// Ranges of lengths in milliseconds, which are equally likely.
@@ -75,9 +76,16 @@ const SHAPES: [Shape; 6] = [
 struct Choice {
     kind: CalmFault,
     node: MachineId,
-    effect: FaultEffect,
+    what: FaultKind,
     /// This is zero for an instantaneous fault.
     length: Duration,
+}
+
+/// Something that a storm has drawn.
+#[derive(Clone)]
+enum Disturbance {
+    Fault(Fault),
+    Action(PlannedAction),
 }
 
 /// Draws the faults of one run.
@@ -133,7 +141,7 @@ impl CalmRuns {
         run: &mut DrawnRun,
         draw: &mut KeyedRng,
     ) {
-        let storm = Vec::from_iter(run.plan.entries.extract_if(.., |it| it.origin.is_drawn()));
+        let others = take_storm(run, start);
         let latest = self.longest_phase.map_or(start, |longest| start.saturating_add(longest));
         let nodes = (0..run.world.nodes).map(MachineId);
         let mut drawing = Drawing {
@@ -149,9 +157,9 @@ impl CalmRuns {
         } else if tactics.kind.is_aimed {
             drawing.fill_aimed_run(run);
         } else {
-            drawing.fill_run(run, storm);
+            drawing.fill_run(run, &others);
         }
-        run.plan.sort();
+        run.world.sort_faults();
     }
 }
 
@@ -161,14 +169,16 @@ impl Drawing<'_> {
         let start = self.room.start;
         let latest = self.room.end.min(self.tactics.latest_chaos.max(start + LONGEST_LOAD));
         load::count_requests(run, start, latest);
-        let Some(first) = self.choose(BUSY, CalmFault::may_wait, None) else { return };
+        let Some(first) = self.choose(BUSY, CalmFault::is_aimed_at_requests, None) else { return };
         // The first fault has something to lose, and a third of the load follows the last one.
         let third = u64::from(BUSY_REQUESTS.0) / 3;
         let nth = third / 5 + self.draw.below(third);
         self.after_request(run, &first, nth, start..latest);
         match self.draw.below(3) {
             0 if self.may_overlap() => {
-                if let Some(second) = self.choose(BUSY, CalmFault::may_wait, Some(&first)) {
+                if let Some(second) =
+                    self.choose(BUSY, CalmFault::is_aimed_at_requests, Some(&first))
+                {
                     let nth = nth + 1 + self.draw.below(third);
                     self.after_request(run, &second, nth, start..latest);
                 }
@@ -181,7 +191,8 @@ impl Drawing<'_> {
     /// Aims a crash at each range of new lines, during the whole chaos phase. Many rare steps are responses to a fault, so
     /// there is also a short one, unless the scenario has its own.
     fn fill_aimed_run(&mut self, run: &mut DrawnRun) {
-        if run.plan.entries.is_empty()
+        if run.world.faults.is_empty()
+            && run.actions.is_empty()
             && run.world.traps.is_empty()
             && let Some(fault) = self.choose(SHORT, |_| true, None)
         {
@@ -194,16 +205,16 @@ impl Drawing<'_> {
         self.make_room(run);
     }
 
-    fn fill_run(&mut self, run: &mut DrawnRun, storm: Vec<PlannedFault>) {
+    fn fill_run(&mut self, run: &mut DrawnRun, others: &[Vec<Disturbance>]) {
         let (start, chaos, at) = (self.room.start, run.world.chaos, self.moment(run));
         let is_long = SeedPattern::LONG_FAULT.has(self.tactics.seed);
         let lengths = if is_long { LONG } else { USUAL };
         let first = self.choose(lengths, |it| !is_long || it != CalmFault::ConnectionReset, None);
-        let others = other_kinds(storm, start);
-        let Some(first) = first else { return self.keep_one(run, &others) };
+        let Some(first) = first else { return self.keep_one(run, others) };
         // A scenario that has actions is about them, so they take the place of aimed crashes.
-        let actions = Vec::from_iter(others.iter().filter(|it| it[0].effect.is_action()).cloned());
-        let may_wait = run.world.clients.count > 0 && first.kind.may_wait() && !is_long;
+        let actions = others.iter().filter(|it| matches!(it[0], Disturbance::Action(_)));
+        let actions = Vec::from_iter(actions.cloned());
+        let may_wait = run.world.clients.count > 0 && first.kind.is_aimed_at_requests() && !is_long;
         match pick(&SHAPES, self.draw) {
             Shape::DuringRequest if may_wait => {
                 let period = self.fit(at, WAIT + first.length);
@@ -223,7 +234,7 @@ impl Drawing<'_> {
             }
             Shape::WithOtherKind => {
                 self.add(run, first, at);
-                self.keep_one(run, &others);
+                self.keep_one(run, others);
             }
             Shape::DuringRequest | Shape::WithAimedCrash => {
                 self.add(run, first, at);
@@ -240,9 +251,13 @@ impl Drawing<'_> {
     }
 
     /// Adds one of these faults. The kind is chosen first, so that a rare one is as likely as a frequent one.
-    fn keep_one(&mut self, run: &mut DrawnRun, kinds: &[Vec<PlannedFault>]) {
-        if !kinds.is_empty() {
-            run.plan.entries.push(pick(&pick(kinds, self.draw), self.draw));
+    fn keep_one(&mut self, run: &mut DrawnRun, kinds: &[Vec<Disturbance>]) {
+        if kinds.is_empty() {
+            return;
+        }
+        match pick(&pick(kinds, self.draw), self.draw) {
+            Disturbance::Fault(fault) => run.world.faults.push(fault),
+            Disturbance::Action(action) => run.actions.push(action),
         }
     }
 
@@ -270,7 +285,7 @@ impl Drawing<'_> {
             }
             Some(_) => Duration::from_millis(from + draw.below(to - from + 1)),
         };
-        Some(Choice { kind, node, effect: kind.effect(node, &self.targets), length })
+        Some(Choice { kind, node, what: kind.fault_kind(node, &self.targets), length })
     }
 
     /// Whether the swarm allows any number of nodes to be affected at once.
@@ -294,7 +309,7 @@ impl Drawing<'_> {
         let is_long = length >= Duration::from_millis(LONG[0].0);
         let origin = if is_long { FaultOrigin::Drawn(LONG_RUN) } else { run.origin };
         let until = (!length.is_zero()).then_some(period.end);
-        run.plan.entries.push(PlannedFault::new(period.start, until, origin, fault.effect));
+        run.world.faults.push(Fault { at: period.start, until, kind: fault.what, origin });
         run.grace = run.grace.saturating_add(length);
         let margin = rest_margin(run.world.clients.timeout);
         if is_long && length > margin + margin {
@@ -319,7 +334,7 @@ impl Drawing<'_> {
 
     /// Adds a fault that begins while a node handles the `nth` request of `period`.
     fn after_request(&self, run: &mut DrawnRun, fault: &Choice, nth: u64, period: Range<Time>) {
-        let kind = fault.effect.to_released().expect("only an action has no released form");
+        let kind = fault.what.clone();
         let (when, action) = (Trigger::Step(StepKind::Request), TriggeredAction::Fault(kind));
         run.world.traps.push(TriggeredFault {
             nth: Some(nth),
@@ -345,9 +360,10 @@ impl Drawing<'_> {
 
     /// Lengthens the chaos phase to the end of the last fault, and gives the recovery its additional time.
     fn make_room(&self, run: &mut DrawnRun) {
-        let faults = run.plan.drawn().map(|fault| fault.until.unwrap_or(fault.at));
+        let faults = run.world.drawn_faults().map(|fault| fault.until.unwrap_or(fault.at));
+        let actions = run.drawn_actions().map(|action| action.at);
         let traps = run.world.traps[self.tactics.base.traps.len()..].iter().map(|trap| trap.until);
-        let chaos = faults.chain(traps).fold(run.world.chaos, Time::max);
+        let chaos = faults.chain(actions).chain(traps).fold(run.world.chaos, Time::max);
         let (margin, world) = (rest_margin(run.world.clients.timeout), &mut run.world);
         // The ending repeats the requests of clients, but a deadline or a final command does not wait.
         let has_clients = world.clients.count > 0;
@@ -365,13 +381,19 @@ impl Drawing<'_> {
     }
 }
 
-/// Groups the faults of a storm that a calm run does not draw itself, such as clock jumps and actions. Those that were
-/// postponed until `start` are left out, because they would all begin at that same instant.
-fn other_kinds(storm: Vec<PlannedFault>, start: Time) -> Vec<Vec<PlannedFault>> {
-    let mut by_kind = BTreeMap::<&str, Vec<PlannedFault>>::new();
-    for fault in storm {
-        if fault.at > start && !single_faults::is_replaced(&fault.effect) {
-            by_kind.entry(fault.effect.name()).or_default().push(fault);
+/// Removes the faults and actions of a storm from `run`. Returns those that a calm run does not draw itself, such as clock
+/// jumps, grouped by kind. Those that were postponed until `start` are left out, because they would all begin at that same
+/// instant.
+fn take_storm(run: &mut DrawnRun, start: Time) -> Vec<Vec<Disturbance>> {
+    let mut by_kind = BTreeMap::<&str, Vec<Disturbance>>::new();
+    for fault in run.world.faults.extract_if(.., |it| it.origin.is_drawn()) {
+        if fault.at > start && !single_faults::is_replaced(&fault.kind) {
+            by_kind.entry(fault.kind.name()).or_default().push(Disturbance::Fault(fault));
+        }
+    }
+    for action in run.actions.extract_if(.., |it| it.origin.is_drawn()) {
+        if action.at > start {
+            by_kind.entry(action.name).or_default().push(Disturbance::Action(action));
         }
     }
     by_kind.into_values().collect()

@@ -2,7 +2,7 @@
 
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::engine::AdminRequests;
-use sim_core::fault::{FaultEffect, FaultKind, PlannedFault};
+use sim_core::fault::{Fault, FaultKind};
 use sim_core::hash::content;
 use sim_core::id::MachineId;
 use sim_core::protocol::MessageKindId;
@@ -90,9 +90,9 @@ pub(crate) fn crash_permanently(tactics: &Tactics<'_>, run: &mut DrawnRun) {
     }
     let seats = vec![pick(&(special..world.nodes).map(MachineId).collect::<Vec<_>>(), draw)];
     let at = Time::ZERO + draw.between(Duration::ZERO, world.chaos.since(Time::ZERO));
-    let place = run.plan.entries.partition_point(|fault| fault.at <= at);
+    let place = run.world.faults.partition_point(|fault| fault.at <= at);
     let kind = FaultKind::Crash { seats, mid_step: false };
-    run.plan.entries.insert(place, PlannedFault::new(at, None, run.origin, kind.into()));
+    run.world.faults.insert(place, Fault { at, until: None, kind, origin: run.origin });
 }
 
 pub(crate) fn add_failovers(tactics: &Tactics<'_>, run: &mut DrawnRun) {
@@ -149,16 +149,15 @@ pub(crate) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
         return;
     }
     let started = randomizer.first_fault(world.chaos);
-    run.plan.entries.retain_mut(|fault| {
-        let is_byzantine =
-            matches!(fault.effect, FaultEffect::Basic { kind: FaultKind::Corrupt { .. }, .. });
+    world.faults.retain_mut(|fault| {
+        let is_byzantine = matches!(fault.kind, FaultKind::Corrupt { .. });
         if !fault.origin.is_drawn() || is_byzantine {
             return true;
         }
         fault.at = fault.at.max(started);
         fault.until.is_none_or(|until| until > started)
     });
-    run.plan.sort();
+    world.sort_faults();
     let mut drawn = world.traps.split_off(tactics.base.traps.len());
     drawn.retain(|trap| trap.until > started);
     for mut trap in drawn {

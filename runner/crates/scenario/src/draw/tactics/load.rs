@@ -94,7 +94,7 @@ pub(super) fn count_requests(run: &mut DrawnRun, start: Time, latest: Time) {
 
 /// Ends a run soon after the service has recovered from its last fault, as in a table. The faults begin at `start`.
 pub(super) fn end_after_recovery(run: &mut DrawnRun, start: Time) {
-    if run.plan.entries.is_empty() && run.world.traps.is_empty() {
+    if run.world.faults.is_empty() && run.actions.is_empty() && run.world.traps.is_empty() {
         return;
     }
     // The rest of the chaos phase would count as a fault.

@@ -3,7 +3,7 @@
 //! Sessions expire, peers are evicted and keys are rotated long after an ordinary run has ended. Clients cause most of
 //! the events of a run, so they are idle during the additional time.
 
-use sim_core::fault::{FaultKind, FaultOrigin, FaultPlan};
+use sim_core::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::subject::{FaultClass, FaultModel};
@@ -129,8 +129,8 @@ pub struct LongOutage {
 impl LongOutage {
     /// Finds the long outage among the faults of a run.
     #[must_use]
-    pub fn of(plan: &FaultPlan) -> Option<Self> {
-        let fault = plan.entries.iter().find(|it| it.origin == FaultOrigin::Drawn(LONG_RUN))?;
+    pub fn of(faults: &[Fault]) -> Option<Self> {
+        let fault = faults.iter().find(|it| it.origin == FaultOrigin::Drawn(LONG_RUN))?;
         Some(Self { start: fault.at, length: fault.until?.since(fault.at) })
     }
 }

@@ -37,7 +37,7 @@ pub(super) fn add(run: &mut DrawnRun, latency: Duration, may_stall: bool, draw: 
         }
         at = until;
     }
-    run.plan.sort();
+    run.world.sort_faults();
 }
 
 /// Divides the nodes into two non-empty sides. A bridge belongs to neither, and so reaches both.

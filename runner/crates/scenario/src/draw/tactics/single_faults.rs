@@ -1,7 +1,7 @@
 //! The faults from which a calm run chooses: those of the table of single faults, and a stalled disk.
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::{ConnectionBreak, FaultEffect, FaultKind};
+use sim_core::fault::{ConnectionBreak, FaultCategory, FaultKind};
 use sim_core::id::MachineId;
 use sim_core::swarm::{
     AffectedNodeLimit, OutageSettings, OutageTarget, PartitionShape, Span, SwarmSettings,
@@ -86,48 +86,34 @@ impl CalmFault {
         }
     }
 
-    /// Whether a trigger can start this fault.
-    pub(super) const fn may_wait(self) -> bool {
+    /// Whether a calm run aims this fault at a request, instead of giving it a fixed time.
+    pub(super) const fn is_aimed_at_requests(self) -> bool {
         !matches!(self, Self::ConnectionReset | Self::StalledDisk)
     }
 
     /// Returns the fault for `node`, which is one of the `targets`.
-    pub(super) fn effect(self, node: MachineId, targets: &[MachineId]) -> FaultEffect {
+    pub(super) fn fault_kind(self, node: MachineId, targets: &[MachineId]) -> FaultKind {
         let others = Vec::from_iter(targets.iter().copied().filter(|other| *other != node));
         let (alone, others) = (ends(&[node]), ends(&others));
         match self {
-            Self::Kill => FaultEffect::Kill { machine: node },
-            Self::PowerCut => FaultKind::Crash { seats: vec![node], mid_step: false }.into(),
-            Self::PowerCutOfAll => {
-                FaultKind::Crash { seats: targets.into(), mid_step: false }.into()
-            }
-            Self::Pause => FaultKind::Pause { seats: vec![node] }.into(),
-            Self::Isolation => FaultKind::Partition { groups: vec![alone, others] }.into(),
-            Self::HeldMessages => FaultKind::Clog { from: alone, to: others }.into(),
+            Self::Kill => FaultKind::Kill { seats: vec![node] },
+            Self::PowerCut => FaultKind::Crash { seats: vec![node], mid_step: false },
+            Self::PowerCutOfAll => FaultKind::Crash { seats: targets.into(), mid_step: false },
+            Self::Pause => FaultKind::Pause { seats: vec![node] },
+            Self::Isolation => FaultKind::Partition { groups: vec![alone, others] },
+            Self::HeldMessages => FaultKind::Clog { from: alone, to: others },
             Self::ConnectionReset => {
-                FaultEffect::BreakConnections { machine: node, how: ConnectionBreak::Reset }
+                FaultKind::BreakConnections { seats: vec![node], how: ConnectionBreak::Reset }
             }
-            Self::StalledDisk => FaultEffect::StallDisk { machine: node },
+            Self::StalledDisk => FaultKind::DiskStalls { seats: vec![node] },
         }
     }
 }
 
 /// Whether a storm's fault is of a kind that a calm run draws for itself, or is a setting of the network.
-pub(super) const fn is_replaced(effect: &FaultEffect) -> bool {
-    use sim_core::fault::DiskFault::Slow;
-    match effect {
-        FaultEffect::Basic { kind, .. } => matches!(
-            kind,
-            FaultKind::Crash { .. }
-                | FaultKind::Pause { .. }
-                | FaultKind::Partition { .. }
-                | FaultKind::Cut { .. }
-                | FaultKind::Clog { .. }
-                | FaultKind::Link { .. }
-                | FaultKind::Disk { ails: Slow { .. }, .. }
-        ),
-        other => !other.is_action(),
-    }
+pub(super) const fn is_replaced(kind: &FaultKind) -> bool {
+    use FaultCategory::{Clog, Crash, Cut, DiskSlow, Kill, Link, Partition, Pause};
+    matches!(kind.family(), Crash | Kill | Pause | Partition | Cut | Clog | Link | DiskSlow)
 }
 
 /// Returns a delay that spreads a fault over the syncs that follow its trigger.

@@ -132,7 +132,8 @@ pub(super) fn replace_faults(run: &mut DrawnRun, clusters: &[Losses], draw: &mut
     world.core.clear();
     world.end = world.end.min(world.chaos.saturating_add(world.clients.timeout));
     world.traps.clear();
-    run.plan.entries.clear();
+    world.faults.clear();
+    run.actions.clear();
     run.skips_liveness = true;
     run.add(run.world.chaos, None, kind);
 }

@@ -8,6 +8,7 @@ use sim_core::decide::SharedDecider;
 use sim_core::engine::{RunPlan, Simulator};
 use sim_core::events::Observer;
 use sim_core::schedule::DecisionSchedule;
+use sim_scenario::PlannedAction;
 use sim_scenario::ending::EndingRules;
 
 use super::RunnableScenario;
@@ -20,6 +21,8 @@ use crate::run::seed::chained::chained;
 /// A run that is about to begin.
 pub(crate) struct RunSetup {
     pub(crate) plan: RunPlan,
+    /// The operators' actions among the requests of `plan`.
+    pub(crate) actions: Vec<PlannedAction>,
     /// The rules of this seed's ending, if it has one.
     pub(crate) ending: Option<EndingRules>,
     /// The first to override each random decision.
@@ -78,6 +81,7 @@ impl RunnableScenario {
             let drawn = self.scenario.draw(seed);
             let mut setup = RunSetup {
                 ending: self.scenario.ending_of(&drawn, &self.facts),
+                actions: drawn.actions.clone(),
                 plan: self.plan(seed, drawn),
                 schedule: self.schedule_with(&[]),
                 decider: None,

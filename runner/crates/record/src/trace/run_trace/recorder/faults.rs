@@ -25,8 +25,8 @@ impl TraceRecorder {
             self.in_flight.release_held(time);
         }
         let text = match begins {
-            true => descriptions::exact_fault_begins(&self.environment, fault),
-            false => descriptions::fault_ends(&self.environment, fault),
+            true => descriptions::fault_begins(&self.environment, &fault.kind),
+            false => descriptions::fault_ends(&self.environment, &fault.kind),
         };
         self.write_cause(time, None, line("", &text));
         let fault = Rc::new(fault.clone());
@@ -75,7 +75,7 @@ impl TraceRecorder {
         if self.now.is_some() {
             self.add(Effect::Loses { text });
         } else {
-            self.record_event(time, me, EventKind::Disk { text }, None);
+            self.record_event(time, me, EventKind::Disk { text, is_failed_sync: false }, None);
         }
     }
 

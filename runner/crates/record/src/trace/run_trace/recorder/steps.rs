@@ -50,12 +50,15 @@ impl TraceRecorder {
                 self.record_event(time, Some(me), EventKind::Timer(name), set);
                 None
             }
-            Input::Disk { done: SyncOutcome::Synced(tag) | SyncOutcome::Failed(tag) } => {
+            Input::Disk { done: done @ (SyncOutcome::Synced(tag) | SyncOutcome::Failed(tag)) } => {
                 let began = now.syncs.remove(tag);
                 self.record_event(
                     time,
                     Some(me),
-                    EventKind::Disk { text: line.text.clone() },
+                    EventKind::Disk {
+                        text: line.text.clone(),
+                        is_failed_sync: matches!(done, SyncOutcome::Failed(_)),
+                    },
                     began,
                 );
                 None

@@ -156,7 +156,7 @@ pub(super) fn world() -> EnvironmentSettings {
 }
 
 pub(super) fn fault(at: u64, until: Option<u64>, kind: FaultKind) -> Fault {
-    Fault { at: ms(at), until: until.map(ms), kind }
+    Fault::new(ms(at), until.map(ms), kind)
 }
 
 pub(super) fn seats(numbers: &[u32]) -> Vec<Endpoint> {
