@@ -496,7 +496,8 @@ impl<S: Subject + ?Sized> Property<S> {
     /// Declares a property that is checked against the client history at the end of the run.
     ///
     /// ```
-    /// use sim_core::check::{HistoryChecker, HistoryVerdict};
+    /// use sim_core::check::HistoryChecker;
+    /// # use sim_core::report::PropertyResult;
     /// use sim_core::history::History;
     /// use sim_core::subject::{CheckerFactory, Property, Subject};
     /// # use sim_core::{client::SingleReplyClient, example::MaxGossipNode};
@@ -505,8 +506,8 @@ impl<S: Subject + ?Sized> Property<S> {
     ///
     /// impl HistoryChecker<u64, u64> for Answered {
     ///     // …
-    /// #     fn judge(&mut self, _: &History<u64, u64>) -> HistoryVerdict {
-    /// #         HistoryVerdict::Holds
+    /// #     fn judge(&mut self, _: &History<u64, u64>) -> PropertyResult {
+    /// #         PropertyResult::Held
     /// #     }
     /// }
     ///

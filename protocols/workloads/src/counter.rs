@@ -5,7 +5,7 @@ use std::fmt;
 
 use sim_core::check::consistency::CommitStatus;
 use sim_core::check::workload::CounterChecker;
-use sim_core::check::{HistoryChecker, HistoryVerdict, Verified};
+use sim_core::check::{HistoryChecker, Verified};
 use sim_core::history::{History, Outcome};
 use sim_core::report::{Evidence, FailureKind, PropertyResult};
 use sim_core::subject::{OperationTable, Property, Subject};
@@ -111,11 +111,7 @@ fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
 struct CounterReadChecker(ReadFreshness);
 
 impl HistoryChecker<Request, Reply> for CounterReadChecker {
-    fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Request, Reply>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Request, Reply>) -> PropertyResult {
         let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
         let (mut counter, mut checked) = (CounterChecker::default(), Vec::new());
         for operation in history.operations() {

@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use sim_core::check::{HistoryChecker, HistoryVerdict, Verified};
+use sim_core::check::{HistoryChecker, Verified};
 use sim_core::history::{History, Operation, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 
@@ -14,11 +14,7 @@ pub(crate) struct ReplyKindChecker<O, R> {
 }
 
 impl<O: Debug, R: Debug> HistoryChecker<O, R> for ReplyKindChecker<O, R> {
-    fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
+    fn judge(&mut self, history: &History<O, R>) -> PropertyResult {
         for operation in history.operations() {
             if let Outcome::Ok(reply) = &operation.outcome
                 && !(self.answers)(&operation.asked, reply)
@@ -33,7 +29,7 @@ impl<O: Debug, R: Debug> HistoryChecker<O, R> for ReplyKindChecker<O, R> {
                 .into();
             }
         }
-        self.check.evaluate(history)
+        self.check.judge(history)
     }
 
     fn verified(&self, history: &History<O, R>) -> Option<Verified> {

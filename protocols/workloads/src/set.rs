@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use sim_core::check::{HistoryChecker, HistoryVerdict, Verified};
+use sim_core::check::{HistoryChecker, Verified};
 use sim_core::history::{History, Operation, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 use sim_core::subject::{OperationTable, Property, Subject};
@@ -108,11 +108,7 @@ fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
 struct SetReadChecker(ReadFreshness);
 
 impl HistoryChecker<Request, Reply> for SetReadChecker {
-    fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Request, Reply>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Request, Reply>) -> PropertyResult {
         // Find when each element was first submitted, and sort the additions by when they were acknowledged.
         let mut requested: BTreeMap<u64, u64> = BTreeMap::new();
         let mut acknowledged: Vec<(u64, &Operation<Request, Reply>)> = Vec::new();

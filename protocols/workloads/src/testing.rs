@@ -4,10 +4,10 @@ use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
 
-use sim_core::check::HistoryVerdict;
 use sim_core::client::SingleReplyClient;
 use sim_core::context::Effect;
 use sim_core::history::{History, Outcome};
+use sim_core::report::PropertyResult;
 use sim_core::rng::RngKey;
 use sim_core::subject::{ArgumentLimits, CheckerFactory, InvocationOf, OperationTable, ResultOf};
 use sim_protocol_parts::testing::{request, sequential_history, step};
@@ -61,7 +61,7 @@ type OperationsOf<S> = OperationTable<InvocationOf<S>, InvocationOf<S>, ResultOf
 fn judge<S: Subject>(
     property: &Property<S>,
     history: &History<InvocationOf<S>, ResultOf<S>>,
-) -> HistoryVerdict {
+) -> PropertyResult {
     let CheckerFactory::History(checker) = property.check else {
         panic!("not a property of histories")
     };
@@ -90,7 +90,7 @@ pub(crate) fn assert_sound<S: Subject, M: Default>(
     assert!((operations.parse)("fly 7", &|_| None).is_err());
     assert!((operations.parse_told)("who knows?").is_err());
     for property in properties {
-        assert_eq!(judge(property, &history), HistoryVerdict::Holds, "{}", property.name);
+        assert_eq!(judge(property, &history), PropertyResult::Held, "{}", property.name);
     }
 }
 
@@ -105,7 +105,7 @@ pub(crate) fn assert_verdicts<S: Subject>(
     for &(script, holds) in cases {
         let history = sequential_history(operations, script);
         match (judge(property, &history), holds) {
-            (HistoryVerdict::Holds, true) | (HistoryVerdict::Violated(_), false) => {}
+            (PropertyResult::Held, true) | (PropertyResult::Violated(_), false) => {}
             (verdict, _) => panic!("{} of `{script}`: {verdict:?}", property.name),
         }
     }

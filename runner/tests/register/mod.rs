@@ -3,11 +3,12 @@
 use serde::Deserialize;
 use sim_core::Context;
 use sim_core::chance::DelayDistribution;
-use sim_core::check::{HistoryChecker, HistoryVerdict, Invariant, LivenessChecker, Step};
+use sim_core::check::{HistoryChecker, Invariant, LivenessChecker, Step};
 use sim_core::client::SingleReplyClient;
 use sim_core::history::History;
 use sim_core::id::NodeId;
 use sim_core::protocol::{Cluster, Never, Protocol};
+use sim_core::report::PropertyResult;
 use sim_core::subject::{
     AdversarialScheduler, CheckerFactory, CoveragePoint, Flaw, OperationTable, OperationsOf,
     Property, Subject,
@@ -78,8 +79,8 @@ impl LivenessChecker<StubRegisterSubject> for StubChecker {
 }
 
 impl<O, R> HistoryChecker<O, R> for StubChecker {
-    fn judge(&mut self, _: &History<O, R>) -> HistoryVerdict {
-        HistoryVerdict::Holds
+    fn judge(&mut self, _: &History<O, R>) -> PropertyResult {
+        PropertyResult::Held
     }
 }
 

@@ -5,6 +5,7 @@
 //!
 //! All modules are built into a single test binary, so that the simulator only has to be linked once.
 
+mod anomalies;
 mod appends;
 mod as_scenario;
 mod compiled;

@@ -60,7 +60,7 @@ pub use self::register::RegisterAccess;
 use self::register::{Decision, Limits, RegisterHistory};
 use self::search::{ContinueCallback, DeadEnd, STALL_LIMIT, Search, SearchOutcome};
 use self::trial::{SearchBuffers, SubhistoryChecker};
-use crate::check::{CheckLimits, HistoryChecker, HistoryVerdict, Verified};
+use crate::check::{CheckLimits, HistoryChecker, Verified};
 use crate::observe::history::{History, Operation};
 use crate::values::report::{PropertyResult, ReasonKind};
 
@@ -484,15 +484,11 @@ pub fn judge<M: Model + 'static>() -> Box<dyn HistoryChecker<M::Operation, M::Re
 const BUDGET: u64 = 200_000;
 
 impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
-    fn judge(&mut self, history: &History<M::Operation, M::Result>) -> HistoryVerdict {
-        self.evaluate(history).into()
+    fn judge(&mut self, history: &History<M::Operation, M::Result>) -> PropertyResult {
+        self.judge_within(history, CheckLimits::default())
     }
 
-    fn evaluate(&mut self, history: &History<M::Operation, M::Result>) -> PropertyResult {
-        self.evaluate_within(history, CheckLimits::default())
-    }
-
-    fn evaluate_within(
+    fn judge_within(
         &mut self,
         history: &History<M::Operation, M::Result>,
         limits: CheckLimits<'_>,

@@ -14,7 +14,7 @@ use super::missing_methods::MissingMethods;
 use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
 use super::value_store::TypedValueStore;
 use crate::check::durability::{RestoreAudit, TwinChecker};
-use crate::check::{CheckLimits, HistoryVerdict, Verified, Violation, builtin};
+use crate::check::{CheckLimits, Verified, Violation, builtin};
 use crate::contract::client::ErrorReply;
 use crate::contract::protocol::Protocol;
 use crate::contract::supervision::SleepSites;
@@ -95,9 +95,7 @@ pub trait Simulator {
     /// Returns the property violation that stopped the run, if any.
     fn violation(&self) -> Option<&Violation>;
     /// Returns the result that stopped the run, if any. See [`Simulation::stopped_by`].
-    fn stopped_by(&self) -> Option<PropertyResult> {
-        Some(HistoryVerdict::Violated(self.violation()?.message.clone()).into())
-    }
+    fn stopped_by(&self) -> Option<PropertyResult>;
     /// Creates a violation whose timestamp is the end of the run. This is for properties that are checked afterwards,
     /// on the complete history.
     fn violation_at_end(&self, property: &'static str, message: String) -> Violation;
@@ -172,20 +170,12 @@ pub trait Simulator {
     }
     /// Returns the operation at index `place` in a protocol-independent form, for generic checkers and tools.
     fn reading(&self, place: usize) -> Option<GenericOperation>;
-    /// Checks the run's history against the named property. The checker is reused for later runs, unless it panics.
+    /// Checks the run's history against the named property, and gives up at the given limits. The checker is
+    /// reused for later runs, unless it panics.
     ///
     /// # Panics
     /// If the protocol has no such property.
-    fn judge(&mut self, property: &str) -> HistoryVerdict;
-    /// Like [`judge`](Self::judge), but also identifies the anomaly and the requests that show it.
-    fn evaluate(&mut self, property: &str) -> PropertyResult {
-        self.judge(property).into()
-    }
-    /// Like [`evaluate`](Self::evaluate), but gives up at the given limits.
-    fn evaluate_within(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult {
-        let _ = limits;
-        self.evaluate(property)
-    }
+    fn judge(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult;
     /// Returns what the checker of `property` verified, after it has accepted the history. See
     /// [`HistoryChecker::verified`](crate::check::HistoryChecker::verified).
     fn verified(&self, property: &str) -> Option<Verified> {
@@ -646,22 +636,14 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         (S::OPERATIONS.reading)(operation.id, &operation.asked, operation.outcome.result())
     }
 
-    fn judge(&mut self, property: &str) -> HistoryVerdict {
-        self.evaluate(property).into()
-    }
-
-    fn evaluate(&mut self, property: &str) -> PropertyResult {
-        self.evaluate_within(property, CheckLimits::default())
-    }
-
-    fn evaluate_within(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult {
+    fn judge(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult {
         let place = self.checkers.iter().position(|(name, _)| *name == property);
         // Remove the checker from the cache while it runs. If it panics, it is then dropped instead of being reused.
         let (name, mut judge) = match place {
             Some(place) => self.checkers.swap_remove(place),
             None => new_checker::<S>(property).expect("the protocol has this property"),
         };
-        let judgement = judge.evaluate_within(self.simulation().history(), limits);
+        let judgement = judge.judge_within(self.simulation().history(), limits);
         self.checkers.push((name, judge));
         judgement
     }

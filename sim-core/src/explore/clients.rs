@@ -187,7 +187,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
             return Ok(());
         }
         for ((property, checker), undecided) in self.checkers.iter_mut().zip(&mut self.undecided) {
-            match checker.evaluate(&history) {
+            match checker.judge(&history) {
                 PropertyResult::Held => {}
                 PropertyResult::Violated(evidence) => return Err((property, evidence.text)),
                 PropertyResult::NotChecked(reason) => drop(undecided.get_or_insert(reason.text)),

@@ -154,8 +154,6 @@ pub enum FailureKind {
     EventLimit,
     /// Events kept occurring while no simulated time passed.
     Livelock,
-    /// The checker only gave a text.
-    Unclassified,
     /// The system no longer worked at the end of the run.
     Stuck,
     /// The messages of a few nodes filled the event queue.

@@ -7,7 +7,7 @@ const SNAPSHOTS: [IsolationLevel; 2] = [IsolationLevel::Snapshot, IsolationLevel
 /// Returns the isolation levels that the history in `text` satisfies, and asserts that the reference checker agrees.
 fn allowed(text: &str) -> Vec<IsolationLevel> {
     let transactions = parse(text);
-    let holds = |level: &IsolationLevel| check(*level, &transactions) == HistoryVerdict::Holds;
+    let holds = |level: &IsolationLevel| check(*level, &transactions) == PropertyResult::Held;
     let levels: Vec<IsolationLevel> = LEVELS.into_iter().filter(holds).collect();
     let expected = LEVELS.into_iter().filter(|level| allows(*level, &transactions));
     assert_eq!(levels, expected.collect::<Vec<_>>(), "the reference disagrees: {text}");
@@ -17,8 +17,8 @@ fn allowed(text: &str) -> Vec<IsolationLevel> {
 /// Returns the checker's explanation of why a history violates `level`.
 fn reasons(level: IsolationLevel, text: &str) -> Vec<String> {
     let judgement = check(level, &parse(text));
-    let HistoryVerdict::Violated(why) = judgement else { panic!("{text}: {judgement:?}") };
-    let (_, reasons) = why.split_once("because\n").expect("reasons");
+    let PropertyResult::Violated(why) = judgement else { panic!("{text}: {judgement:?}") };
+    let (_, reasons) = why.text.split_once("because\n").expect("reasons");
     reasons.lines().map(|line| line.trim().to_owned()).collect()
 }
 
@@ -176,5 +176,5 @@ fn all_reads_of_a_list_agree_on_its_order_and_show_each_append_once() {
 #[test]
 fn the_verdict_is_unknown_if_a_value_does_not_say_which_transaction_appended_it() {
     let judgement = check(IsolationLevel::Snapshot, &parse("append x 1 | append x 1 | r x [1]"));
-    assert!(matches!(judgement, HistoryVerdict::Unknown(_)), "{judgement:?}");
+    assert!(matches!(judgement, PropertyResult::NotChecked(_)), "{judgement:?}");
 }

@@ -18,7 +18,8 @@ fn list(position: u64) -> char {
 
 fn assert_two_are_shown(level: IsolationLevel, transactions: &[Transaction]) {
     let judgement = check(level, transactions);
-    let is_it = matches!(&judgement, HistoryVerdict::Violated(why) if why.starts_with("these 2 "));
+    let is_it =
+        matches!(&judgement, PropertyResult::Violated(why) if why.text.starts_with("these 2 "));
     assert!(is_it, "{level:?}, {} transactions: {judgement:?}", transactions.len());
 }
 
@@ -41,7 +42,7 @@ fn a_lost_update_is_found_wherever_it_is() {
 #[test]
 fn appends_that_no_read_shows_do_not_exhaust_the_search() {
     let mut transactions = appends(10_000);
-    LEVELS.iter().for_each(|level| assert_eq!(check(*level, &transactions), HistoryVerdict::Holds));
+    LEVELS.iter().for_each(|level| assert_eq!(check(*level, &transactions), PropertyResult::Held));
     // Make two concurrent transactions append to different lists and miss each other's append.
     for (position, missed, list) in [(5_003, 'x', 'y'), (5_007, 'y', 'x')] {
         let skewed = [Operation::Read(missed, Vec::new()), Operation::Append(list, 1)];

@@ -11,8 +11,9 @@ mod randomised;
 mod reference;
 mod text;
 
+use sim_core::check::HistoryChecker;
 use sim_core::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
-use sim_core::check::{HistoryChecker, HistoryVerdict};
+use sim_core::report::PropertyResult;
 
 use reference::*;
 use text::*;
@@ -33,7 +34,7 @@ const LEVELS: [IsolationLevel; 4] = [
 ];
 
 /// Runs the checker under test.
-fn check(level: IsolationLevel, transactions: &[Transaction]) -> HistoryVerdict {
+fn check(level: IsolationLevel, transactions: &[Transaction]) -> PropertyResult {
     let (model, order) = match level {
         IsolationLevel::Snapshot => (ConsistencyModel::Snapshot, RequiredOrder::Nothing),
         IsolationLevel::StrongSnapshot => (ConsistencyModel::Snapshot, RequiredOrder::Time),

@@ -125,9 +125,9 @@ fn the_checker_agrees_with_the_definition_of_each_level() {
             let expected = allows(level, &transactions);
             let text = || format!("{level:?}, {expected}: {}", written(&transactions));
             match check(level, &transactions) {
-                HistoryVerdict::Holds => assert!(expected, "{}", text()),
-                HistoryVerdict::Violated(why) => assert!(!expected, "{}\n{why}", text()),
-                HistoryVerdict::Unknown(why) => panic!("{}\n{why}", text()),
+                PropertyResult::Held => assert!(expected, "{}", text()),
+                PropertyResult::Violated(why) => assert!(!expected, "{}\n{why}", text()),
+                undecided => panic!("{}\n{undecided:?}", text()),
             }
             verdicts[usize::from(expected)] += 1;
         }

@@ -3,6 +3,7 @@
 //! The reference checker (`reference.rs`) follows the definition literally, trying all orders without partitioning,
 //! caching or pruning. It is simple enough to verify by inspection, but too slow for more than ten operations.
 
+mod anomalies;
 mod cases;
 mod models;
 mod randomised;

@@ -196,7 +196,7 @@ fn a_write_counts_once_if_another_operation_observes_it() {
         ("1..2 c1 put x 1 ok\n3..4 c2 get y nil", 0),
     ] {
         let (mut checker, history) = (judge::<DescribedRegister>(), history(text));
-        checker.evaluate(&history);
+        checker.judge(&history);
         assert_eq!(checker.verified(&history).unwrap().observed_writes, expected, "{text}");
     }
 }
@@ -204,6 +204,6 @@ fn a_write_counts_once_if_another_operation_observes_it() {
 #[test]
 fn the_evidence_of_a_stale_read_includes_the_write_that_it_returned() {
     let history = history("1..2 c1 put x 1 ok\n3..4 c1 put x 2 ok\n5..6 c2 get x 1");
-    let result = judge::<DescribedRegister>().evaluate(&history);
+    let result = judge::<DescribedRegister>().judge(&history);
     assert!(format!("{result:?}").contains("3 operations conflict"), "{result:?}");
 }

@@ -25,11 +25,7 @@ pub(super) fn checker_for(
 struct ConsistencyChecker(ConsistencyModel);
 
 impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
         let operations = history.operations();
         // Index the operations by client and request number. Request numbers increase, so each insertion is a cheap
         // append.
@@ -102,7 +98,7 @@ mod tests {
 
     /// Simulates three nodes with one client each. Messages arrive in random order, and clients occasionally switch
     /// nodes. Returns the results of the invariant and of the history checker.
-    fn check_run(seed: u64, flaw: Option<Flaw>) -> (Result<(), String>, HistoryVerdict) {
+    fn check_run(seed: u64, flaw: Option<Flaw>) -> (Result<(), String>, PropertyResult) {
         let mut draw = RngKey::new(seed).draw();
         let mut below =
             |all: usize| usize::try_from(draw.below(all as u64)).expect("the number is small");
@@ -169,7 +165,7 @@ mod tests {
     fn found(runs: u64, flaw: Option<Flaw>) -> [usize; 3] {
         let runs: Vec<_> = (0..runs).map(|seed| check_run(seed, flaw)).collect();
         let found = runs.iter().map(|(invariant_result, history)| {
-            [invariant_result.is_err(), *history != HistoryVerdict::Holds]
+            [invariant_result.is_err(), *history != PropertyResult::Held]
         });
         let count = |is: fn(&[bool; 2]) -> bool| found.clone().filter(is).count();
         [count(|run| run[0]), count(|run| run[1]), count(|run| run[0] && run[1])]

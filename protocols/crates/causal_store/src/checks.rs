@@ -223,11 +223,7 @@ impl Invariant<CausalStore> for WriteDurability {
 pub struct SessionGuarantees;
 
 impl HistoryChecker<Request, OperationResult> for SessionGuarantees {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
         for operation in history.operations() {
             let Outcome::Ok(result) = &operation.outcome else { continue };
             let Request { command, seen } = &operation.asked;
@@ -297,7 +293,7 @@ mod tests {
             let result = OperationResult { values: values.to_vec(), seen: seen.clone() };
             history.complete(id.client, Outcome::Ok(result), Time::ZERO);
         }
-        matches!(SessionGuarantees.evaluate(&history), PropertyResult::Held)
+        matches!(SessionGuarantees.judge(&history), PropertyResult::Held)
     }
 
     #[test]

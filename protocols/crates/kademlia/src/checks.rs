@@ -281,11 +281,7 @@ impl Invariant<KademliaNode> for ClosestNodePlacement {
 pub(super) struct LookupValidity;
 
 impl HistoryChecker<Request, Reply> for LookupValidity {
-    fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Request, Reply>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Request, Reply>) -> PropertyResult {
         let mut stored = BTreeMap::new();
         for operation in history.operations() {
             if let Request::Store(document) = operation.asked {
@@ -509,20 +505,18 @@ mod tests {
         let store = (Request::Store(seven), Reply::Stored(seven));
         assert_eq!(
             verdict(&[store, (Request::Find(seven), Reply::Found(seven))]),
-            HistoryVerdict::Holds
+            PropertyResult::Held
         );
-        assert_eq!(
-            verdict(&[store, (Request::Find(eight), Reply::Nothing)]),
-            HistoryVerdict::Holds
-        );
+        assert_eq!(verdict(&[store, (Request::Find(eight), Reply::Nothing)]), PropertyResult::Held);
+        let wrong_reply = |number, text: &str| {
+            let id = RequestId { client: ClientId(0), number };
+            PropertyResult::Violated(Evidence::wrong_reply(id, text))
+        };
         let other = verdict(&[store, (Request::Find(eight), Reply::Found(seven))]);
-        assert_eq!(
-            other,
-            HistoryVerdict::Violated("c1#2 looked up document 8 and received document 7".into())
-        );
+        assert_eq!(other, wrong_reply(2, "c1#2 looked up document 8 and received document 7"));
         let early = verdict(&[(Request::Find(seven), Reply::Found(seven)), store]);
         let why = "c1#1 looked up document 7 and received document 7, which no client had stored";
-        assert_eq!(early, HistoryVerdict::Violated(why.into()));
+        assert_eq!(early, wrong_reply(1, why));
     }
 
     #[test]

@@ -169,11 +169,7 @@ struct HoldCount {
 }
 
 impl HistoryChecker<Operation, Reply> for HoldCountChecker {
-    fn judge(&mut self, history: &History<Operation, Reply>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Operation, Reply>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Operation, Reply>) -> PropertyResult {
         let mut counts: SortedMap<(ClientId, Key), HoldCount> = SortedMap::new();
         for operation in history.operations() {
             let (key, acquires) = match operation.asked {

@@ -147,11 +147,7 @@ impl Invariant<LockServiceNode> for FirstComeFirstServed {
 pub struct NoEarlyTimeouts;
 
 impl HistoryChecker<Operation, Reply> for NoEarlyTimeouts {
-    fn judge(&mut self, history: &History<Operation, Reply>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Operation, Reply>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Operation, Reply>) -> PropertyResult {
         for operation in history.operations() {
             let (Outcome::Ok(Reply::TimedOut), Some(ended)) = (&operation.outcome, operation.ended)
             else {

@@ -244,11 +244,7 @@ impl Invariant<Paxos> for ReplyValidity {
 pub(super) struct Validity;
 
 impl HistoryChecker<Request, Value> for Validity {
-    fn judge(&mut self, history: &History<Request, Value>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Request, Value>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Request, Value>) -> PropertyResult {
         let operations = history.operations();
         for operation in operations {
             let (Outcome::Ok(reply), Some(ended)) = (&operation.outcome, operation.ended) else {
@@ -459,10 +455,12 @@ mod tests {
             history.complete(id.client, Outcome::Ok(Value(reply)), Time::ZERO);
             Validity.judge(&history)
         };
-        assert_eq!(judge(7), HistoryVerdict::Holds);
-        let wrong =
-            HistoryVerdict::Violated("c1#1 returned value 8, which no client had proposed".into());
-        assert_eq!(judge(8), wrong);
+        assert_eq!(judge(7), PropertyResult::Held);
+        let wrong = Evidence::wrong_reply(
+            request(1),
+            "c1#1 returned value 8, which no client had proposed",
+        );
+        assert_eq!(judge(8), wrong.into());
     }
 
     #[test]

@@ -55,11 +55,7 @@ impl Invariant<Node> for NoMissingOutputs {
 pub(super) struct ExactlyOnceChecker;
 
 impl HistoryChecker<SumQuery, QueryResult> for ExactlyOnceChecker {
-    fn judge(&mut self, history: &History<SumQuery, QueryResult>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<SumQuery, QueryResult>) -> PropertyResult {
+    fn judge(&mut self, history: &History<SumQuery, QueryResult>) -> PropertyResult {
         for operation in history.operations() {
             let Outcome::Ok(QueryResult(actual)) = operation.outcome else { continue };
             let (SumQuery(rows), id) = (operation.asked, operation.id);

@@ -16,20 +16,12 @@ type ClientHistory = History<Request, Reply>;
 pub struct LinearizabilityChecker;
 
 impl HistoryChecker<Request, Reply> for LinearizabilityChecker {
-    fn judge(&mut self, history: &ClientHistory) -> HistoryVerdict {
-        self.evaluate(history).into()
+    fn judge(&mut self, history: &ClientHistory) -> PropertyResult {
+        Kv::linearizable().judge(&by_row(history))
     }
 
-    fn evaluate(&mut self, history: &ClientHistory) -> PropertyResult {
-        Kv::linearizable().evaluate(&by_row(history))
-    }
-
-    fn evaluate_within(
-        &mut self,
-        history: &ClientHistory,
-        limits: CheckLimits<'_>,
-    ) -> PropertyResult {
-        Kv::linearizable().evaluate_within(&by_row(history), limits)
+    fn judge_within(&mut self, history: &ClientHistory, limits: CheckLimits<'_>) -> PropertyResult {
+        Kv::linearizable().judge_within(&by_row(history), limits)
     }
 }
 
@@ -114,11 +106,7 @@ fn read(
 pub struct BoundedStaleness;
 
 impl HistoryChecker<Request, Reply> for BoundedStaleness {
-    fn judge(&mut self, history: &ClientHistory) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &ClientHistory) -> PropertyResult {
+    fn judge(&mut self, history: &ClientHistory) -> PropertyResult {
         let versions = versions(history);
         // For each row, the time of each acknowledgement and the highest version acknowledged by then.
         let mut writes: BTreeMap<Key, Vec<(Time, Version)>> = BTreeMap::new();
@@ -169,11 +157,7 @@ impl HistoryChecker<Request, Reply> for BoundedStaleness {
 pub struct ReadYourWrites;
 
 impl HistoryChecker<Request, Reply> for ReadYourWrites {
-    fn judge(&mut self, history: &ClientHistory) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &ClientHistory) -> PropertyResult {
+    fn judge(&mut self, history: &ClientHistory) -> PropertyResult {
         let versions = versions(history);
         let mut seen: BTreeMap<(ClientId, Key), (Version, bool)> = BTreeMap::new();
         for operation in history.operations() {
@@ -240,7 +224,7 @@ mod tests {
         mut judge: impl HistoryChecker<Request, Reply>,
         operations: &[(ClientOperation, Output, u64)],
     ) -> bool {
-        matches!(judge.judge(&history(operations)), HistoryVerdict::Holds)
+        matches!(judge.judge(&history(operations)), PropertyResult::Held)
     }
 
     #[test]

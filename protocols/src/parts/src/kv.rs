@@ -421,9 +421,9 @@ impl fmt::Debug for Key {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::check::HistoryVerdict;
     use sim_core::history::{History, Outcome};
     use sim_core::id::ClientId;
+    use sim_core::report::PropertyResult;
     use sim_core::time::Time;
 
     use super::*;
@@ -538,7 +538,7 @@ mod tests {
             history
         };
         let mut judge = linearizable::<Kv>();
-        assert_eq!(judge.judge(&history(Output::Value(2))), HistoryVerdict::Holds);
-        assert!(matches!(judge.judge(&history(Output::Value(1))), HistoryVerdict::Violated(_)));
+        assert_eq!(judge.judge(&history(Output::Value(2))), PropertyResult::Held);
+        assert!(matches!(judge.judge(&history(Output::Value(1))), PropertyResult::Violated(_)));
     }
 }

@@ -12,7 +12,7 @@ pub use derive_more::{self, Debug as CustomDebug, Display};
 pub use itertools::Itertools as _;
 pub use serde::Deserialize;
 pub use sim_core::chance::{DelayDistribution, Probability};
-pub use sim_core::check::{HistoryChecker, HistoryVerdict, Invariant, LivenessChecker, Step};
+pub use sim_core::check::{HistoryChecker, Invariant, LivenessChecker, Step};
 pub use sim_core::client::SingleReplyClient;
 pub use sim_core::context::{Context, Destination, Effect};
 pub use sim_core::explore::Exploration;
@@ -20,6 +20,7 @@ pub use sim_core::hash::content;
 pub use sim_core::history::History;
 pub use sim_core::id::{ClientId, MachineId, NodeId, NodeSet, RequestId};
 pub use sim_core::protocol::{Cluster, MessageKindId, Never, Protocol, RecoveredRecords};
+pub use sim_core::report::PropertyResult;
 pub use sim_core::rng::KeyedRng;
 pub use sim_core::subject::{
     self, ArgumentLimits, CheckerFactory, ConfigDiagnostics, CoveragePoint, DataAccess, DataEffect,

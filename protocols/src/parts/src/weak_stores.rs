@@ -2,7 +2,7 @@
 
 use sim_core::check::{CheckLimits, Verified};
 use sim_core::history::Outcome;
-use sim_core::report::PropertyResult;
+use sim_core::report::Evidence;
 
 use crate::kv::{Command, Kv, Output};
 use crate::prelude::*;
@@ -44,7 +44,7 @@ struct AsRegisters<O, R> {
 
 impl<O, R> AsRegisters<O, R> {
     /// Fails if a read returned siblings, which no register can do.
-    fn translate(&mut self, history: &History<O, R>) -> Result<(), String> {
+    fn translate(&mut self, history: &History<O, R>) -> Result<(), Evidence> {
         let mut events = BTreeMap::new();
         for operation in history.operations() {
             let Some(command) = (self.command)(&operation.asked) else { continue };
@@ -57,9 +57,10 @@ impl<O, R> AsRegisters<O, R> {
                     [value] => Outcome::Ok(Output::Value(value)),
                     ref siblings => {
                         let siblings = siblings.iter().join(" and ");
-                        return Err(format!(
+                        let text = format!(
                             "{id} {command:?} returned {siblings}, but a register has only one value"
-                        ));
+                        );
+                        return Err(Evidence::wrong_reply(id, text));
                     }
                 },
                 (Outcome::Ok(_), _) => Outcome::Ok(Output::Done),
@@ -81,22 +82,14 @@ impl<O, R> AsRegisters<O, R> {
 }
 
 impl<O, R> HistoryChecker<O, R> for AsRegisters<O, R> {
-    fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
-        self.evaluate(history).into()
+    fn judge(&mut self, history: &History<O, R>) -> PropertyResult {
+        self.judge_within(history, CheckLimits::default())
     }
 
-    fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
-        self.evaluate_within(history, CheckLimits::default())
-    }
-
-    fn evaluate_within(
-        &mut self,
-        history: &History<O, R>,
-        limits: CheckLimits<'_>,
-    ) -> PropertyResult {
+    fn judge_within(&mut self, history: &History<O, R>, limits: CheckLimits<'_>) -> PropertyResult {
         match self.translate(history) {
-            Ok(()) => self.inner.evaluate_within(&self.registers, limits),
-            Err(message) => HistoryVerdict::Violated(message).into(),
+            Ok(()) => self.inner.judge_within(&self.registers, limits),
+            Err(evidence) => evidence.into(),
         }
     }
 
@@ -122,7 +115,7 @@ mod tests {
                 history.complete(id.client, Outcome::Ok(read.clone()), Time::ZERO);
             }
             let verdict = checker(Clone::clone, Clone::clone).judge(&history);
-            assert_eq!(verdict == HistoryVerdict::Holds, holds, "{read:?}");
+            assert_eq!(verdict == PropertyResult::Held, holds, "{read:?}");
         }
     }
 }

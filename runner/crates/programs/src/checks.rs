@@ -12,7 +12,7 @@ mod verified;
 mod workloads;
 
 use serde_json::Value;
-use sim_core::check::{CheckLimits, HistoryChecker, HistoryVerdict, Verified};
+use sim_core::check::{CheckLimits, HistoryChecker, Verified};
 use sim_core::history::{History, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 use sim_core::subject::{CheckerFactory, Property};
@@ -181,15 +181,11 @@ struct FnChecker<F> {
 impl<F: Fn(&History<Operation, OperationResult>, CheckLimits<'_>) -> PropertyResult>
     HistoryChecker<Operation, OperationResult> for FnChecker<F>
 {
-    fn judge(&mut self, history: &History<Operation, OperationResult>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Operation, OperationResult>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Operation, OperationResult>) -> PropertyResult {
         (self.check)(history, CheckLimits::default())
     }
 
-    fn evaluate_within(
+    fn judge_within(
         &mut self,
         history: &History<Operation, OperationResult>,
         limits: CheckLimits<'_>,

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use super::counterexample::Counterexample;
 use super::{Access, CommitStatus, ConsistencyModel, RequiredOrder, TransactionHistory, Verdict};
-use crate::check::{HistoryChecker, HistoryVerdict, Verified};
+use crate::check::{HistoryChecker, Verified};
 use crate::observe::history::{self, GenericOperation, History, Operation, Outcome, Value};
 use crate::values::id::RequestId;
 use crate::values::report::{PropertyResult, ReasonKind};
@@ -25,7 +25,8 @@ pub type OperationConverter<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Gene
 ///
 /// ```
 /// use sim_core::check::consistency::{RequiredOrder, ConsistencyModel, ListAppendChecker};
-/// use sim_core::check::{HistoryChecker, HistoryVerdict};
+/// use sim_core::check::HistoryChecker;
+/// use sim_core::report::PropertyResult;
 /// use sim_core::history::{Access, History, Outcome, GenericOperation, Value};
 /// use sim_core::id::RequestId;
 /// # use sim_core::{Time, id::ClientId};
@@ -54,8 +55,8 @@ pub type OperationConverter<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Gene
 ///     history.complete(client, Outcome::Ok(vec![]), Time::ZERO);
 /// }
 /// let verdict = |level| ListAppendChecker::new(level, RequiredOrder::Time, reading).judge(&history);
-/// assert_eq!(verdict(ConsistencyModel::Snapshot), HistoryVerdict::Holds);
-/// assert!(matches!(verdict(ConsistencyModel::Serializable), HistoryVerdict::Violated(_)));
+/// assert_eq!(verdict(ConsistencyModel::Snapshot), PropertyResult::Held);
+/// assert!(matches!(verdict(ConsistencyModel::Serializable), PropertyResult::Violated(_)));
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct ListAppendChecker<O, R> {
@@ -82,11 +83,7 @@ impl<O, R> ListAppendChecker<O, R> {
 const BUDGET: u64 = 50_000_000;
 
 impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O, R> {
-    fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
+    fn judge(&mut self, history: &History<O, R>) -> PropertyResult {
         let operations = history.operations();
         // Convert one operation at a time. Each read returns a whole list, so together they take quadratic space.
         let record = |operation| TransactionRecord::of(operation, self.reading);

@@ -100,11 +100,7 @@ pub(crate) fn counter_bounds_checker() -> Box<dyn HistoryChecker<Command, Reply>
 struct CounterBoundsChecker;
 
 impl HistoryChecker<Command, Reply> for CounterBoundsChecker {
-    fn judge(&mut self, history: &History<Command, Reply>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Command, Reply>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Command, Reply>) -> PropertyResult {
         // Collect the reads and sort them by completion time. They must be checked in that order, but the history is
         // ordered by invocation time.
         let operations = history.operations();
@@ -199,10 +195,10 @@ mod tests {
             history.invoke(request(3), Command::Increment(9), at(5));
             counter_bounds_checker().judge(&history)
         };
-        assert_eq!([0, 5].map(judge), [HistoryVerdict::Holds, HistoryVerdict::Holds]);
+        assert_eq!([0, 5].map(judge), [PropertyResult::Held, PropertyResult::Held]);
         let expected =
             "c1#2 read 6, but the updates requested by then allow only values from 0 to 5";
-        assert_eq!(judge(6), HistoryVerdict::Violated(expected.into()));
-        assert_ne!(judge(-1), HistoryVerdict::Holds);
+        assert_eq!(judge(6), Evidence::wrong_reply(request(2), expected).into());
+        assert_ne!(judge(-1), PropertyResult::Held);
     }
 }

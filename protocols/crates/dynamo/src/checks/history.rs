@@ -26,11 +26,7 @@ fn at_quorum(operation: &Operation<Request, OperationResult>) -> Option<(Key, &O
 }
 
 impl HistoryChecker<Request, OperationResult> for NoStaleQuorumReads {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
         let mut ended: Vec<_> = history
             .operations()
             .iter()
@@ -73,11 +69,7 @@ impl HistoryChecker<Request, OperationResult> for NoStaleQuorumReads {
 pub struct NoReadsOfRejectedWrites;
 
 impl HistoryChecker<Request, OperationResult> for NoReadsOfRejectedWrites {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
         let (mut refused, mut written) = (BTreeMap::new(), BTreeSet::new());
         for operation in history.operations() {
             let ClientOperation::Command { command: Command::Put { key, value }, .. } =

@@ -29,11 +29,7 @@ struct Checker {
 }
 
 impl HistoryChecker<Command, List> for Checker {
-    fn judge(&mut self, history: &History<Command, List>) -> HistoryVerdict {
-        self.evaluate(history).into()
-    }
-
-    fn evaluate(&mut self, history: &History<Command, List>) -> PropertyResult {
+    fn judge(&mut self, history: &History<Command, List>) -> PropertyResult {
         self.verified = Verified::NOTHING;
         let mut lists = BTreeMap::<Key, ListHistory<'_>>::new();
         for operation in history.operations() {

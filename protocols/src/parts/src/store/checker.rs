@@ -43,19 +43,11 @@ struct Checker<Q: Routed, R: Routed> {
 }
 
 impl<Q: Routed, R: Routed> HistoryChecker<Q, R> for Checker<Q, R> {
-    fn judge(&mut self, history: &History<Q, R>) -> HistoryVerdict {
-        self.evaluate(history).into()
+    fn judge(&mut self, history: &History<Q, R>) -> PropertyResult {
+        self.judge_within(history, CheckLimits::default())
     }
 
-    fn evaluate(&mut self, history: &History<Q, R>) -> PropertyResult {
-        self.evaluate_within(history, CheckLimits::default())
-    }
-
-    fn evaluate_within(
-        &mut self,
-        history: &History<Q, R>,
-        limits: CheckLimits<'_>,
-    ) -> PropertyResult {
+    fn judge_within(&mut self, history: &History<Q, R>, limits: CheckLimits<'_>) -> PropertyResult {
         self.verified = Verified::NOTHING;
         let registers = history.project(|it| it.route().left(), |it| it.route().left());
         let lists = history.project(|it| it.route().right(), |it| it.route().right());
@@ -63,8 +55,7 @@ impl<Q: Routed, R: Routed> HistoryChecker<Q, R> for Checker<Q, R> {
             (Ok(registers), Ok(lists)) => (registers, lists),
             (Err(mismatch), _) | (_, Err(mismatch)) => return wrong_kind(mismatch).into(),
         };
-        let results =
-            (self.registers.evaluate_within(&registers, limits), self.lists.evaluate(&lists));
+        let results = (self.registers.judge_within(&registers, limits), self.lists.judge(&lists));
         self.verified += self.registers.verified(&registers).unwrap_or_default();
         self.verified += self.lists.verified(&lists).unwrap_or_default();
         match results {

@@ -63,9 +63,7 @@ fn both_parts_of_a_mixed_history_are_checked() {
         let script = format!("append x 2 => [2]; put x 1 => done; {reads}");
         let (mut checker, history) = (Store::checker(), sequential_history(&OPERATIONS, &script));
         let with_admin = sequential_history(&OPERATIONS_WITH_ADMIN, &script);
-        for result in
-            [checker.evaluate(&history), Store::checker_with_admin().evaluate(&with_admin)]
-        {
+        for result in [checker.judge(&history), Store::checker_with_admin().judge(&with_admin)] {
             match (result, holds) {
                 (PropertyResult::Held, true) | (PropertyResult::Violated(_), false) => {}
                 (result, _) => panic!("{script}: {result:?}"),

@@ -122,7 +122,7 @@ impl<'a> PropertyChecks<'a> {
             let panic = panic.filter(|_| property == builtin::NO_PANIC);
             run.origin = Origin { machine: stop.seat, panic };
             let result = self.interpret(result, &run.origin);
-            let result = text_results::of_stop(property, stop.seat.is_some(), result);
+            let result = text_results::of_stop(result);
             let is_expected = matches!(result, PropertyResult::Violated(_))
                 && self.expects_violation_of(property);
             run.set(property, result);
@@ -211,7 +211,7 @@ impl<'a> PropertyChecks<'a> {
                     Some(within) if property == builtin::ANSWERED_WITHIN => {
                         reply_deadline::check(simulation, within)
                     }
-                    _ => simulation.evaluate_within(property, limits),
+                    _ => simulation.judge(property, limits),
                 });
                 panics::quietly(|| catch_unwind(evaluate))
             });
@@ -239,7 +239,7 @@ impl<'a> PropertyChecks<'a> {
                     Evidence::new(FailureKind::CheckerPanic, text).into()
                 }
             };
-            match text_results::of_history(property, self.interpret(result, &origin)) {
+            match self.interpret(result, &origin) {
                 PropertyResult::Violated(evidence) => {
                     let is_panic = evidence.kind == FailureKind::CheckerPanic;
                     run.origin = origin;

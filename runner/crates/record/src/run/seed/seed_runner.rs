@@ -160,9 +160,10 @@ pub(super) mod tests {
 
     use super::*;
     use crate::run::process::panics;
-    use sim_core::check::{HistoryChecker, HistoryVerdict};
+    use sim_core::check::HistoryChecker;
     use sim_core::engine::{self, RunnableSubject};
     use sim_core::history::History;
+    use sim_core::report::PropertyResult;
     use sim_core::report::ReasonKind;
     use sim_core::subject::{OperationsOf, Property, Subject};
     use sim_protocols::raft::RaftSubject;
@@ -200,10 +201,10 @@ pub(super) mod tests {
     struct PanickingChecker;
 
     impl<O, R> HistoryChecker<O, R> for PanickingChecker {
-        fn judge(&mut self, _: &History<O, R>) -> HistoryVerdict {
+        fn judge(&mut self, _: &History<O, R>) -> PropertyResult {
             static HAS_PANICKED: AtomicBool = AtomicBool::new(false);
             assert!(HAS_PANICKED.swap(true, Ordering::Relaxed), "I give up");
-            HistoryVerdict::Holds
+            PropertyResult::Held
         }
     }
 

@@ -1,15 +1,12 @@
 //! Converts the results of the interfaces that report a failure as a `String`, such as `Invariant::check`.
 
-mod anomaly;
-
-use sim_core::check::builtin::{ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT};
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 
 use crate::trace::named_operations::operations_blamed;
 
 /// Converts the result with which a run stopped, if it is the text of an `Invariant`, a `LivenessChecker`, a panic or
 /// `fail_node`.
-pub(crate) fn of_stop(property: &str, is_in_step: bool, result: PropertyResult) -> PropertyResult {
+pub(crate) fn of_stop(result: PropertyResult) -> PropertyResult {
     let PropertyResult::Violated(mut evidence) = result else { return result };
     match &mut evidence.kind {
         // A node that does not use `stop_run` ends its run as inconclusive with this prefix.
@@ -21,28 +18,8 @@ pub(crate) fn of_stop(property: &str, is_in_step: bool, result: PropertyResult) 
             with_named_requests(evidence)
         }
         FailureKind::Invariant | FailureKind::Panic => with_named_requests(evidence),
-        FailureKind::Unclassified => classify(property, is_in_step, evidence),
         _ => evidence.into(),
     }
-}
-
-/// Converts the result of a history checker, if it is the text of a `HistoryVerdict`.
-pub(crate) fn of_history(property: &str, result: PropertyResult) -> PropertyResult {
-    match result {
-        PropertyResult::Violated(evidence) if evidence.kind == FailureKind::Unclassified => {
-            classify(property, false, evidence)
-        }
-        typed => typed,
-    }
-}
-
-/// Gives unclassified evidence the anomaly and the requests that its text names.
-fn classify(property: &str, is_in_step: bool, mut evidence: Evidence) -> PropertyResult {
-    if !is_in_step && ![ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT].contains(&property) {
-        let name = anomaly::named(&evidence.text).map(|name| name.to_owned().into());
-        evidence.kind = name.map_or(FailureKind::WrongReply, FailureKind::Anomaly);
-    }
-    with_named_requests(evidence)
 }
 
 fn with_named_requests(evidence: Evidence) -> PropertyResult {
@@ -70,18 +47,10 @@ mod tests {
         let result =
             |kind| PropertyResult::from(Evidence::new(kind, "lost element: c3#17 added 1"));
         let typed = result(FailureKind::WrongReply);
-        assert_eq!(of_history("set", typed.clone()), typed);
-        assert_eq!(of_stop("set", true, typed.clone()), typed);
-        for (converted, kind) in [
-            (
-                of_history("set", result(FailureKind::Unclassified)),
-                FailureKind::Anomaly("lost element".into()),
-            ),
-            (of_stop("set", true, result(FailureKind::Invariant)), FailureKind::Invariant),
-        ] {
-            let PropertyResult::Violated(evidence) = converted else { panic!("{converted:?}") };
-            assert_eq!(evidence.kind, kind);
-            assert_eq!(evidence.requests[0].to_string(), "c3#17");
-        }
+        assert_eq!(of_stop(typed.clone()), typed);
+        let converted = of_stop(result(FailureKind::Invariant));
+        let PropertyResult::Violated(evidence) = converted else { panic!("{converted:?}") };
+        assert_eq!(evidence.kind, FailureKind::Invariant);
+        assert_eq!(evidence.requests[0].to_string(), "c3#17");
     }
 }

@@ -217,7 +217,7 @@ pub(super) fn render(
     };
     if let Some(Violation { property, time, event, seat, message }) = violation {
         report.detected = DetectionPoint { time, event, machine: seat };
-        report.results.push((property, Evidence::new(FailureKind::Unclassified, message).into()));
+        report.results.push((property, Evidence::new(FailureKind::WrongReply, message).into()));
     }
     let mut output = Vec::new();
     let recorder = recorder.borrow();
