@@ -93,7 +93,7 @@ pub struct ExplorationModel<P: Protocol, C: Client<P>> {
     /// The nodes and their configs.
     pub cluster: Cluster<P::Config>,
     /// The client requests. Each client sends its requests in order, one at a time, but requests from different clients
-    /// can interleave in any way. Any expected results in the script are not checked.
+    /// can interleave in any way. Their expected results are only checked on request.
     pub script: Vec<ScriptedTask<C::Task, C::Told>>,
     /// The invariants to check, each paired with its name.
     pub invariants: Vec<(&'static str, Box<dyn ExplorableInvariant<P>>)>,
@@ -102,6 +102,10 @@ pub struct ExplorationModel<P: Protocol, C: Client<P>> {
     /// Decides whether two nodes are interchangeable, for symmetry reduction. See
     /// [`Subject::alike`](crate::subject::Subject::alike).
     pub alike: fn(&Cluster<P::Config>, NodeId, NodeId) -> bool,
+    /// Decides whether a reply reports a failure. See [`Subject::is_failure`](crate::subject::Subject::is_failure).
+    pub is_failure: fn(&C::Told) -> bool,
+    /// Decides whether a reply is of the named [kind](crate::subject::Subject::REPLY_KINDS).
+    pub is_of_kind: fn(&C::Told, &str) -> bool,
 }
 
 impl<P: Protocol, C: Client<P>> ExplorationModel<P, C> {
@@ -116,6 +120,8 @@ impl<P: Protocol, C: Client<P>> ExplorationModel<P, C> {
             invariants,
             budget: StateSpaceBounds::default(),
             alike: |_, _, _| false,
+            is_failure: |_| false,
+            is_of_kind: |_, _| false,
         }
     }
 }
@@ -186,13 +192,6 @@ impl Exploration {
         checks_script: bool,
     ) -> Self {
         self.search.steps.check_clients(Box::new(checkers), checks_script);
-        self
-    }
-
-    /// Replaces the expectations of the script with a `ScriptChecker` for the client's results.
-    #[cfg(feature = "serde")]
-    pub(crate) fn with_script_checker(mut self, checker: Box<dyn std::any::Any>) -> Self {
-        self.search.steps.set_script_checker(checker);
         self
     }
 

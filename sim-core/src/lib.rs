@@ -20,7 +20,7 @@
 //! # Example
 //!
 //! ```
-//! use sim_core::client::{ExpectedOutcome, SingleReplyClient, ScriptedTask};
+//! use sim_core::client::{Expectation, SingleReplyClient, ScriptedTask};
 //! use sim_core::fault::{Fault, FaultKind};
 //! use sim_core::world::EnvironmentSettings;
 //! use sim_core::{Cluster, Duration, NodeId, MachineId, SimulationSetup, Simulation, Time};
@@ -34,7 +34,7 @@
 //!
 //! let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
 //! let mut setup = SimulationSetup::<MaxGossipNode, SingleReplyClient<MaxGossipNode>>::new(1, world, cluster);
-//! let (through, expect) = (NodeId(0), Some(ExpectedOutcome::Value(7)));
+//! let (through, expect) = (NodeId(0), Some(Expectation::Reply(7)));
 //! setup.script.push(ScriptedTask { at: at(1), through, task: 7, expect });
 //!
 //! let mut run = Simulation::new(setup);

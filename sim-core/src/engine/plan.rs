@@ -1,12 +1,13 @@
 //! A type-erased description of a run, which refers to protocol-specific values by ID.
 
+use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::rc::Rc;
 use std::sync::Arc;
 
 use super::admin::AdminRequests;
 use crate::check::durability::Exemption;
-use crate::contract::client::{ScriptExpectations, ScriptedTask};
+use crate::contract::client::{Expectation, ScriptedTask};
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
 use crate::environment::timing::TimingPlan;
@@ -97,9 +98,8 @@ pub struct RunPlan {
     pub swaps_a_reply: bool,
     /// Scripted client tasks that run at fixed times, with their expected results.
     pub script: Vec<ScriptedTask<TaskId, ResultId>>,
-    /// If this is not empty and `demands` lists the property `script`, it replaces the expected results in `script`.
-    #[doc(hidden)]
-    pub expectations: ScriptExpectations<ResultId>,
+    /// The expected results of the tasks of workload clients. The tasks of each client are numbered from 1.
+    pub client_expectations: BTreeMap<RequestId, Expectation<ResultId>>,
     /// The properties to check. History properties are checked separately after the run, by calling
     /// [`judge`](super::Simulator::judge).
     pub demands: Vec<RequiredProperty>,
@@ -215,7 +215,7 @@ impl RunPlan {
             spare_clients: 0,
             swaps_a_reply: false,
             script: Vec::new(),
-            expectations: ScriptExpectations::new(),
+            client_expectations: BTreeMap::new(),
             demands: Vec::new(),
             restore_check: None,
             reply_within: None,

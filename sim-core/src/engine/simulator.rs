@@ -15,7 +15,7 @@ use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource}
 use super::value_store::TypedValueStore;
 use crate::check::durability::{RestoreAudit, TwinChecker};
 use crate::check::{CheckLimits, Verified, Violation, builtin};
-use crate::contract::client::ErrorReply;
+use crate::contract::client::{ErrorReply, ScriptPosition};
 use crate::contract::protocol::Protocol;
 use crate::contract::supervision::SleepSites;
 use crate::environment::timing::TimingLog;
@@ -53,20 +53,14 @@ use crate::values::time::{Duration, Time};
 /// ```
 pub trait Simulator {
     /// Whether the protocol is a service. See [`Protocol::IS_SERVICE`].
-    fn is_service(&self) -> bool {
-        false
-    }
+    fn is_service(&self) -> bool;
     /// If the run's plan [asks for it](RunPlan::seeds_hash_maps), returns the seed for the keys of hash maps. The caller
     /// must apply it, because the keys belong to the thread.
-    fn hash_seed(&self) -> Option<u64> {
-        None
-    }
+    fn hash_seed(&self) -> Option<u64>;
     /// Returns a cell that holds, for the rest of this run, the monotonic clock and the wall clock of the node whose
     /// code is running. Returns `None` for nodes that get their clocks from a simulated operating system.
     #[doc(hidden)]
-    fn share_clocks(&mut self) -> Option<Rc<Cell<(Time, Time)>>> {
-        None
-    }
+    fn share_clocks(&mut self) -> Option<Rc<Cell<(Time, Time)>>>;
     /// Starts a new run, discarding the previous one.
     fn begin(&mut self, plan: RunPlan);
     /// Attaches an observer to the current run.
@@ -75,17 +69,11 @@ pub trait Simulator {
     fn run(&mut self);
     /// Processes at most `events` events, and returns `true` if the run is not yet finished. A simulator that cannot be
     /// interrupted [runs](Self::run) to the end instead.
-    fn run_some(&mut self, events: u64) -> bool {
-        let _ = events;
-        self.run();
-        false
-    }
+    fn run_some(&mut self, events: u64) -> bool;
 
     /// Returns the interface for continuing a finished run, if the simulator has one.
     #[doc(hidden)]
-    fn continuation(&mut self) -> Option<&mut dyn Continuation> {
-        None
-    }
+    fn continuation(&mut self) -> Option<&mut dyn Continuation>;
 
     /// Returns the environment of the run.
     fn world(&self) -> &EnvironmentSettings;
@@ -104,29 +92,18 @@ pub trait Simulator {
     fn judged_goals(&self) -> Vec<&'static str>;
     /// If a liveness property could not be checked because its precondition was not met, returns the property's name
     /// and the reason.
-    fn unchecked_goal(&self) -> Option<(&'static str, String)> {
-        None
-    }
+    fn unchecked_goal(&self) -> Option<(&'static str, String)>;
     /// Returns the [missing occasion](crate::check::LivenessChecker::missing_occasion) of a liveness property.
-    fn missing_occasion(&self, property: &str) -> Option<&'static str> {
-        let _ = property;
-        None
-    }
+    fn missing_occasion(&self, property: &str) -> Option<&'static str>;
     /// Returns what `state_is_restored` has seen, if the plan asks for that property and it applies to the protocol.
     #[doc(hidden)]
-    fn restore_audit(&self) -> Option<Ref<'_, RestoreAudit>> {
-        None
-    }
+    fn restore_audit(&self) -> Option<Ref<'_, RestoreAudit>>;
     /// Names each kind of timer that a node has set, and says whether one of that kind has fired.
     #[doc(hidden)]
-    fn timer_kinds(&self) -> Vec<(String, bool)> {
-        Vec::new()
-    }
+    fn timer_kinds(&self) -> Vec<(String, bool)>;
     /// Returns the positions at which a service has waited for a timer, and whether one of those waits has ended.
     #[doc(hidden)]
-    fn sleep_sites(&self) -> Vec<(&'static Location<'static>, bool)> {
-        Vec::new()
-    }
+    fn sleep_sites(&self) -> Vec<(&'static Location<'static>, bool)>;
     /// Returns a hash of all events so far.
     fn fingerprint(&self) -> u64;
     /// Counters of events, messages and faults.
@@ -139,35 +116,22 @@ pub trait Simulator {
     fn role(&self, seat: MachineId) -> Option<&'static str>;
 
     /// Returns the last time at which a fault began or ended.
-    fn last_fault(&self) -> Time {
-        self.world().calm_from()
-    }
+    fn last_fault(&self) -> Time;
     /// Whether a fault was still active when the run reached its end.
-    fn has_lasting_fault(&self) -> bool {
-        false
-    }
+    fn has_lasting_fault(&self) -> bool;
     /// What became of the run's [`timing`](RunPlan::timing), if it has any.
     #[doc(hidden)]
-    fn timing(&self) -> Option<&TimingLog> {
-        None
-    }
+    fn timing(&self) -> Option<&TimingLog>;
 
     /// Calls `show` with each client operation, in invocation order.
     fn operations(&self, show: &mut dyn FnMut(&OperationView<'_>));
     /// Returns what the operation at index `place` wrote and read. See [`Subject::data_flow`].
-    fn data_flow(&self, place: usize) -> DataFlow {
-        let _ = place;
-        DataFlow::OTHER
-    }
+    fn data_flow(&self, place: usize) -> DataFlow;
     /// Returns the arrival time of each request that has not been sent yet because its client is busy with an earlier
     /// request.
-    fn waiting(&self) -> Vec<Time> {
-        Vec::new()
-    }
+    fn waiting(&self) -> Vec<Time>;
     /// If [`RunPlan::swaps_a_reply`] is set and a reply was replaced, returns the kind of request that it answered.
-    fn swapped(&self) -> Option<&str> {
-        None
-    }
+    fn swapped(&self) -> Option<&str>;
     /// Returns the operation at index `place` in a protocol-independent form, for generic checkers and tools.
     fn reading(&self, place: usize) -> Option<GenericOperation>;
     /// Checks the run's history against the named property, and gives up at the given limits. The checker is
@@ -178,10 +142,7 @@ pub trait Simulator {
     fn judge(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult;
     /// Returns what the checker of `property` verified, after it has accepted the history. See
     /// [`HistoryChecker::verified`](crate::check::HistoryChecker::verified).
-    fn verified(&self, property: &str) -> Option<Verified> {
-        let _ = property;
-        None
-    }
+    fn verified(&self, property: &str) -> Option<Verified>;
     /// Returns this run's value for the protocol-defined quantity called `name`.
     fn quantity(&self, name: &str) -> Option<MetricValue>;
 }
@@ -463,10 +424,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         let (timing, seed) = (plan.timing.take(), plan.seed);
         let traffic = std::mem::take(&mut plan.traffic);
         let (begins_when_free, swaps_a_reply) = (plan.begins_when_free, plan.swaps_a_reply);
-        let has_expectations = !plan.expectations.is_empty()
-            && plan.demands.iter().any(|demand| demand.property == builtin::SCRIPT);
-        let script_checker =
-            has_expectations.then(|| self.terms.script_checker(&plan.expectations));
+        let client_expectations = std::mem::take(&mut plan.client_expectations);
         let admin = AdminWorkload::take_from(&mut plan);
         let admin_tasks = admin.as_ref().map(|admin| Rc::clone(&admin.tasks));
         let restore_check = plan.restore_check.take();
@@ -487,8 +445,11 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
             }
             empty => empty.insert(Simulation::new(setup)),
         };
-        if let Some(checker) = script_checker {
-            simulation.script_checker = checker;
+        let checker = &mut simulation.script_checker;
+        checker.is_failure = S::is_failure;
+        checker.is_of_kind = TypedValueStore::<S>::is_of_kind;
+        for (id, expected) in client_expectations {
+            checker.expected.insert(ScriptPosition::Listed(id), self.terms.expectation(expected));
         }
         if const { !S::SOMETIMES.is_empty() } {
             simulation.watch_points(S::SOMETIMES);

@@ -7,7 +7,7 @@ use super::drawn::{RequestGeneratorArgs, distinct_requests};
 use super::plan::{ConfigId, ResultId, TaskId};
 use super::simulator::{Simulator, TypedSimulator};
 use crate::check::builtin;
-use crate::contract::client::{ExpectedOutcome, ScriptChecker, ScriptExpectations, ScriptedTask};
+use crate::contract::client::{Expectation, ScriptedTask};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::world::EnvironmentSettings;
 use crate::explore::{Exploration, ExplorationModel, StateSpaceBounds};
@@ -132,16 +132,6 @@ pub trait ValueStore {
         properties: &[&'static str],
         budget: &StateSpaceBounds,
     ) -> Option<Exploration>;
-    /// Replaces the expected results of an [exploration](Self::exploration). Returns `None` if the store cannot do so.
-    #[doc(hidden)]
-    fn with_expectations(
-        &self,
-        exploration: Exploration,
-        expected: &ScriptExpectations<ResultId>,
-    ) -> Option<Exploration> {
-        let _ = (exploration, expected);
-        None
-    }
     /// Creates a simulator that uses this store to look up the config, task and result IDs in each `RunPlan`.
     fn simulator(&self) -> Box<dyn Simulator + '_>;
 }
@@ -219,33 +209,18 @@ impl<S: Subject> TypedValueStore<S> {
         &self,
         line: &ScriptedTask<TaskId, ResultId>,
     ) -> ScriptedTask<TaskOf<S>, ResultOf<S>> {
-        let expect = line.expect.as_ref().map(|expected| match expected {
-            ExpectedOutcome::Ok => ExpectedOutcome::Ok,
-            ExpectedOutcome::Refused => ExpectedOutcome::Refused,
-            ExpectedOutcome::NotOk => ExpectedOutcome::NotOk,
-            ExpectedOutcome::Value(result) => {
-                ExpectedOutcome::Value(self.results[result.0].clone())
-            }
-        });
+        let expect = line.expect.map(|expected| self.expectation(expected));
         let task = self.task_of(line.task).clone();
         ScriptedTask { at: line.at, through: line.through, task, expect }
     }
 
-    pub(super) fn script_checker(
-        &self,
-        expectations: &ScriptExpectations<ResultId>,
-    ) -> ScriptChecker<ResultOf<S>> {
-        let mut expected = ScriptExpectations::new();
-        for (position, expectation) in expectations {
-            expected.insert(*position, expectation.map(|result| self.results[result.0].clone()));
-        }
-        ScriptChecker {
-            expected,
-            is_failure: S::is_failure,
-            is_of_kind: |reply, kind| {
-                S::REPLY_KINDS.iter().any(|(name, matches)| *name == kind && matches(reply))
-            },
-        }
+    pub(super) fn expectation(&self, expected: Expectation<ResultId>) -> Expectation<ResultOf<S>> {
+        expected.map(|result| self.results[result.0].clone())
+    }
+
+    /// Whether `reply` is of the [kind](Subject::REPLY_KINDS) with this name.
+    pub(super) fn is_of_kind(reply: &ResultOf<S>, kind: &str) -> bool {
+        S::REPLY_KINDS.iter().any(|(name, matches)| *name == kind && matches(reply))
     }
 
     fn parse(&self, text: &str, node: NodeByName<'_>) -> Result<TaskOf<S>, String> {
@@ -385,6 +360,8 @@ where
         model.script = script.iter().map(|line| self.scripted(line)).collect();
         model.budget = budget.clone();
         model.alike = S::alike;
+        model.is_failure = S::is_failure;
+        model.is_of_kind = Self::is_of_kind;
         let mut checkers = Vec::new();
         for property in S::PROPERTIES.iter().filter(|it| properties.contains(&it.name)) {
             match property.check {
@@ -396,14 +373,6 @@ where
             }
         }
         Some(begin(model).checking_clients(checkers, properties.contains(&builtin::SCRIPT)))
-    }
-
-    fn with_expectations(
-        &self,
-        exploration: Exploration,
-        expected: &ScriptExpectations<ResultId>,
-    ) -> Option<Exploration> {
-        Some(exploration.with_script_checker(Box::new(self.script_checker(expected))))
     }
 
     fn is_failure(&self, result: ResultId) -> bool {

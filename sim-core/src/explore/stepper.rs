@@ -28,9 +28,6 @@ pub(super) trait DynStepExecutor {
     /// the client's operation and result types.
     fn check_clients(&mut self, checkers: Box<dyn Any>, checks_script: bool);
 
-    /// Replaces the expectations of the script. `checker` must be a [`ScriptChecker`] for the client's results.
-    fn set_script_checker(&mut self, checker: Box<dyn Any>);
-
     /// Adds what the search has not been able to check or exercise to its result.
     fn report(&self, found: SearchResult) -> SearchReport;
 
@@ -141,7 +138,11 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecutor<P, C> {
             let is_local = invariant.cluster_condition().is_none();
             assert!(is_local, "`{name}` looks at all nodes, so a search cannot check it");
         }
-        let script_checker = ScriptChecker::of(&model.script);
+        let script_checker = ScriptChecker {
+            is_failure: model.is_failure,
+            is_of_kind: model.is_of_kind,
+            ..ScriptChecker::of(&model.script)
+        };
         let lines = model.script.into_iter().map(|ScriptedTask { at, through, task, .. }| {
             let client = clients[through.index()].expect("each line of the script has a client");
             ScriptLine { client, at, task: format!("{task:?}") }
@@ -407,11 +408,6 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepExecutor for StepExecuto
     fn check_clients(&mut self, checkers: Box<dyn Any>, checks_script: bool) {
         let checkers = checkers.downcast().expect("the checkers have the client's types");
         self.client_checks.enable(*checkers, checks_script);
-    }
-
-    fn set_script_checker(&mut self, checker: Box<dyn Any>) {
-        self.client_checks.script_checker =
-            *checker.downcast().expect("the checker has the client's result type");
     }
 
     fn report(&self, found: SearchResult) -> SearchReport {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use crate::common::*;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::check::{Violation, builtin};
-use sim_core::client::{ExpectedOutcome, ScriptedTask, SingleReplyClient};
+use sim_core::client::{Expectation, ScriptedTask, SingleReplyClient};
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::history::{Operation, Outcome};
 use sim_core::id::{ClientId, RequestId};
@@ -217,27 +217,26 @@ fn violated(run: &TestSimulation) -> Option<&'static str> {
 
 #[test]
 fn a_scripted_request_must_end_as_expected() {
-    let line = |expect: ExpectedOutcome<u64>| {
-        vec![ScriptedTask { expect: Some(expect), ..request(10, 0, 7) }]
-    };
-    type Case = (Handler, ExpectedOutcome<u64>, Option<&'static str>);
+    let line =
+        |expect: Expectation<u64>| vec![ScriptedTask { expect: Some(expect), ..request(10, 0, 7) }];
+    type Case = (Handler, Expectation<u64>, Option<&'static str>);
     let cases: [Case; 10] = [
-        (answers, ExpectedOutcome::Ok, None),
-        (answers, ExpectedOutcome::Value(8), None),
-        (answers, ExpectedOutcome::Value(7), Some(builtin::SCRIPT)),
-        (answers, ExpectedOutcome::NotOk, Some(builtin::SCRIPT)),
-        (answers, ExpectedOutcome::Refused, Some(builtin::SCRIPT)),
-        (redirects, ExpectedOutcome::Refused, None),
-        (redirects, ExpectedOutcome::NotOk, None),
-        (silent, ExpectedOutcome::NotOk, None),
-        (silent, ExpectedOutcome::Refused, Some(builtin::SCRIPT)),
-        (silent, ExpectedOutcome::Ok, Some(builtin::SCRIPT)),
+        (answers, Expectation::Success, None),
+        (answers, Expectation::Reply(8), None),
+        (answers, Expectation::Reply(7), Some(builtin::SCRIPT)),
+        (answers, Expectation::NotOk, Some(builtin::SCRIPT)),
+        (answers, Expectation::Refused, Some(builtin::SCRIPT)),
+        (redirects, Expectation::Refused, None),
+        (redirects, Expectation::NotOk, None),
+        (silent, Expectation::NotOk, None),
+        (silent, Expectation::Refused, Some(builtin::SCRIPT)),
+        (silent, Expectation::Success, Some(builtin::SCRIPT)),
     ];
     for (number, (handler, expect, violation)) in cases.into_iter().enumerate() {
         let (run, _) = scripted(&world(3, ms(1), 2_000), handler, line(expect));
         assert_eq!(violated(&run), violation, "case {number}: {:?}", run.violation());
     }
-    let (run, _) = scripted(&world(3, ms(1), 2_000), silent, line(ExpectedOutcome::Ok));
+    let (run, _) = scripted(&world(3, ms(1), 2_000), silent, line(Expectation::Success));
     let Violation { message, .. } = run.violation().unwrap();
     assert_eq!(message, "c1#1 7: expected ok, got no reply");
 }
@@ -248,20 +247,16 @@ fn a_scripted_request_that_has_not_ended_violates_the_script() {
         let line = ScriptedTask { expect: Some(expect), ..request(at, 0, 7) };
         scripted(&world(3, ms(1), 500), handler, vec![request(5, 0, 1), line]).0
     };
-    let under_way = run(10, ExpectedOutcome::Ok, silent);
+    let under_way = run(10, Expectation::Success, silent);
     assert_eq!(violated(&under_way), Some(builtin::SCRIPT));
     assert_eq!(under_way.violation().unwrap().message, "7: expected ok, but it did not complete");
     assert_eq!(
-        violated(&run(600, ExpectedOutcome::Value(1), answers)),
+        violated(&run(600, Expectation::Reply(1), answers)),
         Some(builtin::SCRIPT),
         "due after the end"
     );
-    assert_eq!(
-        violated(&run(10, ExpectedOutcome::NotOk, silent)),
-        None,
-        "it was never acknowledged"
-    );
-    assert_eq!(violated(&run(10, ExpectedOutcome::Ok, answers)), None);
+    assert_eq!(violated(&run(10, Expectation::NotOk, silent)), None, "it was never acknowledged");
+    assert_eq!(violated(&run(10, Expectation::Success, answers)), None);
 }
 
 #[test]
@@ -406,8 +401,7 @@ fn replies_are_not_checked_if_the_run_ends_before_they_are_due() {
 #[test]
 fn a_request_that_is_expected_to_fail_needs_no_answer() {
     let mut setup = test_setup(1, &world(3, ms(1), 4_000), silent);
-    setup.script =
-        vec![ScriptedTask { expect: Some(ExpectedOutcome::NotOk), ..request(1_500, 0, 7) }];
+    setup.script = vec![ScriptedTask { expect: Some(Expectation::NotOk), ..request(1_500, 0, 7) }];
     setup.reply_within = Some(ms(1_000));
     assert_eq!(simulate(setup).0.violation(), None);
 }

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use serde::Deserialize;
+use serde::de::Error;
+use serde::{Deserialize, Deserializer};
 use sim_os::CrashModel;
 
 use crate::flaw::Flaw;
@@ -13,7 +14,7 @@ use crate::service::ServiceKind;
 
 /// The settings of a node.
 #[derive(Clone, Debug, Default, Deserialize)]
-#[serde(try_from = "RawConfig")]
+#[serde(deny_unknown_fields, default, remote = "Self", expecting = "struct Config")]
 pub struct Config {
     /// The path of the program: a Linux executable, a script, or a module built for WASI.
     pub program: Option<Program>,
@@ -32,66 +33,6 @@ pub struct Config {
     /// The neighbours that each node is given in the `topology` message. If unset, that message is
     /// not sent.
     pub topology: Option<Topology>,
-}
-
-/// The config in the form in which it is written in a scenario. It has more fields than the public [`Config`], which
-/// cannot gain fields without breaking backward compatibility. During conversion, the extra settings are stored inside
-/// the config's [`Program`].
-#[derive(Default, Deserialize)]
-#[serde(deny_unknown_fields, default, rename = "Config", expecting = "struct Config")]
-struct RawConfig {
-    program: Option<Program>,
-    args: Vec<String>,
-    runtime: Runtime,
-    state: CheckedStateFields,
-    service: Option<ServiceKind>,
-    workload: Option<Workload>,
-    flaw: Option<Flaw>,
-    topology: Option<Topology>,
-    env: BTreeMap<String, String>,
-    fsync: FsyncSemantics,
-    image: Vec<String>,
-    strace: bool,
-    #[serde(deserialize_with = "crate::pause_mode::parse")]
-    pauses: sim_os::PauseMode,
-    pause_only: PauseList,
-}
-
-impl TryFrom<RawConfig> for Config {
-    type Error = String;
-
-    fn try_from(keys: RawConfig) -> Result<Self, String> {
-        let RawConfig { program, args, runtime, state, service, workload, flaw, topology, .. } =
-            keys;
-        let RawConfig { env, fsync, image, strace, pauses, pause_only, .. } = keys;
-        let options = ProgramOptions { env, fsync, image, strace, pauses, pause_only };
-        // `swarm: all` and `shrink` set the keys for pauses on all nodes, of which only some may run a program.
-        let pause_only = options.pause_only.clone();
-        let program = match program {
-            Some(program) => Some(program.with_options(options)?),
-            // Releases have accepted `fsync: ext4` without a program.
-            None if options
-                == ProgramOptions { fsync, pauses, pause_only, ..ProgramOptions::default() }
-                && fsync != FsyncSemantics::Posix
-                || service.is_some() =>
-            {
-                None
-            }
-            None => {
-                return Err(
-                    "`env`, `fsync`, `image` and `strace` only apply to a program; name one \
-                            with --program FILE"
-                        .into(),
-                );
-            }
-        };
-        Ok(Self { program, args, runtime, state, service, workload, flaw, topology })
-    }
-}
-
-/// Settings for the machine that a program runs on.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct ProgramOptions {
     /// The program's environment variables.
     pub(crate) env: BTreeMap<String, String>,
     pub(crate) fsync: FsyncSemantics,
@@ -99,11 +40,40 @@ pub(crate) struct ProgramOptions {
     pub(crate) image: Vec<String>,
     /// Whether to add a Linux program's system calls to the trace.
     pub(crate) strace: bool,
+    #[serde(deserialize_with = "crate::pause_mode::parse")]
     pub(crate) pauses: sim_os::PauseMode,
     pub(crate) pause_only: PauseList,
 }
 
-impl ProgramOptions {
+impl<'de> Deserialize<'de> for Config {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        // This calls the inherent function that `remote = "Self"` derives.
+        let config = Self::deserialize(deserializer)?;
+        config.validate().map_err(D::Error::custom)?;
+        Ok(config)
+    }
+}
+
+impl Config {
+    /// Checks that the settings of the machine suit the node's program, or its lack of one.
+    fn validate(&self) -> Result<(), String> {
+        if let Some(program) = &self.program {
+            return program.check_config(self);
+        }
+        // The keys for pauses are not among these, because `swarm: all` and `shrink` set them on all nodes, of which only
+        // some may run a program.
+        let needs_program = !self.env.is_empty()
+            || self.fsync == FsyncSemantics::Posix
+            || !self.image.is_empty()
+            || self.strace;
+        if needs_program && self.service.is_none() {
+            return Err("`env`, `fsync`, `image` and `strace` only apply to a program; name one \
+                        with --program FILE"
+                .into());
+        }
+        Ok(())
+    }
+
     /// Returns the environment variables as `NAME=value` strings. `SIM=1` is added so that a program can detect that it
     /// is running in this simulator. It can then send messages to the special node `sim`, which does not exist under
     /// Maelstrom.

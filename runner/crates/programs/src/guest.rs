@@ -12,7 +12,7 @@ use serde::Deserialize;
 use sim_core::{Duration, Time};
 use sim_os::{BuiltinFsEntry, Disk, Effect, FileSystem, FileSystemSettings, Machine, SyncTicket};
 
-use crate::config::{Config, ProgramOptions};
+use crate::config::Config;
 use crate::limits::WasmLimit;
 use crate::log::LogExcerpt;
 use crate::program::WasiModule;
@@ -85,13 +85,12 @@ impl WasiProcess {
     pub(crate) fn start(
         program: &WasiModule,
         config: &Config,
-        options: &ProgramOptions,
         disk: &Disk,
         random: ChaCha8Rng,
     ) -> Result<Self, Termination> {
         // The trace of a WASI program only shows the changes of its files.
         let settings = FileSystemSettings {
-            model: options.fsync.model(),
+            model: config.fsync.model(),
             stores_directories: false,
             is_limited: true,
         };
@@ -106,7 +105,7 @@ impl WasiProcess {
         let arguments =
             [std::slice::from_ref(&program.name), &packed.arguments, &config.args].concat();
         let mut environment = vec!["PWD=/".into(), "HOME=/".into()];
-        environment.extend(options.environment().chain(packed.environment.iter().cloned()));
+        environment.extend(config.environment().chain(packed.environment.iter().cloned()));
         let system =
             WasiState::new(&arguments, &environment, !program.polls, Machine::new(fs, random));
         let system = SharedWasiState(Arc::new(Mutex::new(system)));

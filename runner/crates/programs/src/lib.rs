@@ -145,10 +145,9 @@ impl Subject for MaelstromSubject {
                 let reason = "only a WASI module needs a runtime";
                 review.remark(node, ConfigDiagnosticKind::Ignored { key: "runtime" }, reason);
             }
-            if let Some(options) =
-                cluster.config(node).program.as_ref().and_then(Program::native_options)
-            {
-                pause_list::review(review, node, options.pauses, &options.pause_only);
+            let config = cluster.config(node);
+            if config.program.as_ref().and_then(Program::native_path).is_some() {
+                pause_list::review(review, node, config.pauses, &config.pause_only);
             } else {
                 let reason = "only the threads of a Linux program can pause";
                 for key in ["pauses", "pause_only"] {

@@ -9,7 +9,7 @@ use sim_linux::{Command, Guest, JobId, Notice, SDK_VARIABLES, StartKind};
 use sim_os::{Disk, Effect, SyncTicket};
 use sim_probe::assertions::AssertionOutcome;
 
-use crate::config::ProgramOptions;
+use crate::config::Config;
 use crate::log::LogExcerpt;
 use crate::reports::SdkAssertion;
 use crate::running::{RunningProgram, Termination};
@@ -43,31 +43,30 @@ impl Executable {
     pub(crate) fn start(
         &self,
         name: &str,
-        arguments: &[String],
-        options: &ProgramOptions,
+        config: &Config,
         disk: &Disk,
         random: ChaCha8Rng,
         is_first: bool,
     ) -> Result<Box<dyn RunningProgram>, Termination> {
         let machine = sim_linux::GuestOptions {
-            pauses: options.pauses,
+            pauses: config.pauses,
             hosts: vec![name.into()],
-            disk_model: options.fsync.model(),
-            trace_calls: options.strace,
+            disk_model: config.fsync.model(),
+            trace_calls: config.strace,
             sdk_channel_on_demand: Some(0),
             ..sim_linux::GuestOptions::default()
         };
-        let image = self.0.image(&options.image).map_err(Termination::Unsupported)?;
+        let image = self.0.image(&config.image).map_err(Termination::Unsupported)?;
         let mut guest = Guest::on_disk(image, machine, disk, random)?;
         guest.skip_searches_for_rare_races();
-        options.pause_only.0.iter().for_each(|pauses| guest.pause_only(pauses));
+        config.pause_only.0.iter().for_each(|pauses| guest.pause_only(pauses));
         let sdk_variables =
-            SDK_VARIABLES.iter().filter(|(name, _)| !options.env.contains_key(*name));
+            SDK_VARIABLES.iter().filter(|(name, _)| !config.env.contains_key(*name));
         let sdk_variables = sdk_variables.map(|(name, value)| format!("{name}={value}"));
         let command = Command {
             executable: self.0.clone(),
-            arguments: arguments.into(),
-            environment: options.environment().chain(sdk_variables).collect(),
+            arguments: config.args.clone(),
+            environment: config.environment().chain(sdk_variables).collect(),
             is_server: false,
         };
         // A restart happens at another time in each run, and Python reads the clock early on.

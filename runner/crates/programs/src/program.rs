@@ -10,7 +10,7 @@ use sim_core::hash::content;
 use sim_os::Disk;
 use wasmi::{ExternType, FuncType, Module};
 
-use crate::config::{Config, ProgramOptions};
+use crate::config::Config;
 #[cfg(feature = "compiler")]
 use crate::guest::compiler;
 use crate::guest::{WasiProcess, interpreter};
@@ -24,7 +24,6 @@ use crate::wasi::{self, FUNCTIONS};
 #[derive(Clone)]
 pub struct Program {
     loaded: Arc<LoadedProgram>,
-    options: ProgramOptions,
 }
 
 /// A program's code, with its path and hash.
@@ -85,7 +84,7 @@ impl Program {
         }
         let mut read = LOADED.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = read.get(path).filter(|known| known.hash == found) {
-            return Ok(Self { loaded: known.clone(), options: ProgramOptions::default() });
+            return Ok(Self { loaded: known.clone() });
         }
         let code = match Executable::new(path, &bytes) {
             Some(executable) => ProgramCode::Linux(executable?),
@@ -93,7 +92,7 @@ impl Program {
         };
         let loaded = Arc::new(LoadedProgram { path: path.into(), hash: found, code });
         read.insert(path.into(), loaded.clone());
-        Ok(Self { loaded, options: ProgramOptions::default() })
+        Ok(Self { loaded })
     }
 
     /// Returns the program's path if it is a Linux program.
@@ -101,19 +100,19 @@ impl Program {
         matches!(self.loaded.code, ProgramCode::Linux(_)).then_some(&self.loaded.path)
     }
 
-    /// Validates the options, and attaches them to the program.
-    pub(crate) fn with_options(self, options: ProgramOptions) -> Result<Self, String> {
+    /// Checks that the program can run with the settings in `config`.
+    pub(crate) fn check_config(&self, config: &Config) -> Result<(), String> {
         let is_invalid = |(name, value): &(&String, &String)| {
             name.is_empty() || name.contains(['=', '\0']) || value.contains('\0')
         };
-        if let Some((name, _)) = options.env.iter().find(is_invalid) {
+        if let Some((name, _)) = config.env.iter().find(is_invalid) {
             return Err(format!(
                 "{name:?} cannot be set in `env`; use a name without `=`, and no NUL characters"
             ));
         }
         match &self.loaded.code {
-            ProgramCode::Linux(executable) => executable.check_image(&options.image)?,
-            ProgramCode::Wasi(_) if options.strace || !options.image.is_empty() => {
+            ProgramCode::Linux(executable) => executable.check_image(&config.image)?,
+            ProgramCode::Wasi(_) if config.strace || !config.image.is_empty() => {
                 return Err(format!(
                     "{} is built for WASI; remove `image` and `strace`, which are for Linux programs",
                     self.loaded.path
@@ -121,12 +120,7 @@ impl Program {
             }
             ProgramCode::Wasi(_) => {}
         }
-        Ok(Self { options, ..self })
-    }
-
-    /// Returns the settings of the program's machine, or `None` if it is not a Linux program.
-    pub(crate) fn native_options(&self) -> Option<&ProgramOptions> {
-        self.native_path().map(|_| &self.options)
+        Ok(())
     }
 
     /// Starts the program on the named node, with the given disk contents.
@@ -140,10 +134,10 @@ impl Program {
     ) -> Result<Box<dyn RunningProgram>, Termination> {
         match &self.loaded.code {
             ProgramCode::Wasi(wasm) => {
-                Ok(Box::new(WasiProcess::start(wasm, config, &self.options, disk, random)?))
+                Ok(Box::new(WasiProcess::start(wasm, config, disk, random)?))
             }
             ProgramCode::Linux(executable) => {
-                executable.start(node, &config.args, &self.options, disk, random, is_first)
+                executable.start(node, config, disk, random, is_first)
             }
         }
     }

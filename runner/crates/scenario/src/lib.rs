@@ -29,18 +29,18 @@ pub mod rules;
 pub mod vocabulary;
 mod write;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
 
 use sim_core::chance::Probability;
 use sim_core::check::durability::Exemption;
-use sim_core::client::{ScriptExpectations, ScriptedTask};
+use sim_core::client::{Expectation, ScriptedTask};
 use sim_core::engine::{
     AdminRequests, ConfigId, CrashLimit, ProtocolMetadata, ResultId, TaskId, ValueStore,
 };
 use sim_core::explore::StateSpaceBounds;
-use sim_core::id::{MachineId, NodeId};
+use sim_core::id::{MachineId, NodeId, RequestId};
 use sim_core::protocol::Cluster;
 use sim_core::schedule::ScheduledDecision;
 use sim_core::swarm::SwarmSettings;
@@ -111,8 +111,8 @@ pub struct CompiledScenario {
     pub script: Vec<ScriptedTask<TaskId, ResultId>>,
     /// The scripted requests of each workload client, in chronological order. Empty if there are none.
     pub asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
-    /// What the requests in `script` and `asks` must return. The `expect` of a line in `script` only approximates this.
-    pub expectations: ScriptExpectations<ResultId>,
+    /// What the requests in `asks` must return. The requests of each client are numbered from 1.
+    pub client_expectations: BTreeMap<RequestId, Expectation<ResultId>>,
     /// The capacity limits of links and nodes.
     pub traffic: TrafficLimits,
     /// If set, every request must be answered within this time, even while faults are active.

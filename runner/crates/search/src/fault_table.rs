@@ -56,7 +56,7 @@ impl TablePlan {
         let rehearse = |scenario: &dyn PreparedScenario, seed, period| {
             let on_progress = on_progress.clone();
             let run = || scenario.rehearse(seed, period);
-            watch::watched_adaptively(move |_| on_progress(), run).flatten().unwrap_or_default()
+            watch::watched_adaptively(move |_| on_progress(), run).unwrap_or_default()
         };
         let (scenario, limit) = &self.startup;
         let (mut template, seeds) =

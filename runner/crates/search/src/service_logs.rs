@@ -51,7 +51,7 @@ impl LogQuotes {
         let recorder = Arc::new(LogRecorder::default());
         let listener = Some(Arc::clone(&recorder) as Arc<dyn Listener>);
         let report =
-            scenario.inspect(failure.seed, &Inspection { listener, ..Inspection::default() })?;
+            scenario.inspect(failure.seed, &Inspection { listener, ..Inspection::default() });
         if report.fingerprint != failure.fingerprint {
             return None;
         }

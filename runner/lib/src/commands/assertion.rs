@@ -76,7 +76,7 @@ fn failure_of(
     if verdict.kind() == VerdictKind::Passed {
         return Ok(None);
     }
-    // Say "broken" instead of "violated" for backward compatibility: the tests that `sim new` generates match this
+    // Say "broken" instead of "violated", because the tests that `sim new` generates match this
     // message with `#[should_panic = "PROPERTY was broken"]`.
     let text = |reason: &VerdictReason| match reason.kind {
         VerdictReasonKind::Violation => describe_violations(summary, false, "broken"),

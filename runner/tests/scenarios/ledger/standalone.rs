@@ -42,7 +42,7 @@ pub(super) fn differences(row: &Row) -> Vec<String> {
                     other => Some((property, format!("{other:?}"))),
                 });
             let results = Vec::from_iter(results);
-            (scenario.rules_of(seed).expect("it is compiled"), report.fingerprint, results)
+            (scenario.rules_of(seed), report.fingerprint, results)
         };
         let (original, written) = (describe(&*swarm), describe(&*standalone));
         (original != written).then(|| format!("seed {seed}:\n  {original:?}\n  {written:?}"))

@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use super::{ExpectedOutcome, ScriptedTask};
+use super::ScriptedTask;
 use crate::values::id::RequestId;
 use crate::values::outcome::Outcome;
 
-/// The `expect` of a scripted request. Unlike an [`ExpectedOutcome`], it can depend on what a reply means.
+/// The expected outcome of a scripted request.
 ///
 /// ```
-/// use sim_core::client::{Expectation, ExpectedOutcome};
+/// use sim_core::client::Expectation;
 ///
 /// assert!(Expectation::Reply(7).needs_reply());
-/// assert_eq!(Expectation::<u64>::NoReply.to_released(), ExpectedOutcome::NotOk);
+/// assert!(!Expectation::<u64>::NoReply.needs_reply());
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -40,10 +40,9 @@ pub type ReplyKind<R> = (&'static str, fn(&R) -> bool);
 /// Identifies a scripted request.
 ///
 /// ```
-/// use sim_core::client::{Expectation, ScriptExpectations, ScriptPosition};
+/// use sim_core::client::ScriptPosition;
 ///
-/// let expected = ScriptExpectations::from([(ScriptPosition::Line(0), Expectation::Reply(7))]);
-/// assert!(!expected.contains_key(&ScriptPosition::Line(1)));
+/// assert!(ScriptPosition::Line(0) < ScriptPosition::Line(1));
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -54,26 +53,10 @@ pub enum ScriptPosition {
     Listed(RequestId),
 }
 
-/// The expectations of a script.
-pub type ScriptExpectations<R> = BTreeMap<ScriptPosition, Expectation<R>>;
-
 impl<R> Expectation<R> {
     /// Whether only a reply can meet the expectation.
     pub const fn needs_reply(&self) -> bool {
         !matches!(self, Self::Refused | Self::NoReply | Self::NotOk)
-    }
-
-    /// Returns the strictest [`ExpectedOutcome`] that accepts everything that this expectation accepts.
-    pub fn to_released(&self) -> ExpectedOutcome<R>
-    where
-        R: Clone,
-    {
-        match self {
-            Self::Success | Self::Answered | Self::Kind(_) => ExpectedOutcome::Ok,
-            Self::Reply(reply) => ExpectedOutcome::Value(reply.clone()),
-            Self::Refused => ExpectedOutcome::Refused,
-            Self::NoReply | Self::NotOk => ExpectedOutcome::NotOk,
-        }
     }
 
     /// Converts the expected reply, if there is one.
@@ -111,7 +94,7 @@ impl<R: fmt::Debug> fmt::Display for Expectation<R> {
 
 /// The expectations of a script, with the protocol's rules for interpreting replies.
 pub(crate) struct ScriptChecker<R> {
-    pub(crate) expected: ScriptExpectations<R>,
+    pub(crate) expected: BTreeMap<ScriptPosition, Expectation<R>>,
     pub(crate) is_failure: fn(&R) -> bool,
     pub(crate) is_of_kind: fn(&R, &str) -> bool,
 }
@@ -119,17 +102,11 @@ pub(crate) struct ScriptChecker<R> {
 impl<R: Clone + PartialEq + fmt::Debug> ScriptChecker<R> {
     /// Creates a checker that knows nothing about the protocol, so that every reply is a success.
     pub(crate) fn of<T>(script: &[ScriptedTask<T, R>]) -> Self {
-        let mut expected = BTreeMap::new();
-        for (index, line) in script.iter().enumerate() {
-            let expectation = match &line.expect {
-                None => continue,
-                Some(ExpectedOutcome::Ok) => Expectation::Success,
-                Some(ExpectedOutcome::Refused) => Expectation::Refused,
-                Some(ExpectedOutcome::NotOk) => Expectation::NotOk,
-                Some(ExpectedOutcome::Value(reply)) => Expectation::Reply(reply.clone()),
-            };
-            expected.insert(ScriptPosition::Line(index), expectation);
-        }
+        let expected = script
+            .iter()
+            .enumerate()
+            .filter_map(|(index, line)| Some((ScriptPosition::Line(index), line.expect.clone()?)));
+        let expected = expected.collect();
         Self { expected, is_failure: |_| false, is_of_kind: |_, _| false }
     }
 

@@ -1,7 +1,7 @@
 //! A side channel between a service's async runtime and the code that runs the simulation.
 //!
-//! Output and warnings use this channel instead of being recorded as effects of a step, because they must not change
-//! the run's fingerprint. The channel is internal to `sim-tokio` and the runner, and is not part of the stable API.
+//! Output uses this channel instead of being recorded as an effect of a step, because it must not change the run's
+//! fingerprint. The channel is internal to `sim-tokio` and the runner.
 
 use std::cell::RefCell;
 use std::fmt;
@@ -11,7 +11,7 @@ thread_local! {
     static CURRENT: RefCell<Option<Rc<HostEnvironment>>> = const { RefCell::new(None) };
 }
 
-/// The settings under which a service is simulated, and the warnings collected during the run.
+/// The settings under which a service is simulated.
 ///
 /// ```
 /// use sim_core::process::host::HostEnvironment;
@@ -30,29 +30,6 @@ pub struct HostEnvironment {
     pub captures_output: bool,
     /// A callback that adds a line to the trace, if the run is being traced.
     pub note: Option<fn(fmt::Arguments<'_>)>,
-    /// Warnings about anything the service did that bypassed the simulation.
-    pub caveats: RefCell<Vec<Caveat>>,
-}
-
-/// A warning that a run's verdict may be unreliable, for example because the service bypassed the simulation.
-///
-/// ```
-/// use sim_core::process::host::{Caveat, HostEnvironment};
-///
-/// let text = String::from("the service blocks: it called `sleep`");
-/// let caveat = Caveat { text, can_hide_violation: false, can_cause_violation: false };
-/// let mut report = || HostEnvironment::current().unwrap().caveats.borrow_mut().push(caveat.clone());
-/// assert_eq!(HostEnvironment::default().run(&mut report), [caveat]);
-/// ```
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Caveat {
-    /// The message, in the form `SUBJECT: DETAILS`. When several caveats in a sweep have the same subject, only the
-    /// first is reported.
-    pub text: String,
-    /// Whether the problem could make an incorrect service pass.
-    pub can_hide_violation: bool,
-    /// Whether the problem could make a correct service fail.
-    pub can_cause_violation: bool,
 }
 
 impl HostEnvironment {
@@ -62,8 +39,8 @@ impl HostEnvironment {
         CURRENT.with_borrow(Option::clone)
     }
 
-    /// Calls `run` with `self` as this thread's current host, and returns the caveats that were collected.
-    pub fn run(self, run: &mut dyn FnMut()) -> Vec<Caveat> {
+    /// Calls `run` with `self` as this thread's current host.
+    pub fn run(self, run: &mut dyn FnMut()) {
         /// Restores the thread's previous host when dropped.
         struct RestoreGuard(Option<Rc<HostEnvironment>>);
         impl Drop for RestoreGuard {
@@ -71,10 +48,8 @@ impl HostEnvironment {
                 CURRENT.set(self.0.take());
             }
         }
-        let host = Rc::new(self);
-        let _outer = RestoreGuard(CURRENT.replace(Some(Rc::clone(&host))));
+        let _outer = RestoreGuard(CURRENT.replace(Some(Rc::new(self))));
         run();
-        host.caveats.take()
     }
 }
 

@@ -39,7 +39,7 @@ pub type Workload<T> = dyn Fn(RequestId, &mut KeyedRng) -> T;
 /// Everything that determines a run.
 ///
 /// ```
-/// use sim_core::client::{ExpectedOutcome, SingleReplyClient, ScriptedTask};
+/// use sim_core::client::{Expectation, SingleReplyClient, ScriptedTask};
 /// use sim_core::{Cluster, Duration, NodeId, SimulationSetup, Simulation, Time, world::EnvironmentSettings};
 /// # use sim_core::example::MaxGossipNode;
 ///
@@ -52,7 +52,7 @@ pub type Workload<T> = dyn Fn(RequestId, &mut KeyedRng) -> T;
 ///     at: Time::ZERO + ms(5),
 ///     through: NodeId(1),
 ///     task: 7,
-///     expect: Some(ExpectedOutcome::Ok),
+///     expect: Some(Expectation::Success),
 /// });
 /// let mut run = Simulation::new(setup);
 /// run.run();

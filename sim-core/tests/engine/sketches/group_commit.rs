@@ -2,7 +2,7 @@
 //! fails, all writes in the group are lost and a second fsync cannot recover them, so every request in the group is
 //! refused.
 
-use sim_core::client::{ExpectedOutcome, ScriptedTask, SingleReplyClient};
+use sim_core::client::{Expectation, ScriptedTask, SingleReplyClient};
 use sim_core::fault::DiskFault;
 use sim_core::history::Outcome;
 use sim_core::id::RequestId;
@@ -76,7 +76,7 @@ fn request(
     millis: u64,
     through: u32,
     amount: u64,
-    expect: ExpectedOutcome<usize>,
+    expect: Expectation<usize>,
 ) -> ScriptedTask<u64, usize> {
     ScriptedTask { at: at(millis), through: NodeId(through), task: amount, expect: Some(expect) }
 }
@@ -116,9 +116,9 @@ fn writes_lost_by_a_failed_fsync_are_not_acknowledged() {
     let broken = disk_fault(0, DiskFault::Fails);
     let world = with_fault(world(1, us(10), 5_000), 25, 40, broken);
     let script = vec![
-        request(5, 0, 100, ExpectedOutcome::Value(1)),
+        request(5, 0, 100, Expectation::Reply(1)),
         // This request's fsync ends at 30 ms, while the disk is failing. The client retries until the disk works again.
-        request(20, 0, 200, ExpectedOutcome::Value(2)),
+        request(20, 0, 200, Expectation::Reply(2)),
     ];
     let (run, log) = ledger(with_fault(world, 100, 110, crash(0)), script);
     assert!(log.has("s0 disk Failed(Tag(2))"), "{log:?}");
@@ -132,6 +132,6 @@ fn writes_lost_by_a_failed_fsync_are_not_acknowledged() {
 #[test]
 fn a_crash_before_the_fsync_is_done_loses_the_group_without_an_answer() {
     let world = with_permanent(world(1, us(10), 100), 8, crash(0));
-    let (_, log) = ledger(world, vec![request(5, 0, 100, ExpectedOutcome::NotOk)]);
+    let (_, log) = ledger(world, vec![request(5, 0, 100, Expectation::NotOk)]);
     assert!(!log.has("c1#1 ends 1"));
 }

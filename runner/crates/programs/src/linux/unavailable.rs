@@ -3,7 +3,7 @@
 use rand_chacha::ChaCha8Rng;
 use sim_os::Disk;
 
-use crate::config::ProgramOptions;
+use crate::config::Config;
 use crate::running::{RunningProgram, Termination};
 
 /// A placeholder type that can never be constructed, because this platform cannot run Linux programs.
@@ -26,8 +26,7 @@ impl Executable {
     pub(crate) fn start(
         &self,
         _: &str,
-        _: &[String],
-        _: &ProgramOptions,
+        _: &Config,
         _: &Disk,
         _: ChaCha8Rng,
         _: bool,

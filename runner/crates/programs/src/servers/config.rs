@@ -97,7 +97,7 @@ pub(crate) struct Config {
     pub(super) optional_assertions: Vec<String>,
     /// The whole messages or names, or regular expressions for them, of the assertions and test commands whose failures are only counted.
     pub(super) known_failures: Vec<String>,
-    /// This released key has no effect.
+    /// This key has no effect, but stored scenarios may have it.
     pub(super) allowed_lock_waits: Vec<String>,
     /// The command line that a crash test interrupts.
     pub(super) workload: Option<String>,

@@ -1,10 +1,10 @@
 //! Compiles the `clients` and `script` sections.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use std::ops::Range;
 
-use sim_core::client::{Expectation, ScriptExpectations, ScriptPosition, ScriptedTask};
+use sim_core::client::{Expectation, ScriptedTask};
 use sim_core::engine::{AdminRequests, ProtocolMetadata, ResultId, TaskId, ValueStore};
 use sim_core::fault::FaultOrigin;
 use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
@@ -342,7 +342,8 @@ pub(super) struct CompiledScript {
     pub(super) script: Vec<ScriptedTask<TaskId, ResultId>>,
     /// The requests of each workload client, in chronological order.
     pub(super) asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
-    pub(super) expectations: ScriptExpectations<ResultId>,
+    /// The expected results of the requests in `asks`.
+    pub(super) client_expectations: BTreeMap<RequestId, Expectation<ResultId>>,
     /// The actions that must succeed in some run, which are the required lines without an expected result.
     pub(super) required_actions: BTreeSet<&'static str>,
     /// The time and the task of each required line that is not an action.
@@ -364,7 +365,7 @@ pub(super) fn script(
     terms: &mut dyn ValueStore,
 ) -> CompiledScript {
     let mut admin = super::admin::admin_requests(diagnostics, facts.operations, document);
-    let (mut expectations, mut actions) = (ScriptExpectations::new(), Vec::new());
+    let (mut client_expectations, mut actions) = (BTreeMap::new(), Vec::new());
     let (mut script, mut asks, mut required_actions) = (Vec::new(), Vec::new(), BTreeSet::new());
     if has_client_scripts(document) {
         asks.resize_with(topology.workload as usize, Vec::new);
@@ -406,26 +407,24 @@ pub(super) fn script(
             let what = "the run ends too soon after this request to show that it gets no reply";
             diagnostics.error(&expect.span, what, "send it earlier, or make the run longer");
         }
-        let position = match sender {
+        match sender {
             RequestSender::AtNode(through) => {
-                let expect = expected.as_ref().map(Expectation::to_released);
-                script.push(ScriptedTask { at, through, task, expect });
-                ScriptPosition::Line(script.len() - 1)
+                script.push(ScriptedTask { at, through, task, expect: expected });
             }
             RequestSender::Client(client) => {
                 let requests = &mut asks[client.index()];
                 requests.push(ScriptedClientRequest { at, task });
                 let number =
                     u32::try_from(requests.len()).expect("a script has fewer than 2³² lines");
-                ScriptPosition::Listed(RequestId { client, number })
+                let id = RequestId { client, number };
+                client_expectations.extend(expected.map(|expected| (id, expected)));
             }
-        };
-        expectations.extend(expected.map(|expected| (position, expected)));
+        }
     }
     CompiledScript {
         script,
         asks,
-        expectations,
+        client_expectations,
         required_actions,
         required_requests,
         has_client_operations,

@@ -25,7 +25,7 @@ pub(super) fn review(
     let warnings: Vec<String> = roles.chain(points).collect();
     // A run that ends in a violation may simply not have got far enough, and a single fault need not cause every event.
     let rules = scenario.rules_of(summary.seeds.start);
-    if summary.ran > summary.broken_runs() && rules.is_none_or(|it| it.evidence.needs_coverage) {
+    if summary.ran > summary.broken_runs() && rules.evidence.needs_coverage {
         summary.add_setting_warnings(warnings);
     }
     summary.coverage.take_if(|_| !keeps_coverage);

@@ -152,7 +152,7 @@ impl LostData {
         scenario.inspect(
             seed,
             &Inspection { listener: Some(recorder.clone()), ..Inspection::default() },
-        )?;
+        );
 
         let offending = run.operations.iter().filter(|it| it.is_blamed);
         let requests: Vec<_> = offending.map(|it| OffendingRequest::of(run, it)).collect();
@@ -166,7 +166,7 @@ impl LostData {
             return None;
         }
         let rerun =
-            scenario.inspect(seed, &Inspection { keeps_writes: true, ..Inspection::default() })?;
+            scenario.inspect(seed, &Inspection { keeps_writes: true, ..Inspection::default() });
         let without_losses = RerunResult::of(&rerun, property);
         let failed_node = run.violation.and_then(|id| run.event(id).place).map(|it| run.name(it));
         Some(Self {

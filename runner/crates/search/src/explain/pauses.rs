@@ -110,7 +110,7 @@ impl Pauses {
                 Arc::new(PauseRecorder(Recorded { earlier, ..Recorded::default() }.into()));
             let inspection =
                 Inspection { listener: Some(recorder.clone()), ..Inspection::default() };
-            let fingerprint = scenario.inspect(seed, &inspection).map(|it| it.fingerprint);
+            let fingerprint = scenario.inspect(seed, &inspection).fingerprint;
             let mut recorded = recorder.0.lock().unwrap_or_else(PoisonError::into_inner);
             (std::mem::take(&mut *recorded), fingerprint)
         };

@@ -37,12 +37,12 @@ pub(super) fn write(
     };
     let report = run.scenario.inspect(run.seed, &inspection);
     let mut lines = dump.finish()?;
-    let Some(report) = report.filter(|_| !lines.is_empty()) else {
+    if lines.is_empty() {
         bail!(
             "there is nothing to dump, because no selected node has started a program or a server: \
              use --state to see the states of other nodes"
         );
-    };
+    }
     let is_end = inspection.until.is_none_or(|until| report.ended < until);
     let remark = if is_end { ", where the run ends" } else { "" };
     lines.insert(0, format!("seed {} at {}{remark}", run.seed, report.ended));

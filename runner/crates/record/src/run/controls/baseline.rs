@@ -42,8 +42,6 @@ pub(super) fn replace_faults(
     let actions = std::mem::take(actions);
     if !actions.is_empty() {
         plan.script.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
-        // They are known by the positions of their lines.
-        plan.expectations.clear();
     }
     plan.world.faults = faults;
     plan.world.traps.clear();

@@ -26,6 +26,7 @@ impl RunnableScenario {
             setup.plan.demands.clear();
             setup.plan.reply_within = None;
             setup.plan.script.iter_mut().for_each(|line| line.expect = None);
+            setup.plan.client_expectations.clear();
         };
         let drive = |simulation: &mut dyn Simulator, ()| {
             let session = watch::session(simulation, |simulation| {

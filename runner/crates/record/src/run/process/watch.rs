@@ -10,7 +10,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
 use sim_core::engine::Simulator;
-use sim_core::process::host::{Caveat, HostEnvironment};
+use sim_core::process::host::HostEnvironment;
 use sim_core::process::on_own_thread;
 use sim_core::report::{Warning, collect_warnings};
 use sim_core::{Duration, Time};
@@ -100,7 +100,7 @@ pub(crate) fn session<T>(
     let (watch, seed) = (WATCH.with_borrow(Option::clone), panics::seed());
     // The speed of an earlier run says nothing about this one.
     let pace = PACE.get().map(|pace| AdaptiveProgressInterval { events: 1, ..pace });
-    let (mut work, mut done, mut caveats) = (Some(work), None, Vec::new());
+    let (mut work, mut done) = (Some(work), None);
     let (is_service, hash_seed) = (simulation.is_service(), simulation.hash_seed());
     let mut run = || {
         let _outer = WatchGuard(WATCH.replace(watch.clone()));
@@ -114,35 +114,15 @@ pub(crate) fn session<T>(
         let notes = dispatcher::get_default(Clone::clone);
         let note = crate::trace::log_capture::writer();
         on_own_thread(&mut || {
-            let host = HostEnvironment {
-                seed,
-                note,
-                delays_tasks: true,
-                captures_output: true,
-                ..HostEnvironment::default()
-            };
-            caveats = dispatcher::with_default(&notes, || host.run(&mut run));
+            let host = HostEnvironment { seed, note, delays_tasks: true, captures_output: true };
+            dispatcher::with_default(&notes, || host.run(&mut run));
         });
     } else if let Some(seed) = hash_seed {
         with_seeded_hash_maps(seed, &mut run);
     } else {
         run();
     }
-    let (result, mut warnings) = done.expect("the work was called once");
-    warnings.extend(caveats.iter().map(warning_from_caveat));
-    (result, warnings)
-}
-
-/// Converts a warning of the form `TOPIC: DETAILS`.
-pub(crate) fn warning_from_text(text: &str) -> Warning {
-    Warning::new(text.split_once(": ").map_or(text, |(topic, _)| topic), text)
-}
-
-fn warning_from_caveat(caveat: &Caveat) -> Warning {
-    let mut warning = warning_from_text(&caveat.text);
-    warning.can_hide_violation = caveat.can_hide_violation;
-    warning.can_cause_violation = caveat.can_cause_violation;
-    warning
+    done.expect("the work was called once")
 }
 
 /// Calls `run` on a new thread, because the standard library draws the keys of hash maps once for each thread.

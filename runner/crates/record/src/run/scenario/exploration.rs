@@ -1,6 +1,5 @@
 //! Prepares the exhaustive search of a small scenario.
 
-use sim_core::client::ScriptPosition;
 use sim_core::engine::{ProtocolMetadata, ValueStore};
 use sim_core::explore::Exploration;
 
@@ -34,7 +33,7 @@ pub(crate) fn exploration(
             "an exhaustive search needs a safety property: list one under `expect.always`".into()
         );
     }
-    if scenario.expectations.keys().any(|position| matches!(position, ScriptPosition::Listed(_))) {
+    if !scenario.client_expectations.is_empty() {
         return Err("an exhaustive search has no `clients`, so it cannot check the `expect` of a request with `by`: use `through`".into());
     }
     let world = &scenario.outline.world;
@@ -47,11 +46,5 @@ pub(crate) fn exploration(
     }
     let exploration = terms.exploration(&cluster, &scenario.script, properties, &bounds.budget);
     let exploration = exploration.expect("the protocol is explorable");
-    let exploration = match scenario.expectations.is_empty() {
-        true => exploration,
-        false => terms
-            .with_expectations(exploration, &scenario.expectations)
-            .ok_or("this protocol's engine cannot check `expect` in an exhaustive search")?,
-    };
     Ok((exploration.with_link_order(scenario.link_order()), bounds.depth.unwrap_or(u32::MAX)))
 }

@@ -34,102 +34,65 @@ pub trait PreparedScenario: Send + Sync {
     /// The protocol's name.
     fn protocol(&self) -> &'static str;
     /// The current names of the protocol's identifiers.
-    fn renames(&self) -> Renames {
-        Renames::NONE
-    }
+    fn renames(&self) -> Renames;
     /// If the nodes do not all start in the same role, returns a description of their roles, such as
     /// `A as database; B and C as cache`.
-    fn roles(&self) -> Option<String> {
-        None
-    }
+    fn roles(&self) -> Option<String>;
     /// The scenario's invariants, which are checked after every step and not only at the end of a run.
     #[doc(hidden)]
-    fn invariants(&self) -> Vec<&'static str> {
-        Vec::new()
-    }
+    fn invariants(&self) -> Vec<&'static str>;
     /// For a scenario with randomly generated settings, describes the conditions that are nevertheless the same in
     /// every run, such as a fixed cluster size.
     #[doc(hidden)]
-    fn unvaried(&self) -> &[String] {
-        &[]
-    }
+    fn unvaried(&self) -> &[String];
     /// The clients' timeout, if they give up before the limit of `reply`. A request that a fault leaves stuck then never
     /// becomes overdue.
     #[doc(hidden)]
-    fn timeout_below_reply_limit(&self) -> Option<Duration> {
-        None
-    }
+    fn timeout_below_reply_limit(&self) -> Option<Duration>;
     /// What the nodes take from their configs.
     #[doc(hidden)]
-    fn config_usage(&self) -> ConfigUsage {
-        ConfigUsage::default()
-    }
+    fn config_usage(&self) -> ConfigUsage;
     /// The scenario's `run.ending` with its defaults written out, or `None` if its runs have no ending.
     #[doc(hidden)]
-    fn ending_section(&self) -> Option<sim_yaml::Node> {
-        None
-    }
+    fn ending_section(&self) -> Option<sim_yaml::Node>;
     /// The kinds of requests whose replies no property checks. There are none if the scenario sends no requests.
     #[doc(hidden)]
-    fn unchecked_replies(&self) -> Vec<&'static str> {
-        Vec::new()
-    }
+    fn unchecked_replies(&self) -> Vec<&'static str>;
     /// Whether the operation with this name may change the cluster itself.
     #[doc(hidden)]
-    fn is_special_operation(&self, name: &str) -> bool {
-        let words = self.expectations().words;
-        words.operations[words.usual_operations..].contains(&name)
-    }
+    fn is_special_operation(&self, name: &str) -> bool;
     /// The scenario's `regression` section.
     #[doc(hidden)]
-    fn regression(&self) -> Option<&RegressionSettings> {
-        None
-    }
+    fn regression(&self) -> Option<&RegressionSettings>;
     /// Whether the scenario describes one run with a race, and therefore only passes with its variations.
     #[doc(hidden)]
-    fn is_shrunk_race(&self) -> bool {
-        false
-    }
+    fn is_shrunk_race(&self) -> bool;
     /// Lets the variations of a crash test or a race provide its evidence. The caller must run them before it reports
     /// a pass.
     #[doc(hidden)]
-    fn rely_on_variations(&mut self) {}
+    fn rely_on_variations(&mut self);
     /// Returns what the rows of `faults: each` have in common, if this is [their base](EachFault::base). Only a compiled
     /// scenario can be that.
     #[doc(hidden)]
-    fn row_template(&self, _: &EachFault<'_>) -> Option<Result<RowTemplate, ScenarioErrors>> {
-        None
-    }
+    fn row_template(&self, each: &EachFault<'_>) -> Option<Result<RowTemplate, ScenarioErrors>>;
     /// The rules of a seed's run. Only a compiled scenario has them.
     #[doc(hidden)]
-    fn rules_of(&self, _seed: u64) -> Option<RunRules> {
-        None
-    }
+    fn rules_of(&self, seed: u64) -> RunRules;
     /// The periods in which the load of a seed's run rests.
     #[doc(hidden)]
-    fn rests_of(&self, _seed: u64) -> Vec<Range<Time>> {
-        Vec::new()
-    }
+    fn rests_of(&self, seed: u64) -> Vec<Range<Time>>;
     /// Runs a seed without checking it, and observes its nodes during `period`.
     #[doc(hidden)]
-    fn rehearse(&self, _seed: u64, _period: Range<Time>) -> Option<Rehearsal> {
-        None
-    }
+    fn rehearse(&self, seed: u64, period: Range<Time>) -> Rehearsal;
     /// The fault model of the written cluster.
     #[doc(hidden)]
-    fn configured_fault_model(&self) -> FaultModel {
-        FaultModel::CRASH_RECOVERY
-    }
+    fn configured_fault_model(&self) -> FaultModel;
     /// The cluster sizes that the scenario's swarm draws from, which may be none. `None` if it has no swarm.
     #[doc(hidden)]
-    fn drawn_sizes(&self) -> Option<Vec<u32>> {
-        None
-    }
+    fn drawn_sizes(&self) -> Option<Vec<u32>>;
     /// Whether the nodes are external programs.
     #[doc(hidden)]
-    fn runs_programs(&self) -> bool {
-        false
-    }
+    fn runs_programs(&self) -> bool;
     /// Whether any node runs a program directly on the host's processor.
     #[doc(hidden)]
     fn runs_natively(&self) -> bool {
@@ -137,27 +100,19 @@ pub trait PreparedScenario: Send + Sync {
     }
     /// The keys that `swarm: all` would vary if the scenario did not set them.
     #[doc(hidden)]
-    fn pinned(&self) -> &[String] {
-        &[]
-    }
+    fn pinned(&self) -> &[String];
     /// The time limits that neither the scenario nor the fault model has chosen.
     #[doc(hidden)]
-    fn default_limits(&self) -> &[DefaultLimit] {
-        &[]
-    }
+    fn default_limits(&self) -> &[DefaultLimit];
     /// Describes the cluster size and the protocol settings that a seed draws, if they vary.
     #[doc(hidden)]
-    fn drawn(&self, _seed: u64) -> Option<String> {
-        None
-    }
+    fn drawn(&self, seed: u64) -> Option<String>;
     /// The range of seeds that the scenario runs by default.
     fn seeds(&self) -> Range<u64>;
     /// The properties, coverage points and measurements that the scenario expects.
     fn expectations(&self) -> Expectations;
     /// Creates an empty summary for a sweep over `seeds`. See [`SweepSummary::new`].
-    fn summary(&self, seeds: Range<u64>, remembered: usize) -> SweepSummary {
-        SweepSummary::new(self.expectations(), seeds, remembered)
-    }
+    fn summary(&self, seeds: Range<u64>, remembered: usize) -> SweepSummary;
     /// Adjusts the outcome of a run that is reported by itself rather than as part of a sweep. If a property could not
     /// be checked in this run, the outcome becomes inconclusive, because there are no other runs to check it in.
     #[doc(hidden)]
@@ -210,9 +165,7 @@ pub trait PreparedScenario: Send + Sync {
     fn record(&self, text: &str, seed: u64) -> (String, Recording);
     /// Records a seed like [`record`](Self::record), but always runs it to its end, and returns its report.
     #[doc(hidden)]
-    fn record_with_report(&self, seed: u64) -> (Recording, RunReport) {
-        (Recording::empty(), self.worker().run(seed))
-    }
+    fn record_with_report(&self, seed: u64) -> (Recording, RunReport);
     /// Rewrites the scenario's source so that it explicitly lists the faults and settings generated from `seed`. If
     /// `retraced` is given, also adds a `schedule` entry for each recorded decision that the current build would
     /// otherwise make differently.
@@ -220,9 +173,7 @@ pub trait PreparedScenario: Send + Sync {
     /// Like [`as_scenario`](Self::as_scenario), but ensures that adding a decision to the schedule does not change
     /// earlier events.
     #[doc(hidden)]
-    fn as_editable_scenario(&self, text: &str, seed: u64) -> String {
-        self.as_scenario(text, seed, None)
-    }
+    fn as_editable_scenario(&self, text: &str, seed: u64) -> String;
     /// Runs the scenario with the given seed. Returns the run's random choices, such as the client operations, in a
     /// form that can be written into a scenario.
     fn spell_out(&self, seed: u64) -> ExplicitChoices;
@@ -260,10 +211,7 @@ pub trait PreparedScenario: Send + Sync {
         seed: u64,
         recording: Option<&Recording>,
         excerpt: &TraceCaptureOptions,
-    ) -> Option<RunTrace> {
-        let _ = excerpt;
-        Some(self.chronicle(seed, recording))
-    }
+    ) -> Option<RunTrace>;
     /// Runs the scenario with the given seed and the changes in `variation`, and returns a structured trace of the run.
     fn chronicle_otherwise(&self, seed: u64, variation: &RunVariation) -> RunTrace;
     /// Like [`chronicle_otherwise`](Self::chronicle_otherwise), but also returns the source location of each effect.
@@ -273,50 +221,35 @@ pub trait PreparedScenario: Send + Sync {
         seed: u64,
         variation: &RunVariation,
         has_states: bool,
-    ) -> (RunTrace, EffectSourceLocations) {
-        let _ = has_states;
-        (self.chronicle_otherwise(seed, variation), EffectSourceLocations::default())
-    }
+    ) -> (RunTrace, EffectSourceLocations);
     /// Like [`chronicle_with_lines`](Self::chronicle_with_lines), but also returns the complete state after each step.
     #[doc(hidden)]
     fn trace_with_states(
         &self,
         seed: u64,
         variation: &RunVariation,
-    ) -> (RunTrace, EffectSourceLocations, StateHistory) {
-        let (run, lines) = self.chronicle_with_lines(seed, variation, true);
-        (run, lines, StateHistory::default())
-    }
+    ) -> (RunTrace, EffectSourceLocations, StateHistory);
     /// Runs the scenario with the given seed, and returns the history of client operations. If `recording` is given,
     /// random decisions are replayed from it.
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation>;
     /// The IDs of the clients that send the script's requests `through` a node.
     #[doc(hidden)]
-    fn local_clients(&self) -> Range<u32> {
-        0..0
-    }
+    fn local_clients(&self) -> Range<u32>;
     /// Runs the scenario with the given seed, and returns the operations from its `script` section. Each operation is
     /// labelled with the node that it was sent to or the client that sent it. If there is no script, returns an empty
     /// list without running the scenario.
     #[doc(hidden)]
-    fn script_history(&self, _seed: u64) -> Vec<(String, Operation)> {
-        Vec::new()
-    }
+    fn script_history(&self, seed: u64) -> Vec<(String, Operation)>;
     /// Runs the scenario with the given seed, and returns the log that a real implementation would have written.
     /// Returns `None` if the protocol does not define a log format. If `recording` is given, random decisions are
     /// replayed from it.
-    fn trace(&self, seed: u64, recording: Option<&Recording>) -> Option<String> {
-        let _ = (seed, recording);
-        None
-    }
+    fn trace(&self, seed: u64, recording: Option<&Recording>) -> Option<String>;
     /// Runs the scenario with the given seed and the changes in `variation`. Returns the run's random decisions in the
     /// order in which they were made.
     fn decisions(&self, seed: u64, variation: &RunVariation) -> Vec<RandomDecision>;
     /// Runs the scenario with the given seed, and looks inside the machines of its programs.
     #[doc(hidden)]
-    fn inspect(&self, _seed: u64, _: &Inspection<'_>) -> Option<RunReport> {
-        None
-    }
+    fn inspect(&self, seed: u64, inspection: &Inspection<'_>) -> RunReport;
     /// Converts a decision into the keys and values of a schedule entry.
     fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)>;
     /// Sets up an exhaustive search. Returns the search and the maximum depth to explore.
@@ -326,15 +259,11 @@ pub trait PreparedScenario: Send + Sync {
     fn exploration(&self) -> Result<(Exploration, u32), String>;
     /// The properties of the scenario that an exhaustive search can check.
     #[doc(hidden)]
-    fn explorable(&self) -> Vec<&'static str> {
-        self.invariants()
-    }
+    fn explorable(&self) -> Vec<&'static str>;
     /// Sets up an exhaustive search that only checks the given properties. They must be among the properties returned
     /// by `explorable`.
     #[doc(hidden)]
-    fn exploration_of(&self, _: &[&'static str]) -> Result<(Exploration, u32), String> {
-        self.exploration()
-    }
+    fn exploration_of(&self, properties: &[&'static str]) -> Result<(Exploration, u32), String>;
     /// Builds a scenario that reproduces a counterexample. `text` is this scenario's source.
     fn retell(&self, text: &str, found: &Counterexample) -> String;
     /// Runs the scenario with the given seed. For each event, returns the run's fingerprint after that event, and a

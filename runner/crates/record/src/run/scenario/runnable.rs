@@ -12,7 +12,6 @@ use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
 
 use sim_core::check::builtin;
-use sim_core::client::ScriptPosition;
 use sim_core::engine::{
     PropertyKind, ProtocolMetadata, RequiredProperty, RunPlan, Simulator, TaskId, TaskSource,
     ValueStore,
@@ -134,7 +133,7 @@ impl RunnableScenario {
         plan.script.clone_from(&self.scenario.script);
         plan.script.extend(generated.into_iter().map(|(line, _)| line));
         plan.script.sort_by_key(|line| line.at);
-        self.add_expectations(&mut plan);
+        plan.client_expectations.clone_from(&self.scenario.client_expectations);
         plan.seeded_resume = self.scenario.seeded_resume;
         plan.seeds_hash_maps = self.seeds_hash_maps;
         plan.crash_limit.clone_from(&self.scenario.crash_limit);
@@ -163,24 +162,6 @@ impl RunnableScenario {
         plan.tries_every_node = self.scenario.tries_every_node;
         plan.begins_when_free = self.scenario.queue;
         plan
-    }
-
-    /// Adds the script's expectations to a plan whose script is complete.
-    fn add_expectations(&self, plan: &mut RunPlan) {
-        // Generated requests shift the written lines. They expect nothing, and leave the order of those lines unchanged.
-        let mut lines = (0..plan.script.len()).filter(|index| plan.script[*index].expect.is_some());
-        for (position, expected) in &self.scenario.expectations {
-            let position = match *position {
-                ScriptPosition::Line(_) => {
-                    ScriptPosition::Line(lines.next().expect("the plan has every written line"))
-                }
-                other => other,
-            };
-            plan.expectations.insert(position, *expected);
-        }
-        if !plan.expectations.is_empty() {
-            plan.demands.push(RequiredProperty { property: builtin::SCRIPT, within: None });
-        }
     }
 
     /// Returns the decisions that the scenario specifies rather than leaving to chance. These are the entries in its
@@ -298,7 +279,8 @@ impl RunnableScenario {
 
     /// The number of script lines with an expected result.
     pub(crate) fn scripted(&self) -> u64 {
-        self.scenario.expectations.len() as u64
+        let lines = self.scenario.script.iter().filter(|line| line.expect.is_some());
+        (lines.count() + self.scenario.client_expectations.len()) as u64
     }
 
     /// Returns whether the `run.until` condition stopped the run early, while a scripted request with an expected

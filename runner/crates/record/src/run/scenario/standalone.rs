@@ -117,8 +117,7 @@ impl<'a> Standalone<'a> {
     ) -> Result<Self, WrongStandalone> {
         let wrong = |difference| WrongStandalone { seed, difference };
         let scenario = catalogue.prepare(source).map_err(|it| wrong(Difference::Invalid(it)))?;
-        let rules = original.rules_of(seed).zip(scenario.rules_of(seed));
-        match rules.and_then(|(original, standalone)| original.difference(&standalone)) {
+        match original.rules_of(seed).difference(&scenario.rules_of(seed)) {
             Some(part) => Err(wrong(Difference::Rules(part))),
             None => Ok(Self { original, seed, scenario }),
         }

@@ -38,7 +38,6 @@ pub(super) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<Mea
         actions.clear();
         plan.timing = None;
         plan.script.clear();
-        plan.expectations.clear();
         *schedule = None;
     };
     runs.hidden_session(SEED, adjust, |run, _| {

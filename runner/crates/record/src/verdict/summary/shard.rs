@@ -22,13 +22,12 @@ use crate::measures::service::{Successes, SweepService};
 use crate::measures::throughput::Throughput;
 use crate::run::files::file_parts::StoredViolation;
 use crate::run::outcome::AvailabilitySamples;
-use crate::run::process::watch::warning_from_text;
 use crate::run::report::RunReport;
 use crate::run::seed::signature::FailureGroupKey;
 use crate::verdict::VerdictReasonKind;
 use crate::verdict::ending::EndingTally;
 use crate::verdict::evidence::SweepEvidence;
-use crate::verdict::summary::warning_keys;
+use crate::verdict::summary::warning_keys::{self, warning_from_text};
 use crate::verdict::unchecked::UncheckedTally;
 
 /// The serializable summary of one shard. A field with a default is a measurement that a shard may lack, in which case the merged

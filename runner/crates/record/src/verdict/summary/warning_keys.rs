@@ -21,6 +21,11 @@ pub(crate) fn decode(key: &str, text: &str) -> Warning {
     Warning::new(topic, text).with_kind(kind)
 }
 
+/// Converts a warning that has no key, and whose text has the form `TOPIC: DETAILS`.
+pub(crate) fn warning_from_text(text: &str) -> Warning {
+    Warning::new(text.split_once(": ").map_or(text, |(topic, _)| topic), text)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -35,14 +35,14 @@ pub(super) fn add(
     pauses: &mut [PausedThread],
     scenario: &dyn PreparedScenario,
     seed: u64,
-    fingerprint: Option<u64>,
+    fingerprint: u64,
 ) {
     let Some(share) = MAX_PER_RUN.checked_div(pauses.len() as u64) else { return };
     let windows = pauses.iter().map(|it| Window::new(it.number, share)).collect();
     let recorder = Arc::new(LineRecorder(Recorded { count: 0, windows }.into()));
     let inspection = Inspection { listener: Some(recorder.clone()), ..Inspection::default() };
     // The lines of a different run would be misleading.
-    if scenario.inspect(seed, &inspection).map(|it| it.fingerprint) != fingerprint {
+    if scenario.inspect(seed, &inspection).fingerprint != fingerprint {
         return;
     }
     for (pause, window) in pauses.iter_mut().zip(&mut recorder.recorded().windows) {

@@ -125,16 +125,16 @@ impl PreparedScenario for RunnableScenario {
         Some(RowTemplate::new(each, &self.scenario, &self.facts))
     }
 
-    fn rules_of(&self, seed: u64) -> Option<RunRules> {
-        Some(self.scenario.case(seed, &self.facts).rules)
+    fn rules_of(&self, seed: u64) -> RunRules {
+        self.scenario.case(seed, &self.facts).rules
     }
 
     fn rests_of(&self, seed: u64) -> Vec<Range<Time>> {
         self.scenario.draw(seed).timing.map(|timing| timing.rests.clone()).unwrap_or_default()
     }
 
-    fn rehearse(&self, seed: u64, period: Range<Time>) -> Option<Rehearsal> {
-        Some(rehearsal::rehearse(self, seed, period))
+    fn rehearse(&self, seed: u64, period: Range<Time>) -> Rehearsal {
+        rehearsal::rehearse(self, seed, period)
     }
 
     fn configured_fault_model(&self) -> FaultModel {
@@ -441,8 +441,8 @@ impl PreparedScenario for RunnableScenario {
         self.run_unchecked(seed, adjust, |_, recorder| recorder.borrow_mut().take_decisions())
     }
 
-    fn inspect(&self, seed: u64, inspection: &Inspection<'_>) -> Option<RunReport> {
-        Some(inspection.run(self, seed))
+    fn inspect(&self, seed: u64, inspection: &Inspection<'_>) -> RunReport {
+        inspection.run(self, seed)
     }
 
     fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)> {
