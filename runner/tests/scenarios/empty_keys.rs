@@ -42,7 +42,7 @@ fn an_empty_key_that_would_remove_defaults_is_an_error_except_in_a_saved_failure
     ] {
         let error = error(&raft(text));
         assert!(error.contains(&format!("`{key}` has no value, which would remove")), "{error}");
-        assert_valid(&raft(text).with_explicit_removals());
+        assert_valid(&crate::migrated_plan(&raft(text).text, 4));
     }
     assert!(error(&raft(&upgrade)).contains("`config` has no value, which would remove"));
 }

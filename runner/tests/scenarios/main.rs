@@ -74,3 +74,11 @@ fn entries(folder: &Path) -> Vec<PathBuf> {
     paths.sort();
     paths
 }
+
+/// Returns the plan of a saved failure of this schema, as it is read.
+fn migrated_plan(plan: &str, schema: u64) -> sim_scenario::ScenarioSource {
+    let file = serde_json::json!({ "schema": schema, "plan": Vec::from_iter(plan.lines()) });
+    let file = sim_scenario::migrate::saved_failure(file, &|_| Default::default()).unwrap();
+    let lines: Vec<String> = serde_json::from_value(file["plan"].clone()).unwrap();
+    sim_record::run::files::saved_failure::stored_scenario("plan.json".as_ref(), &lines)
+}

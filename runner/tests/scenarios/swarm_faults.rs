@@ -114,7 +114,7 @@ fn resuming_follows_ties_except_in_plans_that_predate_the_key() {
     let (seeded, arrival) =
         (fingerprints(&of(text)), fingerprints(&of(&format!("{text}resume: arrival\n"))));
     assert_ne!(seeded, arrival);
-    assert_eq!(fingerprints(&of(text).resuming_in_arrival_order()), arrival);
+    assert_eq!(fingerprints(&crate::migrated_plan(text, 8)), arrival);
     let plan = &written(&of(text), 1)[0];
-    assert_eq!(fingerprints(&of(plan).resuming_in_arrival_order()), seeded);
+    assert_eq!(fingerprints(&crate::migrated_plan(plan, 8)), seeded);
 }
