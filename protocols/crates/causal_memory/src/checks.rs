@@ -8,7 +8,7 @@ use super::{CausalMemoryNode, Siblings, Write};
 
 /// Returns the writes that the node applied in `step`.
 fn writes<'a>(step: &Step<'a, CausalMemoryNode>) -> impl Iterator<Item = &'a Write> + use<'a> {
-    step.records().filter_map(|record| record.write().map(AsRef::as_ref))
+    step.records().map(AsRef::as_ref)
 }
 
 /// Maps each write ID to the first request that was given that ID. A write ID, also called a *dot*, consists of a node

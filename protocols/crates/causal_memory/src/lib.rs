@@ -202,11 +202,8 @@ impl Protocol for CausalMemoryNode {
     }
 
     fn restore(&mut self, found: RecoveredRecords<Record>) {
-        for record in found.records() {
-            match record {
-                Record::Write(write) => self.apply(write),
-                Record::Retires => drop(self.retiring.insert(self.me)),
-            }
+        for write in found.records() {
+            self.apply(write);
         }
         if self.retiring.contains(self.me) {
             self.retirement = RetirementStatus::Retiring(None);

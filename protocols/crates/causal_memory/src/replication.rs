@@ -3,7 +3,7 @@
 use sim_causal_store::VersionVector;
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Message, Record, Timer, Write};
+use super::wire::{Message, Timer, Write};
 use super::{CausalMemoryNode, rules};
 
 impl CausalMemoryNode {
@@ -62,7 +62,7 @@ impl CausalMemoryNode {
         let mut has_changed = false;
         while let Some(write) = self.pop_ready_write() {
             let key = write.key;
-            cx.write(Record::Write(Rc::clone(&write)));
+            cx.write(Rc::clone(&write));
             self.apply(write);
             self.note_conflict(cx, key);
             has_changed = true;

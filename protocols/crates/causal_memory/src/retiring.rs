@@ -4,7 +4,7 @@ use sim_causal_store::{Dot, VersionVector};
 use sim_protocol_parts::prelude::*;
 
 use super::CausalMemoryNode;
-use super::wire::{Message, Record, Reply, Write};
+use super::wire::{Message, Reply, Write};
 
 /// How far a node has got in retiring, that is, permanently leaving the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -35,7 +35,7 @@ impl CausalMemoryNode {
             let last = Rc::new(Write::retirement(dot, id, self.known.clone(), self.clock + 1));
             // Persist the fact that this node is retiring. Otherwise, after a restart, it could execute a write that it
             // had already rejected.
-            cx.persist(Record::Write(Rc::clone(&last)));
+            cx.persist(Rc::clone(&last));
             self.apply(last);
         }
         self.retirement = RetirementStatus::Retiring(Some(id));
@@ -132,22 +132,18 @@ mod tests {
     #[test]
     fn a_node_that_retires_takes_no_writes_after_a_restart() {
         let before = retiring(0, None);
-        let records = before.log.values().map(|write| Record::Write(Rc::clone(write)));
-        for records in [records.collect(), vec![Record::Retires]] {
-            let mut node = node(0, None);
-            node.restore(RecoveredRecords::new(
-                records.into_iter().map(RecoveredEntry::Record).collect(),
-            ));
-            assert_eq!(
-                node.deliver_request(1, TestClient::default().request_for("put x 1")),
-                ["=> c1#1 ask another"]
-            );
-            node.deliver_message(1, Message::Known(node.known.clone()));
-            assert!(node.is_retired());
-            assert_eq!(
-                node.deliver_request(2, TestClient::default().request_for("retire")),
-                ["=> c1#2 nothing"]
-            );
-        }
+        let records = before.log.values().cloned().map(RecoveredEntry::Record);
+        let mut node = node(0, None);
+        node.restore(RecoveredRecords::new(records.collect()));
+        assert_eq!(
+            node.deliver_request(1, TestClient::default().request_for("put x 1")),
+            ["=> c1#1 ask another"]
+        );
+        node.deliver_message(1, Message::Known(node.known.clone()));
+        assert!(node.is_retired());
+        assert_eq!(
+            node.deliver_request(2, TestClient::default().request_for("retire")),
+            ["=> c1#2 nothing"]
+        );
     }
 }

@@ -6,7 +6,7 @@ use sim_protocol_parts::kv;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyValidator;
 
-use super::wire::{Command, Message, Record, Reply, Request, Write};
+use super::wire::{Command, Message, Reply, Request, Write};
 use super::{CausalMemoryNode, ConflictResolution, rules};
 
 impl CausalMemoryNode {
@@ -80,7 +80,7 @@ impl CausalMemoryNode {
             cx.reached("clock_behind");
         }
         let write = Rc::new(Write { dot, id, key, value, after, over, at });
-        cx.write(Record::Write(Rc::clone(&write)));
+        cx.write(Rc::clone(&write));
         self.make_durable(cx);
         self.metrics.record_write(dot.number, cx.now());
         self.apply(Rc::clone(&write));

@@ -99,28 +99,8 @@ impl Write {
     }
 }
 
-/// A record on disk.
-#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Record {
-    /// A write that the node has applied.
-    #[debug("{_0:?}")]
-    Write(Rc<Write>),
-    /// The node has stopped accepting writes. This variant exists only for backward compatibility. Retirement is now
-    /// recorded as a [`Write`], so that other nodes learn of it too.
-    #[debug("retires")]
-    Retires,
-}
-
-impl Record {
-    /// Returns the write in this record, if any.
-    #[must_use]
-    pub const fn write(&self) -> Option<&Rc<Write>> {
-        match self {
-            Self::Write(write) => Some(write),
-            Self::Retires => None,
-        }
-    }
-}
+/// A record on disk: a write that the node has applied.
+pub type Record = Rc<Write>;
 
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]

@@ -287,7 +287,7 @@ pub struct LeaseClaim {
 }
 
 /// A node's timers.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Named)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
     /// When this timer fires, the node sends heartbeats for the shards whose lease it holds, and tries to claim any
     /// expired leases.
@@ -295,16 +295,6 @@ pub enum Timer {
     /// When this timer fires, the node reports its load. If it is overloaded, it hands some of that load to another
     /// node.
     Balance,
-}
-
-/// Hashes nothing for `Heartbeat`, to match the hash that `Timer` had when `Heartbeat` was its only variant. Timers are
-/// part of a run's fingerprint, so changing that hash would invalidate previously recorded fingerprints.
-impl Hash for Timer {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        if *self != Self::Heartbeat {
-            std::mem::discriminant(self).hash(state);
-        }
-    }
 }
 
 /// A record on disk.

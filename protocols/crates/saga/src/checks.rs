@@ -4,11 +4,11 @@ use sim_core::check::Subscription;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Outcome, Record};
-use super::{NamedSagaNode, SagaNode, SagaProtocol, Service};
+use super::{SagaNode, Service};
 
 /// Returns the state of the node that took `step`, or `None` if that node is not a running service.
-fn service<'a, P: SagaProtocol>(step: &Step<'a, P>) -> Option<&'a Service> {
-    match step.state.map(P::saga) {
+fn service<'a>(step: &Step<'a, SagaNode>) -> Option<&'a Service> {
+    match step.state {
         Some(SagaNode::Service(service)) => Some(service),
         _ => None,
     }
@@ -28,17 +28,10 @@ struct ReservationTracker {
 impl ReservationTracker {
     /// Updates the tracked reservations using the disk records written in `step`. If the node has just restarted, its
     /// recovered state is used as well. Calls `on_change` for each trip whose reservations changed.
-    fn update<P: SagaProtocol>(
-        &mut self,
-        step: &Step<'_, P>,
-        mut on_change: impl FnMut(RequestId),
-    ) {
+    fn update(&mut self, step: &Step<'_, SagaNode>, mut on_change: impl FnMut(RequestId)) {
         for record in step.records() {
-            if let Some((id, steps)) = P::steps(record) {
-                self.steps.insert(id, steps.to_vec());
-            }
-            let Some(record) = P::record(record) else { continue };
-            match record {
+            match *record {
+                Record::Steps(id, _, ref steps) => drop(self.steps.insert(id, steps.clone())),
                 Record::Done { id, .. } => {
                     self.of(step.node).insert(id);
                     on_change(id);
@@ -47,10 +40,10 @@ impl ReservationTracker {
                     self.of(step.node).remove(&id);
                     on_change(id);
                 }
-                Record::Begun { .. } | Record::Failed { .. } | Record::Ended { .. } => {}
+                _ => {}
             }
         }
-        if let Some(SagaNode::Coordinator(node)) = step.state.map(P::saga)
+        if let Some(SagaNode::Coordinator(node)) = step.state
             && self.coordinator != step.incarnation
         {
             self.coordinator = step.incarnation;
@@ -110,15 +103,15 @@ impl SagaAtomicity {
     }
 }
 
-impl<P: SagaProtocol> Invariant<P> for SagaAtomicity {
+impl Invariant<SagaNode> for SagaAtomicity {
     fn subscription(&self) -> Subscription {
         Subscription::WRITES
     }
 
-    fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+    fn observe(&mut self, step: &Step<'_, SagaNode>) -> Result<(), String> {
         self.seats.update(step, |id| self.changed.push(id));
         for record in step.records() {
-            if let Some(Record::Ended { id, outcome }) = P::record(record) {
+            if let Record::Ended { id, outcome } = *record {
                 self.ended.insert(id, outcome == Outcome::Booked);
                 self.changed.push(id);
             }
@@ -135,14 +128,14 @@ pub struct NoDuplicateSteps {
     seats: ReservationTracker,
 }
 
-impl<P: SagaProtocol> Invariant<P> for NoDuplicateSteps {
+impl Invariant<SagaNode> for NoDuplicateSteps {
     fn subscription(&self) -> Subscription {
         Subscription::WRITES
     }
 
-    fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+    fn observe(&mut self, step: &Step<'_, SagaNode>) -> Result<(), String> {
         for record in step.records() {
-            if let Some(Record::Done { id, .. }) = P::record(record)
+            if let Record::Done { id, .. } = *record
                 && self.seats.of(step.node).contains(&id)
             {
                 return Err(format!("{} made a second reservation for trip {id}", step.node));
@@ -159,14 +152,14 @@ pub struct ReverseCompensationOrder {
     seats: ReservationTracker,
 }
 
-impl<P: SagaProtocol> Invariant<P> for ReverseCompensationOrder {
+impl Invariant<SagaNode> for ReverseCompensationOrder {
     fn subscription(&self) -> Subscription {
         Subscription::WRITES
     }
 
-    fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+    fn observe(&mut self, step: &Step<'_, SagaNode>) -> Result<(), String> {
         for record in step.records() {
-            let Some(Record::Undone(id)) = P::record(record) else { continue };
+            let Record::Undone(id) = *record else { continue };
             let later = self.seats.reserved(id).rev();
             let mut later = later.take_while(|(service, _)| *service != step.node);
             if let Some((last, _)) = later.find(|(_, reserved)| *reserved) {
@@ -192,12 +185,12 @@ pub struct SagaIsolation {
     rejected_while_held: BTreeMap<(NodeId, RequestId), RequestId>,
 }
 
-impl<P: SagaProtocol> Invariant<P> for SagaIsolation {
-    fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
+impl Invariant<SagaNode> for SagaIsolation {
+    fn observe(&mut self, step: &Step<'_, SagaNode>) -> Result<(), String> {
         for record in step.records() {
-            match P::record(record) {
-                Some(Record::Begun { id, day }) => drop(self.days.insert(id, day)),
-                Some(Record::Undone(id)) => {
+            match *record {
+                Record::Begun { id, day } => drop(self.days.insert(id, day)),
+                Record::Undone(id) => {
                     if let Some(other) = self.rejected_while_held.get(&(step.node, id)) {
                         return Err(format!(
                             "{} rejected trip {other} as sold out, but later cancelled \
@@ -232,8 +225,12 @@ pub struct SagaTermination {
     since: Option<Time>,
 }
 
-impl SagaTermination {
-    fn update<P: SagaProtocol>(&mut self, step: &Step<'_, P>) {
+impl LivenessChecker<SagaNode> for SagaTermination {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
+    fn observe(&mut self, step: &Step<'_, SagaNode>) {
         self.seats.update(step, |id| self.changed.push(id));
         for id in self.changed.drain(..) {
             match self.seats.reserved(id).map(|(_, reserved)| reserved).all_equal() {
@@ -242,16 +239,6 @@ impl SagaTermination {
             };
         }
         self.since = self.partial.is_empty().then(|| self.since.unwrap_or(step.time));
-    }
-}
-
-impl LivenessChecker<SagaNode> for SagaTermination {
-    fn subscription(&self) -> Subscription {
-        Subscription::WRITES
-    }
-
-    fn observe(&mut self, step: &Step<'_, SagaNode>) {
-        self.update(step);
     }
 
     fn met_since(&self) -> Option<Time> {
@@ -272,32 +259,6 @@ impl LivenessChecker<SagaNode> for SagaTermination {
     }
 }
 
-/// Checks the [`SagaTermination`] property on nodes that support named saga definitions.
-#[derive(Clone, Default, Hash, Debug)]
-pub struct NamedSagaTermination(SagaTermination);
-
-impl LivenessChecker<NamedSagaNode> for NamedSagaTermination {
-    fn subscription(&self) -> Subscription {
-        Subscription::WRITES
-    }
-
-    fn observe(&mut self, step: &Step<'_, NamedSagaNode>) {
-        self.0.update(step);
-    }
-
-    fn met_since(&self) -> Option<Time> {
-        self.0.met_since()
-    }
-
-    fn waiting_for(&self) -> String {
-        self.0.waiting_for()
-    }
-
-    fn obstacle(&self) -> Option<&'static str> {
-        self.0.obstacle()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use sim_core::context::{Destination, Effect};
@@ -308,7 +269,7 @@ mod tests {
     use sim_protocol_parts::testing::step;
 
     fn writes(records: &[Record]) -> Vec<Effect<SagaNode>> {
-        records.iter().map(|record| Effect::Write { record: *record }).collect()
+        records.iter().map(|record| Effect::Write { record: record.clone() }).collect()
     }
 
     const DONE: Record = Record::Done { id: ID, day: X };
@@ -325,7 +286,7 @@ mod tests {
     ) -> Result<(), String> {
         let mut check = I::default();
         let starts = [1, 2].map(|service| (service, None));
-        let wrote = records.iter().map(|(node, record)| (*node, Some(*record)));
+        let wrote = records.iter().map(|(node, record)| (*node, Some(record.clone())));
         starts.into_iter().chain(wrote).try_for_each(|(me, record)| {
             check.observe(&step(me, &*node(me, None), &writes(record.as_slice())))
         })
@@ -333,14 +294,15 @@ mod tests {
 
     #[test]
     fn all_services_have_a_seat_or_none() {
+        const BOOKED: Record = ended(Outcome::Booked);
+        const SOLD_OUT: Record = ended(Outcome::SoldOut);
         let run_check = run_check::<SagaAtomicity>;
-        let (booked, sold_out) = (ended(Outcome::Booked), ended(Outcome::SoldOut));
-        assert_eq!(run_check(&[(1, DONE), (2, DONE), (0, booked)]), Ok(()));
-        assert_eq!(run_check(&[(1, DONE), (1, UNDONE), (0, sold_out)]), Ok(()));
-        let error = run_check(&[(1, DONE), (0, booked)]).expect_err("n2 has no reservation");
+        assert_eq!(run_check(&[(1, DONE), (2, DONE), (0, BOOKED)]), Ok(()));
+        assert_eq!(run_check(&[(1, DONE), (1, UNDONE), (0, SOLD_OUT)]), Ok(()));
+        let error = run_check(&[(1, DONE), (0, BOOKED)]).expect_err("n2 has no reservation");
         assert_eq!(error, "trip c1#1 was booked, but n2 held no reservation for it");
         let error =
-            run_check(&[(0, sold_out), (1, DONE)]).expect_err("the step came after the end");
+            run_check(&[(0, SOLD_OUT), (1, DONE)]).expect_err("the step came after the end");
         assert_eq!(error, "trip c1#1 was rolled back, but n1 still held a reservation for it");
     }
 
@@ -355,7 +317,7 @@ mod tests {
         assert_eq!(observe(1, 0, &service, DONE), Ok(()));
         assert_eq!(observe(0, 0, &node(0, None), ended(Outcome::Booked)), Ok(()));
         let other = Record::Undone(RequestId { client: ClientId(1), number: 1 });
-        assert!(observe(1, 1, &service, other).is_err(), "the seat was lost in the crash");
+        assert!(observe(1, 1, &service, other.clone()).is_err(), "the seat was lost in the crash");
         service.restart_from([DONE]);
         assert_eq!(observe(1, 2, &service, other), Ok(()));
     }

@@ -4,7 +4,7 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
-use super::wire::{BookingRequest, Message, Outcome, Record, Timer};
+use super::wire::{BookingRequest, Message, Outcome, Record, Reply, Timer};
 use super::{COORDINATOR, Config, SagaDefinitionName, SagaNode};
 
 /// The node that books a trip by making a reservation with each service in turn. If one reservation fails, it
@@ -79,21 +79,6 @@ impl Coordinator {
         self.answered.remember(id, ());
     }
 
-    pub(super) fn define(&mut self, id: RequestId, name: SagaDefinitionName, steps: Vec<NodeId>) {
-        self.answer(id);
-        self.definitions.insert(name, steps);
-    }
-
-    /// Records the steps of a trip that is about to start, so that later changes to its definition do not affect it.
-    pub(super) fn pin_steps(
-        &mut self,
-        id: RequestId,
-        name: SagaDefinitionName,
-        steps: Vec<NodeId>,
-    ) {
-        self.trip_steps.insert(id, (name, steps));
-    }
-
     /// Returns the steps of each unfinished trip that uses a named definition.
     pub(super) fn trip_steps(&self) -> impl Iterator<Item = (RequestId, &[NodeId])> {
         self.trip_steps.iter().map(|(id, (_, steps))| (*id, steps.as_slice()))
@@ -115,14 +100,17 @@ impl Coordinator {
     }
 
     /// Starts a trip, unless the request is a retry.
-    pub(super) fn on_request(
+    pub(super) fn book(
         &mut self,
         cx: &mut Context<SagaNode>,
         id: RequestId,
         BookingRequest(day): BookingRequest,
     ) {
         if self.ended.is_past(id) {
-            return self.ended.output(id).into_iter().for_each(|outcome| cx.reply(id, *outcome));
+            if let Some(outcome) = self.ended.output(id) {
+                cx.reply(id, Reply::Ended(*outcome));
+            }
+            return;
         }
         if self.trips.contains_key(&id) {
             return;
@@ -214,7 +202,7 @@ impl Coordinator {
         self.forget(id, outcome);
         cx.cancel_timer(Timer::Silence(id));
         self.persist(cx, Record::Ended { id, outcome });
-        cx.reply(id, outcome);
+        cx.reply(id, Reply::Ended(outcome));
     }
 
     fn forget(&mut self, id: RequestId, outcome: Outcome) {
@@ -228,8 +216,8 @@ impl Coordinator {
         self.trips.get_mut(&id).filter(|trip| trip.service == from)
     }
 
-    pub(super) fn restore(&mut self, record: &Record) {
-        match *record {
+    pub(super) fn restore(&mut self, record: Record) {
+        match record {
             Record::Begun { id, day } => {
                 self.trips.insert(id, TripProgress::new(day, self.first(id)));
             }
@@ -239,6 +227,9 @@ impl Coordinator {
                 }
             }
             Record::Ended { id, outcome } => self.forget(id, outcome),
+            Record::Defined(id, name, steps) => self.define(id, name, steps),
+            Record::Steps(id, name, steps) => self.pin_steps(id, name, steps),
+            Record::Unknown(id) => self.answer(id),
             Record::Done { .. } | Record::Undone(_) => {}
         }
     }
@@ -265,9 +256,11 @@ impl Coordinator {
 mod tests {
     use super::super::flaw::Flaw;
     use super::super::testing::{self, ID, X};
+    use super::super::wire::Request;
     use super::*;
     use sim_protocol_parts::testing::TestNode;
 
+    const BOOK: Request = Request::Book(BookingRequest(X));
     const RETRY: &str = "timer Silence(c1#1) in 100ms";
 
     fn coordinator(flaw: Option<Flaw>) -> TestNode<SagaNode> {
@@ -278,22 +271,19 @@ mod tests {
     fn a_trip_goes_from_one_service_to_the_next() {
         let mut node = coordinator(None);
         let begins = ["write Begun(c1#1, x)", "flush", "-> n1 Do(c1#1, x)", RETRY];
-        assert_eq!(node.deliver_request(1, BookingRequest(X)), begins);
-        assert!(
-            node.deliver_request(1, BookingRequest(X)).is_empty(),
-            "the request is in progress"
-        );
+        assert_eq!(node.deliver_request(1, BOOK), begins);
+        assert!(node.deliver_request(1, BOOK).is_empty(), "the request is in progress");
         assert_eq!(node.deliver_message(1, Message::Done(ID)), ["-> n2 Do(c1#1, x)", RETRY]);
         assert!(node.deliver_message(1, Message::Done(ID)).is_empty(), "a duplicate");
         let ends = ["cancel Silence(c1#1)", "write Ended(c1#1, booked)", "flush", "=> c1#1 booked"];
         assert_eq!(node.deliver_message(2, Message::Done(ID)), ends);
-        assert_eq!(node.deliver_request(1, BookingRequest(X)), ["=> c1#1 booked"]);
+        assert_eq!(node.deliver_request(1, BOOK), ["=> c1#1 booked"]);
     }
 
     #[test]
     fn a_failed_trip_is_compensated_in_reverse_order() {
         let mut node = coordinator(None);
-        node.deliver_request(1, BookingRequest(X));
+        node.deliver_request(1, BOOK);
         node.deliver_message(1, Message::Done(ID));
         let back = node.deliver_message(2, Message::Full(ID));
         let failed = "write Failed(c1#1, sold_out)";
@@ -311,7 +301,7 @@ mod tests {
     #[test]
     fn an_unresponsive_service_may_have_performed_its_step() {
         let mut correct = coordinator(None);
-        correct.deliver_request(1, BookingRequest(X));
+        correct.deliver_request(1, BOOK);
         correct.deliver_message(1, Message::Done(ID));
         for _ in 0..2 {
             assert_eq!(correct.fire_timer(Timer::Silence(ID)), ["-> n2 Do(c1#1, x)", RETRY]);

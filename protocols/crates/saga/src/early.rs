@@ -3,7 +3,6 @@
 
 use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector, TimerRequirements};
 
-use super::definitions::NamedSagaNode;
 use super::{SagaNode, Timer};
 
 impl DurableProtocol for SagaNode {
@@ -25,22 +24,10 @@ impl DurableProtocol for SagaNode {
     }
 }
 
-impl DurableProtocol for NamedSagaNode {
-    fn must_survive(&self, state: &mut DurableStateCollector) {
-        self.0.must_survive(state);
-    }
-}
-
 impl TimerRequirements for SagaNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         if let Self::Coordinator(coordinator) = self {
             coordinator.trips.keys().for_each(|id| needs(Timer::Silence(*id)));
         }
-    }
-}
-
-impl TimerRequirements for NamedSagaNode {
-    fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
-        self.0.needed_timers(needs);
     }
 }

@@ -60,19 +60,17 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    NamedSagaTermination, NoDuplicateSteps, ReverseCompensationOrder, SagaAtomicity, SagaIsolation,
-    SagaTermination,
+    NoDuplicateSteps, ReverseCompensationOrder, SagaAtomicity, SagaIsolation, SagaTermination,
 };
 pub use self::coordinator::Coordinator;
-pub use self::definitions::{
-    NamedSagaNode, NamedSagaRecord, Reply, Request, SagaDefinitionName, SagaProtocol,
-};
 pub use self::flaw::Flaw;
 pub use self::service::Service;
-pub use self::subject::{NamedSagaSubject, SagaSubject};
-pub use self::wire::{BookingRequest, Message, Outcome, Record, Timer};
+pub use self::subject::SagaSubject;
+pub use self::wire::{
+    BookingRequest, Message, Outcome, Record, Reply, Request, SagaDefinitionName, Timer,
+};
 
-sim_protocol_parts::engine!(NamedSagaSubject);
+sim_protocol_parts::engine!(SagaSubject);
 
 /// The ID of the coordinator node. All other nodes are services, and a trip is booked with them in order of node ID.
 pub const COORDINATOR: NodeId = NodeId(0);
@@ -110,8 +108,8 @@ impl Protocol for SagaNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
-    type Request = BookingRequest;
-    type Reply = Outcome;
+    type Request = Request;
+    type Reply = Reply;
     type Record = Record;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
@@ -128,7 +126,7 @@ impl Protocol for SagaNode {
     fn restore(&mut self, found: RecoveredRecords<Record>) {
         for record in found.records() {
             match self {
-                Self::Coordinator(coordinator) => coordinator.restore(&record),
+                Self::Coordinator(coordinator) => coordinator.restore(record),
                 Self::Service(service) => service.restore(&record),
             }
         }
@@ -159,9 +157,9 @@ impl Protocol for SagaNode {
         }
     }
 
-    fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, trip: BookingRequest) {
+    fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
         match self {
-            Self::Coordinator(coordinator) => coordinator.on_request(cx, id, trip),
+            Self::Coordinator(coordinator) => coordinator.on_request(cx, id, request),
             Self::Service(_) => cx.redirect(id, Some(COORDINATOR)),
         }
     }

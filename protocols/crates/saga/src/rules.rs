@@ -15,13 +15,13 @@ impl Coordinator {
     /// compensated, or rerunning a trip whose result it has already reported.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<SagaNode>, record: Record) {
-        cx.write(record);
         let skips_sync = match record {
             Record::Begun { .. } => self.config.flaw == Some(Flaw::BeginsUnwritten),
             Record::Failed { .. } => self.config.flaw == Some(Flaw::FailsUnwritten),
             Record::Ended { .. } => self.config.flaw == Some(Flaw::EndsUnwritten),
-            Record::Done { .. } | Record::Undone(_) => false,
+            _ => false,
         };
+        cx.write(record);
         if !skips_sync {
             cx.flush();
         }

@@ -65,7 +65,8 @@ impl Service {
         match *record {
             Record::Done { id, day } => drop(self.seats.insert(id, day)),
             Record::Undone(id) => self.undo(id),
-            Record::Begun { .. } | Record::Failed { .. } | Record::Ended { .. } => {}
+            // The other records are the coordinator's.
+            _ => {}
         }
     }
 

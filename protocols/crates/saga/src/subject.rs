@@ -1,9 +1,7 @@
 //! Declares the operations, properties and fault model that `saga` scenarios can use.
 
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::early::{
-    DurabilityChecker, DurableProtocol, NoMissingTimers, TimerRequirements,
-};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers};
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -12,12 +10,11 @@ use sim_protocol_parts::words::parse_word;
 use super::flaw::Flaw;
 use super::wire::{BookingRequest, Message, Outcome, Timer};
 use super::{
-    COORDINATOR, Config, NamedSagaNode, NamedSagaTermination, NoDuplicateSteps, Reply, Request,
-    ReverseCompensationOrder, SagaAtomicity, SagaDefinitionName, SagaIsolation, SagaNode,
-    SagaProtocol, SagaTermination,
+    COORDINATOR, Config, NoDuplicateSteps, Reply, Request, ReverseCompensationOrder, SagaAtomicity,
+    SagaDefinitionName, SagaIsolation, SagaNode, SagaTermination,
 };
 
-/// Sagas that book a trip at every service, in node order.
+/// Sagas with named definitions, each of which lists the services that a trip visits.
 #[derive(Clone, Copy, Debug)]
 pub struct SagaSubject;
 
@@ -31,58 +28,7 @@ impl Subject for SagaSubject {
         "a trip is eventually booked at all services or at none, without locks";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
-    const ROLES: &'static [&'static str] = ROLES;
-    const OPERATIONS: OperationsOf<Self> = OperationTable {
-        names: &["book"],
-        draw: |_, scope, _, draw| trip(scope, draw),
-        parse: |text, _| match text.split_once(' ') {
-            Some(("book", day)) => parse_key(day.trim()).map(BookingRequest),
-            _ => Err("write `book x`, or name another day, such as `y` or `k7`".into()),
-        },
-        parse_told: parse_outcome,
-        ..OperationTable::NONE
-    };
-    const POINTS: &'static [CoveragePoint] = POINTS;
-    const PROPERTIES: &'static [Property<Self>] = &properties::<Self, SagaTermination>();
-    const OPT_IN_PROPERTIES: &'static [&'static str] = &["isolated"];
-    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::All);
-    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
-
-    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(2, "the first node is the agency, and it needs a service to book");
-        review.at_least(
-            "attempts",
-            |config| config.attempts,
-            1,
-            "the first attempt is always made",
-        );
-    }
-
-    /// A day that is sold out stays sold out, even though every service works.
-    fn is_failure(outcome: &Outcome) -> bool {
-        *outcome == Outcome::GivenUp
-    }
-
-    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
-        crate::highlight::highlight(node, highlights);
-    }
-}
-
-/// Sagas with named definitions, each of which lists the services that a trip visits.
-#[derive(Clone, Copy, Debug)]
-pub struct NamedSagaSubject;
-
-impl Subject for NamedSagaSubject {
-    type Protocol = NamedSagaNode;
-    type Client = SingleReplyClient<NamedSagaNode>;
-
-    const NAME: &'static str = SagaSubject::NAME;
-    const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = SagaSubject::PROMISE;
-    const MESSAGES: &'static [&'static str] = Message::NAMES;
-    const TIMERS: &'static [&'static str] = Timer::NAMES;
-    const ROLES: &'static [&'static str] = ROLES;
+    const ROLES: &'static [&'static str] = &["coordinator", "service"];
     const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["book", "book as", "define"],
         orders: 2,
@@ -97,8 +43,8 @@ impl Subject for NamedSagaSubject {
     };
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
-    const PROPERTIES: &'static [Property<Self>] = &properties::<Self, NamedSagaTermination>();
-    const OPT_IN_PROPERTIES: &'static [&'static str] = SagaSubject::OPT_IN_PROPERTIES;
+    const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
+    const OPT_IN_PROPERTIES: &'static [&'static str] = &["isolated"];
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
@@ -115,7 +61,13 @@ impl Subject for NamedSagaSubject {
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        SagaSubject::review(review);
+        review.needs_nodes(2, "the first node is the agency, and it needs a service to book");
+        review.at_least(
+            "attempts",
+            |config| config.attempts,
+            1,
+            "the first attempt is always made",
+        );
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
@@ -126,12 +78,13 @@ impl Subject for NamedSagaSubject {
         })
     }
 
+    /// A day that is sold out stays sold out, even though every service works.
     fn is_failure(reply: &Reply) -> bool {
-        matches!(reply, Reply::Ended(outcome) if SagaSubject::is_failure(outcome))
+        *reply == Reply::Ended(Outcome::GivenUp)
     }
 
     fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
-        crate::highlight::highlight(&node.0, highlights);
+        crate::highlight::highlight(node, highlights);
     }
 }
 
@@ -147,8 +100,6 @@ const UNJUDGED: &[CoveragePoint] = &[
     ),
 ];
 
-const ROLES: &[&str] = &["coordinator", "service"];
-
 fn trip(scope: ArgumentLimits, draw: &mut KeyedRng) -> BookingRequest {
     BookingRequest(Key(below(scope.keys, draw)))
 }
@@ -160,7 +111,7 @@ fn name(draw: &mut KeyedRng) -> SagaDefinitionName {
 /// Generates a random request. A request that defines a saga picks one of three names and a random subset of the
 /// services, in random order.
 fn draw(operation: usize, scope: ArgumentLimits, _: RequestId, draw: &mut KeyedRng) -> Request {
-    match NamedSagaSubject::OPERATIONS.names[operation] {
+    match SagaSubject::OPERATIONS.names[operation] {
         "book" => Request::Book(trip(scope, draw)),
         "book as" => Request::BookAs(trip(scope, draw), name(draw)),
         _ => {
@@ -232,25 +183,19 @@ const POINTS: &[CoveragePoint] = &[
     point("service_back", "a service restarted while it held reservations"),
 ];
 
-const fn properties<S, G>() -> [Property<S>; 7]
-where
-    S: Subject<Protocol: SagaProtocol + DurableProtocol + TimerRequirements>,
-    G: LivenessChecker<S::Protocol> + Default + 'static,
-{
-    [
-        Property::invariant::<SagaAtomicity>(),
-        Property::invariant::<NoDuplicateSteps>(),
-        Property::invariant::<ReverseCompensationOrder>(),
-        Property::invariant::<SagaIsolation>(),
-        Property::eventually::<G>(
-            "settled",
-            "at some point, every trip has a reservation at either all of the services or \
+const PROPERTIES: &[Property<SagaSubject>] = &[
+    Property::invariant::<SagaAtomicity>(),
+    Property::invariant::<NoDuplicateSteps>(),
+    Property::invariant::<ReverseCompensationOrder>(),
+    Property::invariant::<SagaIsolation>(),
+    Property::eventually::<SagaTermination>(
+        "settled",
+        "at some point, every trip has a reservation at either all of the services or \
              none of them",
-        ),
-        Property::invariant::<DurabilityChecker<S::Protocol>>(),
-        Property::invariant::<NoMissingTimers<S::Protocol>>(),
-    ]
-}
+    ),
+    Property::invariant::<DurabilityChecker<SagaNode>>(),
+    Property::invariant::<NoMissingTimers<SagaNode>>(),
+];
 
 #[cfg(test)]
 mod tests {

@@ -7,7 +7,43 @@ use sim_protocol_parts::prelude::*;
 #[debug("book {_0:?}")]
 pub struct BookingRequest(pub Key);
 
-/// The outcome of a trip, which is also the reply to its client.
+/// The name by which a booking refers to a saga definition.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
+#[debug("{_0}")]
+pub struct SagaDefinitionName(pub String);
+
+/// A client's request.
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[non_exhaustive]
+pub enum Request {
+    /// Books a seat at every service, in node order.
+    #[debug("{_0:?}")]
+    Book(BookingRequest),
+    /// Books a trip using the named definition.
+    #[debug("{_0:?} as {_1:?}")]
+    BookAs(BookingRequest, SagaDefinitionName),
+    /// Defines a saga that books a seat at each of these services, in order. Trips in progress keep their original
+    /// steps.
+    #[debug("define {_0:?} {}", _1.iter().format(","))]
+    Define(SagaDefinitionName, Vec<NodeId>),
+}
+
+/// The reply to a client.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[non_exhaustive]
+pub enum Reply {
+    /// The trip's saga has ended with this outcome.
+    #[debug("{_0:?}")]
+    Ended(Outcome),
+    /// The definition has been stored durably.
+    #[debug("defined")]
+    Defined,
+    /// No definition has the requested name.
+    #[debug("unknown")]
+    Unknown,
+}
+
+/// The outcome of a trip.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Outcome {
     /// Every service has reserved a seat.
@@ -54,7 +90,7 @@ pub enum Timer {
 }
 
 /// A record on disk.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
     /// The coordinator has begun a trip.
     #[debug("Begun({id}, {day:?})")]
@@ -91,4 +127,14 @@ pub enum Record {
     /// A service has cancelled its reservation for this trip. If it had not made the reservation yet, it never will.
     #[debug("Undone({_0})")]
     Undone(RequestId),
+    /// A new or updated definition.
+    #[debug("Defined({_0}, {_1:?}, {})", _2.iter().format(","))]
+    Defined(RequestId, SagaDefinitionName, Vec<NodeId>),
+    /// Records that a booking was rejected because its definition did not exist. This ensures that a delayed duplicate
+    /// of the request is also rejected.
+    #[debug("Unknown({_0})")]
+    Unknown(RequestId),
+    /// The definition and steps of a trip that is about to start.
+    #[debug("Steps({_0}, {_1:?}, {})", _2.iter().format(","))]
+    Steps(RequestId, SagaDefinitionName, Vec<NodeId>),
 }
