@@ -78,11 +78,12 @@ fn assert_about(share: f64, expected: f64, runs: f64, what: &str) {
 fn payments_are_reversed_as_often_as_computed() {
     const RUNS: u32 = 1_000;
     for (percent, confirmations) in [(10, 1), (30, 1), (30, 3), (40, 6)] {
-        let (strategy, gives_up) = (MiningStrategy::DoubleSpend, 12);
-        let withdrawal = Duration::ZERO;
-        let config = Config { strategy, confirmations, gives_up, withdrawal, ..Config::default() };
+        let (strategy, max_deficit) = (MiningStrategy::DoubleSpend, 12);
+        let publish_delay = Duration::ZERO;
+        let config =
+            Config { strategy, confirmations, max_deficit, publish_delay, ..Config::default() };
         let (q, race) =
-            (f64::from(percent) / 100.0, AttackModel { lead: 1, gives_up: Some(gives_up) });
+            (f64::from(percent) / 100.0, AttackModel { lead: 1, max_deficit: Some(max_deficit) });
         let what = format!("{percent} %, {confirmations} confirmations");
         let mut by_distance: BTreeMap<i32, (f64, f64)> = BTreeMap::new();
         for seed in 0..u64::from(RUNS) {

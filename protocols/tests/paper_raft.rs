@@ -231,7 +231,7 @@ fn s5_3_figure_7_the_leader_makes_all_logs_equal_to_its_own() {
     for follower in 1..7 {
         assert_eq!(net.terms(follower), [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8], "follower {follower}");
     }
-    for point in ["fast_backup", "log_truncated", "old_term_entry_committed"] {
+    for point in ["fast_log_backtracking", "log_truncated", "old_term_entry_committed"] {
         assert!(net.reached.contains(&point), "{point}");
     }
 }
@@ -458,7 +458,7 @@ fn s8_a_retry_with_a_new_leader_takes_effect_once() {
     net.request(1, 2, "cas x 1 2");
     assert_eq!(net.answers, ["n1 => c1#2 done"], "a second execution would find it to differ");
     assert_eq!(net.terms(1), [1, 1, 1, 2]);
-    assert!(net.reached.contains(&"session_answered"));
+    assert!(net.reached.contains(&"retry_deduplicated"));
 }
 
 /// A leader that is cut off from the majority must not acknowledge requests. Every client guarantee depends on this.

@@ -76,7 +76,7 @@ fn assert_symmetry_is_sound<S: Subject>(
 fn paxos_cluster(acceptors: usize, flaw: Option<paxos::Flaw>) -> Cluster<paxos::Config> {
     let config = |role| paxos::Config {
         roles: [role].into(),
-        last_round: Some(1),
+        max_round: Some(1),
         flaw,
         ..paxos::Config::default()
     };
@@ -106,8 +106,8 @@ fn participants_are_alike_unless_the_script_names_one() {
     let timers = ["Votes", "Doubt", "Acknowledgements"].map(|name| (name.to_owned(), 1));
     let budget = StateSpaceBounds { crashes: 1, copies: 0, timers: timers.to_vec() };
     for flaw in [None, Some(two_phase_commit::Flaw::AbortsWhenBlocked)] {
-        let refuse = sim_core::chance::Probability::from_percent(50);
-        let config = two_phase_commit::Config { refuse, flaw, ..Default::default() };
+        let abort_chance = sim_core::chance::Probability::from_percent(50);
+        let config = two_phase_commit::Config { abort_chance, flaw, ..Default::default() };
         let cluster = Cluster::new(vec![config; 3]);
         assert_symmetry_is_sound::<TwoPhaseCommitSubject>(
             &cluster,

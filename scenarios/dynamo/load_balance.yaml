@@ -9,7 +9,7 @@ network: { latency: 1ms }
 script:
   - { at: 500ms, through: A, do: put x 1, expect: ok }
 matrix:
-  config.places:
+  config.virtual_nodes:
     1: { config.virtual_nodes: 1, expect.measured: { fullest: 26%..33% } }
     3: { config.virtual_nodes: 3, expect.measured: { fullest: 18%..23% } }
     16: { config.virtual_nodes: 16, expect.measured: { fullest: 13%..15.5% } }

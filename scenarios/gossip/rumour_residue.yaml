@@ -15,7 +15,7 @@ matrix:
     2: { config.contacts: 2, expect.measured: { residue: 4%..25% } }
     3: { config.contacts: 3, expect.measured: { residue: 1%..8% } }
     4: { config.contacts: 4, expect.measured: { residue: 0.3%..3% } }
-  config.stop: [coin, counter, blind_coin, blind_counter]
+  config.stop_rule: [coin, counter, blind_coin, blind_counter]
 measure: [residue, traffic]
 run: { for: 60s, seeds: 0..200 }
 expect:

@@ -260,7 +260,8 @@ pub trait Subject: 'static {
     /// The names of the flaws that a node reads from [`Cluster::mutant`] rather than from its config. This is how a
     /// protocol offers the flaws of a protocol that it embeds.
     const MUTANTS: &'static [&'static str] = &[];
-    /// The properties, flaws, coverage points and settings that have been renamed since they were released.
+    /// The former names of properties, flaws, coverage points and settings. They are only used to migrate stored
+    /// scenarios and saved failures, so the code must use the current names.
     const RENAMES: Renames = Renames::NONE;
 
     /// The kinds of requests whose replies are deliberately left unchecked, each with an explanation. `sim zoo` reports

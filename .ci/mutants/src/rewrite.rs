@@ -20,7 +20,7 @@ const EXCLUDED: [&str; 23] = [
     // Modules that measure or format results.
     "figures", "laws", "quantities", "statistics", "printed", "traced",
     // Modules that implement deliberate bugs and attackers.
-    "flaw", "as_written", "released", "forge", "scheduler", "double_spend", "secret", "selfish",
+    "flaw", "as_written", "forge", "scheduler", "double_spend", "secret", "selfish",
     // Modules that contain clients and tests.
     "client", "examples", "testing",
 ];

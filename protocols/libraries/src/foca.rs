@@ -19,7 +19,7 @@ use sim_core::check::{LivenessChecker, Step};
 use sim_core::client::NoClient;
 use sim_core::id::NodeSet;
 use sim_core::protocol::{Cluster, MessageKindId, Never};
-use sim_core::subject::{CheckerFactory, CoveragePoint, Flaw, Property, Subject};
+use sim_core::subject::{CheckerFactory, CoveragePoint, Flaw, Property, Renames, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, Time};
 use sim_protocol_parts::tables::point;
 use sim_swim::{Detector, FailureDetectorAccuracy, FailureDetectorCompleteness, SwimNode};
@@ -54,16 +54,16 @@ pub(crate) struct FocaNode {
 pub(crate) struct Config {
     period: Duration,
     timeout: Duration,
-    helpers: NonZeroUsize,
-    suspicion: Duration,
+    indirect_probes: NonZeroUsize,
+    suspicion_timeout: Duration,
     flaw: Option<LibraryMisuse>,
 }
 
 impl Default for Config {
     fn default() -> Self {
-        let [period, timeout, suspicion] = [200, 50, 1_000].map(Duration::from_millis);
-        let helpers = const { NonZeroUsize::new(3).expect("3 is not zero") };
-        Self { period, timeout, helpers, suspicion, flaw: None }
+        let [period, timeout, suspicion_timeout] = [200, 50, 1_000].map(Duration::from_millis);
+        let indirect_probes = const { NonZeroUsize::new(3).expect("3 is not zero") };
+        Self { period, timeout, indirect_probes, suspicion_timeout, flaw: None }
     }
 }
 
@@ -74,7 +74,7 @@ enum LibraryMisuse {
     /// The node never changes its identity, as with a plain address, so it cannot rejoin after being declared dead.
     OneIdentity,
     /// No messages are sent to members that were declared dead, as with `Config::simple`.
-    ForsakesTheDead,
+    NeverProbesDeadMembers,
     /// A member announces itself only at startup.
     JoinsOnce,
 }
@@ -145,7 +145,7 @@ impl Protocol for FocaNode {
 
     fn on_message(&mut self, cx: &mut Context<Self>, _: NodeId, Datagram(bytes): Datagram) {
         if matches!(header(&bytes).message, Message::ForwardedAck { .. }) {
-            cx.reached("helped");
+            cx.reached("indirect_ping_succeeded");
         }
         self.call(cx, |library, runtime| library.handle_data(&bytes, runtime));
     }
@@ -166,7 +166,7 @@ impl Protocol for FocaNode {
                     self.call(cx, |library, runtime| library.announce(any(peer), runtime));
                 }
                 if self.config.flaw != Some(LibraryMisuse::JoinsOnce) {
-                    cx.set_timer(Timer::Join, self.config.suspicion);
+                    cx.set_timer(Timer::Join, self.config.suspicion_timeout);
                 }
             }
         }
@@ -244,18 +244,19 @@ impl FocaNode {
 impl Config {
     fn to_library_config(&self, nodes: u32) -> ::foca::Config {
         let length = |time: Duration| std::time::Duration::from_nanos(time.as_nanos());
-        let every = |frequency| PeriodicParams { frequency, num_members: self.helpers };
+        let every = |frequency| PeriodicParams { frequency, num_members: self.indirect_probes };
         let nodes = NonZeroU32::new(nodes).expect("the group has at least one member");
-        let forsakes = self.flaw == Some(LibraryMisuse::ForsakesTheDead);
+        let never_probes = self.flaw == Some(LibraryMisuse::NeverProbesDeadMembers);
         ::foca::Config {
             probe_period: length(self.period),
             probe_rtt: length(self.timeout),
-            num_indirect_probes: self.helpers,
-            suspect_to_down_after: length(self.suspicion),
+            num_indirect_probes: self.indirect_probes,
+            suspect_to_down_after: length(self.suspicion_timeout),
             // Never remove dead members from the member list. The set of nodes is fixed, so the list cannot keep
             // growing.
             remove_down_after: None,
-            periodic_announce_to_down_members: (!forsakes).then(|| every(length(self.suspicion))),
+            periodic_announce_to_down_members: (!never_probes)
+                .then(|| every(length(self.suspicion_timeout))),
             periodic_gossip: Some(every(length(self.period))),
             ..::foca::Config::new_lan(nodes)
         }
@@ -324,6 +325,7 @@ impl Subject for FocaSubject {
     type Client = NoClient;
 
     const NAME: &'static str = "foca";
+    const RENAMES: Renames = sim_swim::SwimSubject::RENAMES;
     const PROMISE: &'static str = "the library `foca` detects which members of a group are up";
     const MESSAGES: &'static [&'static str] = &[
         "Ping",
@@ -339,7 +341,10 @@ impl Subject for FocaSubject {
         "TurnUndead",
     ];
     const POINTS: &'static [CoveragePoint] = &[
-        point("helped", "a member answered an indirect ping after the direct ping had failed"),
+        point(
+            "indirect_ping_succeeded",
+            "a member answered an indirect ping after the direct ping had failed",
+        ),
         point("declared_dead", "a suspected member did not refute the suspicion in time"),
         point("refuted", "a member that was declared dead turned out to be alive"),
     ];
@@ -374,7 +379,7 @@ impl Subject for FocaSubject {
             "swim/paused",
         ),
         flaw(
-            "forsakes_the_dead",
+            "never_probes_dead_members",
             "no messages are sent to members that were declared dead, as with `Config::simple`",
             &["accuracy"],
             "declared_dead",

@@ -19,7 +19,7 @@ use sim_core::chance::DelayDistribution;
 use sim_core::client::SingleReplyClient;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::subject::{
-    CoveragePoint, FaultModel, Flaw, OperationsOf, Property, RequiredNodes, Subject,
+    CoveragePoint, FaultModel, Flaw, OperationsOf, Property, Renames, RequiredNodes, Subject,
 };
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output};
@@ -324,6 +324,7 @@ impl Subject for OmniPaxosSubject {
     type Client = SingleReplyClient<OmniPaxosNode>;
 
     const NAME: &'static str = "omnipaxos";
+    const RENAMES: Renames = sim_raft::RaftSubject::RENAMES;
     const PROMISE: &'static str = "the library `omnipaxos` replicates a key-value store";
     const MESSAGES: &'static [&'static str] = MESSAGES;
     const ROLES: &'static [&'static str] = &["follower", "leader"];
@@ -334,7 +335,7 @@ impl Subject for OmniPaxosSubject {
         point("leader_deposed", "a leader learned of a higher ballot"),
         point("log_truncated", "a node replaced entries that its leader does not have"),
         point(
-            "session_answered",
+            "retry_deduplicated",
             "a retry was answered from the client session instead of being applied again",
         ),
     ];

@@ -30,7 +30,7 @@ impl KvStore {
         id: RequestId,
     ) -> bool {
         let Some(output) = self.sessions.output(id) else { return false };
-        cx.reached("session_answered");
+        cx.reached("retry_deduplicated");
         cx.reply(id, *output);
         true
     }

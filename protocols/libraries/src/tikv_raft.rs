@@ -19,7 +19,7 @@ use sim_core::client::SingleReplyClient;
 use sim_core::id::ClientId;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::subject::{
-    CoveragePoint, FaultModel, Flaw, OperationsOf, Property, RequiredNodes, Subject,
+    CoveragePoint, FaultModel, Flaw, OperationsOf, Property, Renames, RequiredNodes, Subject,
 };
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output, parse_command};
@@ -376,6 +376,7 @@ impl Subject for TikvRaftSubject {
     type Client = SingleReplyClient<RaftNode>;
 
     const NAME: &'static str = "tikv_raft";
+    const RENAMES: Renames = sim_raft::RaftSubject::RENAMES;
     const PROMISE: &'static str = "the library `raft` replicates a key-value store";
     const MESSAGES: &'static [&'static str] = MESSAGES;
     const ROLES: &'static [&'static str] = &["follower", "pre-candidate", "candidate", "leader"];
@@ -387,7 +388,7 @@ impl Subject for TikvRaftSubject {
         point("split_vote", "a candidate's election timed out before it had won"),
         point("log_truncated", "a follower removed entries that its leader does not have"),
         point(
-            "session_answered",
+            "retry_deduplicated",
             "a retry was answered from the client session instead of being applied again",
         ),
     ];

@@ -19,7 +19,7 @@ use serde::Deserialize;
 use sim_core::id::ClientId;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::subject::{
-    CoveragePoint, FaultModel, Flaw, OperationsOf, Property, RequiredNodes, Subject,
+    CoveragePoint, FaultModel, Flaw, OperationsOf, Property, Renames, RequiredNodes, Subject,
 };
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::client::StickyClient;
@@ -149,7 +149,7 @@ impl Protocol for EditorNode {
                     StateVector::decode_v1(&known).expect("the network does not corrupt messages");
                 let document = self.document.transact();
                 if known != document.state_vector() {
-                    cx.reached("told_again");
+                    cx.reached("edits_resent");
                 }
                 // Reply even if the two state vectors are equal, because the peer may still be missing deletions. State
                 // vectors do not track deletions, so every reply includes all of them.
@@ -160,9 +160,9 @@ impl Protocol for EditorNode {
                 apply_update(&mut document, &update);
                 self.inserted.merge_with(document.insert_set().clone());
                 if document.has_missing_updates() {
-                    cx.reached("heard_too_early");
+                    cx.reached("dependency_missing");
                 } else if !document.has_changes() {
-                    return cx.reached("heard_again");
+                    return cx.reached("duplicate_update");
                 }
                 // No flush is needed. The node that made the edit has it on disk, so if this copy is lost in a crash,
                 // anti-entropy will deliver it again.
@@ -173,7 +173,7 @@ impl Protocol for EditorNode {
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, command: Command) {
         if self.done.get(&id.client).is_some_and(|done| *done >= id.number) {
-            cx.reached("asked_again");
+            cx.reached("duplicate_request");
             return cx.reply(id, Reply::Done);
         }
         let mut document = self.document.transact_mut();
@@ -284,28 +284,29 @@ impl Subject for YrsSubject {
     type Client = StickyClient<Command>;
 
     const NAME: &'static str = "yrs";
+    const RENAMES: Renames = sim_shared_text::SharedTextSubject::RENAMES;
     const PROMISE: &'static str = "the library `yrs` keeps the copies of a shared text in sync";
     const MESSAGES: &'static [&'static str] = &["Update", "StateVector"];
     const OPERATIONS: OperationsOf<Self> = CollaborativeText::OPERATIONS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::AtLeast(1));
     const POINTS: &'static [CoveragePoint] = &[
-        point("heard_again", "a node received an update that it already had"),
-        point("heard_too_early", "a node received an update before one that it depends on"),
-        point("told_again", "a node sent another node the edits that it was missing"),
-        point("asked_again", "a user retried a request that had already completed"),
+        point("duplicate_update", "a node received an update that it already had"),
+        point("dependency_missing", "a node received an update before one that it depends on"),
+        point("edits_resent", "a node sent another node the edits that it was missing"),
+        point("duplicate_request", "a user retried a request that had already completed"),
     ];
     const PROPERTIES: &'static [Property<Self>] = &[
         Property::always::<SameEditsSameText>(
-            "same_edits_same_text",
+            "strong_convergence",
             "nodes that know the same edits have the same text, in whatever order the edits \
              arrived",
         ),
         Property::always::<AnsweredIsKept>(
-            "answered_is_kept",
+            "acknowledged_writes_durable",
             "after a crash, a node still has every edit that it confirmed to its users",
         ),
         Property::eventually::<ReplicaConvergence<String>>(
-            "same_text",
+            "replicas_converge",
             "all nodes that are up have the same text",
         ),
     ];
@@ -313,21 +314,21 @@ impl Subject for YrsSubject {
         flaw(
             "one_client_id",
             "all documents use the same client ID",
-            &["same_edits_same_text", "same_text"],
+            &["strong_convergence", "replicas_converge"],
             "Update",
             "shared_text/swarm",
         ),
         flaw(
             "no_fsync",
             "a node broadcasts edits before they are durable, and reuses its client ID after a crash",
-            &["same_edits_same_text", "answered_is_kept", "same_text"],
+            &["strong_convergence", "acknowledged_writes_durable", "replicas_converge"],
             "Update",
             "shared_text/swarm",
         ),
         flaw(
             "no_sync",
             "a node never requests the edits that it has missed",
-            &["same_text"],
+            &["replicas_converge"],
             "Update",
             "shared_text/swarm",
         ),

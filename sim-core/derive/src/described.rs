@@ -2,9 +2,9 @@
 
 use proc_macro2::TokenStream;
 use quote::quote;
-use syn::{DeriveInput, Error, LitStr, Result};
+use syn::{DeriveInput, Error, Result};
 
-use crate::attributes::{first_paragraph, of_name};
+use crate::attributes::first_paragraph;
 
 pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let DeriveInput { attrs, ident, generics, .. } = input;
@@ -13,10 +13,6 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let Some((name, about)) = parts else {
         let what = "the doc comment must begin with the name of the property: /// `NAME`: what it guarantees.";
         return Err(Error::new_spanned(ident, what));
-    };
-    let name = match of_name(attrs, "former_name").next() {
-        Some(attribute) => attribute.parse_args::<LitStr>()?.value(),
-        None => name.to_owned(),
     };
     let (of, arguments, bounds) = generics.split_for_impl();
     Ok(quote! {

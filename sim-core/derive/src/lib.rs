@@ -52,10 +52,7 @@ pub fn flaws(input: TokenStream) -> TokenStream {
 
 /// Derives a property's name and description from the first paragraph of its checker's documentation, which must have
 /// the form ``/// `NAME`: what it guarantees.``
-///
-/// A property that is listed in `Subject::RENAMES` keeps its identifier with `#[former_name("…")]`, so that its
-/// documentation can begin with the current name.
-#[proc_macro_derive(Described, attributes(former_name))]
+#[proc_macro_derive(Described)]
 pub fn described(input: TokenStream) -> TokenStream {
     let input = parse_macro_input!(input as DeriveInput);
     tokens(described::derive(&input))

@@ -56,7 +56,7 @@ const fn first_report(message: &Message) -> Option<BinaryValue> {
     }
 }
 
-/// `one_vote`: no two nodes vote for different values in a round.
+/// `one_value_per_round`: no two nodes vote for different values in a round.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoConflictingVotes {
     first: BTreeMap<u32, (NodeId, BinaryValue)>,
@@ -78,7 +78,7 @@ impl Invariant<BenOrNode> for NoConflictingVotes {
     }
 }
 
-/// `decides`: every node that is up has decided.
+/// `termination`: every node that is up has decided.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Termination {
     undecided: BlockedNodeTracker<()>,
@@ -119,7 +119,7 @@ impl LivenessChecker<BenOrNode> for Termination {
     }
 }
 
-/// `timeouts_grow`: a node increases its timeout for a peer exactly when it has wrongly suspected
+/// `timeout_grows_on_false_suspicion`: a node increases its timeout for a peer exactly when it has wrongly suspected
 /// that peer.
 ///
 /// This makes the failure detector eventually accurate (Chandra and Toueg 1996, §9.1).

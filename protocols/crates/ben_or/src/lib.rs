@@ -69,7 +69,7 @@ sim_protocol_parts::engine!(BenOrSubject);
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
     /// The mechanism that ensures termination.
-    pub escape: TerminationStrategy,
+    pub termination: TerminationStrategy,
     /// How long a node initially waits before it assumes that a peer has crashed. This is also the step by which the
     /// timeout grows.
     pub timeout: Duration,
@@ -82,7 +82,7 @@ pub struct Config {
 impl Default for Config {
     fn default() -> Self {
         let (timeout, heartbeat) = (Duration::from_millis(50), Duration::from_millis(10));
-        Self { escape: TerminationStrategy::Coin, timeout, heartbeat, flaw: None }
+        Self { termination: TerminationStrategy::Coin, timeout, heartbeat, flaw: None }
     }
 }
 

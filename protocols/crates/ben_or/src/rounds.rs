@@ -49,7 +49,7 @@ impl BenOrNode {
             (Phase::Report, Some(value)) => Message::Report { round, value },
             _ => Message::Vote { round, value },
         });
-        if self.config.escape == TerminationStrategy::Timeout {
+        if self.config.termination == TerminationStrategy::Timeout {
             let longer = self.config.timeout.as_nanos().saturating_mul(u64::from(round));
             cx.set_timer(Timer::Patience, Duration::from_nanos(longer));
         }
@@ -66,16 +66,16 @@ impl BenOrNode {
             return;
         }
         if phase < (self.round, self.phase) {
-            cx.reached("came_late");
+            cx.reached("stale_message");
         }
         let Some(phase) = self.effective_phase(phase) else { return };
         let received = self.received.entry(phase).or_default();
         if !receive(received, from, value, self.nodes, self.config.flaw) {
-            cx.reached("copied");
+            cx.reached("duplicate_message");
         }
         match value {
             Some(value) if self.value.is_none() => {
-                cx.reached("joined");
+                cx.reached("joined_without_proposal");
                 self.begin(cx, value);
             }
             _ => self.advance(cx),
@@ -95,7 +95,7 @@ impl BenOrNode {
     fn has_enough_messages(&self) -> bool {
         let Some(received) = self.received.get(&(self.round, self.phase)) else { return false };
         received.len() >= self.messages_needed()
-            && match self.config.escape {
+            && match self.config.termination {
                 TerminationStrategy::None | TerminationStrategy::Coin => true,
                 TerminationStrategy::Timeout => self.is_timed_out || received.len() == self.nodes,
                 TerminationStrategy::Detector => {
@@ -136,7 +136,7 @@ impl BenOrNode {
                 return self.decide(cx, value);
             }
             Some((value, _)) => {
-                cx.reached("took_up");
+                cx.reached("value_adopted");
                 value
             }
             None => self.guess(cx),
@@ -152,10 +152,10 @@ impl BenOrNode {
     /// decided in that case, so either value is safe. However, if the choice is predictable, an adversarial scheduler
     /// can use it to prevent the nodes from ever deciding.
     fn guess(&self, cx: &mut Context<Self>) -> BinaryValue {
-        if self.config.escape != TerminationStrategy::Coin {
+        if self.config.termination != TerminationStrategy::Coin {
             return BinaryValue::One;
         }
-        cx.reached("tossed");
+        cx.reached("coin_tossed");
         self.toss(cx)
     }
 
@@ -187,8 +187,8 @@ mod tests {
 
     /// Returns node 0 of a five-node cluster, with the initial value 0. It waits for three messages in each phase, and
     /// needs three votes to decide.
-    fn node(escape: TerminationStrategy, flaw: Option<Flaw>) -> TestNode<BenOrNode> {
-        let config = Config { escape, flaw, ..Config::default() };
+    fn node(termination: TerminationStrategy, flaw: Option<Flaw>) -> TestNode<BenOrNode> {
+        let config = Config { termination, flaw, ..Config::default() };
         let mut node = TestNode::<BenOrNode>::new(0, 5, config);
         node.call_handler(|node, cx| node.begin(cx, BinaryValue::Zero));
         node
@@ -227,7 +227,7 @@ mod tests {
         let neither = ["reached no_majority", "-> * Vote(round 1, neither)"];
         assert_eq!(node.deliver_message(2, report(1, BinaryValue::One)), neither);
         node.deliver_message(1, vote(1, None));
-        let next = ["reached took_up", "reached another_round", "-> * Report(round 2, 1)"];
+        let next = ["reached value_adopted", "reached another_round", "-> * Report(round 2, 1)"];
         assert_eq!(node.deliver_message(2, vote(1, Some(BinaryValue::One))), next);
     }
 
@@ -267,16 +267,16 @@ mod tests {
 
     #[test]
     fn flawed_nodes_decide_too_early_or_wait_too_long() {
-        let mut flawed = node(TerminationStrategy::None, Some(Flaw::BelievesThePoll));
+        let mut flawed = node(TerminationStrategy::None, Some(Flaw::DecidesInFirstPhase));
         flawed.deliver_message(1, report(1, BinaryValue::Zero));
         assert_eq!(flawed.deliver_message(2, report(1, BinaryValue::Zero))[0], "reached decided");
-        let mut flawed = node(TerminationStrategy::None, Some(Flaw::MostOfThoseHeard));
+        let mut flawed = node(TerminationStrategy::None, Some(Flaw::MajorityOfRespondersOnly));
         flawed.deliver_message(1, report(1, BinaryValue::One));
         assert_eq!(
             flawed.deliver_message(2, report(1, BinaryValue::One)),
             ["-> * Vote(round 1, 1)"]
         );
-        let mut flawed = node(TerminationStrategy::None, Some(Flaw::CopiesCounted));
+        let mut flawed = node(TerminationStrategy::None, Some(Flaw::DuplicatesCounted));
         flawed.deliver_message(1, report(1, BinaryValue::Zero));
         assert_eq!(
             flawed.deliver_message(1, report(1, BinaryValue::Zero))[1],

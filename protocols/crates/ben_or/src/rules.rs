@@ -15,10 +15,10 @@ impl BenOrNode {
     /// or a peer.
     #[track_caller]
     pub(super) fn start(&mut self, cx: &mut Context<Self>) {
-        if self.config.escape == TerminationStrategy::Detector {
+        if self.config.termination == TerminationStrategy::Detector {
             self.start_failure_detector(cx);
         }
-        if self.config.flaw == Some(Flaw::SpeaksUnasked) {
+        if self.config.flaw == Some(Flaw::ReportsUnproposedValue) {
             self.begin(cx, BinaryValue::One);
         }
     }
@@ -33,7 +33,7 @@ impl BenOrNode {
     /// `None` if this node has already finished that phase.
     pub(super) fn effective_phase(&self, phase: (u32, Phase)) -> Option<(u32, Phase)> {
         let present = (self.round, self.phase);
-        if self.config.flaw != Some(Flaw::LateOnesCounted) {
+        if self.config.flaw != Some(Flaw::StaleMessagesCounted) {
             (phase >= present).then_some(phase)
         } else {
             Some(phase.max(present))
@@ -47,8 +47,8 @@ impl BenOrNode {
             |total| BinaryValue::BOTH.into_iter().find(|value| 2 * count(reports, *value) > total);
         let majority = majority_of(self.nodes);
         match self.config.flaw {
-            Some(Flaw::MostOfThoseHeard) => majority_of(reports.len()),
-            Some(Flaw::HalfQuorumOfEven) => majority_of(self.nodes - 1),
+            Some(Flaw::MajorityOfRespondersOnly) => majority_of(reports.len()),
+            Some(Flaw::HalfCountsAsMajority) => majority_of(self.nodes - 1),
             _ => majority,
         }
     }
@@ -56,7 +56,7 @@ impl BenOrNode {
     /// Votes for the majority value. The node must not decide yet, because other nodes may not see the same majority.
     #[track_caller]
     pub(super) fn cast_vote(&mut self, cx: &mut Context<Self>, winner: Option<BinaryValue>) {
-        if self.config.flaw != Some(Flaw::BelievesThePoll) || winner.is_none() {
+        if self.config.flaw != Some(Flaw::DecidesInFirstPhase) || winner.is_none() {
             self.enter_phase(cx, Phase::Vote, winner);
         } else if let Some(value) = winner {
             self.decide(cx, value);
@@ -91,7 +91,7 @@ pub(super) fn receive(
     let is_new = !received.contains_key(&from);
     if is_new {
         received.insert(from, value);
-    } else if flaw == Some(Flaw::CopiesCounted) {
+    } else if flaw == Some(Flaw::DuplicatesCounted) {
         let silent = (0..).map(NodeId).take(nodes).find(|node| !received.contains_key(node));
         silent.map(|silent| received.insert(silent, value));
     }

@@ -66,9 +66,9 @@ mod tests {
 
     /// Runs a simulation in which clients propose 0 to a bare majority of the nodes. Returns whether any node decides
     /// within half a second.
-    fn decides(nodes: u32, escape: TerminationStrategy, seed: u64) -> bool {
+    fn decides(nodes: u32, termination: TerminationStrategy, seed: u64) -> bool {
         let ms = Duration::from_millis;
-        let config = Config { escape, timeout: ms(5), ..Config::default() };
+        let config = Config { termination, timeout: ms(5), ..Config::default() };
         let world = EnvironmentSettings::calm(nodes, Time::ZERO + ms(500));
         let cluster = Cluster::new(vec![config; nodes as usize]);
         let mut setup =
@@ -94,12 +94,15 @@ mod tests {
         for (nodes, seed) in [3, 5, 7].into_iter().flat_map(|nodes| (0..5).map(move |s| (nodes, s)))
         {
             assert!(!decides(nodes, TerminationStrategy::None, seed), "{nodes} nodes, seed {seed}");
-            for escape in [
+            for termination in [
                 TerminationStrategy::Coin,
                 TerminationStrategy::Timeout,
                 TerminationStrategy::Detector,
             ] {
-                assert!(decides(nodes, escape, seed), "{escape:?}: {nodes} nodes, seed {seed}");
+                assert!(
+                    decides(nodes, termination, seed),
+                    "{termination:?}: {nodes} nodes, seed {seed}"
+                );
             }
         }
     }

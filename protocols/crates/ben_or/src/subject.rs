@@ -80,14 +80,14 @@ const OPERATIONS: OperationsOf<BenOrSubject> = OperationTable {
 
 const POINTS: &[CoveragePoint] = &[
     point("decided", "a node decided"),
-    point("joined", "a node without a proposal adopted a value that it received"),
+    point("joined_without_proposal", "a node without a proposal adopted a value that it received"),
     point("no_majority", "a node finished the first phase without a majority for either value"),
-    point("took_up", "a node adopted a value that had too few votes to be decided"),
-    point("tossed", "a node received no vote for either value and tossed a coin"),
+    point("value_adopted", "a node adopted a value that had too few votes to be decided"),
+    point("coin_tossed", "a node received no vote for either value and tossed a coin"),
     point("another_round", "a node began another round"),
     point("thousandth_round", "a node began its thousandth round"),
-    point("came_late", "a node received a message for a phase that it had already completed"),
-    point("copied", "a node received the same message twice"),
+    point("stale_message", "a node received a message for a phase that it had already completed"),
+    point("duplicate_message", "a node received the same message twice"),
     point("timed_out", "a node stopped waiting for missing messages"),
     point("wrongly_suspected", "a node received a heartbeat from a node that it suspected"),
 ];

@@ -77,7 +77,7 @@ impl BroadcastState {
         }
         if self.readied.is_none() && self.has_support(value, thresholds) {
             if self.echoes(value) < thresholds.echoes_to_send {
-                cx.reached("joined_the_ready");
+                cx.reached("ready_amplified");
             }
             self.readied = Some(value);
             self.readies.entry(value).or_default().insert(cx.me());
@@ -111,13 +111,13 @@ impl BrachaNode {
         value: Value,
     ) {
         if !self.may_begin(from, id) {
-            return cx.reached("false_name");
+            return cx.reached("forged_sender_rejected");
         }
         let thresholds = self.thresholds();
         let broadcast = self.broadcasts.entry(id).or_default();
         let first = *broadcast.initial.get_or_insert(value);
         if first != value {
-            cx.reached("two_initials");
+            cx.reached("conflicting_initials");
         }
         if broadcast.advance(cx, thresholds, id, value, first == value) {
             self.deliver(cx, id);
@@ -136,11 +136,11 @@ impl BrachaNode {
         let elsewhere =
             |(other, nodes): (&Value, &NodeSet)| *other != value && nodes.contains(from);
         if broadcast.echoes.iter().any(elsewhere) {
-            cx.reached("two_echoes");
+            cx.reached("conflicting_echoes");
         }
         let echoes = broadcast.echoes.entry(value).or_default();
         if !count(echoes, from, self.nodes, self.config.flaw) {
-            cx.reached("copied_echo");
+            cx.reached("duplicate_echo");
         }
         if broadcast.advance(cx, thresholds, id, value, false) {
             self.deliver(cx, id);
@@ -226,16 +226,16 @@ mod tests {
     #[test]
     fn only_the_first_value_from_the_origin_itself_is_echoed() {
         let mut node = node(None);
-        assert_eq!(node.deliver_message(2, initial(7)), ["reached false_name"]);
+        assert_eq!(node.deliver_message(2, initial(7)), ["reached forged_sender_rejected"]);
         assert_eq!(node.deliver_message(1, initial(7)), ["-> * Echo(n1/1: 7)"]);
-        assert_eq!(node.deliver_message(1, initial(8)), ["reached two_initials"]);
+        assert_eq!(node.deliver_message(1, initial(8)), ["reached conflicting_initials"]);
     }
 
     #[test]
     fn f_plus_1_ready_nodes_make_another_ready_without_echoes() {
         let mut node = node(None);
         assert!(node.deliver_message(1, ready(7)).is_empty());
-        let joins = ["-> * Echo(n1/1: 7)", "reached joined_the_ready", "-> * Ready(n1/1: 7)"];
+        let joins = ["-> * Echo(n1/1: 7)", "reached ready_amplified", "-> * Ready(n1/1: 7)"];
         assert_eq!(node.deliver_message(2, ready(7))[..3], joins);
     }
 

@@ -16,17 +16,17 @@ pub enum Flaw {
     /// Receiving `Ready` from f + 1 nodes does not make a node send its own, so some honest nodes
     /// may never deliver.
     #[breaks(totality)]
-    #[flaw(trigger = "joined_the_ready", scenario = "bracha/mute_towards_some")]
+    #[flaw(trigger = "ready_amplified", scenario = "bracha/selectively_silent_node")]
     NoAmplification,
     /// A second echo from the same node is counted as if it came from another node.
     #[breaks(one_ready_value, integrity)]
-    #[flaw(trigger = "copied_echo", scenario = "bracha/equivocation_and_replay")]
+    #[flaw(trigger = "duplicate_echo", scenario = "bracha/equivocation_and_replay")]
     DuplicateEchoesCounted,
     /// A node accepts an initial value for a broadcast without verifying who sent it.
     ///
     /// As a result, any node can start a broadcast in another node's name.
     #[breaks(integrity)]
-    #[flaw(trigger = "false_name", scenario = "bracha/in_anothers_name")]
+    #[flaw(trigger = "forged_sender_rejected", scenario = "bracha/impersonation")]
     SenderNotChecked,
     /// The echo quorum is always 2f + 1, which lets two values reach a quorum in a six-node
     /// cluster.

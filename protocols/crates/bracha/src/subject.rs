@@ -71,16 +71,22 @@ const OPERATIONS: OperationsOf<BrachaSubject> = OperationTable {
 const POINTS: &[CoveragePoint] = &[
     point("delivered", "a node delivered a broadcast"),
     point(
-        "joined_the_ready",
+        "ready_amplified",
         "a node sent `Ready` without a quorum of echoes, because f + 1 other nodes had sent it",
     ),
     point(
-        "false_name",
+        "forged_sender_rejected",
         "a node rejected an initial value that did not come from the origin of the broadcast",
     ),
-    point("two_initials", "a node received two different values from the origin of a broadcast"),
-    point("two_echoes", "a node received echoes of two different values from the same node"),
-    point("copied_echo", "a node received the same `Echo` message twice"),
+    point(
+        "conflicting_initials",
+        "a node received two different values from the origin of a broadcast",
+    ),
+    point(
+        "conflicting_echoes",
+        "a node received echoes of two different values from the same node",
+    ),
+    point("duplicate_echo", "a node received the same `Echo` message twice"),
 ];
 
 const PROPERTIES: &[Property<BrachaSubject>] = &[

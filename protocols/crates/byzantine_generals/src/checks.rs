@@ -6,7 +6,7 @@ use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::{BattleOrder, COMMANDER, General, Message};
 
-/// `same_order`: all loyal lieutenants obey the same order.
+/// `agreement`: all loyal lieutenants obey the same order.
 ///
 /// This is the first interactive consistency condition (IC1) of Lamport, Shostak and Pease (1982).
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -62,7 +62,7 @@ fn obeyed(step: &Step<'_, General>) -> Option<BattleOrder> {
     step.state.filter(|_| step.node != COMMANDER).and_then(General::obeys)
 }
 
-/// `decided`: every loyal general attacks or retreats.
+/// `termination`: every loyal general attacks or retreats.
 #[derive(Clone, Default, Debug, Described)]
 pub struct Termination {
     undecided: BlockedNodeTracker<()>,
@@ -94,7 +94,7 @@ impl LivenessChecker<General> for Termination {
     }
 }
 
-/// `relays_are_sound`: a loyal general relays only orders whose path starts at the commander and
+/// `relay_paths_valid`: a loyal general relays only orders whose path starts at the commander and
 /// visits no general twice.
 ///
 /// In addition, all signatures in a relayed message must be for the same order.

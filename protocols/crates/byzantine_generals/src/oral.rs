@@ -17,10 +17,10 @@ impl General {
         order: BattleOrder,
     ) {
         if !self.is_relayed_by(from, &path) {
-            return cx.reached("false_name");
+            return cx.reached("forged_sender_rejected");
         }
         if path.len() != self.round as usize {
-            return cx.reached("out_of_time");
+            return cx.reached("order_in_wrong_round");
         }
         let through: NodeSet = path.iter().copied().collect();
         let is_valid_path = through.len() == path.len() && !through.contains(self.me);
@@ -87,11 +87,11 @@ mod tests {
         assert!(general.deliver_message(2, oral(&[0, 2], BattleOrder::Attack)).is_empty());
         assert_eq!(
             general.deliver_message(0, oral(&[0], BattleOrder::Attack)),
-            ["reached out_of_time"]
+            ["reached order_in_wrong_round"]
         );
         assert_eq!(
             general.deliver_message(2, oral(&[0, 3], BattleOrder::Attack)),
-            ["reached false_name"]
+            ["reached forged_sender_rejected"]
         );
         assert!(
             general.deliver_message(2, oral(&[0, 2], BattleOrder::Retreat)).is_empty(),
@@ -179,7 +179,7 @@ mod tests {
         };
         let mut unchecked = flawed(Flaw::SenderNotChecked);
         assert!(unchecked.deliver_message(2, oral(&[0, 3], BattleOrder::Attack)).is_empty());
-        let mut overwriting = flawed(Flaw::OverwritesRelays);
+        let mut overwriting = flawed(Flaw::KeepsOneRelayPerSender);
         overwriting.deliver_message(2, oral(&[0, 2], BattleOrder::Attack));
         overwriting.round = 3;
         overwriting.deliver_message(2, oral(&[0, 3, 2], BattleOrder::Retreat));

@@ -13,7 +13,7 @@ impl General {
     /// order relayed in every round passes through at least one loyal general. The number of traitors comes from the
     /// configuration, because it cannot be derived from the number of generals.
     pub(super) fn rounds(&self) -> u32 {
-        let traitors = if self.config.flaw != Some(Flaw::TraitorsByNumber) {
+        let traitors = if self.config.flaw != Some(Flaw::UnderestimatesTraitors) {
             self.config.traitors
         } else {
             (self.nodes - 1) / 3
@@ -31,7 +31,7 @@ impl General {
     /// arrive along different paths must be stored separately, even if the same general sent them, because each is a
     /// separate piece of evidence.
     pub(super) fn record_order(&mut self, from: NodeId, path: Vec<NodeId>, order: BattleOrder) {
-        if self.config.flaw != Some(Flaw::OverwritesRelays) || path.len() <= 2 {
+        if self.config.flaw != Some(Flaw::KeepsOneRelayPerSender) || path.len() <= 2 {
             self.received.entry(path).or_insert(order);
         } else {
             self.received.insert(vec![COMMANDER, from], order);
@@ -41,7 +41,7 @@ impl General {
     /// Returns the maximum length of an order's relay path. Each round adds one general to the path.
     pub(super) fn longest_path(&self) -> usize {
         let rounds =
-            if self.config.flaw != Some(Flaw::OverwritesRelays) { self.rounds() } else { 2 };
+            if self.config.flaw != Some(Flaw::KeepsOneRelayPerSender) { self.rounds() } else { 2 };
         rounds as usize
     }
 

@@ -52,7 +52,7 @@ impl General {
         match self.signed_orders.keys().at_most_one() {
             Ok(order) => order.copied().unwrap_or(BattleOrder::Retreat),
             Err(_) => {
-                cx.reached("traitor_proven");
+                cx.reached("equivocation_proven");
                 BattleOrder::Retreat
             }
         }

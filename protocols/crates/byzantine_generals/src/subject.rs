@@ -105,12 +105,15 @@ fn order(text: &str) -> Result<BattleOrder, String> {
 const POINTS: &[CoveragePoint] = &[
     point("attacked", "a general attacked"),
     point("retreated", "a general retreated"),
-    point("false_name", "a general rejected an order that was relayed under a false name"),
-    point("out_of_time", "a general received an order in the wrong round"),
+    point(
+        "forged_sender_rejected",
+        "a general rejected an order that was relayed under a false name",
+    ),
+    point("order_in_wrong_round", "a general received an order in the wrong round"),
     point("relayed_twice", "a general received an order that two lieutenants had relayed"),
     point("too_few_signatures", "an order arrived with too few signatures for its round"),
     point(
-        "traitor_proven",
+        "equivocation_proven",
         "a general received two different orders, both signed by the commander",
     ),
 ];

@@ -20,7 +20,7 @@ fn sent(step: &Step<'_, CacheClusterNode>) -> impl Iterator<Item = (Key, Row)> {
     })
 }
 
-/// `served_in_time`: no cached copy is served more than one TTL after the database last sent it.
+/// `staleness_within_ttl`: no cached copy is served more than one TTL after the database last sent it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoExpiredReads(BTreeMap<(Key, u64), Time>);
 
@@ -46,7 +46,7 @@ impl Invariant<CacheClusterNode> for NoExpiredReads {
     }
 }
 
-/// `served_is_committed`: every cached value that is served came from the database.
+/// `no_dirty_reads`: every cached value that is served came from the database.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoUncommittedReads(BTreeMap<(Key, u64), Option<u64>>);
 
@@ -92,7 +92,7 @@ impl Invariant<CacheClusterNode> for NoInvalidatedReads {
     }
 }
 
-/// `leases_are_new`: a cache node never issues the same lease twice, even after a restart.
+/// `unique_leases`: a cache node never issues the same lease twice, even after a restart.
 ///
 /// If a lease were reused, a delayed `Fill` message with the old lease would be accepted, and could put stale data in
 /// the cache.
@@ -115,7 +115,7 @@ impl Invariant<CacheClusterNode> for LeaseUniqueness {
     }
 }
 
-/// `on_its_replicas`: a key is cached only on its replicas, the nodes that follow it on the hash ring.
+/// `cached_only_on_replicas`: a key is cached only on its replicas, the nodes that follow it on the hash ring.
 ///
 /// The check examines the recipient of every read, fill and invalidation.
 #[derive(Clone, Hash, Debug, Described)]
@@ -154,7 +154,7 @@ impl Invariant<CacheClusterNode> for CorrectKeyPlacement {
     }
 }
 
-/// `copies_agree`: no running cache node holds a copy that differs from the database.
+/// `cache_matches_database`: no running cache node holds a copy that differs from the database.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CacheConvergence {
     rows: SortedMap<Key, Row>,

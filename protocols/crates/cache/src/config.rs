@@ -12,11 +12,11 @@ use super::flaw::Flaw;
 #[non_exhaustive]
 pub struct Config {
     /// The consistency level of reads and writes.
-    pub level: CacheConsistency,
+    pub consistency: CacheConsistency,
     /// The number of replicas of each key.
     pub replicas: u32,
     /// The number of ring positions (virtual nodes) per cache node.
-    pub places: u32,
+    pub virtual_nodes: u32,
     /// How long a cache entry remains valid (its time to live).
     pub ttl: Duration,
     /// The maximum number of entries on a cache node, or `None` for no limit.
@@ -29,9 +29,9 @@ impl Default for Config {
     fn default() -> Self {
         let ttl = Duration::from_secs(1);
         Self {
-            level: CacheConsistency::Strong,
+            consistency: CacheConsistency::Strong,
             replicas: 3,
-            places: 100,
+            virtual_nodes: 100,
             ttl,
             capacity: None,
             flaw: None,

@@ -47,7 +47,7 @@ impl CacheNode {
     /// its own cache.
     pub(super) fn query_replicas(&mut self, cx: &mut Cx, id: RequestId, key: Key) {
         let replicas = self.replicas(key);
-        if self.config.level == CacheConsistency::Eventual && replicas.contains(&self.me) {
+        if self.config.consistency == CacheConsistency::Eventual && replicas.contains(&self.me) {
             return self.send_or_handle(cx, self.me, Message::Get(id, key));
         }
         for &replica in replicas.iter() {
@@ -141,7 +141,7 @@ mod tests {
         assert_eq!(hit(row(2, 8)), ["-> n0 Read(c1#1, x, {})"]);
         let miss = |flaw| reads(flaw).deliver_message(2, Message::Miss(request(1), Lease(5)));
         assert_eq!(miss(None), ["-> n0 Read(c1#1, x, {n2: Lease(5)})"]);
-        assert_eq!(miss(Some(Flaw::IgnoresMisses)), ["reached hit", "=> c1#1 7"]);
+        assert_eq!(miss(Some(Flaw::ReadIgnoresInvalidatedReplica)), ["reached hit", "=> c1#1 7"]);
     }
 
     #[test]
@@ -167,7 +167,7 @@ mod tests {
             node.deliver_message(0, Message::Row(request(1), X, row(1, 7), Rc::default()))
         };
         assert_eq!(writes(None).len(), 2, "two invalidations");
-        assert_eq!(writes(Some(Flaw::InvalidatesLater))[0], "=> c1#1 done");
+        assert_eq!(writes(Some(Flaw::AcksBeforeInvalidating))[0], "=> c1#1 done");
         assert_eq!(writes(Some(Flaw::ForgetsToInvalidate)), ["=> c1#1 done"]);
     }
 }

@@ -38,7 +38,7 @@ impl Database {
     /// Executes a write, ignoring duplicates.
     fn execute(&mut self, cx: &mut Cx, id: RequestId, command: Command) {
         if self.sessions.is_past(id) {
-            return cx.reached("written_before");
+            return cx.reached("duplicate_write");
         }
         let key = command.key();
         let value = if let Command::Put { value, .. } = command { Some(value) } else { None };
@@ -66,7 +66,7 @@ mod tests {
         let executed =
             ["write Row(c1#1, x, 7 (version 1))", "flush", "-> n1 Row(c1#1, x, 7 (version 1), {})"];
         assert_eq!(database.deliver_message(1, write()), executed);
-        let again = ["reached written_before", "-> n2 Row(c1#1, x, 7 (version 1), {})"];
+        let again = ["reached duplicate_write", "-> n2 Row(c1#1, x, 7 (version 1), {})"];
         assert_eq!(database.deliver_message(2, write()), again);
         let mut restarted = node(0, None);
         restarted.restart_from([Record::Row(request(1), X, Row { version: 1, value: Some(7) })]);

@@ -159,7 +159,7 @@ mod tests {
             deliver_at(1_000, get()).remove(0)
         };
         assert_eq!(reads_late(None), "-> n2 Miss(c1#9, Lease(2))");
-        for flaw in [Flaw::CountsFromCopy, Flaw::RenewsOnRead] {
+        for flaw in [Flaw::TtlStartsOnArrival, Flaw::ReadRenewsTtl] {
             assert_eq!(reads_late(Some(flaw)), "-> n2 Hit(c1#9, 7 (version 1))");
         }
     }

@@ -19,7 +19,8 @@ pub(super) struct HashRing {
 
 impl HashRing {
     pub(super) fn new(cluster: &Cluster<Config>, config: &Config, salt: NodeId) -> Self {
-        let positions = |node| (0..config.places).map(move |at| (place(&(salt, node, at)), node));
+        let positions =
+            |node| (0..config.virtual_nodes).map(move |at| (place(&(salt, node, at)), node));
         let places: ring::HashRing =
             cluster.peers(DATABASE).into_iter().flat_map(positions).collect();
         let replica_count = places.replicas(0, config.replicas as usize).len();

@@ -16,18 +16,18 @@ use super::{CacheConsistency, CacheNode, Cx, DATABASE, Entry, Lease, Message, Re
 /// Returns the salt for hashing positions on the ring. All nodes must use the same salt, or they will disagree about
 /// which nodes replicate a key. The flaw imitates using Python's `hash`, which has a different salt in each process.
 pub(super) fn salt(me: NodeId, flaw: Option<Flaw>) -> NodeId {
-    if flaw != Some(Flaw::SaltsItsRing) { DATABASE } else { me }
+    if flaw != Some(Flaw::PerProcessHashSeed) { DATABASE } else { me }
 }
 
 /// Returns the ring position of `key`. Hashing spreads the keys over all nodes.
 pub(super) fn position_of(key: Key, flaw: Option<Flaw>) -> u64 {
-    if flaw != Some(Flaw::HashesNoKey) { place(&key) } else { 0 }
+    if flaw != Some(Flaw::ConstantHash) { place(&key) } else { 0 }
 }
 
 /// Returns the initial value of the lease counter. It must be higher than any lease issued before a crash, because
 /// messages that fill the cache using those old leases may still be in flight.
 pub(super) fn first_lease(now: Time, flaw: Option<Flaw>) -> Lease {
-    Lease(if flaw != Some(Flaw::RepeatsLeases) { now.as_nanos() } else { 0 })
+    Lease(if flaw != Some(Flaw::ReusesLeaseIds) { now.as_nanos() } else { 0 })
 }
 
 /// Rules for coordinators.
@@ -36,7 +36,7 @@ impl CacheNode {
     /// so the next read sees the latest version, and one failed replica does not make the key unavailable.
     pub(super) fn quorum(&self) -> usize {
         let replicas = self.ring.replica_count;
-        let quorum = match self.config.level {
+        let quorum = match self.config.consistency {
             CacheConsistency::Strong => replicas / 2 + 1,
             CacheConsistency::Eventual => 1,
         };
@@ -47,7 +47,7 @@ impl CacheNode {
     /// itself.
     #[track_caller]
     pub(super) fn read(&mut self, cx: &mut Cx, id: RequestId, key: Key) {
-        if self.config.flaw != Some(Flaw::DeniesForeignKeys)
+        if self.config.flaw != Some(Flaw::NonReplicaServesReads)
             || self.replicas(key).contains(&self.me)
         {
             self.query_replicas(cx, id, key);
@@ -78,15 +78,15 @@ impl CacheNode {
     /// as disagreement, because a write may have invalidated that replica's copy.
     pub(super) fn hit(&self, copies: &SortedMap<NodeId, LookupResult>) -> Option<Row> {
         let newest = copies.values().flatten().max_by_key(|row| row.version).copied()?;
-        let ignores_misses = self.config.flaw == Some(Flaw::IgnoresMisses);
-        let agrees = |copy: &LookupResult| copy.map_or(ignores_misses, |row| row == newest);
+        let ignores_invalidated = self.config.flaw == Some(Flaw::ReadIgnoresInvalidatedReplica);
+        let agrees = |copy: &LookupResult| copy.map_or(ignores_invalidated, |row| row == newest);
         copies.values().all(agrees).then_some(newest)
     }
 
     /// Returns `row` with the version that the database assigned. The coordinator cannot assign versions, because it
     /// does not see every write.
     pub(super) fn with_version(&self, row: Row, key: Key, is_read: bool) -> Row {
-        if is_read || self.config.flaw != Some(Flaw::CountsVersionsItself) {
+        if is_read || self.config.flaw != Some(Flaw::VersionFromCachedCopy) {
             return row;
         }
         let known = self.entries.get(&key).and_then(|entry| entry.row);
@@ -107,9 +107,9 @@ impl CacheNode {
     /// Returns whether the reply must wait until a majority of the replicas has dropped older versions. Strong
     /// consistency requires this, because the next read could otherwise return a stale copy.
     pub(super) fn waits_for_invalidation(&self, is_read: bool) -> bool {
-        let waits = self.config.level == CacheConsistency::Strong;
+        let waits = self.config.consistency == CacheConsistency::Strong;
         match self.config.flaw {
-            Some(Flaw::ForgetsToInvalidate | Flaw::InvalidatesLater) if !is_read => false,
+            Some(Flaw::ForgetsToInvalidate | Flaw::AcksBeforeInvalidating) if !is_read => false,
             Some(Flaw::RepliesBeforeFilling) if is_read => false,
             _ => waits,
         }
@@ -123,7 +123,7 @@ impl CacheNode {
     pub(super) fn touch(&mut self, cx: &mut Cx, key: Key) {
         self.use_entry(cx, key);
         let expires = self.expiry(cx);
-        if self.config.flaw == Some(Flaw::RenewsOnRead)
+        if self.config.flaw == Some(Flaw::ReadRenewsTtl)
             && let Some(entry) = self.entries.get_mut(&key)
         {
             entry.expires = expires;
@@ -152,8 +152,8 @@ impl CacheNode {
     pub(super) fn filled(&self, cx: &mut Cx, key: Key, entry: Entry, row: Row) -> Entry {
         let filled = Entry { row: Some(row), ..entry };
         match self.config.flaw {
-            Some(Flaw::CountsFromCopy) => Entry { expires: self.expiry(cx), ..filled },
-            Some(Flaw::KeepsEntriesOnDisk) => {
+            Some(Flaw::TtlStartsOnArrival) => Entry { expires: self.expiry(cx), ..filled },
+            Some(Flaw::StaleEntriesSurviveRestart) => {
                 cx.persist(Record::Entry(key, filled));
                 filled
             }

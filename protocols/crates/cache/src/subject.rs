@@ -44,7 +44,7 @@ impl Subject for CacheSubject {
         .cluster_sizes(&[4, 5, 6, 8])
         .varies(&[
             ("ttl", &["100ms", "2s"]),
-            ("places", &["3", "100"]),
+            ("virtual_nodes", &["3", "100"]),
             ("replicas", &["2", "3"]),
             ("capacity", &["2", "100"]),
         ]);
@@ -58,7 +58,7 @@ impl Subject for CacheSubject {
             review.at_most("replicas", |config| config.replicas, caches, reason);
         }
         review.shared("replicas", |config| config.replicas);
-        review.shared("places", |config| config.places);
+        review.shared("virtual_nodes", |config| config.virtual_nodes);
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
@@ -68,7 +68,7 @@ impl Subject for CacheSubject {
         let model = Self::FAULT_MODEL.survives_sole_loss(caches);
         cluster.configs().iter().fold(model, |model, config| {
             let model = model.settles_within(2, config.ttl);
-            match config.level {
+            match config.consistency {
                 CacheConsistency::Strong => model,
                 CacheConsistency::Eventual => model.does_not_guarantee(&["linearizable"]),
             }
@@ -90,7 +90,7 @@ const POINTS: &[CoveragePoint] = &[
     point("late_fill", "a replica received a cache fill whose lease was no longer valid"),
     point("expired", "an entry reached the end of its TTL"),
     point("evicted", "a replica evicted an entry because its memory was full"),
-    point("written_before", "a client retried a write that the database had already executed"),
+    point("duplicate_write", "a client retried a write that the database had already executed"),
 ];
 
 const PROPERTIES: &[Property<CacheSubject>] = &[

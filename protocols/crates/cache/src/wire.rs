@@ -68,6 +68,6 @@ pub enum Timer {
 pub enum Record {
     /// A write that the database has executed.
     Row(RequestId, Key, Row),
-    /// A cache entry, which is written to disk only with the flaw `keeps_entries_on_disk`.
+    /// A cache entry, which is written to disk only with the flaw `stale_entries_survive_restart`.
     Entry(Key, Entry),
 }

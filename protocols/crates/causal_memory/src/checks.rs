@@ -45,7 +45,7 @@ impl AppliedWrites {
     }
 }
 
-/// `causes_first`: a node makes a write visible only after all the writes that it causally depends
+/// `causal_visibility`: a node makes a write visible only after all the writes that it causally depends
 /// on.
 ///
 /// This check is cheap, at one vector comparison per write, and it identifies the node and step at fault. By contrast,
@@ -118,7 +118,7 @@ impl SiblingModel {
     }
 }
 
-/// `nothing_unseen_is_lost`: a value is overwritten only by a client that has read it.
+/// `no_lost_updates`: a value is overwritten only by a client that has read it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostUpdates {
     model: SiblingModel,
@@ -138,7 +138,7 @@ impl Invariant<CausalMemoryNode> for NoLostUpdates {
     }
 }
 
-/// `seen_is_replaced`: a write replaces all the values that its client has read, so conflicts get
+/// `no_obsolete_siblings`: a write replaces all the values that its client has read, so conflicts get
 /// resolved.
 ///
 /// As a result, all of a key's values are concurrent, and a key has at most one value for each client that writes it.
@@ -161,7 +161,7 @@ impl Invariant<CausalMemoryNode> for NoObsoleteSiblings {
     }
 }
 
-/// `one_write_per_dot`: no two writes have the same dot (node and sequence number).
+/// `unique_write_ids`: no two writes have the same dot (node and sequence number).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct UniqueWriteIds {
     requests: RequestsByWriteId,
@@ -183,7 +183,7 @@ impl Invariant<CausalMemoryNode> for UniqueWriteIds {
     }
 }
 
-/// `written_once`: a retried write is not executed again.
+/// `at_most_once_writes`: a retried write is not executed again.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AtMostOnceWrites {
     requests: BTreeSet<RequestId>,
@@ -200,7 +200,7 @@ impl Invariant<CausalMemoryNode> for AtMostOnceWrites {
     }
 }
 
-/// `answered_is_kept`: after a crash, a node still has every write that its replies depended on.
+/// `acknowledged_writes_durable`: after a crash, a node still has every write that its replies depended on.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WriteDurability {
     nodes: SortedMap<NodeId, (u32, VersionVector)>,
@@ -227,7 +227,7 @@ impl Invariant<CausalMemoryNode> for WriteDurability {
     }
 }
 
-/// `handed_over`: a node finishes retiring only after a remaining node has received all of its
+/// `handoff_before_retiring`: a node finishes retiring only after a remaining node has received all of its
 /// writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct HandoffCompleteness {
@@ -301,7 +301,10 @@ mod tests {
                     then overwritten it";
         assert_eq!(conflict::<NoLostUpdates>(Some(Flaw::LastArrivalWins)), Err(lost.into()));
         let kept = "n0 kept write 1/n0 to x, although a client had read and then overwritten it";
-        assert_eq!(conflict::<NoObsoleteSiblings>(Some(Flaw::KeepsTheSeen)), Err(kept.into()));
+        assert_eq!(
+            conflict::<NoObsoleteSiblings>(Some(Flaw::KeepsResolvedSiblings)),
+            Err(kept.into())
+        );
     }
 
     /// After losing its disk, a node gives a new write the same ID as its very first write. The new value is then
@@ -332,7 +335,8 @@ mod tests {
     fn a_write_must_follow_its_dependencies() {
         let (mut causes, mut here, mut there) =
             (CausalVisibility::default(), node(0, None), node(1, None));
-        let (mut ann, mut fresh) = (TestClient::default(), node(2, Some(Flaw::ShowsAtOnce)));
+        let (mut ann, mut fresh) =
+            (TestClient::default(), node(2, Some(Flaw::AppliesBeforeDependencies)));
         assert_eq!(execute(&mut causes, &mut here, &mut ann, "put x 1"), Ok(()));
         assert_eq!(execute(&mut causes, &mut here, &mut ann, "put y 2"), Ok(()));
         let last = Rc::clone(here.log.values().next_back().expect("the log has two writes"));
@@ -386,7 +390,7 @@ mod tests {
     #[test]
     fn a_node_that_may_be_shut_down_has_handed_over() {
         let (mut handed, mut node) =
-            (HandoffCompleteness::default(), node(0, Some(Flaw::RetiresAtOnce)));
+            (HandoffCompleteness::default(), node(0, Some(Flaw::RetiresWithoutHandoff)));
         let mut ann = TestClient::default();
         assert_eq!(execute(&mut handed, &mut node, &mut ann, "put x 1"), Ok(()));
         let error = "n0 retired before any remaining node had received all of its writes: [1/n0]";

@@ -174,14 +174,14 @@ mod tests {
     #[test]
     fn the_invariant_and_the_history_checker_complement_each_other() {
         assert_eq!(found(200, None), [0; 3]);
-        let [_, noticed, both] = found(200, Some(Flaw::ShowsAtOnce));
+        let [_, noticed, both] = found(200, Some(Flaw::AppliesBeforeDependencies));
         assert!(noticed > 5 && both == noticed, "{noticed} runs, {both} of them found");
         // Only the invariant detects this flaw. It never shows up in the history, because a client that has seen a
         // write waits for that write's dependencies.
-        let [found_by_invariant, noticed, _] = found(200, Some(Flaw::OrdersEachNode));
+        let [found_by_invariant, noticed, _] = found(200, Some(Flaw::FifoOrderOnly));
         assert!(found_by_invariant > 5 && noticed == 0, "{found_by_invariant}, {noticed}");
         // The invariant misses this flaw, because it trusts the dependencies that a write declares.
-        let [found_by_invariant, noticed, _] = found(400, Some(Flaw::ForgetsTheCauses));
+        let [found_by_invariant, noticed, _] = found(400, Some(Flaw::NoCrossKeyDependencies));
         assert!(found_by_invariant == 0 && noticed > 0, "{found_by_invariant}, {noticed}");
     }
 }

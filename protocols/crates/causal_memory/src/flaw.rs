@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A known bug that a scenario can enable, as in `config: { flaw: orders_each_node }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: fifo_order_only }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "causal_memory/swarm")]
@@ -10,65 +10,65 @@ use sim_protocol_parts::prelude::*;
 pub enum Flaw {
     /// Writes are ordered only per key, so a reader can see a write without the writes to other
     /// keys that it depends on.
-    #[breaks(same_copies, causal)]
-    #[flaw(trigger = "early", scenario = "causal_memory/moving")]
-    ForgetsTheCauses,
+    #[breaks(replicas_converge, causal)]
+    #[flaw(trigger = "dependency_missing", scenario = "causal_memory/clients_switch_nodes")]
+    NoCrossKeyDependencies,
     /// Writes are ordered only per origin node, so a write can become visible before its
     /// dependencies from other nodes.
-    #[breaks(causes_first)]
-    #[flaw(trigger = "early", scenario = "causal_memory/lossy")]
-    OrdersEachNode,
+    #[breaks(causal_visibility)]
+    #[flaw(trigger = "dependency_missing", scenario = "causal_memory/lossy")]
+    FifoOrderOnly,
     /// A node applies each write on arrival, and discards earlier writes that arrive late as stale.
-    #[breaks(causes_first)]
-    #[flaw(trigger = "early", scenario = "causal_memory/lossy")]
-    ShowsAtOnce,
+    #[breaks(causal_visibility)]
+    #[flaw(trigger = "dependency_missing", scenario = "causal_memory/lossy")]
+    AppliesBeforeDependencies,
     /// When a client switches nodes, the new node serves it without waiting for the writes that the
     /// client has already seen.
-    #[breaks(causes_first, read_your_writes, monotonic_reads, causal)]
-    #[flaw(trigger = "behind", scenario = "causal_memory/moving")]
-    ServesBehind,
+    #[breaks(causal_visibility, read_your_writes, monotonic_reads, causal)]
+    #[flaw(trigger = "replica_behind_client", scenario = "causal_memory/clients_switch_nodes")]
+    NoSessionGuarantees,
     /// A write replaces every value in its client's causal past, including values of this key that
     /// the client never read.
-    #[breaks(nothing_unseen_is_lost, seen_is_replaced)]
-    #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
-    ReplacesItsPast,
+    #[breaks(no_lost_updates, no_obsolete_siblings)]
+    #[flaw(trigger = "siblings_created", scenario = "causal_memory/lossy")]
+    OverwritesUnreadValues,
     /// A write does not replace the concurrent values that its client has read, so conflicts
     /// accumulate.
-    #[breaks(seen_is_replaced)]
-    #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
-    KeepsTheSeen,
+    #[breaks(no_obsolete_siblings)]
+    #[flaw(trigger = "siblings_created", scenario = "causal_memory/lossy")]
+    KeepsResolvedSiblings,
     /// An overwritten value is not removed if it was originally written at another node.
-    #[breaks(seen_is_replaced)]
+    #[breaks(no_obsolete_siblings)]
     #[flaw(trigger = "Writes", scenario = "causal_memory/lossy")]
-    KeepsTheReceived,
+    KeepsOverwrittenRemoteValues,
     /// Each node keeps whichever of two concurrent writes arrived last, so replicas diverge.
-    #[breaks(nothing_unseen_is_lost, same_copies)]
-    #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
+    #[breaks(no_lost_updates, replicas_converge)]
+    #[flaw(trigger = "siblings_created", scenario = "causal_memory/lossy")]
     LastArrivalWins,
     /// A node that resolves a conflict for a reply also stores the result, under the ID of one of
     /// the conflicting writes.
-    #[breaks(nothing_unseen_is_lost, same_copies)]
-    #[flaw(trigger = "side_by_side", scenario = "causal_memory/lossy")]
-    StoresTheResult,
+    #[breaks(no_lost_updates, replicas_converge)]
+    #[flaw(trigger = "siblings_created", scenario = "causal_memory/lossy")]
+    ResolutionReusesWriteId,
     /// A retried write is executed again, and restores a value that had been overwritten.
-    #[breaks(written_once)]
-    #[flaw(trigger = "asked_again", scenario = "causal_memory/lossy")]
-    WritesAgain,
+    #[breaks(at_most_once_writes)]
+    #[flaw(trigger = "duplicate_request", scenario = "causal_memory/lossy")]
+    RetryNotDeduplicated,
     /// A node sends a write before it is durable, loses it in a crash, and reuses its ID for the
     /// next write.
-    #[breaks(answered_is_kept, one_write_per_dot, causes_first, same_copies)]
-    #[flaw(trigger = "Writes", scenario = "causal_memory/moving")]
-    TellsBeforeItStores,
+    #[breaks(acknowledged_writes_durable, unique_write_ids, causal_visibility, replicas_converge)]
+    #[flaw(trigger = "Writes", scenario = "causal_memory/clients_switch_nodes")]
+    SendsBeforeSync,
     /// A node retires immediately, even if it holds the only copy of some writes.
-    #[breaks(handed_over)]
+    #[breaks(handoff_before_retiring)]
     #[flaw(trigger = "Known", scenario = "causal_memory/joins_and_leaves")]
-    RetiresAtOnce,
+    RetiresWithoutHandoff,
     /// Two nodes retire at the same time, each relying on the other to keep its writes.
-    #[breaks(handed_over)]
-    #[flaw(trigger = "Known", scenario = "causal_memory/two_leave")]
-    TrustsTheRetiring,
+    #[breaks(handoff_before_retiring)]
+    #[flaw(trigger = "Known", scenario = "causal_memory/two_nodes_retire")]
+    HandsOffToRetiringNode,
     /// A node resolves concurrent writes to the smallest value instead of the last writer's value.
-    #[breaks(reply_fits)]
-    #[flaw(trigger = "side_by_side", scenario = "causal_memory/last_writer")]
-    ShowsTheSmallest,
+    #[breaks(reply_matches_state)]
+    #[flaw(trigger = "siblings_created", scenario = "causal_memory/last_writer_wins_loss_rate")]
+    SmallestValueWins,
 }

@@ -68,7 +68,7 @@ impl CausalMemoryNode {
             has_changed = true;
         }
         if writes.iter().any(|write| self.early.contains_key(&(write.dot.by, write.dot.number))) {
-            cx.reached("early");
+            cx.reached("dependency_missing");
         }
         if has_changed {
             cx.flush();
@@ -112,8 +112,8 @@ mod tests {
     #[test]
     fn a_write_waits_for_its_dependencies() {
         let [question, answer] = question_and_answer().map(|write| Message::Writes([write].into()));
-        let (mut correct, mut flawed) = (node(2, None), node(2, Some(Flaw::OrdersEachNode)));
-        assert_eq!(correct.deliver_message(1, answer.clone()), ["reached early"]);
+        let (mut correct, mut flawed) = (node(2, None), node(2, Some(Flaw::FifoOrderOnly)));
+        assert_eq!(correct.deliver_message(1, answer.clone()), ["reached dependency_missing"]);
         let both = ["write x = 1 (1/n0)", "write y = 2 (1/n1) after 1/n0", "flush"];
         assert_eq!(correct.deliver_message(0, question), both);
         assert_eq!(flawed.deliver_message(1, answer), ["write y = 2 (1/n1) after 1/n0", "flush"]);

@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn two_nodes_that_retire_do_not_rely_on_each_other() {
-        for (flaw, is_fooled) in [(None, false), (Some(Flaw::TrustsTheRetiring), true)] {
+        for (flaw, is_fooled) in [(None, false), (Some(Flaw::HandsOffToRetiringNode), true)] {
             let [mut one, mut other] = [0, 1].map(|me| retiring(me, flaw));
             let writes = [&one, &other].map(|node| node.missing_in(&VersionVector::default()));
             one.deliver_message(1, Message::Writes(Rc::clone(&writes[1])));

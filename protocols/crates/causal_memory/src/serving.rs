@@ -92,7 +92,7 @@ impl CausalMemoryNode {
     /// Records a coverage point if `key` now has more than one value.
     pub(super) fn note_conflict(&self, cx: &mut Context<Self>, key: Key) {
         if self.copies.get(&key).is_some_and(|siblings| siblings.has_conflict()) {
-            cx.reached("side_by_side");
+            cx.reached("siblings_created");
         }
     }
 
@@ -155,7 +155,7 @@ mod tests {
         let expected = ["write x = 7 (1/n0)", "flush", "-> * Writes(x = 7 (1/n0))", "=> c1#1 7"];
         let write = TestClient::default().request_for("put x 7");
         assert_eq!(node.deliver_request(1, write.clone()), expected);
-        assert_eq!(node.deliver_request(1, write), ["reached asked_again", "=> c1#1 7"]);
+        assert_eq!(node.deliver_request(1, write), ["reached duplicate_request", "=> c1#1 7"]);
     }
 
     #[test]
@@ -179,7 +179,7 @@ mod tests {
         let mut ann = TestClient::default();
         ann.execute(&mut nodes[0], "put x 1");
         let effects = nodes[1].deliver_request(2, ann.request_for("get y"));
-        assert_eq!(effects, ["reached behind", "-> * Known()"]);
+        assert_eq!(effects, ["reached replica_behind_client", "-> * Known()"]);
         let write = Rc::clone(&nodes[0].log[&(NodeId(0), 1)]);
         let effects = nodes[1].deliver_message(0, Message::Writes([write].into()));
         assert_eq!(effects, ["write x = 1 (1/n0)", "flush", "=> c1#2 nothing"]);

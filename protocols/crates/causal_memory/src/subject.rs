@@ -120,15 +120,15 @@ pub(super) fn parse(text: &str, _: NodeByName<'_>) -> Result<Command, String> {
 }
 
 const POINTS: &[CoveragePoint] = &[
-    point("early", "a node received a write before one of its dependencies"),
+    point("dependency_missing", "a node received a write before one of its dependencies"),
     point(
-        "behind",
+        "replica_behind_client",
         "a client contacted a node that had not yet received a write that \
          the client had seen",
     ),
-    point("side_by_side", "a key had several values after concurrent writes"),
+    point("siblings_created", "a key had several values after concurrent writes"),
     point("clock_behind", "a write was assigned a timestamp ahead of its node's clock"),
-    point("asked_again", "a client retried a write that had already been executed"),
+    point("duplicate_request", "a client retried a write that had already been executed"),
 ];
 
 const PROPERTIES: &[Property<CausalMemorySubject>] = &[
@@ -140,7 +140,7 @@ const PROPERTIES: &[Property<CausalMemorySubject>] = &[
     Property::invariant::<WriteDurability>(),
     Property::invariant::<HandoffCompleteness>(),
     Property::always::<ReplyConsistency<Request>>(
-        "reply_fits",
+        "reply_matches_state",
         "every reply matches the stored writes of the key: all values, their sum, or the last one",
     ),
     Property::of_the_history(

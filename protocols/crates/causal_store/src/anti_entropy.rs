@@ -176,7 +176,7 @@ mod tests {
 
     #[test]
     fn with_hashes_of_the_keys_alone_no_difference_is_found() {
-        let mut nodes = diverged_nodes(Some(Flaw::HashesTheKeys));
+        let mut nodes = diverged_nodes(Some(Flaw::MerkleTreeIgnoresValues));
         assert_eq!(compare(&mut nodes), ["Hashes"]);
         assert_ne!(nodes[0].copies(), nodes[1].copies());
     }

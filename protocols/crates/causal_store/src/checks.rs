@@ -12,7 +12,7 @@ use super::{
     CausalStore, Dot, OperationResult, Record, Request, Siblings, VersionVector, WriteMetadata,
 };
 
-/// `nothing_unseen_is_lost`: a value is overwritten only by a client that has seen it.
+/// `no_lost_updates`: a value is overwritten only by a client that has seen it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostUpdates {
     keys: BTreeMap<Key, KeyHistory>,
@@ -78,7 +78,7 @@ impl Invariant<CausalStore> for NoLostUpdates {
     }
 }
 
-/// `overwritten_stays_away`: a value that a node has dropped as overwritten never reappears on that
+/// `no_resurrected_values`: a value that a node has dropped as overwritten never reappears on that
 /// node.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoResurrectedValues {
@@ -131,7 +131,7 @@ impl Invariant<CausalStore> for NoResurrectedValues {
     }
 }
 
-/// `one_value_per_dot`: no two writes of a key have the same dot (node and sequence number).
+/// `unique_write_ids`: no two writes of a key have the same dot (node and sequence number).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct UniqueWriteIds {
     values: BTreeMap<(Key, Dot), u64>,
@@ -160,7 +160,7 @@ impl Invariant<CausalStore> for UniqueWriteIds {
     }
 }
 
-/// `written_once`: a retried write is not executed again.
+/// `at_most_once_writes`: a retried write is not executed again.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AtMostOnceWrites {
     written: BTreeSet<RequestId>,
@@ -181,7 +181,7 @@ impl Invariant<CausalStore> for AtMostOnceWrites {
     }
 }
 
-/// `answered_is_kept`: after a crash, a node still has every write that it has acknowledged.
+/// `acknowledged_writes_durable`: after a crash, a node still has every write that it has acknowledged.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WriteDurability {
     nodes: SortedMap<NodeId, (u32, BTreeMap<Key, VersionVector>)>,
@@ -216,7 +216,7 @@ impl Invariant<CausalStore> for WriteDurability {
     }
 }
 
-/// `shows_what_was_seen`: a read reflects every write to the key that the client has previously made or read at any
+/// `session_guarantees`: a read reflects every write to the key that the client has previously made or read at any
 /// node. This combines *monotonic reads* and *read your writes* (Terry et al. 1994). In particular, no reply contains a
 /// value that its client has replaced.
 #[derive(Clone, Copy, Default, Debug)]

@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::{CausalStore, Siblings};
 
-/// `same_copies`: all nodes that are up hold identical replicas.
+/// `replicas_converge`: all nodes that are up hold identical replicas.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct Convergence {
     nodes: SortedMap<NodeId, BTreeMap<Key, Siblings>>,

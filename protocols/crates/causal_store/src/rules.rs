@@ -14,7 +14,7 @@ impl CausalStore {
     /// Returns whether a read can be served: the local copy must include everything that the client has written or read
     /// at other nodes.
     pub(super) fn has_seen(&self, local: &Siblings, seen: &VersionVector) -> bool {
-        local.seen.covers(seen) || self.config.flaw == Some(Flaw::AnswersBehind)
+        local.seen.covers(seen) || self.config.flaw == Some(Flaw::NoReadYourWrites)
     }
 
     /// Returns whether this write was already executed. Repeating it could restore a value that has since been
@@ -22,13 +22,13 @@ impl CausalStore {
     pub(super) fn is_duplicate(&self, id: RequestId) -> bool {
         let last = self.written.get(&id.client);
         let is_duplicate = last.is_some_and(|(_, write)| write.id.number >= id.number);
-        is_duplicate && self.config.flaw != Some(Flaw::WritesAgain)
+        is_duplicate && self.config.flaw != Some(Flaw::RetryNotDeduplicated)
     }
 
     /// Returns the set of earlier writes that a new write supersedes, which are the writes that its client had seen.
     /// Any other write is concurrent with the new write, so its value is kept as a sibling.
     pub(super) fn replaced(&self, local: &Siblings, seen: &VersionVector) -> VersionVector {
-        if self.config.flaw != Some(Flaw::OverwritesUnseen) {
+        if self.config.flaw != Some(Flaw::OverwritesConcurrentValues) {
             seen.clone()
         } else {
             local.seen.clone()
@@ -39,7 +39,7 @@ impl CausalStore {
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, record: Record) {
         cx.write(record);
-        if self.config.flaw != Some(Flaw::TellsBeforeItStores) {
+        if self.config.flaw != Some(Flaw::SendsBeforeSync) {
             cx.flush();
         }
     }
@@ -50,7 +50,7 @@ impl CausalStore {
     /// Stores the entry for `key`, even if it has no values. An empty entry is a tombstone, which records that the
     /// values were deleted.
     pub(super) fn store(&mut self, key: Key, siblings: Siblings) {
-        if self.config.flaw != Some(Flaw::ForgetsTheDeleted) || !siblings.values.is_empty() {
+        if self.config.flaw != Some(Flaw::NoTombstone) || !siblings.values.is_empty() {
             self.copies.insert(key, siblings);
         } else {
             self.copies.remove(&key);
@@ -60,7 +60,7 @@ impl CausalStore {
     /// Updates the Merkle tree after a client's write. Anti-entropy compares only the trees, so it would not notice a
     /// write that is missing from the tree.
     pub(super) fn update_tree_after_write(&mut self, key: Key) {
-        if self.config.flaw != Some(Flaw::TreeNotFed) {
+        if self.config.flaw != Some(Flaw::MerkleTreeNotUpdated) {
             self.update_tree(key);
         }
     }
@@ -68,7 +68,7 @@ impl CausalStore {
     /// Hashes a key together with its values, because nodes with the same keys may hold different values.
     pub(super) fn hash_of_copy(&self, key: Key, siblings: &Siblings) -> u64 {
         let hash = content(&(key, siblings));
-        if self.config.flaw == Some(Flaw::HashesTheKeys) { content(&key) } else { hash }
+        if self.config.flaw == Some(Flaw::MerkleTreeIgnoresValues) { content(&key) } else { hash }
     }
 
     /// Merges the local copy of a key with a peer's copy. A value is kept unless either copy shows that it has been
@@ -84,14 +84,14 @@ impl CausalStore {
         merged.merge(theirs);
         let is_gone = |dot| ours.seen.contains(dot) && !ours.values.contains_key(&dot);
         if theirs.values.keys().any(|&dot| is_gone(dot)) {
-            cx.reached("overwritten_again");
-            if self.config.flaw == Some(Flaw::BringsBack) {
+            cx.reached("obsolete_value_received");
+            if self.config.flaw == Some(Flaw::ResurrectsOverwrittenValues) {
                 merged.values.extend(&theirs.values);
             }
         }
         if merged.values.len() > ours.values.len().max(theirs.values.len()) {
-            cx.reached("met");
-            if self.config.flaw == Some(Flaw::MoreWins) {
+            cx.reached("concurrent_value_received");
+            if self.config.flaw == Some(Flaw::MergeDiscardsSmallerHistory) {
                 // Bug: only the replica with more writes is kept, although it may lack some of the other replica's
                 // writes.
                 let knows_more = theirs.seen.len() > ours.seen.len();

@@ -31,7 +31,7 @@ impl CausalStore {
     fn read(&mut self, cx: &mut Context<Self>, id: RequestId, key: Key, seen: &VersionVector) {
         let local = self.copy_of(key);
         if !local.seen.covers(seen) {
-            cx.reached("behind");
+            cx.reached("replica_behind_client");
         }
         if self.has_seen(&local, seen) {
             return cx.reply(id, local);
@@ -63,7 +63,7 @@ impl CausalStore {
     ) {
         let last = self.written.get(&id.client);
         if last.is_some_and(|(_, write)| write.id.number >= id.number) {
-            cx.reached("asked_again");
+            cx.reached("duplicate_request");
         }
         let mut siblings = self.copy_of(key);
         if self.is_duplicate(id) {
@@ -71,7 +71,7 @@ impl CausalStore {
         }
         let dot = siblings.write(self.me, &self.replaced(&siblings, seen), value);
         if siblings.values.len() > 1 {
-            cx.reached("side_by_side");
+            cx.reached("siblings_created");
         }
         let write = WriteMetadata { id, dot, over: seen.clone() };
         self.written.insert(id.client, (key, write.clone()));
@@ -100,12 +100,15 @@ mod tests {
         ];
         let write = put(7, &VersionVector::default());
         assert_eq!(node.deliver_request(1, write.clone()), expected);
-        assert_eq!(node.deliver_request(1, write), ["reached asked_again", "=> c1#1 7 (1/n0)"]);
+        assert_eq!(
+            node.deliver_request(1, write),
+            ["reached duplicate_request", "=> c1#1 7 (1/n0)"]
+        );
     }
 
     #[test]
     fn a_write_keeps_the_values_that_its_client_has_not_seen() {
-        let beside = ["reached side_by_side", "write Written(c1#2, x = 7 (1/n0), 8 (2/n0))"];
+        let beside = ["reached siblings_created", "write Written(c1#2, x = 7 (1/n0), 8 (2/n0))"];
         let unseen = VersionVector::default();
         let mut correct = node(0, None);
         correct.deliver_request(1, put(7, &unseen));
@@ -115,7 +118,7 @@ mod tests {
             correct.deliver_request(3, put(9, &seen))[0],
             "write Written(c1#3, x = 9 (3/n0))"
         );
-        let mut flawed = node(0, Some(Flaw::OverwritesUnseen));
+        let mut flawed = node(0, Some(Flaw::OverwritesConcurrentValues));
         flawed.deliver_request(1, put(7, &unseen));
         assert_eq!(
             flawed.deliver_request(2, put(8, &unseen))[0],
@@ -129,7 +132,7 @@ mod tests {
         local.deliver_request(1, put(7, &VersionVector::default()));
         let seen = local.copies()[&Key(0)].seen.clone();
         let effects = behind.deliver_request(2, request_for(Command::Get { key: Key(0) }, &seen));
-        assert_eq!(effects[0], "reached behind");
+        assert_eq!(effects[0], "reached replica_behind_client");
         assert!(effects[1].starts_with("-> * Hashes(root "), "{effects:?}");
         let copies = Message::Copies(Rc::new(local.copies().clone()));
         let effects = ["write Copy(x = 7 (1/n0))", "flush", "=> c1#2 7 (1/n0)"];

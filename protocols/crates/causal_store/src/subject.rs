@@ -122,20 +122,23 @@ const UNJUDGED: &[CoveragePoint] = &[
 
 const POINTS: &[CoveragePoint] = &[
     point(
-        "side_by_side",
+        "siblings_created",
         "a write was stored alongside a concurrent value that its client had not seen",
     ),
-    point("met", "a node received a value that was written concurrently with its own"),
     point(
-        "overwritten_again",
+        "concurrent_value_received",
+        "a node received a value that was written concurrently with its own",
+    ),
+    point(
+        "obsolete_value_received",
         "a node received a value that it had already recorded as overwritten",
     ),
     point(
-        "behind",
+        "replica_behind_client",
         "a client contacted a node that had not yet received a write that \
          the client had seen",
     ),
-    point("asked_again", "a client retried a write that had already been executed"),
+    point("duplicate_request", "a client retried a write that had already been executed"),
 ];
 
 const PROPERTIES: &[Property<CausalStoreSubject>] = &[
@@ -145,7 +148,7 @@ const PROPERTIES: &[Property<CausalStoreSubject>] = &[
     Property::invariant::<AtMostOnceWrites>(),
     Property::invariant::<WriteDurability>(),
     Property::of_the_history(
-        "shows_what_was_seen",
+        "session_guarantees",
         "a read at any node reflects every write that its client has previously made or read",
         || Box::new(SessionGuarantees),
     ),

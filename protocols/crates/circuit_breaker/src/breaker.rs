@@ -45,9 +45,9 @@ impl CircuitBreaker {
         match self.circuit {
             CircuitState::Closed(_) => {}
             CircuitState::Open(since)
-                if self.clock(cx) >= since.saturating_add(self.config.rest) =>
+                if self.clock(cx) >= since.saturating_add(self.config.cooldown) =>
             {
-                cx.reached("tried_again");
+                cx.reached("half_open_probe");
                 self.change(CircuitState::HalfOpen);
             }
             CircuitState::HalfOpen if self.admits_calls_while_probing() => {}
@@ -85,7 +85,7 @@ impl CircuitBreaker {
             CircuitState::HalfOpen if !self.reopens_after_failed_probe() => return,
             CircuitState::Closed(failures) => {
                 self.circuit = CircuitState::Closed(failures + 1);
-                if failures + 1 < self.config.failures {
+                if failures + 1 < self.config.failure_threshold {
                     return;
                 }
             }
@@ -115,8 +115,8 @@ mod tests {
 
     /// Returns a breaker that opens after a single failure, and a context for calling it.
     fn breaker(flaw: Option<Flaw>) -> (CircuitBreaker, Context<PaymentNode>) {
-        let rest = Duration::from_millis(500);
-        let config = Config { failures: 1, rest, flaw, ..Config::default() };
+        let cooldown = Duration::from_millis(500);
+        let config = Config { failure_threshold: 1, cooldown, flaw, ..Config::default() };
         (CircuitBreaker::new(config), Context::bare(NodeId(1), 2))
     }
 
@@ -144,7 +144,7 @@ mod tests {
 
     #[test]
     fn a_wall_clock_jump_cuts_a_flawed_cool_down_short() {
-        let (mut breaker, mut cx) = breaker(Some(Flaw::RestsByWallClock));
+        let (mut breaker, mut cx) = breaker(Some(Flaw::CooldownByWallClock));
         let call = breaker.admit(&mut cx).expect("the circuit is closed");
         breaker.failed(&mut cx, call);
         cx.set_clocks(after(1), after(500));

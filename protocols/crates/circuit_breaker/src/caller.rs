@@ -63,7 +63,7 @@ impl Caller {
             return;
         }
         if cx.buggify("invalid_request") {
-            cx.reached("invalid");
+            cx.reached("invalid_request_rejected");
             self.breaker.on_invalid_request(cx);
             return self.end(cx, id, PaymentOutcome::TurnedAway);
         }
@@ -73,7 +73,7 @@ impl Caller {
     fn call(&mut self, cx: &mut Context<PaymentNode>, attempt: PaymentAttempt) {
         let PaymentAttempt { id, number } = attempt;
         let Some(permit) = self.breaker.admit(cx) else {
-            cx.reached("spared");
+            cx.reached("call_short_circuited");
             let was_called = number > 1;
             let outcome =
                 if was_called { PaymentOutcome::Unanswered } else { PaymentOutcome::TurnedAway };
@@ -89,7 +89,7 @@ impl Caller {
         let PaymentAttempt { id, number } = attempt;
         let call = self.calls.get(&id).filter(|call| call.attempts == number);
         let Some(&PendingCall { awaited: Some(permit), .. }) = call else {
-            return cx.reached("late");
+            return cx.reached("late_reply");
         };
         cx.cancel_timer(Timer::Silence(id));
         self.breaker.succeeded(cx, permit);
@@ -148,9 +148,9 @@ mod tests {
         assert_eq!(node.deliver_request(1, PaymentRequest), ["-> n0 Pay(c1#1, 1)", SILENCE]);
         assert!(node.deliver_request(1, PaymentRequest).is_empty(), "the request is in progress");
         assert_eq!(node.fire_timer(Timer::Silence(ID)), ["timer Again(c1#1) in 0s..100ms"]);
-        assert_eq!(node.deliver_message(0, paid(1)), ["reached late"]);
+        assert_eq!(node.deliver_message(0, paid(1)), ["reached late_reply"]);
         assert_eq!(node.fire_timer(Timer::Again(ID)), ["-> n0 Pay(c1#1, 2)", SILENCE]);
-        assert_eq!(node.deliver_message(0, paid(1)), ["reached late"]);
+        assert_eq!(node.deliver_message(0, paid(1)), ["reached late_reply"]);
         assert_eq!(node.deliver_message(0, paid(2)), ["cancel Silence(c1#1)", "=> c1#1 paid"]);
     }
 
@@ -179,8 +179,11 @@ mod tests {
         assert_eq!(node.fire_timer(Timer::Silence(request(3)))[0], "reached opened");
         assert_eq!(
             node.deliver_request(4, PaymentRequest),
-            ["reached spared", "=> c1#4 turned_away"]
+            ["reached call_short_circuited", "=> c1#4 turned_away"]
         );
-        assert_eq!(node.fire_timer(Timer::Again(ID)), ["reached spared", "=> c1#1 unanswered"]);
+        assert_eq!(
+            node.fire_timer(Timer::Again(ID)),
+            ["reached call_short_circuited", "=> c1#1 unanswered"]
+        );
     }
 }

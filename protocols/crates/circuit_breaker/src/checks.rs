@@ -32,7 +32,7 @@ fn answered<'a>(step: &Step<'a, PaymentNode>) -> impl Iterator<Item = PaymentAtt
     })
 }
 
-/// `paid_once`: no confirmed payment is made again.
+/// `no_duplicate_payments`: no confirmed payment is made again.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoDuplicatePayments {
     confirmed: RequestTable<bool>,
@@ -60,7 +60,7 @@ struct OpenCircuit {
     /// The last time that the circuit changed state or the caller called the service.
     since: Time,
     /// The configured cool-down period.
-    rest: Duration,
+    cooldown: Duration,
     /// The caller's most recent call.
     call: Option<PaymentAttempt>,
 }
@@ -86,12 +86,12 @@ impl OpenCircuits {
         let same = before.filter(|before| before.circuit == circuit && call.is_none());
         let since = same.map_or(step.time, |before| before.since);
         let call = call.or_else(|| before.and_then(|before| before.call));
-        let (incarnation, rest) = (step.incarnation, caller.config.rest);
-        self.0.insert(step.node, OpenCircuit { incarnation, circuit, since, rest, call });
+        let (incarnation, cooldown) = (step.incarnation, caller.config.cooldown);
+        self.0.insert(step.node, OpenCircuit { incarnation, circuit, since, cooldown, call });
     }
 }
 
-/// `left_alone`: while its circuit is not closed, a caller makes at most one call per cool-down
+/// `no_calls_during_cooldown`: while its circuit is not closed, a caller makes at most one call per cool-down
 /// period (`cooldown`).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoCallsDuringCoolDown {
@@ -100,16 +100,16 @@ pub struct NoCallsDuringCoolDown {
 
 impl Invariant<PaymentNode> for NoCallsDuringCoolDown {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
-        if let (Some(OpenCircuit { since, rest, .. }), Some(_)) =
+        if let (Some(OpenCircuit { since, cooldown, .. }), Some(_)) =
             (self.callers.before(step), call(step))
         {
             let waited = step.time.since(since);
             // Allow a margin of 1%, because the caller measures the cool-down with its own clock, which may run
             // slightly fast.
-            if waited < Duration::from_nanos(rest.as_nanos() / 100 * 99) {
+            if waited < Duration::from_nanos(cooldown.as_nanos() / 100 * 99) {
                 return Err(format!(
                     "{} waited only {waited} before calling the service, but the \
-                     cool-down period is {rest}",
+                     cool-down period is {cooldown}",
                     step.node
                 ));
             }
@@ -119,7 +119,7 @@ impl Invariant<PaymentNode> for NoCallsDuringCoolDown {
     }
 }
 
-/// `closes_when_answered`: a circuit closes only when the service answers the probe call.
+/// `closes_only_after_probe`: a circuit closes only when the service answers the probe call.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoCloseWithoutProbe {
     callers: OpenCircuits,
@@ -147,7 +147,7 @@ impl Invariant<PaymentNode> for NoCloseWithoutProbe {
     }
 }
 
-/// `opens_for_a_reason`: a circuit opens only after the configured number of consecutive failures.
+/// `opens_only_at_threshold`: a circuit opens only after the configured number of consecutive failures.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FailureThresholdCheck {
     /// For each caller, its incarnation (restart count) and its number of consecutive failures.
@@ -173,7 +173,7 @@ impl Invariant<PaymentNode> for FailureThresholdCheck {
         let (failed, was_closed) = (*failed, self.callers.before(step).is_none());
         self.callers.update(step);
         let is_open = self.callers.before(step).is_some();
-        let needed = caller.config.failures;
+        let needed = caller.config.failure_threshold;
         if was_closed && is_open && failed < needed {
             let node = step.node;
             return Err(format!(
@@ -185,7 +185,7 @@ impl Invariant<PaymentNode> for FailureThresholdCheck {
     }
 }
 
-/// `backs_off`: a failed call is retried after a random back-off, whose upper limit doubles with
+/// `exponential_backoff`: a failed call is retried after a random back-off, whose upper limit doubles with
 /// each attempt.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ExponentialBackoffCheck {
@@ -202,7 +202,7 @@ impl Invariant<PaymentNode> for ExponentialBackoffCheck {
             if let Effect::SetTimer { timer: Timer::Again(id), delay } = effect {
                 let failed = self.called.entry(step.node).or_default().get(*id).max(1);
                 let due = caller.config.back_off(failed);
-                if *delay != due && !caller.config.pause.is_zero() {
+                if *delay != due && !caller.config.backoff.is_zero() {
                     return Err(format!(
                         "the back-off after attempt {failed} of {id} was {delay:?}, but \
                          should have been {due:?}"
@@ -222,7 +222,7 @@ impl Invariant<PaymentNode> for ExponentialBackoffCheck {
     }
 }
 
-/// `outcome_is_true`: a reply of `paid` means that the payment was made, and `turned_away` means
+/// `reply_matches_outcome`: a reply of `paid` means that the payment was made, and `turned_away` means
 /// that the service was never called.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ReplyMatchesOutcome {
@@ -256,7 +256,7 @@ impl Invariant<PaymentNode> for ReplyMatchesOutcome {
     }
 }
 
-/// `recovers`: eventually all circuits are closed and the service answers in time.
+/// `circuits_eventually_close`: eventually all circuits are closed and the service answers in time.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualRecovery {
     callers: OpenCircuits,
@@ -277,8 +277,9 @@ impl EventualRecovery {
         let is_healthy = !self.is_overloaded && self.waiting().is_none();
         // Compute in advance when the last cool-down will end. This checker only runs when a node takes a step, and
         // there may be no step at that time.
-        let rests = self.callers.0.values().map(|open| open.since.saturating_add(open.rest));
-        let from = rests.max().filter(|end| *end > now);
+        let cooldown_ends =
+            self.callers.0.values().map(|open| open.since.saturating_add(open.cooldown));
+        let from = cooldown_ends.max().filter(|end| *end > now);
         let known = self.since.filter(|since| *since <= now);
         self.since = is_healthy.then(|| from.or(known).unwrap_or(now));
     }

@@ -80,17 +80,17 @@ pub const SERVICE: NodeId = NodeId(0);
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
     /// How long the service takes to process one payment.
-    pub work: Duration,
+    pub service_time: Duration,
     /// How long a caller waits for an answer.
     pub timeout: Duration,
     /// The maximum number of calls per request.
     pub attempts: u32,
     /// The maximum back-off before the second attempt. It doubles with each further attempt.
-    pub pause: Duration,
+    pub backoff: Duration,
     /// The number of failed calls in a row after which the circuit opens.
-    pub failures: u32,
+    pub failure_threshold: u32,
     /// How long the circuit stays open.
-    pub rest: Duration,
+    pub cooldown: Duration,
     /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
@@ -98,12 +98,12 @@ pub struct Config {
 impl Default for Config {
     fn default() -> Self {
         Self {
-            work: Duration::from_millis(10),
+            service_time: Duration::from_millis(10),
             timeout: Duration::from_millis(200),
             attempts: 3,
-            pause: Duration::from_millis(100),
-            failures: 3,
-            rest: Duration::from_millis(500),
+            backoff: Duration::from_millis(100),
+            failure_threshold: 3,
+            cooldown: Duration::from_millis(500),
             flaw: None,
         }
     }
@@ -113,7 +113,7 @@ impl Config {
     /// Returns how long to wait before retrying, given the number of calls that have failed. The delay is random so
     /// that callers do not retry in lockstep, and its upper limit doubles with each failure.
     fn back_off(&self, failed: u32) -> DelayDistribution {
-        let longest = self.pause.as_nanos() << (failed - 1).min(16);
+        let longest = self.backoff.as_nanos() << (failed - 1).min(16);
         (Duration::ZERO..=Duration::from_nanos(longest)).into()
     }
 }

@@ -23,7 +23,7 @@ impl PaymentService {
     /// Returns whether a call that arrives now would time out in the queue.
     #[must_use]
     pub fn is_overloaded(&self) -> bool {
-        let wait = self.config.work.as_nanos().saturating_mul(self.queue.len() as u64);
+        let wait = self.config.service_time.as_nanos().saturating_mul(self.queue.len() as u64);
         Duration::from_nanos(wait) > self.config.timeout
     }
 
@@ -35,7 +35,7 @@ impl PaymentService {
     ) {
         self.queue.push_back((from, attempt));
         if self.queue.len() == 1 {
-            cx.set_timer(Timer::Work, self.config.work);
+            cx.set_timer(Timer::Work, self.config.service_time);
         }
     }
 
@@ -46,7 +46,7 @@ impl PaymentService {
         self.pay(cx, attempt.id);
         cx.send(caller, Message::Paid(attempt));
         if !self.queue.is_empty() {
-            cx.set_timer(Timer::Work, self.config.work);
+            cx.set_timer(Timer::Work, self.config.service_time);
         }
     }
 }
@@ -82,12 +82,12 @@ mod tests {
 
     #[test]
     fn a_payment_is_made_once() {
-        let again = ["reached paid_before", "-> n1 Paid(c1#1, 2)"];
+        let again = ["reached duplicate_payment_request", "-> n1 Paid(c1#1, 2)"];
         let mut node = service(None);
         node.restart_from([Record::Paid(ID)]);
         node.deliver_message(1, call(ID, 2));
         assert_eq!(node.fire_timer(Timer::Work), again);
-        let mut flawed = service(Some(Flaw::PaysAgain));
+        let mut flawed = service(Some(Flaw::RetryNotDeduplicated));
         flawed.restart_from([Record::Paid(ID)]);
         flawed.deliver_message(1, call(ID, 2));
         assert_eq!(flawed.fire_timer(Timer::Work)[1], "write Paid(c1#1)");

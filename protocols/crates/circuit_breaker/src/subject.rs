@@ -43,8 +43,8 @@ impl Subject for CircuitBreakerSubject {
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[
             ("attempts", &["1", "2", "5"]),
-            ("failures", &["1", "3", "10"]),
-            ("rest", &["200ms", "1s"]),
+            ("failure_threshold", &["1", "3", "10"]),
+            ("cooldown", &["200ms", "1s"]),
         ])
         .answers_within(Duration::from_secs(5));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -58,8 +58,8 @@ impl Subject for CircuitBreakerSubject {
             "the first attempt is always made",
         );
         review.at_least(
-            "failures",
-            |config| config.failures,
+            "failure_threshold",
+            |config| config.failure_threshold,
             1,
             "only a failure opens the circuit",
         );
@@ -69,10 +69,10 @@ impl Subject for CircuitBreakerSubject {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model
                 .times_out_after(config.timeout)
-                .waits_for(config.work)
+                .waits_for(config.service_time)
                 .waits_for(config.timeout)
-                .waits_for(config.pause)
-                .settles_within(2, config.rest)
+                .waits_for(config.backoff)
+                .settles_within(2, config.cooldown)
         })
     }
 
@@ -117,13 +117,13 @@ const OPERATIONS: OperationsOf<CircuitBreakerSubject> = OperationTable {
 
 const POINTS: &[CoveragePoint] = &[
     point("opened", "a caller opened its circuit after too many consecutive failures"),
-    point("spared", "a caller skipped a call because its circuit was open"),
-    point("invalid", "a caller skipped a call because the request was invalid"),
-    point("tried_again", "the cool-down ended and a caller sent a single probe call"),
+    point("call_short_circuited", "a caller skipped a call because its circuit was open"),
+    point("invalid_request_rejected", "a caller skipped a call because the request was invalid"),
+    point("half_open_probe", "the cool-down ended and a caller sent a single probe call"),
     point("closed_again", "the service answered a probe call, which closed the circuit"),
-    point("late", "an answer arrived after its call had timed out"),
+    point("late_reply", "an answer arrived after its call had timed out"),
     point(
-        "paid_before",
+        "duplicate_payment_request",
         "the service received another call for a payment that it had already made",
     ),
 ];

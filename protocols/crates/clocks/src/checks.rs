@@ -112,7 +112,7 @@ impl Invariant<ClockNode> for HybridClockCausality {
     }
 }
 
-/// `hybrid_is_latest_reading`: the hybrid time of an event is the latest wall-clock reading in its
+/// `hybrid_is_max_wall_time`: the hybrid time of an event is the latest wall-clock reading in its
 /// causal history.
 ///
 /// In addition, the logical counter is at most the length of the longest causal chain from that wall-clock reading to
@@ -161,7 +161,7 @@ impl Invariant<ClockNode> for HybridClockAccuracy {
     }
 }
 
-/// `hybrid_near_wall`: a hybrid time is never behind the node's wall clock, nor more than
+/// `hybrid_drift_bounded`: a hybrid time is never behind the node's wall clock, nor more than
 /// `max_offset` ahead of that clock's latest reading.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BoundedHybridClockDrift {
@@ -208,7 +208,7 @@ impl Invariant<ClockNode> for BoundedHybridClockDrift {
     }
 }
 
-/// `final_stamps`: a client receives the timestamp of its own event, and that timestamp never
+/// `timestamps_never_change`: a client receives the timestamp of its own event, and that timestamp never
 /// changes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TimestampStability(CausalGraph<()>);

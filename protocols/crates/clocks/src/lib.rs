@@ -206,7 +206,7 @@ impl ClockNode {
 
     /// Answers a retry of a client's latest request with the event that was created for the first attempt.
     fn reply_to_retry(&self, cx: &mut Context<Self>, id: RequestId) {
-        cx.reached("asked_again");
+        cx.reached("duplicate_request");
         cx.reply(
             id,
             rules::retry_reply(self.config.flaw, &self.answered[&id.client], &self.clocks),
@@ -228,7 +228,7 @@ impl ClockNode {
             cx.reached("effect_before_cause");
         }
         if received.lamport > latest.lamport {
-            cx.reached("caught_up");
+            cx.reached("lamport_clock_advanced");
         }
         if received.vector.partial_cmp(&latest.vector).is_none() {
             cx.reached("concurrent");
@@ -237,7 +237,7 @@ impl ClockNode {
             cx.reached("longer_vector");
         }
         if latest.hybrid.time > received.hybrid.time.max(wall) {
-            cx.reached("own_time_later");
+            cx.reached("local_hybrid_time_ahead");
         }
     }
 }
@@ -291,7 +291,10 @@ mod tests {
         let mut restarted = node(0);
         restarted.restart_from(journal);
         for node in [&mut first, &mut restarted] {
-            assert_eq!(node.deliver_request(1, Request::Work), ["reached asked_again", &reply]);
+            assert_eq!(
+                node.deliver_request(1, Request::Work),
+                ["reached duplicate_request", &reply]
+            );
             node.deliver_request(2, Request::Work);
             assert!(node.deliver_request(1, Request::Work).is_empty(), "the client has its answer");
             assert_eq!(

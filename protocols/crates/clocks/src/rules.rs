@@ -51,7 +51,7 @@ fn vector(
     sent: Option<&VectorTimestamp>,
 ) -> VectorTimestamp {
     let Some(sent) = sent else { return latest };
-    if flaw != Some(Flaw::StopsAtShorterVector) {
+    if flaw != Some(Flaw::MergeTruncatesVector) {
         return latest.merge(sent);
     }
     let known = latest.entries.len().min(sent.entries.len());
@@ -70,7 +70,7 @@ fn hybrid(
     let greater = latest.max(sent.unwrap_or_default());
     let next = greater.next(wall);
     match (flaw, sent) {
-        (Some(Flaw::KeepsSendersCounter), Some(sent)) if next.time > sent.time.max(wall) => {
+        (Some(Flaw::HybridIgnoresLocalCounter), Some(sent)) if next.time > sent.time.max(wall) => {
             HybridTimestamp { counter: sent.counter + 1, ..next }
         }
         (Some(Flaw::CounterNeverReset), _) => {
@@ -95,7 +95,7 @@ pub(super) fn persist_and_send(
     event: &Rc<Event>,
     request: Request,
 ) {
-    let persists_first = flaw != Some(Flaw::TellsBeforeItWrites);
+    let persists_first = flaw != Some(Flaw::SendsBeforeSync);
     if persists_first {
         cx.persist(event.clone());
     }
@@ -110,14 +110,14 @@ pub(super) fn persist_and_send(
 /// Returns whether a node drops messages whose timestamps are too far in the future. If it accepted them, one faulty
 /// wall clock would drag every node's hybrid clock forward.
 pub(super) fn refuses_times_far_ahead(flaw: Option<Flaw>) -> bool {
-    flaw != Some(Flaw::AcceptsAnyTime)
+    flaw != Some(Flaw::NoMaxOffsetCheck)
 }
 
 /// Returns the event to send in reply to a retried request. The event keeps its original timestamps, even if the clocks
 /// have advanced in the meantime.
 pub(super) fn retry_reply(flaw: Option<Flaw>, event: &Event, clocks: &EventTimestamps) -> Event {
     let mut event = event.clone();
-    if flaw == Some(Flaw::TellsTheLiveClock) {
+    if flaw == Some(Flaw::RetryGetsNewTimestamp) {
         event.stamp = clocks.clone();
     }
     event

@@ -69,19 +69,19 @@ const POINTS: &[CoveragePoint] = &[
         "according to the wall clocks, a message was received before it was sent",
     ),
     point("concurrent", "a node received a message that was concurrent with its latest event"),
-    point("caught_up", "a message had a higher Lamport time than its receiver"),
+    point("lamport_clock_advanced", "a message had a higher Lamport time than its receiver"),
     point(
         "longer_vector",
         "a message's vector clock had an entry for a later node than any that the receiver knew of",
     ),
     point("wall_clock_behind", "a node's wall clock was not ahead of its hybrid clock"),
     point(
-        "own_time_later",
+        "local_hybrid_time_ahead",
         "a receiver's hybrid time was later than both its wall clock and the message's timestamp",
     ),
     point("too_far_ahead", "a node dropped a message whose hybrid time was too far ahead"),
     point("clock_went_back", "a wall clock showed an earlier time than at the previous event"),
-    point("asked_again", "a client retried a request whose event had already happened"),
+    point("duplicate_request", "a client retried a request whose event had already happened"),
 ];
 
 const PROPERTIES: &[Property<LogicalClocksSubject>] = &[

@@ -14,7 +14,7 @@ fn changed(step: &Step<'_, RingManager>, last: Option<&Rc<HashRing>>) -> Option<
     last.is_none_or(|last| !Rc::ptr_eq(last, ring)).then(|| Rc::clone(ring))
 }
 
-/// `replicas_differ`: the replicas of a key are on distinct servers, or on all servers if there are
+/// `replicas_on_distinct_servers`: the replicas of a key are on distinct servers, or on all servers if there are
 /// too few.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct DistinctReplicas(Option<Rc<HashRing>>);
@@ -37,7 +37,7 @@ impl Invariant<RingManager> for DistinctReplicas {
     }
 }
 
-/// `moves_little`: adding or removing a server never moves a key between two other servers.
+/// `minimal_key_movement`: adding or removing a server never moves a key between two other servers.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MinimalKeyMovement(Option<Rc<HashRing>>);
 
@@ -62,7 +62,7 @@ impl Invariant<RingManager> for MinimalKeyMovement {
     }
 }
 
-/// `counts_the_affected`: the reply to a membership change reports how many keys changed servers.
+/// `moved_key_count_correct`: the reply to a membership change reports how many keys changed servers.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AccurateMovedKeyCount(Option<Rc<HashRing>>);
 
@@ -85,7 +85,7 @@ impl Invariant<RingManager> for AccurateMovedKeyCount {
     }
 }
 
-/// `changes_once`: a change is executed once, even if its request is duplicated or delayed.
+/// `at_most_once_ring_changes`: a change is executed once, even if its request is duplicated or delayed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AtMostOnceMembershipChanges(BTreeSet<RequestId>);
 
@@ -99,7 +99,7 @@ impl Invariant<RingManager> for AtMostOnceMembershipChanges {
     }
 }
 
-/// `changes_are_kept`: an acknowledged change survives a restart of the node that stores the ring.
+/// `ring_changes_durable`: an acknowledged change survives a restart of the node that stores the ring.
 ///
 /// A change may be lost if the node crashed while executing it.
 #[derive(Clone, Default, Hash, Debug, Described)]

@@ -2,32 +2,32 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A known bug that a scenario can enable, as in `config: { flaw: hashes_modulo }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: modulo_n_hashing }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "consistent_hashing/swarm")]
 #[non_exhaustive]
 pub enum Flaw {
     /// Keys are placed by hash modulo the number of virtual nodes, so any change moves most keys.
-    #[breaks(moves_little)]
-    #[flaw(trigger = "added", scenario = "consistent_hashing/churn")]
-    HashesModulo,
+    #[breaks(minimal_key_movement)]
+    #[flaw(trigger = "server_added", scenario = "consistent_hashing/churn")]
+    ModuloNHashing,
     /// A key is replicated on the next virtual nodes on the ring, even if two of them belong to the
     /// same
     /// server.
-    #[breaks(replicas_differ)]
-    #[flaw(trigger = "added", scenario = "consistent_hashing/churn")]
-    CountsVirtualNodes,
+    #[breaks(replicas_on_distinct_servers)]
+    #[flaw(trigger = "server_added", scenario = "consistent_hashing/churn")]
+    ReplicasShareServer,
     /// The count of affected keys omits keys that gain a replica without losing one.
-    #[breaks(counts_the_affected)]
-    #[flaw(trigger = "added", scenario = "consistent_hashing/swarm")]
-    OverlooksNewCopies,
+    #[breaks(moved_key_count_correct)]
+    #[flaw(trigger = "server_added", scenario = "consistent_hashing/swarm")]
+    UndercountsMovedKeys,
     /// A delayed duplicate of an earlier request to change the ring is executed again.
-    #[breaks(changes_once)]
-    #[flaw(trigger = "added", scenario = "consistent_hashing/swarm")]
-    RepeatsOldChanges,
+    #[breaks(at_most_once_ring_changes)]
+    #[flaw(trigger = "server_added", scenario = "consistent_hashing/swarm")]
+    RetryNotDeduplicated,
     /// A change to the ring is acknowledged before it is durable.
-    #[breaks(changes_are_kept, changes_once, moves_little)]
-    #[flaw(trigger = "added", scenario = "consistent_hashing/swarm")]
+    #[breaks(ring_changes_durable, at_most_once_ring_changes, minimal_key_movement)]
+    #[flaw(trigger = "server_added", scenario = "consistent_hashing/swarm")]
     AnswersBeforeSync,
 }

@@ -159,8 +159,8 @@ impl Protocol for RingManager {
         }
         let reply = self.serve(id, &request);
         match (&request, &reply) {
-            (Request::Add(..), Reply::Affects(_)) => cx.reached("added"),
-            (Request::Remove(_), Reply::Affects(_)) => cx.reached("removed"),
+            (Request::Add(..), Reply::Affects(_)) => cx.reached("server_added"),
+            (Request::Remove(_), Reply::Affects(_)) => cx.reached("server_removed"),
             _ => {}
         }
         if self.sessions.is_past(id) {

@@ -13,7 +13,7 @@ impl HashRing {
     /// choice does not depend on the number of virtual nodes. When a server is added, the only keys that move are the
     /// keys that it takes over.
     pub(super) fn first_virtual_node(&self, position: u128) -> usize {
-        if self.config.flaw != Some(Flaw::HashesModulo) {
+        if self.config.flaw != Some(Flaw::ModuloNHashing) {
             return self.virtual_nodes.partition_point(|(other, _)| *other < position);
         }
         let remainder = position.checked_rem(self.virtual_nodes.len() as u128).unwrap_or(0);
@@ -27,7 +27,7 @@ impl HashRing {
         server: &SharedServerName,
         replicas: &[SharedServerName],
     ) -> bool {
-        !replicas.contains(server) || self.config.flaw == Some(Flaw::CountsVirtualNodes)
+        !replicas.contains(server) || self.config.flaw == Some(Flaw::ReplicasShareServer)
     }
 
     /// Returns whether a key's set of replicas has changed. Adding a replica counts as a change even if no replica was
@@ -37,7 +37,7 @@ impl HashRing {
         was: &[SharedServerName],
         is: &[SharedServerName],
     ) -> bool {
-        let gains = was.len() < is.len() && self.config.flaw != Some(Flaw::OverlooksNewCopies);
+        let gains = was.len() < is.len() && self.config.flaw != Some(Flaw::UndercountsMovedKeys);
         gains || was.iter().any(|server| !is.contains(server))
     }
 }
@@ -58,7 +58,7 @@ impl RingManager {
     pub(super) fn is_retry(&self, id: RequestId) -> bool {
         let is_past = self.sessions.is_past(id);
         match self.ring.config.flaw {
-            Some(Flaw::RepeatsOldChanges) => self.sessions.output(id).is_some(),
+            Some(Flaw::RetryNotDeduplicated) => self.sessions.output(id).is_some(),
             _ => is_past,
         }
     }

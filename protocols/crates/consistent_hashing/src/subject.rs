@@ -33,8 +33,8 @@ impl Subject for ConsistentHashingSubject {
     };
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = &[
-        point("added", "a server was added to the ring"),
-        point("removed", "a server was removed from the ring"),
+        point("server_added", "a server was added to the ring"),
+        point("server_removed", "a server was removed from the ring"),
     ];
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
@@ -74,7 +74,7 @@ const PROPERTIES: &[Property<ConsistentHashingSubject>] = &[
     Property::invariant::<AtMostOnceMembershipChanges>(),
     Property::invariant::<MembershipDurability>(),
     Property::always::<ReplyConsistency<Request>>(
-        "reply_fits",
+        "reply_matches_state",
         "every reply matches the state of the ring",
     ),
 ];

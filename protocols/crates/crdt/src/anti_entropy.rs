@@ -85,7 +85,7 @@ impl Replica {
             return None;
         }
         if self.needs_full_state(missing, deltas.len()) {
-            cx.reached("sent_everything");
+            cx.reached("full_state_sent");
             return Some(Message::State { state: Rc::new(self.state.clone()), up_to: Some(up_to) });
         }
         let mut delta = CrdtState::default();
@@ -110,7 +110,7 @@ impl Replica {
         up_to: Option<u64>,
     ) {
         if self.state.register.ties_with(state.register) {
-            cx.reached("same_time");
+            cx.reached("timestamp_tie");
         }
         if self.state.set.has_surviving_addition(&state.set, &state.known) {
             cx.reached("addition_won");
@@ -123,7 +123,7 @@ impl Replica {
             self.make_merge_durable(cx);
             self.buffer_delta(from, delta);
         } else {
-            cx.reached("heard_again");
+            cx.reached("duplicate_update");
         }
         if let Some(up_to) = up_to {
             cx.send(from, Message::Acknowledged { up_to });
@@ -180,8 +180,8 @@ mod tests {
             after.restart_from([Record { delta, update: None }]);
             sync_effects(&mut after)
         };
-        assert_eq!(record(None), ["reached sent_everything", "-> n1 State(n0+5; of ..1/n0)"]);
-        assert!(record(Some(Flaw::TellsOnlyTheLatest)).is_empty());
+        assert_eq!(record(None), ["reached full_state_sent", "-> n1 State(n0+5; of ..1/n0)"]);
+        assert!(record(Some(Flaw::RestartDropsUnsentDeltas)).is_empty());
     }
 
     #[test]
@@ -192,7 +192,7 @@ mod tests {
         }
         assert_eq!(sync_effects(&mut one), ["-> n1 Delta 1000(n0+1000; of ..1000/n0)"]);
         one.deliver_request(1_001, Command::Increment(1));
-        let all = ["reached sent_everything", "-> n1 State(n0+1001; of ..1001/n0)"];
+        let all = ["reached full_state_sent", "-> n1 State(n0+1001; of ..1001/n0)"];
         assert_eq!(sync_effects(&mut one), all);
     }
 

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A known bug that a scenario can enable, as in `config: { flaw: counts_retries }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: retry_not_deduplicated }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "crdt/swarm")]
@@ -10,62 +10,62 @@ use sim_protocol_parts::prelude::*;
 pub enum Flaw {
     /// A decrement lowers the replica's own count, so other replicas keep the higher count when
     /// they merge.
-    #[breaks(counts_what_it_knows, same_updates_same_state, same_state)]
+    #[breaks(counter_matches_updates, strong_convergence, replicas_converge)]
     #[flaw(trigger = "Delta", scenario = "crdt/lossy")]
-    DecrementsInPlace,
+    NonMonotonicDecrement,
     /// Merging two counters keeps the higher net value for each replica, so decrements do not
     /// propagate.
-    #[breaks(counts_what_it_knows, same_updates_same_state, same_state)]
+    #[breaks(counter_matches_updates, strong_convergence, replicas_converge)]
     #[flaw(trigger = "Delta", scenario = "crdt/lossy")]
-    MergesBalances,
+    MergeLosesDecrements,
     /// A merge adds counts instead of taking their maximum, so anything sent twice is counted
     /// twice.
-    #[breaks(counts_what_it_knows, within_what_was_asked, same_updates_same_state, same_state)]
+    #[breaks(counter_matches_updates, counter_within_bounds, strong_convergence, replicas_converge)]
     #[flaw(trigger = "Delta", scenario = "crdt/lossy")]
-    AddsUpTallies,
+    MergeNotIdempotent,
     /// An update is acknowledged before it is durable, so a crash can lose it.
-    #[breaks(nothing_is_forgotten, one_update_per_dot, same_updates_same_state, same_state)]
-    #[flaw(trigger = "Delta", scenario = "crdt/offline")]
+    #[breaks(updates_durable, unique_update_ids, strong_convergence, replicas_converge)]
+    #[flaw(trigger = "Delta", scenario = "crdt/offline_replicas")]
     AnswersBeforeSync,
     /// Two replicas use the same counter entry, so concurrent increments of 4 and 3 yield 4 instead
     /// of 7.
-    #[breaks(one_update_per_dot, counts_what_it_knows)]
-    #[flaw(trigger = "State", scenario = "crdt/eleven")]
-    SharesAnIdentity,
+    #[breaks(unique_update_ids, counter_matches_updates)]
+    #[flaw(trigger = "State", scenario = "crdt/partitioned_counter")]
+    DuplicateReplicaId,
     /// A request whose reply was lost is applied again when the client retries it.
-    #[breaks(counted_once)]
-    #[flaw(trigger = "asked_again", scenario = "crdt/lossy")]
-    CountsRetries,
+    #[breaks(at_most_once_updates)]
+    #[flaw(trigger = "duplicate_request", scenario = "crdt/lossy")]
+    RetryNotDeduplicated,
     /// A removed element is restored by a replica that has not received the removal.
-    #[breaks(additions_win, same_updates_same_state, same_state)]
-    #[flaw(trigger = "State", scenario = "crdt/by_state")]
-    RemovedComesBack,
+    #[breaks(add_wins, strong_convergence, replicas_converge)]
+    #[flaw(trigger = "State", scenario = "crdt/state_based_sync")]
+    ResurrectsRemovedElements,
     /// Adding an element that is already present does nothing, so a concurrent removal wins.
-    #[breaks(additions_win, same_updates_same_state)]
-    #[flaw(trigger = "added_again", scenario = "crdt/offline")]
-    IgnoresAddingAgain,
+    #[breaks(add_wins, strong_convergence)]
+    #[flaw(trigger = "added_again", scenario = "crdt/offline_replicas")]
+    IgnoresRepeatedAdd,
     /// When two writes have the same timestamp, each replica keeps the one that it received first.
-    #[breaks(last_write_wins, same_updates_same_state, same_state)]
-    #[flaw(trigger = "same_time", scenario = "crdt/one_instant")]
-    TieByArrival,
+    #[breaks(last_write_wins, strong_convergence, replicas_converge)]
+    #[flaw(trigger = "timestamp_tie", scenario = "crdt/timestamp_tie")]
+    TiesBrokenByArrival,
     /// A write on a node with a slow clock loses to the value that it was meant to replace.
     #[breaks(writes_take_effect)]
     #[flaw(trigger = "clock_behind", scenario = "crdt/slow_clock")]
-    StampsByClock,
+    TrustsWallClocks,
     /// A delta is acknowledged before it is durable, so a crash loses it and it is never resent.
-    #[breaks(nothing_is_forgotten, same_state)]
-    #[flaw(trigger = "Acknowledged", scenario = "crdt/offline")]
+    #[breaks(updates_durable, replicas_converge)]
+    #[flaw(trigger = "Acknowledged", scenario = "crdt/offline_replicas")]
     AcknowledgesBeforeSync,
     /// A delta that is lost in transit is never resent.
-    #[breaks(same_state, counts_what_it_knows, additions_win, last_write_wins)]
-    #[flaw(trigger = "Delta", scenario = "crdt/away")]
-    CountsSentAsReceived,
+    #[breaks(replicas_converge, counter_matches_updates, add_wins, last_write_wins)]
+    #[flaw(trigger = "Delta", scenario = "crdt/offline_shopping_list")]
+    NoRetransmission,
     /// A restarted replica sends only its new changes, so its earlier changes never propagate.
-    #[breaks(same_state, counts_what_it_knows, additions_win, last_write_wins)]
-    #[flaw(trigger = "sent_everything", scenario = "crdt/away")]
-    TellsOnlyTheLatest,
+    #[breaks(replicas_converge, counter_matches_updates, add_wins, last_write_wins)]
+    #[flaw(trigger = "full_state_sent", scenario = "crdt/offline_shopping_list")]
+    RestartDropsUnsentDeltas,
     /// Listing the members of a set omits the first element.
-    #[breaks(reply_fits)]
+    #[breaks(reply_matches_state)]
     #[flaw(trigger = "added_again", scenario = "crdt/swarm")]
-    SkipsTheFirst,
+    ReadOmitsFirstElement,
 }

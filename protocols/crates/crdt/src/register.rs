@@ -76,14 +76,14 @@ mod tests {
         assert_eq!(register.join(write(5, 2, 8), None), write(5, 2, 8));
         assert!(write(5, 1, 7).ties_with(register));
         let mut flawed = write(5, 1, 7);
-        assert_eq!(flawed.join(write(5, 2, 8), Some(Flaw::TieByArrival)), Register(None));
+        assert_eq!(flawed.join(write(5, 2, 8), Some(Flaw::TiesBrokenByArrival)), Register(None));
     }
 
     #[test]
     fn a_new_timestamp_exceeds_all_received_ones() {
         let wall = Time::ZERO + Duration::from_millis(3);
         let stamp = |flaw| write(5, 1, 7).next_stamp(NodeId(2), wall, flaw).millis;
-        assert_eq!((stamp(None), stamp(Some(Flaw::StampsByClock))), (6, 3));
+        assert_eq!((stamp(None), stamp(Some(Flaw::TrustsWallClocks))), (6, 3));
         assert_eq!(Register(None).next_stamp(NodeId(2), wall, None).millis, 3);
     }
 }

@@ -15,9 +15,9 @@ pub(super) fn joined(ours: CounterEntry, theirs: CounterEntry, flaw: Option<Flaw
     match flaw {
         // Bug: keep the entry with the larger net value. This loses decrements, because after a decrement the newer
         // entry has the smaller value.
-        Some(Flaw::MergesBalances) if theirs.value() > ours.value() => theirs,
-        Some(Flaw::MergesBalances) => ours,
-        Some(Flaw::AddsUpTallies) => CounterEntry {
+        Some(Flaw::MergeLosesDecrements) if theirs.value() > ours.value() => theirs,
+        Some(Flaw::MergeLosesDecrements) => ours,
+        Some(Flaw::MergeNotIdempotent) => CounterEntry {
             up: ours.up.saturating_add(theirs.up),
             down: ours.down.saturating_add(theirs.down),
         },
@@ -28,7 +28,7 @@ pub(super) fn joined(ours: CounterEntry, theirs: CounterEntry, flaw: Option<Flaw
 /// Returns whether a replica is seeing this set addition for the first time. An addition that the replica has already
 /// seen must be ignored, because the element may have been removed in the meantime.
 pub(super) fn is_new(addition: Dot, known: &DotSet, flaw: Option<Flaw>) -> bool {
-    !known.contains(addition) || flaw == Some(Flaw::RemovedComesBack)
+    !known.contains(addition) || flaw == Some(Flaw::ResurrectsRemovedElements)
 }
 
 /// Returns the timestamp for a register write. This is the current clock time, increased if necessary so that it is
@@ -37,7 +37,7 @@ pub(super) fn is_new(addition: Dot, known: &DotSet, flaw: Option<Flaw>) -> bool 
 pub(super) fn time_of_write(clock: u64, last: Option<RegisterWrite>, flaw: Option<Flaw>) -> u64 {
     let earliest = last.map_or(0, |last| last.stamp.millis + 1);
     let time = clock.max(earliest);
-    if flaw == Some(Flaw::StampsByClock) { clock } else { time }
+    if flaw == Some(Flaw::TrustsWallClocks) { clock } else { time }
 }
 
 /// Returns whether `theirs` replaces `ours`. The later write wins, and ties go to the higher node ID so that all
@@ -49,7 +49,9 @@ pub(super) fn is_later(
 ) -> bool {
     let is_later = theirs > ours;
     match (flaw, theirs.zip(ours)) {
-        (Some(Flaw::TieByArrival), Some((theirs, ours))) => theirs.stamp.millis > ours.stamp.millis,
+        (Some(Flaw::TiesBrokenByArrival), Some((theirs, ours))) => {
+            theirs.stamp.millis > ours.stamp.millis
+        }
         _ => is_later,
     }
 }
@@ -64,7 +66,7 @@ impl Replica {
 impl Replica {
     /// Returns the ID with which this replica labels its updates. No two replicas may use the same ID.
     pub(super) fn identity(&self) -> NodeId {
-        if !self.has_flaw(Flaw::SharesAnIdentity) {
+        if !self.has_flaw(Flaw::DuplicateReplicaId) {
             return self.me;
         }
         // Bug: each odd-numbered node uses the previous node's ID, as if its configuration had been copied.
@@ -73,7 +75,7 @@ impl Replica {
 
     /// Returns whether `id` is a retry of the client's last update, which must not be applied again.
     pub(super) fn is_duplicate(&self, id: RequestId) -> bool {
-        self.done.get(&id.client) == Some(&id.number) && !self.has_flaw(Flaw::CountsRetries)
+        self.done.get(&id.client) == Some(&id.number) && !self.has_flaw(Flaw::RetryNotDeduplicated)
     }
 
     /// Applies a decrement by adding `amount` to `down`, the running total of decrements. Subtracting it from `up`
@@ -84,7 +86,7 @@ impl Replica {
         amount: i64,
     ) -> CounterEntry {
         let tally = CounterEntry { up, down: down + amount };
-        if self.has_flaw(Flaw::DecrementsInPlace) {
+        if self.has_flaw(Flaw::NonMonotonicDecrement) {
             CounterEntry { up: up - amount, down }
         } else {
             tally
@@ -94,7 +96,7 @@ impl Replica {
     /// Applies a local update by merging its delta into the state, exactly as other replicas will.
     pub(super) fn apply(&mut self, by: NodeId, delta: &CrdtState) {
         self.state.absorb(delta);
-        if self.has_flaw(Flaw::DecrementsInPlace) && !delta.counter.is_empty() {
+        if self.has_flaw(Flaw::NonMonotonicDecrement) && !delta.counter.is_empty() {
             self.state.counter.set(by, delta.counter.tally(by));
         }
     }
@@ -103,7 +105,7 @@ impl Replica {
     /// is already in the set. Otherwise, a concurrent removal that saw only the earlier addition would remove the
     /// element.
     pub(super) fn adds(&self, element: Key) -> bool {
-        !(self.has_flaw(Flaw::IgnoresAddingAgain) && self.state.set.contains(element))
+        !(self.has_flaw(Flaw::IgnoresRepeatedAdd) && self.state.set.contains(element))
     }
 
     /// Makes an update durable before replying to the client. Otherwise, a crash could lose the update, and the node
@@ -120,7 +122,7 @@ impl Replica {
 impl Replica {
     /// Returns the elements to send to a client that reads the set. Every element must be included.
     pub(super) fn listed(&self) -> impl Iterator<Item = Key> + '_ {
-        self.state.set.iter().skip(usize::from(self.has_flaw(Flaw::SkipsTheFirst)))
+        self.state.set.iter().skip(usize::from(self.has_flaw(Flaw::ReadOmitsFirstElement)))
     }
 }
 
@@ -137,12 +139,12 @@ impl Replica {
     /// Returns whether to send a peer the full state instead of deltas. This is necessary if the peer is missing deltas
     /// that are no longer in this replica's buffer, for example after a crash.
     pub(super) fn needs_full_state(&self, missing: usize, buffered: usize) -> bool {
-        missing > buffered && !self.has_flaw(Flaw::TellsOnlyTheLatest)
+        missing > buffered && !self.has_flaw(Flaw::RestartDropsUnsentDeltas)
     }
 
     /// Returns whether a delta can be treated as received without an acknowledgement. Messages can be lost, so this is
     /// safe only for an empty delta.
     pub(super) fn is_received(&self, delta: &CrdtState) -> bool {
-        delta.is_empty() || self.has_flaw(Flaw::CountsSentAsReceived)
+        delta.is_empty() || self.has_flaw(Flaw::NoRetransmission)
     }
 }

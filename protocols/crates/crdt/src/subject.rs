@@ -186,11 +186,14 @@ fn reading(command: &Command, reply: Option<&Reply>) -> GenericOperation {
 }
 
 const POINTS: &[CoveragePoint] = &[
-    point("asked_again", "a client retried an update that had already been applied"),
-    point("refused", "a client requested an operation that the data type does not support"),
-    point("heard_again", "a replica received a message with nothing new in it"),
+    point("duplicate_request", "a client retried an update that had already been applied"),
     point(
-        "sent_everything",
+        "unsupported_operation",
+        "a client requested an operation that the data type does not support",
+    ),
+    point("duplicate_update", "a replica received a message with nothing new in it"),
+    point(
+        "full_state_sent",
         "a replica sent its full state because a crash or a buffer \
          overflow had discarded its deltas",
     ),
@@ -199,7 +202,7 @@ const POINTS: &[CoveragePoint] = &[
         "addition_won",
         "an element survived a removal that had not observed its latest addition",
     ),
-    point("same_time", "a replica compared two writes with the same timestamp"),
+    point("timestamp_tie", "a replica compared two writes with the same timestamp"),
     point(
         "clock_behind",
         "a write on a node with a slow clock was assigned a timestamp ahead of that clock",
@@ -216,11 +219,11 @@ const PROPERTIES: &[Property<CrdtSubject>] = &[
     Property::invariant::<LocalWriteVisibility>(),
     Property::invariant::<StrongEventualConsistency>(),
     Property::always::<ReplyConsistency<Command>>(
-        "reply_fits",
+        "reply_matches_state",
         "every reply matches the state of the replica",
     ),
     Property::of_the_history(
-        "within_what_was_asked",
+        "counter_within_bounds",
         "a counter never exceeds the sum of the increments requested so far, or falls below that \
          of the decrements",
         counter_bounds_checker,

@@ -14,7 +14,7 @@ impl Replica {
     /// Handles a client's request.
     pub(super) fn on_command(&mut self, cx: &mut Context<Self>, id: RequestId, command: Command) {
         if self.config.data_type.is_some_and(|data_type| !data_type.has(&command)) {
-            cx.reached("refused");
+            cx.reached("unsupported_operation");
             return cx.redirect(id, None);
         }
         if let Some(reply) = self.read(&command) {
@@ -24,7 +24,7 @@ impl Replica {
             return; // Ignore a delayed duplicate of an earlier request.
         }
         if self.is_duplicate(id) {
-            cx.reached("asked_again");
+            cx.reached("duplicate_request");
         } else {
             self.update(cx, id, command);
         }
@@ -141,7 +141,7 @@ mod tests {
         );
         assert_eq!(
             node.deliver_request(1, Command::Increment(5)),
-            ["reached asked_again", "=> c1#1 done"]
+            ["reached duplicate_request", "=> c1#1 done"]
         );
         node.deliver_request(2, Command::Decrement(7));
         assert_eq!(node.deliver_request(3, Command::Count), ["=> c1#3 -2"]);
@@ -167,7 +167,7 @@ mod tests {
         let mut node = typed(DataType::GCounter);
         assert_eq!(
             node.deliver_request(1, Command::Decrement(2)),
-            ["reached refused", "=> c1#1 ask another"]
+            ["reached unsupported_operation", "=> c1#1 ask another"]
         );
     }
 
@@ -181,7 +181,7 @@ mod tests {
         let update = Some(Update { dot, id, command: Command::Increment(5) });
         let mut after: TestNode<Replica> = TestNode::new(0, 3, Config::default());
         after.restart_from([Record { delta, update }]);
-        assert_eq!(after.deliver_request(1, Command::Increment(5))[0], "reached asked_again");
+        assert_eq!(after.deliver_request(1, Command::Increment(5))[0], "reached duplicate_request");
         assert_eq!(after.deliver_request(2, Command::Increment(3))[0], "write increment 3 as 2/n0");
         assert_eq!(after.deliver_request(3, Command::Count), ["=> c1#3 8"]);
     }

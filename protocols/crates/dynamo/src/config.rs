@@ -16,7 +16,7 @@ pub struct Config {
     /// Whether the node is a member of the initial ring.
     pub member: bool,
     /// The number of virtual nodes (ring positions) for a node of weight 1.
-    pub places: NonZeroU32,
+    pub virtual_nodes: NonZeroU32,
     /// The node's share of the keys, relative to other nodes.
     pub weight: Weight,
     /// The number of replicas of each key (the replication factor, `N`).
@@ -24,13 +24,13 @@ pub struct Config {
     /// Whether fallback nodes count towards the consistency level (a *sloppy quorum*).
     pub sloppy: bool,
     /// How long a coordinator waits for replicas before it retries and contacts fallback nodes.
-    pub patience: Duration,
+    pub timeout: Duration,
     /// The interval between anti-entropy exchanges, and between the membership manager's heartbeats.
     pub interval: Duration,
     /// How long a member may be unresponsive before it is removed from the ring. `None` disables failover.
-    pub failover: Option<Duration>,
+    pub failover_after: Option<Duration>,
     /// Whether ring positions are randomised for each run, instead of depending only on node IDs.
-    pub random_places: bool,
+    pub random_ring: bool,
     /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
@@ -39,14 +39,14 @@ impl Default for Config {
     fn default() -> Self {
         Self {
             member: true,
-            places: NonZeroU32::new(150).expect("the default is non-zero"),
+            virtual_nodes: NonZeroU32::new(150).expect("the default is non-zero"),
             weight: Weight::ONE,
             replicas: NonZeroU32::new(3).expect("the default is non-zero"),
             sloppy: false,
-            patience: Duration::from_millis(100),
+            timeout: Duration::from_millis(100),
             interval: Duration::from_millis(100),
-            failover: None,
-            random_places: false,
+            failover_after: None,
+            random_ring: false,
             flaw: None,
         }
     }
@@ -56,9 +56,9 @@ impl Config {
     /// Returns how many virtual nodes (ring positions) this node gets for its weight. The result is at least 1, so that
     /// every member owns some keys.
     #[must_use]
-    pub fn places_by_weight(&self) -> u32 {
-        let thousandths = u64::from(self.places.get()) * u64::from(self.weight.0);
-        u32::try_from(rules::places_by_weight(thousandths, self.flaw)).unwrap_or(u32::MAX)
+    pub fn virtual_nodes_by_weight(&self) -> u32 {
+        let thousandths = u64::from(self.virtual_nodes.get()) * u64::from(self.weight.0);
+        u32::try_from(rules::virtual_nodes_by_weight(thousandths, self.flaw)).unwrap_or(u32::MAX)
     }
 }
 
@@ -135,12 +135,13 @@ mod tests {
 
     #[test]
     fn every_member_has_at_least_one_virtual_node() {
-        let places = |weight, flaw| Config { weight, flaw, ..Config::default() }.places_by_weight();
+        let places =
+            |weight, flaw| Config { weight, flaw, ..Config::default() }.virtual_nodes_by_weight();
         for (number, expected) in [(1.0, 150), (2.0, 300), (0.5, 75), (0.005, 1)] {
             assert_eq!(places(weight(number).expect("the weight is valid"), None), expected);
         }
         let light = weight(0.005).expect("the weight is valid");
-        assert_eq!(places(light, Some(Flaw::RoundsPlacesDown)), 0);
+        assert_eq!(places(light, Some(Flaw::VirtualNodesRoundedToZero)), 0);
         assert!(weight(0.0).is_err() && weight(-1.0).is_err() && weight(f64::NAN).is_err());
     }
 

@@ -83,7 +83,7 @@ impl DynamoNode {
     fn resume(&mut self, cx: &mut Context<Self>, id: RequestId) {
         match self.clients.get(&id.client).and_then(|client| client.reply.clone()) {
             Some(reply) => {
-                cx.reached("asked_again");
+                cx.reached("duplicate_request");
                 cx.reply(id, reply);
             }
             None => {
@@ -144,7 +144,7 @@ impl DynamoNode {
         let mut copy = (*self.copy_of(key)).clone();
         copy.merge(&Siblings::written(dot, &over, value));
         if copy.values().len() > 1 {
-            cx.reached("side_by_side");
+            cx.reached("siblings_created");
         }
         let (copy, write) = (Rc::new(copy), WriteMetadata { id, dot, over, level });
         cx.write(Record::Copy { key, copy: copy.clone(), write: Some(write.clone()) });
@@ -164,7 +164,7 @@ impl DynamoNode {
         let unresponsive: NodeSet =
             replicas.iter().filter(|node| !operation.has_answered(*node)).collect();
         self.multicast(cx, unresponsive, message);
-        cx.set_timer(Timer::Late(id), self.config.patience);
+        cx.set_timer(Timer::Late(id), self.config.timeout);
     }
 
     /// Looks up the pending request `id`. Returns it together with the message that should be sent to the replicas at
@@ -235,7 +235,7 @@ impl DynamoNode {
         if behind.is_empty() {
             return;
         }
-        cx.reached("repaired");
+        cx.reached("read_repair");
         if behind.contains(self.me) {
             self.store_locally(cx, id);
         }
@@ -293,7 +293,7 @@ impl DynamoNode {
         } else if copy.seen().covers(operation.copy.seen()) {
             operation.holders.insert(from);
         } else if let Some((_, message)) = self.message(id) {
-            cx.reached("repaired");
+            cx.reached("read_repair");
             return cx.send(from, message);
         }
         self.advance(cx, id);
@@ -338,7 +338,7 @@ impl DynamoNode {
             let others: NodeSet =
                 others.iter().filter(|node| !operation.has_answered(*node)).collect();
             if !others.is_empty() {
-                cx.reached("hinted");
+                cx.reached("hinted_handoff");
                 self.multicast(cx, others, message);
             }
             if let Some(operation) = self.open.get_mut(&id) {
@@ -452,10 +452,11 @@ mod tests {
             "-> {n0, n2} Read(c1#1, 1, x)"
         );
         let effects = reader.deliver_message(2, read_response(&value(2, 1, 7)));
-        let repairs = ["reached repaired", "write Copy(x = 7 (1/n2))", "flush", "=> c1#1 7 (1/n2)"];
+        let repairs =
+            ["reached read_repair", "write Copy(x = 7 (1/n2))", "flush", "=> c1#1 7 (1/n2)"];
         assert_eq!(effects, repairs, "two of three have it now");
         let late = reader.deliver_message(0, read_response(&Siblings::default()));
-        assert_eq!(late, ["reached repaired", "-> n0 Write(c1#1, 1, x = 7 (1/n2))"]);
+        assert_eq!(late, ["reached read_repair", "-> n0 Write(c1#1, 1, x = 7 (1/n2))"]);
         assert_eq!(
             node(1, None).deliver_request(1, get(ConsistencyLevel::One)),
             ["=> c1#1 nothing"]
@@ -479,14 +480,14 @@ mod tests {
         let seen = writer.copies()[&X].seen().clone();
         assert_eq!(
             writer.deliver_request(2, put(8, ConsistencyLevel::One))[0],
-            "reached side_by_side"
+            "reached siblings_created"
         );
         let again = request_for(Command::Put { key: X, value: 9 }, ConsistencyLevel::One, &seen);
         let effects = writer.deliver_request(3, again.clone());
         assert_eq!(effects[1], "write Written(c1#3, x = 8 (2/n1), 9 (3/n1))");
         assert_eq!(
             writer.deliver_request(3, again.clone()),
-            ["reached asked_again", "=> c1#3 done (3/n1)"]
+            ["reached duplicate_request", "=> c1#3 done (3/n1)"]
         );
         assert!(
             writer.deliver_request(2, put(8, ConsistencyLevel::One)).is_empty(),
@@ -512,13 +513,13 @@ mod tests {
         writer.deliver_message(0, super::super::testing::ring(1, &[0, 1, 2, 3, 4], None));
         writer.deliver_request(1, put(7, ConsistencyLevel::Quorum));
         let effects = writer.fire_timer(Timer::Late(request(1)));
-        assert_eq!(effects[0], "reached hinted");
+        assert_eq!(effects[0], "reached hinted_handoff");
         assert!(effects[2].contains("Write(c1#1"), "and the replicas are asked again: {effects:?}");
     }
 
     #[test]
     fn unresponsive_fallback_nodes_are_replaced_too() {
-        for (flaw, others) in [(None, [3, 6]), (Some(Flaw::AsksTheNextOnly), [3, 3])] {
+        for (flaw, others) in [(None, [3, 6]), (Some(Flaw::TriesOnlyFirstFallback), [3, 3])] {
             let config = super::super::Config { flaw, ..super::super::Config::default() };
             let all: Vec<u32> = (0..10).collect();
             let mut writer = super::super::testing::Node::new(1, 10, config);

@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn a_new_replica_needs_the_keys_of_a_majority_of_the_old_ones() {
-        for (flaw, needed) in [(None, 2), (Some(Flaw::FetchesFromOne), 1)] {
+        for (flaw, needed) in [(None, 2), (Some(Flaw::BootstrapsFromOneReplica), 1)] {
             let mut node = Node::new(3, 4, Config { flaw, ..Config::default() });
             let change = ring(2, &[0, 1, 2], Some(&[0, 1, 2, 3]));
             let effects = node.deliver_message(0, change.clone());
@@ -117,6 +117,9 @@ mod tests {
             [if moves { "-> n3 Keys(2, {x: 7 (1/n1)})" } else { "-> n3 Keys(2, {})" }]
         );
         let effects = node.deliver_message(2, Message::Read { id: request(9), epoch: 1, key });
-        assert_eq!(effects, ["reached behind", "-> n2 Ring(2: {n0, n1, n2} to {n0, n1, n2, n3})"]);
+        assert_eq!(
+            effects,
+            ["reached stale_ring_rejected", "-> n2 Ring(2: {n0, n1, n2} to {n0, n1, n2, n3})"]
+        );
     }
 }

@@ -159,7 +159,7 @@ pub(super) const LAWS: &[TheoreticalValue<DynamoSubject>] = &[
         source: "the spacings of random points",
         says: |_, cluster| {
             let members = random(cluster)?.filter(|config| config.member);
-            Some(largest_share(&members.map(Config::places_by_weight).collect::<Vec<_>>()))
+            Some(largest_share(&members.map(Config::virtual_nodes_by_weight).collect::<Vec<_>>()))
         },
     },
     TheoreticalValue {
@@ -182,13 +182,13 @@ pub(super) const LAWS: &[TheoreticalValue<DynamoSubject>] = &[
 fn random(cluster: &Cluster<Config>) -> Option<impl Iterator<Item = &Config>> {
     let first = cluster.config(NodeId(0));
     let configs = (0..cluster.size()).map(|node| cluster.config(NodeId(node)));
-    (first.random_places && first.flaw.is_none()).then_some(configs)
+    (first.random_ring && first.flaw.is_none()).then_some(configs)
 }
 
 /// Returns the cluster size if all nodes have equal weight and only one node can join or leave the ring. The size
 /// includes that node. Returns `None` for any other scenario.
 fn size_for_single_change(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
-    let are_equal = random(cluster)?.map(Config::places_by_weight).all_equal();
+    let are_equal = random(cluster)?.map(Config::virtual_nodes_by_weight).all_equal();
     let outside = random(cluster)?.filter(|config| !config.member).count();
     (are_equal && outside <= 1 && world.faults.is_empty()).then(|| f64::from(cluster.size()))
 }

@@ -50,7 +50,7 @@ impl DynamoNode {
     fn refuses(&self, cx: &mut Context<Self>, from: NodeId, epoch: u64) -> bool {
         let is_behind = self.is_behind(epoch);
         if is_behind {
-            cx.reached("behind");
+            cx.reached("stale_ring_rejected");
             cx.send(from, Message::Ring(self.placement.clone()));
         }
         is_behind

@@ -12,14 +12,14 @@ use super::{Config, ConsistencyLevel, DynamoNode, Flaw, Membership, Siblings};
 
 /// Returns how many virtual nodes a member gets on the ring. The number is rounded up so that every member owns some
 /// keys.
-pub(super) fn places_by_weight(thousandths: u64, flaw: Option<Flaw>) -> u64 {
+pub(super) fn virtual_nodes_by_weight(thousandths: u64, flaw: Option<Flaw>) -> u64 {
     let places = thousandths.div_ceil(1_000);
-    if flaw == Some(Flaw::RoundsPlacesDown) { thousandths / 1_000 } else { places }
+    if flaw == Some(Flaw::VirtualNodesRoundedToZero) { thousandths / 1_000 } else { places }
 }
 
 /// Returns the salt for ring positions. All nodes must use the same salt to agree on each key's replicas.
 pub(super) fn salt(me: NodeId, salt: u64, flaw: Option<Flaw>) -> u64 {
-    if flaw != Some(Flaw::HashesByProcess) {
+    if flaw != Some(Flaw::PerProcessHashSeed) {
         return salt;
     }
     // Bug: each node uses a different salt, as in languages that seed their string hashes per process.
@@ -28,7 +28,7 @@ pub(super) fn salt(me: NodeId, salt: u64, flaw: Option<Flaw>) -> u64 {
 
 /// Builds a ring. Positions have 64 bits, which makes collisions between nodes negligible.
 pub(super) fn ring(places: impl Iterator<Item = (u64, NodeId)>, flaw: Option<Flaw>) -> HashRing {
-    if flaw != Some(Flaw::SharesPlaces) {
+    if flaw != Some(Flaw::RingPositionCollisions) {
         return places.collect();
     }
     let places: BTreeMap<u64, NodeId> = places.map(|(at, node)| (at >> 48 << 48, node)).collect();
@@ -38,7 +38,7 @@ pub(super) fn ring(places: impl Iterator<Item = (u64, NodeId)>, flaw: Option<Fla
 /// Returns whether `node` can be added to a preference list. Replicas must be distinct, because two copies on one disk
 /// would be lost together.
 pub(super) fn is_new_replica(node: NodeId, list: &[NodeId], flaw: Option<Flaw>) -> bool {
-    !list.contains(&node) || flaw == Some(Flaw::RepeatsNodes)
+    !list.contains(&node) || flaw == Some(Flaw::ReplicasShareServer)
 }
 
 /// Returns how many of `nodes` count towards the requested consistency level. Unless sloppy quorums are enabled, only
@@ -49,7 +49,7 @@ pub(super) fn counted(
     sloppy: bool,
     flaw: Option<Flaw>,
 ) -> usize {
-    if !sloppy && flaw != Some(Flaw::CountsSubstitutes) {
+    if !sloppy && flaw != Some(Flaw::HintsCountTowardsQuorum) {
         replicas.iter().filter(|node| nodes.contains(**node)).count()
     } else {
         nodes.len()
@@ -69,14 +69,14 @@ pub(super) fn merged(one: &Rc<Siblings>, other: &Rc<Siblings>, flaw: Option<Flaw
 /// together holds every write that a quorum acknowledged.
 pub(super) fn needed_sources(old: &NodeSet, flaw: Option<Flaw>) -> usize {
     let majority = ConsistencyLevel::Quorum.of(old.len());
-    if flaw == Some(Flaw::FetchesFromOne) { 1 } else { majority }
+    if flaw == Some(Flaw::BootstrapsFromOneReplica) { 1 } else { majority }
 }
 
 impl Config {
     /// Returns how long a member may be unresponsive before it is removed from the ring. Removing it lets other nodes
     /// restore the replication of its keys.
     pub(super) fn failover_timeout(&self) -> Option<Duration> {
-        self.failover.filter(|_| self.flaw != Some(Flaw::NeverFailsOver))
+        self.failover_after.filter(|_| self.flaw != Some(Flaw::NeverFailsOver))
     }
 }
 
@@ -89,7 +89,7 @@ impl DynamoNode {
     /// Returns whether `id` repeats the client's latest request. A retry must not be executed again, because it could
     /// restore a value that has since been overwritten.
     pub(super) fn is_retry(&self, id: RequestId, latest: u32) -> bool {
-        id.number == latest && !self.has_flaw(Flaw::WritesAgain)
+        id.number == latest && !self.has_flaw(Flaw::RetryNotDeduplicated)
     }
 
     /// Reads `key` from its replicas, because the coordinator itself may not store the key.
@@ -101,7 +101,7 @@ impl DynamoNode {
         key: Key,
         level: ConsistencyLevel,
     ) {
-        if !self.has_flaw(Flaw::AnswersForOthers) || self.placement.is_replica(self.me, key) {
+        if !self.has_flaw(Flaw::NonReplicaServesReads) || self.placement.is_replica(self.me, key) {
             self.read_replicas(cx, id, key, level);
         } else {
             cx.reply(id, Reply::Values(self.copy_of(key)));
@@ -111,7 +111,7 @@ impl DynamoNode {
     /// Returns the set of earlier writes that a new write supersedes. These are the writes that the client had already
     /// seen.
     pub(super) fn replaced(&self, seen: DotSet) -> DotSet {
-        if !self.has_flaw(Flaw::IgnoresContext) { seen } else { DotSet::default() }
+        if !self.has_flaw(Flaw::NoCausalContext) { seen } else { DotSet::default() }
     }
 
     /// Returns the version for a new write, which consists of a per-key counter and this node's ID. The ID is needed
@@ -123,8 +123,8 @@ impl DynamoNode {
         let dot = Dot { by: self.me, number: *assigned_versions };
         let last = |by| self.copies.get(&key).map_or(0, |copy| copy.seen().up_to(by));
         match self.config.flaw {
-            Some(Flaw::VersionsWithoutNode) => Dot { by: NodeId(0), number: last(NodeId(0)) + 1 },
-            Some(Flaw::CountsFromOne) => Dot { number: last(self.me) + 1, ..dot },
+            Some(Flaw::VersionsWithoutNodeId) => Dot { by: NodeId(0), number: last(NodeId(0)) + 1 },
+            Some(Flaw::VersionCounterResets) => Dot { number: last(self.me) + 1, ..dot },
             _ => dot,
         }
     }
@@ -142,7 +142,7 @@ impl DynamoNode {
         self.placement.suffice(level, key, holders)
             || is_read && level == ConsistencyLevel::One
             || is_read && self.has_flaw(Flaw::NoReadRepair)
-            || self.has_flaw(Flaw::AnswersAlone)
+            || self.has_flaw(Flaw::RepliesWithoutReplicating)
     }
 
     /// Returns the nodes to repair after a read. All stale nodes are repaired, so that no later read returns older
@@ -155,7 +155,7 @@ impl DynamoNode {
     /// replicas, because a fallback node can also be unresponsive and need a fallback of its own.
     pub(super) fn contacted(&self, key: Key, substitutes: usize) -> NodeSet {
         let mut asked = self.placement.replicas(key);
-        if !self.has_flaw(Flaw::AsksTheNextOnly) {
+        if !self.has_flaw(Flaw::TriesOnlyFirstFallback) {
             asked.extend(&self.placement.substitutes(key, substitutes));
         }
         asked
@@ -170,10 +170,10 @@ impl DynamoNode {
         id: RequestId,
         key: Key,
     ) -> bool {
-        if !self.has_flaw(Flaw::RefusesAfterWriting) && !self.has_flaw(Flaw::RollsBack) {
+        if !self.has_flaw(Flaw::RefusesAfterWriting) && !self.has_flaw(Flaw::RollbackDeletesKey) {
             return false;
         }
-        if self.has_flaw(Flaw::RollsBack) {
+        if self.has_flaw(Flaw::RollbackDeletesKey) {
             // Bug: rolling back by deleting the key also destroys its previous value.
             self.drop_copy(cx, key);
         }
@@ -201,7 +201,7 @@ impl DynamoNode {
     /// Replaces the in-memory copy of `key`. A deleted key keeps its causal context as a tombstone; otherwise a stale
     /// replica would bring the deleted values back.
     pub(super) fn store(&mut self, key: Key, copy: Rc<Siblings>) {
-        if !self.has_flaw(Flaw::ForgetsTheDeleted) || !copy.values().is_empty() {
+        if !self.has_flaw(Flaw::NoTombstone) || !copy.values().is_empty() {
             self.insert(key, copy);
         } else {
             self.copies.remove(&key);
@@ -219,7 +219,7 @@ impl DynamoNode {
     ) {
         let batch = Rc::new(batch);
         cx.send(node, Message::Copies(batch.clone()));
-        if self.has_flaw(Flaw::DropsUnacknowledged) {
+        if self.has_flaw(Flaw::DropsHintBeforeAck) {
             batch.keys().for_each(|key| self.drop_copy(cx, *key));
         }
     }
@@ -227,6 +227,6 @@ impl DynamoNode {
     /// Returns whether a new ring takes effect immediately. Only the initial ring does; later rings must wait until
     /// their members have received their keys.
     pub(super) fn takes_effect_immediately(&self, now: &Membership) -> bool {
-        now.members.is_empty() || self.has_flaw(Flaw::SwitchesAtOnce)
+        now.members.is_empty() || self.has_flaw(Flaw::ServesBeforeHandoff)
     }
 }

@@ -72,10 +72,10 @@ impl Subject for DynamoSubject {
         .needs(RequiredNodes::All)
         .cluster_sizes(&[3, 4, 5, 7])
         .varies(&[
-            ("places", &["1", "16"]),
-            ("random_places", &["true"]),
-            ("failover", &["600ms", "1h"]),
-            ("patience", &["100ms", "400ms"]),
+            ("virtual_nodes", &["1", "16"]),
+            ("random_ring", &["true"]),
+            ("failover_after", &["600ms", "1h"]),
+            ("timeout", &["100ms", "400ms"]),
             ("interval", &["20ms", "100ms", "500ms"]),
         ])
         .may_not_answer(&["add", "remove"])
@@ -96,15 +96,15 @@ impl Subject for DynamoSubject {
             "each replica needs a node of its own",
         );
         review.shared("replicas", |config| config.replicas);
-        review.shared("random_places", |config| config.random_places);
-        review.shared("failover", |config| config.failover);
+        review.shared("random_ring", |config| config.random_ring);
+        review.shared("failover_after", |config| config.failover_after);
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            let model = model.waits_for(config.patience).settles_within(50, config.interval);
+            let model = model.waits_for(config.timeout).settles_within(50, config.interval);
             // Sloppy read and write quorums need not overlap.
-            if config.sloppy { model.does_not_guarantee(&["up_to_date"]) } else { model }
+            if config.sloppy { model.does_not_guarantee(&["no_stale_quorum_reads"]) } else { model }
         })
     }
 
@@ -183,31 +183,31 @@ const UNJUDGED: &[CoveragePoint] = &[
 
 const POINTS: &[CoveragePoint] = &[
     point(
-        "side_by_side",
+        "siblings_created",
         "a write was stored alongside a concurrent value that its client had not seen",
     ),
-    point("asked_again", "a client retried a request that had already completed"),
-    point("repaired", "a read found a stale replica (read repair)"),
-    point("hinted", "fallback nodes were asked to stand in for unresponsive replicas"),
+    point("duplicate_request", "a client retried a request that had already completed"),
+    point("read_repair", "a read found a stale replica (read repair)"),
+    point("hinted_handoff", "fallback nodes were asked to stand in for unresponsive replicas"),
     point(
         "handed_over",
         "a node dropped a key that it did not own, after handing it over \
          to all of the key's replicas",
     ),
     point("caught_up", "a node received writes that it had missed"),
-    point("behind", "a replica rejected a coordinator that was using an older ring"),
+    point("stale_ring_rejected", "a replica rejected a coordinator that was using an older ring"),
     point("moved", "a membership change completed"),
     point(
-        "too_few_left",
+        "removal_refused",
         "a removal was refused because it would leave fewer members than replicas",
     ),
     point("failed_over", "an unresponsive member was removed from the ring automatically"),
-    point("returned", "a member that had been removed as unresponsive rejoined the ring"),
+    point("member_rejoined", "a member that had been removed as unresponsive rejoined the ring"),
 ];
 
 const PROPERTIES: &[Property<DynamoSubject>] = &[
     Property::of_the_history(
-        "up_to_date",
+        "no_stale_quorum_reads",
         "a quorum read reflects every earlier quorum write and \
          read, and returns no overwritten value",
         || Box::new(NoStaleQuorumReads),

@@ -4,8 +4,8 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Record, StorageNode, Version};
 
-/// `restorable`: the disks hold enough shards to reconstruct the newest version that any client has seen, or a later
-/// one.
+/// `data_reconstructible`: the disks hold enough shards to reconstruct the newest version that any client has seen, or
+/// a later one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ObjectRecoverability {
     objects: BTreeMap<Key, ObjectState>,

@@ -12,14 +12,14 @@ pub struct Config {
     /// The number of parity shards per object. Defaults to four, and is capped at half the number of disks.
     pub parity: Option<u32>,
     /// How often a node sends its list of objects to a peer, so that the peer can rebuild missing shards.
-    pub heal: Duration,
+    pub repair_interval: Duration,
     /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
-        Self { parity: None, heal: Duration::from_millis(500), flaw: None }
+        Self { parity: None, repair_interval: Duration::from_millis(500), flaw: None }
     }
 }
 

@@ -128,7 +128,7 @@ impl StorageNode {
         match newest {
             NewestVersion::Absent => self.end(cx, task, Output::Absent),
             NewestVersion::Unfinished(version, value) if self.completes_unfinished() => {
-                cx.reached("finished");
+                cx.reached("partial_write_completed");
                 self.send(cx, task, version, value);
             }
             NewestVersion::Complete(version, value) | NewestVersion::Unfinished(version, value) => {
@@ -169,7 +169,7 @@ impl StorageNode {
                 let value = self.restore_value(cx, responses, version)?;
                 return Some(NewestVersion::Unfinished(version, value));
             }
-            cx.reached("passed_over"); // Too few disks have this version for it to have been acknowledged.
+            cx.reached("partial_version_skipped"); // Too few disks have this version for it to have been acknowledged.
         }
         if complete == Version::default() {
             return Some(NewestVersion::Absent);
@@ -193,7 +193,7 @@ impl StorageNode {
             return None;
         }
         if shards.iter().any(|(disk, _)| usize::from(*disk) >= self.quorums.read) {
-            cx.reached("restored");
+            cx.reached("rebuilt_from_parity");
         }
         Some(join(&shards))
     }
@@ -301,7 +301,7 @@ mod tests {
             node.deliver_message(1, Message::Stored(TASK, version(1, 0)))
         };
         assert!(writes(None).is_empty(), "two of four disks");
-        assert_eq!(writes(Some(Flaw::HalfQuorumOfEven))[0], "=> c1#1 done");
+        assert_eq!(writes(Some(Flaw::HalfCountsAsMajority))[0], "=> c1#1 done");
         let mut node = node(None);
         node.deliver_request(1, PUT);
         assert!(found(&mut node, 1, 3, &[(3, 5)]).is_empty(), "two of four disks");
@@ -330,7 +330,7 @@ mod tests {
         let mut node = node(None);
         node.deliver_request(1, GET);
         assert!(found(&mut node, 2, 3, &[(3, 5)]).is_empty(), "one shard");
-        assert_eq!(found(&mut node, 3, 3, &[(3, 5)]), ["reached restored", "=> c1#1 5"]);
+        assert_eq!(found(&mut node, 3, 3, &[(3, 5)]), ["reached rebuilt_from_parity", "=> c1#1 5"]);
         assert!(reads(Some(Flaw::MixesVersions)).last().is_some_and(|reply| reply != "=> c1#1 9"));
     }
 
@@ -347,12 +347,12 @@ mod tests {
         };
         let unfinished = [(3, 5), (4, 9)];
         let two_lack_it = reads(None, &unfinished, &[(3, 5)]);
-        assert_eq!(two_lack_it, ["reached passed_over", "=> c1#1 5"]);
+        assert_eq!(two_lack_it, ["reached partial_version_skipped", "=> c1#1 5"]);
         let effects = reads(None, &unfinished, &unfinished);
-        assert_eq!(effects[0], "reached restored", "{effects:?}");
-        assert_eq!(effects[1], "reached finished", "{effects:?}");
+        assert_eq!(effects[0], "reached rebuilt_from_parity", "{effects:?}");
+        assert_eq!(effects[1], "reached partial_write_completed", "{effects:?}");
         assert!(!effects.contains(&"=> c1#1 9".into()), "{effects:?}");
-        let effects = reads(Some(Flaw::ReturnsUnfinished), &unfinished, &unfinished);
+        let effects = reads(Some(Flaw::ReadsPartialWrites), &unfinished, &unfinished);
         assert_eq!(effects.last().map(String::as_str), Some("=> c1#1 9"));
     }
 }

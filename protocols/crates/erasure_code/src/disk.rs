@@ -44,7 +44,7 @@ impl StorageNode {
         let inventory = Rc::new(self.objects.iter().map(complete).collect());
         let other = cx.sample(1);
         cx.multicast(other, Message::Inventory(inventory));
-        cx.set_timer(Timer::Heal, self.config.heal);
+        cx.set_timer(Timer::Heal, self.config.repair_interval);
     }
 
     /// Starts rebuilding the local shard of `key` if a peer has reported a newer complete version.

@@ -15,7 +15,7 @@ pub(super) fn quorums(config: &Config, disks: usize) -> QuorumSizes {
     let quorums = config.quorums(disks);
     match config.flaw {
         // Bug: with a quorum of exactly half the disks, two quorums may have no disk in common.
-        Some(Flaw::HalfQuorumOfEven) => QuorumSizes { write: quorums.read, ..quorums },
+        Some(Flaw::HalfCountsAsMajority) => QuorumSizes { write: quorums.read, ..quorums },
         // Bug: waiting for every disk lets a single failed disk block all writes.
         Some(Flaw::WaitsForAll) => QuorumSizes { write: disks, ..quorums },
         _ => quorums,
@@ -26,7 +26,7 @@ impl StorageNode {
     /// Returns whether a read finishes an interrupted write before returning its value. This is required, because the
     /// next read might otherwise return an older value.
     pub(super) fn completes_unfinished(&self) -> bool {
-        self.config.flaw != Some(Flaw::ReturnsUnfinished)
+        self.config.flaw != Some(Flaw::ReadsPartialWrites)
     }
 
     /// Returns the object's shard for exactly this version. Decoding shards from different versions together would

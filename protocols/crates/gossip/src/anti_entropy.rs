@@ -27,9 +27,9 @@ impl GossipNode {
         // a non-member, so it will have no other opportunity.
         let is_non_member = self.non_members.contains(from);
         let (push, pull) = (push || is_non_member, pull || is_non_member);
-        if pull && differs || self.awaits_answers() {
+        if pull && differs || self.blocks_on_reply() {
             let lacks = self.newer_than(theirs);
-            if !lacks.is_empty() || self.awaits_answers() {
+            if !lacks.is_empty() || self.blocks_on_reply() {
                 cx.send(from, Message::Delta(lacks));
             }
         }

@@ -65,7 +65,7 @@ impl Invariant<GossipNode> for OneValuePerVersion {
     }
 }
 
-/// `written_once`: a retried write is not executed again.
+/// `at_most_once_writes`: a retried write is not executed again.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AtMostOnceWrites {
     written: BTreeSet<RequestId>,
@@ -86,7 +86,7 @@ impl Invariant<GossipNode> for AtMostOnceWrites {
     }
 }
 
-/// `answered_is_kept`: a restarted node still has every write that it has acknowledged, or a newer
+/// `acknowledged_writes_durable`: a restarted node still has every write that it has acknowledged, or a newer
 /// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WriteDurability {
@@ -126,7 +126,7 @@ impl Invariant<GossipNode> for WriteDurability {
     }
 }
 
-/// `gossips_with_others`: no node gossips with itself.
+/// `no_self_gossip`: no node gossips with itself.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct NoSelfGossip;
 
@@ -143,7 +143,7 @@ impl Invariant<GossipNode> for NoSelfGossip {
     }
 }
 
-/// `same_copies`: all running nodes have the same values.
+/// `replicas_converge`: all running nodes have the same values.
 ///
 /// The cost of checking a step does not depend on the number of nodes.
 #[derive(Clone, Default, Hash, Debug, Described)]

@@ -21,14 +21,14 @@ pub struct Config {
     /// (the synchronous model). An exponential distribution gives the asynchronous model.
     pub round: DelayDistribution,
     /// The rule that decides when a node stops spreading a rumour.
-    pub stop: StoppingRule,
+    pub stop_rule: StoppingRule,
     /// The parameter `k` of the stopping rule: a node stops spreading a rumour after this many unnecessary contacts,
     /// exactly or on average.
     pub contacts: NonZeroU32,
     /// How often nodes that spread rumours also run anti-entropy.
     pub anti_entropy: DelayDistribution,
     /// How long a node keeps the tombstone of a deleted key.
-    pub grace: Duration,
+    pub tombstone_ttl: Duration,
     /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
@@ -40,10 +40,10 @@ impl Default for Config {
             spread: GossipStrategy::PushPull,
             fanout: NonZeroU32::new(3).expect("3 is not zero"),
             round: Duration::from_millis(100).into(),
-            stop: StoppingRule::Counter,
+            stop_rule: StoppingRule::Counter,
             contacts: NonZeroU32::new(2).expect("2 is not zero"),
             anti_entropy: Duration::from_secs(1).into(),
-            grace: Duration::from_secs(3_600),
+            tombstone_ttl: Duration::from_secs(3_600),
             flaw: None,
         }
     }

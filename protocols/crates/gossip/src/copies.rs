@@ -72,13 +72,13 @@ impl GossipNode {
                 own.version != stored.version && !self.is_newer(stored.version, own.version)
             };
             if own.is_some_and(is_outdated) {
-                cx.reached("outdated");
+                cx.reached("stale_update");
             }
             if !self.replaces(stored, own) {
                 continue;
             }
             if own.is_some_and(|own| own.value.is_some()) && stored.value.is_none() {
-                cx.reached("buried");
+                cx.reached("deletion_received");
             }
             cx.write(Record { item, stored, written_for: None });
             self.apply(item, stored, cx.now());
@@ -103,7 +103,7 @@ impl GossipNode {
     /// Drops the tombstones whose grace period has expired.
     pub(super) fn drop_tombstones(&mut self, cx: &mut Context<Self>) {
         while let Some(&(since, item, version)) = self.map.tombstones.front()
-            && cx.now().since(since) >= self.config.grace
+            && cx.now().since(since) >= self.config.tombstone_ttl
         {
             self.map.tombstones.pop_front();
             if self

@@ -10,53 +10,63 @@ use sim_protocol_parts::prelude::*;
 pub enum Flaw {
     /// Versions have no node ID to break ties, so replicas may never converge after concurrent
     /// writes.
-    #[breaks(same_copies, one_value_per_version)]
-    #[flaw(trigger = "Delta", scenario = "gossip/exercise")]
-    CounterOnly,
+    #[breaks(replicas_converge, one_value_per_version)]
+    #[flaw(trigger = "Delta", scenario = "gossip/pull_ten_nodes")]
+    VersionsWithoutNodeId,
     /// A restarted node resets its version counter, so its old value overwrites its new one.
-    #[breaks(versions_never_regress, one_value_per_version, same_copies)]
+    #[breaks(versions_never_regress, one_value_per_version, replicas_converge)]
     #[flaw(trigger = "Delta", scenario = "gossip/crashes")]
     CounterNotDurable,
     /// A deletion leaves no tombstone, so the key comes back from a node that missed the deletion.
-    #[breaks(versions_never_regress, same_copies, one_value_per_version, answered_is_kept)]
-    #[flaw(trigger = "buried", scenario = "gossip/deletions")]
+    #[breaks(
+        versions_never_regress,
+        replicas_converge,
+        one_value_per_version,
+        acknowledged_writes_durable
+    )]
+    #[flaw(trigger = "deletion_received", scenario = "gossip/deletions")]
     NoTombstone,
     /// The last message to arrive is treated as the newest, so a delayed message restores an old
     /// value.
-    #[breaks(versions_never_regress, same_copies)]
-    #[flaw(trigger = "outdated", scenario = "gossip/lossy")]
-    TakesTheLatest,
+    #[breaks(versions_never_regress, replicas_converge)]
+    #[flaw(trigger = "stale_update", scenario = "gossip/lossy")]
+    LastArrivalWins,
     /// A write is acknowledged before it is durable, so a crash can lose it.
-    #[breaks(answered_is_kept, one_value_per_version, versions_never_regress, written_once)]
+    #[breaks(
+        acknowledged_writes_durable,
+        one_value_per_version,
+        versions_never_regress,
+        at_most_once_writes
+    )]
     #[flaw(trigger = "Delta", scenario = "gossip/crashes")]
-    AnswersBeforeItStores,
+    AnswersBeforeSync,
     /// A retried write is executed again, overwriting what other clients have written since.
-    #[breaks(written_once)]
-    #[flaw(trigger = "asked_again", scenario = "gossip/lossy")]
-    WritesAgain,
+    #[breaks(at_most_once_writes)]
+    #[flaw(trigger = "duplicate_request", scenario = "gossip/lossy")]
+    RetryNotDeduplicated,
     /// A node gossips with the same peer in every round, so updates never leave that pair.
-    #[breaks(same_copies)]
-    #[flaw(trigger = "Digest", scenario = "gossip/exercise")]
-    SamePartner,
+    #[breaks(replicas_converge)]
+    #[flaw(trigger = "Digest", scenario = "gossip/pull_ten_nodes")]
+    AlwaysSamePeer,
     /// A node can pick itself as its gossip peer, which wastes the round.
-    #[breaks(gossips_with_others)]
-    #[flaw(trigger = "Digest", scenario = "gossip/exercise")]
-    PicksItself,
+    #[breaks(no_self_gossip)]
+    #[flaw(trigger = "Digest", scenario = "gossip/pull_ten_nodes")]
+    GossipsWithItself,
     /// Each round waits for a reply to the previous one, so a crashed node blocks every node that
     /// contacts it.
-    #[breaks(same_copies)]
+    #[breaks(replicas_converge)]
     #[flaw(trigger = "Digest", scenario = "gossip/one_down")]
-    AwaitsAnswers,
+    RoundBlocksOnReply,
     /// A rumour is spread forever, even after every node has received it.
     #[breaks(rumours_end)]
-    #[flaw(trigger = "lost_interest", scenario = "gossip/rumours")]
-    NeverStops,
+    #[flaw(trigger = "rumour_stopped", scenario = "gossip/rumours")]
+    RumourNeverStops,
     /// A node serves only the keys that were written through it, and reports all others as absent.
-    #[breaks(reply_fits)]
+    #[breaks(reply_matches_state)]
     #[flaw(trigger = "Delta", scenario = "gossip/partition")]
-    ReadsItsOwnWrites,
+    ServesOnlyLocalWrites,
     /// When a tombstone expires, the tombstone of a later deletion is dropped instead.
     #[breaks(versions_never_regress)]
-    #[flaw(trigger = "buried", scenario = "gossip/deletions", no_swarm)]
-    DropsLaterTombstones,
+    #[flaw(trigger = "deletion_received", scenario = "gossip/deletions", no_swarm)]
+    ExpiresWrongTombstone,
 }

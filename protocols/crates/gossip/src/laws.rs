@@ -182,7 +182,7 @@ pub(super) const LAWS: &[TheoreticalValue<GossipSubject>] = &[
 /// Predicts the fraction of nodes that never receive an update, provided that updates spread only as rumours.
 fn predicted_residue(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
     let config = ideal_config(world, cluster)?;
-    let has_formula = match config.stop {
+    let has_formula = match config.stop_rule {
         StoppingRule::Coin | StoppingRule::BlindCoin | StoppingRule::BlindCounter => {
             config.spread == GossipStrategy::Rumours
         }
@@ -193,7 +193,7 @@ fn predicted_residue(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> 
     // Require a large cluster, because the formula is asymptotic: its error is up to `1 / n` for `n` nodes.
     let are_many = cluster.size() >= 300;
     (has_formula && is_alone && are_many && config.fanout.get() == 1)
-        .then(|| residue(config.contacts.get(), config.stop.is_blind()))
+        .then(|| residue(config.contacts.get(), config.stop_rule.is_blind()))
         // Exclude the degenerate case in which each node contacts only one peer, and the rumour dies at the first node
         // that already knows it.
         .filter(|residue| *residue < 0.9)

@@ -184,7 +184,7 @@ impl Protocol for GossipNode {
             Message::Delta(copies) => {
                 let updated = self.merge(cx, &copies);
                 if self.config.spread == GossipStrategy::Rumours && !updated.is_empty() {
-                    cx.reached("missed");
+                    cx.reached("anti_entropy_repair");
                 }
                 self.spread_rumours(updated);
                 self.on_answer(cx);

@@ -20,7 +20,11 @@ impl GossipNode {
     /// Returns whether the first version is newer than the second. Ties are broken by node ID, so that all nodes pick
     /// the same winner among concurrent writes.
     pub(super) fn is_newer(&self, one: Version, than: Version) -> bool {
-        if !self.has_flaw(Flaw::CounterOnly) { one > than } else { one.counter > than.counter }
+        if !self.has_flaw(Flaw::VersionsWithoutNodeId) {
+            one > than
+        } else {
+            one.counter > than.counter
+        }
     }
 
     /// Returns whether a received value should replace the local value. The received version must be newer, because a
@@ -28,7 +32,7 @@ impl GossipNode {
     pub(super) fn replaces(&self, new: VersionedValue, own: Option<VersionedValue>) -> bool {
         own.is_none_or(|own| {
             self.is_newer(new.version, own.version)
-                || self.has_flaw(Flaw::TakesTheLatest) && own != new
+                || self.has_flaw(Flaw::LastArrivalWins) && own != new
         })
     }
 
@@ -42,7 +46,7 @@ impl GossipNode {
     /// it is still the tombstone of that deletion. If the key has since been written or deleted again, the newer entry
     /// must be kept for nodes that have not seen it yet.
     pub(super) fn should_drop_tombstone(&self, deletion: Version, now: VersionedValue) -> bool {
-        now.version == deletion || self.has_flaw(Flaw::DropsLaterTombstones) && now.value.is_none()
+        now.version == deletion || self.has_flaw(Flaw::ExpiresWrongTombstone) && now.value.is_none()
     }
 
     /// Returns the version counter to use after a restart. Counting resumes from the highest value on disk, so that the
@@ -56,7 +60,7 @@ impl GossipNode {
 impl GossipNode {
     /// Returns whether reads can see `copy`. A correct node serves every value, regardless of which node wrote it.
     pub(super) fn is_readable(&self, copy: VersionedValue) -> bool {
-        copy.version.by == self.me || !self.has_flaw(Flaw::ReadsItsOwnWrites)
+        copy.version.by == self.me || !self.has_flaw(Flaw::ServesOnlyLocalWrites)
     }
 
     /// Returns whether a write request is a retry of a write that was already executed. Executing it again could
@@ -65,16 +69,16 @@ impl GossipNode {
     pub(super) fn is_duplicate(&self, cx: &mut Context<Self>, id: RequestId) -> bool {
         let is_duplicate = self.written.get(&id.client).is_some_and(|number| *number >= id.number);
         if is_duplicate {
-            cx.reached("asked_again");
+            cx.reached("duplicate_request");
         }
-        is_duplicate && !self.has_flaw(Flaw::WritesAgain)
+        is_duplicate && !self.has_flaw(Flaw::RetryNotDeduplicated)
     }
 
     /// Flushes a write to disk before the client gets a reply. Otherwise, the node could reuse the same version for a
     /// different write after a crash.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<Self>) {
-        if !self.has_flaw(Flaw::AnswersBeforeItStores) {
+        if !self.has_flaw(Flaw::AnswersBeforeSync) {
             cx.flush();
         }
     }
@@ -86,11 +90,11 @@ impl GossipNode {
     /// eventually reach every node.
     #[track_caller]
     pub(super) fn pick_peers(&self, cx: &mut Context<Self>, count: u32) -> NodeSet {
-        if !self.has_flaw(Flaw::PicksItself) && !self.has_flaw(Flaw::SamePartner) {
+        if !self.has_flaw(Flaw::GossipsWithItself) && !self.has_flaw(Flaw::AlwaysSamePeer) {
             return sample_without(cx, count as usize, &self.non_members);
         }
         let nodes = cx.peers().len() as u32 + 1;
-        let partner = if self.has_flaw(Flaw::PicksItself) {
+        let partner = if self.has_flaw(Flaw::GossipsWithItself) {
             u32::try_from(cx.choose(u64::from(nodes))).expect("node IDs fit in a u32")
         } else {
             // Bug: node 0 always gossips with node 1, node 2 with node 3, and so on, so updates never leave a pair.
@@ -102,7 +106,7 @@ impl GossipNode {
     /// Schedules the next round without waiting for replies, so that a crashed peer cannot block this node.
     #[track_caller]
     pub(super) fn end_round(&self, cx: &mut Context<Self>) {
-        if !self.awaits_answers() || self.config.spread == GossipStrategy::Rumours {
+        if !self.blocks_on_reply() || self.config.spread == GossipStrategy::Rumours {
             cx.set_timer(Timer::Round, self.config.round);
         }
     }
@@ -111,15 +115,15 @@ impl GossipNode {
     /// waiting for replies.
     #[track_caller]
     pub(super) fn on_answer(&self, cx: &mut Context<Self>) {
-        if self.awaits_answers() {
+        if self.blocks_on_reply() {
             cx.set_timer(Timer::Round, self.config.round);
         }
     }
 
     /// Returns whether this node waits for a reply to each digest before it schedules the next round. This is always
     /// `false` for a correct node.
-    pub(super) fn awaits_answers(&self) -> bool {
-        self.has_flaw(Flaw::AwaitsAnswers)
+    pub(super) fn blocks_on_reply(&self) -> bool {
+        self.has_flaw(Flaw::RoundBlocksOnReply)
     }
 
     /// Returns whether to stop spreading a rumour. `contacts` is the number of exchanges with peers that the configured
@@ -127,10 +131,10 @@ impl GossipNode {
     #[track_caller]
     pub(super) fn should_stop_spreading(&self, cx: &mut Context<Self>, contacts: u32) -> bool {
         let most = self.config.contacts.get();
-        let stops = match self.config.stop {
+        let stops = match self.config.stop_rule {
             StoppingRule::Counter | StoppingRule::BlindCounter => contacts >= most,
             StoppingRule::Coin | StoppingRule::BlindCoin => cx.choose(u64::from(most)) == 0,
         };
-        stops && !self.has_flaw(Flaw::NeverStops)
+        stops && !self.has_flaw(Flaw::RumourNeverStops)
     }
 }

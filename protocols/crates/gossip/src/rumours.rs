@@ -29,7 +29,7 @@ impl GossipNode {
             // will catch up through anti-entropy.
             return self.rumours.clear();
         }
-        if self.config.stop.is_blind() {
+        if self.config.stop_rule.is_blind() {
             for _ in others.iter() {
                 copies.iter().for_each(|&(item, _)| self.count_contact(cx, item));
             }
@@ -48,7 +48,7 @@ impl GossipNode {
             own.is_some_and(|own| !self.is_newer(stored.version, own))
         });
         let known: Rc<[_]> = known.map(|&(item, stored)| (item, stored.version)).collect();
-        if !known.is_empty() && !self.config.stop.is_blind() {
+        if !known.is_empty() && !self.config.stop_rule.is_blind() {
             cx.send(from, Message::Known(known));
         }
         let updated = self.merge(cx, copies);
@@ -72,7 +72,7 @@ impl GossipNode {
         *contacts += 1;
         let contacts = *contacts;
         if self.should_stop_spreading(cx, contacts) {
-            cx.reached("lost_interest");
+            cx.reached("rumour_stopped");
             self.rumours.remove(&item);
         }
     }
@@ -84,8 +84,8 @@ mod tests {
     use super::super::{Config, StoppingRule, Timer};
     use super::*;
 
-    fn config(stop: StoppingRule) -> Config {
-        Config { spread: GossipStrategy::Rumours, stop, ..Config::default() }
+    fn config(stop_rule: StoppingRule) -> Config {
+        Config { spread: GossipStrategy::Rumours, stop_rule, ..Config::default() }
     }
 
     #[test]
@@ -96,7 +96,7 @@ mod tests {
         assert!(effects[0].ends_with("Rumours(x = 7 (1/n0))"), "{effects:?}");
         let known = || Message::Known([(X, stored(1, 0, None).version)].into());
         assert!(node.deliver_message(1, known()).is_empty());
-        assert_eq!(node.deliver_message(2, known()), ["reached lost_interest"]);
+        assert_eq!(node.deliver_message(2, known()), ["reached rumour_stopped"]);
         assert_eq!(node.fire_timer(Timer::Round), ["timer Round in 100ms"]);
     }
 

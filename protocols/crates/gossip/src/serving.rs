@@ -71,7 +71,7 @@ mod tests {
         let mut node = node(0, None);
         let expected = ["write Written(c1#1, x = 7 (1/n0))", "flush", "=> c1#1 done"];
         assert_eq!(node.deliver_request(1, put(7)), expected);
-        assert_eq!(node.deliver_request(1, put(7)), ["reached asked_again", "=> c1#1 done"]);
+        assert_eq!(node.deliver_request(1, put(7)), ["reached duplicate_request", "=> c1#1 done"]);
     }
 
     #[test]

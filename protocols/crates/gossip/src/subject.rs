@@ -60,7 +60,7 @@ impl Subject for GossipSubject {
             ("spread", &["push", "pull", "push_pull", "rumours"]),
             ("fanout", &["1", "3"]),
             ("round", &["50ms", "200ms"]),
-            ("stop", &["counter", "coin", "blind_counter", "blind_coin"]),
+            ("stop_rule", &["counter", "coin", "blind_counter", "blind_coin"]),
         ])
         .may_not_answer(&["add", "remove"])
         .recovers_from(&["add", "remove"]);
@@ -81,7 +81,7 @@ impl Subject for GossipSubject {
                 .settles_within(50, config.round.longest())
                 .settles_within(10, config.anti_entropy.longest())
                 // A node that was away must receive each tombstone before the others drop it.
-                .faults_end_within(Duration::from_nanos(config.grace.as_nanos() / 3 * 2))
+                .faults_end_within(Duration::from_nanos(config.tombstone_ttl.as_nanos() / 3 * 2))
         })
     }
 
@@ -116,12 +116,12 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
 }
 
 const POINTS: &[CoveragePoint] = &[
-    point("outdated", "a node received a write that was older than its own copy"),
-    point("buried", "a node learned that one of its stored keys had been deleted"),
+    point("stale_update", "a node received a write that was older than its own copy"),
+    point("deletion_received", "a node learned that one of its stored keys had been deleted"),
     point("tombstone_dropped", "a node dropped a tombstone after the grace period"),
-    point("asked_again", "a client retried a write that had already been executed"),
-    point("lost_interest", "a node stopped spreading a rumour"),
-    point("missed", "anti-entropy found a write that no rumour had delivered"),
+    point("duplicate_request", "a client retried a write that had already been executed"),
+    point("rumour_stopped", "a node stopped spreading a rumour"),
+    point("anti_entropy_repair", "anti-entropy found a write that no rumour had delivered"),
 ];
 
 const PROPERTIES: &[Property<GossipSubject>] = &[
@@ -130,7 +130,7 @@ const PROPERTIES: &[Property<GossipSubject>] = &[
     Property::invariant::<AtMostOnceWrites>(),
     Property::invariant::<WriteDurability>(),
     Property::always::<ReplyConsistency<Request>>(
-        "reply_fits",
+        "reply_matches_state",
         "every reply matches the node's copy of the key",
     ),
     Property::invariant::<NoSelfGossip>(),

@@ -14,7 +14,7 @@ fn place(state: &HashRingNode) -> Option<&RingView> {
     }
 }
 
-/// `one_at_a_time`: no two nodes serve the same key.
+/// `one_owner_per_key`: no two nodes serve the same key.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneOwnerPerKey {
     /// The keys that were written.
@@ -75,7 +75,7 @@ impl Invariant<HashRingNode> for OneOwnerPerKey {
     }
 }
 
-/// `moves_little`: a key moves only to a joining node or from a leaving node.
+/// `minimal_key_movement`: a key moves only to a joining node or from a leaving node.
 ///
 /// Karger et al. (1997) call this property of consistent hashing *monotonicity*.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
@@ -112,7 +112,7 @@ impl Invariant<HashRingNode> for MinimalKeyMovement {
     }
 }
 
-/// `settled`: each node stores exactly the keys that it owns.
+/// `rebalancing_completes`: each node stores exactly the keys that it owns.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualRebalance {
     blocked: BlockedNodeTracker<NodeSet>,

@@ -71,7 +71,7 @@ impl MembershipManager {
         if !is_unchanged {
             if !self.may_change() {
                 // Another change is in progress, so drop the request. The administrator will retry it.
-                return cx.reached("busy");
+                return cx.reached("change_during_transfer");
             }
             let before = self.ring().clone();
             let now = Ring { number: before.number + 1, members, places: before.places };
@@ -139,7 +139,7 @@ impl MembershipManager {
     /// Replies to the administrator if all transfers are complete.
     fn finish(&mut self, cx: &mut Context<HashRingNode>) {
         if self.unsettled.is_empty() {
-            cx.reached("moved");
+            cx.reached("rebalanced");
             cx.cancel_timer(Timer::Retry);
             std::mem::take(&mut self.waiting).into_iter().for_each(|id| cx.reply(id, Reply::Done));
         }
@@ -163,7 +163,7 @@ mod tests {
         assert_eq!(effects[0], "write Ring(2: {n1, n3})");
         assert_eq!(effects[2], "-> {n1, n2, n3} Ring(2: {n1, n3})");
         let add = || order(AdminCommand::Add(NodeId(2)));
-        assert_eq!(keeper.deliver_request(2, add()), ["reached busy"]);
+        assert_eq!(keeper.deliver_request(2, add()), ["reached change_during_transfer"]);
         for node in [1, 2] {
             assert!(keeper.deliver_message(node, Message::Settled { ring: 2 }).is_empty());
         }
@@ -171,7 +171,7 @@ mod tests {
             keeper.deliver_message(3, Message::Settled { ring: 1 }).is_empty(),
             "the report is about ring 1"
         );
-        let done = ["reached moved", "cancel Retry", "=> c1#1 done"];
+        let done = ["reached rebalanced", "cancel Retry", "=> c1#1 done"];
         assert_eq!(keeper.deliver_message(3, Message::Settled { ring: 2 }), done);
         assert_eq!(
             keeper.deliver_request(1, order(AdminCommand::Remove(NodeId(2)))),
@@ -190,7 +190,7 @@ mod tests {
         }
         let rest: NodeSet = [1, 3].map(NodeId).into_iter().collect();
         let effects = keeper.deliver_request(2, order(AdminCommand::Members(rest)));
-        let expected = ["write Ring(2: {n1, n3})", "flush", "reached moved", "cancel Retry"];
+        let expected = ["write Ring(2: {n1, n3})", "flush", "reached rebalanced", "cancel Retry"];
         assert_eq!(effects[..4], expected);
         assert_eq!(effects[4..], ["=> c1#1 done", "=> c1#2 done"]);
     }

@@ -15,7 +15,7 @@ impl MembershipManager {
     /// Returns whether a new membership change may start. The previous change must have finished first. Otherwise, the
     /// new change could try to transfer keys from nodes that have not received them yet.
     pub(super) fn may_change(&self) -> bool {
-        self.unsettled().is_empty() || self.config.flaw == Some(Flaw::NextTooSoon)
+        self.unsettled().is_empty() || self.config.flaw == Some(Flaw::OverlappingRingChanges)
     }
 }
 
@@ -26,8 +26,8 @@ impl RingView {
     pub(super) fn owner_on(&self, ring: &Ring, table: &HashRing, key: Key) -> Option<NodeId> {
         let owner = table.owner(place(&key));
         match self.flaw {
-            Some(Flaw::EndsAtTheTop) => table.owner_before_the_end(place(&key)),
-            Some(Flaw::SpreadsByRemainder) => owner_by_remainder(ring, key),
+            Some(Flaw::NoRingWraparound) => table.owner_before_the_end(place(&key)),
+            Some(Flaw::ModuloNHashing) => owner_by_remainder(ring, key),
             _ => owner,
         }
     }
@@ -35,7 +35,7 @@ impl RingView {
     /// Returns whether this node may start serving a key that it now owns. It must wait until the key has been
     /// transferred, because until then only the previous owner has the latest value.
     pub(super) fn may_serve(&self, key: Key) -> bool {
-        !self.is_awaited(key) || self.flaw == Some(Flaw::AnswersAtOnce)
+        !self.is_awaited(key) || self.flaw == Some(Flaw::ServesBeforeHandoff)
     }
 }
 
@@ -51,8 +51,8 @@ impl Server {
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<HashRingNode>, record: Record) {
         let forgets = match record {
-            Record::Ring(_) => self.config.flaw == Some(Flaw::RingUnwritten),
-            Record::Parcel { .. } => self.config.flaw == Some(Flaw::ParcelUnwritten),
+            Record::Ring(_) => self.config.flaw == Some(Flaw::RingNotDurable),
+            Record::Parcel { .. } => self.config.flaw == Some(Flaw::TransferNotDurable),
             Record::Entry { .. } => self.config.flaw == Some(Flaw::AnswersBeforeSync),
             Record::Received(_) => false,
         };
@@ -66,7 +66,7 @@ impl Server {
     /// or the new owner would re-execute requests that clients retry.
     pub(super) fn entry_for_transfer(&self, entry: &KeyEntry) -> KeyEntry {
         let mut entry = entry.clone();
-        if self.config.flaw == Some(Flaw::LeavesSessionsBehind) {
+        if self.config.flaw == Some(Flaw::SessionsNotTransferred) {
             entry.sessions = Default::default();
         }
         entry

@@ -19,7 +19,7 @@ impl Server {
         if !self.place.answers_for(key) {
             let owner = self.place.owner(key).filter(|owner| *owner != cx.me());
             if owner.is_none() {
-                cx.reached("on_its_way");
+                cx.reached("key_in_transit");
             }
             return cx.redirect(id, owner);
         }
@@ -29,7 +29,7 @@ impl Server {
         }
         let mut entry = self.entries.get_mut(&key).map_or(empty, std::mem::take);
         if entry.sessions.is_past(id) {
-            cx.reached("asked_again");
+            cx.reached("duplicate_request");
         } else {
             entry.sessions.apply(&mut entry.kv, id, command);
             self.persist(cx, Record::Entry { key, entry: entry.clone() });
@@ -64,7 +64,10 @@ mod tests {
             .expect("the node owns one of the first 100 keys");
         let effects = server.deliver_request(1, put(mine));
         assert_eq!(effects, [&format!("write Entry({mine:?} = 7)"), "flush", "=> c1#1 done"]);
-        assert_eq!(server.deliver_request(1, put(mine)), ["reached asked_again", "=> c1#1 done"]);
+        assert_eq!(
+            server.deliver_request(1, put(mine)),
+            ["reached duplicate_request", "=> c1#1 done"]
+        );
         assert_eq!(server.deliver_request(2, put(others)), ["=> c1#2 ask n2"]);
     }
 }

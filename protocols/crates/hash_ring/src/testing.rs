@@ -14,7 +14,7 @@ pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<HashRingNode> {
 
 fn of_members(number: u64, members: &[u32]) -> Ring {
     let members = members.iter().copied().map(NodeId).collect();
-    Ring { number, members, places: Config::default().places }
+    Ring { number, members, places: Config::default().virtual_nodes }
 }
 
 /// Builds a membership change in which the old ring consists of n1 and n2, and the new ring consists of `members`.

@@ -75,7 +75,7 @@ impl Server {
         }
         let is_new = self.place.receive(from);
         if !is_new && !entries.is_empty() {
-            cx.reached("sent_again");
+            cx.reached("duplicate_transfer");
         }
         // Apply each transfer only once. Applying a duplicate would overwrite any values that clients have written in
         // the meantime.
@@ -170,7 +170,7 @@ mod tests {
         assert_eq!(server.deliver_message(1, parcel())[0], "write Parcel(n1, {x: nothing})");
         assert_eq!(
             server.deliver_message(1, parcel()),
-            ["reached sent_again", "-> n1 Received(2)"]
+            ["reached duplicate_transfer", "-> n1 Received(2)"]
         );
     }
 }

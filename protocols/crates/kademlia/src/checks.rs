@@ -11,7 +11,7 @@ use super::{
     LookupPurpose, Message, OperationId, QueryState, Reply, Request, Timer,
 };
 
-/// `buckets_in_order`: a bucket holds at most k contacts, least recently seen first, and never the
+/// `buckets_in_lru_order`: a bucket holds at most k contacts, least recently seen first, and never the
 /// node itself.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct WellFormedBuckets;
@@ -45,7 +45,7 @@ impl Invariant<KademliaNode> for WellFormedBuckets {
     }
 }
 
-/// `live_are_kept`: a contact is evicted from its bucket only if it has failed to answer a request.
+/// `live_contacts_not_evicted`: a contact is evicted from its bucket only if it has failed to answer a request.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct NoLiveContactEviction;
 
@@ -67,7 +67,7 @@ fn bucket(node: &KademliaNode, contact: Contact) -> &[BucketEntry] {
     index.map_or(&[], |index| &node.table.buckets()[usize::from(index)].contacts)
 }
 
-/// `silent_are_replaced`: a contact that does not answer is replaced by a newly seen node.
+/// `dead_contacts_evicted`: a contact that does not answer is replaced by a newly seen node.
 ///
 /// A contact that failed to answer a lookup may be replaced. A contact that failed to answer a ping must be replaced by
 /// the new contact that triggered the ping (Maymounkov and Mazières 2002, §2.2).
@@ -128,8 +128,8 @@ impl Invariant<KademliaNode> for DeadContactReplacement {
         });
         let pings = step.messages().any(|message| *message == Message::Ping);
         match timer.and_then(|index| Some((index, of(index).waiting?.0, of(index).contacts[0]))) {
-            // Allow the extra ping that a node with the `JoinsHalfway` flaw sends to its bootstrap node.
-            None if !pings || node.config.flaw == Some(Flaw::JoinsHalfway) => Ok(()),
+            // Allow the extra ping that a node with the `NoSelfLookupOnJoin` flaw sends to its bootstrap node.
+            None if !pings || node.config.flaw == Some(Flaw::NoSelfLookupOnJoin) => Ok(()),
             Some((index, newcomer, first))
                 if pings
                     && newcomer.at.since(first.at) >= node.config.refresh
@@ -145,7 +145,7 @@ impl Invariant<KademliaNode> for DeadContactReplacement {
     }
 }
 
-/// `lookups_are_served`: a node answers a lookup with its k closest live contacts, and adds the
+/// `replies_list_k_closest`: a node answers a lookup with its k closest live contacts, and adds the
 /// sender to its bucket if there is room.
 ///
 /// The reply must not list the sender. Afterwards, the sender must be the most recently seen contact in its bucket. The
@@ -224,7 +224,7 @@ fn by_distance(lookup: &Lookup) -> Vec<&LookupCandidate> {
     candidate
 }
 
-/// `closest_are_asked`: a lookup ends only when the k closest known nodes have answered
+/// `lookup_queries_k_closest`: a lookup ends only when the k closest known nodes have answered
 /// or timed out.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct LookupCompleteness;
@@ -277,7 +277,7 @@ impl Invariant<KademliaNode> for ClosestNodePlacement {
     }
 }
 
-/// `returned_was_stored`: a lookup returns only the requested document, and only if a client has stored it.
+/// `lookup_returns_stored_value`: a lookup returns only the requested document, and only if a client has stored it.
 pub(super) struct LookupValidity;
 
 impl HistoryChecker<Request, Reply> for LookupValidity {
@@ -358,7 +358,7 @@ impl ReplicaTracker {
     }
 }
 
-/// `replicated`: every surviving document is stored on the k nodes closest to it.
+/// `fully_replicated`: every surviving document is stored on the k nodes closest to it.
 #[derive(Clone, Default, Debug, Described)]
 pub struct FullReplication {
     network: ReplicaTracker,
@@ -419,7 +419,7 @@ impl LivenessChecker<KademliaNode> for FullReplication {
     }
 }
 
-/// `found`: a lookup finds every document that was stored earlier and that some node still has.
+/// `stored_values_found`: a lookup finds every document that was stored earlier and that some node still has.
 #[derive(Clone, Default, Debug, Described)]
 pub struct DocumentAvailability {
     network: ReplicaTracker,
@@ -555,9 +555,7 @@ mod tests {
             LookupCompleteness.observe(&step(0, &*node, &[]))
         };
         assert_eq!(ends(None), Ok(()));
-        assert!(
-            ends(Some(Flaw::StopsWithoutProgress)).is_err_and(|error| error.contains("without"))
-        );
+        assert!(ends(Some(Flaw::LookupStopsEarly)).is_err_and(|error| error.contains("without")));
     }
 
     #[test]
@@ -571,7 +569,7 @@ mod tests {
             (1..8).filter(replaces_by).count()
         };
         assert_eq!(replaces(None), 0);
-        assert!(replaces(Some(Flaw::ReplacesTheOldest)) > 0);
+        assert!(replaces(Some(Flaw::EvictsLiveContacts)) > 0);
     }
 
     fn sends(to: u32, message: Message) -> Effect<KademliaNode> {
@@ -588,7 +586,7 @@ mod tests {
         }
         let unchanged = node.clone();
         node.table.record_contact(near(6), Time::ZERO + config.refresh);
-        let waits = Effect::SetTimer { timer: Timer::Ping(2), delay: config.patience.into() };
+        let waits = Effect::SetTimer { timer: Timer::Ping(2), delay: config.timeout.into() };
         assert_eq!(check.observe(&step(0, &node, &[sends(4, Message::Ping), waits])), Ok(()));
         let error = check.clone().observe(&step(0, &unchanged, &[]));
         assert_eq!(

@@ -16,11 +16,11 @@ pub struct Config {
     /// The maximum number of concurrent requests in a lookup.
     pub alpha: NonZeroU32,
     /// How long a node waits after starting before it joins the network.
-    pub join: DelayDistribution,
+    pub join_delay: DelayDistribution,
     /// Whether the routing tables start out populated, as in a long-running network.
-    pub settled: bool,
+    pub prefilled_buckets: bool,
     /// How long to wait for a reply before treating a node as down.
-    pub patience: Duration,
+    pub timeout: Duration,
     /// How long a bucket may go without a lookup before it is refreshed.
     pub refresh: Duration,
     /// The interval at which replicas are republished.
@@ -37,9 +37,9 @@ impl Default for Config {
         Self {
             k: NonZeroU32::new(20).expect("20 is not zero"),
             alpha: NonZeroU32::new(3).expect("3 is not zero"),
-            join: DelayDistribution::NONE,
-            settled: false,
-            patience: Duration::from_millis(200),
+            join_delay: DelayDistribution::NONE,
+            prefilled_buckets: false,
+            timeout: Duration::from_millis(200),
             refresh: ten_seconds,
             republish: ten_seconds,
             cache: Duration::ZERO,

@@ -56,7 +56,7 @@ impl KademliaNode {
             return self.confirm(cx, &pending_store);
         }
         cx.multicast(waiting, Message::Store(number, document));
-        cx.set_timer(Timer::Store(number), self.config.patience);
+        cx.set_timer(Timer::Store(number), self.config.timeout);
         self.pending_stores.insert(number, pending_store);
     }
 
@@ -184,7 +184,7 @@ mod tests {
 
     #[test]
     fn a_newcomer_gets_a_document_from_the_closest_node_alone() {
-        for flaw in [None, Some(Flaw::IgnoresNewcomers)] {
+        for flaw in [None, Some(Flaw::NoHandoffOnJoin)] {
             let mut node = node(flaw);
             node.deliver_message(7, Message::Store(OperationId(1), SEVEN));
             let newcomer =
@@ -215,7 +215,7 @@ mod tests {
         node.deliver_message(1, Message::Cache(SEVEN));
         assert_eq!(node.local_copy(SEVEN, second(9)), Some(SEVEN));
         assert_eq!(node.local_copy(Document(8), second(9)), None);
-        node.config.flaw = Some(Flaw::AnswersWithTheNearest);
+        node.config.flaw = Some(Flaw::ReturnsWrongKey);
         assert_eq!(node.local_copy(Document(8), second(9)), Some(SEVEN));
     }
 }

@@ -142,11 +142,11 @@ impl KademliaNode {
             InsertOutcome::Ping(first, index) => {
                 cx.reached("pinged");
                 cx.send(first, Message::Ping);
-                cx.set_timer(Timer::Ping(index), self.config.patience);
+                cx.set_timer(Timer::Ping(index), self.config.timeout);
             }
         }
         if self.table.removed.is_some() {
-            cx.reached("replaced");
+            cx.reached("contact_evicted");
         }
     }
 
@@ -169,7 +169,7 @@ impl KademliaNode {
         if others < self.config.k().min(cx.peers().len()) {
             // Too few nodes replied, which suggests that this node has joined a group that is cut off from the rest of
             // the network. Try the next bootstrap node, after a delay that grows with each attempt.
-            let pause = self.config.patience.as_nanos().saturating_mul(self.attempts.into());
+            let pause = self.config.timeout.as_nanos().saturating_mul(self.attempts.into());
             cx.set_timer(Timer::Join, Duration::from_nanos(pause).min(self.config.refresh));
         }
         if others == 0 && !cx.peers().is_empty() {
@@ -213,14 +213,14 @@ impl Protocol for KademliaNode {
     fn on_start(&mut self, cx: &mut Context<Self>) {
         // Derive operation IDs from the clock, so that they exceed any that were used before a crash.
         self.last = OperationId(cx.now().as_nanos());
-        if self.config.settled {
+        if self.config.prefilled_buckets {
             let others = cx.peers().into_iter().map(Contact::from).collect();
             let order = cx.choose(u64::MAX);
             self.table.populate(others, order, cx.now());
             self.is_joined = true;
             cx.set_timer(Timer::Join, self.config.refresh);
         } else {
-            cx.set_timer(Timer::Join, self.config.join);
+            cx.set_timer(Timer::Join, self.config.join_delay);
         }
         cx.set_timer(Timer::Republish, Duration::ZERO..=self.config.republish);
     }
@@ -274,7 +274,7 @@ impl Protocol for KademliaNode {
             Timer::Store(number) => self.finish_store(cx, number),
             Timer::Ping(index) => {
                 if let Some(newcomer) = self.table.on_ping_timeout(index) {
-                    cx.reached("replaced");
+                    cx.reached("contact_evicted");
                     self.hand_over(cx, newcomer);
                 }
             }

@@ -102,7 +102,7 @@ impl KademliaNode {
         }
         self.table.note_lookup(target, now);
         let number = self.number();
-        cx.set_timer(Timer::Lookup(number), self.config.patience);
+        cx.set_timer(Timer::Lookup(number), self.config.timeout);
         self.advance(cx, number, lookup);
     }
 
@@ -162,7 +162,7 @@ impl KademliaNode {
         let is_closer = lookup.candidates.keys().next().copied() < closest;
         lookup.stalled = if is_closer { 0 } else { lookup.stalled + 1 };
         if lookup.stalled == self.config.alpha.get() {
-            cx.reached("stalled");
+            cx.reached("lookup_stalled");
         }
         self.advance(cx, number, lookup);
     }
@@ -176,14 +176,14 @@ impl KademliaNode {
             {
                 candidate.progress = QueryState::Silent;
                 self.table.mark_unresponsive(candidate.contact);
-                cx.reached("silent");
+                cx.reached("contact_timed_out");
             }
         }
         // Replace the unresponsive contacts with others from the routing table.
         for contact in self.table.closest(lookup.target, self.config.k()) {
             lookup.add(contact, 1, QueryState::Unasked, self.config.flaw);
         }
-        cx.set_timer(Timer::Lookup(number), self.config.patience);
+        cx.set_timer(Timer::Lookup(number), self.config.timeout);
         self.advance(cx, number, lookup);
     }
 
@@ -296,8 +296,8 @@ mod tests {
             asked(&effects)
         };
         assert_eq!(goes_on(None), [4]);
-        assert!(goes_on(Some(Flaw::WaitsForTheSilent)).is_empty());
-        assert!(goes_on(Some(Flaw::CountsTheSilent)).is_empty());
+        assert!(goes_on(Some(Flaw::NoLookupTimeout)).is_empty());
+        assert!(goes_on(Some(Flaw::CountsUnresponsiveNodes)).is_empty());
     }
 
     #[test]

@@ -44,7 +44,8 @@ pub(super) const LAWS: &[TheoreticalValue<KademliaSubject>] =
 fn predicted_hops(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
     let config = cluster.config(NodeId(0));
     let is_fault_free = world.faults.is_empty() && world.traps.is_empty() && world.late.is_empty();
-    let matches_model = config.alpha.get() == 1 && config.settled && config.flaw.is_none();
+    let matches_model =
+        config.alpha.get() == 1 && config.prefilled_buckets && config.flaw.is_none();
     (is_fault_free && matches_model).then(|| expected_hops(cluster.size(), config.k(), 2_000))
 }
 

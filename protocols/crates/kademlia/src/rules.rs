@@ -15,7 +15,7 @@ use super::{Contact, Cx, Document, DocumentCopy, KademliaId, KademliaNode, Messa
 /// because two IDs can be numerically close without sharing any prefix.
 pub(super) fn distance(one: KademliaId, other: KademliaId, flaw: Option<Flaw>) -> u64 {
     let distance = one.distance(other);
-    if flaw == Some(Flaw::SubtractsIds) { one.0.abs_diff(other.0) } else { distance }
+    if flaw == Some(Flaw::DistanceNotXor) { one.0.abs_diff(other.0) } else { distance }
 }
 
 /// Moves a contact that was just seen to the end of its bucket. This keeps the least recently seen contact, which is
@@ -26,7 +26,7 @@ pub(super) fn move_to_end(
     seen: BucketEntry,
     flaw: Option<Flaw>,
 ) {
-    if flaw != Some(Flaw::KeepsItsPlace) {
+    if flaw != Some(Flaw::NoLruUpdate) {
         let is_neighbor = contacts.remove(at).is_neighbor;
         contacts.push(BucketEntry { is_neighbor, ..seen });
     } else {
@@ -38,7 +38,7 @@ pub(super) fn move_to_end(
 /// room for a new contact, because nodes that have been up longer are more likely to stay up.
 pub(super) fn replaceable(contacts: &[BucketEntry], flaw: Option<Flaw>) -> Option<usize> {
     let silent = contacts.iter().position(|entry| entry.silent);
-    if flaw == Some(Flaw::ReplacesTheOldest) { Some(0) } else { silent }
+    if flaw == Some(Flaw::EvictsLiveContacts) { Some(0) } else { silent }
 }
 
 /// Rules for lookups.
@@ -47,7 +47,7 @@ impl KademliaNode {
     /// lookups for the ID can find it.
     #[track_caller]
     pub(super) fn look_up_self(&mut self, cx: &mut Cx) {
-        if self.config.flaw != Some(Flaw::JoinsHalfway) {
+        if self.config.flaw != Some(Flaw::NoSelfLookupOnJoin) {
             return self.look_up(cx, self.me.id, LookupPurpose::Join);
         }
         self.is_joined = true;
@@ -61,20 +61,20 @@ impl KademliaNode {
     /// still ask its peers for closer nodes.
     pub(super) fn counts_towards_k(&self, candidate: &LookupCandidate) -> bool {
         let is_up = candidate.progress != QueryState::Silent
-            || self.config.flaw == Some(Flaw::CountsTheSilent);
+            || self.config.flaw == Some(Flaw::CountsUnresponsiveNodes);
         is_up && candidate.contact != self.me
     }
 
     /// Returns whether a lookup is finished. It must wait until all the closest known nodes have replied, because any
     /// of them may know of a node that is closer still.
     pub(super) fn is_finished(&self, lookup: &Lookup, have_answered: bool) -> bool {
-        have_answered || self.config.flaw == Some(Flaw::StopsWithoutProgress) && lookup.stalled > 0
+        have_answered || self.config.flaw == Some(Flaw::LookupStopsEarly) && lookup.stalled > 0
     }
 
     /// Returns whether a query has timed out. The lookup must then continue without that node, which may have crashed.
     pub(super) fn has_timed_out(&self, asked: Time, now: Time) -> bool {
-        let is_late = now.since(asked) >= self.config.patience;
-        is_late && self.config.flaw != Some(Flaw::WaitsForTheSilent)
+        let is_late = now.since(asked) >= self.config.timeout;
+        is_late && self.config.flaw != Some(Flaw::NoLookupTimeout)
     }
 }
 
@@ -84,7 +84,7 @@ impl KademliaNode {
     /// are the nodes that a lookup for the key will find.
     pub(super) fn holders(&self, lookup: &Lookup) -> Vec<Contact> {
         let mut closest: Vec<&LookupCandidate> = lookup.answered().collect();
-        if self.config.flaw == Some(Flaw::StoresAtTheFirst) {
+        if self.config.flaw == Some(Flaw::StoresOnFirstResponders) {
             closest.sort_by_key(|candidate| candidate.hops);
         }
         closest.into_iter().take(self.config.k()).map(|candidate| candidate.contact).collect()
@@ -92,7 +92,7 @@ impl KademliaNode {
 
     /// Returns the document if this node has a copy that has not expired. The key must match exactly.
     pub(super) fn local_copy(&self, document: Document, now: Time) -> Option<Document> {
-        if self.config.flaw != Some(Flaw::AnswersWithTheNearest) {
+        if self.config.flaw != Some(Flaw::ReturnsWrongKey) {
             let is_there = match self.copies.get(&document)? {
                 DocumentCopy::Replica(_) => true,
                 DocumentCopy::Cached(until) => now < *until,
@@ -108,7 +108,7 @@ impl KademliaNode {
     /// document, because lookups for the key will now reach the new node.
     #[track_caller]
     pub(super) fn on_new_contact(&mut self, cx: &mut Cx, newcomer: Contact) {
-        if self.config.flaw != Some(Flaw::IgnoresNewcomers) {
+        if self.config.flaw != Some(Flaw::NoHandoffOnJoin) {
             self.hand_over(cx, newcomer);
         }
     }

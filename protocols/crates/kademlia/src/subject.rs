@@ -48,16 +48,16 @@ impl Subject for KademliaSubject {
             ("k", &["1", "3", "20"]),
             ("alpha", &["1", "3"]),
             ("cache", &["0s", "1s"]),
-            ("patience", &["200ms", "500ms"]),
+            ("timeout", &["200ms", "500ms"]),
         ]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model
-                .times_out_after(config.patience)
-                .waits_for(config.patience)
-                .waits_for(config.join.longest())
+                .times_out_after(config.timeout)
+                .waits_for(config.timeout)
+                .waits_for(config.join_delay.longest())
                 .settles_within(6, config.republish)
                 .settles_within(6, config.refresh)
         })
@@ -103,10 +103,10 @@ const UNJUDGED: &[CoveragePoint] = &[point(
 )];
 
 const POINTS: &[CoveragePoint] = &[
-    point("stalled", "a lookup found no closer node, so it queried all of the k closest"),
-    point("silent", "a lookup continued without a node that did not answer"),
+    point("lookup_stalled", "a lookup found no closer node, so it queried all of the k closest"),
+    point("contact_timed_out", "a lookup continued without a node that did not answer"),
     point("pinged", "a bucket was full, and its least recently seen contact was pinged"),
-    point("replaced", "a newly seen node replaced a contact that had not answered"),
+    point("contact_evicted", "a newly seen node replaced a contact that had not answered"),
     point(
         "handed_over",
         "a new node received a document because it is among the nodes \
@@ -125,7 +125,7 @@ const PROPERTIES: &[Property<KademliaSubject>] = &[
     Property::invariant::<DeadContactReplacement>(),
     Property::invariant::<CorrectLookupReplies>(),
     Property::of_the_history(
-        "returned_was_stored",
+        "lookup_returns_stored_value",
         "a lookup returns only the requested document, and only if a client has stored it",
         || Box::new(LookupValidity),
     ),

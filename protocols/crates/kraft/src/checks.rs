@@ -41,7 +41,7 @@ fn log_replies(step: &Step<'_, KraftNode>) -> Vec<Effect<ReplicatedLogNode>> {
     replies.collect()
 }
 
-/// `only_replicas_store`: a broker that is no longer a replica has deleted its log.
+/// `removed_replicas_delete_log`: a broker that is no longer a replica has deleted its log.
 ///
 /// The check applies once the broker has learned that it is not a replica.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -121,7 +121,7 @@ impl KraftNode {
     }
 }
 
-/// `in_sync`: no reassignment is in progress, and all replicas are in sync.
+/// `all_in_sync`: no reassignment is in progress, and all replicas are in sync.
 ///
 /// It is not enough for the replicas to be in sync once. They must stay in sync until the end of the run.
 #[derive(Clone, Default, Hash, Debug, Described)]

@@ -41,7 +41,7 @@ impl Controller {
             // Enabling pre-vote also makes an active controller step down when it loses contact with a majority.
             pre_vote: true,
             snapshot_after: config.snapshot_after,
-            standing: if brokers.contains(node) {
+            membership: if brokers.contains(node) {
                 InitialRole::Outsider
             } else {
                 InitialRole::Voter

@@ -28,7 +28,7 @@ impl Controller {
         let PartitionState { state, eligible, .. } = &self.metadata().partition;
         let commits_are_blocked = isr.len() < self.config.min_insync_replicas.get();
         let miss_nothing = match self.config.flaw {
-            Some(Flaw::StaysEligible) => true,
+            Some(Flaw::StaleReplicaStaysEligible) => true,
             Some(Flaw::ElectsOnlyInSync) => false,
             _ => commits_are_blocked,
         };
@@ -43,8 +43,8 @@ impl Controller {
         let are_in_sync = |brokers: &NodeSet| brokers.overlap(&state.isr) == brokers.len();
         let target_is_in_sync = are_in_sync(target);
         match self.config.flaw {
-            Some(Flaw::MovesAtOnce) => true,
-            Some(Flaw::WaitsForOldReplicas) => are_in_sync(replicas),
+            Some(Flaw::ReassignsBeforeCatchUp) => true,
+            Some(Flaw::ReassignmentAwaitsDeadBroker) => are_in_sync(replicas),
             _ => target_is_in_sync,
         }
     }

@@ -133,7 +133,7 @@ fn parse_told(text: &str) -> Result<Reply, String> {
 
 const POINTS: &[CoveragePoint] = sim_raft::with_raft_points![
     point("leader_elected", "a controller won a majority of the votes and became active"),
-    point("took_over", "a follower became the leader of the partition"),
+    point("failover", "a follower became the leader of the partition"),
     point(
         "eligible_elected",
         "no in-sync replica was up, so an eligible replica became the leader",
@@ -152,7 +152,7 @@ const PROPERTIES: &[Property<KraftSubject>] = sim_raft::with_raft_invariants![
     Property::invariant::<BrokerInvariant<NoDuplicateRecords>>(),
     Property::invariant::<NoLogsOnFormerReplicas>(),
     Property::always::<ReplyConsistency<Request>>(
-        "reply_fits",
+        "reply_matches_state",
         "every reply matches the leader's log or the metadata",
     ),
     Property::eventually::<StableLeader<Epoch>>(

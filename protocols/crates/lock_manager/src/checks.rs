@@ -26,7 +26,7 @@ fn granted_locks<'a>(
     })
 }
 
-/// `tokens_grow`: every lock grant has a higher fencing token than all earlier grants.
+/// `monotonic_fencing_tokens`: every lock grant has a higher fencing token than all earlier grants.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MonotonicFencingTokens {
     latest: FencingToken,
@@ -97,7 +97,7 @@ impl Invariant<LockManagerNode> for FirstComeFirstServed {
     }
 }
 
-/// `no_circle`: the wait-for graph of the workers has no cycle.
+/// `no_deadlock`: the wait-for graph of the workers has no cycle.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoDeadlock;
 
@@ -116,7 +116,7 @@ impl Invariant<LockManagerNode> for NoDeadlock {
     }
 }
 
-/// `unlocked`: eventually there is a moment when no lock is held.
+/// `all_locks_released`: eventually there is a moment when no lock is held.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualLockRelease {
     waiting: BlockedNodeTracker<(Key, LockOwner)>,
@@ -194,7 +194,7 @@ mod tests {
 
     #[test]
     fn tokens_must_grow_and_a_deadlock_is_found() {
-        let mut manager = node(MANAGER, Some(Flaw::NoCircleCheck));
+        let mut manager = node(MANAGER, Some(Flaw::NoDeadlockDetection));
         let mut check = MonotonicFencingTokens::default();
         assert!(passes(&mut check, &manager, &grants(2, 1)));
         assert!(!passes(&mut check, &manager, &grants(3, 1)));

@@ -14,7 +14,7 @@ impl Manager {
     /// worker that can send but not receive messages would keep retrying, and so hold the lock forever.
     #[track_caller]
     pub(super) fn on_repeated_request(&self, cx: &mut Context<LockManagerNode>, owner: LockOwner) {
-        if self.config.flaw == Some(Flaw::WaitsForTheDeaf) {
+        if self.config.flaw == Some(Flaw::RetryRenewsLease) {
             cx.set_timer(Timer::Lease(owner), self.config.lease);
         }
     }
@@ -22,13 +22,13 @@ impl Manager {
     /// Returns whether to deny a lock request. A request that would create a cycle in the wait-for graph must be
     /// denied, or the workers would deadlock.
     pub(super) fn must_deny(&self, is_cycle: bool) -> bool {
-        is_cycle && self.config.flaw != Some(Flaw::NoCircleCheck)
+        is_cycle && self.config.flaw != Some(Flaw::NoDeadlockDetection)
     }
 
     /// Adds `owner` to the back of a lock's wait queue. Granting locks in FIFO order ensures that no request starves.
     pub(super) fn enqueue(queue: &mut VecDeque<LockOwner>, owner: LockOwner, flaw: Option<Flaw>) {
         queue.push_back(owner);
-        if flaw == Some(Flaw::NewcomersFirst) {
+        if flaw == Some(Flaw::LifoWaitQueue) {
             queue.rotate_right(1);
         }
     }
@@ -46,7 +46,7 @@ impl Manager {
     /// Frees the locks of a worker whose lease has expired, since it may never come back.
     #[track_caller]
     pub(super) fn reclaim(&mut self, cx: &mut Context<LockManagerNode>, owner: LockOwner) {
-        if self.config.flaw != Some(Flaw::WaitsForTheDead) {
+        if self.config.flaw != Some(Flaw::LeasesNeverExpire) {
             self.release_all(cx, owner);
         }
     }
@@ -68,7 +68,7 @@ impl Store {
     /// after a crash.
     #[track_caller]
     pub(super) fn fence(&mut self, cx: &mut Context<LockManagerNode>, locks: &HeldLocks) {
-        if self.flaw != Some(Flaw::FencesInMemory) {
+        if self.flaw != Some(Flaw::FencingTokensNotDurable) {
             cx.write(Record::Fenced(locks.clone()));
         }
         self.fences.extend(locks.iter().copied());
@@ -77,7 +77,7 @@ impl Store {
     /// Returns whether a transaction has already been executed. It must run only once, even if it is retried through
     /// another worker.
     pub(super) fn is_done(&self, id: RequestId) -> bool {
-        self.done.is_past(id) && self.flaw != Some(Flaw::DoesItTwice)
+        self.done.is_past(id) && self.flaw != Some(Flaw::RetryNotDeduplicated)
     }
 
     /// Returns whether to reject a request because its fencing token is stale. A stale token means that the worker's

@@ -17,7 +17,7 @@ fn manager<'a>(step: &Step<'a, LockServiceNode>) -> Option<(&'a LockManagerRepli
     }
 }
 
-/// `one_table`: managers that have applied the same number of log entries have the same lock table.
+/// `lock_tables_agree`: managers that have applied the same number of log entries have the same lock table.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LockTableAgreement {
     /// Maps a log index to the hash of the log up to that index, as first observed on any manager.
@@ -45,7 +45,7 @@ impl Invariant<LockServiceNode> for LockTableAgreement {
     }
 }
 
-/// `one_holder`: no two clients are granted a lock with the same fencing token.
+/// `one_holder_per_token`: no two clients are granted a lock with the same fencing token.
 ///
 /// Each token must go to a single client, so that two clients never hold a lock at once.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -72,7 +72,7 @@ impl Invariant<LockServiceNode> for OneHolderPerToken {
     }
 }
 
-/// `tokens_grow`: every lock grant has a higher fencing token than all earlier grants.
+/// `monotonic_fencing_tokens`: every lock grant has a higher fencing token than all earlier grants.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MonotonicFencingTokens {
     /// The highest log index that any manager has applied, and the value of the fencing token counter at that index.
@@ -97,7 +97,7 @@ impl Invariant<LockServiceNode> for MonotonicFencingTokens {
     }
 }
 
-/// `newest_token`: the store accepts no write whose token is older than one it has seen for that
+/// `stale_tokens_rejected`: the store accepts no write whose token is older than one it has seen for that
 /// key.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoStaleTokenWrites {
@@ -139,7 +139,7 @@ impl Invariant<LockServiceNode> for NoStaleTokenWrites {
     }
 }
 
-/// `wanted`: a lock is passed only to a client that is still waiting for it.
+/// `grants_only_to_waiters`: a lock is passed only to a client that is still waiting for it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct GrantsOnlyToWaiters;
 
@@ -154,7 +154,7 @@ impl Invariant<LockServiceNode> for GrantsOnlyToWaiters {
     }
 }
 
-/// `counted`: a lock's hold count equals its holder's acquisitions minus its releases.
+/// `hold_count_correct`: a lock's hold count equals its holder's acquisitions minus its releases.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct HoldCountChecker;
 
@@ -204,7 +204,7 @@ impl HistoryChecker<Operation, Reply> for HoldCountChecker {
     }
 }
 
-/// `unlocked`: eventually no lock is held, because all leases have expired.
+/// `all_locks_released`: eventually no lock is held, because all leases have expired.
 ///
 /// It is not enough for all locks to be free at one point. They must stay free until the end of the run.
 #[derive(Clone, Default, Hash, Debug, Described)]

@@ -31,7 +31,7 @@ impl LockManagerReplica {
                 election_timeout: config.election_timeout,
                 // Enabling pre-vote also makes a leader step down when it loses contact with a majority.
                 pre_vote: true,
-                standing: match node {
+                membership: match node {
                     STORE => sim_raft::InitialRole::Outsider,
                     _ => sim_raft::InitialRole::Voter,
                 },
@@ -112,7 +112,7 @@ impl LockManagerReplica {
         // will need to expire too.
         cx.set_timer(Timer::Lease(client), self.config.lease);
         if let Some(id) = owner {
-            cx.reached("lease_over");
+            cx.reached("lease_expired");
             self.propose(cx, id, LockTableChange::Expire);
         }
     }
@@ -120,7 +120,7 @@ impl LockManagerReplica {
     /// Handles the timeout of a request that is waiting for a lock.
     pub(super) fn on_wait_timeout(&mut self, cx: &mut Context<LockServiceNode>, id: RequestId) {
         if self.raft.is_leader() && self.raft.machine().is_open(id) {
-            cx.reached("waited_in_vain");
+            cx.reached("wait_timed_out");
             self.propose(cx, id, LockTableChange::GiveUp);
         }
     }
@@ -175,7 +175,7 @@ impl LockManagerReplica {
             let Some(reply) = table.answer_to(*id) else { return true };
             match reply {
                 Reply::Deadlock => cx.reached("deadlock"),
-                Reply::Held { times: 2.., .. } => cx.reached("held_twice"),
+                Reply::Held { times: 2.., .. } => cx.reached("reentrant_acquire"),
                 _ => {}
             }
             cx.reply(*id, reply);

@@ -23,7 +23,7 @@ impl LockManagerReplica {
     pub(super) fn wait_timeout(&self, id: RequestId, change: LockTableChange) -> Option<Duration> {
         let LockTableChange::Acquire { within, .. } = change else { return None };
         let within = within.filter(|_| {
-            !self.raft.machine().has_applied(id) || self.has_flaw(Flaw::ProlongsWaiting)
+            !self.raft.machine().has_applied(id) || self.has_flaw(Flaw::RetryResetsTimeout)
         });
         let takes_micros = self.has_flaw(Flaw::TimesOutEarly);
         within.map(|limit| {
@@ -35,14 +35,14 @@ impl LockManagerReplica {
     /// entries, because they may still be committed and grant locks. Those locks would never expire unless the leader
     /// starts their lease timers now.
     pub(super) fn takeover_scan_start(&self) -> Index {
-        let forgets = self.has_flaw(Flaw::ForgetsTheLatest);
+        let forgets = self.has_flaw(Flaw::FailoverDropsLeaseTimers);
         if !forgets { self.raft.commit() } else { self.raft.log().last().index }
     }
 
     /// Returns whether this request has already been applied to the lock table. If so, it is a retry and must not take
     /// effect again.
     pub(super) fn is_repeated(&self, id: RequestId) -> bool {
-        self.raft.machine().has_applied(id) && !self.has_flaw(Flaw::CountsRetries)
+        self.raft.machine().has_applied(id) && !self.has_flaw(Flaw::RetryNotDeduplicated)
     }
 
     /// Proposes a client's change to the lock table, but does not reply yet. The reply must wait until the change is
@@ -71,7 +71,7 @@ impl LockManagerReplica {
     /// token that is lower than a token it has already seen.
     #[track_caller]
     pub(super) fn take_over_tokens(&mut self, cx: &mut Context<LockServiceNode>) {
-        if self.has_flaw(Flaw::TokensRestart) {
+        if self.has_flaw(Flaw::FailoverResetsTokens) {
             self.propose(
                 cx,
                 RequestId { client: ClientId(0), number: 0 },
@@ -87,7 +87,7 @@ pub(super) fn next_waiter(
     queue: &mut VecDeque<RequestId>,
     flaw: Option<Flaw>,
 ) -> Option<RequestId> {
-    if flaw != Some(Flaw::ServesTheLast) { queue.pop_front() } else { queue.pop_back() }
+    if flaw != Some(Flaw::LifoWaitQueue) { queue.pop_front() } else { queue.pop_back() }
 }
 
 impl Store {
@@ -109,8 +109,8 @@ impl LockTable {
     ) -> bool {
         let closes_cycle = self.waits_for(holder).any(|other| other == client);
         match flaw {
-            Some(Flaw::OverlooksLongCycles) => self.waits_for(holder).next() == Some(client),
-            Some(Flaw::RefusesWaiters) => self.waits_for(holder).next().is_some(),
+            Some(Flaw::MissesLongDeadlockCycles) => self.waits_for(holder).next() == Some(client),
+            Some(Flaw::ReportsFalseDeadlocks) => self.waits_for(holder).next().is_some(),
             _ => closes_cycle,
         }
     }
@@ -118,7 +118,8 @@ impl LockTable {
     /// Returns whether a request has already been applied. Retries must not take effect twice.
     pub(super) fn is_applied(command: &Command, last: u32) -> bool {
         let is_applied = command.id.number <= last;
-        let counts_again = command.flaw == Some(Flaw::CountsRetries) && command.id.number == last;
+        let counts_again =
+            command.flaw == Some(Flaw::RetryNotDeduplicated) && command.id.number == last;
         is_applied && !counts_again
     }
 

@@ -69,7 +69,7 @@ fn expected(table: &LockTable, id: RequestId, change: LockTableChange) -> Option
     }
 }
 
-/// `by_the_rules`: a client waits for a lock that another client holds, and is refused only if
+/// `refused_only_on_deadlock`: a client waits for a lock that another client holds, and is refused only if
 /// waiting would deadlock.
 ///
 /// Each committed acquisition or release is compared with the reply that the specification requires.
@@ -142,7 +142,7 @@ impl Invariant<LockServiceNode> for FirstComeFirstServed {
     }
 }
 
-/// `waits_its_time`: no request times out before its time limit has passed.
+/// `no_early_timeouts`: no request times out before its time limit has passed.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct NoEarlyTimeouts;
 

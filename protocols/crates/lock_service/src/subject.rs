@@ -90,10 +90,10 @@ impl Subject for LockServiceSubject {
 const POINTS: &[CoveragePoint] = sim_raft::with_raft_points![
     point("leader_elected", "a manager won a majority of the votes"),
     point("locks_taken_over", "a new leader found locks that its predecessor had granted"),
-    point("held_twice", "a client acquired a lock that it already held"),
+    point("reentrant_acquire", "a client acquired a lock that it already held"),
     point("deadlock", "a client was refused a lock because waiting would have caused a deadlock"),
-    point("waited_in_vain", "a client timed out while waiting for a lock"),
-    point("lease_over", "a client's lease expired"),
+    point("wait_timed_out", "a client timed out while waiting for a lock"),
+    point("lease_expired", "a client's lease expired"),
     point("fenced", "the store rejected a write because of a stale fencing token"),
 ];
 
@@ -108,16 +108,16 @@ const PROPERTIES: &[Property<LockServiceSubject>] = sim_raft::with_raft_invarian
     Property::invariant::<LockSpecConformance>(),
     Property::invariant::<LeasesLast>(),
     Property::always::<ReplyConsistency<Request>>(
-        "reply_fits",
+        "reply_matches_state",
         "every reply matches the lock table or the state of the store",
     ),
     Property::of_the_history(
-        "waits_its_time",
+        "no_early_timeouts",
         "no request times out before its time limit has passed",
         || Box::new(NoEarlyTimeouts),
     ),
     Property::of_the_history(
-        "counted",
+        "hold_count_correct",
         "a lock's hold count equals its holder's acquisitions minus its releases",
         || Box::new(HoldCountChecker),
     ),

@@ -36,7 +36,7 @@ pub enum LockTableChange {
     GiveUp,
     /// The client's lease has expired.
     Expire,
-    /// Resets the fencing token counter. Only a leader with the `tokens_restart` bug proposes this.
+    /// Resets the fencing token counter. Only a leader with the `failover_resets_tokens` bug proposes this.
     Restart,
 }
 

@@ -45,7 +45,7 @@ fn a_lock_is_released_as_often_as_it_was_acquired() {
     assert_eq!(apply((1, 4), LockTableChange::Release(X)), Some(Reply::Released));
     assert_eq!(apply((3, 1), acquire(X)), held(2, 1), "the second client stopped waiting");
     let mut flawed = LockTable::default();
-    let flaw = Some(Flaw::CountsRetries);
+    let flaw = Some(Flaw::RetryNotDeduplicated);
     after(&mut flawed, flaw, (1, 1), acquire(X));
     assert_eq!(after(&mut flawed, flaw, (1, 1), acquire(X)), held(1, 2));
 }

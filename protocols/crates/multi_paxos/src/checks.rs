@@ -111,7 +111,7 @@ impl<M: StateMachine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
     }
 }
 
-/// `one_log`: no two nodes apply different entries in the same slot.
+/// `state_machine_safety`: no two nodes apply different entries in the same slot.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LogAgreement {
     /// For each slot, the digest of the log up to that slot, as reported by the first node to apply it.
@@ -166,7 +166,7 @@ impl<M: StateMachine> Invariant<MultiPaxos<M>> for NoPrematureReplies<M::Command
     }
 }
 
-/// `counts_its_own_ballot`: a leader counts only the replies that acceptors sent in its current
+/// `no_stale_acks_counted`: a leader counts only the replies that acceptors sent in its current
 /// ballot.
 ///
 /// If a leader counts a reply from an earlier ballot, the logs only diverge if further faults occur. This invariant

@@ -9,25 +9,25 @@ use sim_protocol_parts::prelude::*;
 #[non_exhaustive]
 pub enum Flaw {
     /// A new leader ignores the accepted entries that are reported in the promises.
-    #[breaks(agreement, one_log)]
-    #[flaw(trigger = "taken_up", scenario = "multi_paxos/hunted_leaders")]
-    StartsAfresh,
+    #[breaks(agreement, state_machine_safety)]
+    #[flaw(trigger = "entry_reproposed", scenario = "multi_paxos/new_leaders_crash")]
+    IgnoresAcceptedEntries,
     /// A new leader re-proposes accepted entries only up to the first gap in the log.
-    #[breaks(agreement, one_log)]
-    #[flaw(trigger = "gap_filled", scenario = "multi_paxos/gap")]
-    StopsAtGap,
+    #[breaks(agreement, state_machine_safety)]
+    #[flaw(trigger = "gap_filled", scenario = "multi_paxos/log_gap")]
+    RecoveryStopsAtGap,
     /// A node skips a slot whose entry it is missing, and applies the later entries.
-    #[breaks(one_log)]
+    #[breaks(state_machine_safety)]
     #[flaw(trigger = "slot_missed", scenario = "multi_paxos/lossy")]
     GapSkipped,
     /// When a slot is chosen, a node applies the entry that it accepted in an earlier ballot, which
     /// may not be the chosen one.
-    #[breaks(one_log)]
-    #[flaw(trigger = "accepted_earlier", scenario = "multi_paxos/hunted_leaders")]
-    LearnsWhatItAccepted,
+    #[breaks(state_machine_safety)]
+    #[flaw(trigger = "accepted_in_older_ballot", scenario = "multi_paxos/new_leaders_crash")]
+    AppliesUnchosenEntry,
     /// A node reports an acceptance before it is durable, so a crash can lose it.
-    #[breaks(agreement, one_log)]
-    #[flaw(trigger = "Accepted", scenario = "multi_paxos/hunted_leaders")]
+    #[breaks(agreement, state_machine_safety)]
+    #[flaw(trigger = "Accepted", scenario = "multi_paxos/new_leaders_crash")]
     AcceptanceNotDurable,
     /// A leader replies to the client as soon as it proposes, before a majority has accepted.
     #[breaks(acknowledged_is_chosen)]
@@ -37,29 +37,29 @@ pub enum Flaw {
     ///
     /// The nodes do not keep client sessions.
     #[breaks(linearizable)]
-    #[flaw(trigger = "session_answered", scenario = "multi_paxos/lossy")]
+    #[flaw(trigger = "retry_deduplicated", scenario = "multi_paxos/lossy")]
     RetryAppliedAgain,
     /// A new leader adopts the first accepted entry that is reported, instead of the one with the
     /// highest ballot.
-    #[breaks(agreement, one_log)]
-    #[flaw(trigger = "taken_up", scenario = "multi_paxos/hunted_leaders")]
+    #[breaks(agreement, state_machine_safety)]
+    #[flaw(trigger = "entry_reproposed", scenario = "multi_paxos/new_leaders_crash")]
     FirstAcceptanceWins,
     /// Exactly half of the nodes count as a majority, so two halves can choose different logs.
-    #[breaks(acknowledged_is_chosen, agreement, one_log, linearizable)]
+    #[breaks(acknowledged_is_chosen, agreement, state_machine_safety, linearizable)]
     #[flaw(trigger = "leader_elected", scenario = "multi_paxos/even_cluster")]
-    HalfQuorumOfEven,
+    HalfCountsAsMajority,
     /// A leader that receives no replies does not step down, and its heartbeats prevent an
     /// election.
     #[breaks(reply)]
-    #[flaw(trigger = "leader_elected", scenario = "multi_paxos/deaf_leader", no_swarm)]
-    DeafLeaderStays,
+    #[flaw(trigger = "leader_elected", scenario = "multi_paxos/leader_cannot_receive", no_swarm)]
+    NoCheckQuorum,
     /// A candidate that cannot receive messages keeps starting higher ballots, which deposes every
     /// leader.
     #[breaks(reply)]
-    #[flaw(trigger = "leader_deposed", scenario = "multi_paxos/deaf_follower", no_swarm)]
-    OutbidsItself,
+    #[flaw(trigger = "leader_deposed", scenario = "multi_paxos/follower_cannot_receive", no_swarm)]
+    DisruptiveCandidate,
     /// A leader counts acceptances from one of its own earlier ballots.
-    #[breaks(counts_its_own_ballot, acknowledged_is_chosen, one_log)]
+    #[breaks(no_stale_acks_counted, acknowledged_is_chosen, state_machine_safety)]
     #[flaw(trigger = "leader_deposed", scenario = "multi_paxos/swarm")]
     CountsOldAcceptances,
     /// A node sends its promise before it is durable, so a crash can lose it.

@@ -24,7 +24,7 @@ impl<M: StateMachine> MultiPaxos<M> {
             let accepted = self.proposal(next).map(|accepted| accepted.ballot);
             match accepted {
                 None => cx.reached("slot_missed"),
-                Some(accepted) if accepted != ballot => cx.reached("accepted_earlier"),
+                Some(accepted) if accepted != ballot => cx.reached("accepted_in_older_ballot"),
                 Some(_) => {}
             }
             if !self.has_chosen(accepted, ballot) {
@@ -132,7 +132,7 @@ mod tests {
         assert_eq!(fetches(with_one(None)).as_deref(), fetch);
         assert_eq!(fetches(node(None)).as_deref(), fetch);
         let learns = Some("write Chosen(up to slot 1)");
-        assert_eq!(fetches(with_one(Some(Flaw::LearnsWhatItAccepted))).as_deref(), learns);
+        assert_eq!(fetches(with_one(Some(Flaw::AppliesUnchosenEntry))).as_deref(), learns);
         assert_eq!(fetches(node(Some(Flaw::GapSkipped))).as_deref(), learns);
     }
 

@@ -18,7 +18,7 @@ impl<M: StateMachine> MultiPaxos<M> {
     /// learns about any entry that may have been chosen under a previous leader.
     pub(super) fn majority(&self) -> usize {
         let majority = self.nodes / 2 + 1;
-        let has_half = self.config.flaw == Some(Flaw::HalfQuorumOfEven);
+        let has_half = self.config.flaw == Some(Flaw::HalfCountsAsMajority);
         if has_half { self.nodes.div_ceil(2) } else { majority }
     }
 
@@ -27,7 +27,7 @@ impl<M: StateMachine> MultiPaxos<M> {
     /// working leader whose messages do not reach this node.
     pub(super) fn ballot_to_repeat(&self) -> Option<Ballot> {
         let repeats = matches!(self.role, Role::Candidate(_));
-        self.promised.filter(|_| repeats && self.config.flaw != Some(Flaw::OutbidsItself))
+        self.promised.filter(|_| repeats && self.config.flaw != Some(Flaw::DisruptiveCandidate))
     }
 
     /// Flushes a promise to disk. The candidate assumes that the promise still holds after this node crashes and
@@ -47,7 +47,8 @@ impl<M: StateMachine> MultiPaxos<M> {
     ) -> Option<Entry<M::Command>> {
         let entry = reported.map_or(Entry::Noop, |reported| reported.entry.clone());
         match (self.config.flaw, reported) {
-            (Some(Flaw::StartsAfresh), Some(_)) | (Some(Flaw::StopsAtGap), None) => None,
+            (Some(Flaw::IgnoresAcceptedEntries), Some(_))
+            | (Some(Flaw::RecoveryStopsAtGap), None) => None,
             _ => Some(entry),
         }
     }
@@ -55,7 +56,7 @@ impl<M: StateMachine> MultiPaxos<M> {
     /// Returns whether a leader steps down when it stops hearing from a majority. If it stayed leader, its heartbeats
     /// would prevent the other nodes from electing a leader that they can reach.
     pub(super) fn checks_quorum(&self) -> bool {
-        self.majority() > 1 && self.config.flaw != Some(Flaw::DeafLeaderStays)
+        self.majority() > 1 && self.config.flaw != Some(Flaw::NoCheckQuorum)
     }
 }
 
@@ -110,7 +111,7 @@ impl<M: StateMachine> MultiPaxos<M> {
     pub(super) fn has_chosen(&self, accepted: Option<Ballot>, ballot: Ballot) -> bool {
         let has_chosen = accepted == Some(ballot);
         match self.config.flaw {
-            Some(Flaw::LearnsWhatItAccepted) => accepted.is_some(),
+            Some(Flaw::AppliesUnchosenEntry) => accepted.is_some(),
             Some(Flaw::GapSkipped) => has_chosen || accepted.is_none(),
             _ => has_chosen,
         }

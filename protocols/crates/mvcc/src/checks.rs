@@ -116,7 +116,7 @@ impl Invariant<MvccNode> for NoFalseConflict {
 /// `open_snapshots_are_kept`: no version that an open transaction may read is garbage collected.
 ///
 /// A transaction is open from the first reply to its `Begin` until it ends, the primary crashes, or the transaction
-/// times out (`Config::patience`).
+/// times out (`Config::snapshot_ttl`).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OpenSnapshotRetention {
     incarnation: u32,
@@ -147,9 +147,9 @@ impl Invariant<MvccNode> for OpenSnapshotRetention {
             return Ok(());
         }
         // Shorten the timeout by 1%, because the primary's clock may run up to 1% fast.
-        let patience = Duration::from_nanos(primary.config.patience.as_nanos() / 100 * 99);
+        let ttl = Duration::from_nanos(primary.config.snapshot_ttl.as_nanos() / 100 * 99);
         for (client, (_, start, began)) in &self.open {
-            if *start < horizon && step.time.since(*began) < patience {
+            if *start < horizon && step.time.since(*began) < ttl {
                 return Err(format!(
                     "the versions before {horizon:?} were garbage collected while \
                      {client} was still reading from snapshot {start:?}"
@@ -189,7 +189,7 @@ impl ReplyValidator for MvccNode {
     }
 }
 
-/// `collected`: eventually every version that no transaction needs is garbage collected.
+/// `old_versions_collected`: eventually every version that no transaction needs is garbage collected.
 ///
 /// More precisely, there must be a time after which no node stores unneeded versions or tombstones, and no node delays
 /// a read that it could answer.

@@ -17,7 +17,7 @@
 //!
 //! Each key has a list of *versions*. A version can be garbage collected once no open transaction can see it. The
 //! primary tracks the open transactions and sends the replicas the *horizon*, which is the timestamp of the oldest
-//! snapshot in use. A transaction is no longer tracked after the primary crashes or the `patience` timeout expires.
+//! snapshot in use. A transaction is no longer tracked after the primary crashes or the `snapshot_ttl` timeout expires.
 //! Once that transaction's snapshot has been garbage collected, its reads and its commit are rejected.
 //!
 //! # Assumptions
@@ -104,7 +104,7 @@ fn answer(
     at: Timestamp,
 ) {
     if at < versions.latest() {
-        cx.reached("read_the_past");
+        cx.reached("old_version_read");
     }
     match versions.read(key, at) {
         VersionLookup::Visible(value) => cx.reply(id, Reply::Found { key, at, value }),
@@ -145,7 +145,7 @@ impl Protocol for MvccNode {
             Self::Primary(primary) => primary.on_restart(cx),
             Self::Replica(replica) => {
                 if replica.versions.latest() > Timestamp(0) {
-                    cx.reached("replica_back");
+                    cx.reached("replica_restarted");
                 }
                 replica.pull(cx);
             }

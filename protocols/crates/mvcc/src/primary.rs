@@ -46,7 +46,7 @@ impl Primary {
             // reply in the meantime.
             Some((first, start)) if *first == id => *start,
             _ => {
-                cx.set_timer(Timer::Age(id.client), self.config.patience);
+                cx.set_timer(Timer::Age(id.client), self.config.snapshot_ttl);
                 self.versions.latest()
             }
         };
@@ -115,7 +115,7 @@ impl Primary {
 
     /// Releases the snapshot of a transaction that has been open for too long.
     pub(super) fn on_transaction_timeout(&mut self, cx: &mut Context<MvccNode>, client: ClientId) {
-        cx.reached("too_old");
+        cx.reached("snapshot_too_old");
         self.end(cx, client);
     }
 
@@ -171,7 +171,7 @@ impl Primary {
     /// snapshots may be collected. A transaction that loses its snapshot can no longer read or commit.
     pub(super) fn on_restart(&mut self, cx: &mut Context<MvccNode>) {
         if !self.log.is_empty() {
-            cx.reached("primary_back");
+            cx.reached("primary_restarted");
         }
         self.collect();
     }

@@ -1,4 +1,4 @@
-//! The former and the current form of each name that has changed since its release.
+//! The former names that stored files can contain. Only the migration of those files reads this table.
 
 use sim_core::subject::{Rename, Renames};
 

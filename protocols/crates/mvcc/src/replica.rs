@@ -13,8 +13,8 @@ pub struct Replica {
     pub(super) versions: VersionStore,
     /// Reads that must wait until this replica has applied all commits up to the requested snapshot.
     waiting: SortedMap<RequestId, (Key, Timestamp)>,
-    /// Writes whose installation has been deferred. This is always `None` unless the `installs_one_by_one` bug is
-    /// enabled.
+    /// Writes whose installation has been deferred. This is always `None` unless the `commit_applied_non_atomically`
+    /// bug is enabled.
     pub(super) deferred: Option<Commit>,
 }
 

@@ -23,22 +23,22 @@ impl Primary {
     pub(super) fn is_decided(&self, cx: &mut Context<MvccNode>, id: RequestId) -> bool {
         let is_past = self.outcomes.is_past(id);
         if is_past {
-            cx.reached("committed_before");
+            cx.reached("duplicate_commit");
         }
-        is_past && !self.config.has_flaw(Flaw::ConflictsWithItself)
+        is_past && !self.config.has_flaw(Flaw::RetriedCommitConflicts)
     }
 
     /// Returns the oldest snapshot that a transaction may still read. This must look at every open transaction, because
     /// they are ordered by client rather than by age.
     pub(super) fn oldest_in_use(&self) -> Option<Timestamp> {
         let mut open = self.open().map(|(_, start)| start);
-        if !self.config.has_flaw(Flaw::AsksTheFirstReader) { open.min() } else { open.next() }
+        if !self.config.has_flaw(Flaw::GcChecksOnlyOneSnapshot) { open.min() } else { open.next() }
     }
 
     /// Releases an aborted transaction's snapshot, just as a commit does.
     #[track_caller]
     pub(super) fn abort(&mut self, cx: &mut Context<MvccNode>, client: ClientId) {
-        if !self.config.has_flaw(Flaw::AbortsPinHorizon) {
+        if !self.config.has_flaw(Flaw::AbortsBlockGc) {
             self.end(cx, client);
         } else {
             cx.cancel_timer(Timer::Age(client));
@@ -49,13 +49,13 @@ impl Primary {
 impl Replica {
     /// Returns whether a read must wait because the replica lacks some of the commits in its snapshot.
     pub(super) fn must_wait(&self, at: Timestamp) -> bool {
-        at > self.versions.latest() && !self.config.has_flaw(Flaw::ReadsAhead)
+        at > self.versions.latest() && !self.config.has_flaw(Flaw::ReplicaServesStaleSnapshot)
     }
 
     /// Installs all writes of a commit atomically, so that no read sees a partial transaction.
     pub(super) fn install(&mut self, commit: &Commit) {
         self.install_deferred();
-        if !self.config.has_flaw(Flaw::InstallsOneByOne) {
+        if !self.config.has_flaw(Flaw::CommitAppliedNonAtomically) {
             return self.versions.install(commit, &self.config);
         }
         let (first, rest) = commit.writes.split_at(commit.writes.len().min(1));
@@ -64,7 +64,7 @@ impl Replica {
             (!rest.is_empty()).then(|| Commit { writes: rest.into(), ..commit.clone() });
     }
 
-    /// Installs any writes that were deferred because of the `installs_one_by_one` bug.
+    /// Installs any writes that were deferred because of the `commit_applied_non_atomically` bug.
     pub(super) fn install_deferred(&mut self) {
         if let Some(rest) = self.deferred.take() {
             self.versions.install(&rest, &self.config);
@@ -80,7 +80,7 @@ pub(super) fn add(
     config: &Config,
 ) {
     versions.push((at, value));
-    if value.is_none() && config.has_flaw(Flaw::DeletesAtOnce) {
+    if value.is_none() && config.has_flaw(Flaw::DeleteDropsAllVersions) {
         versions.drain(..versions.len() - 1);
     }
 }
@@ -93,7 +93,7 @@ pub(super) fn drop_invisible(
     config: &Config,
 ) {
     let old = versions.partition_point(|(written, _)| *written <= horizon);
-    let drops_seen = config.has_flaw(Flaw::CollectsVisible) && old < versions.len();
+    let drops_seen = config.has_flaw(Flaw::GcDropsVisibleVersions) && old < versions.len();
     versions.drain(..if !drops_seen { old.saturating_sub(1) } else { old });
 }
 

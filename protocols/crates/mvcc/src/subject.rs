@@ -37,7 +37,7 @@ impl Subject for MvccSubject {
         .with(&[FaultClass::ClockJumps])
         .needs(RequiredNodes::Nodes(&[PRIMARY.0]))
         .cluster_sizes(&[1, 2, 3, 5])
-        .varies(&[("patience", &["200ms", "1s"])]);
+        .varies(&[("snapshot_ttl", &["200ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     /// Returns 1, because the primary can serve every request even if all the replicas are down.
@@ -49,7 +49,7 @@ impl Subject for MvccSubject {
         cluster
             .configs()
             .iter()
-            .fold(Self::FAULT_MODEL, |model, config| model.settles_within(2, config.patience))
+            .fold(Self::FAULT_MODEL, |model, config| model.settles_within(2, config.snapshot_ttl))
     }
 
     fn is_failure(result: &OperationResult) -> bool {
@@ -62,24 +62,27 @@ impl Subject for MvccSubject {
 }
 
 const POINTS: &[CoveragePoint] = &[
-    point("read_the_past", "a read returned a value from a snapshot older than the latest commit"),
+    point(
+        "old_version_read",
+        "a read returned a value from a snapshot older than the latest commit",
+    ),
     point(
         "read_waited",
         "a read waited because its replica had not yet reached the requested snapshot",
     ),
     point("conflict", "a transaction was refused because another one had written the same key"),
     point(
-        "committed_before",
+        "duplicate_commit",
         "the primary received a retry of a commit that it had already answered",
     ),
     point("aborted", "a client aborted its transaction"),
     point("expired", "a read or a commit arrived after its snapshot had expired"),
     point(
-        "too_old",
+        "snapshot_too_old",
         "a transaction stayed open for so long that its snapshot was no longer retained",
     ),
-    point("primary_back", "the primary restarted after a crash"),
-    point("replica_back", "a replica restarted and recovered commits from its disk"),
+    point("primary_restarted", "the primary restarted after a crash"),
+    point("replica_restarted", "a replica restarted and recovered commits from its disk"),
 ];
 
 const PROPERTIES: &[Property<MvccSubject>] = &[
@@ -88,7 +91,7 @@ const PROPERTIES: &[Property<MvccSubject>] = &[
     Property::invariant::<NoFalseConflict>(),
     Property::invariant::<OpenSnapshotRetention>(),
     Property::always::<ReplyConsistency<Request>>(
-        "reply_fits",
+        "reply_matches_state",
         "every reply matches the node's data in that snapshot, or the outcome of the transaction",
     ),
     Property::of::<EventualGarbageCollection>(CheckerFactory::Goal(|cluster| {

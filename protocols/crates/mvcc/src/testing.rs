@@ -40,7 +40,7 @@ fn the_first_committer_wins_and_its_retry_succeeds() {
         reply_to(&correct.deliver_request(1, commit(0, &[(X, Some(1))])), 1),
         "Committed(@1)"
     );
-    let mut flawed = node(0, Some(Flaw::ConflictsWithItself));
+    let mut flawed = node(0, Some(Flaw::RetriedCommitConflicts));
     flawed.deliver_request(1, commit(0, &[(X, Some(1))]));
     assert_eq!(
         reply_to(&flawed.deliver_request(1, commit(0, &[(X, Some(1))])), 1),
@@ -97,7 +97,7 @@ fn a_replica_waits_until_it_has_reached_the_time_of_a_read() {
         replica.deliver_message(0, push(3, &[(X, None)], 0)).is_empty(),
         "it lacks the second commit"
     );
-    let mut flawed = node(1, Some(Flaw::InstallsOneByOne));
+    let mut flawed = node(1, Some(Flaw::CommitAppliedNonAtomically));
     flawed.deliver_message(0, push(1, &[(X, Some(1)), (Y, Some(2))], 0));
     assert_eq!(reply_to(&flawed.deliver_request(1, read(Y, 1)), 1), "Found(y @1: absent)");
 }
@@ -112,5 +112,5 @@ fn the_version_that_the_horizon_sees_is_not_collected() {
         reply_to(&replica.deliver_request(9, read(X, 2)), 9).to_owned()
     };
     assert_eq!(read_after(None), "Found(x @2: 1)");
-    assert_eq!(read_after(Some(Flaw::CollectsVisible)), "Found(x @2: absent)");
+    assert_eq!(read_after(Some(Flaw::GcDropsVisibleVersions)), "Found(x @2: absent)");
 }

@@ -76,7 +76,6 @@ impl ChainWork {
 /// `mines_on_heaviest_chain`: of all the chains that a node has received, it mines on the one with the most total
 /// work.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("most_work")]
 pub struct HeaviestChainRule {
     tips: TipTracker,
     work: ChainWork,
@@ -119,7 +118,6 @@ impl Invariant<NakamotoNode> for HeaviestChainRule {
 ///
 /// This also holds across restarts. It does not apply to nodes that break ties at random.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("first_seen_kept")]
 pub struct FirstSeenRule {
     work: ChainWork,
     tips: TipTracker,
@@ -161,7 +159,6 @@ impl Invariant<NakamotoNode> for FirstSeenRule {
 
 /// `no_double_spend_in_chain`: no coin is spent twice on one chain.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("spent_once")]
 pub struct NoDoubleSpend {
     /// The tips of chains that are known to contain no double spend.
     clean: BTreeSet<BlockId>,
@@ -287,7 +284,6 @@ impl Invariant<NakamotoNode> for ExactlyOnceShipment {
 ///
 /// In other words, the mining timer must have been set for the difficulty that the block will claim.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("work_is_done")]
 pub(super) struct ValidProofOfWork {
     /// For each miner, the block difficulty that was in effect when it last started its mining timer.
     attempted: SortedMap<NodeId, u64>,
@@ -354,7 +350,6 @@ impl Invariant<NakamotoNode> for PaymentFinality {
 /// `fair_share_of_blocks`: over 500 blocks, no miner mines significantly more blocks than its share of the
 /// hash power predicts.
 #[derive(Clone, Hash, Debug, Described)]
-#[former_name("fair_share")]
 pub struct MiningFairness {
     /// The hash power of each node. `all` is their sum.
     powers: Vec<u64>,
@@ -417,7 +412,6 @@ impl Invariant<NakamotoNode> for MiningFairness {
 
 /// `chains_converge`: eventually, all nodes mine on the same chain.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("one_chain")]
 pub struct ChainConvergence {
     tips: SortedMap<NodeId, BlockId>,
     since: Option<Time>,
@@ -509,7 +503,7 @@ mod tests {
     #[test]
     fn of_two_equal_chains_the_first_is_kept() {
         for (flaw, holds) in
-            [(Flaw::NEVER_FETCHES_MISSING_PARENT, true), (Flaw::LAST_SEEN_WINS_TIES, false)]
+            [(Flaw::NeverFetchesMissingParent, true), (Flaw::LastSeenWinsTies, false)]
         {
             let mut node = flawed(flaw);
             let mut check = FirstSeenRule::default();

@@ -17,7 +17,7 @@ pub struct Config {
     /// The number of confirmations that a payment needs, including its own block.
     pub confirmations: u32,
     /// The maximum number of payments that the node accepts in one block.
-    pub most_payments: Option<usize>,
+    pub max_payments: Option<usize>,
     /// How the node chooses between two chains with the same total work.
     pub ties: TieBreakRule,
     /// The zero-based indices of the node's peers. The default is all nodes. Two nodes are connected if either lists
@@ -26,9 +26,9 @@ pub struct Config {
     /// The node's mining strategy.
     pub strategy: MiningStrategy,
     /// An attacker gives up once it is this many blocks behind the public chain.
-    pub gives_up: u32,
+    pub max_deficit: u32,
     /// How long an attacker waits for the payee to ship the goods before it reverses the payment.
-    pub withdrawal: Duration,
+    pub publish_delay: Duration,
     /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
@@ -62,12 +62,12 @@ impl Default for Config {
             interval: Duration::from_secs(600),
             retarget: None,
             confirmations: 6,
-            most_payments: None,
+            max_payments: None,
             ties: TieBreakRule::FirstSeen,
             peers: None,
             strategy: MiningStrategy::Honest,
-            gives_up: 20,
-            withdrawal: Duration::from_secs(60),
+            max_deficit: 20,
+            publish_delay: Duration::from_secs(60),
             flaw: None,
         }
     }

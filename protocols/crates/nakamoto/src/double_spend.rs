@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::block::Payment;
 use super::secret::PrivateChain;
 use super::wire::Timer;
-use super::{MiningStrategy, NakamotoNode, names};
+use super::{MiningStrategy, NakamotoNode};
 
 /// A double-spend attack in progress: the payment to reverse, and whether the goods that it bought have arrived.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -33,7 +33,7 @@ impl NakamotoNode {
         if !is_free || self.tree.spent(paid.coin, self.tree.tip()).is_some() {
             return;
         }
-        cx.reached(names::ATTACK_STARTED);
+        cx.reached("attack_started");
         self.attack = Some(DoubleSpendAttack { paid, goods: ShipmentStatus::Unpaid });
         self.secret = Some(PrivateChain::on(self.tree.tip()));
         self.advance_attack(cx);
@@ -64,14 +64,14 @@ impl NakamotoNode {
         {
             attack.goods = ShipmentStatus::Shipped;
             self.attack = Some(attack);
-            cx.set_timer(Timer::Goods, self.config.publish_delay());
+            cx.set_timer(Timer::Goods, self.config.publish_delay);
         }
         if attack.goods == ShipmentStatus::Received && self.tree.work(own) > self.tree.work(public)
         {
-            cx.reached(names::PRIVATE_CHAIN_PUBLISHED);
+            cx.reached("private_chain_published");
             self.publish(cx, u32::MAX);
-        } else if self.tree.height(public) >= self.tree.height(own) + self.config.max_deficit() {
-            cx.reached(names::ATTACK_ABANDONED);
+        } else if self.tree.height(public) >= self.tree.height(own) + self.config.max_deficit {
+            cx.reached("attack_abandoned");
         } else {
             return;
         }
@@ -91,7 +91,7 @@ mod tests {
     fn attacker() -> Node {
         let strategy = MiningStrategy::DoubleSpend;
         let mut node =
-            node(Config { strategy, confirmations: 1, gives_up: 2, ..Config::default() });
+            node(Config { strategy, confirmations: 1, max_deficit: 2, ..Config::default() });
         node.call_handler(|node, cx| node.on_payment_request(cx, request(1), pay(7, 1)));
         node
     }
@@ -106,7 +106,7 @@ mod tests {
         grow(&mut node, BlockId::GENESIS, 1, vec![pay(7, 1)]);
         assert!(node.secret.is_some(), "the goods are on their way");
         let effects = node.call_handler(|node, cx| node.on_goods_received(cx));
-        assert_eq!(effects[0], "reached secret_told");
+        assert_eq!(effects[0], "reached private_chain_published");
         assert_eq!(effects.iter().filter(|effect| effect.starts_with("-> ")).count(), 2);
         assert_eq!(node.tree.spent(pay(7, 1).coin, node.tree.tip()), Some((pay(7, 0), 2)));
         assert!(node.secret.is_none());

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId};
 use super::wire::{Message, Record};
-use super::{MiningStrategy, NakamotoNode, names};
+use super::{MiningStrategy, NakamotoNode};
 
 impl NakamotoNode {
     pub(super) fn on_block(&mut self, cx: &mut Context<Self>, from: NodeId, block: Rc<Block>) {
@@ -55,7 +55,7 @@ impl NakamotoNode {
                 self.orphans.remove(&block.id());
             }
             if !self.accepts(&block) {
-                cx.reached(names::BLOCK_REJECTED);
+                cx.reached("block_rejected");
                 self.refused.insert(id);
                 continue;
             }
@@ -131,13 +131,19 @@ mod tests {
 
     #[test]
     fn the_descendants_of_a_rejected_block_are_rejected() {
-        let mut node = node(Config { most_payments: Some(1), ..Config::default() });
+        let mut node = node(Config { max_payments: Some(1), ..Config::default() });
         let large = block(&node, BlockId::GENESIS, 1, vec![pay(1, 1), pay(2, 1)]);
         let (id, header) = (large.id(), *large.header());
-        assert_eq!(node.deliver_message(1, Message::Block(large.into())), ["reached refused"]);
+        assert_eq!(
+            node.deliver_message(1, Message::Block(large.into())),
+            ["reached block_rejected"]
+        );
         let next = super::super::BlockHeader { parent: id, height: 2, ..header };
         let next = Block::new(next, vec![]);
-        assert_eq!(node.deliver_message(1, Message::Block(next.into())), ["reached refused"]);
+        assert_eq!(
+            node.deliver_message(1, Message::Block(next.into())),
+            ["reached block_rejected"]
+        );
         assert_eq!(node.tree.tip(), BlockId::GENESIS);
     }
 }

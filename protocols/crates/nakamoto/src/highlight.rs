@@ -27,8 +27,7 @@ impl NakamotoNode {
         for payment in self.shipments().take(MAX_NOTES) {
             highlights.transaction(&payment, "shipped the goods");
         }
-        let limit =
-            self.config.max_payments().map(|most| format!(" (size limit: {most} payments)"));
+        let limit = self.config.max_payments.map(|most| format!(" (size limit: {most} payments)"));
         let rejection = format!("rejected this block{}", limit.unwrap_or_default());
         for id in self.refused.iter().take(MAX_NOTES) {
             highlights.block_note(id.0, &rejection);

@@ -19,14 +19,14 @@ pub struct AttackModel {
     /// counted.
     pub lead: u32,
     /// The attacker gives up once it is this many blocks behind the public chain. `None` means that it never gives up.
-    pub gives_up: Option<u32>,
+    pub max_deficit: Option<u32>,
 }
 
 impl AttackModel {
     /// The model of Nakamoto (2008) and Rosenfeld (2012): the attacker never gives up, and wins as soon as it catches
     /// up with the public chain. This is equivalent to an attacker that must overtake the public chain, but secretly
     /// mined one block before paying.
-    pub const CLASSIC: Self = Self { lead: 0, gives_up: None };
+    pub const CLASSIC: Self = Self { lead: 0, max_deficit: None };
 }
 
 /// Returns the probability that an attacker with a share `q` of the hash power wins from a deficit of `behind` blocks.
@@ -35,12 +35,12 @@ impl AttackModel {
 pub fn catches_up(q: f64, behind: i32, race: AttackModel) -> f64 {
     let to_go = f64::from(behind) + f64::from(race.lead);
     let odds = (1.0 - q) / q;
-    match race.gives_up.map(f64::from) {
+    match race.max_deficit.map(f64::from) {
         _ if to_go <= 0.0 => 1.0,
         None if odds <= 1.0 => 1.0,
         None => libm::pow(odds, -to_go),
-        Some(gives_up) => {
-            let (room, all) = (gives_up - f64::from(behind), gives_up + f64::from(race.lead));
+        Some(max_deficit) => {
+            let (room, all) = (max_deficit - f64::from(behind), max_deficit + f64::from(race.lead));
             if room <= 0.0 {
                 0.0
             } else if odds == 1.0 {
@@ -113,10 +113,10 @@ pub(super) const LAWS: &[TheoreticalValue<NakamotoSubject>] = &[
         source: "Rosenfeld 2012 (no head start)",
         says: |world, cluster| {
             let (attacker, _) = dishonest(world, cluster, MiningStrategy::DoubleSpend)?;
-            let formula_applies = attacker.publish_delay().is_zero()
-                && attacker.max_deficit() > attacker.confirmations;
+            let formula_applies =
+                attacker.publish_delay.is_zero() && attacker.max_deficit > attacker.confirmations;
             let alike = |node: &Config| node.confirmations == attacker.confirmations;
-            let race = AttackModel { lead: 1, gives_up: Some(attacker.max_deficit()) };
+            let race = AttackModel { lead: 1, max_deficit: Some(attacker.max_deficit) };
             (formula_applies && nodes(cluster).all(alike))
                 .then(|| double_spend(share(attacker), attacker.confirmations, race))
         },
@@ -246,7 +246,7 @@ mod tests {
 
     #[test]
     fn giving_up_far_behind_hardly_lowers_the_chance() {
-        let race = |gives_up| AttackModel { lead: 1, gives_up };
+        let race = |max_deficit| AttackModel { lead: 1, max_deficit };
         assert_close(catches_up(0.3, 2, race(Some(60))), catches_up(0.3, 2, race(None)), 1e-12);
         assert_close(catches_up(0.5, 0, race(Some(9))), 0.9, 1e-12);
         assert_close(catches_up(0.3, 9, race(Some(9))), 0.0, 1e-12);

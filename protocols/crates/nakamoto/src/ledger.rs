@@ -4,7 +4,6 @@ use sim_protocol_parts::prelude::*;
 
 use super::NakamotoNode;
 use super::block::{Block, BlockId, Payment};
-use super::names;
 
 impl NakamotoNode {
     /// Switches to the chain that ends with this block.
@@ -18,7 +17,7 @@ impl NakamotoNode {
             tracing::info!(node = %self.me, blocks = abandoned.len(), "abandoned");
         }
         if abandoned.len() >= 6 {
-            cx.reached(names::SIX_BLOCK_REORG);
+            cx.reached("six_block_reorg");
         }
         for payment in payments(&adopted) {
             self.mempool.remove(&payment.coin);
@@ -53,7 +52,7 @@ mod tests {
     fn payments_of_abandoned_blocks_return_unless_the_new_chain_includes_them() {
         for (flaw, waits) in [
             (None, vec![pay(2, 1)]),
-            (Some(Flaw::REORG_DUPLICATES_PAYMENTS), vec![pay(1, 1), pay(2, 1)]),
+            (Some(Flaw::ReorgDuplicatesPayments), vec![pay(1, 1), pay(2, 1)]),
         ] {
             let mut node = node(Config::default());
             node.config.flaw = flaw;

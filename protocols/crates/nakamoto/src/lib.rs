@@ -36,7 +36,7 @@
 //! * The difficulty is computed from the exact time taken to mine the last `retarget` blocks. Bitcoin uses a window of
 //!   2,016 blocks, but only measures the time taken by 2,015 of them.
 //! * An attacker's chain needs strictly more work than the public chain, because in a tie, nodes keep the chain that
-//!   they saw first. The attacker gives up when it falls `gives_up` blocks behind.
+//!   they saw first. The attacker gives up when it falls `max_deficit` blocks behind.
 //!
 //! # Read first
 //!
@@ -55,7 +55,6 @@ mod highlight;
 pub mod laws;
 mod ledger;
 mod miner;
-mod names;
 mod quantities;
 mod renames;
 mod rules;

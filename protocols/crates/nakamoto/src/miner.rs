@@ -52,7 +52,7 @@ impl NakamotoNode {
 
     /// Selects the payments for the next block.
     fn chosen_payments(&self, parent: BlockId) -> Vec<Payment> {
-        let most = self.config.max_payments().unwrap_or(usize::MAX);
+        let most = self.config.max_payments.unwrap_or(usize::MAX);
         if self.config.strategy == MiningStrategy::Honest {
             return self.mempool.values().take(most).copied().collect();
         }

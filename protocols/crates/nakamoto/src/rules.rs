@@ -8,7 +8,7 @@ use sim_protocol_parts::prelude::*;
 use super::block::{BlockId, Payment};
 use super::flaw::Flaw;
 use super::wire::Message;
-use super::{NakamotoNode, TieBreakRule, names};
+use super::{NakamotoNode, TieBreakRule};
 
 impl NakamotoNode {
     /// Returns whether the chain ending in `new` should replace the chain ending in `old`. Chains are compared by total
@@ -18,9 +18,9 @@ impl NakamotoNode {
         let (is, was) = (self.tree.work(new), self.tree.work(old));
         let is_longer = self.tree.height(new) > self.tree.height(old);
         if is_longer != (is > was) {
-            cx.reached(names::LONGER_CHAIN_NOT_HEAVIER);
+            cx.reached("longer_chain_not_heavier");
         }
-        if self.config.flaw != Some(Flaw::PREFERS_LENGTH_TO_WORK) {
+        if self.config.flaw != Some(Flaw::PrefersLengthToWork) {
             is > was || is == was && self.wins_tie(cx)
         } else {
             is_longer
@@ -32,8 +32,8 @@ impl NakamotoNode {
     /// can also be configured to choose at random.
     #[track_caller]
     fn wins_tie(&self, cx: &mut Context<Self>) -> bool {
-        cx.reached(names::EQUAL_WORK_FORK);
-        if self.config.flaw != Some(Flaw::LAST_SEEN_WINS_TIES) {
+        cx.reached("equal_work_fork");
+        if self.config.flaw != Some(Flaw::LastSeenWinsTies) {
             self.config.ties == TieBreakRule::Random && cx.choose(2) == 1
         } else {
             true
@@ -44,7 +44,7 @@ impl NakamotoNode {
     /// orphan's chain.
     #[track_caller]
     pub(super) fn request_block(&self, cx: &mut Context<Self>, from: NodeId, missing: BlockId) {
-        if self.config.flaw != Some(Flaw::NEVER_FETCHES_MISSING_PARENT) {
+        if self.config.flaw != Some(Flaw::NeverFetchesMissingParent) {
             cx.send(from, Message::Ask(missing));
         }
     }
@@ -53,7 +53,7 @@ impl NakamotoNode {
     /// already been spent on the new chain.
     pub(super) fn returns_to_mempool(&self, payment: Payment, tip: BlockId) -> bool {
         let is_undone = self.tree.spent(payment.coin, tip).is_none();
-        is_undone || self.config.flaw == Some(Flaw::REORG_DUPLICATES_PAYMENTS)
+        is_undone || self.config.flaw == Some(Flaw::ReorgDuplicatesPayments)
     }
 
     /// Looks up the known payment that spends `payment.coin`, which may be `payment` itself or a conflicting payment.
@@ -62,7 +62,7 @@ impl NakamotoNode {
     pub(super) fn confirmation_status(&self, payment: Payment) -> Option<(Payment, u32)> {
         let waiting = || Some((*self.mempool.get(&payment.coin)?, 0));
         let status = self.tree.spent(payment.coin, self.tree.tip()).or_else(waiting);
-        if self.config.flaw == Some(Flaw::COUNTS_STALE_CONFIRMATIONS)
+        if self.config.flaw == Some(Flaw::CountsStaleConfirmations)
             && let Some(block) =
                 self.tree.blocks().find(|block| block.payments().contains(&payment))
         {

@@ -12,7 +12,6 @@ use super::wire::{Message, Reply, Request, Timer};
 use super::{
     ChainConvergence, CoinId, Config, FirstSeenRule, HeaviestChainRule, MiningFairness,
     MiningStrategy, NakamotoNode, NoDoubleSpend, NoUnconfirmedShipments, Payment, PaymentFinality,
-    names,
 };
 
 /// Registers the proof-of-work ledger with the simulator, as `protocol: nakamoto`.
@@ -42,7 +41,7 @@ impl Subject for NakamotoSubject {
         .needs(RequiredNodes::All)
         .cluster_sizes(&[3, 5, 8])
         .varies(&[("retarget", &["4", "10", "1_000"]), ("ties", &["first_seen", "random"])])
-        .does_not_guarantee(&["shipped_goods_stay_paid", "fair_share"])
+        .does_not_guarantee(&["shipped_goods_stay_paid", "fair_share_of_blocks"])
         .latency_up_to(Duration::from_secs(300))
         .configured(&[("hash_power", "20%"), ("confirmations", "3")])
         .answers_within(Duration::from_secs(12 * 3_600));
@@ -94,30 +93,30 @@ const UNJUDGED: &[CoveragePoint] = &[point(
 )];
 
 const POINTS: &[CoveragePoint] = &[
-    point(names::EQUAL_WORK_FORK, "a node received a chain with as much work as its own"),
+    point("equal_work_fork", "a node received a chain with as much work as its own"),
     point(
-        names::LONGER_CHAIN_NOT_HEAVIER,
+        "longer_chain_not_heavier",
         "a node compared two chains, and the longer one did not have more total work",
     ),
     point("orphaned", "a node received a block before it had received the block's parent"),
-    point(names::BLOCK_REJECTED, "a node rejected a block"),
+    point("block_rejected", "a node rejected a block"),
     point("reorganised", "a node abandoned a block and switched to another chain"),
-    point(names::SIX_BLOCK_REORG, "a node abandoned six blocks or more at once"),
+    point("six_block_reorg", "a node abandoned six blocks or more at once"),
     point("spent_twice", "a node received a payment with a coin that was already spent"),
     point("payment_undone", "a payment in an abandoned block was missing from the new chain"),
     point("shipped", "a payee shipped goods for a confirmed payment"),
     point("payment_reversed", "a payment was reversed after its goods were shipped"),
     point(
-        names::ATTACK_STARTED,
+        "attack_started",
         "an attacker made a payment and started mining a secret chain to reverse it",
     ),
     point(
-        names::PRIVATE_CHAIN_PUBLISHED,
+        "private_chain_published",
         "an attacker received the goods and published its secret chain, which had \
          overtaken the public one",
     ),
     point(
-        names::ATTACK_ABANDONED,
+        "attack_abandoned",
         "an attacker gave up because its secret chain had fallen too far behind",
     ),
 ];

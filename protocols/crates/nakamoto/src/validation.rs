@@ -25,7 +25,7 @@ impl NakamotoNode {
             && header.height == self.tree.height(header.parent) + 1
             && header.time >= self.time_of(header.parent)
             && header.work == self.next_difficulty(header.parent)
-            && self.config.max_payments().is_none_or(|most| coins.len() <= most)
+            && self.config.max_payments.is_none_or(|most| coins.len() <= most)
             && coins.iter().enumerate().all(is_new)
     }
 

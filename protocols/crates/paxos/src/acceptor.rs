@@ -91,7 +91,7 @@ mod tests {
         let mut correct = node(None);
         assert_eq!(correct.deliver_message(1, accept(2, 1, 8))[0], "reached accepted_unpromised");
         assert_eq!(correct.deliver_message(2, accept(1, 2, 7))[0], "reached accept_refused");
-        let mut flawed = node(Some(Flaw::ACCEPT_DOES_NOT_RAISE_PROMISE));
+        let mut flawed = node(Some(Flaw::AcceptDoesNotRaisePromise));
         flawed.deliver_message(1, accept(2, 1, 8));
         flawed.deliver_message(2, accept(1, 2, 7));
         assert_eq!(flawed.accepted, Some(proposal(1, 2, 7)));
@@ -99,13 +99,13 @@ mod tests {
 
     #[test]
     fn a_flawed_acceptor_forgets_or_breaks_its_promise() {
-        let mut forgetful = node(Some(Flaw::PROMISE_NOT_DURABLE));
+        let mut forgetful = node(Some(Flaw::PromiseNotDurable));
         assert_eq!(forgetful.deliver_message(1, prepare(1, 1)), ["-> n1 Promise(ballot 1/n1)"]);
-        let mut unfaithful = node(Some(Flaw::ACCEPTS_AGAINST_PROMISE));
+        let mut unfaithful = node(Some(Flaw::AcceptsAgainstPromise));
         unfaithful.deliver_message(1, prepare(2, 1));
         unfaithful.deliver_message(2, accept(1, 2, 7));
         assert_eq!(unfaithful.accepted, Some(proposal(1, 2, 7)));
-        let mut stubborn = node(Some(Flaw::ACCEPTS_ONLY_ABOVE_PROMISE));
+        let mut stubborn = node(Some(Flaw::AcceptsOnlyAbovePromise));
         stubborn.deliver_message(1, prepare(1, 1));
         assert!(stubborn.deliver_message(1, accept(1, 1, 7)).is_empty());
     }

@@ -21,10 +21,7 @@ use super::{Ballot, Message, Paxos, Proposal, Value};
 
 impl Paxos {
     pub(super) fn is_as_written(&self) -> bool {
-        matches!(
-            self.config.flaw,
-            Some(Flaw::REPLY_SENDERS_NOT_CHECKED | Flaw::IGNORES_BALLOT_ZERO)
-        )
+        matches!(self.config.flaw, Some(Flaw::ReplySendersNotChecked | Flaw::IgnoresBallotZero))
     }
 
     /// Sends the prepare requests. This is the first part of `propose(value)` in the teaching texts.
@@ -34,7 +31,7 @@ impl Paxos {
         id: RequestId,
         value: Value,
     ) {
-        let first = u32::from(self.config.flaw == Some(Flaw::REPLY_SENDERS_NOT_CHECKED));
+        let first = u32::from(self.config.flaw == Some(Flaw::ReplySendersNotChecked));
         let round = first + self.last_round_used;
         self.last_round_used += 1;
         let ballot = Ballot { round, proposer: NodeId(0) };
@@ -79,7 +76,7 @@ impl Paxos {
     fn on_promise_as_written(&mut self, cx: &mut Context<Self>, accepted: Option<Proposal>) {
         let majority = self.majority();
         let counts = |accepted: &Proposal| {
-            self.config.flaw != Some(Flaw::IGNORES_BALLOT_ZERO) || accepted.ballot.round != 0
+            self.config.flaw != Some(Flaw::IgnoresBallotZero) || accepted.ballot.round != 0
         };
         let Some(attempt) =
             self.attempt.as_mut().filter(|attempt| attempt.promises.len() < majority)
@@ -112,7 +109,7 @@ impl Paxos {
         for (request, asked) in std::mem::take(&mut self.waiting) {
             // In the exercise version, `propose` only returns `True`, so the client assumes that its own value was
             // chosen. Model this by replying with the value that the client proposed.
-            let returns_chosen = self.config.flaw == Some(Flaw::IGNORES_BALLOT_ZERO);
+            let returns_chosen = self.config.flaw == Some(Flaw::IgnoresBallotZero);
             cx.reply(request, if returns_chosen { value } else { asked });
         }
     }

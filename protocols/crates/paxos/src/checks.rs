@@ -164,7 +164,6 @@ impl Invariant<Paxos> for AcceptorPromiseSafety {
 /// See Paxos Made Simple, P2b. Proposing another value is a violation even if no majority goes on to accept that
 /// proposal.
 #[derive(Clone, Hash, Debug, Described)]
-#[former_name("chosen_stays")]
 pub struct ChosenValueStability {
     acceptances: AcceptanceTracker,
     proposed: BTreeMap<Ballot, Value>,
@@ -206,7 +205,6 @@ impl Invariant<Paxos> for ChosenValueStability {
 
 /// `returned_value_is_chosen`: every value returned to a client has been chosen.
 #[derive(Clone, Hash, Debug, Described)]
-#[former_name("answered_is_chosen")]
 pub struct ReplyValidity {
     acceptances: AcceptanceTracker,
     chosen: BTreeSet<Value>,

@@ -11,15 +11,15 @@ pub struct Config {
     /// The roles of the node.
     pub roles: BTreeSet<Role>,
     /// How long a proposer waits for its ballot to succeed before it starts a higher one.
-    pub patience: DelayDistribution,
+    pub timeout: DelayDistribution,
     /// How long a proposer pauses after being preempted by a higher ballot. A new delay is drawn each time, so that two
     /// proposers do not preempt each other forever.
     pub back_off: DelayDistribution,
     /// How often a learner asks for the chosen value until it knows it.
-    pub ask: DelayDistribution,
+    pub learner_timeout: DelayDistribution,
     /// The highest round that a proposer may start. By default a proposer never gives up; a limit makes the state space
     /// finite.
-    pub last_round: Option<u32>,
+    pub max_round: Option<u32>,
     /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
@@ -44,10 +44,10 @@ impl Default for Config {
         };
         Self {
             roles: BTreeSet::from([Role::Proposer, Role::Acceptor, Role::Learner]),
-            patience: between(200, 400),
+            timeout: between(200, 400),
             back_off: between(10, 200),
-            ask: between(500, 1_000),
-            last_round: None,
+            learner_timeout: between(500, 1_000),
+            max_round: None,
             flaw: None,
         }
     }

@@ -35,7 +35,7 @@ impl QuorumProtocol for Paxos {
 
 impl TimerRequirements for Paxos {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
-        if self.attempt.is_some() && self.config.max_round().is_none() {
+        if self.attempt.is_some() && self.config.max_round.is_none() {
             needs(Timer::Retry);
         }
     }

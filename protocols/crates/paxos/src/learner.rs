@@ -3,7 +3,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Message, Paxos, Proposal, Timer, Value, names};
+use super::{Message, Paxos, Proposal, Timer, Value};
 
 /// The latest proposal that is known to have been accepted, and the acceptors that accepted it. Earlier proposals do
 /// not need to be tracked, because if an earlier proposal was chosen, every later proposal has the same value.
@@ -47,7 +47,7 @@ impl Paxos {
         }
         for (request, asked) in std::mem::take(&mut self.waiting) {
             if asked != value {
-                cx.reached(names::OTHER_VALUE_RETURNED);
+                cx.reached("other_value_returned");
             }
             self.answer(cx, request, asked, value);
         }
@@ -55,7 +55,7 @@ impl Paxos {
 
     /// Asks the proposers for the chosen value. The query is sent to all of them, because many may be down.
     pub(super) fn ask(&mut self, cx: &mut Context<Self>) {
-        cx.set_timer(Timer::Ask, self.config.learner_timeout());
+        cx.set_timer(Timer::Ask, self.config.learner_timeout);
         self.multicast(cx, self.roles.proposers.clone(), Message::Ask);
     }
 
@@ -103,7 +103,7 @@ mod tests {
             effects.last().cloned()
         };
         assert_eq!(reply_with(None).as_deref(), Some("=> c1#1 8"));
-        assert_eq!(reply_with(Some(Flaw::RETURNS_UNCHOSEN_VALUE)).as_deref(), Some("=> c1#1 7"));
+        assert_eq!(reply_with(Some(Flaw::ReturnsUnchosenValue)).as_deref(), Some("=> c1#1 7"));
     }
 
     #[test]

@@ -48,7 +48,6 @@ mod early;
 mod flaw;
 mod highlight;
 mod learner;
-mod names;
 mod proposer;
 mod renames;
 mod rules;
@@ -175,7 +174,7 @@ impl Protocol for Paxos {
             cx.reached("restarted_with_acceptance");
         }
         if self.roles.learners.contains(self.me) {
-            cx.set_timer(Timer::Ask, self.config.learner_timeout());
+            cx.set_timer(Timer::Ask, self.config.learner_timeout);
         }
     }
 

@@ -4,7 +4,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::rules::{count, matches_ballot, may_be_chosen};
-use super::{Ballot, Message, Paxos, Proposal, Record, Timer, Value, names};
+use super::{Ballot, Message, Paxos, Proposal, Record, Timer, Value};
 
 /// The proposer's state for its current ballot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -36,14 +36,14 @@ impl Paxos {
     pub(super) fn begin(&mut self, cx: &mut Context<Self>) {
         let known = self.preempted_by.max(self.promised).map_or(0, |ballot| ballot.round);
         let round = self.last_round_used.max(known) + 1;
-        if self.config.max_round().is_some_and(|last| round > last) {
+        if self.config.max_round.is_some_and(|last| round > last) {
             return;
         }
         self.last_round_used = round;
         self.persist(cx, Record::Tried(round));
         let ballot = self.ballot(round);
         self.attempt = Some(BallotAttempt { ballot, promises: NodeSet::new(), highest: None });
-        cx.set_timer(Timer::Retry, self.config.timeout());
+        cx.set_timer(Timer::Retry, self.config.timeout);
         self.multicast(cx, self.roles.acceptors.clone(), Message::Prepare { ballot });
     }
 
@@ -69,7 +69,7 @@ impl Paxos {
             return;
         }
         if !count(&mut attempt.promises, from, &self.roles.acceptors, self.config.flaw) {
-            cx.reached(names::DUPLICATE_PROMISE);
+            cx.reached("duplicate_promise");
         }
         if let (Some(known), Some(accepted)) = (attempt.highest, accepted)
             && known.value != accepted.value
@@ -79,7 +79,7 @@ impl Paxos {
         let both = attempt.highest.into_iter().chain(accepted);
         attempt.highest = both.reduce(|one, other| may_be_chosen(one, other, self.config.flaw));
         if 2 * attempt.promises.len() == acceptors {
-            cx.reached(names::HALF_OF_PROMISES_RECEIVED);
+            cx.reached("half_of_promises_received");
         }
         if attempt.promises.len() >= majority {
             self.propose(cx);
@@ -116,7 +116,7 @@ impl Paxos {
             return;
         }
         self.preempted_by = Some(promised);
-        cx.reached(names::PROPOSER_PREEMPTED);
+        cx.reached("proposer_preempted");
         self.back_off(cx);
     }
 }
@@ -172,8 +172,8 @@ mod tests {
             proposes(&effects).map(str::to_owned)
         };
         assert_eq!(adopts(None).as_deref(), Some("(ballot 1/n0: 9)"));
-        assert_eq!(adopts(Some(Flaw::ADOPTS_LOWEST_BALLOT)).as_deref(), Some("(ballot 1/n0: 8)"));
-        assert_eq!(adopts(Some(Flaw::IGNORES_ACCEPTED)).as_deref(), Some("(ballot 1/n0: 7)"));
+        assert_eq!(adopts(Some(Flaw::AdoptsLowestBallot)).as_deref(), Some("(ballot 1/n0: 8)"));
+        assert_eq!(adopts(Some(Flaw::IgnoresAccepted)).as_deref(), Some("(ballot 1/n0: 7)"));
     }
 
     #[test]
@@ -183,20 +183,20 @@ mod tests {
             proposes(&node.deliver_message(from, promise(round, None))).is_some()
         };
         assert!(!counts(None, 0, 1), "a duplicate of its own promise");
-        assert!(counts(Some(Flaw::DUPLICATE_PROMISES_COUNTED), 0, 1));
+        assert!(counts(Some(Flaw::DuplicatePromisesCounted), 0, 1));
         assert!(!counts(None, 1, 0));
-        assert!(counts(Some(Flaw::STALE_PROMISES_COUNTED), 1, 0));
+        assert!(counts(Some(Flaw::StalePromisesCounted), 1, 0));
     }
 
     #[test]
     fn a_proposer_that_is_outbid_backs_off_and_begins_a_higher_ballot() {
         let refused = || Message::Refused { promised: ballot(5, 1) };
         let mut node = proposing(None);
-        let waits = ["reached outbid", "timer Retry in 10ms..200ms"];
+        let waits = ["reached proposer_preempted", "timer Retry in 10ms..200ms"];
         assert_eq!(node.deliver_message(1, refused()), waits);
         assert!(node.deliver_message(2, refused()).is_empty(), "a refusal by the same ballot");
         assert_eq!(node.fire_timer(Timer::Retry)[0], "write Tried(6)");
-        let mut flawed = proposing(Some(Flaw::NO_BACK_OFF));
+        let mut flawed = proposing(Some(Flaw::NoBackOff));
         assert_eq!(flawed.deliver_message(1, refused())[1], "write Tried(6)");
     }
 
@@ -208,7 +208,7 @@ mod tests {
             node.deliver_message(1, promise(1, None))
         };
         assert_eq!(asked(None), ["reached nothing_to_propose", "cancel Retry"]);
-        let nothing = asked(Some(Flaw::PROPOSES_DEFAULT_VALUE));
+        let nothing = asked(Some(Flaw::ProposesDefaultValue));
         assert_eq!(proposes(&nothing), Some("(ballot 1/n0: 0)"));
     }
 }

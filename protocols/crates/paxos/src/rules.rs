@@ -18,9 +18,9 @@ impl Paxos {
         let majority = acceptors / 2 + 1;
         match self.config.flaw {
             // Bug: with an even number of acceptors, two quorums of this size may not overlap.
-            Some(Flaw::HALF_COUNTS_AS_MAJORITY) => acceptors.div_ceil(2),
+            Some(Flaw::HalfCountsAsMajority) => acceptors.div_ceil(2),
             // Bug: requiring every acceptor means that a single crash blocks all progress.
-            Some(Flaw::WAITS_FOR_ALL) => acceptors,
+            Some(Flaw::WaitsForAll) => acceptors,
             _ => majority,
         }
     }
@@ -37,9 +37,9 @@ impl Paxos {
 /// Returns the flaw that, when enabled, stops this kind of record from being persisted.
 const fn flaw_that_skips(record: &Record) -> Flaw {
     match record {
-        Record::Tried(_) => Flaw::BALLOT_NOT_DURABLE,
-        Record::Promised(_) => Flaw::PROMISE_NOT_DURABLE,
-        Record::Accepted(_) => Flaw::ACCEPTANCE_NOT_DURABLE,
+        Record::Tried(_) => Flaw::BallotNotDurable,
+        Record::Promised(_) => Flaw::PromiseNotDurable,
+        Record::Accepted(_) => Flaw::AcceptanceNotDurable,
     }
 }
 
@@ -49,7 +49,7 @@ impl Paxos {
     /// so at most one value is proposed in each ballot.
     pub(super) fn ballot(&self, round: u32) -> Ballot {
         let proposer =
-            if self.config.flaw != Some(Flaw::BALLOTS_NOT_UNIQUE) { self.me } else { NodeId(0) };
+            if self.config.flaw != Some(Flaw::BallotsNotUnique) { self.me } else { NodeId(0) };
         Ballot { round, proposer }
     }
 
@@ -58,8 +58,8 @@ impl Paxos {
     pub(super) fn value(&self, accepted: Option<Value>, own: Option<Value>) -> Option<Value> {
         let value = accepted.or(own);
         match self.config.flaw {
-            Some(Flaw::IGNORES_ACCEPTED) => own.or(accepted),
-            Some(Flaw::PROPOSES_DEFAULT_VALUE) => value.or_else(|| Some(Value::default())),
+            Some(Flaw::IgnoresAccepted) => own.or(accepted),
+            Some(Flaw::ProposesDefaultValue) => value.or_else(|| Some(Value::default())),
             _ => value,
         }
     }
@@ -68,7 +68,7 @@ impl Paxos {
     /// proposers could keep preempting each other forever.
     #[track_caller]
     pub(super) fn back_off(&mut self, cx: &mut Context<Self>) {
-        if self.config.flaw != Some(Flaw::NO_BACK_OFF) {
+        if self.config.flaw != Some(Flaw::NoBackOff) {
             cx.set_timer(Timer::Retry, self.config.back_off);
         } else {
             self.begin(cx);
@@ -79,7 +79,7 @@ impl Paxos {
 /// Returns whether a promise for the ballot `promised` counts towards `ballot`. Promises for earlier ballots must not
 /// count, because the acceptor may have accepted another value in the meantime.
 pub(super) fn matches_ballot(ballot: Ballot, promised: Ballot, flaw: Option<Flaw>) -> bool {
-    promised == ballot || flaw == Some(Flaw::STALE_PROMISES_COUNTED)
+    promised == ballot || flaw == Some(Flaw::StalePromisesCounted)
 }
 
 /// Adds `from` to the acceptors that have promised, and returns whether it was newly added. Each acceptor must be
@@ -91,7 +91,7 @@ pub(super) fn count(
     flaw: Option<Flaw>,
 ) -> bool {
     let is_new = promises.insert(from);
-    if !is_new && flaw == Some(Flaw::DUPLICATE_PROMISES_COUNTED) {
+    if !is_new && flaw == Some(Flaw::DuplicatePromisesCounted) {
         count_silent(promises, acceptors.iter());
     }
     is_new
@@ -100,7 +100,7 @@ pub(super) fn count(
 /// Given two accepted proposals, returns the proposal with the higher ballot. This is safe because if a value was
 /// chosen in a lower ballot, the proposer of the higher ballot must have adopted that same value.
 pub(super) fn may_be_chosen(one: Proposal, other: Proposal, flaw: Option<Flaw>) -> Proposal {
-    if flaw != Some(Flaw::ADOPTS_LOWEST_BALLOT) { one.max(other) } else { one.min(other) }
+    if flaw != Some(Flaw::AdoptsLowestBallot) { one.max(other) } else { one.min(other) }
 }
 
 /// Rules for acceptors.
@@ -108,14 +108,14 @@ impl Paxos {
     /// Returns whether `ballot` has already been promised. Each ballot has a single proposer, so a second `Prepare` for
     /// it must be a duplicate.
     pub(super) fn is_promised(&self, ballot: Ballot) -> bool {
-        self.promised == Some(ballot) && self.config.flaw != Some(Flaw::BALLOTS_NOT_UNIQUE)
+        self.promised == Some(ballot) && self.config.flaw != Some(Flaw::BallotsNotUnique)
     }
 
     /// If this acceptor has promised a ballot higher than `ballot`, returns the promised ballot. The acceptor must then
     /// reject `ballot`, because another proposer is relying on that promise.
     pub(super) fn conflicting_promise(&self, ballot: Ballot) -> Option<Ballot> {
         let higher = self.promised.filter(|promised| *promised > ballot);
-        higher.filter(|_| self.config.flaw != Some(Flaw::ACCEPTS_AGAINST_PROMISE))
+        higher.filter(|_| self.config.flaw != Some(Flaw::AcceptsAgainstPromise))
     }
 
     /// Accepts a proposal whose ballot is at least as high as the promised ballot, and updates the promised ballot to
@@ -123,9 +123,9 @@ impl Paxos {
     pub(super) fn accept(&mut self, proposal: Proposal) -> bool {
         let promised = self.promised.replace(proposal.ballot);
         match self.config.flaw {
-            Some(Flaw::ACCEPT_DOES_NOT_RAISE_PROMISE) => self.promised = promised,
+            Some(Flaw::AcceptDoesNotRaisePromise) => self.promised = promised,
             // Bug: the acceptor rejects the very ballot that it promised, so no proposer can succeed.
-            Some(Flaw::ACCEPTS_ONLY_ABOVE_PROMISE) if promised == self.promised => return false,
+            Some(Flaw::AcceptsOnlyAbovePromise) if promised == self.promised => return false,
             _ => {}
         }
         self.accepted = Some(proposal);
@@ -146,7 +146,7 @@ impl Paxos {
     ) {
         cx.reply(
             id,
-            if self.config.flaw != Some(Flaw::RETURNS_UNCHOSEN_VALUE) { chosen } else { proposed },
+            if self.config.flaw != Some(Flaw::ReturnsUnchosenValue) { chosen } else { proposed },
         );
     }
 }

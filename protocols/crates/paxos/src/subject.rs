@@ -8,7 +8,7 @@ use super::flaw::Flaw;
 use super::wire::{Message, Timer};
 use super::{
     AcceptorPromiseSafety, Agreement, ChosenValueStability, Config, LearnerTermination,
-    NodesByRole, OneValuePerBallot, Paxos, ReplyValidity, Request, Role, Value, names,
+    NodesByRole, OneValuePerBallot, Paxos, ReplyValidity, Request, Role, Value,
 };
 
 /// Lamport's single-decree Paxos.
@@ -48,11 +48,8 @@ impl Subject for PaxosSubject {
     /// are not, because their IDs break ties between ballots. With certain flaws enabled, no nodes are interchangeable,
     /// because those flaws attribute a reply to the lowest-numbered acceptor that has not been counted yet.
     fn alike(cluster: &Cluster<Config>, one: NodeId, other: NodeId) -> bool {
-        const BY_NAME: [Flaw; 3] = [
-            Flaw::DUPLICATE_PROMISES_COUNTED,
-            Flaw::REPLY_SENDERS_NOT_CHECKED,
-            Flaw::IGNORES_BALLOT_ZERO,
-        ];
+        const BY_NAME: [Flaw; 3] =
+            [Flaw::DuplicatePromisesCounted, Flaw::ReplySendersNotChecked, Flaw::IgnoresBallotZero];
         let (one, other) = (cluster.config(one), cluster.config(other));
         one == other
             && !one.roles.contains(&Role::Proposer)
@@ -62,10 +59,10 @@ impl Subject for PaxosSubject {
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             let model = model
-                .times_out_after(config.timeout().shortest())
-                .waits_for(config.timeout().longest())
+                .times_out_after(config.timeout.shortest())
+                .waits_for(config.timeout.longest())
                 .waits_for(config.back_off.longest())
-                .settles_within(5, config.learner_timeout().longest());
+                .settles_within(5, config.learner_timeout.longest());
             // If the nodes have different roles, a minority of them may include a majority of the acceptors.
             let is_uniform = config.roles == cluster.config(NodeId(0)).roles;
             if is_uniform { model } else { model.survives(PermanentCrashTolerance::None) }
@@ -100,10 +97,10 @@ const OPERATIONS: OperationsOf<PaxosSubject> = OperationTable {
 const POINTS: &[CoveragePoint] = &[
     point("learned", "a node learned the chosen value"),
     point(
-        names::OTHER_VALUE_RETURNED,
+        "other_value_returned",
         "a request returned a value other than the one that the client had proposed",
     ),
-    point(names::PROPOSER_PREEMPTED, "a proposer learned of a ballot higher than its own"),
+    point("proposer_preempted", "a proposer learned of a ballot higher than its own"),
     point("same_round", "an acceptor promised a second ballot with the same round number"),
     point("adopted", "a proposer adopted another proposer's value"),
     point(
@@ -116,10 +113,10 @@ const POINTS: &[CoveragePoint] = &[
          submitted one",
     ),
     point(
-        names::HALF_OF_PROMISES_RECEIVED,
+        "half_of_promises_received",
         "a proposer received promises from exactly half of the acceptors",
     ),
-    point(names::DUPLICATE_PROMISE, "a proposer received a duplicate promise"),
+    point("duplicate_promise", "a proposer received a duplicate promise"),
     point("stale_promise", "a proposer received a promise for an earlier ballot"),
     point(
         "accept_refused",

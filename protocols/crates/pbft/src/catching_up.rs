@@ -4,7 +4,6 @@ use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
-use super::names;
 use super::statements::Certificate;
 use super::wire::{Message, ReplicaStatus, Timer};
 
@@ -13,7 +12,7 @@ impl<M: StateMachine> Pbft<M> {
         let (executed, stable) = (self.state.executed(), self.stable.sequence());
         let status = ReplicaStatus { view: self.view, entered: self.entered, executed, stable };
         cx.broadcast(Message::Status(status));
-        cx.set_timer(Timer::Status, self.config.status_interval());
+        cx.set_timer(Timer::Status, self.config.status_interval);
     }
 
     pub(super) fn on_status(
@@ -80,7 +79,7 @@ impl<M: StateMachine> Pbft<M> {
         if !self.is_committed(&certificate) {
             return cx.reached("proof_refused");
         }
-        cx.reached(names::COMMIT_CERTIFICATE_RECEIVED);
+        cx.reached("commit_certificate_received");
         self.slots.entry(about.sequence).or_default().committed.get_or_insert(certificate);
         self.execute(cx);
     }

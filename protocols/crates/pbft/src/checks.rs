@@ -76,7 +76,6 @@ impl<M: StateMachine> Invariant<Pbft<M>> for Agreement {
 
 /// `executes_in_order`: each replica executes the sequence numbers in order, and each only once.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("in_order")]
 pub struct InOrderExecution(ExecutionCursor);
 
 impl<M: StateMachine> Invariant<Pbft<M>> for InOrderExecution {
@@ -111,7 +110,6 @@ impl<M: StateMachine> Invariant<Pbft<M>> for InOrderExecution {
 /// The checker treats a replica's `Commit` message as evidence that the replica has prepared the batch (PBFT paper,
 /// §4.2).
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("one_certificate")]
 pub struct UniquePreparedBatch {
     prepared: SortedMap<(View, SequenceNumber), (NodeId, Digest)>,
 }
@@ -139,7 +137,6 @@ impl<M: StateMachine> Invariant<Pbft<M>> for UniquePreparedBatch {
 
 /// `no_conflicting_proposals`: no honest primary proposes two batches for the same view and sequence number.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("one_proposal")]
 pub struct NoEquivocation {
     proposed: SortedMap<(View, SequenceNumber), Digest>,
 }
@@ -165,7 +162,6 @@ impl<M: StateMachine> Invariant<Pbft<M>> for NoEquivocation {
 ///
 /// The PBFT paper describes the limit on voting in §4.2, and garbage collection in §4.3.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("water_marks")]
 pub struct VotesWithinWatermarks;
 
 impl<M: StateMachine> Invariant<Pbft<M>> for VotesWithinWatermarks {
@@ -203,7 +199,6 @@ impl<M: StateMachine> Invariant<Pbft<M>> for VotesWithinWatermarks {
 /// The timeout may only keep growing while the requests that the backup is waiting for remain unexecuted (PBFT paper,
 /// §4.5.2). If it were never reset, recovery would take longer after every fault.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("patience_returns")]
 pub struct TimeoutResetCheck(LastObservedValues<(View, Option<AwaitedEvent>)>);
 
 impl<M: StateMachine> Invariant<Pbft<M>> for TimeoutResetCheck {
@@ -222,13 +217,12 @@ impl<M: StateMachine> Invariant<Pbft<M>> for TimeoutResetCheck {
             _ => None,
         });
         match given
-            .filter(|given| state.state.is_past(id) && *given > state.config.view_change_timeout())
+            .filter(|given| state.state.is_past(id) && *given > state.config.view_change_timeout)
         {
             Some(given) => Err(format!(
                 "after {id} was executed, {} used a view-change timeout of {given} \
                  instead of resetting it to {}",
-                step.node,
-                state.config.view_change_timeout()
+                step.node, state.config.view_change_timeout
             )),
             None => Ok(()),
         }
@@ -240,7 +234,6 @@ impl<M: StateMachine> Invariant<Pbft<M>> for TimeoutResetCheck {
 ///
 /// Without the timer, the backup would never detect a faulty primary (PBFT paper, §4.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("requests_are_timed")]
 pub(super) struct ViewChangeTimerCheck;
 
 impl<M: StateMachine> Invariant<Pbft<M>> for ViewChangeTimerCheck {
@@ -263,7 +256,6 @@ impl<M: StateMachine> Invariant<Pbft<M>> for ViewChangeTimerCheck {
 /// If a replica voted in a view that it had already left, it could help to prepare a batch that is missing from its
 /// view-change message (PBFT paper, §4.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("votes_in_its_view")]
 pub(super) struct NoStaleViewVotes;
 
 impl<M: StateMachine> Invariant<Pbft<M>> for NoStaleViewVotes {
@@ -283,7 +275,6 @@ impl<M: StateMachine> Invariant<Pbft<M>> for NoStaleViewVotes {
 /// To find out what would survive a restart, the checker keeps a second copy of each replica, and restores that copy
 /// from the records that the replica writes to disk.
 #[derive(Clone, Default, Hash, Described)]
-#[former_name("promises_are_durable")]
 pub(super) struct VoteDurability<M: StateMachine>(Vec<Option<(u32, Pbft<M>)>>);
 
 impl<M: StateMachine> Invariant<Pbft<M>> for VoteDurability<M> {
@@ -390,7 +381,7 @@ mod tests {
         let first = executes(node(1), 1, &batch_of(1));
         assert_eq!(check.observe(&step(1, &first, &[])), Ok(()));
         assert_eq!(check.observe(&step(1, &executes(first, 2, &batch_of(2)), &[])), Ok(()));
-        let early = executes(flawed(2, Flaw::EXECUTES_OUT_OF_ORDER), 2, &batch_of(2));
+        let early = executes(flawed(2, Flaw::ExecutesOutOfOrder), 2, &batch_of(2));
         let error = check.observe(&step(2, &early, &[])).expect_err("1 is missing");
         assert_eq!(error, "n2 executed sequence number 2 when 1 was next");
     }

@@ -12,9 +12,9 @@ use super::{AuthenticationScheme, Flaw};
 pub struct Config {
     /// The view-change timeout: how long a backup waits for a request to be executed, or for a new view to start,
     /// before it requests the next view. It doubles with each consecutive timeout (§4.5.2).
-    pub patience: Duration,
+    pub view_change_timeout: Duration,
     /// The interval between status messages, which let peers detect what this node has missed.
-    pub status: Duration,
+    pub status_interval: Duration,
     /// The maximum number of requests in a batch.
     pub max_batch: NonZeroUsize,
     /// The maximum number of batches that the primary has proposed but not yet executed. Further requests are queued
@@ -31,8 +31,8 @@ pub struct Config {
 impl Default for Config {
     fn default() -> Self {
         Self {
-            patience: Duration::from_millis(400),
-            status: Duration::from_millis(100),
+            view_change_timeout: Duration::from_millis(400),
+            status_interval: Duration::from_millis(100),
             max_batch: const { NonZeroUsize::new(64).expect("64 is not zero") },
             max_in_flight: const { NonZeroU64::new(8).expect("8 is not zero") },
             checkpoint_after: const { NonZeroU64::new(16).expect("16 is not zero") },

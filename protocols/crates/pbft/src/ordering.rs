@@ -6,7 +6,6 @@ use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
 use super::authenticator::SignedStatement;
-use super::names;
 use super::statements::{Batch, Certificate, Phase, Proposal, Request, SequenceNumber, Vote};
 use super::wire::{Message, Record, Reply};
 
@@ -32,7 +31,7 @@ impl<C> Default for LogSlot<C> {
 impl<M: StateMachine> Pbft<M> {
     pub(super) fn serve(&mut self, cx: &mut Context<Self>, id: RequestId, command: M::Command) {
         if let Some(output) = self.state.output(id).filter(|_| self.recognises_retries()) {
-            cx.reached(names::DUPLICATE_REQUEST_ANSWERED);
+            cx.reached("duplicate_request_answered");
             return cx.reply(id, Reply { view: self.view, output: output.clone() });
         }
         let request = Request::from_client(id, command);
@@ -126,7 +125,7 @@ impl<M: StateMachine> Pbft<M> {
         }
         let known = self.slots.get(&vote.sequence).and_then(|slot| slot.proposal.as_ref());
         match known.map(|known| *known.vote).filter(|known| known.view == vote.view) {
-            Some(known) if known != vote => cx.reached(names::CONFLICTING_PROPOSALS),
+            Some(known) if known != vote => cx.reached("conflicting_proposals"),
             Some(_) => {}
             None => {
                 // Persist the proposal before accepting it. Otherwise, after a crash, the replica could prepare a
@@ -220,7 +219,7 @@ impl<M: StateMachine> Pbft<M> {
                 slot.build_certificate(proposal, Phase::Commit, |node| voters.contains(node));
             self.slots.entry(about.sequence).or_default().committed = Some(certificate);
             if about.sequence > self.state.executed().next() {
-                cx.reached(names::COMMITTED_OUT_OF_ORDER);
+                cx.reached("committed_out_of_order");
             }
             self.execute(cx);
         }
@@ -301,10 +300,10 @@ mod tests {
         deliver(&mut correct, pre_prepare(0, 1, &batch));
         assert!(deliver(&mut correct, other_vote()).is_empty());
         assert!(deliver(&mut correct, primary_vote()).is_empty());
-        let mut with_flaw = flawed(1, Flaw::VOTES_NOT_PER_DIGEST);
+        let mut with_flaw = flawed(1, Flaw::VotesNotPerDigest);
         deliver(&mut with_flaw, pre_prepare(0, 1, &batch));
         assert_eq!(deliver(&mut with_flaw, other_vote())[0], "write Prepared");
-        let mut with_flaw = flawed(1, Flaw::PRIMARY_COUNTS_AS_PREPARER);
+        let mut with_flaw = flawed(1, Flaw::PrimaryCountsAsPreparer);
         let effects = deliver(&mut with_flaw, pre_prepare(0, 1, &batch));
         assert!(effects.contains(&"write Prepared".to_owned()), "no other node has seen it");
     }
@@ -313,7 +312,10 @@ mod tests {
     fn a_number_has_one_batch_in_a_view_and_lies_between_the_water_marks() {
         let mut node = node(1);
         deliver(&mut node, pre_prepare(0, 1, &batch_of(1)));
-        assert_eq!(deliver(&mut node, pre_prepare(0, 1, &batch_of(2))), ["reached two_proposals"]);
+        assert_eq!(
+            deliver(&mut node, pre_prepare(0, 1, &batch_of(2))),
+            ["reached conflicting_proposals"]
+        );
         let beyond = pre_prepare(0, 33, &batch_of(2));
         assert_eq!(deliver(&mut node, beyond), ["reached beyond_water_marks"]);
     }

@@ -19,7 +19,7 @@ impl<M: StateMachine> Pbft<M> {
     /// for the honest nodes to form a quorum on their own.
     pub(super) fn quorum(&self) -> usize {
         let quorum = quorum(self.nodes);
-        let is_fixed = self.config.flaw == Some(Flaw::QUORUM_2F_PLUS_1);
+        let is_fixed = self.config.flaw == Some(Flaw::Quorum2fPlus1);
         if is_fixed { 2 * tolerated(self.nodes) + 1 } else { quorum }
     }
 
@@ -27,7 +27,7 @@ impl<M: StateMachine> Pbft<M> {
     /// counts for another.
     pub(super) fn vote_matches(&self, vote: Vote, expected: Vote) -> bool {
         vote == expected
-            || self.config.flaw == Some(Flaw::VOTES_NOT_PER_DIGEST)
+            || self.config.flaw == Some(Flaw::VotesNotPerDigest)
                 && Vote { digest: expected.digest, ..vote } == expected
     }
 
@@ -35,7 +35,7 @@ impl<M: StateMachine> Pbft<M> {
     /// (§4.2).
     pub(super) fn backups(&self, mut preparers: NodeSet, primary: NodeId) -> NodeSet {
         preparers.remove(primary);
-        if self.config.flaw == Some(Flaw::PRIMARY_COUNTS_AS_PREPARER) {
+        if self.config.flaw == Some(Flaw::PrimaryCountsAsPreparer) {
             preparers.insert(primary);
         }
         preparers
@@ -45,21 +45,21 @@ impl<M: StateMachine> Pbft<M> {
     /// might not include any honest node that voted for the batch.
     pub(super) fn commit_quorum(&self) -> usize {
         let quorum = self.quorum();
-        if self.config.flaw == Some(Flaw::COMMIT_QUORUM_2F) { quorum - 1 } else { quorum }
+        if self.config.flaw == Some(Flaw::CommitQuorum2f) { quorum - 1 } else { quorum }
     }
 
     /// Returns whether `sequence` is in the window that starts after `low`. Without this bound, a Byzantine primary
     /// could exhaust the sequence numbers and the replicas' memory (§4.2).
     pub(super) fn is_between(&self, low: SequenceNumber, sequence: SequenceNumber) -> bool {
         let is_between = low < sequence && sequence <= self.high_mark(low);
-        is_between || self.config.flaw == Some(Flaw::NO_WATER_MARKS)
+        is_between || self.config.flaw == Some(Flaw::NoWaterMarks)
     }
 }
 
 /// Returns whether signatures wrongly cover only the digest. They must cover the whole statement, or a vote could be
 /// reused for a different phase or sequence number.
 pub(super) fn signs_digest_only(flaw: Option<Flaw>) -> bool {
-    flaw == Some(Flaw::SIGNS_DIGEST_ONLY)
+    flaw == Some(Flaw::SignsDigestOnly)
 }
 
 /// Rules for ordering and executing batches.
@@ -67,7 +67,7 @@ impl<M: StateMachine> Pbft<M> {
     /// Persists a proposal before it is sent, so that the primary does not reuse its sequence number after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, proposal: &Proposal<M::Command>) {
-        if self.config.flaw != Some(Flaw::SEQUENCE_REUSE) {
+        if self.config.flaw != Some(Flaw::SequenceReuse) {
             cx.persist(Record::Accepted(proposal.clone()));
         }
     }
@@ -76,7 +76,7 @@ impl<M: StateMachine> Pbft<M> {
     /// and answers a retry with the cached reply instead of executing it again. Clients have to retry because they
     /// cannot tell a lost reply from a lost request (§4.1).
     pub(super) fn recognises_retries(&self) -> bool {
-        self.config.flaw != Some(Flaw::RETRY_NOT_DEDUPLICATED)
+        self.config.flaw != Some(Flaw::RetryNotDeduplicated)
     }
 
     /// Returns the next batch to execute, if it is committed. All replicas must execute batches in sequence order.
@@ -86,7 +86,7 @@ impl<M: StateMachine> Pbft<M> {
             let certificate = self.slots.get(&sequence)?.committed.as_ref()?;
             Some((sequence, Rc::clone(certificate)))
         };
-        if self.config.flaw != Some(Flaw::EXECUTES_OUT_OF_ORDER) {
+        if self.config.flaw != Some(Flaw::ExecutesOutOfOrder) {
             return committed(next);
         }
         self.slots.range(next..).find_map(|(&sequence, _)| committed(sequence))
@@ -98,14 +98,14 @@ impl<M: StateMachine> Pbft<M> {
     /// Returns whether this replica is the primary of a view that has started.
     pub(super) fn is_primary(&self) -> bool {
         let view =
-            if self.config.flaw != Some(Flaw::PRIMARY_NEVER_ROTATES) { self.view } else { View(0) };
+            if self.config.flaw != Some(Flaw::PrimaryNeverRotates) { self.view } else { View(0) };
         self.entered && view.primary(self.nodes) == self.me
     }
 
     /// Returns whether the replica runs a timer while it has pending requests. This timer is how it detects that the
     /// primary has crashed.
     pub(super) fn times_requests(&self) -> bool {
-        self.entered && self.config.flaw != Some(Flaw::NO_VIEW_CHANGE_TIMER)
+        self.entered && self.config.flaw != Some(Flaw::NoViewChangeTimer)
     }
 
     /// Called when a message arrives from `from`. Does nothing unless the `any_message_resets_timeout` flaw is enabled.
@@ -114,7 +114,7 @@ impl<M: StateMachine> Pbft<M> {
     /// without serving any requests. Only executing a request counts as progress (§4.5.2).
     #[track_caller]
     pub(super) fn note_sender(&mut self, cx: &mut Context<Self>, from: NodeId) {
-        if self.config.flaw == Some(Flaw::ANY_MESSAGE_RESETS_TIMEOUT)
+        if self.config.flaw == Some(Flaw::AnyMessageResetsTimeout)
             && from == self.view.primary(self.nodes)
             && let Some(awaited) = self.awaited.take()
         {
@@ -125,7 +125,7 @@ impl<M: StateMachine> Pbft<M> {
     /// Returns the count of consecutive timeouts after a request has been executed, which must be zero. The view-change
     /// timeout grows with this count, so without the reset, each fault would make recovery from the next fault slower.
     pub(super) fn timeouts_after_execution(&self) -> u32 {
-        if self.config.flaw != Some(Flaw::TIMEOUT_NEVER_RESETS) { 0 } else { self.timeouts }
+        if self.config.flaw != Some(Flaw::TimeoutNeverResets) { 0 } else { self.timeouts }
     }
 
     /// Returns the batches that some replica may already have executed, according to the certificates in `changes`. For
@@ -142,7 +142,7 @@ impl<M: StateMachine> Pbft<M> {
                 continue;
             };
             let known = latest.entry(about.sequence).or_insert((about.view, &certificate.batch));
-            let is_later = if self.config.flaw != Some(Flaw::OLDEST_CERTIFICATE_WINS) {
+            let is_later = if self.config.flaw != Some(Flaw::OldestCertificateWins) {
                 known.0 < about.view
             } else {
                 about.view < known.0
@@ -151,7 +151,7 @@ impl<M: StateMachine> Pbft<M> {
                 *known = (about.view, &certificate.batch);
             }
         }
-        if self.config.flaw == Some(Flaw::NEW_VIEW_IGNORES_CERTIFICATES) {
+        if self.config.flaw == Some(Flaw::NewViewIgnoresCertificates) {
             latest.clear();
         }
         latest

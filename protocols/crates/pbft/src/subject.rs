@@ -13,7 +13,7 @@ use super::statements::View;
 use super::wire::{MESSAGES, Timer};
 use super::{
     Agreement, Config, InOrderExecution, NoEquivocation, Pbft, PbftClient, TimeoutResetCheck,
-    UniquePreparedBatch, VotesWithinWatermarks, names, quorum, tolerated,
+    UniquePreparedBatch, VotesWithinWatermarks, quorum, tolerated,
 };
 
 /// A key-value store, replicated by practical Byzantine fault tolerance.
@@ -45,7 +45,7 @@ impl Subject for PbftSubject {
         .with(&[FaultClass::Byzantine, FaultClass::ClockJumps])
         .cluster_sizes(&[4, 5, 6, 7])
         .varies(&[
-            ("patience", &["200ms", "400ms"]),
+            ("view_change_timeout", &["200ms", "400ms"]),
             ("max_batch", &["1", "64"]),
             ("max_in_flight", &["1", "8"]),
             ("checkpoint_after", &["2", "16"]),
@@ -73,7 +73,7 @@ impl Subject for PbftSubject {
             u32::try_from(Self::quorum(cluster)).expect("a quorum is a part of the cluster");
         let model = Self::FAULT_MODEL.needs(RequiredNodes::AtLeast(quorum));
         cluster.configs().iter().fold(model, |model, config| {
-            model.waits_for(config.view_change_timeout()).waits_for(config.status_interval())
+            model.waits_for(config.view_change_timeout).waits_for(config.status_interval)
         })
     }
 
@@ -107,35 +107,32 @@ const OUTVOTED: &str =
 
 const POINTS: &[CoveragePoint] = &[
     point(
-        names::DUPLICATE_REQUEST_ANSWERED,
+        "duplicate_request_answered",
         "a replica answered a retried request with the reply cached in the client's session",
     ),
     point("window_full", "a primary had no sequence number left between the water marks"),
     point("beyond_water_marks", "a backup refused a sequence number beyond its water marks"),
     point(
-        names::CONFLICTING_PROPOSALS,
+        "conflicting_proposals",
         "a backup received two batches for one sequence number in one view",
     ),
     point("checkpoint_stable", "a checkpoint became stable: a quorum vouched for it"),
     point(
-        names::COMMITTED_OUT_OF_ORDER,
+        "committed_out_of_order",
         "a batch was committed before a batch with a lower sequence number",
     ),
     point("proof_refused", "a replica rejected a certificate whose commits had no valid proof"),
-    point(names::COMMIT_CERTIFICATE_RECEIVED, "a lagging replica received a commit certificate"),
+    point("commit_certificate_received", "a lagging replica received a commit certificate"),
     point("state_transferred", "a replica adopted another replica's checkpoint"),
-    point(names::PRIMARY_TIMED_OUT, "a backup timed out waiting for the primary"),
+    point("primary_timed_out", "a backup timed out waiting for the primary"),
     point(
         "joined_view_change",
         "a replica joined a view change because f + 1 other replicas had requested it",
     ),
-    point(names::INVALID_VIEW_CHANGE, "a replica rejected a view change with an invalid proof"),
+    point("invalid_view_change", "a replica rejected a view change with an invalid proof"),
     point("new_view", "a replica entered a new view"),
     point("new_view_refused", "a replica rejected a new view with invalid proofs or proposals"),
-    point(
-        names::BATCH_REPROPOSED,
-        "a new view proposed a batch that was prepared in an earlier view",
-    ),
+    point("batch_reproposed", "a new view proposed a batch that was prepared in an earlier view"),
 ];
 
 const PROPERTIES: &[Property<PbftSubject>] = &[

@@ -5,7 +5,6 @@ use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
 use super::authenticator::SignedStatement;
-use super::names;
 use super::statements::{Batch, NewView, Phase, Proposal, SequenceNumber, View, ViewChange, Vote};
 use super::wire::{Message, Record, Timer};
 
@@ -48,14 +47,14 @@ impl<M: StateMachine> Pbft<M> {
     pub(super) fn start_timer(&mut self, cx: &mut Context<Self>, awaited: AwaitedEvent) {
         if self.awaited.replace(awaited) != Some(awaited) {
             let times = 1 << self.timeouts.min(16);
-            let nanos = self.config.view_change_timeout().as_nanos().saturating_mul(times);
+            let nanos = self.config.view_change_timeout.as_nanos().saturating_mul(times);
             cx.set_timer(Timer::Patience, Duration::from_nanos(nanos));
         }
     }
 
     /// Handles expiry of the view-change timer by requesting the next view.
     pub(super) fn on_timeout(&mut self, cx: &mut Context<Self>) {
-        cx.reached(names::PRIMARY_TIMED_OUT);
+        cx.reached("primary_timed_out");
         self.awaited = None;
         // The timeout grows with this counter, so increment it only when this replica's own timer expires. Otherwise, a
         // replica that merely joins a view change could end up with a longer timeout than its peers.
@@ -95,7 +94,7 @@ impl<M: StateMachine> Pbft<M> {
             return;
         }
         if !self.is_valid_view_change(&change) {
-            return cx.reached(names::INVALID_VIEW_CHANGE);
+            return cx.reached("invalid_view_change");
         }
         self.changes.insert(author, change);
         self.count_view_changes(cx);
@@ -174,7 +173,7 @@ impl<M: StateMachine> Pbft<M> {
         // Vote even for batches that have already been executed here, because other replicas may still need them.
         for proposal in &new_view.proposals {
             if !proposal.batch.requests().is_empty() {
-                cx.reached(names::BATCH_REPROPOSED);
+                cx.reached("batch_reproposed");
             }
             if self.is_in_window(proposal.vote.sequence) {
                 self.accept(cx, proposal.clone());
@@ -250,6 +249,6 @@ mod tests {
         let prepared = vec![Rc::new(certificate)];
         let change = signed(2, ViewChange { view: View(1), stable: [].into(), prepared });
         let effects = deliver(&mut node(1), Message::ViewChange(Rc::new(change)));
-        assert_eq!(effects, ["reached unsound_view_change"]);
+        assert_eq!(effects, ["reached invalid_view_change"]);
     }
 }

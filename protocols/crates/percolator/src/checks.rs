@@ -7,7 +7,7 @@ use sim_protocol_parts::waiting::BlockedNodeTracker;
 use super::PercolatorNode;
 use super::wire::{Record, Reply, Timestamp, TransactionOutcome};
 
-/// `timestamps_grow`: the oracle hands out increasing timestamps.
+/// `monotonic_timestamps`: the oracle hands out increasing timestamps.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MonotonicTimestamps {
     latest: Timestamp,
@@ -39,7 +39,7 @@ fn settled<'a>(
     })
 }
 
-/// `one_fate`: no node commits a transaction that another node aborts.
+/// `atomic_commit`: no node commits a transaction that another node aborts.
 ///
 /// All nodes must record the same outcome for a transaction, including the commit timestamp.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -63,7 +63,7 @@ impl Invariant<PercolatorNode> for AtomicCommit {
     }
 }
 
-/// `locks_last`: a restarted node still holds every lock that it confirmed to a client.
+/// `locks_are_durable`: a restarted node still holds every lock that it confirmed to a client.
 ///
 /// A node no longer needs the lock once it knows the transaction's outcome.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -137,7 +137,7 @@ impl Invariant<PercolatorNode> for FirstCommitterWins {
     }
 }
 
-/// `unlocked`: eventually, no key is locked.
+/// `all_locks_released`: eventually, no key is locked.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualLockRelease {
     waiting: BlockedNodeTracker<Timestamp>,

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A known bug, switched on by a setting such as `config: { flaw: reads_past_locks }`.
+/// A known bug, switched on by a setting such as `config: { flaw: reads_ignore_locks }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "percolator/swarm")]
@@ -14,45 +14,45 @@ pub enum Flaw {
     /// A write conflicts only with transactions that started later, instead of all those that committed after its
     /// start.
     #[breaks(first_committer_wins, snapshot_isolation)]
-    #[flaw(trigger = "write_conflict", scenario = "percolator/busy")]
-    ComparesStarts,
+    #[flaw(trigger = "write_conflict", scenario = "percolator/contention_without_faults")]
+    ConflictsByStartTimestamp,
     /// A snapshot includes transactions that started before it was taken, even if they committed
     /// afterwards.
     #[breaks(snapshot_isolation)]
-    #[flaw(trigger = "read_the_past", scenario = "percolator/busy")]
-    VisibleByStart,
+    #[flaw(trigger = "old_version_read", scenario = "percolator/contention_without_faults")]
+    VisibilityByStartTimestamp,
     /// A read does not wait for locks, so it sees part of another transaction.
     #[breaks(snapshot_isolation)]
-    #[flaw(trigger = "read_waited", scenario = "percolator/busy")]
-    ReadsPastLocks,
+    #[flaw(trigger = "read_waited", scenario = "percolator/contention_without_faults")]
+    ReadsIgnoreLocks,
     /// Two transactions may lock the same key, and one overwrites the other.
     #[breaks(first_committer_wins, snapshot_isolation)]
-    #[flaw(trigger = "found_locked", scenario = "percolator/busy")]
-    LocksTwice,
+    #[flaw(trigger = "found_locked", scenario = "percolator/contention_without_faults")]
+    LocksNotExclusive,
     /// A node confirms locks before they are durable, so a crash loses part of a transaction.
-    #[breaks(locks_last, snapshot_isolation)]
-    #[flaw(trigger = "locks_kept", scenario = "percolator/crashes")]
+    #[breaks(locks_are_durable, snapshot_isolation)]
+    #[flaw(trigger = "restarted_with_locks", scenario = "percolator/crashes")]
     LockNotDurable,
     /// A node aborts the transaction of an unresponsive client, although another node may have
     /// committed it.
-    #[breaks(one_fate, snapshot_isolation)]
+    #[breaks(atomic_commit, snapshot_isolation)]
     #[flaw(trigger = "in_doubt", scenario = "percolator/lossy")]
-    UndoesWhenInDoubt,
+    UnilateralAbort,
     /// A node reports a transaction as aborted, but later allows it to acquire locks and commit.
-    #[breaks(one_fate, snapshot_isolation)]
-    #[flaw(trigger = "undone_unseen", scenario = "percolator/late")]
-    ForgetsWhatItUndid,
+    #[breaks(atomic_commit, snapshot_isolation)]
+    #[flaw(trigger = "unknown_transaction_queried", scenario = "percolator/delayed_messages")]
+    NoRollbackRecord,
     /// A late commit request is reported as successful, although the transaction has already been
     /// aborted.
-    #[breaks(one_fate, snapshot_isolation)]
-    #[flaw(trigger = "committed_too_late", scenario = "percolator/late")]
+    #[breaks(atomic_commit, snapshot_isolation)]
+    #[flaw(trigger = "committed_too_late", scenario = "percolator/delayed_messages")]
     CommitsWithoutLock,
     /// After a crash, the oracle hands out the same timestamps again.
-    #[breaks(timestamps_grow)]
-    #[flaw(trigger = "oracle_back", scenario = "percolator/crashes")]
+    #[breaks(monotonic_timestamps)]
+    #[flaw(trigger = "oracle_restarted", scenario = "percolator/crashes")]
     ReusesTimestamps,
     /// A read at a timestamp before the oldest retained version returns an empty list.
     #[breaks(snapshot_isolation)]
-    #[flaw(trigger = "past_forgotten", scenario = "percolator/late")]
-    ForgottenIsNothing,
+    #[flaw(trigger = "snapshot_too_old", scenario = "percolator/delayed_messages")]
+    ExpiredSnapshotReadsEmpty,
 }

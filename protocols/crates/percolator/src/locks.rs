@@ -47,7 +47,7 @@ impl PercolatorNode {
             return cx.reply(id, Reply::Conflict { start });
         }
         self.persist(cx, Record::Locked { start, lock: lock.clone() });
-        cx.set_timer(Timer::Doubt(start), self.config.patience);
+        cx.set_timer(Timer::Doubt(start), self.config.lock_ttl);
         self.locks.insert(start, lock);
         cx.reply(id, Reply::Prewritten { start });
     }
@@ -89,7 +89,7 @@ impl PercolatorNode {
         let Some(lock) = self.locks.get(&start) else { return };
         let primary_node = holder(lock.primary, self.nodes);
         if primary_node == self.me {
-            cx.reached("client_undone");
+            cx.reached("transaction_timed_out");
             return self.settle(cx, start, TransactionOutcome::Undone);
         }
         cx.reached("in_doubt");
@@ -103,7 +103,7 @@ impl PercolatorNode {
             return;
         }
         if !self.outcomes.contains_key(&start) {
-            cx.reached("undone_unseen");
+            cx.reached("unknown_transaction_queried");
             self.abort_unknown(cx, start);
         }
         let fate = self.outcomes.get(&start).copied().unwrap_or(TransactionOutcome::Undone);
@@ -140,7 +140,7 @@ impl PercolatorNode {
         if let (Some(lock), TransactionOutcome::Committed(end)) = (lock, fate) {
             for (key, list) in lock.values.0 {
                 let version = Version { start, end, list };
-                self.keys.entry(key).or_default().add(version, self.config.versions);
+                self.keys.entry(key).or_default().add(version, self.config.max_versions);
             }
         }
         self.outcomes.insert(start, fate);
@@ -205,8 +205,12 @@ mod tests {
         let mut node = node(0, None);
         node.deliver_request(1, prewrite(1, X, &[7]));
         assert!(query_outcome(&mut node, 1).is_empty(), "it may still commit");
-        let undone =
-            ["reached client_undone", "write Settled(@1, undone)", "flush", "cancel Doubt(@1)"];
+        let undone = [
+            "reached transaction_timed_out",
+            "write Settled(@1, undone)",
+            "flush",
+            "cancel Doubt(@1)",
+        ];
         assert_eq!(fire_lock_timer(&mut node, 1), undone);
         assert_eq!(query_outcome(&mut node, 1), ["-> n1 Became(@1, undone)"]);
         let late = ["reached committed_too_late", "=> c1#1 TooLate(@1)"];
@@ -225,7 +229,7 @@ mod tests {
         let settles = ["write Settled(@1, committed @3)", "flush", "cancel Doubt(@1)"];
         assert_eq!(node.deliver_message(0, became.clone()), settles);
         assert!(node.deliver_message(0, became).is_empty(), "a duplicate");
-        let mut flawed = super::super::testing::node(1, Some(Flaw::UndoesWhenInDoubt));
+        let mut flawed = super::super::testing::node(1, Some(Flaw::UnilateralAbort));
         flawed.deliver_request(1, prewrite(1, Y, &[7]));
         assert_eq!(fire_lock_timer(&mut flawed, 1)[1], "write Settled(@1, undone)");
     }
@@ -234,12 +238,12 @@ mod tests {
     fn a_transaction_that_was_reported_as_aborted_cannot_commit() {
         let undone = "-> n1 Became(@1, undone)";
         let mut correct = node(0, None);
-        let settles = ["reached undone_unseen", "write Settled(@1, undone)", "flush"];
+        let settles = ["reached unknown_transaction_queried", "write Settled(@1, undone)", "flush"];
         assert_eq!(query_outcome(&mut correct, 1)[..3], settles);
         let late = ["reached prewritten_too_late", "=> c1#1 Conflict(@1)"];
         assert_eq!(correct.deliver_request(1, prewrite(1, X, &[7])), late);
-        let mut flawed = node(0, Some(Flaw::ForgetsWhatItUndid));
-        assert_eq!(query_outcome(&mut flawed, 1), ["reached undone_unseen", undone]);
+        let mut flawed = node(0, Some(Flaw::NoRollbackRecord));
+        assert_eq!(query_outcome(&mut flawed, 1), ["reached unknown_transaction_queried", undone]);
         assert_eq!(flawed.deliver_request(1, prewrite(1, X, &[7])).len(), 4);
     }
 
@@ -253,7 +257,7 @@ mod tests {
             Record::Settled { start: one, fate: TransactionOutcome::Undone },
             Record::Locked { start: two, lock: lock(X) },
         ]);
-        assert_eq!(starts, ["reached locks_kept", "timer Doubt(@2) in 200ms"]);
+        assert_eq!(starts, ["reached restarted_with_locks", "timer Doubt(@2) in 200ms"]);
         assert_eq!(query_outcome(&mut restarted, 1), ["-> n1 Became(@1, undone)"]);
     }
 }

@@ -49,13 +49,13 @@ impl PercolatorNode {
     fn list_at(&self, cx: &mut Context<Self>, key: Key, at: Timestamp) -> Option<List> {
         let Some(versions) = self.keys.get(&key) else { return Some(List::default()) };
         if versions.latest().is_some_and(|latest| latest.end > at) {
-            cx.reached("read_the_past");
+            cx.reached("old_version_read");
         }
         match versions.latest_matching(|version| self.is_visible(version, at)) {
             VersionLookup::Visible(version) => Some(version.list.clone()),
             VersionLookup::Unwritten => Some(List::default()),
             VersionLookup::Forgotten => {
-                cx.reached("past_forgotten");
+                cx.reached("snapshot_too_old");
                 self.discarded_value()
             }
         }
@@ -88,10 +88,10 @@ mod tests {
 
     #[test]
     fn a_snapshot_includes_what_committed_before_it_and_not_what_only_began() {
-        let before = ["reached read_the_past", "=> c1#2 Found(x [] at @2)"];
+        let before = ["reached old_version_read", "=> c1#2 Found(x [] at @2)"];
         assert_eq!(reads(&mut written(None), 2, 2), before);
         assert_eq!(reads(&mut written(None), 2, 4), ["=> c1#2 Found(x [c1#7] at @4)"]);
-        let mut flawed = written(Some(Flaw::VisibleByStart));
+        let mut flawed = written(Some(Flaw::VisibilityByStartTimestamp));
         assert_eq!(reads(&mut flawed, 2, 2)[1], "=> c1#2 Found(x [c1#7] at @2)");
     }
 
@@ -107,7 +107,7 @@ mod tests {
         assert_eq!(reads(&mut node, 2, 6), ["reached read_waited"]);
         let answered = node.deliver_request(1, commit(5, 7));
         let before =
-            ["reached read_the_past", "=> c1#2 Found(x [c1#7] at @6)", "=> c1#1 Committed(@5)"];
+            ["reached old_version_read", "=> c1#2 Found(x [c1#7] at @6)", "=> c1#1 Committed(@5)"];
         assert_eq!(answered[3..], before);
     }
 
@@ -122,7 +122,7 @@ mod tests {
             node.deliver_request(1, commit(start, start + 1));
         }
         let effects = reads(&mut node, 2, 3);
-        assert_eq!(effects[1..], ["reached past_forgotten", "=> c1#2 Forgotten(@3)"]);
+        assert_eq!(effects[1..], ["reached snapshot_too_old", "=> c1#2 Forgotten(@3)"]);
         assert_eq!(reads(&mut node, 2, 4)[1], "=> c1#2 Found(x [c1#3] at @4)");
     }
 }

@@ -18,14 +18,14 @@ impl PercolatorNode {
     /// its keys. That transaction could still commit with a timestamp earlier than the snapshot.
     pub(super) fn must_wait(&self, read: &SnapshotRead) -> bool {
         let is_blocked = |key: &Key| self.lock_of(*key).is_some_and(|owner| owner <= read.at);
-        read.keys.iter().any(is_blocked) && self.config.flaw != Some(Flaw::ReadsPastLocks)
+        read.keys.iter().any(is_blocked) && self.config.flaw != Some(Flaw::ReadsIgnoreLocks)
     }
 
     /// Returns whether `version` is visible in the snapshot at timestamp `at`. This must use the writer's commit
     /// timestamp rather than its start timestamp, because a transaction that started before the snapshot could commit
     /// after the snapshot was read.
     pub(super) fn is_visible(&self, version: &Version, at: Timestamp) -> bool {
-        let since = if self.config.flaw != Some(Flaw::VisibleByStart) {
+        let since = if self.config.flaw != Some(Flaw::VisibilityByStartTimestamp) {
             version.end
         } else {
             version.start
@@ -36,7 +36,7 @@ impl PercolatorNode {
     /// Returns the result of reading a version that has been discarded. This must be `None` (unknown), because an empty
     /// list would claim that the key had never been written.
     pub(super) fn discarded_value(&self) -> Option<List> {
-        (self.config.flaw == Some(Flaw::ForgottenIsNothing)).then(List::default)
+        (self.config.flaw == Some(Flaw::ExpiredSnapshotReadsEmpty)).then(List::default)
     }
 
     /// Returns the timestamp that the timestamp oracle persists when it reserves a range of timestamps. It must be the
@@ -55,12 +55,12 @@ impl PercolatorNode {
     pub(super) fn has_conflict(&self, cx: &mut Context<Self>, key: Key, start: Timestamp) -> bool {
         if self.lock_of(key).is_some() {
             cx.reached("found_locked");
-            return self.config.flaw != Some(Flaw::LocksTwice);
+            return self.config.flaw != Some(Flaw::LocksNotExclusive);
         }
         let latest = self.keys.get(&key).and_then(|versions| versions.latest());
         let Some(latest) = latest.filter(|latest| latest.end > start) else { return false };
         cx.reached("write_conflict");
-        latest.start >= start || self.config.flaw != Some(Flaw::ComparesStarts)
+        latest.start >= start || self.config.flaw != Some(Flaw::ConflictsByStartTimestamp)
     }
 
     /// Makes a lock durable before confirming it to the client. This is necessary because the client commits as soon as
@@ -88,9 +88,9 @@ impl PercolatorNode {
         primary_node: NodeId,
         start: Timestamp,
     ) {
-        if self.config.flaw != Some(Flaw::UndoesWhenInDoubt) {
+        if self.config.flaw != Some(Flaw::UnilateralAbort) {
             cx.send(primary_node, Message::Inquire { start });
-            cx.set_timer(Timer::Doubt(start), self.config.patience);
+            cx.set_timer(Timer::Doubt(start), self.config.lock_ttl);
         } else {
             self.settle(cx, start, TransactionOutcome::Undone);
         }
@@ -100,7 +100,7 @@ impl PercolatorNode {
     /// the transaction cannot later lock its primary key and commit.
     #[track_caller]
     pub(super) fn abort_unknown(&mut self, cx: &mut Context<Self>, start: Timestamp) {
-        if self.config.flaw != Some(Flaw::ForgetsWhatItUndid) {
+        if self.config.flaw != Some(Flaw::NoRollbackRecord) {
             self.settle(cx, start, TransactionOutcome::Undone);
         }
     }

@@ -39,7 +39,7 @@ impl Subject for PercolatorSubject {
         // Each key is stored on only one node.
         .needs(RequiredNodes::All)
         .cluster_sizes(&[1, 2, 3, 4, 5])
-        .varies(&[("patience", &["50ms", "1s"]), ("versions", &["2", "20"])])
+        .varies(&[("lock_ttl", &["50ms", "1s"]), ("max_versions", &["2", "20"])])
         // Allow a long response time, because conflicts are not resolved fairly. With slow disks, the same transaction
         // can lose one conflict after another for more than 2 seconds.
         .answers_within(Duration::from_secs(5))
@@ -54,8 +54,8 @@ impl Subject for PercolatorSubject {
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             // A lock must last for two round trips, in which the client gets a commit timestamp and then commits.
-            let timeout = Duration::from_nanos(config.patience.as_nanos() / 2);
-            model.times_out_after(timeout).waits_for(config.patience)
+            let timeout = Duration::from_nanos(config.lock_ttl.as_nanos() / 2);
+            model.times_out_after(timeout).waits_for(config.lock_ttl)
         })
     }
 
@@ -76,8 +76,11 @@ const UNJUDGED: &[CoveragePoint] = &[
 
 const POINTS: &[CoveragePoint] = &[
     point("read_waited", "a read had to wait for a lock"),
-    point("read_the_past", "a read returned an older version, as of the start of its transaction"),
-    point("past_forgotten", "a read needed a version that had already been discarded"),
+    point(
+        "old_version_read",
+        "a read returned an older version, as of the start of its transaction",
+    ),
+    point("snapshot_too_old", "a read needed a version that had already been discarded"),
     point("found_locked", "a transaction tried to write a key that was locked"),
     point(
         "write_conflict",
@@ -85,11 +88,17 @@ const POINTS: &[CoveragePoint] = &[
     ),
     point("prewritten_too_late", "a transaction tried to lock keys after it was aborted"),
     point("committed_too_late", "a client tried to commit an aborted transaction"),
-    point("client_undone", "a transaction was aborted because its client did not commit in time"),
+    point(
+        "transaction_timed_out",
+        "a transaction was aborted because its client did not commit in time",
+    ),
     point("in_doubt", "a node asked another node for the outcome of a transaction"),
-    point("undone_unseen", "a node was queried about a transaction of which it had no record"),
-    point("locks_kept", "a node restarted after a crash with a lock on its disk"),
-    point("oracle_back", "the timestamp oracle restarted after a crash"),
+    point(
+        "unknown_transaction_queried",
+        "a node was queried about a transaction of which it had no record",
+    ),
+    point("restarted_with_locks", "a node restarted after a crash with a lock on its disk"),
+    point("oracle_restarted", "the timestamp oracle restarted after a crash"),
 ];
 
 const PROPERTIES: &[Property<PercolatorSubject>] = &[

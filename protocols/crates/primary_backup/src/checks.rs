@@ -35,7 +35,7 @@ impl<M: StateMachine> Invariant<PrimaryBackupNode<M>> for OnePrimaryPerView {
     }
 }
 
-/// `answered_is_kept`: each new primary has applied every request that was acknowledged to a
+/// `acknowledged_writes_durable`: each new primary has applied every request that was acknowledged to a
 /// client.
 ///
 /// This is checked whenever a server becomes primary or restarts as primary.
@@ -86,7 +86,7 @@ impl<M: StateMachine> Invariant<PrimaryBackupNode<M>> for NoLostWrites {
     }
 }
 
-/// `in_step`: the primary and backup of the latest view are running, have learned of that view, and
+/// `backup_in_sync`: the primary and backup of the latest view are running, have learned of that view, and
 /// have the same state.
 ///
 /// The primary must also know that the backup has caught up. Under load, the property holds only briefly, between a

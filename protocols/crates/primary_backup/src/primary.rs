@@ -58,7 +58,7 @@ impl<M: StateMachine> Server<M> {
             return cx.redirect(id, primary);
         }
         let output = if self.state.sessions().is_past(id) {
-            cx.reached("answered_again");
+            cx.reached("duplicate_request_answered");
             self.state.sessions().output(id).cloned()
         } else {
             let operation = Operation { id, command };
@@ -183,7 +183,10 @@ mod tests {
         let reads = node.deliver_request(2, GET);
         assert_eq!(reads[2], "-> n2 Forward(view 1, after 1, [c1#2 get x])");
         assert_eq!(node.deliver_message(2, ack(1, 2)), ["=> c1#2 1"]);
-        assert_eq!(node.deliver_request(2, GET), ["reached answered_again", "=> c1#2 1"]);
+        assert_eq!(
+            node.deliver_request(2, GET),
+            ["reached duplicate_request_answered", "=> c1#2 1"]
+        );
     }
 
     #[test]
@@ -225,9 +228,9 @@ mod tests {
 
     #[test]
     fn a_flawed_primary_replies_without_its_backup() {
-        let mut flawed = primary(Some(Flaw::AnswersAlone));
+        let mut flawed = primary(Some(Flaw::RepliesWithoutReplicating));
         assert_eq!(flawed.deliver_request(1, PUT)[2], "=> c1#1 done");
-        let mut flawed = primary(Some(Flaw::ReadsAlone));
+        let mut flawed = primary(Some(Flaw::ReadsWithoutBackup));
         assert_eq!(flawed.deliver_request(1, GET), ["=> c1#1 absent"]);
     }
 }

@@ -17,7 +17,7 @@ impl ViewService {
     /// Returns whether the backup may be promoted to primary. This is safe only once the primary has acknowledged the
     /// current view. Before that, the backup may not have received the primary's state.
     pub(super) fn may_promote_backup(&self) -> bool {
-        self.acknowledged || self.config.flaw == Some(Flaw::MovesOnUnacknowledged)
+        self.acknowledged || self.config.flaw == Some(Flaw::PromotesUninitialisedBackup)
     }
 }
 
@@ -32,7 +32,7 @@ impl<M: StateMachine> Server<M> {
         id: RequestId,
         command: M::Command,
     ) {
-        if self.config.flaw != Some(Flaw::ReadsAlone) {
+        if self.config.flaw != Some(Flaw::ReadsWithoutBackup) {
             return self.on_request(cx, id, command);
         }
         match self.state.machine().read(&command) {
@@ -44,7 +44,7 @@ impl<M: StateMachine> Server<M> {
     /// Returns the number of operations whose replies may be sent. An operation may be answered only once it would
     /// survive a failure of this server.
     pub(super) fn replyable_length(&self) -> u64 {
-        if self.config.flaw != Some(Flaw::AnswersAlone) {
+        if self.config.flaw != Some(Flaw::RepliesWithoutReplicating) {
             self.replicated_length()
         } else {
             self.state.length()
@@ -55,14 +55,14 @@ impl<M: StateMachine> Server<M> {
     /// has no backup.
     pub(super) fn is_replaceable(&self, primary: &PrimaryState<M>) -> bool {
         let is_replaceable = primary.is_backed_up() || self.view.backup.is_none();
-        is_replaceable || self.config.flaw == Some(Flaw::ReadyAtOnce)
+        is_replaceable || self.config.flaw == Some(Flaw::AcksViewBeforeTransfer)
     }
 
     /// Returns whether the backup has all operations, so that there is nothing to send.
     pub(super) fn is_up_to_date(&self, primary: &PrimaryState<M>) -> bool {
-        // With the `PromotesItself` bug enabled, the backup treats updates as heartbeats, so the primary must keep
-        // sending them even when they are empty.
-        primary.unacknowledged.is_empty() && self.config.flaw != Some(Flaw::PromotesItself)
+        // With the `BackupPromotesItself` bug enabled, the backup treats updates as heartbeats, so the primary must
+        // keep sending them even when they are empty.
+        primary.unacknowledged.is_empty() && self.config.flaw != Some(Flaw::BackupPromotesItself)
     }
 }
 
@@ -71,8 +71,8 @@ impl<M: StateMachine> Server<M> {
     /// Returns whether the server has received a message recently. A server that can send but not receive cannot do its
     /// job, so it must eventually stop pinging and be replaced.
     pub(super) fn is_receiving(&self, silence: u64) -> bool {
-        silence <= self.config.patience.as_nanos()
-            || self.config.flaw == Some(Flaw::DeafServerStays)
+        silence <= self.config.timeout.as_nanos()
+            || self.config.flaw == Some(Flaw::UnreachableServerNotReplaced)
     }
 
     /// Returns whether to install the state that the primary has transferred. A transfer that arrives late must not
@@ -99,17 +99,17 @@ impl<M: StateMachine> Server<M> {
         Message::Acknowledge { view, length: self.state.length() }
     }
 
-    /// Starts a timer to detect an unresponsive primary, but only if the `PromotesItself` bug is enabled. A correct
-    /// backup cannot tell a crash from a partition, so it leaves replacing the primary to the view service.
+    /// Starts a timer to detect an unresponsive primary, but only if the `BackupPromotesItself` bug is enabled. A
+    /// correct backup cannot tell a crash from a partition, so it leaves replacing the primary to the view service.
     #[track_caller]
     pub(super) fn watch(&self, cx: &mut Context<PrimaryBackupNode<M>>, primary: NodeId) {
-        if self.config.flaw == Some(Flaw::PromotesItself) {
-            cx.set_timer(Timer::Silence(primary), self.config.patience);
+        if self.config.flaw == Some(Flaw::BackupPromotesItself) {
+            cx.set_timer(Timer::Silence(primary), self.config.timeout);
         }
     }
 
     /// Takes over from an unresponsive primary without consulting the view service, which can result in two primaries.
-    /// This is called only if the `PromotesItself` bug is enabled.
+    /// This is called only if the `BackupPromotesItself` bug is enabled.
     #[track_caller]
     pub(super) fn on_silence(&mut self, cx: &mut Context<PrimaryBackupNode<M>>, primary: NodeId) {
         if self.is_backup() && self.view.primary == Some(primary) {

@@ -96,24 +96,24 @@ impl<M: StateMachine> Server<M> {
     /// sending regular pings, so that the view service will replace it.
     pub(super) fn on_ping_timer(&mut self, cx: &mut Context<PrimaryBackupNode<M>>) {
         self.silent = self.silent.saturating_add(1);
-        let silence = self.config.ping.as_nanos().saturating_mul(u64::from(self.silent));
-        let patience = self.config.patience.as_nanos();
+        let silence = self.config.ping_interval.as_nanos().saturating_mul(u64::from(self.silent));
+        let timeout = self.config.timeout.as_nanos();
         if self.is_receiving(silence) {
             return self.ping(cx);
         }
         cx.send(VIEW_SERVICE, Message::Ping { view: 0, ready: false });
-        if silence <= patience.saturating_mul(3) {
+        if silence <= timeout.saturating_mul(3) {
             return self.ping(cx);
         }
-        cx.reached("hears_no_one");
-        cx.set_timer(Timer::Ping, self.config.ping);
+        cx.reached("isolation_detected");
+        cx.set_timer(Timer::Ping, self.config.ping_interval);
     }
 
     /// Pings the view service.
     pub(super) fn ping(&self, cx: &mut Context<PrimaryBackupNode<M>>) {
         let ready = self.primary.as_ref().is_some_and(|primary| self.is_replaceable(primary));
         cx.send(VIEW_SERVICE, Message::Ping { view: self.view.number, ready });
-        cx.set_timer(Timer::Ping, self.config.ping);
+        cx.set_timer(Timer::Ping, self.config.ping_interval);
     }
 
     /// Adopts `view` if it is newer than the current one.
@@ -122,7 +122,7 @@ impl<M: StateMachine> Server<M> {
             return;
         }
         if self.is_backup() && view.primary == Some(self.me) {
-            cx.reached("took_over");
+            cx.reached("failover");
         }
         self.view = view;
         // Persist the view, so that this server still rejects messages from former primaries after it crashes and
@@ -157,7 +157,7 @@ impl<M: StateMachine> Server<M> {
         }
         let has_more = self.state_view == view && self.state.length() > state.length();
         if has_more {
-            cx.reached("late_state");
+            cx.reached("stale_state_transfer");
         }
         if self.should_install(has_more) {
             self.state_view = view;
@@ -247,7 +247,7 @@ mod tests {
             acknowledges
         );
         let late = node.deliver_message(2, Message::State { view: 1, state: Box::default() });
-        assert_eq!(late, ["reached late_state", acknowledges]);
+        assert_eq!(late, ["reached stale_state_transfer", acknowledges]);
     }
 
     #[test]
@@ -271,7 +271,7 @@ mod tests {
         for _ in 4..12 {
             assert_eq!(node.fire_timer(Timer::Ping), [asks, ping, timer]);
         }
-        assert_eq!(node.fire_timer(Timer::Ping), [asks, "reached hears_no_one", timer]);
+        assert_eq!(node.fire_timer(Timer::Ping), [asks, "reached isolation_detected", timer]);
         assert!(node.deliver_message(0, Message::View(view(1, 2, Some(1)))).is_empty());
         assert_eq!(node.fire_timer(Timer::Ping), [ping, timer]);
     }

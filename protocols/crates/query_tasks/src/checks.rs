@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::{ExecutionId, Message, Node, QueryResult, Record, RowRange, SumQuery, TaskAttempt};
 
-/// `outputs_exist`: the coordinator selects only task outputs that the exchange node has stored.
+/// `selected_outputs_exist`: the coordinator selects only task outputs that the exchange node has stored.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoMissingOutputs {
     stored: SortedMap<ExecutionId, SortedSet<TaskAttempt>>,
@@ -51,7 +51,7 @@ impl Invariant<Node> for NoMissingOutputs {
     }
 }
 
-/// `counted_once`: a result counts each row of its query exactly once.
+/// `rows_counted_once`: a result counts each row of its query exactly once.
 pub(super) struct ExactlyOnceChecker;
 
 impl HistoryChecker<SumQuery, QueryResult> for ExactlyOnceChecker {

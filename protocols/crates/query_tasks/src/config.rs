@@ -14,9 +14,9 @@ pub struct Config {
     /// The number of tasks per query.
     pub tasks: NonZeroU16,
     /// How long a worker takes to execute a task.
-    pub work: Duration,
+    pub task_duration: Duration,
     /// How long the coordinator waits for a task before retrying.
-    pub patience: Duration,
+    pub timeout: Duration,
     /// What to rerun when a task times out.
     pub retry: RetryPolicy,
     /// The known bug to switch on, if any.
@@ -35,9 +35,9 @@ pub enum RetryPolicy {
 
 impl Default for Config {
     fn default() -> Self {
-        let [work, patience] = [100, 300].map(Duration::from_millis);
+        let [task_duration, timeout] = [100, 300].map(Duration::from_millis);
         let tasks = NonZeroU16::new(8).expect("8 is not zero");
-        Self { tasks, work, patience, retry: RetryPolicy::Task, flaw: None }
+        Self { tasks, task_duration, timeout, retry: RetryPolicy::Task, flaw: None }
     }
 }
 

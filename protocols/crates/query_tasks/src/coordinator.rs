@@ -48,7 +48,7 @@ impl Coordinator {
 
     pub(super) fn on_start(&mut self, cx: &mut Cx) {
         if cx.now().as_nanos() > 0 {
-            cx.reached("coordinator_back");
+            cx.reached("coordinator_restarted");
         }
         self.latest = self.first_number(cx.now());
     }
@@ -144,13 +144,13 @@ impl Coordinator {
     /// Asks the exchange node, which stores the tasks' outputs, to add up the selected outputs. Also sets a timer to
     /// retry the request.
     pub(super) fn collect(&mut self, cx: &mut Cx, run: ExecutionId) {
-        let patience = self.config.patience;
+        let timeout = self.config.timeout;
         let Some(query) = self.open(run) else { return };
         let selected = (0..).zip(&query.tasks).filter_map(|(task, state)| {
             state.selected.map(|number| TaskAttempt { run, task, number })
         });
         cx.send(EXCHANGE, Message::Collect(run, selected.collect()));
-        cx.set_timer(Timer::Collect(run), patience);
+        cx.set_timer(Timer::Collect(run), timeout);
     }
 }
 
@@ -165,7 +165,7 @@ impl QueryState {
             let rows = RowRange::of_task(self.rows, task, config.tasks());
             cx.send(worker, Message::Execute(attempt, rows));
         }
-        cx.set_timer(Timer::Task(self.run, task), config.patience);
+        cx.set_timer(Timer::Task(self.run, task), config.timeout);
     }
 }
 

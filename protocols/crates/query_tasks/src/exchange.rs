@@ -30,7 +30,7 @@ impl ExchangeNode {
 
     pub(super) fn on_start(&self, cx: &mut Cx) {
         if !self.outputs.is_empty() {
-            cx.reached("exchange_back");
+            cx.reached("exchange_restarted");
         }
     }
 
@@ -82,7 +82,7 @@ mod tests {
             exchange.deliver_message(0, Message::Collect(run(1), selected.into()))
         };
         assert_eq!(adds(None), ["-> n0 Collected(c1:1, 15)"]);
-        assert_eq!(adds(Some(Flaw::CountsEveryAttempt)), ["-> n0 Collected(c1:1, 25)"]);
+        assert_eq!(adds(Some(Flaw::RetriedTaskCountedTwice)), ["-> n0 Collected(c1:1, 25)"]);
     }
 
     #[test]
@@ -94,7 +94,7 @@ mod tests {
         let mut exchange = node(1, None);
         assert_eq!(
             exchange.restart_from([Record::Output(attempt(0, 1), 10)]),
-            ["reached exchange_back"]
+            ["reached exchange_restarted"]
         );
         let collect = Message::Collect(run(1), [attempt(0, 1)].into());
         assert_eq!(exchange.deliver_message(0, collect.clone()), ["-> n0 Collected(c1:1, 10)"]);

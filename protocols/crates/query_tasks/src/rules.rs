@@ -14,15 +14,15 @@ impl Coordinator {
     /// Returns the initial value of the counter from which execution IDs are assigned. It must be higher than any value
     /// used before a crash, because the exchange node may still hold outputs with the old IDs.
     pub(super) fn first_number(&self, now: Time) -> u64 {
-        if self.config.flaw != Some(Flaw::BeginsAtOne) { now.as_nanos() } else { 0 }
+        if self.config.flaw != Some(Flaw::ReusesQueryIds) { now.as_nanos() } else { 0 }
     }
 
     /// Reruns a task that has timed out, because its worker may have crashed. The task cannot be skipped, since the
     /// query result must include all rows.
     #[track_caller]
     pub(super) fn retry(&mut self, cx: &mut Cx, run: ExecutionId, task: u32, has_others: bool) {
-        let omits_task = self.config.flaw == Some(Flaw::AnswersWithout) && has_others;
-        if !omits_task && self.config.flaw != Some(Flaw::WaitsForTheDead) {
+        let omits_task = self.config.flaw == Some(Flaw::OmitsStragglerRows) && has_others;
+        if !omits_task && self.config.flaw != Some(Flaw::FailedTaskNotRetried) {
             self.execute_again(cx, run, task);
         } else if omits_task {
             self.collect(cx, run);
@@ -33,7 +33,7 @@ impl Coordinator {
 /// Returns the round-robin index of the worker that should run a task. Each retry moves on to the next worker, in case
 /// the previous worker has crashed.
 pub(super) fn turn(task: u32, attempts: u32, flaw: Option<Flaw>) -> usize {
-    let turn = if flaw != Some(Flaw::AsksTheSame) { task + attempts } else { task };
+    let turn = if flaw != Some(Flaw::RetriesOnDeadWorker) { task + attempts } else { task };
     turn as usize
 }
 
@@ -62,7 +62,7 @@ impl ExchangeNode {
     /// Sums the outputs of the attempts in `selected`, or returns `None` if any of them is missing. Other attempts are
     /// ignored, so that a task that ran twice is not counted twice.
     pub(super) fn add(&self, run: ExecutionId, selected: &[TaskAttempt]) -> Option<u64> {
-        if self.flaw != Some(Flaw::CountsEveryAttempt) {
+        if self.flaw != Some(Flaw::RetriedTaskCountedTwice) {
             return selected.iter().map(|attempt| self.output(*attempt)).sum();
         }
         self.outputs.get(&run).map(|outputs| outputs.values().sum())

@@ -38,8 +38,8 @@ impl Subject for QueryTasksSubject {
         .cluster_sizes(&[3, 4, 5, 7])
         .survives(PermanentCrashTolerance::OneAfter(2))
         // Use a long task timeout and few tasks. Otherwise, retries overload the exchange node when its disk is slow.
-        .configured(&[("patience", "1s")])
-        .varies(&[("tasks", &["1", "4"]), ("work", &["10ms"])])
+        .configured(&[("timeout", "1s")])
+        .varies(&[("tasks", &["1", "4"]), ("task_duration", &["10ms"])])
         .answers_within(Duration::from_secs(10));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
@@ -55,8 +55,8 @@ impl Subject for QueryTasksSubject {
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             // A task needs several round trips, and queues behind the other tasks at the exchange.
-            let timeout = Duration::from_nanos(config.patience.as_nanos() / 4);
-            let model = model.times_out_after(timeout).waits_for(config.patience);
+            let timeout = Duration::from_nanos(config.timeout.as_nanos() / 4);
+            let model = model.times_out_after(timeout).waits_for(config.timeout);
             match config.retry {
                 RetryPolicy::Task => model,
                 // The coordinator has no failure detector, so every new execution assigns a task to the dead worker again.
@@ -88,16 +88,16 @@ const POINTS: &[CoveragePoint] = &[
     point("retried", "a worker stopped responding, and its task was executed again"),
     point("executed_twice", "two workers executed the same task"),
     point(
-        "exchange_back",
+        "exchange_restarted",
         "the exchange node restarted while it was storing task outputs for a query",
     ),
-    point("coordinator_back", "the coordinator restarted and lost its queries"),
+    point("coordinator_restarted", "the coordinator restarted and lost its queries"),
 ];
 
 const PROPERTIES: &[Property<QueryTasksSubject>] = &[
     Property::invariant::<NoMissingOutputs>(),
     Property::of_the_history(
-        "counted_once",
+        "rows_counted_once",
         "a result counts each row of its query exactly once",
         || Box::new(ExactlyOnceChecker),
     ),

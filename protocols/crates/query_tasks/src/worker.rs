@@ -12,7 +12,7 @@ impl Worker {
     pub(super) fn on_message(&self, cx: &mut Cx, message: Message) {
         match message {
             Message::Execute(attempt, rows) => {
-                cx.set_timer(Timer::Work(attempt, rows), self.config.work);
+                cx.set_timer(Timer::Work(attempt, rows), self.config.task_duration);
             }
             Message::Stored(attempt) => self.report(cx, attempt, true),
             _ => {}

@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Message, Record, Version, VersionedValue};
 use super::{Config, QuorumStore};
 
-/// `answered_is_held`: a write quorum of replicas has each acknowledged write, or a newer one, on
+/// `acknowledged_writes_on_quorum`: a write quorum of replicas has each acknowledged write, or a newer one, on
 /// disk.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct WriteQuorumDurability {
@@ -86,7 +86,7 @@ impl Invariant<QuorumStore> for WriteQuorumDurability {
     }
 }
 
-/// `answers_never_regress`: a request never returns a version older than one that was returned
+/// `no_stale_versions_returned`: a request never returns a version older than one that was returned
 /// before the request began.
 ///
 /// This implies that ordering operations by version gives a valid linearization (Lynch 1996, Lemma 13.16).

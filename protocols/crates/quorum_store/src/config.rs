@@ -11,13 +11,13 @@ use super::Flaw;
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
     /// The consistency level.
-    pub level: ConsistencyLevel,
+    pub consistency: ConsistencyLevel,
     /// The size of a read quorum. By default a majority, or more if that is needed to overlap with
     /// each write quorum.
-    pub read: Option<NonZeroUsize>,
+    pub read_quorum: Option<NonZeroUsize>,
     /// The size of a write quorum. By default a majority, or more if that is needed to overlap with
     /// each read quorum.
-    pub write: Option<NonZeroUsize>,
+    pub write_quorum: Option<NonZeroUsize>,
     /// How often a node sends all of its copies to a random peer.
     pub anti_entropy: Duration,
     /// The known bug to enable on this node, if any.
@@ -27,7 +27,13 @@ pub struct Config {
 impl Default for Config {
     fn default() -> Self {
         let anti_entropy = Duration::from_millis(100);
-        Self { level: ConsistencyLevel::Strong, read: None, write: None, anti_entropy, flaw: None }
+        Self {
+            consistency: ConsistencyLevel::Strong,
+            read_quorum: None,
+            write_quorum: None,
+            anti_entropy,
+            flaw: None,
+        }
     }
 }
 
@@ -56,14 +62,15 @@ impl Config {
     /// Returns the quorum sizes for a cluster of `nodes` nodes.
     ///
     /// Reads are linearizable only if every read quorum overlaps every write quorum (Gifford 1979, §2). The returned
-    /// sizes ensure this overlap, unless the configuration sets both `read` and `write` explicitly.
+    /// sizes ensure this overlap, unless the configuration sets both `read_quorum` and `write_quorum` explicitly.
     #[must_use]
     pub fn quorums(&self, nodes: usize) -> QuorumSizes {
-        if self.level == ConsistencyLevel::Weak {
+        if self.consistency == ConsistencyLevel::Weak {
             return QuorumSizes { read: 1, write: 1 };
         }
         let majority = nodes / 2 + 1;
-        let [read, write] = [self.read, self.write].map(|size| Some(size?.get().min(nodes)));
+        let [read, write] =
+            [self.read_quorum, self.write_quorum].map(|size| Some(size?.get().min(nodes)));
         let overlapping =
             |other: Option<usize>| majority.max(nodes + 1 - other.unwrap_or(majority));
         QuorumSizes {
@@ -82,7 +89,9 @@ mod tests {
         for nodes in 1..=7 {
             for (read, write) in (0..=8).flat_map(|read| (0..=8).map(move |write| (read, write))) {
                 let [read, write] = [read, write].map(NonZeroUsize::new);
-                let quorums = Config { read, write, ..Config::default() }.quorums(nodes);
+                let quorums =
+                    Config { read_quorum: read, write_quorum: write, ..Config::default() }
+                        .quorums(nodes);
                 for (written, used) in [(read, quorums.read), (write, quorums.write)] {
                     assert!(written.is_none_or(|size| used == size.get().min(nodes)));
                 }
@@ -96,7 +105,7 @@ mod tests {
     #[test]
     fn a_majority_of_four_is_three_and_the_weak_level_needs_one_node() {
         assert_eq!(Config::default().quorums(4), QuorumSizes { read: 3, write: 3 });
-        let weak = Config { level: ConsistencyLevel::Weak, ..Config::default() };
+        let weak = Config { consistency: ConsistencyLevel::Weak, ..Config::default() };
         assert_eq!(weak.quorums(4), QuorumSizes { read: 1, write: 1 });
     }
 }

@@ -87,11 +87,11 @@ impl QuorumStore {
     fn resume(&mut self, cx: &mut Context<Self>, id: RequestId) {
         match self.operations.get(&id.client).map(|operation| operation.phase) {
             Some(RequestPhase::Propagate) => {
-                cx.reached("told_again");
+                cx.reached("retry_before_quorum");
                 self.keep_trying(cx, id);
             }
             Some(RequestPhase::Done) => {
-                cx.reached("answered_again");
+                cx.reached("duplicate_request_answered");
                 self.answer(cx, id);
             }
             _ => self.query(cx, id),
@@ -123,7 +123,7 @@ impl QuorumStore {
             return;
         };
         if operation.id != id {
-            cx.reached("late_answer");
+            cx.reached("stale_reply");
         }
         if !operation.is_answered_by(id, key, self.config.flaw) {
             return;
@@ -201,7 +201,7 @@ impl QuorumStore {
         };
         let Some(operation) = operation.filter(is_awaited) else { return };
         if !operation.count(cx, from, self.config.flaw) {
-            cx.reached("copied_ack");
+            cx.reached("duplicate_ack");
         }
         if operation.holders.len() >= self.quorums.write {
             self.answer(cx, id);
@@ -255,7 +255,10 @@ mod tests {
         assert!(written(&mut node, 2, 1, stored(3, 0, 1).version).is_empty(), "another write");
         assert_eq!(written(&mut node, 2, 1, version), ["=> c1#1 done"]);
         assert!(written(&mut node, 1, 1, version).is_empty(), "the client has its reply");
-        assert_eq!(node.deliver_request(1, PUT), ["reached answered_again", "=> c1#1 done"]);
+        assert_eq!(
+            node.deliver_request(1, PUT),
+            ["reached duplicate_request_answered", "=> c1#1 done"]
+        );
     }
 
     #[test]
@@ -266,7 +269,7 @@ mod tests {
         reader.deliver_request(2, GET);
         assert_eq!(
             deliver_value(&mut reader, 1, 1, VersionedValue::NOTHING),
-            ["reached late_answer"]
+            ["reached stale_reply"]
         );
         // The coordinator does not have this version yet. Once it stores the version, two nodes have it, which is a
         // quorum.
@@ -290,7 +293,7 @@ mod tests {
         let mut restarted = node(0, None);
         let chosen_for = Some(request(5));
         restarted.restart_from([Record { key: X, stored: stored(4, 0, 1), chosen_for }]);
-        let again = ["reached told_again", "-> {n1, n2} Write(c1#5, x = 1 (4/n0))"];
+        let again = ["reached retry_before_quorum", "-> {n1, n2} Write(c1#5, x = 1 (4/n0))"];
         assert_eq!(restarted.deliver_request(5, PUT), again);
         assert!(
             restarted.deliver_request(4, PUT).is_empty(),
@@ -319,8 +322,8 @@ mod tests {
         let sent_again = "-> {n1, n2} Write(c1#1, x = 1 (3/n0))".to_owned();
         assert_eq!(retries(None), (sent_again, Some(1)));
         let refused = "=> c1#1 ask another".to_owned();
-        assert_eq!(retries(Some(Flaw::DoubtIsFailure)), (refused, Some(1)));
-        assert_eq!(retries(Some(Flaw::UndoesByDeleting)).1, None, "8 is lost too");
+        assert_eq!(retries(Some(Flaw::TimeoutReportedAsFailure)), (refused, Some(1)));
+        assert_eq!(retries(Some(Flaw::RollbackDeletesKey)).1, None, "8 is lost too");
     }
 
     #[test]

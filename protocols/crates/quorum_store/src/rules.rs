@@ -16,7 +16,7 @@ pub(super) fn quorums(config: &Config, nodes: usize) -> QuorumSizes {
     let quorums = config.quorums(nodes);
     match config.flaw {
         // Bug: with an even number of nodes, two quorums of this size may not overlap.
-        Some(Flaw::HalfQuorumOfEven) => {
+        Some(Flaw::HalfCountsAsMajority) => {
             QuorumSizes { read: nodes.div_ceil(2), write: nodes.div_ceil(2) }
         }
         // Bug: requiring every node means that a single failure makes the store unavailable.
@@ -38,8 +38,10 @@ impl QuorumStore {
     /// coordinator cannot report either success or failure.
     #[track_caller]
     pub(super) fn keep_trying(&mut self, cx: &mut Context<Self>, id: RequestId) {
-        let gives_up =
-            matches!(self.config.flaw, Some(Flaw::DoubtIsFailure | Flaw::UndoesByDeleting));
+        let gives_up = matches!(
+            self.config.flaw,
+            Some(Flaw::TimeoutReportedAsFailure | Flaw::RollbackDeletesKey)
+        );
         if !gives_up && self.config.flaw != Some(Flaw::SilenceCountsAsAck) {
             self.propagate(cx, id);
         } else if gives_up {
@@ -55,7 +57,7 @@ impl QuorumStore {
     fn give_up(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let operation = self.operations.remove(&id.client);
         if let Some(CoordinatedRequest { key, task: OperationKind::Write(_), .. }) = operation
-            && self.config.flaw == Some(Flaw::UndoesByDeleting)
+            && self.config.flaw == Some(Flaw::RollbackDeletesKey)
         {
             self.copies.remove(&key);
             cx.persist(Record { key, stored: VersionedValue::NOTHING, chosen_for: None });
@@ -96,7 +98,7 @@ impl QuorumStore {
     /// Makes a version durable before it is sent, so that this node cannot reuse it for another value after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, id: RequestId, record: Record) {
-        if self.config.flaw != Some(Flaw::TellsBeforeItStores) {
+        if self.config.flaw != Some(Flaw::SendsBeforeSync) {
             return cx.persist(record);
         }
         cx.broadcast(Message::Write { id, key: record.key, stored: record.stored });
@@ -123,7 +125,7 @@ impl CoordinatedRequest {
             Ordering::Less => return,
             Ordering::Greater if flaw != Some(Flaw::FirstAnswerWins) => {
                 self.newest = stored;
-                if flaw != Some(Flaw::OlderHoldersCounted) {
+                if flaw != Some(Flaw::StaleReplicasCounted) {
                     self.holders = NodeSet::new();
                 }
             }
@@ -140,7 +142,7 @@ impl CoordinatedRequest {
         flaw: Option<Flaw>,
     ) -> bool {
         let is_new = self.holders.insert(from);
-        if !is_new && flaw == Some(Flaw::CopiedAcksCounted) {
+        if !is_new && flaw == Some(Flaw::DuplicateAcksCounted) {
             count_silent(&mut self.holders, cx.peers());
         }
         is_new
@@ -165,7 +167,7 @@ impl QuorumStore {
     /// survives a crash.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<Self>) {
-        if self.config.flaw != Some(Flaw::AckNotDurable) {
+        if self.config.flaw != Some(Flaw::AcknowledgesBeforeSync) {
             cx.flush();
         }
     }

@@ -50,22 +50,23 @@ impl Subject for QuorumStoreSubject {
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let nodes = review.cluster().len();
-        for (key, size) in
-            [("read", (|config| config.read) as fn(&Config) -> _), ("write", |config| config.write)]
-        {
+        for (key, size) in [
+            ("read_quorum", (|config| config.read_quorum) as fn(&Config) -> _),
+            ("write_quorum", |config| config.write_quorum),
+        ] {
             let reason =
                 "with `consistency: weak`, each node answers without consulting the others";
-            review.ignored(key, |config| config.level == ConsistencyLevel::Weak, reason);
+            review.ignored(key, |config| config.consistency == ConsistencyLevel::Weak, reason);
             let size = |config: &Config| {
                 size(config)
-                    .filter(|_| config.level == ConsistencyLevel::Strong)
+                    .filter(|_| config.consistency == ConsistencyLevel::Strong)
                     .map_or(0, NonZeroUsize::get)
             };
             review.at_most(key, size, nodes, "a quorum cannot exceed the number of nodes");
         }
-        review.shared("level", |config| config.level);
-        review.shared("read", |config| config.read);
-        review.shared("write", |config| config.write);
+        review.shared("consistency", |config| config.consistency);
+        review.shared("read_quorum", |config| config.read_quorum);
+        review.shared("write_quorum", |config| config.write_quorum);
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
@@ -79,7 +80,7 @@ impl Subject for QuorumStoreSubject {
         let model = model.needs(RequiredNodes::AtLeast(quorum));
         cluster.configs().iter().fold(model, |model, config| {
             let model = model.settles_within(20, config.anti_entropy);
-            match (config.level, config.read.and(config.write)) {
+            match (config.consistency, config.read_quorum.and(config.write_quorum)) {
                 (ConsistencyLevel::Weak, _) => model.does_not_guarantee(&["linearizable"]),
                 // Fixed quorums may not overlap in a larger cluster, so add no size to that of the scenario.
                 (ConsistencyLevel::Strong, Some(_)) => model.cluster_sizes(&[1]),
@@ -102,14 +103,14 @@ const POINTS: &[CoveragePoint] = &[
         "wrote_back",
         "a read encountered a version that was not known to have reached a write quorum",
     ),
-    point("late_answer", "a reply to one of the client's earlier requests arrived"),
+    point("stale_reply", "a reply to one of the client's earlier requests arrived"),
     point("late_write", "a replica received a version older than its own"),
-    point("copied_ack", "a replica acknowledged the same write twice"),
+    point("duplicate_ack", "a replica acknowledged the same write twice"),
     point(
-        "told_again",
+        "retry_before_quorum",
         "a client retried a request whose result had not yet reached a write quorum",
     ),
-    point("answered_again", "a client retried a request that had already completed"),
+    point("duplicate_request_answered", "a client retried a request that had already completed"),
     point("caught_up", "a node received a missed version through anti-entropy"),
 ];
 

@@ -27,16 +27,14 @@ impl Flaw {
     /// Returns the simpler flaws that this flaw also enables.
     const fn components(self) -> &'static [Self] {
         match self {
-            Self::VOLATILE_VOTES_AND_EARLY_REPLIES => &[
-                Self::VOTE_NOT_DURABLE,
-                Self::STALE_VOTE_REPLY,
-                Self::ACKNOWLEDGED_BEFORE_COMMITTED,
-            ],
-            Self::MAJORITY_OFF_BY_ONE => {
-                &[Self::VOTE_NOT_DURABLE, Self::STALE_VOTE_REPLY, Self::HALF_COUNTS_AS_MAJORITY]
+            Self::VolatileVotesAndEarlyReplies => {
+                &[Self::VoteNotDurable, Self::StaleVoteReply, Self::AcknowledgedBeforeCommitted]
             }
-            Self::RANDOM_VOTES_NO_HEARTBEATS => {
-                &[Self::VOTE_NOT_DURABLE, Self::ACKNOWLEDGED_BEFORE_COMMITTED]
+            Self::MajorityOffByOne => {
+                &[Self::VoteNotDurable, Self::StaleVoteReply, Self::HalfCountsAsMajority]
+            }
+            Self::RandomVotesNoHeartbeats => {
+                &[Self::VoteNotDurable, Self::AcknowledgedBeforeCommitted]
             }
             _ => &[],
         }
@@ -48,7 +46,7 @@ impl<M: StateMachine> Raft<M> {
     /// `random_votes_no_heartbeats` flaw, each peer also has a 70% chance of being counted as having voted for it.
     pub(super) fn first_votes(&self, cx: &mut Context<Self>) -> NodeSet {
         let own = [self.me].into_iter();
-        if !self.has_flaw(Flaw::RANDOM_VOTES_NO_HEARTBEATS) {
+        if !self.has_flaw(Flaw::RandomVotesNoHeartbeats) {
             return own.collect();
         }
         let peers = self.members.others(self.me);
@@ -67,7 +65,7 @@ mod tests {
     #[test]
     fn in_the_lab_two_nodes_lead_one_term() {
         let lead = |first_vote| {
-            let mut node = flawed(Flaw::RANDOM_VOTES_NO_HEARTBEATS, node(&[]));
+            let mut node = flawed(Flaw::RandomVotesNoHeartbeats, node(&[]));
             let mut cx = cx();
             // Exactly one of the two peers grants its vote.
             cx.script(vec![first_vote, 1 - first_vote]);

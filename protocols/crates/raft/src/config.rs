@@ -38,9 +38,9 @@ pub struct Config {
     /// How reads are served.
     pub reads: ReadMode,
     /// The maximum drift rate of any clock. Leases rely on this bound.
-    pub clock_bound: PartsPerMillion,
+    pub max_clock_drift: PartsPerMillion,
     /// The node's role in the initial configuration, which all nodes know.
-    pub standing: InitialRole,
+    pub membership: InitialRole,
     /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
@@ -96,8 +96,8 @@ impl Default for Config {
             noop: true,
             pre_vote: false,
             reads: ReadMode::Log,
-            clock_bound: PartsPerMillion(0),
-            standing: InitialRole::Voter,
+            max_clock_drift: PartsPerMillion(0),
+            membership: InitialRole::Voter,
             flaw: None,
         }
     }

@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::log::{Entry, Index};
 use super::wire::Record;
-use super::{Raft, Role, names};
+use super::{Raft, Role};
 
 /// Whether a leader waits for its disk before it sends entries: `config: { disk: parallel }`.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug, Deserialize)]
@@ -52,7 +52,7 @@ impl<M: StateMachine> Raft<M> {
         self.unflushed = true;
         self.log.truncate(from);
         if self.note_truncated(from) {
-            cx.reached(names::RECONFIGURATION_REVERTED);
+            cx.reached("reconfiguration_reverted");
         }
     }
 
@@ -261,7 +261,7 @@ mod tests {
         appended(&mut node, 2, 1);
         assert_eq!(node.commit, Index(1), "the two followers are a majority");
 
-        let mut node = flawed(Flaw::LEADER_COUNTS_UNSYNCED, parallel());
+        let mut node = flawed(Flaw::LeaderCountsUnsynced, parallel());
         send_request(&mut node, 1);
         appended(&mut node, 1, 1);
         assert_eq!(node.commit, Index(1));
@@ -327,7 +327,7 @@ mod tests {
 
     #[test]
     fn flawed_entries_are_acknowledged_before_they_are_durable() {
-        let mut node = flawed(Flaw::FOLLOWER_ACKS_BEFORE_SYNC, in_term(1, node(&[])));
+        let mut node = flawed(Flaw::FollowerAcksBeforeSync, in_term(1, node(&[])));
         let (previous, commit) = (id(0, 0), Index(0));
         let entries = [client_entry(1, 1)].into_iter().collect();
         let message = Message::AppendEntries { term: Term(1), previous, entries, commit };
@@ -355,7 +355,7 @@ mod tests {
             goes_on,
             "a torn write was never acknowledged"
         );
-        let flawed = started(corrupt, Some(Flaw::IGNORES_CORRUPTION));
+        let flawed = started(corrupt, Some(Flaw::IgnoresCorruption));
         assert_eq!(flawed[1..], goes_on);
     }
 

@@ -8,7 +8,7 @@ use super::progress::LeaderState;
 use super::reads::ReadState;
 use super::rules::count_vote;
 use super::wire::{Message, Timer};
-use super::{Raft, ResendPolicy, Role, names};
+use super::{Raft, ResendPolicy, Role};
 
 impl<M: StateMachine> Raft<M> {
     /// Starts an election for the next term. `is_transfer` is true if the leader requested the election, and false
@@ -75,9 +75,9 @@ impl<M: StateMachine> Raft<M> {
         }
         if counts && granted {
             if !count_vote(votes, voter, &self.members, self.flaw) {
-                cx.reached(names::DUPLICATE_VOTE);
+                cx.reached("duplicate_vote");
             } else if 2 * votes.len() == self.members.voters().len() {
-                cx.reached(names::HALF_OF_VOTES_RECEIVED);
+                cx.reached("half_of_votes_received");
             }
             if self.is_elected() {
                 self.become_leader(cx);
@@ -186,7 +186,7 @@ mod tests {
             node.role()
         };
         assert_eq!(elected(None), "leader");
-        assert_eq!(elected(Some(Flaw::NEEDS_EVERY_VOTE)), "candidate");
+        assert_eq!(elected(Some(Flaw::NeedsEveryVote)), "candidate");
     }
 
     #[test]
@@ -202,12 +202,12 @@ mod tests {
             node.vote()
         };
         assert_eq!(voted(None), Some(NodeId(2)));
-        assert_eq!(voted(Some(Flaw::VOTE_OUTLIVES_TERM)), Some(NodeId(1)));
+        assert_eq!(voted(Some(Flaw::VoteOutlivesTerm)), Some(NodeId(1)));
     }
 
     #[test]
     fn a_candidate_with_an_older_log_gets_no_vote() {
-        for (flaw, granted) in [(None, "refused"), (Some(Flaw::NO_UP_TO_DATE_CHECK), "granted")] {
+        for (flaw, granted) in [(None, "refused"), (Some(Flaw::NoUpToDateCheck), "granted")] {
             let mut node = node(&[1, 2]);
             node.flaw = flaw;
             let mut cx = cx();
@@ -242,7 +242,7 @@ mod tests {
         node.on_timer(&mut cx(), Timer::Election);
         node.on_message(&mut cx(), NodeId(2), vote(2));
         assert_eq!(node.role(), "candidate");
-        let mut node = flawed(Flaw::STALE_VOTE_REPLY, node);
+        let mut node = flawed(Flaw::StaleVoteReply, node);
         node.on_message(&mut cx(), NodeId(2), vote(2));
         assert_eq!(node.role(), "leader");
     }
@@ -262,7 +262,7 @@ mod tests {
         let mut node = Raft::<Kv>::new(NodeId(0), &cluster);
         let half = [NodeId(1), NodeId(3)].into_iter().collect();
         assert!(!node.is_quorum(&half));
-        node.flaw = Some(Flaw::HALF_COUNTS_AS_MAJORITY);
+        node.flaw = Some(Flaw::HalfCountsAsMajority);
         assert!(node.is_quorum(&half));
     }
 

@@ -2,8 +2,6 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::names;
-
 /// A known bug that a scenario can enable, as in `config: { flaw: vote_not_durable }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
@@ -21,8 +19,8 @@ pub enum Flaw {
     /// A leader commits an entry from an earlier term by counting replicas (Raft §5.4.2, Figure 8).
     #[breaks(leader_completeness)]
     #[flaw(
-        trigger = names::OLD_TERM_ENTRY_ON_MAJORITY,
-        scenario = "raft/hunted_leaders",
+        trigger = "old_term_entry_on_majority",
+        scenario = "raft/new_leaders_crash",
         swarm = "raft/swarm_tuned"
     )]
     CommitsOldTerms,
@@ -34,10 +32,10 @@ pub enum Flaw {
     #[breaks(state_machine_safety)]
     #[flaw(
         trigger = "commit_beyond_message",
-        scenario = "raft/left_behind",
+        scenario = "raft/deposed_leader_rejoins",
         swarm = "raft/swarm_tuned"
     )]
-    CommitsOwnTail,
+    FollowerCommitsStaleEntries,
     /// A voter does not compare the candidate's log with its own (Raft §5.4.1).
     #[breaks(leader_completeness)]
     #[flaw(trigger = "vote_refused_log", scenario = "partition")]
@@ -48,15 +46,19 @@ pub enum Flaw {
     StaleVoteReply,
     /// Half of an even number of voters counts as a majority.
     #[breaks(one_leader_per_term, leader_completeness)]
-    #[flaw(trigger = names::HALF_OF_VOTES_RECEIVED, scenario = "raft/even_cluster", swarm = "raft/swarm_everything")]
-    HalfQuorumOfEven,
+    #[flaw(
+        trigger = "half_of_votes_received",
+        scenario = "raft/even_cluster",
+        swarm = "raft/swarm_everything"
+    )]
+    HalfCountsAsMajority,
     /// A voter compares the lengths of logs, but not their last terms.
     #[breaks(leader_completeness)]
-    #[flaw(trigger = "vote_granted_shorter_log", scenario = "raft/split_twice")]
+    #[flaw(trigger = "vote_granted_shorter_log", scenario = "raft/successive_partitions")]
     UpToDateByLengthOnly,
     /// A candidate counts a duplicated vote twice.
     #[breaks(one_leader_per_term, leader_completeness)]
-    #[flaw(trigger = names::DUPLICATE_VOTE, scenario = "raft/copied_votes")]
+    #[flaw(trigger = "duplicate_vote", scenario = "raft/duplicate_votes")]
     DuplicateVotesCounted,
     /// A leader serves reads without confirming that it is still the leader (Raft dissertation §6.4).
     #[breaks(linearizable)]
@@ -74,7 +76,7 @@ pub enum Flaw {
         scenario = "raft/lease_reads",
         swarm = "raft/swarm_everything"
     )]
-    LeaseFromAnswer,
+    LeaseTimedFromReply,
     /// A lease has no margin for clock drift (Raft dissertation §6.4.1).
     #[breaks(lease_is_exclusive)]
     #[flaw(
@@ -87,15 +89,15 @@ pub enum Flaw {
     /// corrected in 2015).
     #[breaks(leader_completeness)]
     #[flaw(
-        trigger = names::RECONFIGURATION_DEFERRED,
-        scenario = "raft/two_changes",
+        trigger = "reconfiguration_deferred",
+        scenario = "raft/concurrent_reconfigurations",
         swarm = "raft/swarm_everything"
     )]
     SingleServerWithoutOwnTermCommit,
     /// Several voters are replaced at once without joint consensus, so two majorities may be
     /// disjoint (Raft §6).
     #[breaks(one_leader_per_term, leader_completeness)]
-    #[flaw(trigger = "joint_entered", scenario = "raft/all_replaced", no_swarm)]
+    #[flaw(trigger = "joint_entered", scenario = "raft/all_members_replaced", no_swarm)]
     NoJointConsensus,
     /// A node that was added and then removed never starts an election, although it may still be a
     /// voter.
@@ -103,8 +105,8 @@ pub enum Flaw {
     /// When deciding whether it may be a voter, the node checks only the latest configuration and the last committed
     /// configuration. It ignores any uncommitted configurations between the two.
     #[breaks(stable_leader, same_log)]
-    #[flaw(trigger = names::INTERIM_VOTER_CAMPAIGNED, scenario = "raft/leader_removes_itself", no_swarm)]
-    IgnoresMembersBetween,
+    #[flaw(trigger = "interim_voter_campaigned", scenario = "raft/leader_removes_itself", no_swarm)]
+    RemovedVoterNeverCampaigns,
     /// A follower truncates its log on every append, so a delayed append removes newer entries.
     #[breaks(commit_monotone, leader_completeness)]
     #[flaw(trigger = "late_append", scenario = "raft/lossy")]
@@ -116,16 +118,16 @@ pub enum Flaw {
     /// A follower does not check that it has the entry preceding the new ones (Raft §5.3).
     #[breaks(state_machine_safety, log_matching, leader_completeness)]
     #[flaw(trigger = "Rejected", scenario = "partition")]
-    NoPreviousCheck,
+    NoPrevLogCheck,
     /// A follower acknowledges its whole log instead of only the part that is known to match the
     /// leader's.
     #[breaks(leader_completeness, state_machine_safety, same_log)]
-    #[flaw(trigger = names::STALE_LOG_SUFFIX, scenario = "raft/without_noop")]
+    #[flaw(trigger = "stale_log_suffix", scenario = "raft/without_noop")]
     ReplyWithLogLength,
     /// A follower acknowledges entries before they are on its disk.
-    #[breaks(leader_completeness, same_log, counts_its_own_term)]
+    #[breaks(leader_completeness, same_log, no_stale_acks_counted)]
     #[flaw(trigger = "entry_committed", scenario = "raft/slow_disk")]
-    UnsyncedTail,
+    FollowerAcksBeforeSync,
     /// A leader counts itself towards a majority before it has synced the entry to disk.
     #[breaks(leader_completeness, acknowledged_is_committed, state_machine_safety)]
     #[flaw(trigger = "entries_synced_together", scenario = "raft/slow_disk", no_swarm)]
@@ -138,14 +140,14 @@ pub enum Flaw {
         state_machine_safety,
         same_log
     )]
-    #[flaw(trigger = "corrupt_disk", scenario = "raft/rotten_disk")]
+    #[flaw(trigger = "corrupt_disk", scenario = "raft/disk_corruption")]
     IgnoresCorruption,
     /// A snapshot claims to cover the whole log, but contains only the applied entries.
-    #[breaks(snapshot_is_the_prefix)]
+    #[breaks(snapshot_matches_log)]
     #[flaw(trigger = "snapshot_taken", scenario = "raft/snapshot_to_a_laggard", no_swarm)]
-    SnapshotOfUnapplied,
+    SnapshotIndexTooHigh,
     /// Snapshots omit the client sessions, so a retried request is applied twice.
-    #[breaks(snapshot_is_the_prefix)]
+    #[breaks(snapshot_matches_log)]
     #[flaw(trigger = "snapshot_taken", scenario = "raft/snapshot_to_a_laggard", no_swarm)]
     SnapshotWithoutSessions,
     /// An outdated snapshot is installed, and undoes later commits.
@@ -159,16 +161,16 @@ pub enum Flaw {
         scenario = "raft/leader_crashes",
         about = "votes are not durable, stale votes are counted, and replies are sent too early"
     )]
-    ExerciseAsWritten,
+    VolatileVotesAndEarlyReplies,
     /// A faulty version of Raft from a lecture, in which half of the nodes count as a majority; see `as_written.rs`.
     #[breaks(one_leader_per_term, leader_completeness, one_vote_per_term)]
     #[flaw(
-        trigger = names::HALF_OF_VOTES_RECEIVED,
+        trigger = "half_of_votes_received",
         scenario = "raft/even_cluster",
         swarm = "raft/swarm_everything",
         about = "half of an even number of nodes counts as a majority"
     )]
-    LectureAsWritten,
+    MajorityOffByOne,
     /// Raft as presented in a lab assignment; see `as_written.rs`.
     #[breaks(one_leader_per_term)]
     #[flaw(
@@ -176,12 +178,12 @@ pub enum Flaw {
         scenario = "raft/every_election",
         about = "votes are random and leaders send no messages"
     )]
-    LabAsWritten,
+    RandomVotesNoHeartbeats,
     /// A leader that receives no replies does not step down, and its heartbeats prevent an
     /// election.
     #[breaks(reply)]
-    #[flaw(trigger = names::CHECK_QUORUM_FAILED, scenario = "raft/deaf_leader", no_swarm)]
-    DeafLeaderStays,
+    #[flaw(trigger = "check_quorum_failed", scenario = "raft/leader_cannot_receive", no_swarm)]
+    NoCheckQuorum,
     /// A candidate needs every vote, so no leader can be elected while any node is down.
     #[breaks(stable_leader, reply, same_log)]
     #[flaw(trigger = "leader_elected", scenario = "raft/leader_dies", no_swarm)]
@@ -193,15 +195,15 @@ pub enum Flaw {
     /// A leader keeps serving reads under its lease while it transfers leadership.
     #[breaks(lease_is_exclusive)]
     #[flaw(
-        trigger = names::TIMEOUT_NOW_RECEIVED,
-        scenario = "raft/leadership_moves",
+        trigger = "timeout_now_received",
+        scenario = "raft/leadership_transfer",
         swarm = "raft/swarm_everything"
     )]
     LeaseOutlivesTransfer,
     /// A leader counts acknowledgements from an earlier term in which it was also leader.
-    #[breaks(counts_its_own_term, leader_completeness, state_machine_safety)]
+    #[breaks(no_stale_acks_counted, leader_completeness, state_machine_safety)]
     #[flaw(trigger = "log_truncated", scenario = "raft/late_acknowledgement")]
-    CountsOldAnswers,
+    StaleAcksCounted,
     /// A leader waits for all followers to reply before the next heartbeat, so one dead follower
     /// stops the heartbeats.
     #[breaks(stable_leader, same_log, reply)]

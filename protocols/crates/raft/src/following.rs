@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, Entry, EntryId, Index, Term};
 use super::wire::Message;
-use super::{Raft, Role, names};
+use super::{Raft, Role};
 
 impl<M: StateMachine> Raft<M> {
     /// Handles an `AppendEntries` message. If this node's log contains the entry `previous`, updates the log so that it
@@ -34,7 +34,7 @@ impl<M: StateMachine> Raft<M> {
         }
         let tail = self.log.last();
         if matched < tail.index && tail.term < term {
-            cx.reached(names::STALE_LOG_SUFFIX);
+            cx.reached("stale_log_suffix");
         }
         self.make_durable(cx);
         cx.send(leader, Message::Appended { term, matched: self.acknowledged(matched) });
@@ -139,7 +139,10 @@ mod tests {
         let mut node = in_term(3, node(&[1, 1, 2, 2]));
         let mut cx = cx();
         node.on_message(&mut cx, NodeId(1), append(3, id(1, 1), &[1], 0));
-        assert_eq!(cx.effects()[1..], ["reached foreign_tail", "-> n1 Appended(term 3, match 2)"]);
+        assert_eq!(
+            cx.effects()[1..],
+            ["reached stale_log_suffix", "-> n1 Appended(term 3, match 2)"]
+        );
         cx.take_effects();
         node.on_message(&mut cx, NodeId(1), append(3, id(1, 1), &[1, 3], 0));
         assert_eq!(
@@ -205,25 +208,25 @@ mod tests {
 
     #[test]
     fn flawed_a_delayed_message_removes_entries() {
-        let (left, _) = log_after(Flaw::TRUNCATE_ALWAYS, &[1, 3, 3], append(3, id(1, 1), &[3], 0));
+        let (left, _) = log_after(Flaw::TruncateAlways, &[1, 3, 3], append(3, id(1, 1), &[3], 0));
         assert_eq!(left, [1, 3]);
     }
 
     #[test]
     fn flawed_entries_that_conflict_with_the_leader_stay() {
-        let (left, _) = log_after(Flaw::NEVER_TRUNCATE, &[1, 2], append(3, id(1, 1), &[3, 3], 0));
+        let (left, _) = log_after(Flaw::NeverTruncate, &[1, 2], append(3, id(1, 1), &[3, 3], 0));
         assert_eq!(left, [1, 2, 3]);
     }
 
     #[test]
     fn flawed_entries_are_appended_at_the_wrong_index() {
-        let (left, _) = log_after(Flaw::NO_PREV_LOG_CHECK, &[1, 2], append(3, id(3, 2), &[3], 0));
+        let (left, _) = log_after(Flaw::NoPrevLogCheck, &[1, 2], append(3, id(3, 2), &[3], 0));
         assert_eq!(left, [1, 2, 3]);
     }
 
     #[test]
     fn flawed_entries_beyond_a_message_are_committed() {
-        let mut node = flawed(Flaw::FOLLOWER_COMMITS_STALE_ENTRIES, in_term(2, node(&[1, 1, 1])));
+        let mut node = flawed(Flaw::FollowerCommitsStaleEntries, in_term(2, node(&[1, 1, 1])));
         node.on_message(&mut cx(), NodeId(1), append(2, id(1, 1), &[1], 9));
         assert_eq!(node.commit, Index(3));
     }
@@ -231,7 +234,7 @@ mod tests {
     #[test]
     fn flawed_entries_of_an_earlier_leader_are_acknowledged() {
         let (_, last_effect) =
-            log_after(Flaw::REPLY_WITH_LOG_LENGTH, &[1, 2], append(3, id(1, 1), &[], 0));
+            log_after(Flaw::ReplyWithLogLength, &[1, 2], append(3, id(1, 1), &[], 0));
         assert_eq!(last_effect, "-> n1 Appended(term 3, match 2)");
     }
 }

@@ -25,9 +25,9 @@ impl MembershipConfig {
     /// Returns the cluster's initial configuration.
     #[must_use]
     pub fn initial(cluster: &Cluster<Config>) -> Self {
-        let with = |standing| {
+        let with = |membership| {
             let nodes = (0..cluster.size()).map(NodeId);
-            nodes.filter(|&node| cluster.config(node).membership() == standing).collect()
+            nodes.filter(|&node| cluster.config(node).membership == membership).collect()
         };
         Self { learners: with(InitialRole::Learner), ..Self::new(with(InitialRole::Voter)) }
     }
@@ -220,7 +220,7 @@ mod tests {
 
     #[test]
     fn the_first_members_follow_from_the_config() {
-        let with = |standing| Config { standing, ..Config::default() };
+        let with = |membership| Config { membership, ..Config::default() };
         let standings =
             [InitialRole::Voter, InitialRole::Learner, InitialRole::Outsider, InitialRole::Voter];
         let members = MembershipConfig::initial(&Cluster::new(standings.map(with).into()));

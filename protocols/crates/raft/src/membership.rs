@@ -24,7 +24,7 @@ use super::log::{Entry, EntryPayload, Index};
 use super::members::MembershipConfig;
 use super::reads::ReadState;
 use super::wire::Timer;
-use super::{Raft, Role, names};
+use super::{Raft, Role};
 
 /// A membership change in progress.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -126,7 +126,7 @@ impl<M: StateMachine> Raft<M> {
         let is_committed = self.configurations.latest().0 <= self.commit;
         let may_change = is_committed && self.knows_all_changes();
         if is_committed && !may_change {
-            cx.reached(names::RECONFIGURATION_DEFERRED);
+            cx.reached("reconfiguration_deferred");
         }
         may_change
     }
@@ -237,7 +237,7 @@ impl<M: StateMachine> Raft<M> {
         let mut between = self.configurations.undecided(self.commit);
         let is_between = between.any(|members| members.has_voter(self.me));
         if is_between {
-            cx.reached(names::INTERIM_VOTER_CAMPAIGNED);
+            cx.reached("interim_voter_campaigned");
         }
         self.may_be_needed(is_between)
     }
@@ -364,16 +364,16 @@ mod tests {
         let mut node = new();
         assert_eq!(
             send_admin_command(&mut node, AdminCommand::Remove(NodeId(2))),
-            ["reached change_held_back"]
+            ["reached reconfiguration_deferred"]
         );
         assert_eq!(appended(&mut node, 1, 2), ["reached entry_committed", removed]);
-        let mut node = flawed(Flaw::SINGLE_SERVER_WITHOUT_OWN_TERM_COMMIT, new());
+        let mut node = flawed(Flaw::SingleServerWithoutOwnTermCommit, new());
         assert_eq!(send_admin_command(&mut node, AdminCommand::Remove(NodeId(2))), [removed]);
     }
 
     #[test]
     fn flawed_several_voters_change_at_once() {
-        let mut node = flawed(Flaw::NO_JOINT_CONSENSUS, settled());
+        let mut node = flawed(Flaw::NoJointConsensus, settled());
         let changed = ["write Append(1/2 members {n0})"];
         assert_eq!(send_admin_command(&mut node, AdminCommand::Members(set(&[0])))[..1], changed);
     }
@@ -448,6 +448,6 @@ mod tests {
         node.configurations.append(Index(3), Rc::new(without.with_voter(NodeId(0))));
         node.configurations.append(Index(4), without);
         assert!(node.may_campaign(&mut cx()));
-        assert!(!flawed(Flaw::REMOVED_VOTER_NEVER_CAMPAIGNS, node).may_campaign(&mut cx()));
+        assert!(!flawed(Flaw::RemovedVoterNeverCampaigns, node).may_campaign(&mut cx()));
     }
 }

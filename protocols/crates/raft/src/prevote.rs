@@ -11,7 +11,7 @@ use sim_protocol_parts::prelude::*;
 use super::config::ReadMode;
 use super::log::{EntryId, Term};
 use super::wire::{Message, Timer};
-use super::{Raft, Role, names};
+use super::{Raft, Role};
 
 impl<M: StateMachine> Raft<M> {
     /// Starts an election. If pre-votes are enabled, starts a pre-vote round instead.
@@ -93,7 +93,7 @@ impl<M: StateMachine> Raft<M> {
         };
         let ignored = from_candidate && self.has_leader(cx);
         if ignored {
-            cx.reached(names::VOTE_REQUEST_IGNORED);
+            cx.reached("vote_request_ignored");
         }
         ignored
     }
@@ -217,7 +217,7 @@ mod tests {
         {
             let mut cx = cx();
             node.on_message(&mut cx, NodeId(2), message);
-            assert_eq!(cx.effects(), ["reached candidate_disregarded"]);
+            assert_eq!(cx.effects(), ["reached vote_request_ignored"]);
         }
         assert_eq!(node.term, Term(2));
         node.on_message(&mut cx(), NodeId(2), request_vote(3, true));

@@ -238,7 +238,7 @@ mod tests {
         let mut cx = cx();
         let rejected = Message::Rejected { term: Term(1), conflict: id(0, 3) };
         node.on_message(&mut cx, NodeId(1), rejected.clone());
-        assert!(cx.effects().iter().any(|effect| *effect == "reached stream_broken"));
+        assert!(cx.effects().iter().any(|effect| *effect == "reached pipeline_gap"));
         assert_eq!(sent(&mut cx), ["(prev 1/2, 2 entries, commit 2)"]);
         node.on_message(&mut cx, NodeId(1), rejected);
         assert_eq!(sent(&mut cx), Vec::<String>::new(), "the rejection of the next message");

@@ -9,7 +9,6 @@ use sim_protocol_parts::prelude::*;
 
 use super::Raft;
 use super::log::Term;
-use super::names;
 use super::wire::Timer;
 
 impl<M: StateMachine> Raft<M> {
@@ -38,7 +37,7 @@ impl<M: StateMachine> Raft<M> {
         if self.has_quorum_contact() {
             return self.start_quorum_check(cx);
         }
-        cx.reached(names::CHECK_QUORUM_FAILED);
+        cx.reached("check_quorum_failed");
         self.stop_leading(cx);
     }
 }
@@ -77,11 +76,8 @@ mod tests {
         let mut node = sticky();
         let mut cx = cx();
         node.on_timer(&mut cx, Timer::Quorum);
-        let effects = [
-            "reached lonely_leader_resigned",
-            "cancel Heartbeat",
-            "timer Election in 150ms..300ms",
-        ];
+        let effects =
+            ["reached check_quorum_failed", "cancel Heartbeat", "timer Election in 150ms..300ms"];
         assert_eq!(cx.effects(), effects);
         assert_eq!((node.role(), node.term), ("follower", Term(2)));
     }

@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::log::{Batch, EntryId, Index, Term};
 use super::progress::{FollowerProgress, LeaderState};
 use super::wire::{Message, Timer};
-use super::{Raft, Role, names};
+use super::{Raft, Role};
 
 /// Methods that send log entries to followers.
 impl<M: StateMachine> Raft<M> {
@@ -182,10 +182,10 @@ impl<M: StateMachine> Raft<M> {
             return;
         }
         if next.next() < progress.next {
-            cx.reached(names::FAST_LOG_BACKTRACKING);
+            cx.reached("fast_log_backtracking");
         }
         if progress.is_streaming() {
-            cx.reached(names::PIPELINE_GAP);
+            cx.reached("pipeline_gap");
         }
         let Some(progress) = self.progress_mut(follower) else { return };
         progress.rewind_to(next);
@@ -201,7 +201,7 @@ impl<M: StateMachine> Raft<M> {
         }
         let Some(reached) = self.reached_beyond_commit() else { return };
         if !self.is_of_this_term(reached) {
-            cx.reached(names::OLD_TERM_ENTRY_ON_MAJORITY);
+            cx.reached("old_term_entry_on_majority");
         }
         if !self.may_commit(reached) {
             return;
@@ -267,9 +267,9 @@ mod tests {
         assert_eq!(
             cx.effects(),
             [
-                "reached fast_backup",
+                "reached fast_log_backtracking",
                 "-> n1 AppendEntries(term 2, prev 0/0, 1 entry, commit 0)",
-                "reached old_term_counted",
+                "reached old_term_entry_on_majority",
                 "-> n1 AppendEntries(term 2, prev 1/1, 1 entry, commit 0)",
             ],
             "a duplicated reply has no effect"
@@ -314,7 +314,7 @@ mod tests {
         let mut node = leader(4, &[1, 2, 4]);
         let mut cx = cx();
         node.on_message(&mut cx, NodeId(1), appended(4, 2));
-        assert_eq!(cx.take_effects()[..], ["reached old_term_counted"]);
+        assert_eq!(cx.take_effects()[..], ["reached old_term_entry_on_majority"]);
         assert_eq!(node.commit, Index(0), "a majority has it, and yet it may be replaced");
         node.on_message(&mut cx, NodeId(1), appended(4, 3));
         assert_eq!(node.commit, Index(3));
@@ -324,7 +324,7 @@ mod tests {
 
     #[test]
     fn flawed_an_entry_of_an_earlier_term_is_committed_by_counting() {
-        let mut node = flawed(Flaw::COMMITS_OLD_TERMS, leader(4, &[1, 2, 4]));
+        let mut node = flawed(Flaw::CommitsOldTerms, leader(4, &[1, 2, 4]));
         node.on_message(&mut cx(), NodeId(1), appended(4, 2));
         assert_eq!(node.commit, Index(2));
     }

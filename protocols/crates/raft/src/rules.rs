@@ -19,7 +19,7 @@ impl<M: StateMachine> Raft<M> {
     /// Clears the vote on entering a new term, because a node gets one vote per term (§5.2).
     pub(super) fn renew_vote(&mut self) {
         let earlier = self.vote.take();
-        if self.has_flaw(Flaw::VOTE_OUTLIVES_TERM) {
+        if self.has_flaw(Flaw::VoteOutlivesTerm) {
             self.vote = earlier;
         }
     }
@@ -27,7 +27,7 @@ impl<M: StateMachine> Raft<M> {
     /// Builds the disk record for the current term and vote. The vote must be included so that the node cannot vote
     /// again in the same term after a restart.
     pub(super) fn vote_record(&self) -> Record<M> {
-        let vote = self.vote.filter(|_| !self.has_flaw(Flaw::VOTE_NOT_DURABLE));
+        let vote = self.vote.filter(|_| !self.has_flaw(Flaw::VoteNotDurable));
         Record::Vote { term: self.term, vote }
     }
 
@@ -40,10 +40,10 @@ impl<M: StateMachine> Raft<M> {
         let own = self.log.last();
         let is_up_to_date = last >= own;
         match self.flaw {
-            Some(Flaw::NO_UP_TO_DATE_CHECK) => true,
+            Some(Flaw::NoUpToDateCheck) => true,
             // Bug: compare only the lengths of the logs. A longer log that ends in an earlier term may be missing
             // entries that were committed in a later term.
-            Some(Flaw::UP_TO_DATE_BY_LENGTH_ONLY) => last.index >= own.index,
+            Some(Flaw::UpToDateByLengthOnly) => last.index >= own.index,
             _ => is_up_to_date,
         }
     }
@@ -51,13 +51,13 @@ impl<M: StateMachine> Raft<M> {
     /// Returns whether a vote that was cast in `term` should be counted. Only votes from the current term count,
     /// because the sender of an older vote may since have voted for another candidate.
     pub(super) fn counts_votes_of(&self, term: Term) -> bool {
-        term == self.term || self.has_flaw(Flaw::STALE_VOTE_REPLY)
+        term == self.term || self.has_flaw(Flaw::StaleVoteReply)
     }
 
     /// Returns whether `votes` are enough to win an election. Only a majority is required, so that the cluster keeps
     /// working while some nodes are down.
     pub(super) fn elects(&self, votes: &NodeSet) -> bool {
-        let needs_all = self.flaw == Some(Flaw::NEEDS_EVERY_VOTE);
+        let needs_all = self.flaw == Some(Flaw::NeedsEveryVote);
         if !needs_all { self.is_quorum(votes) } else { self.members.is_quorum(votes, |all| all) }
     }
 
@@ -67,26 +67,26 @@ impl<M: StateMachine> Raft<M> {
     pub(super) fn majority(&self, voters: usize) -> usize {
         let majority = voters / 2 + 1;
         // The buggy variant accepts exactly half of the voters, so two quorums may have no node in common.
-        if !self.has_flaw(Flaw::HALF_COUNTS_AS_MAJORITY) { majority } else { voters.div_ceil(2) }
+        if !self.has_flaw(Flaw::HalfCountsAsMajority) { majority } else { voters.div_ceil(2) }
     }
 
     /// Returns whether this leader has recently heard from a majority. If not, it must step down, because its
     /// heartbeats could prevent the other nodes from electing a new leader (dissertation §6.2).
     pub(super) fn has_quorum_contact(&self) -> bool {
-        self.is_quorum(&self.answered) || self.flaw == Some(Flaw::NO_CHECK_QUORUM)
+        self.is_quorum(&self.answered) || self.flaw == Some(Flaw::NoCheckQuorum)
     }
 
     /// Returns whether this node becomes a follower when it sees a higher term. Every node must do so, even a leader,
     /// because a majority may have elected a new leader (§5.1).
     pub(super) fn yields_to_later_terms(&self) -> bool {
-        !(self.flaw == Some(Flaw::NEVER_STEPS_DOWN) && self.is_leader())
+        !(self.flaw == Some(Flaw::NeverStepsDown) && self.is_leader())
     }
 
     /// Returns whether the leader may send its next heartbeat. It must not wait for replies to earlier heartbeats.
     /// Otherwise, one crashed follower would stop all heartbeats, and the remaining followers would start an election
     /// (§5.2).
     pub(super) fn may_send_heartbeat(&self) -> bool {
-        let (Some(Flaw::AWAITS_EVERY_FOLLOWER), Role::Leader(leadership)) = (self.flaw, &self.role)
+        let (Some(Flaw::AwaitsEveryFollower), Role::Leader(leadership)) = (self.flaw, &self.role)
         else {
             return true;
         };
@@ -97,7 +97,7 @@ impl<M: StateMachine> Raft<M> {
     /// Sends a message to every other member, unless the `random_votes_no_heartbeats` bug suppresses it.
     #[track_caller]
     pub(super) fn send_to_members(&self, cx: &mut Context<Self>, message: Message<M>) {
-        if !self.has_flaw(Flaw::RANDOM_VOTES_NO_HEARTBEATS) {
+        if !self.has_flaw(Flaw::RandomVotesNoHeartbeats) {
             let others = self.members.others(self.me);
             if others.len() == cx.peers().len() {
                 cx.broadcast(message);
@@ -117,7 +117,7 @@ pub(super) fn count_vote(
     flaw: Option<Flaw>,
 ) -> bool {
     let is_new = votes.insert(voter);
-    if !is_new && flaw == Some(Flaw::DUPLICATE_VOTES_COUNTED) {
+    if !is_new && flaw == Some(Flaw::DuplicateVotesCounted) {
         count_silent(votes, members.voters().iter());
     }
     is_new
@@ -131,7 +131,7 @@ impl<M: StateMachine> Raft<M> {
     /// always counts as a match, because it was committed and so every leader has it (§5.4.3).
     pub(super) fn agrees_at(&self, previous: EntryId) -> bool {
         let agrees = previous.index < self.log.base().index || self.log.contains(previous);
-        agrees || self.has_flaw(Flaw::NO_PREV_LOG_CHECK)
+        agrees || self.has_flaw(Flaw::NoPrevLogCheck)
     }
 
     /// Stores the entries that the leader sent, starting after index `previous`. Any later entries already in the log
@@ -143,7 +143,7 @@ impl<M: StateMachine> Raft<M> {
         previous: Index,
         entries: &[Entry<M::Command>],
     ) {
-        if !self.has_flaw(Flaw::TRUNCATE_ALWAYS) {
+        if !self.has_flaw(Flaw::TruncateAlways) {
             return self.merge(cx, previous, entries);
         }
         if self.log.last().index > previous {
@@ -155,14 +155,14 @@ impl<M: StateMachine> Raft<M> {
     /// Returns whether two entries at the same index conflict, given their terms. Comparing the terms is enough,
     /// because a leader creates only one entry per index.
     pub(super) fn conflicts(&self, own: Term, new: Term) -> bool {
-        own != new && !self.has_flaw(Flaw::NEVER_TRUNCATE)
+        own != new && !self.has_flaw(Flaw::NeverTruncate)
     }
 
     /// Flushes new entries before they are acknowledged, because the leader assumes that acknowledged entries survive a
     /// crash of this node.
     #[track_caller]
     pub(super) fn make_durable(&mut self, cx: &mut Context<Self>) {
-        if !self.has_flaw(Flaw::FOLLOWER_ACKS_BEFORE_SYNC) {
+        if !self.has_flaw(Flaw::FollowerAcksBeforeSync) {
             self.flush_all(cx);
         }
     }
@@ -170,19 +170,19 @@ impl<M: StateMachine> Raft<M> {
     /// Returns the highest index that a follower may acknowledge. This is the index of the last entry in the leader's
     /// message, because any later entries in the follower's log may be left over from an earlier leader.
     pub(super) fn acknowledged(&self, matched: Index) -> Index {
-        if !self.has_flaw(Flaw::REPLY_WITH_LOG_LENGTH) { matched } else { self.log.last().index }
+        if !self.has_flaw(Flaw::ReplyWithLogLength) { matched } else { self.log.last().index }
     }
 
     /// Returns whether the leader may count an acknowledgement from term `acknowledged_in`. Only the current term
     /// counts, because entries that a follower acknowledged in an earlier term may have been overwritten since.
     pub(super) fn is_current(&self, acknowledged_in: Term) -> bool {
-        acknowledged_in == self.term || self.has_flaw(Flaw::STALE_ACKS_COUNTED)
+        acknowledged_in == self.term || self.has_flaw(Flaw::StaleAcksCounted)
     }
 
     /// Returns the index up to which a follower may commit. This is the leader's commit index, capped at the last entry
     /// in the leader's message, because any later entries in the follower's log may come from an earlier leader.
     pub(super) fn known_to_be_committed(&self, commit: Index, matched: Index) -> Index {
-        let last = if !self.has_flaw(Flaw::FOLLOWER_COMMITS_STALE_ENTRIES) {
+        let last = if !self.has_flaw(Flaw::FollowerCommitsStaleEntries) {
             matched
         } else {
             self.log.last().index
@@ -193,7 +193,7 @@ impl<M: StateMachine> Raft<M> {
     /// Returns the index of the last entry that has been synced to disk. A leader may count itself towards a majority
     /// only for entries up to this index.
     pub(super) fn durable(&self) -> Index {
-        let unsynced = self.tail.first.filter(|_| !self.has_flaw(Flaw::LEADER_COUNTS_UNSYNCED));
+        let unsynced = self.tail.first.filter(|_| !self.has_flaw(Flaw::LeaderCountsUnsynced));
         unsynced.map_or_else(|| self.log.last().index, Index::previous)
     }
 
@@ -203,7 +203,7 @@ impl<M: StateMachine> Raft<M> {
     /// An entry from an earlier term is not safe even on a majority, because a node whose log ends in a later term
     /// could still be elected and overwrite it (§5.4.2, Figure 8).
     pub(super) fn may_commit(&self, reached: Index) -> bool {
-        self.is_of_this_term(reached) || self.has_flaw(Flaw::COMMITS_OLD_TERMS)
+        self.is_of_this_term(reached) || self.has_flaw(Flaw::CommitsOldTerms)
     }
 
     /// Appends a client's command to the log. The reply must wait until the entry is committed, because a single crash
@@ -211,7 +211,7 @@ impl<M: StateMachine> Raft<M> {
     #[track_caller]
     pub(super) fn accept(&mut self, cx: &mut Context<Self>, id: RequestId, command: M::Command) {
         let entry = Entry::new(self.term, EntryPayload::Command { id, command: command.clone() });
-        if !self.has_flaw(Flaw::ACKNOWLEDGED_BEFORE_COMMITTED) {
+        if !self.has_flaw(Flaw::AcknowledgedBeforeCommitted) {
             return self.append(cx, entry);
         }
         cx.reply(id, Reply::Applied(self.machine.clone().apply(&command)));
@@ -223,7 +223,7 @@ impl<M: StateMachine> Raft<M> {
     /// received it. The node must get a new disk and rejoin as a new member (cf. Alagappan et al. 2018, *Protocol-Aware
     /// Recovery for Consensus-Based Storage*, which stores the term and vote twice).
     pub(super) fn may_start(&self) -> bool {
-        !self.disk_is_corrupt || self.has_flaw(Flaw::IGNORES_CORRUPTION)
+        !self.disk_is_corrupt || self.has_flaw(Flaw::IgnoresCorruption)
     }
 }
 
@@ -235,7 +235,7 @@ impl<M: StateMachine> Raft<M> {
     pub(super) fn may_read_now(&self, cx: &mut Context<Self>) -> bool {
         let has_lease = self.reads.lease.is_some_and(|end| cx.now() < end);
         let may_read = has_lease && self.has_committed_in_term();
-        if self.has_flaw(Flaw::NO_READ_INDEX) {
+        if self.has_flaw(Flaw::NoReadIndex) {
             return true;
         }
         if may_read {
@@ -247,7 +247,7 @@ impl<M: StateMachine> Raft<M> {
     /// Gives up the lease when transferring leadership. Once the leader has sent `TimeoutNow`, its successor may be
     /// elected before the lease expires.
     pub(super) fn end_lease(&mut self) {
-        if !self.has_flaw(Flaw::LEASE_OUTLIVES_TRANSFER) {
+        if !self.has_flaw(Flaw::LeaseOutlivesTransfer) {
             self.reads.renounce_lease();
         }
     }
@@ -255,19 +255,19 @@ impl<M: StateMachine> Raft<M> {
     /// Returns the time from which a lease is measured. This must be the time at which the leader asked for
     /// confirmation, because a member may have reset its election timer at any point after that.
     pub(super) fn lease_begins(&self, round_began: Time, now: Time) -> Time {
-        if !self.has_flaw(Flaw::LEASE_TIMED_FROM_REPLY) { round_began } else { now }
+        if !self.has_flaw(Flaw::LeaseTimedFromReply) { round_began } else { now }
     }
 
     /// Returns the duration of a lease. This is the minimum election timeout, reduced to allow for this node's clock
     /// running slow while a voter's clock runs fast (dissertation §6.4.1).
     pub(super) fn lease(&self) -> Duration {
         let shortest = self.config.election_timeout.shortest();
-        let drift = u128::from(self.config.max_clock_drift().0);
+        let drift = u128::from(self.config.max_clock_drift.0);
         let nanos = u128::from(shortest.as_nanos()) * (MILLION - drift) / (MILLION + drift);
         let lease = Duration::from_nanos(
             u64::try_from(nanos).expect("a lease is no longer than the election timeout"),
         );
-        if !self.has_flaw(Flaw::LEASE_WITHOUT_MARGIN) { lease } else { shortest }
+        if !self.has_flaw(Flaw::LeaseWithoutMargin) { lease } else { shortest }
     }
 }
 
@@ -280,21 +280,21 @@ impl<M: StateMachine> Raft<M> {
     /// added or removed, because the old and new majorities then always overlap. Larger changes need a joint
     /// configuration (Raft §6, Figure 10).
     pub(super) fn may_change_at_once(&self, target: &MembershipConfig) -> bool {
-        self.members.votes_changed(target) <= 1 || self.has_flaw(Flaw::NO_JOINT_CONSENSUS)
+        self.members.votes_changed(target) <= 1 || self.has_flaw(Flaw::NoJointConsensus)
     }
 
     /// A leader must commit an entry from its own term before it changes the membership (Ongaro 2015). Otherwise, two
     /// leaders that are unaware of each other's uncommitted changes could each add or remove one voter, and end up with
     /// majorities that do not overlap.
     pub(super) fn knows_all_changes(&self) -> bool {
-        self.has_committed_in_term() || self.has_flaw(Flaw::SINGLE_SERVER_WITHOUT_OWN_TERM_COMMIT)
+        self.has_committed_in_term() || self.has_flaw(Flaw::SingleServerWithoutOwnTermCommit)
     }
 
     /// A node may start an election if it is a voter in any configuration that comes after its commit index. Such a
     /// configuration may have been committed without the node knowing, in which case the cluster may still need this
     /// node (Raft dissertation §4.2.2).
     pub(super) fn may_be_needed(&self, has_vote_between: bool) -> bool {
-        has_vote_between && !self.has_flaw(Flaw::REMOVED_VOTER_NEVER_CAMPAIGNS)
+        has_vote_between && !self.has_flaw(Flaw::RemovedVoterNeverCampaigns)
     }
 }
 
@@ -303,7 +303,7 @@ impl<M: StateMachine> Raft<M> {
     /// Returns the index of the last entry that a new snapshot covers. This must be the last applied entry, because the
     /// state machine does not include the effects of later entries.
     pub(super) fn covered(&self) -> Index {
-        if !self.has_flaw(Flaw::SNAPSHOT_INDEX_TOO_HIGH) {
+        if !self.has_flaw(Flaw::SnapshotIndexTooHigh) {
             self.applied
         } else {
             self.log.last().index
@@ -313,13 +313,13 @@ impl<M: StateMachine> Raft<M> {
     /// Returns the client sessions to store in a snapshot. If they were left out, a request that is covered by the
     /// snapshot would be applied again when the client retries it (dissertation §6.3).
     pub(super) fn covered_sessions(&self) -> Sessions<M::Output> {
-        let forgets = self.has_flaw(Flaw::SNAPSHOT_WITHOUT_SESSIONS);
+        let forgets = self.has_flaw(Flaw::SnapshotWithoutSessions);
         if !forgets { self.sessions.clone() } else { Sessions::default() }
     }
 
     /// Returns whether to ignore a snapshot that ends with entry `last`. A snapshot that ends at or before the commit
     /// index must be ignored, because installing it could undo later commits.
     pub(super) fn is_outdated(&self, last: EntryId) -> bool {
-        last.index <= self.commit && !self.has_flaw(Flaw::LATE_SNAPSHOT_INSTALLED)
+        last.index <= self.commit && !self.has_flaw(Flaw::LateSnapshotInstalled)
     }
 }

@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::Reply;
 
 use super::log::{Entry, EntryPayload, Index, NO_REQUEST};
-use super::{Raft, Role, names};
+use super::{Raft, Role};
 
 impl<M: StateMachine> Raft<M> {
     /// Appends a command that does not come from a client. This is for protocols that [embed](crate::embedded) Raft.
@@ -51,7 +51,7 @@ impl<M: StateMachine> Raft<M> {
     /// leader, because a committed entry never changes.
     fn answer_again(&self, cx: &mut Context<Self>, id: RequestId) {
         if let Some(output) = self.sessions.output(id) {
-            cx.reached(names::RETRY_DEDUPLICATED);
+            cx.reached("retry_deduplicated");
             cx.reply(id, Reply::Applied(output.clone()));
         }
     }
@@ -141,7 +141,7 @@ mod tests {
         assert_eq!(answers[1..], ["=> c1#1 done"], "one reply to both");
         assert_eq!(
             effects(|cx| node.on_request(cx, request(1), REQUEST)),
-            ["reached session_answered", "=> c1#1 done"]
+            ["reached retry_deduplicated", "=> c1#1 done"]
         );
         assert_eq!(node.log.last().index, Index(1));
     }
@@ -194,7 +194,7 @@ mod tests {
 
     #[test]
     fn flawed_a_reply_precedes_the_commitment() {
-        let mut node = flawed(Flaw::ACKNOWLEDGED_BEFORE_COMMITTED, leader(1, &[]));
+        let mut node = flawed(Flaw::AcknowledgedBeforeCommitted, leader(1, &[]));
         let effects = effects(|cx| node.on_request(cx, request(1), REQUEST));
         assert_eq!(effects[0], "=> c1#1 done");
     }

@@ -276,7 +276,7 @@ mod tests {
         node.on_message(&mut cx, NodeId(1), rejects(id(0, 1)));
         let entries = "-> n1 AppendEntries(term 1, prev 1/2, 1 entry, commit 3)";
         let snapshot = "-> n1 InstallSnapshot(term 1, up to 1/3)";
-        let sent = [entries, "reached fast_backup", "reached snapshot_sent", snapshot];
+        let sent = [entries, "reached fast_log_backtracking", "reached snapshot_sent", snapshot];
         assert_eq!(cx.effects(), sent);
         cx.take_effects();
         node.on_timer(&mut cx, Timer::Heartbeat);
@@ -322,7 +322,7 @@ mod tests {
         let answer = ["reached late_snapshot_ignored", "-> n1 Appended(term 1, match 3)"];
         assert_eq!(receive_snapshot(&mut ahead, &from), answer);
         assert_eq!(ahead.commit, Index(4));
-        let mut ahead = flawed(Flaw::LATE_SNAPSHOT_INSTALLED, with(4, 4));
+        let mut ahead = flawed(Flaw::LateSnapshotInstalled, with(4, 4));
         receive_snapshot(&mut ahead, &from);
         assert_eq!(ahead.commit, Index(3));
     }
@@ -342,10 +342,10 @@ mod tests {
 
     #[test]
     fn flawed_a_snapshot_covers_less_than_it_claims() {
-        let mut node = flawed(Flaw::SNAPSHOT_INDEX_TOO_HIGH, with(3, 2));
+        let mut node = flawed(Flaw::SnapshotIndexTooHigh, with(3, 2));
         take_snapshot(&mut node);
         assert_eq!(node.snapshot().expect("the node took a snapshot").last(), id(1, 3));
-        let mut node = flawed(Flaw::SNAPSHOT_WITHOUT_SESSIONS, with(3, 2));
+        let mut node = flawed(Flaw::SnapshotWithoutSessions, with(3, 2));
         take_snapshot(&mut node);
         assert_eq!(
             *node.snapshot().expect("the node took a snapshot").sessions(),

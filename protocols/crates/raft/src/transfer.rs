@@ -10,7 +10,7 @@ use sim_protocol_parts::request::Reply;
 
 use super::log::Term;
 use super::wire::{Message, Timer};
-use super::{Raft, Role, names};
+use super::{Raft, Role};
 
 /// A leadership transfer in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -75,7 +75,7 @@ impl<M: StateMachine> Raft<M> {
     pub(super) fn on_timeout_now(&mut self, cx: &mut Context<Self>, term: Term) {
         let should_campaign = term == self.term && !self.is_leader() && self.may_campaign(cx);
         if should_campaign {
-            cx.reached(names::TIMEOUT_NOW_RECEIVED);
+            cx.reached("timeout_now_received");
             self.start_election(cx, true);
         }
     }
@@ -111,7 +111,7 @@ mod tests {
                 "reached transfer_began",
                 "timer Transfer in 150ms..300ms",
                 "=> c1#2 ask another",
-                "reached old_term_counted",
+                "reached old_term_entry_on_majority",
                 "reached entry_committed",
                 "reached old_term_entry_committed",
                 "-> n1 TimeoutNow(term 2)",

@@ -43,7 +43,8 @@ impl Server {
             }
         }
         let (mine, all) = (self.load(me), self.loads.values().map(|(_, load)| load).sum::<u64>());
-        if mine * Probability::CERTAIN_PPM <= all * u64::from(self.config.hot.ppm()) {
+        if mine * Probability::CERTAIN_PPM <= all * u64::from(self.config.overload_threshold.ppm())
+        {
             return;
         }
         shards.sort_by_key(|(load, shard, _)| (Reverse(*load), *shard));

@@ -10,7 +10,7 @@ use super::{
     Entry, Epoch, Message, Record, Replica, Server, ShardCommand, ShardId, Transaction, Version,
 };
 
-/// `one_home`: a shard has at most one leaseholder (its home node) in each epoch.
+/// `one_leaseholder_per_epoch`: a shard has at most one leaseholder (its home node) in each epoch.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneLeaseholderPerEpoch(SortedMap<(ShardId, Epoch), NodeId>);
 
@@ -174,7 +174,7 @@ impl Invariant<Server> for CommittedLogAgreement {
     }
 }
 
-/// `one_shard`: a row is written in only one shard at a time.
+/// `one_shard_per_row`: a row is written in only one shard at a time.
 ///
 /// After a split, the original shard must not write any row that has moved to the new shard.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -207,7 +207,7 @@ impl Invariant<Server> for OneShardPerRow {
     }
 }
 
-/// `atomic`: both rows of a transaction are written, or neither.
+/// `atomic_commit`: both rows of a transaction are written, or neither.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Atomicity {
     entries: CommittedLogs,
@@ -266,7 +266,7 @@ impl Invariant<Server> for Atomicity {
     }
 }
 
-/// `survives`: an acknowledged write is on disk in two regions, unless its row is pinned to one.
+/// `writes_survive_region_loss`: an acknowledged write is on disk in two regions, unless its row is pinned to one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MultiRegionDurability(SortedMap<(ShardId, NodeId), Version>, ChangeTracker<Version>);
 
@@ -360,7 +360,7 @@ impl Invariant<Server> for EpochPromiseSafety {
     }
 }
 
-/// `stays_in_region`: a pinned row is never stored outside its region.
+/// `data_residency`: a pinned row is never stored outside its region.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct DataResidency;
 
@@ -389,7 +389,7 @@ impl Invariant<Server> for DataResidency {
     }
 }
 
-/// `replicated`: every running replica has received all committed writes.
+/// `fully_replicated`: every running replica has received all committed writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualReplication {
     shards: SortedMap<ShardId, SortedMap<NodeId, u64>>,

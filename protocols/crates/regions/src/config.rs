@@ -19,7 +19,7 @@ pub struct Config {
     /// The lease duration. Another node may take over after this long without a heartbeat.
     pub lease: Duration,
     /// The share of all requests above which a node is overloaded, and moves or splits its shards.
-    pub hot: Probability,
+    pub overload_threshold: Probability,
     /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
@@ -27,6 +27,13 @@ pub struct Config {
 impl Default for Config {
     fn default() -> Self {
         let (heartbeat, lease) = (Duration::from_millis(100), Duration::from_secs(1));
-        Self { regions: 3, pinned: 0, heartbeat, lease, hot: Probability::ALWAYS, flaw: None }
+        Self {
+            regions: 3,
+            pinned: 0,
+            heartbeat,
+            lease,
+            overload_threshold: Probability::ALWAYS,
+            flaw: None,
+        }
     }
 }

@@ -101,7 +101,7 @@ fn read(
     }
 }
 
-/// `within_bound`: a bounded-staleness read sees every acknowledged write that is older than the bound.
+/// `bounded_staleness`: a bounded-staleness read sees every acknowledged write that is older than the bound.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct BoundedStaleness;
 
@@ -152,7 +152,7 @@ impl HistoryChecker<Request, Reply> for BoundedStaleness {
     }
 }
 
-/// `reads_its_writes`: a client never reads a value older than one it has already written or read.
+/// `read_your_writes`: a client never reads a value older than one it has already written or read.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct ReadYourWrites;
 

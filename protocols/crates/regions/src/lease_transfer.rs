@@ -141,7 +141,7 @@ impl Server {
         let mut leaseholder = LeaseholderState::new(replica.rows.locks.keys());
         leaseholder.writing.entry(replica.length()).or_default().extend(asked);
         replica.leaseholder_state = Some(leaseholder);
-        cx.reached("moved");
+        cx.reached("leaseholder_changed");
         cx.persist(Record::Log(shard, part));
         self.update(cx, shard);
         self.advance_commit(cx, shard);
@@ -168,7 +168,7 @@ impl Server {
         (replica.leaseholder, replica.leaseholder_state, replica.fresh) = (None, None, clock);
         let epoch = replica.accepted;
         self.wait_for_turn(cx, shard);
-        cx.reached("handed_over");
+        cx.reached("lease_transferred");
         let busy = Message::TakeOver(shard, epoch);
         cx.send(to, asked.map_or(busy, |asked| Message::HandOver(shard, epoch, asked)));
     }

@@ -119,7 +119,7 @@ pub struct Server {
     config: Config,
     placement: RegionMap,
     /// The region that each node is really in, for use by the invariants. This differs from `placement` only when the
-    /// `IgnoresRegions` bug is enabled.
+    /// `PlacementIgnoresRegions` bug is enabled.
     true_placement: RegionMap,
     replicas: SortedMap<ShardId, Replica>,
     /// Whether this node has restarted, in which case it may have granted a lease before the crash.
@@ -239,7 +239,7 @@ impl Protocol for Server {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Heartbeat, self.config.heartbeat);
-        if self.config.hot < Probability::ALWAYS {
+        if self.config.overload_threshold < Probability::ALWAYS {
             cx.set_timer(Timer::Balance, LOAD_INTERVAL);
         }
         let until = cx.now().saturating_add(self.config.lease);

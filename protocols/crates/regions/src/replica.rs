@@ -198,6 +198,6 @@ mod tests {
             lengths(&node).0 == 1
         };
         assert!(refuses(None));
-        assert!(!refuses(Some(Flaw::ObeysOldHomes)));
+        assert!(!refuses(Some(Flaw::AcceptsStaleEpoch)));
     }
 }

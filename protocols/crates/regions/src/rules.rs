@@ -20,7 +20,7 @@ pub(super) fn placement(
     me: NodeId,
     cluster: &Cluster<Config>,
 ) -> RegionMap {
-    if cluster.config(me).flaw != Some(Flaw::IgnoresRegions) {
+    if cluster.config(me).flaw != Some(Flaw::PlacementIgnoresRegions) {
         true_placement.clone()
     } else {
         RegionMap::round_robin(me, cluster)
@@ -39,7 +39,7 @@ impl Server {
         let first = ShardId(self.placement.home_region(ShardId(key.0)));
         let shards = self.replicas.range(first..=ShardId(key.0)).rev().map(|(shard, _)| *shard);
         let mut shards = shards.filter(|shard| self.placement.home_region(*shard) == first.0);
-        if !self.has_flaw(Flaw::ServesBothHalves) {
+        if !self.has_flaw(Flaw::ServesRowsAfterSplit) {
             return shards.next().unwrap_or(first);
         }
         shards
@@ -51,7 +51,8 @@ impl Server {
 
     /// Returns whether `node` replicates `shard`. A pinned shard is replicated only within its region.
     pub(super) fn replicates(&self, node: NodeId, shard: ShardId) -> bool {
-        let is_pinned = self.placement.is_pinned(shard) && !self.has_flaw(Flaw::CopiesEverywhere);
+        let is_pinned =
+            self.placement.is_pinned(shard) && !self.has_flaw(Flaw::IgnoresDataResidency);
         !is_pinned || self.placement.is_in_home_region(node, shard)
     }
 
@@ -70,7 +71,7 @@ impl Server {
         let is_moving_out = leaseholder
             .and_then(|leaseholder| leaseholder.pending_split_key)
             .is_some_and(|from| key >= from);
-        is_moving_out && !self.has_flaw(Flaw::WritesWhatLeaves)
+        is_moving_out && !self.has_flaw(Flaw::WritesDuringSplit)
     }
 }
 
@@ -79,9 +80,9 @@ impl Server {
 pub(super) fn inherited_state(mut rows: ShardState, flaw: Option<Flaw>) -> ShardState {
     let Some(flaw) = flaw else { return rows };
     match flaw {
-        Flaw::ForgetsRetries => rows.sessions.clear(),
-        Flaw::ForgetsLocks => rows.locks.clear(),
-        Flaw::RestartsEpochs => rows.version.epoch = Epoch(1),
+        Flaw::SplitDropsSessions => rows.sessions.clear(),
+        Flaw::SplitDropsLocks => rows.locks.clear(),
+        Flaw::SplitResetsVersions => rows.version.epoch = Epoch(1),
         _ => {}
     }
     rows
@@ -98,13 +99,13 @@ impl Server {
     /// Returns the time at which a lease starts, which is when it was requested. The replica that granted the lease may
     /// have started its own timer that early, no matter how late its reply arrives.
     pub(super) fn lease_start(&self, cx: &Cx, asked: Time) -> Time {
-        if !self.has_flaw(Flaw::LeaseFromAnswer) { asked } else { cx.now() }
+        if !self.has_flaw(Flaw::LeaseTimedFromReply) { asked } else { cx.now() }
     }
 
     /// Returns whether the leaseholder has applied an entry from its own epoch, and therefore everything that its
     /// predecessors committed.
     pub(super) fn has_applied_own_epoch(&self, replica: &Replica) -> bool {
-        replica.rows.version.epoch == replica.accepted || self.has_flaw(Flaw::ReadsAtOnce)
+        replica.rows.version.epoch == replica.accepted || self.has_flaw(Flaw::ReadsBeforeCatchUp)
     }
 
     /// Returns the epoch that this node uses for its next attempt to claim the lease. The epoch is unique to this node
@@ -112,7 +113,7 @@ impl Server {
     pub(super) fn next_epoch(&self, shard: ShardId) -> Epoch {
         let replica = &self.replicas[&shard];
         let latest = replica.promised.max(replica.highest_epoch);
-        if !self.has_flaw(Flaw::KeepsTheEpoch) {
+        if !self.has_flaw(Flaw::EpochNotIncremented) {
             Epoch(latest.0 + 1 + self.rank(shard))
         } else {
             latest
@@ -122,14 +123,14 @@ impl Server {
     /// Returns whether `epoch` is later than every epoch that this node has promised to follow for `shard`.
     pub(super) fn is_later(&self, shard: ShardId, epoch: Epoch) -> bool {
         let promised = self.replicas[&shard].promised;
-        epoch > promised || epoch == promised && self.has_flaw(Flaw::KeepsTheEpoch)
+        epoch > promised || epoch == promised && self.has_flaw(Flaw::EpochNotIncremented)
     }
 }
 
 /// Returns whether a replica accepts updates from `epoch`, given that it has promised to follow the epoch `promised`.
 /// It rejects older epochs, because a newer leaseholder may have taken over.
 pub(super) fn accepts_epoch(epoch: Epoch, promised: Epoch, flaw: Option<Flaw>) -> bool {
-    epoch >= promised || flaw == Some(Flaw::ObeysOldHomes)
+    epoch >= promised || flaw == Some(Flaw::AcceptsStaleEpoch)
 }
 
 /// Selects the log that a new leaseholder adopts. The most recent log contains all committed entries, whereas a longer
@@ -161,7 +162,7 @@ impl Server {
     /// Returns the version that a replica must have reached before it serves a client. That version must include
     /// everything that the client has written or read.
     pub(super) fn required_version(&self, seen: Version) -> Version {
-        if !self.has_flaw(Flaw::ForgetsSessions) { seen } else { Version::default() }
+        if !self.has_flaw(Flaw::NoReadYourWrites) { seen } else { Version::default() }
     }
 
     /// Returns the operation to execute, which must be the one that the client requested. The `AcknowledgesEarly` bug
@@ -190,7 +191,7 @@ impl Server {
     /// because that could overwrite newer values.
     pub(super) fn is_over(&self, shard: ShardId, txn: &Transaction) -> bool {
         let is_over = self.replicas[&shard].rows.outcomes.contains_key(txn);
-        is_over && !self.has_flaw(Flaw::RepeatsTransactions)
+        is_over && !self.has_flaw(Flaw::RetryNotDeduplicated)
     }
 
     /// Asks the coordinator for a transaction's outcome. A participant never decides on its own, however long it waits,
@@ -201,11 +202,11 @@ impl Server {
         let is_lost =
             |replica: &Replica| replica.leaseholder_state.is_none() && cx.now() >= replica.lease;
         let decides_alone =
-            matches!(self.config.flaw, Some(Flaw::CommitsAlone | Flaw::AbortsAlone))
+            matches!(self.config.flaw, Some(Flaw::UnilateralCommit | Flaw::UnilateralAbort))
                 && self.replicas.get(&first).is_some_and(is_lost);
         if !decides_alone {
             return self.send_to_leaseholder(cx, first, Message::AskOutcome(txn));
         }
-        self.finish(cx, txn, self.has_flaw(Flaw::CommitsAlone));
+        self.finish(cx, txn, self.has_flaw(Flaw::UnilateralCommit));
     }
 }

@@ -35,11 +35,11 @@ impl Server {
             let is_fresh = now.since(replica.fresh) <= bound;
             let is_locked = replica.rows.locks.contains_key(&key);
             if is_fresh && !is_locked && replica.rows.version >= self.required_version(seen) {
-                cx.reached("read_nearby");
+                cx.reached("follower_read");
                 return cx.reply(id, self.read(shard, key));
             }
             if !is_fresh && (replica.leaseholder.is_none() || cx.now() >= replica.lease) {
-                cx.reached("too_old");
+                cx.reached("replica_too_stale");
                 return cx.redirect(id, None);
             }
         }
@@ -218,6 +218,6 @@ mod tests {
             node(1, flaw).deliver_request(1, Request { ask, seen }).remove(0)
         };
         assert!(reads(3, None).starts_with("-> n0 Ask"));
-        assert_eq!(reads(3, Some(Flaw::ForgetsSessions)), "reached read_nearby");
+        assert_eq!(reads(3, Some(Flaw::NoReadYourWrites)), "reached follower_read");
     }
 }

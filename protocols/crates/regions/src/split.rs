@@ -73,7 +73,7 @@ impl Server {
         self.replicas.insert(new, replica);
         self.wait_for_turn(cx, new);
         if leaseholder == me {
-            cx.reached("divided");
+            cx.reached("shard_split");
             self.append(cx, new, ShardCommand::Home(me, None), None);
             self.serve_waiting(cx, shard);
         }
@@ -114,7 +114,7 @@ mod tests {
         assert!(
             leaseholder
                 .deliver_message(1, ack(ShardId(0), 2))
-                .contains(&"reached divided".to_owned())
+                .contains(&"reached shard_split".to_owned())
         );
         leaseholder.deliver_message(1, ack_new_shard(1));
         assert_eq!(leaseholder.deliver_message(1, ack_new_shard(2)), ["=> c1#2 done"]);
@@ -124,7 +124,7 @@ mod tests {
             ["=> c1#4 absent"]
         );
         assert_eq!(
-            splitting_leaseholder(Some(Flaw::WritesWhatLeaves)).replicas[&ShardId(0)].length(),
+            splitting_leaseholder(Some(Flaw::WritesDuringSplit)).replicas[&ShardId(0)].length(),
             3
         );
     }

@@ -59,7 +59,11 @@ impl Subject for RegionsSubject {
         .needs(RequiredNodes::All)
         .needs_every_node_for(&["move"])
         .cluster_sizes(&[3, 4, 5, 6])
-        .varies(&[("pinned", &["1"]), ("lease", &["300ms", "1s"]), ("hot", &["40%", "100%"])])
+        .varies(&[
+            ("pinned", &["1"]),
+            ("lease", &["300ms", "1s"]),
+            ("overload_threshold", &["40%", "100%"]),
+        ])
         .may_not_answer(&["split"])
         .recovers_from(&["split"])
         .keeps_members_after(&["split"])
@@ -220,18 +224,18 @@ fn reading(_: RequestId, request: &Request, reply: Option<&Reply>) -> Option<Gen
 }
 
 const POINTS: &[CoveragePoint] = &[
-    point("read_nearby", "a node served a read from its local replica"),
+    point("follower_read", "a node served a read from its local replica"),
     point(
-        "too_old",
+        "replica_too_stale",
         "a read was refused because the replica was too stale and no leaseholder was known",
     ),
-    point("moved", "a shard got a new leaseholder"),
+    point("leaseholder_changed", "a shard got a new leaseholder"),
     point(
-        "handed_over",
+        "lease_transferred",
         "a leaseholder handed over a shard, either at a client's request or because it \
          was overloaded",
     ),
-    point("divided", "a shard was split"),
+    point("shard_split", "a shard was split"),
 ];
 
 const QUANTITIES: &[MetricDefinition<RegionsSubject>] = &[MetricDefinition {
@@ -261,13 +265,13 @@ const PROPERTIES: &[Property<RegionsSubject>] = &[
         || Box::new(LinearizabilityChecker),
     ),
     Property::of_the_history(
-        "within_bound",
+        "bounded_staleness",
         "a bounded-staleness read sees every acknowledged write that is older than the \
          staleness bound",
         || Box::new(BoundedStaleness),
     ),
     Property::of_the_history(
-        "reads_its_writes",
+        "read_your_writes",
         "a client never reads a value older than one it has already written or read",
         || Box::new(ReadYourWrites),
     ),

@@ -16,7 +16,7 @@ fn registry<'a>(step: &Step<'a, DiscoveryNode>) -> Option<&'a Registry> {
     }
 }
 
-/// `leased`: no reply lists a service that has been silent for longer than its lease.
+/// `no_expired_services_listed`: no reply lists a service that has been silent for longer than its lease.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoExpiredServices {
     /// The time of each service's last renewal, on the registry's clock and in simulated time.
@@ -61,7 +61,7 @@ impl Invariant<DiscoveryNode> for NoExpiredServices {
     }
 }
 
-/// `up_to_date`: no client keeps waiting for a change that has already happened.
+/// `no_missed_notifications`: no client keeps waiting for a change that has already happened.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoMissedNotifications;
 
@@ -76,7 +76,7 @@ impl Invariant<DiscoveryNode> for NoMissedNotifications {
     }
 }
 
-/// `remembers`: a change that was reported to a client survives a crash of the registry.
+/// `notified_changes_durable`: a change that was reported to a client survives a crash of the registry.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct RegistryDurability {
     /// The list most recently sent to a client, or `None` if the registry has written a change since.
@@ -108,7 +108,7 @@ impl Invariant<DiscoveryNode> for RegistryDurability {
     }
 }
 
-/// `discovered`: eventually the list contains exactly the services that are up.
+/// `lists_exactly_live_services`: eventually the list contains exactly the services that are up.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct EventualDiscovery {
     up: SortedSet<NodeId>,

@@ -117,7 +117,7 @@ impl Registry {
         let over: Vec<RegistryChange> =
             over.map(|(service, _)| RegistryChange::Removed(*service)).collect();
         if !over.is_empty() {
-            cx.reached("lease_over");
+            cx.reached("lease_expired");
         }
         over
     }
@@ -128,7 +128,7 @@ impl Registry {
         }
         self.write(cx, changes);
         for (_, id) in std::mem::take(&mut self.waiting) {
-            cx.reached("told_of_a_change");
+            cx.reached("watcher_notified");
             self.answer(cx, id);
         }
     }
@@ -191,7 +191,7 @@ mod tests {
 
     #[test]
     fn an_earlier_change_is_reported_immediately() {
-        for (flaw, last_sent) in [(None, 1), (Some(Flaw::WaitsForTheNext), 0)] {
+        for (flaw, last_sent) in [(None, 1), (Some(Flaw::WatchMissesChanges), 0)] {
             let mut node = registry(flaw);
             node.deliver_request(1, Request::List);
             node.deliver_message(2, Message::Renew);

@@ -74,8 +74,8 @@ const OPERATIONS: OperationsOf<RegistrySubject> = OperationTable {
 
 const POINTS: &[CoveragePoint] = &[
     point("registered", "a service was added to the list"),
-    point("lease_over", "a service was removed from the list because its lease had expired"),
-    point("told_of_a_change", "a watching client was notified of a change"),
+    point("lease_expired", "a service was removed from the list because its lease had expired"),
+    point("watcher_notified", "a watching client was notified of a change"),
 ];
 
 const PROPERTIES: &[Property<RegistrySubject>] = &[

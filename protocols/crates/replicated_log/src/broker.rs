@@ -110,7 +110,7 @@ impl Broker {
             return self.follow(cx);
         }
         if before.leader.is_some_and(|leader| leader != self.me) {
-            cx.reached("took_over");
+            cx.reached("failover");
         }
         self.lead(cx);
     }

@@ -96,7 +96,7 @@ impl ConfirmedRecordTracker {
     }
 }
 
-/// `acknowledged_is_kept`: an acknowledged record is in the log of every later leader.
+/// `acknowledged_records_durable`: an acknowledged record is in the log of every later leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostAcknowledgedRecords(ConfirmedRecordTracker);
 
@@ -109,7 +109,7 @@ impl Invariant<ReplicatedLogNode> for NoLostAcknowledgedRecords {
     }
 }
 
-/// `read_is_kept`: a record that a consumer has read is in the log of every later leader.
+/// `consumed_records_durable`: a record that a consumer has read is in the log of every later leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostConsumedRecords(ConfirmedRecordTracker);
 
@@ -122,7 +122,7 @@ impl Invariant<ReplicatedLogNode> for NoLostConsumedRecords {
     }
 }
 
-/// `same_below_high_watermark`: logs agree up to the high watermark.
+/// `logs_match_to_high_watermark`: logs agree up to the high watermark.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CommittedPrefixAgreement {
     /// One entry for each committed record. It holds the digest of the log up to that record, and the first broker
@@ -183,7 +183,7 @@ impl Invariant<ReplicatedLogNode> for ContiguousOffsets {
     }
 }
 
-/// `appended_once`: no request results in two committed records.
+/// `no_duplicate_records`: no request results in two committed records.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoDuplicateRecords {
     offsets: BTreeMap<RequestId, u64>,

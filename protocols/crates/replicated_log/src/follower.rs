@@ -69,7 +69,7 @@ impl Broker {
         is_next: bool,
     ) -> bool {
         if epoch == self.state.epoch && !is_next {
-            cx.reached("late_answer");
+            cx.reached("stale_reply");
         }
         epoch == self.state.epoch && is_next
     }
@@ -117,7 +117,7 @@ mod tests {
         ];
         assert_eq!(takes, next);
         let again = node.deliver_message(1, fetched(1, 2, &[record(2, 1)], 2));
-        assert_eq!(again, ["reached late_answer"]);
+        assert_eq!(again, ["reached stale_reply"]);
     }
 
     #[test]
@@ -135,7 +135,7 @@ mod tests {
         assert_eq!(removes[3], "-> n3 Fetch(epoch 2, from 1 (epoch 1))");
         node.deliver_message(3, fetched(2, 1, &[record(1, 2)], 1));
         let late = node.deliver_message(3, diverged(end(2, 1), end(1, 1)));
-        assert_eq!(late, ["reached late_answer"], "a duplicate must not remove the new record");
+        assert_eq!(late, ["reached stale_reply"], "a duplicate must not remove the new record");
     }
 
     #[test]

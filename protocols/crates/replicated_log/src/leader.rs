@@ -325,7 +325,7 @@ mod tests {
         assert_eq!(node.deliver_request(3, Request::Consume(None)), ["=> c1#3 7 at 0"]);
         assert_eq!(
             node.deliver_request(1, Request::Produce(7)),
-            ["reached asked_again", "=> c1#1 offset 0"]
+            ["reached duplicate_request", "=> c1#1 offset 0"]
         );
         let repeats = ["-> n2 Fetched(epoch 5, 0 from 1, high watermark 1)"];
         assert_eq!(fetches(&mut node, 2, 1, 5), repeats);
@@ -338,7 +338,7 @@ mod tests {
         let mut node = leader(&[1, 1, 1, 5], &[1, 2], None);
         let shared = "-> n2 Diverged(epoch 5, 3 (epoch 2), shared up to 3 (epoch 1))";
         assert_eq!(diverges(&mut node), ["reached unknown_epoch", shared]);
-        let mut flawed = leader(&[1, 1, 1, 5], &[1, 2], Some(Flaw::ComparesOffsetsAlone));
+        let mut flawed = leader(&[1, 1, 1, 5], &[1, 2], Some(Flaw::NoLeaderEpochCheck));
         let sends = "-> n2 Fetched(epoch 5, 1 from 3, high watermark 3)";
         assert_eq!(diverges(&mut flawed).last().expect("the node replies"), sends);
     }
@@ -349,13 +349,13 @@ mod tests {
         let mut node = leader(&[1, 1], &[1, 2], None);
         assert!(!fetches(&mut node, 3, 1, 1).contains(&joins.into()), "it lacks the second record");
         assert!(fetches(&mut node, 3, 2, 1).contains(&joins.into()));
-        let mut flawed = leader(&[1, 1], &[1, 2], Some(Flaw::JoinsAtHighWatermark));
+        let mut flawed = leader(&[1, 1], &[1, 2], Some(Flaw::JoinsIsrAtStaleWatermark));
         assert!(fetches(&mut flawed, 3, 1, 1).contains(&joins.into()));
     }
 
     #[test]
     fn a_slow_follower_counts_until_the_controller_has_removed_it() {
-        for (flaw, answers) in [(None, false), (Some(Flaw::RemovesUnregistered), true)] {
+        for (flaw, answers) in [(None, false), (Some(Flaw::ShrinksIsrWithoutController), true)] {
             let mut node = leader(&[], &[1, 2], flaw);
             let asks = node.fire_timer(Timer::Lag(NodeId(2)));
             assert_eq!(asks, ["-> n0 AlterIsr(version 5, {n1})"]);

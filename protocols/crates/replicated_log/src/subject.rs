@@ -86,7 +86,7 @@ impl Subject for ReplicatedLogSubject {
 }
 
 const POINTS: &[CoveragePoint] = &[
-    point("took_over", "a follower became the leader"),
+    point("failover", "a follower became the leader"),
     point("leader_deposed", "a leader learned that its epoch had ended"),
     point("follower_left", "a lagging follower left the in-sync replicas"),
     point("follower_joined", "a follower that had caught up joined the in-sync replicas"),
@@ -96,10 +96,10 @@ const POINTS: &[CoveragePoint] = &[
         "a follower's log contained records from an epoch that was not in the leader's log",
     ),
     point("old_fetch", "a fetch from an earlier epoch arrived"),
-    point("late_answer", "a response to an earlier fetch arrived"),
+    point("stale_reply", "a response to an earlier fetch arrived"),
     point("no_in_sync_replica", "the leader was down, and no other in-sync replica was up"),
     point("too_few_in_sync", "a request was refused because there were too few in-sync replicas"),
-    point("asked_again", "a client retried a request whose record was already in the log"),
+    point("duplicate_request", "a client retried a request whose record was already in the log"),
 ];
 
 const PROPERTIES: &[Property<ReplicatedLogSubject>] = &[
@@ -110,7 +110,7 @@ const PROPERTIES: &[Property<ReplicatedLogSubject>] = &[
     Property::invariant::<ContiguousOffsets>(),
     Property::invariant::<NoDuplicateRecords>(),
     Property::always::<ReplyConsistency<Request>>(
-        "reply_fits",
+        "reply_matches_state",
         "each reply matches the leader's log",
     ),
     Property::eventually::<StableLeader<Epoch>>(

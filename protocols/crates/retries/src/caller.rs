@@ -36,7 +36,7 @@ pub(super) struct RetryStatistics {
 impl Config {
     /// Returns the minimum time to wait before retrying, given the number of attempts that have failed so far.
     pub(super) fn pause_after(&self, failed: u32) -> Duration {
-        Duration::from_nanos(self.base.as_nanos().saturating_mul(1 << (failed - 1).min(16)))
+        Duration::from_nanos(self.base_delay.as_nanos().saturating_mul(1 << (failed - 1).min(16)))
     }
 }
 
@@ -134,7 +134,7 @@ mod tests {
 
     #[test]
     fn a_flawed_caller_makes_one_call_more() {
-        let mut node = caller(Some(Flaw::CountsRetries));
+        let mut node = caller(Some(Flaw::AttemptLimitOffByOne));
         node.deliver_request(1, Request);
         for _ in 1..=3 {
             node.fire_timer(Timer::Silence(ID));

@@ -16,7 +16,7 @@ fn config(step: &Step<'_, RetryProtocolNode>) -> Option<Config> {
     }
 }
 
-/// `backs_off`: a caller waits for the configured back-off delay, which doubles with each retry.
+/// `exponential_backoff`: a caller waits for the configured back-off delay, which doubles with each retry.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MinimumBackoff {
     calls: LatestAttempts,
@@ -51,7 +51,7 @@ impl Invariant<RetryProtocolNode> for MinimumBackoff {
     }
 }
 
-/// `tries_enough`: a caller gives up after exactly the configured number of attempts.
+/// `exact_attempt_limit`: a caller gives up after exactly the configured number of attempts.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct GivesUpAtAttemptLimit {
     calls: LatestAttempts,

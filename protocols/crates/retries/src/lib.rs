@@ -10,8 +10,8 @@
 //! # How it works
 //!
 //! The first node is the service. All other nodes are callers, which call the service on behalf of clients. A call
-//! counts as failed if it times out. The caller then waits before it retries. The wait starts at `base` and doubles
-//! after each further failure, and a random delay of up to `jitter` is added to it.
+//! counts as failed if it times out. The caller then waits before it retries. The wait starts at `base_delay` and
+//! doubles after each further failure, and a random delay of up to `jitter` is added to it.
 //!
 //! Without jitter, callers whose calls failed at the same time also retry at the same time. The service then receives
 //! all of the retries at once, and may fail again.
@@ -64,7 +64,7 @@ pub struct Config {
     /// The maximum number of calls per request.
     pub attempts: NonZeroU32,
     /// The minimum back-off before the second call. It doubles with each further call.
-    pub base: Duration,
+    pub base_delay: Duration,
     /// The maximum random delay added to each back-off.
     pub jitter: Duration,
     /// How long a caller waits for an answer.
@@ -75,10 +75,10 @@ pub struct Config {
 
 impl Default for Config {
     fn default() -> Self {
-        let [base, jitter, timeout] = [1_000, 1_000, 200].map(Duration::from_millis);
+        let [base_delay, jitter, timeout] = [1_000, 1_000, 200].map(Duration::from_millis);
         Self {
             attempts: NonZeroU32::new(3).expect("3 is not zero"),
-            base,
+            base_delay,
             jitter,
             timeout,
             flaw: None,

@@ -13,7 +13,7 @@ impl Caller {
     pub(super) fn is_last(&self, attempts: u32) -> bool {
         let retries = attempts - 1;
         let counted =
-            if self.config.flaw != Some(Flaw::CountsRetries) { attempts } else { retries };
+            if self.config.flaw != Some(Flaw::AttemptLimitOffByOne) { attempts } else { retries };
         counted >= self.config.attempts.get()
     }
 
@@ -21,9 +21,10 @@ impl Caller {
     /// repeated failures suggest a longer outage. It is measured from when the call timed out, since the service may
     /// still be working on the call until then.
     pub(super) fn min_back_off(&self, attempts: u32) -> Duration {
-        let doubled = if self.config.flaw != Some(Flaw::NeverDoubles) { attempts - 1 } else { 0 };
+        let doubled =
+            if self.config.flaw != Some(Flaw::ConstantBackoff) { attempts - 1 } else { 0 };
         let pause = self.config.pause_after(doubled + 1);
-        if self.config.flaw != Some(Flaw::PausesFromTheCall) {
+        if self.config.flaw != Some(Flaw::BackoffTimedFromSend) {
             return pause;
         }
         Duration::from_nanos(pause.as_nanos().saturating_sub(self.config.timeout.as_nanos()))

@@ -36,7 +36,7 @@ impl Subject for RetriesSubject {
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[
             ("attempts", &["1", "2", "5"]),
-            ("base", &["50ms", "200ms"]),
+            ("base_delay", &["50ms", "200ms"]),
             ("jitter", &["0ms", "300ms"]),
         ])
         .answers_within(Duration::from_secs(10));
@@ -46,7 +46,7 @@ impl Subject for RetriesSubject {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model
                 .times_out_after(config.timeout)
-                .waits_for(config.base)
+                .waits_for(config.base_delay)
                 .waits_for(config.jitter)
                 .waits_for(config.timeout)
         })

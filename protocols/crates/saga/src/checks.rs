@@ -122,7 +122,7 @@ impl Invariant<SagaNode> for SagaAtomicity {
     }
 }
 
-/// `done_once`: no service performs its step of a trip twice.
+/// `at_most_once_steps`: no service performs its step of a trip twice.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoDuplicateSteps {
     seats: ReservationTracker,
@@ -146,7 +146,7 @@ impl Invariant<SagaNode> for NoDuplicateSteps {
     }
 }
 
-/// `last_first`: steps are compensated in reverse order.
+/// `reverse_compensation_order`: steps are compensated in reverse order.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ReverseCompensationOrder {
     seats: ReservationTracker,
@@ -214,7 +214,7 @@ impl Invariant<SagaNode> for SagaIsolation {
     }
 }
 
-/// `settled`: eventually, no trip is partially booked: each has a reservation at every service or at none.
+/// `sagas_terminate`: eventually, no trip is partially booked: each has a reservation at every service or at none.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct SagaTermination {
     seats: ReservationTracker,

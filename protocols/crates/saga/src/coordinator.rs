@@ -171,10 +171,10 @@ impl Coordinator {
         trip.timeouts += 1;
         let (service, is_over) = (trip.service, trip.timeouts >= self.config.attempts);
         if trip.failed.is_some() {
-            cx.reached("undo_unanswered");
+            cx.reached("compensation_timed_out");
             self.retry_undo(cx, service, id);
         } else if is_over {
-            cx.reached("gave_up");
+            cx.reached("step_timed_out");
             self.give_up(cx, service, id);
         } else {
             self.send_request(cx, id);
@@ -191,7 +191,7 @@ impl Coordinator {
         outcome: Outcome,
     ) {
         let Some(trip) = self.trips.get_mut(&id) else { return };
-        cx.reached("went_back");
+        cx.reached("compensation_started");
         trip.failed = Some(outcome);
         trip.go_to(trip.furthest);
         self.persist(cx, Record::Failed { id, outcome });
@@ -246,7 +246,7 @@ impl Coordinator {
                     trip.service = last;
                 }
             }
-            cx.reached("began_again");
+            cx.reached("saga_resumed");
             self.send_request(cx, id);
         }
     }
@@ -287,11 +287,14 @@ mod tests {
         node.deliver_message(1, Message::Done(ID));
         let back = node.deliver_message(2, Message::Full(ID));
         let failed = "write Failed(c1#1, sold_out)";
-        assert_eq!(back, ["reached went_back", failed, "flush", "-> n2 Undo(c1#1)", RETRY]);
+        assert_eq!(
+            back,
+            ["reached compensation_started", failed, "flush", "-> n2 Undo(c1#1)", RETRY]
+        );
         assert!(node.deliver_message(2, Message::Done(ID)).is_empty(), "too late");
         assert_eq!(node.deliver_message(2, Message::Undone(ID)), ["-> n1 Undo(c1#1)", RETRY]);
         for _ in 0..9 {
-            let again = ["reached undo_unanswered", "-> n1 Undo(c1#1)", RETRY];
+            let again = ["reached compensation_timed_out", "-> n1 Undo(c1#1)", RETRY];
             assert_eq!(node.fire_timer(Timer::Silence(ID)), again);
         }
         let ends = node.deliver_message(1, Message::Undone(ID));
@@ -308,10 +311,10 @@ mod tests {
         }
         let mut flawed = correct.clone();
         if let SagaNode::Coordinator(coordinator) = &mut *flawed {
-            coordinator.config.flaw = Some(Flaw::SkipsWhoIsSilent);
+            coordinator.config.flaw = Some(Flaw::TimedOutStepNotCompensated);
         }
         let back = correct.fire_timer(Timer::Silence(ID));
-        assert_eq!(back[..2], ["reached gave_up", "reached went_back"]);
+        assert_eq!(back[..2], ["reached step_timed_out", "reached compensation_started"]);
         assert_eq!(back[4..], ["-> n2 Undo(c1#1)", RETRY]);
         assert_eq!(flawed.fire_timer(Timer::Silence(ID))[6..], ["-> n1 Undo(c1#1)", RETRY]);
     }
@@ -322,7 +325,10 @@ mod tests {
     fn after_a_crash_compensation_begins_at_the_last_service() {
         let begun = Record::Begun { id: ID, day: X };
         let mut node = coordinator(None);
-        assert_eq!(node.restart_from([begun]), ["reached began_again", "-> n1 Do(c1#1, x)", RETRY]);
+        assert_eq!(
+            node.restart_from([begun]),
+            ["reached saga_resumed", "-> n1 Do(c1#1, x)", RETRY]
+        );
         assert_eq!(node.deliver_message(1, Message::Full(ID))[3], "-> n2 Undo(c1#1)");
     }
 
@@ -333,6 +339,6 @@ mod tests {
         let begun = Record::Begun { id: ID, day: X };
         let failed = Record::Failed { id: ID, outcome: Outcome::GivenUp };
         let back = coordinator(None).restart_from([begun, failed]);
-        assert_eq!(back, ["reached began_again", "-> n2 Undo(c1#1)", RETRY]);
+        assert_eq!(back, ["reached saga_resumed", "-> n2 Undo(c1#1)", RETRY]);
     }
 }

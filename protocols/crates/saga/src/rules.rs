@@ -16,9 +16,9 @@ impl Coordinator {
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<SagaNode>, record: Record) {
         let skips_sync = match record {
-            Record::Begun { .. } => self.config.flaw == Some(Flaw::BeginsUnwritten),
-            Record::Failed { .. } => self.config.flaw == Some(Flaw::FailsUnwritten),
-            Record::Ended { .. } => self.config.flaw == Some(Flaw::EndsUnwritten),
+            Record::Begun { .. } => self.config.flaw == Some(Flaw::StartNotDurable),
+            Record::Failed { .. } => self.config.flaw == Some(Flaw::AbortNotDurable),
+            Record::Ended { .. } => self.config.flaw == Some(Flaw::OutcomeNotDurable),
             _ => false,
         };
         cx.write(record);
@@ -31,7 +31,7 @@ impl Coordinator {
     /// its definition changes later.
     pub(super) fn steps(&self, id: RequestId) -> &[NodeId] {
         let Some((name, steps)) = self.trip_steps.get(&id) else { return &self.services };
-        if self.config.flaw != Some(Flaw::FollowsNewDefinitions) {
+        if self.config.flaw != Some(Flaw::DefinitionChangesMidSaga) {
             steps
         } else {
             &self.definitions[name]
@@ -42,7 +42,7 @@ impl Coordinator {
     /// depend on an earlier one.
     #[track_caller]
     pub(super) fn send_undo(&self, cx: &mut Context<SagaNode>, service: NodeId, id: RequestId) {
-        if self.config.flaw != Some(Flaw::UndoesAllAtOnce) {
+        if self.config.flaw != Some(Flaw::CompensatesInParallel) {
             cx.send(service, Message::Undo(id));
         } else {
             cx.broadcast(Message::Undo(id));
@@ -57,7 +57,7 @@ impl Coordinator {
         service: NodeId,
         id: RequestId,
     ) {
-        if self.config.flaw != Some(Flaw::GivesUpUndoing) {
+        if self.config.flaw != Some(Flaw::CompensationNotRetried) {
             self.send_request(cx, id);
         } else {
             self.on_undone(cx, service, id);
@@ -69,7 +69,7 @@ impl Coordinator {
     #[track_caller]
     pub(super) fn give_up(&mut self, cx: &mut Context<SagaNode>, service: NodeId, id: RequestId) {
         self.compensate(cx, id, Outcome::GivenUp);
-        if self.config.flaw == Some(Flaw::SkipsWhoIsSilent) {
+        if self.config.flaw == Some(Flaw::TimedOutStepNotCompensated) {
             self.on_undone(cx, service, id);
         }
     }
@@ -78,7 +78,7 @@ impl Coordinator {
 impl Service {
     /// Returns whether the step has already been performed, so that duplicate requests have no effect.
     pub(super) fn has_done(&self, id: RequestId) -> bool {
-        self.seats.contains_key(&id) && self.config.flaw != Some(Flaw::DoesItTwice)
+        self.seats.contains_key(&id) && self.config.flaw != Some(Flaw::RetryNotDeduplicated)
     }
 
     /// Syncs a reservation to disk before it is confirmed. The coordinator assumes that a confirmed reservation
@@ -86,7 +86,7 @@ impl Service {
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<SagaNode>, done: Record) {
         cx.write(done);
-        if self.config.flaw != Some(Flaw::DoneUnwritten) {
+        if self.config.flaw != Some(Flaw::StepNotDurable) {
             cx.flush();
         }
     }
@@ -94,7 +94,7 @@ impl Service {
     /// Cancels a reservation and remembers the cancellation, so that a delayed request cannot reserve the seat again.
     pub(super) fn undo(&mut self, id: RequestId) {
         self.seats.remove(&id);
-        if self.config.flaw != Some(Flaw::ForgetsWhatItUndid) {
+        if self.config.flaw != Some(Flaw::RunsStepAfterCompensation) {
             self.undone.insert(id);
         }
     }

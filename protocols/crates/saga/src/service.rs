@@ -34,10 +34,10 @@ impl Service {
     /// Handles a reservation request, which may be a duplicate or may arrive after the trip was cancelled.
     pub(super) fn on_do(&mut self, cx: &mut Context<SagaNode>, id: RequestId, day: Key) {
         if self.undone.contains(&id) {
-            return cx.reached("came_too_late");
+            return cx.reached("step_after_compensation");
         }
         if self.seats.contains_key(&id) {
-            cx.reached("done_before");
+            cx.reached("duplicate_request");
         } else if self.guests_on(day).count() >= self.config.seats {
             return cx.send(COORDINATOR, Message::Full(id));
         }
@@ -53,7 +53,7 @@ impl Service {
     pub(super) fn on_undo(&mut self, cx: &mut Context<SagaNode>, id: RequestId) {
         if !self.undone.contains(&id) {
             if !self.seats.contains_key(&id) {
-                cx.reached("undone_unseen");
+                cx.reached("compensation_before_step");
             }
             cx.persist(Record::Undone(id));
             self.undo(id);
@@ -72,7 +72,7 @@ impl Service {
 
     pub(super) fn resume(&self, cx: &mut Context<SagaNode>) {
         if !self.seats.is_empty() {
-            cx.reached("service_back");
+            cx.reached("service_restarted");
         }
     }
 }
@@ -99,7 +99,7 @@ mod tests {
         let mut node = service(None);
         let id = |client| RequestId { client: ClientId(client), number: 1 };
         assert_eq!(reserve(&mut node, ID), ["write Done(c1#1, x)", "flush", "-> n0 Done(c1#1)"]);
-        assert_eq!(reserve(&mut node, ID), ["reached done_before", "-> n0 Done(c1#1)"]);
+        assert_eq!(reserve(&mut node, ID), ["reached duplicate_request", "-> n0 Done(c1#1)"]);
         reserve(&mut node, id(1));
         reserve(&mut node, id(2));
         assert_eq!(reserve(&mut node, id(3)), ["-> n0 Full(c4#1)"]);
@@ -111,9 +111,12 @@ mod tests {
     #[test]
     fn a_request_that_arrives_after_its_trip_was_undone_is_ignored() {
         let mut node = service(None);
-        assert_eq!(node.deliver_message(0, Message::Undo(ID))[0], "reached undone_unseen");
-        assert_eq!(reserve(&mut node, ID), ["reached came_too_late"]);
-        let mut flawed = service(Some(Flaw::ForgetsWhatItUndid));
+        assert_eq!(
+            node.deliver_message(0, Message::Undo(ID))[0],
+            "reached compensation_before_step"
+        );
+        assert_eq!(reserve(&mut node, ID), ["reached step_after_compensation"]);
+        let mut flawed = service(Some(Flaw::RunsStepAfterCompensation));
         flawed.deliver_message(0, Message::Undo(ID));
         assert_eq!(reserve(&mut flawed, ID)[0], "write Done(c1#1, x)");
     }

@@ -162,25 +162,31 @@ fn parse_outcome(text: &str) -> Result<Outcome, String> {
 
 const POINTS: &[CoveragePoint] = &[
     point(
-        "went_back",
+        "compensation_started",
         "a trip booking was rolled back because a service was sold out or did not reply",
     ),
-    point("gave_up", "a service did not reply in time, although it may have performed its step"),
-    point("undo_unanswered", "a service did not confirm in time that it had compensated its step"),
     point(
-        "undone_unseen",
+        "step_timed_out",
+        "a service did not reply in time, although it may have performed its step",
+    ),
+    point(
+        "compensation_timed_out",
+        "a service did not confirm in time that it had compensated its step",
+    ),
+    point(
+        "compensation_before_step",
         "a service was asked to compensate a booking before it had received that booking",
     ),
     point(
-        "came_too_late",
+        "step_after_compensation",
         "a booking request arrived at a service that had already compensated it",
     ),
     point(
-        "done_before",
+        "duplicate_request",
         "a service received a repeated request for a step that it had already performed",
     ),
-    point("began_again", "the coordinator restarted and resumed an unfinished trip booking"),
-    point("service_back", "a service restarted while it held reservations"),
+    point("saga_resumed", "the coordinator restarted and resumed an unfinished trip booking"),
+    point("service_restarted", "a service restarted while it held reservations"),
 ];
 
 const PROPERTIES: &[Property<SagaSubject>] = &[
@@ -189,7 +195,7 @@ const PROPERTIES: &[Property<SagaSubject>] = &[
     Property::invariant::<ReverseCompensationOrder>(),
     Property::invariant::<SagaIsolation>(),
     Property::eventually::<SagaTermination>(
-        "settled",
+        "sagas_terminate",
         "at some point, every trip has a reservation at either all of the services or \
              none of them",
     ),

@@ -36,7 +36,7 @@ impl CollaborativeEditor for SharedTextNode {
     }
 }
 
-/// `one_edit_per_name`: no two edits have the same ID.
+/// `unique_edit_ids`: no two edits have the same ID.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct UniqueEditIds {
     edits: EditMap<Edit>,
@@ -58,7 +58,7 @@ impl Invariant<SharedTextNode> for UniqueEditIds {
     }
 }
 
-/// `answered_is_kept`: after a crash, a node still has every edit that it confirmed to its users.
+/// `acknowledged_writes_durable`: after a crash, a node still has every edit that it confirmed to its users.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostEdits {
     /// For each node, the number of edits that it had made at the time of its most recent confirmation to a user.
@@ -83,7 +83,7 @@ impl<E: CollaborativeEditor> Invariant<E> for NoLostEdits {
     }
 }
 
-/// `same_edits_same_text`: nodes that have received the same edits have the same text, regardless
+/// `strong_convergence`: nodes that have received the same edits have the same text, regardless
 /// of the order of arrival.
 ///
 /// This is *strong eventual consistency* (Shapiro et al. 2011).
@@ -120,7 +120,7 @@ impl<E: CollaborativeEditor> Invariant<E> for StrongConvergence {
     }
 }
 
-/// `shows_what_was_typed`: a node shows exactly the letters that it has received and that have not
+/// `text_matches_edits`: a node shows exactly the letters that it has received and that have not
 /// been erased.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct TextIntegrity {
@@ -157,7 +157,7 @@ impl Invariant<SharedTextNode> for TextIntegrity {
     }
 }
 
-/// `keeps_its_place`: a letter stays between the two letters that were its neighbours when it was
+/// `insertion_order_preserved`: a letter stays between the two letters that were its neighbours when it was
 /// typed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct StableCharacterOrder;
@@ -181,7 +181,7 @@ impl Invariant<SharedTextNode> for StableCharacterOrder {
     }
 }
 
-/// `words_stay_whole`: consecutively typed letters stay adjacent, unless other letters were inserted at the same
+/// `no_interleaving`: consecutively typed letters stay adjacent, unless other letters were inserted at the same
 /// position.
 ///
 /// This is *forward non-interleaving* (Weidner and Kleppmann 2023, Definition 2). It is not guaranteed if tombstones
@@ -209,7 +209,7 @@ impl Invariant<SharedTextNode> for NoInterleaving {
     }
 }
 
-/// `few_tombstones`: with `collect_tombstones`, no running node retains more erased letters than
+/// `bounded_tombstones`: with `collect_tombstones`, no running node retains more erased letters than
 /// visible ones.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BoundedTombstones {
@@ -290,7 +290,7 @@ mod tests {
 
     #[test]
     fn nodes_that_know_the_same_edits_have_the_same_text() {
-        let mut nodes = [0, 1].map(|me| node(me, Some(Flaw::TieByArrival)));
+        let mut nodes = [0, 1].map(|me| node(me, Some(Flaw::TiesBrokenByArrival)));
         let words = [typed(&mut nodes[0], 1, "a", 0), typed(&mut nodes[1], 1, "b", 0)];
         let mut check = StrongConvergence::default();
         assert_eq!(check.observe(&step(0, &*nodes[0], &writes(&words[0]))), Ok(()));

@@ -38,7 +38,7 @@ impl SharedTextNode {
             if let TextChange::Erase(letter) = edit.change
                 && self.text.forget(letter)
             {
-                cx.reached("collected");
+                cx.reached("tombstone_collected");
             }
         }
         self.collected = stable;
@@ -103,7 +103,8 @@ mod tests {
                 if does == 0 {
                     node.on_timer(&mut cx, Timer::AntiEntropy);
                     let effects = cx.effects().iter().map(|effect| format!("{effect:?}"));
-                    collected += effects.filter(|effect| effect == "reached collected").count();
+                    collected +=
+                        effects.filter(|effect| effect == "reached tombstone_collected").count();
                 } else {
                     let at = below(node.text().visible() + 1);
                     let command = if below(2) == 0 {

@@ -9,7 +9,7 @@ impl SharedTextNode {
     /// Executes a request locally without waiting for other nodes, and broadcasts the resulting edits.
     pub(super) fn edit(&mut self, cx: &mut Context<Self>, id: RequestId, command: &Command) {
         if self.done.get(&id.client).is_some_and(|done| *done >= id.number) {
-            cx.reached("asked_again");
+            cx.reached("duplicate_request");
             return cx.reply(id, Reply::Done);
         }
         let edits = match command {
@@ -72,7 +72,7 @@ mod tests {
         ];
         assert_eq!(node.deliver_request(1, command("type hi at 0")), does);
         assert_eq!(node.deliver_request(2, command("read")), ["=> c1#2 hi"]);
-        let again = ["reached asked_again", "=> c1#1 done"];
+        let again = ["reached duplicate_request", "=> c1#1 done"];
         assert_eq!(node.deliver_request(1, command("type hi at 0")), again);
     }
 

@@ -81,10 +81,10 @@ impl SharedTextNode {
                     self.note_concurrency(cx, edit);
                     new.push(*edit);
                 }
-                ApplyOutcome::Known => cx.reached("heard_again"),
+                ApplyOutcome::Known => cx.reached("duplicate_update"),
                 // Drop the edit, because its dependencies are missing. Anti-entropy will deliver it again, together
                 // with those dependencies.
-                ApplyOutcome::TooEarly => cx.reached("heard_too_early"),
+                ApplyOutcome::TooEarly => cx.reached("dependency_missing"),
             }
         }
         if !new.is_empty() {
@@ -98,10 +98,10 @@ impl SharedTextNode {
     fn note_concurrency(&self, cx: &mut Context<Self>, edit: &Edit) {
         let TextChange::Type { after, before, side, .. } = edit.change else { return };
         if self.text.is_contested(after, before, side) {
-            cx.reached("typed_at_one_place");
+            cx.reached("concurrent_insert");
         }
         if [Some(after), before].into_iter().flatten().any(|letter| self.text.is_erased(letter)) {
-            cx.reached("typed_beside_erased");
+            cx.reached("insert_beside_tombstone");
         }
     }
 
@@ -145,13 +145,13 @@ mod tests {
         let mut writer = node(0, None);
         let (a, b) = (typed(&mut writer, 1, "a", 0), typed(&mut writer, 2, "b", 1));
         let mut other = node(1, None);
-        assert_eq!(other.deliver_message(0, b.clone()), ["reached heard_too_early"]);
+        assert_eq!(other.deliver_message(0, b.clone()), ["reached dependency_missing"]);
         assert_eq!(
             other.deliver_message(0, a.clone()),
             ["write Edits(a 1/n0 after the beginning)"]
         );
         assert_eq!(other.deliver_message(0, b), ["write Edits(b 2/n0 after 1/n0)"]);
-        assert_eq!(other.deliver_message(0, a), ["reached heard_again"]);
+        assert_eq!(other.deliver_message(0, a), ["reached duplicate_update"]);
         assert_eq!(other.text().shown(), "ab");
     }
 
@@ -163,7 +163,7 @@ mod tests {
         typed(&mut writer, 2, "b", 1);
         assert!(other.fire_timer(Timer::AntiEntropy)[0].ends_with("Known([1, 0, 0])"));
         let effects = writer.deliver_message(1, Message::Known([1, 0, 0].into()));
-        assert_eq!(effects, ["reached told_again", "-> n1 Edits(b 2/n0 after 1/n0)"]);
+        assert_eq!(effects, ["reached edits_resent", "-> n1 Edits(b 2/n0 after 1/n0)"]);
         assert!(writer.deliver_message(1, Message::Known([2, 0, 0].into())).is_empty());
         // The receiver is behind, so it replies with its own version vector.
         let effects = other.deliver_message(0, Message::Known([2, 0, 0].into()));
@@ -223,9 +223,9 @@ mod tests {
     fn a_node_that_takes_the_latest_edit_never_receives_earlier_ones() {
         let mut writer = node(0, None);
         let (a, b) = (typed(&mut writer, 1, "a", 0), typed(&mut writer, 2, "b", 0));
-        let mut flawed = node(1, Some(Flaw::TakesTheLatest));
+        let mut flawed = node(1, Some(Flaw::AcksMissingEdits));
         let effects_of_b = flawed.deliver_message(0, b);
-        assert_eq!(effects_of_b[0], "reached heard_too_early", "b depends on a");
+        assert_eq!(effects_of_b[0], "reached dependency_missing", "b depends on a");
         flawed.deliver_message(0, a);
         let erases = typed(&mut writer, 3, "c", 9);
         flawed.deliver_message(0, erases);

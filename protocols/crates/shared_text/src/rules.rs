@@ -15,7 +15,7 @@ impl SharedTextNode {
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, edits: Record) {
         cx.write(edits);
-        if self.config.flaw != Some(Flaw::TellsBeforeItStores) {
+        if self.config.flaw != Some(Flaw::SendsBeforeSync) {
             cx.flush();
         }
     }
@@ -23,8 +23,8 @@ impl SharedTextNode {
     /// Resends the edits that a peer is missing, because the original broadcast may have been lost.
     #[track_caller]
     pub(super) fn resend(&self, cx: &mut Context<Self>, to: NodeId, edits: Vec<Edit>) {
-        if self.config.flaw != Some(Flaw::TellsOnce) {
-            cx.reached("told_again");
+        if self.config.flaw != Some(Flaw::NoRetransmission) {
+            cx.reached("edits_resent");
             cx.send(to, Message::Edits(edits.into()));
         }
     }
@@ -32,7 +32,7 @@ impl SharedTextNode {
     /// Merges a peer's edits or full state. Local edits must be kept, because the peer may not have them.
     #[track_caller]
     pub(super) fn merge(&mut self, cx: &mut Context<Self>, edits: &[Edit]) {
-        if self.config.flaw != Some(Flaw::ReplacesTheState)
+        if self.config.flaw != Some(Flaw::OverwritesInsteadOfMerging)
             || self.config.spread != PropagationMode::State
         {
             return self.on_edits(cx, edits);
@@ -46,13 +46,13 @@ impl SharedTextNode {
     /// Returns the new version vector entry for an edit's author when the edit arrives a second time. A duplicate must
     /// leave the entry unchanged.
     pub(super) fn version_after_duplicate(&self, known: u32) -> u32 {
-        if self.config.flaw != Some(Flaw::CountsCopies) { known } else { known + 1 }
+        if self.config.flaw != Some(Flaw::DuplicateEditsCounted) { known } else { known + 1 }
     }
 
     /// Returns whether `number` is the next sequence number expected from the edit's author. Edits must be applied in
     /// order, because a skipped edit would never be resent.
     pub(super) fn is_next(&self, number: u32, known: u32) -> bool {
-        number == known + 1 || self.config.flaw == Some(Flaw::TakesTheLatest)
+        number == known + 1 || self.config.flaw == Some(Flaw::AcksMissingEdits)
     }
 
     /// Applies `edit` to the text if this node knows all the letters that the edit refers to. Returns whether the edit
@@ -62,7 +62,7 @@ impl SharedTextNode {
             self.text.change(edit);
             return true;
         }
-        self.config.flaw == Some(Flaw::DropsEarlyErasures)
+        self.config.flaw == Some(Flaw::DropsOutOfOrderDeletes)
             && matches!(edit.change, TextChange::Erase(_))
     }
 
@@ -82,10 +82,10 @@ impl SharedTextNode {
 /// With Logoot's paths, the letters of words typed concurrently at the same position can interleave. If the paths omit
 /// node IDs, two letters can also end up with the same path.
 pub(super) fn paths(flaw: Option<Flaw>) -> Option<LogootPositions> {
-    if !matches!(flaw, Some(Flaw::PositionPaths | Flaw::NoSiteInPath)) {
+    if !matches!(flaw, Some(Flaw::LogootInterleaving | Flaw::PositionsWithoutSiteId)) {
         return None;
     }
-    Some(LogootPositions::new(flaw == Some(Flaw::PositionPaths)))
+    Some(LogootPositions::new(flaw == Some(Flaw::LogootInterleaving)))
 }
 
 impl Text {
@@ -95,7 +95,7 @@ impl Text {
         if self.order.contains(index) {
             self.order.hide(index);
         }
-        if self.flaw == Some(Flaw::ForgetsErased) && index != 0 {
+        if self.flaw == Some(Flaw::NoTombstone) && index != 0 {
             self.remove_from_order(index);
         }
     }
@@ -122,6 +122,6 @@ impl Text {
     pub(super) fn sibling_position(&self, siblings: &[u32], letter: u32) -> usize {
         let key = self.key(letter);
         let position = siblings.partition_point(|other| self.key(*other) < key);
-        if self.flaw == Some(Flaw::TieByArrival) { siblings.len() } else { position }
+        if self.flaw == Some(Flaw::TiesBrokenByArrival) { siblings.len() } else { position }
     }
 }

@@ -40,7 +40,7 @@ impl Subject for SharedTextSubject {
             ("anti_entropy", &["50ms", "250ms"]),
             ("collect_tombstones", &["true"]),
         ])
-        .does_not_guarantee(&["few_tombstones"]);
+        .does_not_guarantee(&["bounded_tombstones"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
@@ -123,16 +123,19 @@ const UNJUDGED: &[CoveragePoint] = &[point(
 
 const POINTS: &[CoveragePoint] = &[
     point(
-        "typed_at_one_place",
+        "concurrent_insert",
         "a node received a letter that was typed at the same position as a concurrent one",
     ),
-    point("typed_beside_erased", "a node received a letter that was typed next to an erased one"),
-    point("heard_again", "a node received an edit that it already had"),
-    point("heard_too_early", "a node received an edit before one that it depends on"),
-    point("told_again", "a node sent another node the edits that it was missing"),
-    point("asked_again", "a user retried a request that had already completed"),
     point(
-        "collected",
+        "insert_beside_tombstone",
+        "a node received a letter that was typed next to an erased one",
+    ),
+    point("duplicate_update", "a node received an edit that it already had"),
+    point("dependency_missing", "a node received an edit before one that it depends on"),
+    point("edits_resent", "a node sent another node the edits that it was missing"),
+    point("duplicate_request", "a user retried a request that had already completed"),
+    point(
+        "tombstone_collected",
         "a node discarded the tombstone of an erased letter because every node had seen the \
          deletion",
     ),
@@ -146,7 +149,7 @@ const PROPERTIES: &[Property<SharedTextSubject>] = &[
     Property::invariant::<UniqueEditIds>(),
     Property::invariant::<NoLostEdits>(),
     Property::eventually::<ReplicaConvergence<String>>(
-        "same_text",
+        "replicas_converge",
         "all nodes that are up have the same text",
     ),
     Property::goal::<BoundedTombstones>(),

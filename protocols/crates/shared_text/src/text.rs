@@ -29,8 +29,8 @@ pub struct Text {
     /// Whether tombstones are eventually discarded, in which case new letters must not refer to them.
     collects_tombstones: bool,
     pub(super) flaw: Option<Flaw>,
-    /// Logoot position identifiers, which replace the tree order when the `PositionPaths` or `NoSiteInPath` bug is
-    /// enabled.
+    /// Logoot position identifiers, which replace the tree order when the `LogootInterleaving` or
+    /// `PositionsWithoutSiteId` bug is enabled.
     positions: Option<LogootPositions>,
 }
 
@@ -414,13 +414,15 @@ mod tests {
         let by_paths = |flaw| Text::new(false, Some(flaw));
         let [hello, world] =
             [("Hello", 0), ("World", 1)].map(|(letters, by)| word(&empty(), letters, 0, (1, by)));
-        for flaw in [Flaw::PositionPaths, Flaw::NoSiteInPath] {
+        for flaw in [Flaw::LogootInterleaving, Flaw::PositionsWithoutSiteId] {
             let one = with(with(by_paths(flaw), &hello), &world);
             let other = with(with(by_paths(flaw), &world), &hello);
             assert_eq!((one.shown().as_str(), one), ("HWeolrllod", other));
         }
         let [a, b] = [("a", 0), ("b", 1)].map(|(letters, by)| word(&empty(), letters, 0, (1, by)));
-        for (flaw, shown) in [(Flaw::PositionPaths, "aXb"), (Flaw::NoSiteInPath, "abX")] {
+        for (flaw, shown) in
+            [(Flaw::LogootInterleaving, "aXb"), (Flaw::PositionsWithoutSiteId, "abX")]
+        {
             let text = with(with(by_paths(flaw), &a), &b);
             let x = word(&text, "X", 1, (2, 0));
             assert_eq!(with(text, &x).shown(), shown);

@@ -21,7 +21,7 @@ impl FailureDetector for SwimNode {
     }
 }
 
-/// `own_incarnation`: no member is reported with an incarnation number that it has not reached
+/// `no_invented_incarnations`: no member is reported with an incarnation number that it has not reached
 /// itself.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct IncarnationValidity {
@@ -79,7 +79,7 @@ impl Invariant<SwimNode> for MonotonicMemberStatus {
     }
 }
 
-/// `time_to_refute`: a member is declared dead only after it has had time to refute the suspicion.
+/// `suspected_before_declared_dead`: a member is declared dead only after it has had time to refute the suspicion.
 ///
 /// Before a member is declared dead, the same incarnation of that member must have been under suspicion for the full
 /// timeout.
@@ -93,7 +93,8 @@ impl MinimumSuspicionPeriod {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new(cluster: &Cluster<Config>) -> Self {
-        let configs = (0..cluster.size()).map(|node| cluster.config(NodeId(node)).suspicion);
+        let configs =
+            (0..cluster.size()).map(|node| cluster.config(NodeId(node)).suspicion_timeout);
         let shortest = configs.min().unwrap_or_default();
         // Allow for a member's clock running up to 1% fast.
         let suspicion = Duration::from_nanos(shortest.as_nanos() / 100 * 99);
@@ -131,7 +132,7 @@ impl Invariant<SwimNode> for MinimumSuspicionPeriod {
     }
 }
 
-/// `helpers_are_alive`: a member never requests an indirect ping from a peer that it believes to be
+/// `indirect_pings_via_live_peers`: a member never requests an indirect ping from a peer that it believes to be
 /// dead.
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct NoProbesViaDeadPeers;
@@ -155,7 +156,7 @@ impl Invariant<SwimNode> for NoProbesViaDeadPeers {
     }
 }
 
-/// `news_is_bounded`: a message carries a bounded number of updates, and a member sends each update
+/// `bounded_piggybacking`: a message carries a bounded number of updates, and a member sends each update
 /// O(log n) times.
 ///
 /// See §4.1 of the SWIM paper. An update about the message's receiver does not count towards these limits. Such an
@@ -185,13 +186,13 @@ impl Invariant<SwimNode> for BoundedGossip {
                 let (reported, times) =
                     grow_to(&mut self.sent, node.index()).entry(member).or_insert((now, 0));
                 *times = if std::mem::replace(reported, now) == now { *times + 1 } else { 1 };
-                if items > config.news {
+                if items > config.max_piggyback {
                     return Err(format!(
                         "{node} sent {to} more than {} updates in one message",
-                        config.news
+                        config.max_piggyback
                     ));
                 }
-                if *times > (config.repeats * self.logarithm).max(1) {
+                if *times > (config.retransmit_multiplier * self.logarithm).max(1) {
                     return Err(format!("{node} reported {member} as `{status:?}` {times} times"));
                 }
             }
@@ -459,7 +460,7 @@ mod tests {
     fn a_suspected_member_has_time() {
         let (mut check, node) =
             (MinimumSuspicionPeriod::new(&cluster()), SwimNode::new(NodeId(0), &cluster()));
-        let suspicion = Config::default().suspicion;
+        let suspicion = Config::default().suspicion_timeout;
         let timer = Timer::Suspicion { of: NodeId(2), incarnation: 0 };
         let suspects = [Effect::SetTimer { timer, delay: suspicion.into() }];
         assert_eq!(check.observe(&step(0, &node, &suspects)), Ok(()));
@@ -525,7 +526,7 @@ mod tests {
         assert_eq!(error, Err("n0 reported n2 as `Dead 0` 7 times".into()));
         let later = reports(1, Health::Alive);
         assert_eq!(check.observe(&step(0, &node, &later)), Ok(()));
-        node.config.news = 0;
+        node.config.max_piggyback = 0;
         let error = check.observe(&step(0, &node, &later));
         assert_eq!(error, Err("n0 sent n1 more than 0 updates in one message".into()));
     }

@@ -14,16 +14,16 @@ pub struct Config {
     /// How long to wait for an acknowledgement before requesting indirect pings, which must finish in the same period.
     pub timeout: Duration,
     /// The number of peers that are asked to ping an unresponsive member: `k` in the paper.
-    pub helpers: u32,
+    pub indirect_probes: u32,
     /// How long a suspected member has to refute the suspicion.
-    pub suspicion: Duration,
+    pub suspicion_timeout: Duration,
     /// How the next member to ping is selected.
     pub targets: TargetSelection,
     /// The maximum number of updates piggybacked on a message.
-    pub news: u32,
+    pub max_piggyback: u32,
     /// The retransmission multiplier, called `λ` in the SWIM paper. In a group of `n` members, each update is sent
-    /// about `repeats * log2(n)` times.
-    pub repeats: u32,
+    /// about `retransmit_multiplier * log2(n)` times.
+    pub retransmit_multiplier: u32,
     /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
@@ -33,11 +33,11 @@ impl Default for Config {
         Self {
             period: Duration::from_millis(200),
             timeout: Duration::from_millis(50),
-            helpers: 3,
-            suspicion: Duration::from_secs(1),
+            indirect_probes: 3,
+            suspicion_timeout: Duration::from_secs(1),
             targets: TargetSelection::InTurn,
-            news: 6,
-            repeats: 3,
+            max_piggyback: 6,
+            retransmit_multiplier: 3,
             flaw: None,
         }
     }

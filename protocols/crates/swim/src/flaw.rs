@@ -10,7 +10,7 @@ use sim_protocol_parts::prelude::*;
 pub enum Flaw {
     /// A member that misses a single probe is declared dead at once, with no chance to show that
     /// it is alive.
-    #[breaks(time_to_refute)]
+    #[breaks(suspected_before_declared_dead)]
     #[flaw(trigger = "PingReq", scenario = "swim/lossy")]
     NoSuspicion,
     /// A member that learns it is suspected does not refute it, so the others keep treating it as
@@ -20,29 +20,35 @@ pub enum Flaw {
     NeverRefutes,
     /// A member increments the incarnation number of a peer that replies to it, although only the
     /// peer itself may do so.
-    #[breaks(own_incarnation)]
+    #[breaks(no_invented_incarnations)]
     #[flaw(trigger = "refuted", scenario = "swim/lossy")]
-    RefutesForOthers,
+    IncrementsPeerIncarnation,
     /// The last message to arrive is treated as the newest, so a stale update overrides a
     /// refutation.
-    #[breaks(views_never_regress, accuracy, completeness, time_to_refute, news_is_bounded)]
-    #[flaw(trigger = "outdated", scenario = "swim/lossy")]
-    TakesTheLatest,
+    #[breaks(
+        views_never_regress,
+        accuracy,
+        completeness,
+        suspected_before_declared_dead,
+        bounded_piggybacking
+    )]
+    #[flaw(trigger = "stale_update", scenario = "swim/lossy")]
+    LastArrivalWins,
     /// A declaration of death is final, and a member that was only slow never comes back.
     #[breaks(accuracy)]
     #[flaw(trigger = "declared_dead", scenario = "swim/paused")]
-    DeadForEver,
+    DeadMembersCannotRejoin,
     /// Members that were declared dead are never pinged again, so the cluster stays split after a
     /// partition heals.
     #[breaks(accuracy)]
     #[flaw(trigger = "declared_dead", scenario = "swim/partition")]
-    ForsakesTheDead,
+    NeverProbesDeadMembers,
     /// The last member in the list is never pinged, so its crash goes unnoticed.
     #[breaks(completeness)]
     #[flaw(trigger = "Ping", scenario = "swim/crashes")]
-    SkipsTheLast,
+    NeverProbesLastMember,
     /// Dead members are asked to send indirect pings, so the target is wrongly declared dead too.
-    #[breaks(helpers_are_alive, accuracy)]
-    #[flaw(trigger = "PingReq", scenario = "swim/three_left")]
-    AsksTheDead,
+    #[breaks(indirect_pings_via_live_peers, accuracy)]
+    #[flaw(trigger = "PingReq", scenario = "swim/most_members_dead")]
+    IndirectPingsViaDeadPeers,
 }

@@ -43,9 +43,9 @@ impl SwimNode {
             self.news.iter().map(|(&member, &sent)| (sent, member)).collect();
         // The sort is stable, so ties remain ordered by member.
         least.sort_by_key(|&(sent, _)| sent);
-        least.truncate(self.config.news as usize);
+        least.truncate(self.config.max_piggyback as usize);
         let nodes = u32::try_from(cx.peers().len() + 1).expect("the group size fits in a u32");
-        let most = self.config.repeats * (u32::BITS - nodes.leading_zeros());
+        let most = self.config.retransmit_multiplier * (u32::BITS - nodes.leading_zeros());
         let last_selected = least.last().copied();
         self.news.retain(|&member, sent| {
             if Some((*sent, member)) > last_selected {

@@ -80,7 +80,7 @@ impl SwimNode {
             return cx.reached("late_ack");
         }
         if asked_by.is_some() {
-            cx.reached("helped");
+            cx.reached("indirect_ping_succeeded");
         }
         self.probe.awaited = None;
         self.on_answer(cx, of);

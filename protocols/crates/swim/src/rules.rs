@@ -19,7 +19,7 @@ impl SwimNode {
     pub(super) fn member_at(&self, cx: &Context<Self>, position: u32) -> NodeId {
         let (peers, position) = (cx.peers(), position as usize);
         let member = peers.get(position);
-        if self.has_flaw(Flaw::SkipsTheLast) && position + 1 == peers.len() {
+        if self.has_flaw(Flaw::NeverProbesLastMember) && position + 1 == peers.len() {
             peers.get(0)
         } else {
             member
@@ -29,7 +29,7 @@ impl SwimNode {
     /// Returns whether to ping a member when its turn comes. Even members believed to be dead are pinged. Otherwise,
     /// two sides of a partition that have declared each other dead would never reconnect.
     pub(super) fn is_pinged(&self, member: NodeId) -> bool {
-        !(self.has_flaw(Flaw::ForsakesTheDead) && self.dead.contains(member))
+        !(self.has_flaw(Flaw::NeverProbesDeadMembers) && self.dead.contains(member))
     }
 
     /// Picks the members that will ping `target` on this node's behalf. Members that are believed to be dead are
@@ -37,8 +37,8 @@ impl SwimNode {
     /// ping would be enough to make `target` a suspect.
     #[track_caller]
     pub(super) fn helpers(&self, cx: &mut Context<Self>, target: NodeId) -> NodeSet {
-        let count = self.config.helpers as usize;
-        if !self.has_flaw(Flaw::AsksTheDead) {
+        let count = self.config.indirect_probes as usize;
+        if !self.has_flaw(Flaw::IndirectPingsViaDeadPeers) {
             let mut left_out = self.dead.clone();
             left_out.insert(target);
             return sample_without(cx, count, &left_out);
@@ -54,14 +54,14 @@ impl SwimNode {
         if !self.has_flaw(Flaw::NoSuspicion) { Health::Suspect } else { Health::Dead }
     }
 
-    /// Called when `member` acknowledges a ping. Does nothing unless the `RefutesForOthers` flaw is enabled.
+    /// Called when `member` acknowledges a ping. Does nothing unless the `IncrementsPeerIncarnation` flaw is enabled.
     ///
     /// An acknowledgement alone must not clear a suspicion. Clearing it requires a higher incarnation number, and only
     /// the suspected member may increase its own number. That member learns of the suspicion from the ping, and then
     /// refutes it.
     #[track_caller]
     pub(super) fn on_answer(&mut self, cx: &mut Context<Self>, member: NodeId) {
-        if !self.has_flaw(Flaw::RefutesForOthers) {
+        if !self.has_flaw(Flaw::IncrementsPeerIncarnation) {
             return;
         }
         let known = self.status_of(member);
@@ -77,10 +77,10 @@ impl SwimNode {
     pub(super) fn overrides(&self, reported: MemberStatus, known: MemberStatus) -> bool {
         let is_newer = reported > known;
         match self.config.flaw {
-            Some(Flaw::TakesTheLatest) => reported != known,
+            Some(Flaw::LastArrivalWins) => reported != known,
             // This variant follows the original SWIM paper, in which a member that was declared dead can never return
             // with the same ID.
-            Some(Flaw::DeadForEver) => is_newer && known.health != Health::Dead,
+            Some(Flaw::DeadMembersCannotRejoin) => is_newer && known.health != Health::Dead,
             _ => is_newer,
         }
     }

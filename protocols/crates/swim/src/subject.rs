@@ -37,8 +37,8 @@ impl Subject for SwimSubject {
         .cluster_sizes(&[3, 5, 8, 20])
         .survives(PermanentCrashTolerance::Minority)
         .varies(&[
-            ("helpers", &["1", "3"]),
-            ("suspicion", &["500ms", "2s"]),
+            ("indirect_probes", &["1", "3"]),
+            ("suspicion_timeout", &["500ms", "2s"]),
             ("period", &["200ms", "400ms"]),
             ("timeout", &["50ms", "100ms"]),
         ])
@@ -48,12 +48,12 @@ impl Subject for SwimSubject {
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let others = review.cluster().size().saturating_sub(2);
         let reason = "neither the probing node nor its target can be a helper";
-        review.at_most("helpers", |config| config.helpers, others, reason);
+        review.at_most("indirect_probes", |config| config.indirect_probes, others, reason);
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            model.settles_within(60, config.period).settles_within(4, config.suspicion)
+            model.settles_within(60, config.period).settles_within(4, config.suspicion_timeout)
         })
     }
 
@@ -63,11 +63,14 @@ impl Subject for SwimSubject {
 }
 
 const POINTS: &[CoveragePoint] = &[
-    point("helped", "a member answered an indirect ping after the direct ping had failed"),
+    point(
+        "indirect_ping_succeeded",
+        "a member answered an indirect ping after the direct ping had failed",
+    ),
     point("late_ack", "an acknowledgement arrived after its probe had ended"),
     point("declared_dead", "a suspected member did not refute the suspicion in time"),
     point("refuted", "a member that was suspected or declared dead turned out to be alive"),
-    point("outdated", "a member received an update that it knew to be outdated"),
+    point("stale_update", "a member received an update that it knew to be outdated"),
 ];
 
 const PROPERTIES: &[Property<SwimSubject>] = &[

@@ -47,7 +47,7 @@ impl SwimNode {
         }
         let known = self.status_of(member);
         if reported < known {
-            cx.reached("outdated");
+            cx.reached("stale_update");
         }
         if !self.overrides(reported, known) {
             return;
@@ -61,7 +61,7 @@ impl SwimNode {
             Health::Alive => {}
             Health::Suspect => {
                 let timer = Timer::Suspicion { of: member, incarnation: reported.incarnation };
-                cx.set_timer(timer, self.config.suspicion);
+                cx.set_timer(timer, self.config.suspicion_timeout);
             }
             Health::Dead => drop(self.dead.insert(member)),
         }
@@ -100,7 +100,7 @@ mod tests {
         assert_eq!(other.incarnation(), 1);
         let mut refuted = one.clone();
         assert_eq!(learns(&mut refuted, 1, status(1, Health::Alive)), ["reached refuted"]);
-        assert_eq!(learns(&mut refuted, 1, status(0, Health::Dead)), ["reached outdated"]);
+        assert_eq!(learns(&mut refuted, 1, status(0, Health::Dead)), ["reached stale_update"]);
         for (member, is_dead) in [(&mut one, true), (&mut refuted, false)] {
             member.on_suspicion(&mut Context::bare(NodeId(0), 3), NodeId(1), 0);
             assert_eq!(member.dead().contains(NodeId(1)), is_dead);

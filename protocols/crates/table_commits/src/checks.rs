@@ -29,7 +29,7 @@ impl Invariant<Node> for LinearHistory {
     }
 }
 
-/// `files_exist`: every file in the current snapshot exists in the store.
+/// `snapshot_files_exist`: every file in the current snapshot exists in the store.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoMissingFiles {
     current: Rc<Files>,
@@ -60,7 +60,7 @@ impl Invariant<Node> for NoMissingFiles {
     }
 }
 
-/// `names_are_new`: a query engine never uses the same attempt or file number for two requests, even
+/// `unique_file_names`: a query engine never uses the same attempt or file number for two requests, even
 /// after a restart.
 ///
 /// If a number were reused, a delayed reply could be matched to the wrong attempt, or a file could be overwritten.

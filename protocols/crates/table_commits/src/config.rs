@@ -12,14 +12,14 @@ pub struct Config {
     /// How long to keep a file that the current snapshot does not reference. This must be longer than any commit takes.
     pub retention: Duration,
     /// The interval between scans for orphan files.
-    pub clean: Duration,
+    pub cleanup_interval: Duration,
     /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
-        let (retention, clean) = (Duration::from_secs(10), Duration::from_secs(1));
-        Self { retention, clean, flaw: None }
+        let (retention, cleanup_interval) = (Duration::from_secs(10), Duration::from_secs(1));
+        Self { retention, cleanup_interval, flaw: None }
     }
 }

@@ -265,8 +265,8 @@ mod tests {
     fn a_commit_in_doubt_is_not_made_a_second_time() {
         let retry = |flaw| commits(flaw).deliver_request(1, append());
         assert!(retry(None)[0].starts_with("-> n0 Commit(c1#1 n2.1"), "the same commit");
-        assert_eq!(retry(Some(Flaw::RepeatsInDoubt)), ["-> n0 Load(c1#1 n2.3)"]);
-        assert_eq!(retry(Some(Flaw::DeletesInDoubt))[0], "-> n1 Delete([n2.2])");
+        assert_eq!(retry(Some(Flaw::RetryNotDeduplicated)), ["-> n0 Load(c1#1 n2.3)"]);
+        assert_eq!(retry(Some(Flaw::DeletesFilesOnCommitTimeout))[0], "-> n1 Delete([n2.2])");
 
         let mut engine = commits(None);
         engine.deliver_message(0, Message::Conflict(attempt(1)));

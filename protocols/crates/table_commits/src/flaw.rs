@@ -20,29 +20,29 @@ pub enum Flaw {
     RetriesOnOldSnapshot,
     /// After a conflict, a writer rereads only the partitions that it changes (write skew).
     #[breaks(serializable)]
-    #[flaw(trigger = "conflict", scenario = "table_commits/busy")]
-    KeepsItsReads,
+    #[flaw(trigger = "conflict", scenario = "table_commits/contention")]
+    RetryUsesStaleReads,
     /// A commit whose reply was lost is made a second time, which duplicates its rows.
     #[breaks(serializable)]
     #[flaw(trigger = "Commit", scenario = "table_commits/lost_reply")]
-    RepeatsInDoubt,
+    RetryNotDeduplicated,
     /// A writer deletes its files when the reply to its commit is lost, although the commit may
     /// have succeeded.
-    #[breaks(files_exist)]
+    #[breaks(snapshot_files_exist)]
     #[flaw(trigger = "Commit", scenario = "table_commits/lost_reply")]
-    DeletesInDoubt,
+    DeletesFilesOnCommitTimeout,
     /// The cleanup removes a new file while the commit that adds it is still in progress.
-    #[breaks(files_exist)]
-    #[flaw(trigger = "orphan_removed", scenario = "table_commits/orphans")]
-    RemovesOrphansAtOnce,
+    #[breaks(snapshot_files_exist)]
+    #[flaw(trigger = "orphan_removed", scenario = "table_commits/orphan_files")]
+    NoOrphanGracePeriod,
     /// The cleanup marks an uncommitted file as unused, and removes it even though it has since
     /// been committed.
-    #[breaks(files_exist)]
+    #[breaks(snapshot_files_exist)]
     #[flaw(trigger = "orphan_removed", scenario = "table_commits/swarm")]
-    RemembersTheNew,
+    CleanupUsesStaleMarks,
     /// The cleanup treats a delayed list of the files in use as current, and removes a file that
     /// has since been committed.
-    #[breaks(files_exist)]
-    #[flaw(trigger = "Used", scenario = "table_commits/late_lists", no_swarm)]
-    TrustsLateLists,
+    #[breaks(snapshot_files_exist)]
+    #[flaw(trigger = "Used", scenario = "table_commits/stale_file_lists", no_swarm)]
+    CleanupUsesStaleFileList,
 }

@@ -22,7 +22,7 @@ impl ObjectStore {
     /// immediately, because a commit in progress may be about to add it, or a reader of an older snapshot may still
     /// need it.
     pub(super) fn retention(&self) -> Duration {
-        if self.config.flaw != Some(Flaw::RemovesOrphansAtOnce) {
+        if self.config.flaw != Some(Flaw::NoOrphanGracePeriod) {
             self.config.retention
         } else {
             Duration::ZERO
@@ -34,14 +34,14 @@ impl ObjectStore {
     /// that has since been committed. A correct store first requests the current snapshot, and assumes that the reply
     /// is only as recent as that request.
     pub(super) fn trusts_undated_lists(&self) -> bool {
-        matches!(self.config.flaw, Some(Flaw::TrustsLateLists | Flaw::RemovesOrphansAtOnce))
+        matches!(self.config.flaw, Some(Flaw::CleanupUsesStaleFileList | Flaw::NoOrphanGracePeriod))
     }
 }
 
 /// Returns whether a file's "unused" mark is cleared when a snapshot references the file. Clearing the mark ensures
 /// that the file gets a full retention period if it later becomes unreferenced again.
 pub(super) fn unmarks_used_files(flaw: Option<Flaw>) -> bool {
-    flaw != Some(Flaw::RemembersTheNew)
+    flaw != Some(Flaw::CleanupUsesStaleMarks)
 }
 
 impl QueryEngine {
@@ -58,13 +58,15 @@ impl QueryEngine {
         (to, message): (NodeId, Message),
     ) -> bool {
         let is_commit = matches!(message, Message::Commit(..));
-        let is_flawed =
-            matches!(self.config.flaw, Some(Flaw::RepeatsInDoubt | Flaw::DeletesInDoubt));
+        let is_flawed = matches!(
+            self.config.flaw,
+            Some(Flaw::RetryNotDeduplicated | Flaw::DeletesFilesOnCommitTimeout)
+        );
         if !is_flawed || !is_commit {
             cx.send(to, message);
             return true;
         }
-        if self.config.flaw == Some(Flaw::DeletesInDoubt) {
+        if self.config.flaw == Some(Flaw::DeletesFilesOnCommitTimeout) {
             self.delete(cx, client);
             cx.send(to, message);
             return true;
@@ -76,7 +78,7 @@ impl QueryEngine {
 /// Returns whether the engine skips a request that the catalogue reports as already committed. The request may have
 /// been committed by another engine, or by this engine before a crash.
 pub(super) fn skips_committed_requests(flaw: Option<Flaw>) -> bool {
-    flaw != Some(Flaw::RepeatsInDoubt)
+    flaw != Some(Flaw::RetryNotDeduplicated)
 }
 
 impl TransactionState {
@@ -93,6 +95,6 @@ impl TransactionState {
     /// since the values it writes may depend on them.
     pub(super) fn reads_again(&self, key: Key, flaw: Option<Flaw>) -> bool {
         let was_read = self.found.contains_key(&key) && !self.transaction.appends.contains(&key);
-        !was_read || flaw != Some(Flaw::KeepsItsReads)
+        !was_read || flaw != Some(Flaw::RetryUsesStaleReads)
     }
 }

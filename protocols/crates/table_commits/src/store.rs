@@ -97,7 +97,7 @@ impl ObjectStore {
 
     pub(super) fn look_for_orphans(&self, cx: &mut Cx) {
         cx.send(CATALOGUE, Message::ListUsed);
-        cx.set_timer(Timer::Clean, self.config.clean);
+        cx.set_timer(Timer::Clean, self.config.cleanup_interval);
     }
 }
 
@@ -157,13 +157,16 @@ mod tests {
         assert!(effects(None, 9, Message::Used(used())).is_empty());
         assert_eq!(effects(None, 10, Message::Used(used())), ["-> n0 Load(scan at 10s)"]);
         assert_eq!(effects(None, 11, loaded(10)), REMOVED);
-        let at_once = effects(Some(Flaw::RemovesOrphansAtOnce), 9, Message::Used(used()));
+        let at_once = effects(Some(Flaw::NoOrphanGracePeriod), 9, Message::Used(used()));
         assert!(at_once.is_empty(), "the file was already removed");
     }
 
     #[test]
     fn a_delayed_snapshot_counts_as_of_the_time_at_which_it_was_requested() {
         assert!(effects(None, 60, loaded(9)).is_empty());
-        assert_eq!(effects(Some(Flaw::TrustsLateLists), 60, Message::Used(used())), REMOVED);
+        assert_eq!(
+            effects(Some(Flaw::CleanupUsesStaleFileList), 60, Message::Used(used())),
+            REMOVED
+        );
     }
 }

@@ -52,7 +52,7 @@ impl Subject for TableCommitsSubject {
         // The protocol assumes that a commit takes less than half the retention period. Make the period long enough
         // that no injected fault can break this assumption.
         .configured(&[("retention", "24s")])
-        .varies(&[("clean", &["10ms"])]);
+        .varies(&[("cleanup_interval", &["10ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {

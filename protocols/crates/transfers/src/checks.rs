@@ -47,7 +47,7 @@ impl Invariant<BankNode> for NoOverdrafts {
     }
 }
 
-/// `settled`: no account is locked, and no money has appeared or disappeared.
+/// `money_conserved`: no account is locked, and no money has appeared or disappeared.
 ///
 /// Once this condition is met, it must keep holding until the end of the run.
 #[derive(Clone, Default, Hash, Debug, Described)]

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-/// A known bug that a scenario can enable, as in `config: { flaw: compares_before_locking }`.
+/// A known bug that a scenario can enable, as in `config: { flaw: checks_balance_before_locking }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
 #[flaw(swarm = "transfers/swarm")]
@@ -11,20 +11,20 @@ pub enum Flaw {
     /// A transfer checks the balance before it holds the lock, so two transfers spend the same
     /// money.
     #[breaks(never_overdrawn, strictly_serializable)]
-    #[flaw(trigger = "insufficient", scenario = "transfers/contended")]
-    ComparesBeforeLocking,
+    #[flaw(trigger = "insufficient_funds", scenario = "transfers/contended")]
+    ChecksBalanceBeforeLocking,
     /// A transfer locks the payer's account first, so transfers in opposite directions can
     /// deadlock.
-    #[breaks(settled, reply)]
+    #[breaks(money_conserved, reply)]
     #[flaw(trigger = "Prepared", scenario = "transfers/contended")]
-    LocksPayerFirst,
+    NoLockOrdering,
     /// A read ignores locks, so it may miss a transfer that is already visible in the other
     /// account.
     #[breaks(strictly_serializable)]
-    #[flaw(trigger = "transferred", scenario = "transfers/slow_outcome")]
+    #[flaw(trigger = "transferred", scenario = "transfers/delayed_commit_decision")]
     ReadsLockedAccounts,
     /// A transfer whose outcome message was lost is applied to its second account again.
-    #[breaks(settled, strictly_serializable, never_overdrawn)]
-    #[flaw(trigger = "asked_again", scenario = "transfers/lossy")]
-    DecidesAgain,
+    #[breaks(money_conserved, strictly_serializable, never_overdrawn)]
+    #[flaw(trigger = "duplicate_request", scenario = "transfers/lossy")]
+    TransferAppliedTwice,
 }

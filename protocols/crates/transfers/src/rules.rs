@@ -11,7 +11,7 @@ use super::{Flaw, Ledger};
 pub(super) fn lock_order(request: Request, flaw: Option<Flaw>) -> (Key, Key) {
     let (one, other) = request.accounts();
     let ordered = (one.min(other), one.max(other));
-    if flaw != Some(Flaw::LocksPayerFirst) { ordered } else { (one, other) }
+    if flaw != Some(Flaw::NoLockOrdering) { ordered } else { (one, other) }
 }
 
 /// A transfer must check the balance after it acquires the lock. The balance at the time the request arrived may be
@@ -22,7 +22,7 @@ pub(super) fn balance_to_check(
     on_arrival: i64,
     flaw: Option<Flaw>,
 ) -> i64 {
-    if flaw != Some(Flaw::ComparesBeforeLocking) {
+    if flaw != Some(Flaw::ChecksBalanceBeforeLocking) {
         return locked;
     }
     if matches!(request, Request::Transfer { .. }) { on_arrival } else { locked }
@@ -40,6 +40,6 @@ impl Ledger {
     pub(super) fn is_new(&self, transaction: &PreparedTransaction, flaw: Option<Flaw>) -> bool {
         let latest = self.latest_lock_number(transaction.first);
         transaction.lock_number > latest
-            || transaction.lock_number == latest && flaw == Some(Flaw::DecidesAgain)
+            || transaction.lock_number == latest && flaw == Some(Flaw::TransferAppliedTwice)
     }
 }

@@ -119,7 +119,7 @@ impl Replica {
         }
         leadership.awaiting_decision.insert(transaction.first, (transaction, from));
         if self.raft.machine().decision(&transaction).is_some() {
-            cx.reached("asked_again");
+            cx.reached("duplicate_request");
         }
         if known < transaction.lock_number && self.raft.machine().is_new(&transaction, self.flaw) {
             self.propose(cx, TransactionPhase::Decide(transaction));
@@ -201,7 +201,7 @@ impl Replica {
             let Some(reply) = ledger.reply_to(*id) else { return true };
             match reply {
                 Reply::Done => cx.reached("transferred"),
-                Reply::Insufficient => cx.reached("insufficient"),
+                Reply::Insufficient => cx.reached("insufficient_funds"),
                 Reply::Balance(_) | Reply::Balances(..) => {}
             }
             cx.reply(*id, reply);

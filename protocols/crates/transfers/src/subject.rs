@@ -131,8 +131,8 @@ fn parse_told(text: &str) -> Result<Reply, String> {
 
 const POINTS: &[CoveragePoint] = sim_raft::with_raft_points![
     point("transferred", "a client was told that its transfer had succeeded"),
-    point("insufficient", "a transfer was refused because the payer had insufficient funds"),
-    point("asked_again", "a shard was asked for an outcome that it had already decided"),
+    point("insufficient_funds", "a transfer was refused because the payer had insufficient funds"),
+    point("duplicate_request", "a shard was asked for an outcome that it had already decided"),
     point(
         "locks_taken_over",
         "a new leader found a transaction that was prepared under an earlier leader",
@@ -144,7 +144,7 @@ const PROPERTIES: &[Property<TransfersSubject>] = sim_raft::with_raft_invariants
     super::Ledger;
     Property::invariant::<NoOverdrafts>(),
     Property::always::<ReplyConsistency<Request>>(
-        "reply_fits",
+        "reply_matches_state",
         "each reply matches the committed outcome",
     ),
     Property::of_the_history(

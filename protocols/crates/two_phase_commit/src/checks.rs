@@ -26,7 +26,7 @@ fn agreed<'a>(step: &Step<'a, TwoPhaseCommitNode>) -> impl Iterator<Item = Reque
     })
 }
 
-/// `atomic`: no participant commits a transaction that another one aborts.
+/// `atomic_commit`: no participant commits a transaction that another one aborts.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Atomicity {
     first: BTreeMap<RequestId, (NodeId, Outcome)>,
@@ -48,7 +48,7 @@ impl Invariant<TwoPhaseCommitNode> for Atomicity {
     }
 }
 
-/// `unanimous`: the coordinator commits a transaction only if every participant has voted yes.
+/// `commit_is_unanimous`: the coordinator commits a transaction only if every participant has voted yes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct UnanimousCommit {
     agreed: BTreeMap<RequestId, NodeSet>,
@@ -73,7 +73,7 @@ impl Invariant<TwoPhaseCommitNode> for UnanimousCommit {
     }
 }
 
-/// `no_lone_decision`: a participant that has voted yes commits or aborts only as the coordinator has decided.
+/// `no_unilateral_decision`: a participant that has voted yes commits or aborts only as the coordinator has decided.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoUnilateralDecision {
     agreed: OrderInsensitive<SortedSet<(NodeId, RequestId)>>,
@@ -101,7 +101,7 @@ impl Invariant<TwoPhaseCommitNode> for NoUnilateralDecision {
     }
 }
 
-/// `votes_last`: a participant that has voted yes still remembers the transaction after a crash.
+/// `votes_are_durable`: a participant that has voted yes still remembers the transaction after a crash.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VoteDurability {
     /// For each node, its last observed incarnation and the unfinished transactions on which it voted yes.
@@ -130,7 +130,7 @@ impl Invariant<TwoPhaseCommitNode> for VoteDurability {
     }
 }
 
-/// `true_answers`: the reply to a client matches the outcome at the participants.
+/// `reply_matches_outcome`: the reply to a client matches the outcome at the participants.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct ReplyMatchesOutcome {
     /// For each transaction, the outcome that was reported to the client and the outcome that the participants applied.
@@ -163,7 +163,7 @@ impl Invariant<TwoPhaseCommitNode> for ReplyMatchesOutcome {
     }
 }
 
-/// `resolved`: eventually, no running participant is in doubt about a transaction's outcome.
+/// `no_participant_in_doubt`: eventually, no running participant is in doubt about a transaction's outcome.
 ///
 /// A participant that stays blocked violates this property.
 #[derive(Clone, Default, Hash, Debug, Described)]

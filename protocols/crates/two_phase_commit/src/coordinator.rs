@@ -49,7 +49,7 @@ impl Coordinator {
 
     fn answer_again(&self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId) {
         if let Some(&outcome) = self.answers.output(id) {
-            cx.reached("answered_again");
+            cx.reached("duplicate_request_answered");
             cx.reply(id, outcome);
         }
     }
@@ -235,7 +235,7 @@ mod tests {
         assert_eq!(aborts[1..4], ["write Decided(c1#1, aborted)", "flush", "=> c1#1 aborted"]);
         assert_eq!(aborts.len(), 5, "an abort needs no acknowledgement");
         let again = send_request(&mut node);
-        assert_eq!(again, ["reached answered_again", "=> c1#1 aborted"]);
+        assert_eq!(again, ["reached duplicate_request_answered", "=> c1#1 aborted"]);
         let mut node = coordinator();
         send_request(&mut node);
         node.deliver_message(1, vote(true));
@@ -267,6 +267,9 @@ mod tests {
                 "-> n1 Decision(c1#1, aborted)",
             ]
         );
-        assert_eq!(send_request(&mut node), ["reached answered_again", "=> c1#1 aborted"]);
+        assert_eq!(
+            send_request(&mut node),
+            ["reached duplicate_request_answered", "=> c1#1 aborted"]
+        );
     }
 }

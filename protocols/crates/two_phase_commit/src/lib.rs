@@ -79,7 +79,7 @@ pub struct Config {
     /// The interval at which unanswered messages are retransmitted.
     pub retry: Duration,
     /// The probability that a participant votes no.
-    pub refuse: Probability,
+    pub abort_chance: Probability,
     /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
@@ -89,7 +89,7 @@ impl Default for Config {
         Self {
             vote_timeout: Duration::from_millis(200),
             retry: Duration::from_millis(200),
-            refuse: Probability::from_percent(0),
+            abort_chance: Probability::from_percent(0),
             flaw: None,
         }
     }

@@ -38,14 +38,14 @@ impl Participant {
             // The transaction has already finished, so this request is a delayed duplicate. If the transaction
             // committed, no reply is needed, because the coordinator must have received our yes vote.
             Some(outcome) => {
-                cx.reached("asked_again");
+                cx.reached("duplicate_request");
                 if *outcome == Outcome::Aborted {
                     cx.send(COORDINATOR, Message::Vote { id, yes: false });
                 }
                 return;
             }
             None if self.in_doubt.contains(&id) => {}
-            None if cx.chance(self.config.refuse) => {
+            None if cx.chance(self.config.abort_chance) => {
                 self.settle(cx, id, Outcome::Aborted);
                 cx.flush();
                 return cx.send(COORDINATOR, Message::Vote { id, yes: false });
@@ -117,7 +117,7 @@ impl Participant {
     /// Called after a restart. Asks the coordinator for the outcome of every transaction that is still in doubt.
     pub(super) fn resume(&self, cx: &mut Context<TwoPhaseCommitNode>) {
         for &id in &self.in_doubt {
-            cx.reached("still_in_doubt");
+            cx.reached("restarted_in_doubt");
             self.vote_yes(cx, id);
         }
     }
@@ -135,7 +135,8 @@ mod tests {
     const ID: RequestId = request(1);
 
     fn participant(flaw: Option<Flaw>) -> TestNode<TwoPhaseCommitNode> {
-        let config = Config { refuse: Probability::from_percent(10), flaw, ..Config::default() };
+        let config =
+            Config { abort_chance: Probability::from_percent(10), flaw, ..Config::default() };
         TestNode::new(1, 3, config)
     }
 
@@ -161,7 +162,7 @@ mod tests {
             ["-> n0 Acknowledge(c1#1)"],
             "the first was lost"
         );
-        assert_eq!(node.deliver_message(0, Message::Prepare(ID)), ["reached asked_again"]);
+        assert_eq!(node.deliver_message(0, Message::Prepare(ID)), ["reached duplicate_request"]);
     }
 
     #[test]
@@ -173,7 +174,10 @@ mod tests {
         });
         let no = "-> n0 Vote(c1#1, no)";
         assert_eq!(refuses, ["write Settled(c1#1, aborted)", "flush", no]);
-        assert_eq!(node.deliver_message(0, Message::Prepare(ID)), ["reached asked_again", no]);
+        assert_eq!(
+            node.deliver_message(0, Message::Prepare(ID)),
+            ["reached duplicate_request", no]
+        );
     }
 
     #[test]
@@ -183,7 +187,7 @@ mod tests {
         let asks = node.fire_timer(Timer::Doubt(ID));
         assert_eq!(asks, [&["reached blocked_in_doubt"], &ASKS[..]].concat());
         let asks = participant(None).restart_from([Record::Prepared(ID)]);
-        assert_eq!(asks, [&["reached still_in_doubt"], &ASKS[..]].concat());
+        assert_eq!(asks, [&["reached restarted_in_doubt"], &ASKS[..]].concat());
     }
 
     #[test]

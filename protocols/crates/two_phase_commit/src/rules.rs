@@ -13,7 +13,7 @@ impl Coordinator {
     /// Returns the outcome of a transaction when a participant's vote does not arrive. The transaction must abort,
     /// because that participant may have voted no.
     pub(super) fn outcome_without_vote(&self) -> Outcome {
-        if self.config.flaw != Some(Flaw::SilenceIsConsent) {
+        if self.config.flaw != Some(Flaw::MissingVoteCountsAsYes) {
             Outcome::Aborted
         } else {
             Outcome::Committed
@@ -44,7 +44,7 @@ impl Coordinator {
     /// must be remembered. Otherwise, a participant that missed the decision and asks about it later would be told that
     /// the transaction aborted.
     pub(super) fn remembers(&self, outcome: Outcome) -> bool {
-        outcome == Outcome::Committed && self.config.flaw != Some(Flaw::ForgetsUnacknowledged)
+        outcome == Outcome::Committed && self.config.flaw != Some(Flaw::ForgetsCommitBeforeAcks)
     }
 }
 
@@ -72,7 +72,7 @@ impl Participant {
     /// Remembers a transaction's outcome. Otherwise a delayed duplicate of `Prepare` would look like a new transaction.
     pub(super) fn remember(&mut self, id: RequestId, outcome: Outcome) {
         self.in_doubt.remove(&id);
-        if self.config.flaw != Some(Flaw::ForgetsWhatItDid) {
+        if self.config.flaw != Some(Flaw::ForgetsFinishedTransactions) {
             self.settled.insert(id, outcome);
         }
     }

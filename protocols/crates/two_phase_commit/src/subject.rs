@@ -34,7 +34,7 @@ impl Subject for TwoPhaseCommitSubject {
         // A transaction commits only if all of its participants vote.
         .needs(RequiredNodes::All)
         .cluster_sizes(&[2, 3, 4, 6])
-        .varies(&[("refuse", &["10%"])]);
+        .varies(&[("abort_chance", &["10%"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
@@ -97,9 +97,9 @@ const POINTS: &[CoveragePoint] = &[
         "blocked_in_doubt",
         "a participant was blocked because it had voted yes and no decision arrived in time",
     ),
-    point("still_in_doubt", "a participant restarted while it was in doubt"),
+    point("restarted_in_doubt", "a participant restarted while it was in doubt"),
     point(
-        "asked_again",
+        "duplicate_request",
         "a participant was asked to vote on a transaction that it had already finished",
     ),
     point("vote_missing", "the coordinator did not receive all votes in time"),
@@ -108,7 +108,10 @@ const POINTS: &[CoveragePoint] = &[
         "the coordinator was queried about a transaction of which it had no record",
     ),
     point("commit_resumed", "the coordinator restarted, and resumed a commit"),
-    point("answered_again", "a client retried a request whose transaction was already decided"),
+    point(
+        "duplicate_request_answered",
+        "a client retried a request whose transaction was already decided",
+    ),
 ];
 
 const PROPERTIES: &[Property<TwoPhaseCommitSubject>] = &[

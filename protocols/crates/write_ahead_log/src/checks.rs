@@ -32,7 +32,7 @@ impl RestartDetector {
     }
 }
 
-/// `answered_is_kept`: after a crash, the store still has every change that was confirmed to a
+/// `acknowledged_writes_durable`: after a crash, the store still has every change that was confirmed to a
 /// client.
 ///
 /// This must hold even if the disk has reported errors.
@@ -80,7 +80,7 @@ impl AcknowledgedWrites {
     }
 }
 
-/// `recovers_the_past`: after a crash, the store's state is exactly the result of applying a prefix
+/// `recovers_log_prefix`: after a crash, the store's state is exactly the result of applying a prefix
 /// of the log in order.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PrefixConsistentRecovery(SortedMap<NodeId, RecoverableStateTracker>);
@@ -133,7 +133,7 @@ impl RecoverableStateTracker {
     }
 }
 
-/// `log_stays_short`: checkpoints are taken on time, and remove the log segments that they cover.
+/// `bounded_log_size`: checkpoints are taken on time, and remove the log segments that they cover.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct BoundedLogLength;
 
@@ -156,7 +156,7 @@ impl Invariant<WriteAheadLog> for BoundedLogLength {
     }
 }
 
-/// `covered_files_go`: every log segment that is covered by the snapshot is removed from disk.
+/// `obsolete_segments_deleted`: every log segment that is covered by the snapshot is removed from disk.
 ///
 /// This only checks the segments that a node has written since it last started.
 #[derive(Clone, Default, Hash, Debug, Described)]

@@ -9,54 +9,54 @@ use sim_protocol_parts::prelude::*;
 #[non_exhaustive]
 pub enum Flaw {
     /// The store acknowledges a write while its log entry is still only in the page cache.
-    #[breaks(answered_is_kept)]
+    #[breaks(acknowledged_writes_durable)]
     #[flaw(trigger = "entry_replayed", scenario = "write_ahead_log/power_cuts")]
     AnswersBeforeSync,
     /// A failed sync is retried without first rewriting the affected entries.
-    #[breaks(answered_is_kept)]
-    #[flaw(trigger = "sync_failed", scenario = "write_ahead_log/refusing_disk")]
-    SyncsAgain,
+    #[breaks(acknowledged_writes_durable)]
+    #[flaw(trigger = "sync_failed", scenario = "write_ahead_log/disk_errors")]
+    RetriesFailedFsync,
     /// A new log segment is synced, but its directory is not.
-    #[breaks(answered_is_kept)]
+    #[breaks(acknowledged_writes_durable)]
     #[flaw(trigger = "segment_begun", scenario = "write_ahead_log/power_cuts")]
     NoDirectorySync,
     /// Recovery does not verify checksums, so it misreads a torn entry.
-    #[breaks(recovers_the_past)]
+    #[breaks(recovers_log_prefix)]
     #[flaw(trigger = "entry_torn", scenario = "write_ahead_log/power_cuts")]
     NoChecksum,
     /// Recovery skips a missing entry, and applies the ones after it.
-    #[breaks(recovers_the_past)]
+    #[breaks(recovers_log_prefix)]
     #[flaw(trigger = "entry_behind_a_gap", scenario = "write_ahead_log/power_cuts")]
-    GoesOnAfterGap,
+    ReplaysPastGap,
     /// Recovery leaves a gap in the log, and the next recovery stops there and loses newer entries.
     ///
     /// The gap remains because recovery does not truncate the log after the last complete entry.
-    #[breaks(answered_is_kept, recovers_the_past)]
+    #[breaks(acknowledged_writes_durable, recovers_log_prefix)]
     #[flaw(trigger = "tail_found", scenario = "write_ahead_log/power_cuts")]
-    KeepsTheTail,
+    TornTailNotTruncated,
     /// A checkpoint removes log entries that are not in the snapshot yet.
-    #[breaks(answered_is_kept)]
+    #[breaks(acknowledged_writes_durable)]
     #[flaw(trigger = "checkpoint_amid_changes", scenario = "write_ahead_log/power_cuts")]
-    CoversWaiting,
+    CheckpointDropsPendingEntries,
     /// A snapshot replaces the previous one before it is synced.
-    #[breaks(answered_is_kept)]
+    #[breaks(acknowledged_writes_durable)]
     #[flaw(trigger = "checkpoint", scenario = "write_ahead_log/power_cuts")]
-    MarkerBeforeSnapshot,
+    InstallsUnsyncedSnapshot,
     /// The log is truncated while a crash can still bring back the old snapshot.
     ///
     /// This happens because the truncation does not wait for the rename of the new snapshot file to be synced.
-    #[breaks(answered_is_kept)]
+    #[breaks(acknowledged_writes_durable)]
     #[flaw(trigger = "checkpoint", scenario = "write_ahead_log/power_cuts")]
-    TruncatesBeforeMarker,
+    TruncatesBeforeSnapshotDurable,
     /// Checkpoints remove no log segments, and the log grows without bound.
-    #[breaks(log_stays_short)]
+    #[breaks(bounded_log_size)]
     #[flaw(trigger = "checkpoint", scenario = "write_ahead_log/power_cuts")]
     NeverTruncates,
     /// Recovery relies on changes that a killed process never synced.
     ///
     /// It removes log segments although a crash can still undo the rename of the snapshot that covers them, and it serves
     /// entries that are only in the page cache.
-    #[breaks(answered_is_kept)]
+    #[breaks(acknowledged_writes_durable)]
     #[flaw(trigger = "covered_segment_found", scenario = "write_ahead_log/kill_then_power_cut")]
     RecoveryTrustsPageCache,
 }

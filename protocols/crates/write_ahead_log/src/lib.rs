@@ -150,7 +150,7 @@ impl Protocol for WriteAheadLog {
         if let Some(output) = self.state.machine().read(&command) {
             cx.reply(id, output);
         } else if self.state.sessions().is_past(id) {
-            cx.reached("answered_again");
+            cx.reached("duplicate_request_answered");
             self.state.sessions().output(id).into_iter().for_each(|output| cx.reply(id, *output));
         } else if self.waiting.iter().all(|entry| entry.operation.id != id) {
             self.append(cx, Operation { id, command });

@@ -112,7 +112,10 @@ mod tests {
         assert_eq!(node.synced(2), ["=> c1#1 done", "=> c3#1 done"]);
         assert_eq!(node.synced(1), [""; 0]);
         assert_eq!(node.deliver_request(1, "get x"), ["=> c2#1 2"]);
-        assert_eq!(node.deliver_request(0, "put x 1"), ["reached answered_again", "=> c1#1 done"]);
+        assert_eq!(
+            node.deliver_request(0, "put x 1"),
+            ["reached duplicate_request_answered", "=> c1#1 done"]
+        );
     }
 
     #[test]

@@ -37,7 +37,7 @@ impl WriteAheadLog {
     /// cache, so simply retrying the sync would succeed without writing them.
     #[track_caller]
     pub(super) fn write_again(&self, cx: &mut Context<Self>) {
-        if self.config.flaw != Some(Flaw::SyncsAgain) {
+        if self.config.flaw != Some(Flaw::RetriesFailedFsync) {
             self.waiting.iter().for_each(|entry| self.write(cx, entry));
         }
     }
@@ -48,7 +48,7 @@ impl WriteAheadLog {
     /// Syncs the new snapshot, which must be durable before it replaces the old one.
     #[track_caller]
     pub(super) fn sync_snapshot(&self, cx: &mut Context<Self>, file: &str) {
-        if self.config.flaw != Some(Flaw::MarkerBeforeSnapshot) {
+        if self.config.flaw != Some(Flaw::InstallsUnsyncedSnapshot) {
             cx.persist(FileOperation::Sync { file: file.into() });
         }
     }
@@ -57,7 +57,7 @@ impl WriteAheadLog {
     /// crash could bring back the old snapshot after the log entries needed to recover from it were deleted.
     #[track_caller]
     pub(super) fn sync_snapshot_name(&self, cx: &mut Context<Self>) {
-        if self.config.flaw != Some(Flaw::TruncatesBeforeMarker) {
+        if self.config.flaw != Some(Flaw::TruncatesBeforeSnapshotDurable) {
             cx.persist(FileOperation::SyncDirectory);
         }
     }
@@ -65,7 +65,11 @@ impl WriteAheadLog {
     /// Returns the sequence number of the last entry that the snapshot covers. Entries that are still waiting for a
     /// sync must not be counted, because they exist only in the log.
     pub(super) fn last_covered(&self) -> u64 {
-        if self.config.flaw != Some(Flaw::CoversWaiting) { self.snapshot } else { self.last() }
+        if self.config.flaw != Some(Flaw::CheckpointDropsPendingEntries) {
+            self.snapshot
+        } else {
+            self.last()
+        }
     }
 
     /// Returns the next log segment that can be deleted because the snapshot covers all of its entries. Deleting such
@@ -90,7 +94,7 @@ impl WriteAheadLog {
     /// Returns whether recovery should apply an entry. It must skip every entry that comes after a missing or
     /// incomplete entry.
     pub(super) fn applies(&self, is_after_gap: bool) -> bool {
-        !is_after_gap || self.config.flaw == Some(Flaw::GoesOnAfterGap)
+        !is_after_gap || self.config.flaw == Some(Flaw::ReplaysPastGap)
     }
 
     /// Syncs the directory before recovery removes the segments that the snapshot covers. If the previous process was
@@ -119,7 +123,7 @@ impl WriteAheadLog {
     /// incomplete entry and lose everything that was appended after it.
     #[track_caller]
     pub(super) fn remove_unapplied(&mut self, cx: &mut Context<Self>) {
-        if self.config.flaw != Some(Flaw::KeepsTheTail) {
+        if self.config.flaw != Some(Flaw::TornTailNotTruncated) {
             self.truncate_tail(cx);
         }
     }

@@ -59,7 +59,7 @@ const POINTS: &[CoveragePoint] = &[
     point("entry_behind_a_gap", "recovery found an entry after a missing one"),
     point("tail_found", "recovery found data after the last complete entry"),
     point("covered_segment_found", "recovery found a segment that the snapshot covers"),
-    point("answered_again", "a client retried a request that had already completed"),
+    point("duplicate_request_answered", "a client retried a request that had already completed"),
 ];
 
 const PROPERTIES: &[Property<WriteAheadLogSubject>] = &[

@@ -16,7 +16,7 @@ pub trait ConvergentReplica: Protocol {
     fn copy(&self) -> Self::Copy;
 }
 
-/// `same_copies`: all nodes that are up hold identical replicas.
+/// `replicas_converge`: all nodes that are up hold identical replicas.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct ReplicaConvergence<C> {
     nodes: SortedMap<NodeId, C>,

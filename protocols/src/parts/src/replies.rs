@@ -20,7 +20,7 @@ pub trait ReplyValidator: Protocol {
     ) -> Result<(), String>;
 }
 
-/// `reply_fits`: each reply is consistent with its request and with the state of the replying node.
+/// `reply_matches_state`: each reply is consistent with its request and with the state of the replying node.
 #[derive(Clone, Hash, Debug)]
 pub struct ReplyConsistency<R> {
     /// Each client's latest request, together with its sequence number.

@@ -49,9 +49,9 @@ macro_rules! with_workloads {
             || final_state(workloads::all_delivered, verified::messages),
         ),
         Property::of_the_history(
-            "all_elements",
+            "no_lost_elements",
             "every element eventually reaches every node (`g-set` workload)",
-            || final_state(workloads::all_elements, verified::elements),
+            || final_state(workloads::no_lost_elements, verified::elements),
         ),
         Property::of_the_history(
             "right_sum",

@@ -99,7 +99,7 @@ impl ReferenceSolution {
     pub(crate) fn request(&mut self, cx: &mut Context<Node>, id: RequestId, request: &Value) {
         cx.reached("answered");
         let mut reply = match request["type"].as_str().unwrap_or_default() {
-            "echo" if self.flaw == Some(Flaw::LeavesOutAField) => json!({}),
+            "echo" if self.flaw == Some(Flaw::ReplyOmitsField) => json!({}),
             "echo" => json!({ "echo": self.echo(request) }),
             "generate" => json!({ "id": self.identifier(cx.choose(u64::MAX)) }),
             "broadcast" | "add" => {

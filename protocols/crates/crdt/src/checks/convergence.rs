@@ -68,7 +68,7 @@ impl ReplicaSummaries {
     }
 }
 
-/// `same_updates_same_state`: replicas that have received the same updates have the same state,
+/// `strong_convergence`: replicas that have received the same updates have the same state,
 /// whatever the order of arrival.
 ///
 /// This is *strong eventual consistency* (Shapiro et al. 2011).
@@ -106,7 +106,7 @@ impl Invariant<Replica> for StrongEventualConsistency {
     }
 }
 
-/// `same_state`: all running replicas have received the same updates and have the same state.
+/// `replicas_converge`: all running replicas have received the same updates and have the same state.
 #[derive(Default, Debug, Described)]
 pub struct ReplicaConvergence {
     replicas: ReplicaSummaries,
@@ -192,7 +192,7 @@ mod tests {
         for (flaw, expected) in [
             (None, None),
             (
-                Some(Flaw::TieByArrival),
+                Some(Flaw::TiesBrokenByArrival),
                 Some(
                     "n0 and n1 have received the same updates, but the states differ: count 0, register 7 @0/n0 and count 0, register 8 @0/n1",
                 ),
@@ -209,7 +209,7 @@ mod tests {
     #[test]
     fn sets_are_compared_too() {
         let mut cluster =
-            TestCluster::<StrongEventualConsistency>::new(Some(Flaw::RemovedComesBack));
+            TestCluster::<StrongEventualConsistency>::new(Some(Flaw::ResurrectsRemovedElements));
         cluster.submit(0, Command::Add(X)).expect("adding the element is valid");
         cluster.sync(0, 1).expect("replicating the addition is valid");
         cluster.submit(0, Command::Remove(X)).expect("removing the element is valid");

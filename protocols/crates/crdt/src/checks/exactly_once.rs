@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 
 use crate::{Command, Dot, DotSet, Replica, Reply};
 
-/// `one_update_per_dot`: no two updates have the same dot (node and sequence number).
+/// `unique_update_ids`: no two updates have the same dot (node and sequence number).
 ///
 /// If two updates have the same dot, two replicas are writing to the same entry of the counter. Merging their states
 /// then keeps only the higher count, so updates are lost.
@@ -36,7 +36,7 @@ impl Invariant<Replica> for UniqueUpdateIds {
     }
 }
 
-/// `counted_once`: a request is applied once, no matter how often its client retries it.
+/// `at_most_once_updates`: a request is applied once, no matter how often its client retries it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct AtMostOnceUpdates {
     done: BTreeSet<RequestId>,
@@ -57,7 +57,7 @@ impl Invariant<Replica> for AtMostOnceUpdates {
     }
 }
 
-/// `nothing_is_forgotten`: a restarted replica still has every update that it had before, so no
+/// `updates_durable`: a restarted replica still has every update that it had before, so no
 /// acknowledged update is lost.
 ///
 /// In particular, clients of one replica never see a grow-only counter decrease.
@@ -90,7 +90,7 @@ impl Invariant<Replica> for UpdateDurability {
     }
 }
 
-/// `within_what_was_asked`: a counter read returns at most the sum of the increments requested so far, and at least the
+/// `counter_within_bounds`: a counter read returns at most the sum of the increments requested so far, and at least the
 /// negated sum of the decrements.
 pub(crate) fn counter_bounds_checker() -> Box<dyn HistoryChecker<Command, Reply>> {
     Box::new(CounterBoundsChecker)
@@ -151,7 +151,7 @@ mod tests {
         for (flaw, expected) in [
             (None, None),
             (
-                Some(Flaw::SharesAnIdentity),
+                Some(Flaw::DuplicateReplicaId),
                 Some(
                     "n1 assigned the update ID 1/n0 to c1#2, but that ID already belonged to c1#1",
                 ),
@@ -165,9 +165,10 @@ mod tests {
 
     #[test]
     fn a_request_that_is_sent_again_is_done_once() {
-        for (flaw, expected) in
-            [(None, None), (Some(Flaw::CountsRetries), Some("n0 applied c1#1 a second time"))]
-        {
+        for (flaw, expected) in [
+            (None, None),
+            (Some(Flaw::RetryNotDeduplicated), Some("n0 applied c1#1 a second time")),
+        ] {
             let mut cluster = TestCluster::<AtMostOnceUpdates>::new(flaw);
             cluster.submit(0, Command::Increment(4)).expect("the first update is valid");
             assert_eq!(cluster.retry(0, Command::Increment(4)).err().as_deref(), expected);

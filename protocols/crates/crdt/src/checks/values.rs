@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::received::{UpdateTracker, client_updates};
 use crate::{Command, Dot, Register, Replica};
 
-/// `counts_what_it_knows`: a counter equals the sum of the updates that its replica has received.
+/// `counter_matches_updates`: a counter equals the sum of the updates that its replica has received.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CounterCorrectness {
     received: UpdateTracker,
@@ -33,7 +33,7 @@ impl Invariant<Replica> for CounterCorrectness {
     }
 }
 
-/// `additions_win`: an element stays in the set until every addition of it has been observed by a removal (add wins).
+/// `add_wins`: an element stays in the set until every addition of it has been observed by a removal (add wins).
 ///
 /// Conversely, an element must be absent once all of its additions have been removed.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -188,11 +188,11 @@ mod tests {
         for (flaw, expected) in [
             (None, None),
             (
-                Some(Flaw::DecrementsInPlace),
+                Some(Flaw::NonMonotonicDecrement),
                 Some("n1 has a count of 5, but the updates that it has received sum to 3"),
             ),
             (
-                Some(Flaw::MergesBalances),
+                Some(Flaw::MergeLosesDecrements),
                 Some("n1 has a count of 5, but the updates that it has received sum to 3"),
             ),
         ] {
@@ -206,7 +206,7 @@ mod tests {
 
     #[test]
     fn a_duplicated_state_is_counted_once() {
-        for (flaw, holds) in [(None, true), (Some(Flaw::AddsUpTallies), false)] {
+        for (flaw, holds) in [(None, true), (Some(Flaw::MergeNotIdempotent), false)] {
             let mut cluster = TestCluster::<CounterCorrectness>::new(flaw);
             cluster.submit(0, Command::Increment(5)).expect("the first update is valid");
             cluster.sync(0, 1).expect("the first delivery is valid");
@@ -216,7 +216,7 @@ mod tests {
 
     #[test]
     fn an_addition_outlasts_a_removal_that_had_not_seen_it() {
-        for (flaw, holds) in [(None, true), (Some(Flaw::IgnoresAddingAgain), false)] {
+        for (flaw, holds) in [(None, true), (Some(Flaw::IgnoresRepeatedAdd), false)] {
             let mut cluster = TestCluster::<AddWinsSemantics>::new(flaw);
             cluster.submit(0, Command::Add(X)).expect("adding the element is valid");
             cluster.sync(0, 1).expect("replicating the addition is valid");
@@ -232,7 +232,7 @@ mod tests {
         for (flaw, expected) in [
             (None, None),
             (
-                Some(Flaw::RemovedComesBack),
+                Some(Flaw::ResurrectsRemovedElements),
                 Some("x is still in the set on n0, although n0 has received its removal"),
             ),
         ] {
@@ -246,7 +246,7 @@ mod tests {
 
     #[test]
     fn the_later_write_is_kept_and_the_node_decides_a_tie() {
-        for (flaw, holds) in [(None, true), (Some(Flaw::TieByArrival), false)] {
+        for (flaw, holds) in [(None, true), (Some(Flaw::TiesBrokenByArrival), false)] {
             let mut cluster = TestCluster::<LastWriteWins>::new(flaw);
             cluster.submit(0, Command::Write(7)).expect("the first write is valid");
             cluster.submit(1, Command::Write(8)).expect("a concurrent write is valid");
@@ -260,7 +260,7 @@ mod tests {
         for (flaw, expected) in [
             (None, None),
             (
-                Some(Flaw::StampsByClock),
+                Some(Flaw::TrustsWallClocks),
                 Some(
                     "c1#2 wrote 8 @0/n0 to the register on n0, but the register kept \
                      the old value 7 @0/n1",

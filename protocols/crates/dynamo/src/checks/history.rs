@@ -7,9 +7,9 @@ use sim_protocol_parts::prelude::*;
 
 use crate::{ClientOperation, ConsistencyLevel, OperationResult, Request, Siblings};
 
-/// `up_to_date`: a read at `quorum` or `all` reflects every operation at those levels that completed before the read
-/// began. The read returns their values, unless they were overwritten, and none of the values that they replaced. The
-/// set of writes that clients observe therefore only grows over time.
+/// `no_stale_quorum_reads`: a read at `quorum` or `all` reflects every operation at those levels that completed before
+/// the read began. The read returns their values, unless they were overwritten, and none of the values that they
+/// replaced. The set of writes that clients observe therefore only grows over time.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct NoStaleQuorumReads;
 

@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use crate::{DynamoNode, Record, ReplicaPlacement, Siblings};
 
-/// `replicated`: all running replicas of a key have the same copy, and no other node has a copy.
+/// `fully_replicated`: all running replicas of a key have the same copy, and no other node has a copy.
 ///
 /// After most steps, only the keys that were written are checked again. All keys are checked when the ring changes, or
 /// when a node crashes or restarts.

@@ -19,7 +19,7 @@ impl EpochTracker {
     }
 }
 
-/// `same_ring`: nodes in the same ring epoch agree on the replicas of every key.
+/// `ring_agreement`: nodes in the same ring epoch agree on the replicas of every key.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct RingAgreement {
     epochs: EpochTracker,
@@ -41,7 +41,7 @@ impl Invariant<DynamoNode> for RingAgreement {
     }
 }
 
-/// `places_by_weight`: each member has virtual nodes in proportion to its weight, and at least one.
+/// `virtual_nodes_match_weight`: each member has virtual nodes in proportion to its weight, and at least one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WeightedPlacement {
     epochs: EpochTracker,

@@ -18,8 +18,8 @@ fn has_just_started(
     incarnations.note(step.node.index(), Some(step.incarnation)) != Some(step.incarnation)
 }
 
-/// `acknowledged_is_held`: an acknowledged write stays on as many disks as its consistency level requires, until its
-/// key moves to other nodes.
+/// `acknowledged_writes_durable`: an acknowledged write stays on as many disks as its consistency level requires, until
+/// its key moves to other nodes.
 ///
 /// When a write is acknowledged, enough replicas must have it on disk. A node may drop a key only after the key's
 /// replicas have stored every write in that node's copy. When a ring change completes, every write that was
@@ -188,7 +188,7 @@ impl Invariant<DynamoNode> for WriteDurability {
     }
 }
 
-/// `nothing_is_forgotten`: no replica replaces its copy of a key with one that reflects fewer
+/// `versions_never_regress`: no replica replaces its copy of a key with one that reflects fewer
 /// writes.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MonotonicReplicaState {
@@ -226,7 +226,7 @@ impl Invariant<DynamoNode> for MonotonicReplicaState {
     }
 }
 
-/// `nothing_unseen_is_lost`: a value disappears only when a client that has seen it overwrites it.
+/// `no_lost_updates`: a value disappears only when a client that has seen it overwrites it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostUpdates {
     keys: BTreeMap<Key, KeyHistory>,

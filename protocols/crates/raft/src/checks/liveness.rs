@@ -49,7 +49,6 @@ impl<M: StateMachine> Replica for Raft<M> {
 /// though a stuck transfer makes the leader reject every command, or a joint configuration still needs votes from the
 /// old members.
 #[derive(Clone, Default, Debug, Described)]
-#[former_name("no_change_pending")]
 pub(crate) struct NoPendingReconfiguration {
     latest: Option<(Term, NodeId)>,
     /// A description of the leadership transfer or membership change that the latest leader has not finished, if any.

@@ -19,7 +19,6 @@ use crate::log::{Index, Term};
 /// This rule does not apply to configurations that were already in the leader's log when it was elected. There may be
 /// several of them, and the new leader may not yet know that they are committed.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("one_change_at_a_time")]
 pub struct SerialMembershipChanges {
     led: LastObservedValues<Option<LeaderConfigIndex>>,
 }

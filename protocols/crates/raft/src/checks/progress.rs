@@ -19,7 +19,6 @@ use crate::{Raft, Role};
 /// An incorrect match index only causes a committed entry to be lost if further faults occur. This invariant detects
 /// the incorrect index immediately.
 #[derive(Clone, Default, Hash, Debug, Described)]
-#[former_name("counts_its_own_term")]
 pub struct NoStaleAcksCounted {
     acknowledged: SortedMap<(Term, NodeId), Index>,
     /// For each node, the term of its most recent acknowledgement and the highest index that it has acknowledged in

@@ -18,7 +18,6 @@ use crate::{Raft, Snapshot};
 /// To compute the expected state, the checker replays the committed entries itself. For each node, it resumes from the
 /// state that it computed for that node's previous snapshot.
 #[derive(Clone, Hash, Debug, Described)]
-#[former_name("snapshot_is_the_prefix")]
 pub struct SnapshotConsistency<M: StateMachine> {
     /// The committed entries. They are collected only from nodes that use snapshots, to avoid slowing down other runs.
     entries: Vec<Entry<M::Command>>,
@@ -184,14 +183,13 @@ mod tests {
     #[test]
     fn a_snapshot_has_the_state_after_the_committed_entries() {
         assert_eq!(result(None), Ok(()));
-        let error =
-            result(Some(Flaw::SNAPSHOT_INDEX_TOO_HIGH)).expect_err("more than is committed");
+        let error = result(Some(Flaw::SnapshotIndexTooHigh)).expect_err("more than is committed");
         assert_eq!(
             error,
             "n0's snapshot up to term/index 1/3 covers more than the 2 committed entries"
         );
         let error =
-            result(Some(Flaw::SNAPSHOT_WITHOUT_SESSIONS)).expect_err("the sessions are missing");
+            result(Some(Flaw::SnapshotWithoutSessions)).expect_err("the sessions are missing");
         assert_eq!(
             error,
             "n0's snapshot up to term/index 1/2 does not match the client sessions produced by \
@@ -222,7 +220,7 @@ mod tests {
         let snapshot = Rc::make_mut(wrong.snapshot.as_mut().expect("the node has a snapshot"));
         *snapshot = taken(3, 1, None).1.snapshot().expect("the node has a snapshot").clone();
         assert_eq!(observe(&mut check, 1, 0, &wrong, &[]), Ok(()), "an older one");
-        let other = flawed(Flaw::SNAPSHOT_WITHOUT_SESSIONS, before);
+        let other = flawed(Flaw::SnapshotWithoutSessions, before);
         let mut other = Raft { log: after.log.clone(), ..other };
         other.machine = Kv::default();
         other.snapshot = None;

@@ -51,7 +51,10 @@ pub(super) fn all_delivered(
     })
 }
 
-pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> PropertyResult {
+pub(super) fn no_lost_elements(
+    history: &[HistoryEntry],
+    faults_ended: LastFaultEnd,
+) -> PropertyResult {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Insert(_) | Operation::Elements(_));
     check_relevant(history, is_relevant, |operations| {
