@@ -1,4 +1,4 @@
-//! Lets a protocol rename a property, flaw, coverage point or setting without breaking its users.
+//! The former names of a protocol's properties, flaws, coverage points and settings, for migrating stored files.
 
 /// What a name refers to.
 ///
@@ -33,9 +33,9 @@ pub enum NameKind {
 pub struct Rename {
     /// What both names refer to.
     pub kind: NameKind,
-    /// The name that was released first.
+    /// The name that stored files can contain.
     pub former: &'static str,
-    /// The name that people read.
+    /// The name that the code and the reports use.
     pub current: &'static str,
 }
 
@@ -67,8 +67,8 @@ impl Rename {
 
 /// The names that a protocol has replaced.
 ///
-/// A former name remains the identifier in Rust, in JSON and in the paths of results, because programs compare it and
-/// random streams are keyed by it. Text for people shows the current name. Scenarios and commands accept both.
+/// The table is only used to migrate stored scenarios and saved failures as they are read. The code, the reports and
+/// new files use the current names.
 ///
 /// ```
 /// use sim_core::subject::{NameKind, Rename, Renames};
@@ -89,13 +89,13 @@ impl Renames {
     /// Nothing was renamed.
     pub const NONE: Self = Self::new(&[]);
 
-    /// Creates a table. No current name may be in use as an identifier of the same kind.
+    /// Creates a table. No former name may still be in use for something of the same kind.
     #[must_use]
     pub const fn new(own: &'static [Rename]) -> Self {
         Self { own, embedded: None }
     }
 
-    /// Adds the renamed properties and coverage points of an embedded protocol.
+    /// Adds the renamed properties, flaws and coverage points of an embedded protocol.
     #[must_use]
     pub const fn embedding(self, embedded: &'static Self) -> Self {
         Self { embedded: Some(embedded), ..self }
@@ -105,7 +105,7 @@ impl Renames {
     pub fn entries(self) -> impl Iterator<Item = &'static Rename> + Clone {
         let inherited = std::iter::successors(self.embedded, |table| table.embedded)
             .flat_map(|table| table.own)
-            .filter(|rename| matches!(rename.kind, NameKind::Property | NameKind::Point));
+            .filter(|rename| rename.kind != NameKind::Setting);
         self.own.iter().chain(inherited)
     }
 

@@ -12,5 +12,5 @@ pub(crate) const RENAMES: Renames = Renames::new(&[
     Rename::flaw("reads_its_own_copy", "stale_local_reads"),
 ]);
 
-/// Real servers have the same properties, but no flaws.
+/// Real servers have the same properties.
 pub(crate) const OF_SERVERS: Renames = Renames::NONE.embedding(&RENAMES);
