@@ -165,7 +165,7 @@ impl Subject for TokenRingSubject {
     type Client = NoClient;
 
     const NAME: &'static str = "token_ring";
-    const PROMISE: &'static str = "one holder at a time, and every node gets its turn";
+    const GUARANTEE: &'static str = "one holder at a time, and every node gets its turn";
     const MESSAGES: &'static [&'static str] = Token::NAMES;
     const ROLES: &'static [&'static str] = &["node", "holder"];
     const POINTS: &'static [CoveragePoint] =

@@ -120,7 +120,7 @@ pub use sim_derive::Roles;
 /// #     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
 /// }
 ///
-/// assert_eq!((IdleNode::NAME, IdleNode::PROMISE), ("idle_node", "ignores every message"));
+/// assert_eq!((IdleNode::NAME, IdleNode::GUARANTEE), ("idle_node", "ignores every message"));
 /// assert!(IdleNode::EXPLORE.is_some() && IdleNode::FAULT_MODEL.sizes == [2, 3]);
 /// ```
 ///
@@ -201,7 +201,7 @@ pub trait Subject: 'static {
     /// The protocol's name in scenarios.
     const NAME: &'static str;
     /// A one-line summary of what the protocol guarantees.
-    const PROMISE: &'static str;
+    const GUARANTEE: &'static str;
     /// The names of the message kinds, indexed by [`Protocol::kind`]. Usually [`Message::NAMES`](Named).
     const MESSAGES: &'static [&'static str] = &["message"];
     /// The `Debug` names of the timers, without any fields. Usually [`Timer::NAMES`](Named). If this list is not empty,
@@ -249,7 +249,7 @@ pub trait Subject: 'static {
     /// [gauges](MeasurementFn) report durations or percentages, the number 1 is represented as one second or as 100%.
     const NUMBERS: &'static [&'static str] = &[];
     /// The values that theory predicts for the protocol's coverage points and quantities.
-    const LAWS: &'static [TheoreticalValue<Self>] = &[];
+    const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = &[];
     /// The ways in which a Byzantine node can forge messages. A node that equivocates uses the first entry: it sends
     /// the correct message to some peers and the forged message to the rest.
     const FORGERIES: &'static [MessageForgery<Self>] = &[];
@@ -266,9 +266,9 @@ pub trait Subject: 'static {
 
     /// The kinds of requests whose replies are deliberately left unchecked, each with an explanation. `sim zoo` reports
     /// a kind of request if no property checks its replies and it is not listed here. Reports and `sim list` name them.
-    const UNJUDGED: &'static [CoveragePoint] = &[];
-    /// Whether [`UNJUDGED`](Self::UNJUDGED) only lists replies that the client discards if they are wrong. The properties
-    /// check what it accepts, so reports do not call them unchecked.
+    const UNCHECKED_REQUESTS: &'static [CoveragePoint] = &[];
+    /// Whether [`UNCHECKED_REQUESTS`](Self::UNCHECKED_REQUESTS) only lists replies that the client discards if they are
+    /// wrong. The properties check what it accepts, so reports do not call them unchecked.
     const CLIENT_DISCARDS_WRONG_REPLIES: bool = false;
 
     /// Enables exhaustive search. Set this to [`Exploration::of`] if the protocol is
@@ -389,7 +389,7 @@ pub trait Subject: 'static {
     /// Returns the number of Byzantine nodes that the protocol tolerates, which is zero unless it is Byzantine fault
     /// tolerant. A scenario that exceeds this number must list the properties that it expects to be violated.
     #[must_use]
-    fn liars(cluster: &Cluster<ConfigOf<Self>>) -> usize {
+    fn tolerated_byzantine(cluster: &Cluster<ConfigOf<Self>>) -> usize {
         let _ = cluster;
         0
     }
@@ -418,7 +418,7 @@ pub trait Subject: 'static {
 /// #     type Protocol = MaxGossipNode;
 /// #     type Client = SingleReplyClient<MaxGossipNode>;
 /// #     const NAME: &'static str = "highest";
-/// #     const PROMISE: &'static str = "every node gets to know the highest number";
+/// #     const GUARANTEE: &'static str = "every node gets to know the highest number";
 ///     const PROPERTIES: &'static [Property<Self>] =
 ///         &[Property::always::<NeverFalls>("never_falls", "a node's number never decreases")];
 ///     // …
@@ -518,7 +518,7 @@ impl<S: Subject + ?Sized> Property<S> {
     /// #     type Protocol = MaxGossipNode;
     /// #     type Client = SingleReplyClient<MaxGossipNode>;
     /// #     const NAME: &'static str = "highest";
-    /// #     const PROMISE: &'static str = "every node gets to know the highest number";
+    /// #     const GUARANTEE: &'static str = "every node gets to know the highest number";
     ///     const PROPERTIES: &'static [Property<Self>] = &[Property::of_the_history(
     ///         "answered",
     ///         "every operation is answered",

@@ -326,7 +326,7 @@ impl Subject for FocaSubject {
 
     const NAME: &'static str = "foca";
     const RENAMES: Renames = sim_swim::SwimSubject::RENAMES;
-    const PROMISE: &'static str = "the library `foca` detects which members of a group are up";
+    const GUARANTEE: &'static str = "the library `foca` detects which members of a group are up";
     const MESSAGES: &'static [&'static str] = &[
         "Ping",
         "Ack",

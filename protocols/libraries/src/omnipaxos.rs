@@ -325,7 +325,7 @@ impl Subject for OmniPaxosSubject {
 
     const NAME: &'static str = "omnipaxos";
     const RENAMES: Renames = sim_raft::RaftSubject::RENAMES;
-    const PROMISE: &'static str = "the library `omnipaxos` replicates a key-value store";
+    const GUARANTEE: &'static str = "the library `omnipaxos` replicates a key-value store";
     const MESSAGES: &'static [&'static str] = MESSAGES;
     const ROLES: &'static [&'static str] = &["follower", "leader"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;

@@ -377,7 +377,7 @@ impl Subject for TikvRaftSubject {
 
     const NAME: &'static str = "tikv_raft";
     const RENAMES: Renames = sim_raft::RaftSubject::RENAMES;
-    const PROMISE: &'static str = "the library `raft` replicates a key-value store";
+    const GUARANTEE: &'static str = "the library `raft` replicates a key-value store";
     const MESSAGES: &'static [&'static str] = MESSAGES;
     const ROLES: &'static [&'static str] = &["follower", "pre-candidate", "candidate", "leader"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;

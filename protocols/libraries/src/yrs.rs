@@ -285,7 +285,7 @@ impl Subject for YrsSubject {
 
     const NAME: &'static str = "yrs";
     const RENAMES: Renames = sim_shared_text::SharedTextSubject::RENAMES;
-    const PROMISE: &'static str = "the library `yrs` keeps the copies of a shared text in sync";
+    const GUARANTEE: &'static str = "the library `yrs` keeps the copies of a shared text in sync";
     const MESSAGES: &'static [&'static str] = &["Update", "StateVector"];
     const OPERATIONS: OperationsOf<Self> = CollaborativeText::OPERATIONS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::AtLeast(1));

@@ -52,7 +52,7 @@ impl<Q: TestValue, R: TestValue, V: TestValue + Default> Subject for StubReplica
     type Client = SingleReplyClient<Self>;
 
     const NAME: &'static str = "node";
-    const PROMISE: &'static str = "";
+    const GUARANTEE: &'static str = "";
     const PROPERTIES: &'static [Property<Self>] = &[];
 }
 

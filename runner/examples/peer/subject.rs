@@ -81,7 +81,7 @@ impl<P: NamedProtocol> Subject for WorkloadSubject<P> {
     type Client = NoClient;
 
     const NAME: &'static str = P::NAME;
-    const PROMISE: &'static str = "nothing";
+    const GUARANTEE: &'static str = "nothing";
     const MESSAGES: &'static [&'static str] = P::MESSAGES;
     const ROLES: &'static [&'static str] = &["node"];
     const POINTS: &'static [CoveragePoint] = &[];

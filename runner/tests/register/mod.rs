@@ -89,7 +89,7 @@ impl Subject for StubRegisterSubject {
     type Client = SingleReplyClient<Self>;
 
     const NAME: &'static str = "register";
-    const PROMISE: &'static str = "One value, as if in one place.";
+    const GUARANTEE: &'static str = "One value, as if in one place.";
     const MESSAGES: &'static [&'static str] = &["Nothing"];
     const TIMERS: &'static [&'static str] = &["Election", "Retry"];
     const ROLES: &'static [&'static str] = &["node"];

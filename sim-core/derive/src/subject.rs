@@ -27,7 +27,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let Options { name, protocol, client, properties, constants, .. } = keys;
     let protocol = protocol.map_or_else(|| quote!(Self), |it| it.to_token_stream());
     let name = name.unwrap_or_else(|| snake_case(&ident.to_string()));
-    let promise = first_paragraph(attrs).unwrap_or_default();
+    let guarantee = first_paragraph(attrs).unwrap_or_default();
     let client = client.map_or_else(
         || quote!(sim_core::client::SingleReplyClient<#protocol>),
         |it| it.to_token_stream(),
@@ -40,7 +40,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
             type Client = #client;
 
             const NAME: &'static str = #name;
-            const PROMISE: &'static str = #promise;
+            const GUARANTEE: &'static str = #guarantee;
             const PROPERTIES: &'static [sim_core::subject::Property<Self>] = &[#(#properties),*];
             #(#constants)*
         }

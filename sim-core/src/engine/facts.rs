@@ -202,7 +202,7 @@ impl ProtocolMetadata {
         }
         Self {
             name: S::NAME,
-            promise: S::PROMISE,
+            promise: S::GUARANTEE,
             messages: S::MESSAGES,
             embedded_messages,
             timers: S::TIMERS,
@@ -221,8 +221,12 @@ impl ProtocolMetadata {
             fault_model: S::FAULT_MODEL,
             flaws: S::FLAWS,
             renames: S::RENAMES,
-            unjudged: S::UNJUDGED,
-            unchecked_replies: if S::CLIENT_DISCARDS_WRONG_REPLIES { &[] } else { S::UNJUDGED },
+            unjudged: S::UNCHECKED_REQUESTS,
+            unchecked_replies: if S::CLIENT_DISCARDS_WRONG_REPLIES {
+                &[]
+            } else {
+                S::UNCHECKED_REQUESTS
+            },
             properties,
             quantities,
             forgeries: S::FORGERIES.iter().map(|forgery| [forgery.name, forgery.about]).collect(),

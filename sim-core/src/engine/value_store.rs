@@ -113,7 +113,7 @@ pub trait ValueStore {
         let _ = (property, cluster);
         false
     }
-    /// The number of Byzantine nodes that the protocol tolerates: see [`Subject::liars`].
+    /// The number of Byzantine nodes that the protocol tolerates: see [`Subject::tolerated_byzantine`].
     fn liars(&self, cluster: &Cluster<ConfigId>) -> usize;
     /// Returns the value that theory predicts for the coverage point or quantity named `of` in the given environment,
     /// together with a citation for that prediction.
@@ -333,7 +333,7 @@ where
     }
 
     fn liars(&self, cluster: &Cluster<ConfigId>) -> usize {
-        S::liars(&self.cluster(cluster))
+        S::tolerated_byzantine(&self.cluster(cluster))
     }
 
     fn law(
@@ -344,7 +344,7 @@ where
     ) -> Option<(f64, &'static str)> {
         // If several predictions have this name, use only the last. Do not fall back to an earlier prediction if the
         // last does not apply to this run.
-        let law = S::LAWS.iter().rfind(|law| law.of == of)?;
+        let law = S::THEORETICAL_VALUES.iter().rfind(|law| law.of == of)?;
         Some(((law.says)(world, &self.cluster(cluster))?, law.source))
     }
 

@@ -10,7 +10,7 @@ impl Subject for MaxGossipSubject {
     type Client = SingleReplyClient<MaxGossipNode>;
 
     const NAME: &'static str = "highest";
-    const PROMISE: &'static str = "every node gets to know the highest number";
+    const GUARANTEE: &'static str = "every node gets to know the highest number";
     const PROPERTIES: &'static [Property<Self>] = &[];
     const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["offer"],

@@ -124,7 +124,8 @@ pub enum FaultClass {
     /// Clients stop sending requests before the faults end, so the cluster must recover without being prompted by new
     /// requests.
     SilentClients,
-    /// Nodes are Byzantine, up to the limit given by [`Subject::liars`](super::Subject::liars).
+    /// Nodes are Byzantine, up to the limit given by
+    /// [`Subject::tolerated_byzantine`](super::Subject::tolerated_byzantine).
     Byzantine,
     /// Wall clocks jump forwards and backwards, as when they are set by hand or by NTP. Monotonic clocks and timers are
     /// not affected.

@@ -21,7 +21,7 @@ impl Subject for BenOrSubject {
 
     const NAME: &'static str = "ben_or";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "all nodes decide the same binary value, with no bound on message delays";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

@@ -19,7 +19,7 @@ impl Subject for BrachaSubject {
 
     const NAME: &'static str = "bracha";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "all honest nodes deliver the same broadcasts, if fewer than a third are Byzantine";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
@@ -38,7 +38,7 @@ impl Subject for BrachaSubject {
         (cluster.len() + tolerated(cluster.len())) / 2 + 1
     }
 
-    fn liars(cluster: &Cluster<Config>) -> usize {
+    fn tolerated_byzantine(cluster: &Cluster<Config>) -> usize {
         tolerated(cluster.len())
     }
 

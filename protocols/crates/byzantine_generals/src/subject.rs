@@ -21,7 +21,7 @@ impl Subject for ByzantineGeneralsSubject {
 
     const NAME: &'static str = "byzantine_generals";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "despite traitors, all loyal lieutenants obey the same order: the \
+    const GUARANTEE: &'static str = "despite traitors, all loyal lieutenants obey the same order: the \
                                    commander's order, if he is loyal";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -53,7 +53,7 @@ impl Subject for ByzantineGeneralsSubject {
     /// Returns the number of traitors that the cluster tolerates, which is at most m = `config.traitors`. With oral
     /// messages, a small cluster tolerates fewer: the algorithm needs more than 2k + m generals to tolerate k traitors
     /// (Lamport, Shostak and Pease 1982, Lemma 1).
-    fn liars(cluster: &Cluster<Config>) -> usize {
+    fn tolerated_byzantine(cluster: &Cluster<Config>) -> usize {
         let config = cluster.config(COMMANDER);
         let most = config.traitors as usize;
         match config.messages {

@@ -24,7 +24,7 @@ impl Subject for CacheSubject {
 
     const NAME: &'static str = "cache";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "a linearizable cache in front of a database, available while \
+    const GUARANTEE: &'static str = "a linearizable cache in front of a database, available while \
          a majority of a key's replicas is up";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

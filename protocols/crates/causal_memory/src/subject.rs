@@ -33,7 +33,7 @@ impl Subject for CausalMemorySubject {
 
     const NAME: &'static str = "causal_memory";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "causal consistency across keys: no reader sees a write \
+    const GUARANTEE: &'static str = "causal consistency across keys: no reader sees a write \
          without the writes that it depends on";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

@@ -27,7 +27,7 @@ impl Subject for CausalStoreSubject {
 
     const NAME: &'static str = "causal_store";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "an always-available store in which a write replaces only \
+    const GUARANTEE: &'static str = "an always-available store in which a write replaces only \
          the values that its client has seen";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -43,7 +43,7 @@ impl Subject for CausalStoreSubject {
     const OPT_IN_PROPERTIES: &'static [&'static str] = weak_stores::OPT_IN;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const UNCHECKED_REQUESTS: &'static [CoveragePoint] = UNCHECKED_REQUESTS;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
@@ -107,7 +107,7 @@ fn reading(command: &Command, result: Option<&OperationResult>) -> GenericOperat
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation.
-const UNJUDGED: &[CoveragePoint] = &[
+const UNCHECKED_REQUESTS: &[CoveragePoint] = &[
     point("get", "a client that sends no causal context may receive any earlier values"),
     point("put", "the reply lists the values on one replica, which may be missing any other write"),
     point(

@@ -22,7 +22,7 @@ impl Subject for CircuitBreakerSubject {
 
     const NAME: &'static str = "circuit_breaker";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "an overloaded service recovers quickly, and no payment is made twice";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

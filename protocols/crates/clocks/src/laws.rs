@@ -8,20 +8,21 @@ use sim_protocol_parts::prelude::*;
 
 use super::{Config, LogicalClocksSubject};
 
-pub(super) const LAWS: &[TheoreticalValue<LogicalClocksSubject>] = &[TheoreticalValue {
-    of: "effect_before_cause",
-    source: "the difference of two uniform errors is triangular",
-    says: |world, cluster| {
-        let delays = match world.network.link.latency {
-            DelayDistribution::Fixed(delay) => [delay, delay],
-            DelayDistribution::Uniform { from, to } => [from, to],
-            _ => return None,
-        };
-        let (_, skew) = world.clocks.skew;
-        assumptions_hold(world, cluster)
-            .then(|| effect_before_cause(seconds(skew), delays.map(seconds)))
-    },
-}];
+pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<LogicalClocksSubject>] =
+    &[TheoreticalValue {
+        of: "effect_before_cause",
+        source: "the difference of two uniform errors is triangular",
+        says: |world, cluster| {
+            let delays = match world.network.link.latency {
+                DelayDistribution::Fixed(delay) => [delay, delay],
+                DelayDistribution::Uniform { from, to } => [from, to],
+                _ => return None,
+            };
+            let (_, skew) = world.clocks.skew;
+            assumptions_hold(world, cluster)
+                .then(|| effect_before_cause(seconds(skew), delays.map(seconds)))
+        },
+    }];
 
 /// Returns the expected fraction of messages that appear to be received before they were sent. This assumes that each
 /// clock is off by up to `skew` in either direction, and that message delays are uniformly distributed between `from`

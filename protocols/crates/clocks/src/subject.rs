@@ -6,7 +6,7 @@ use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::laws::LAWS;
+use super::laws::THEORETICAL_VALUES;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Request};
 use super::{
@@ -24,7 +24,7 @@ impl Subject for LogicalClocksSubject {
 
     const NAME: &'static str = "clocks";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "timestamps that respect causal order, even if the wall clocks are wrong";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
@@ -32,7 +32,7 @@ impl Subject for LogicalClocksSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
-    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
+    const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = THEORETICAL_VALUES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .needs(RequiredNodes::AtLeast(1))
         .cluster_sizes(&[2, 3, 4, 5, 7])

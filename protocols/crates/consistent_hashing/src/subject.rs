@@ -21,7 +21,7 @@ impl Subject for ConsistentHashingSubject {
 
     const NAME: &'static str = "consistent_hashing";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "an MD5 hash ring with virtual nodes: replicas are on distinct \
+    const GUARANTEE: &'static str = "an MD5 hash ring with virtual nodes: replicas are on distinct \
                                    servers, and membership changes move few keys";
     const ROLES: &'static [&'static str] = &["keeper", "spare"];
     const OPERATIONS: OperationsOf<Self> = OperationTable {

@@ -79,7 +79,7 @@ fn spreading(run: &Run) -> Vec<Duration> {
     all.zip(updated).map(|(all, updated)| all.since(updated)).into_iter().collect()
 }
 
-pub(super) const LAWS: &[TheoreticalValue<CrdtSubject>] =
+pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<CrdtSubject>] =
     &[TheoreticalValue { of: "spreading", source: "a simple epidemic", says: epidemic }];
 
 /// Returns the expected time, in seconds, for an update to reach all replicas. Assumes that each replica contacts

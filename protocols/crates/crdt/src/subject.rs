@@ -10,7 +10,7 @@ use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::checks::counter_bounds_checker;
 use super::flaw::Flaw;
-use super::quantities::{LAWS, NUMBERS, QUANTITIES};
+use super::quantities::{NUMBERS, QUANTITIES, THEORETICAL_VALUES};
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
     AddWinsSemantics, AtMostOnceUpdates, Config, CounterCorrectness, DataType, LastWriteWins,
@@ -28,7 +28,7 @@ impl Subject for CrdtSubject {
 
     const NAME: &'static str = "crdt";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "counters, a set and a register that each node updates \
+    const GUARANTEE: &'static str = "counters, a set and a register that each node updates \
          independently, and whose replicas converge";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -38,7 +38,7 @@ impl Subject for CrdtSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
-    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
+    const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = THEORETICAL_VALUES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         .needs(RequiredNodes::AtLeast(1))

@@ -153,7 +153,7 @@ fn lost_updates(
     (all - kept.into_values().sum::<u64>(), all)
 }
 
-pub(super) const LAWS: &[TheoreticalValue<DynamoSubject>] = &[
+pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<DynamoSubject>] = &[
     TheoreticalValue {
         of: "fullest",
         source: "the spacings of random points",

@@ -12,7 +12,7 @@ use sim_protocol_parts::weak_stores;
 use sim_protocol_parts::words::split_words;
 
 use super::flaw::Flaw;
-use super::quantities::{LAWS, QUANTITIES};
+use super::quantities::{QUANTITIES, THEORETICAL_VALUES};
 use super::wire::{Message, Timer};
 use super::{
     CausalContext, ClientOperation, Config, ConsistencyLevel, DynamoNode, FullReplication,
@@ -31,7 +31,7 @@ impl Subject for DynamoSubject {
 
     const NAME: &'static str = "dynamo";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "a sharded, replicated store in which each request chooses \
+    const GUARANTEE: &'static str = "a sharded, replicated store in which each request chooses \
          between consistency and availability";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -63,9 +63,9 @@ impl Subject for DynamoSubject {
     const OPT_IN_PROPERTIES: &'static [&'static str] = weak_stores::OPT_IN;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const UNCHECKED_REQUESTS: &'static [CoveragePoint] = UNCHECKED_REQUESTS;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
-    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
+    const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = THEORETICAL_VALUES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         // A request `at all` waits for every replica of its key.
@@ -176,7 +176,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<ClientOperation, String> {
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation.
-const UNJUDGED: &[CoveragePoint] = &[
+const UNCHECKED_REQUESTS: &[CoveragePoint] = &[
     point("get at one", "a single replica may be missing any write"),
     point("get at one seen", "a single replica may be missing any write"),
 ];

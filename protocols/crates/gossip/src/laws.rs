@@ -146,7 +146,7 @@ pub fn residue(k: u32, blind: bool) -> f64 {
     (0..10_000).fold(0.0, |share, _| libm::exp(-exponent * (1.0 - share)))
 }
 
-pub(super) const LAWS: &[TheoreticalValue<GossipSubject>] = &[
+pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<GossipSubject>] = &[
     TheoreticalValue {
         of: "time_to_all",
         source: "Janson 1999",

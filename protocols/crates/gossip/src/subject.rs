@@ -12,7 +12,7 @@ use sim_protocol_parts::replies::ReplyConsistency;
 use sim_protocol_parts::weak_stores;
 
 use super::flaw::Flaw;
-use super::laws::LAWS;
+use super::laws::THEORETICAL_VALUES;
 use super::quantities::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
@@ -30,7 +30,7 @@ impl Subject for GossipSubject {
 
     const NAME: &'static str = "gossip";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "an eventually consistent map that any node can read and write at any time";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -51,7 +51,7 @@ impl Subject for GossipSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
-    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
+    const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = THEORETICAL_VALUES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         .needs(RequiredNodes::AtLeast(1))

@@ -37,7 +37,7 @@ fn hops(run: &RunOf<KademliaSubject>) -> Vec<Duration> {
     hops.map(|hops| Duration::from_secs(u64::from(*hops))).collect()
 }
 
-pub(super) const LAWS: &[TheoreticalValue<KademliaSubject>] =
+pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<KademliaSubject>] =
     &[TheoreticalValue { of: "hops", source: "Cai and Devroye 2013", says: predicted_hops }];
 
 /// Predicts the number of hops, provided that lookups send one request at a time and buckets hold random contacts.

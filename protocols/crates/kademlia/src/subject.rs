@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::checks::{CorrectLookupReplies, DeadContactReplacement, LookupValidity};
 use super::flaw::Flaw;
-use super::quantities::{LAWS, NUMBERS, QUANTITIES};
+use super::quantities::{NUMBERS, QUANTITIES, THEORETICAL_VALUES};
 use super::wire::{Message, Timer};
 use super::{
     ClosestNodePlacement, Config, Document, DocumentAvailability, FullReplication, KademliaNode,
@@ -22,7 +22,7 @@ impl Subject for KademliaSubject {
 
     const NAME: &'static str = "kademlia";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "a distributed hash table in which any node finds a document in O(log n) hops";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -36,10 +36,10 @@ impl Subject for KademliaSubject {
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const UNCHECKED_REQUESTS: &'static [CoveragePoint] = UNCHECKED_REQUESTS;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
-    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
+    const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = THEORETICAL_VALUES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[5, 12, 20])
@@ -97,7 +97,7 @@ fn document(text: &str) -> Option<Document> {
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation.
-const UNJUDGED: &[CoveragePoint] = &[point(
+const UNCHECKED_REQUESTS: &[CoveragePoint] = &[point(
     "store",
     "the reply only echoes the document, and no property compares it with the request",
 )];

@@ -25,7 +25,7 @@ impl Subject for KraftSubject {
 
     const NAME: &'static str = "kraft";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "a Kafka partition that survives controller and broker \
+    const GUARANTEE: &'static str = "a Kafka partition that survives controller and broker \
          failures without losing acknowledged records";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

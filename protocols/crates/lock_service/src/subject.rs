@@ -26,7 +26,7 @@ impl Subject for LockServiceSubject {
 
     const NAME: &'static str = "lock_service";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "fault-tolerant locks that are re-entrant, leased, granted in \
+    const GUARANTEE: &'static str = "fault-tolerant locks that are re-entrant, leased, granted in \
          request order and protected by fencing tokens";
     const MESSAGES: &'static [&'static str] = RaftSubject::MESSAGES;
     const TIMERS: &'static [&'static str] = TIMERS;

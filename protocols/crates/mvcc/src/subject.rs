@@ -22,7 +22,7 @@ impl Subject for MvccSubject {
 
     const NAME: &'static str = "mvcc";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "snapshot isolation: transactions read from snapshots, and the \
+    const GUARANTEE: &'static str = "snapshot isolation: transactions read from snapshots, and the \
          first of two conflicting writers to commit wins";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

@@ -107,7 +107,7 @@ pub fn stale_of_two(delay: f64) -> f64 {
     delay / 2.0 / (1.0 + delay)
 }
 
-pub(super) const LAWS: &[TheoreticalValue<NakamotoSubject>] = &[
+pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<NakamotoSubject>] = &[
     TheoreticalValue {
         of: "payment_reversed",
         source: "Rosenfeld 2012 (no head start)",

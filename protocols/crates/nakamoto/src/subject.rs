@@ -6,7 +6,7 @@ use sim_protocol_parts::words::parse_word;
 
 use super::checks::{ExactlyOnceShipment, ValidProofOfWork};
 use super::flaw::Flaw;
-use super::laws::LAWS;
+use super::laws::THEORETICAL_VALUES;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{
@@ -24,7 +24,7 @@ impl Subject for NakamotoSubject {
 
     const NAME: &'static str = "nakamoto";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "a permissionless ledger in which each confirmation makes a payment harder to reverse";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -33,9 +33,9 @@ impl Subject for NakamotoSubject {
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const UNCHECKED_REQUESTS: &'static [CoveragePoint] = UNCHECKED_REQUESTS;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
-    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
+    const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = THEORETICAL_VALUES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Blocks take longer with every miner that is missing, so no time limit holds for a subset.
         .needs(RequiredNodes::All)
@@ -86,7 +86,7 @@ const OPERATIONS: OperationsOf<NakamotoSubject> = OperationTable {
 };
 
 /// The operations whose replies are not checked by any property, each with an explanation.
-const UNJUDGED: &[CoveragePoint] = &[point(
+const UNCHECKED_REQUESTS: &[CoveragePoint] = &[point(
     "pay with coin",
     "a node replies based on its own chain, which others may have abandoned; the chains \
      are compared instead",

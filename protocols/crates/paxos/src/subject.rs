@@ -21,7 +21,7 @@ impl Subject for PaxosSubject {
 
     const NAME: &'static str = "paxos";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "at most one value is chosen, however many proposers compete";
+    const GUARANTEE: &'static str = "at most one value is chosen, however many proposers compete";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["listening", "preparing", "proposing", "informed"];

@@ -26,7 +26,7 @@ impl Subject for PbftSubject {
 
     const NAME: &'static str = "pbft";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "a linearizable replicated state machine, as long as fewer than a third of the \
+    const GUARANTEE: &'static str = "a linearizable replicated state machine, as long as fewer than a third of the \
          nodes are Byzantine";
     const MESSAGES: &'static [&'static str] = MESSAGES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -35,7 +35,7 @@ impl Subject for PbftSubject {
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const UNCHECKED_REQUESTS: &'static [CoveragePoint] = UNCHECKED_REQUESTS;
     const CLIENT_DISCARDS_WRONG_REPLIES: bool = true;
     const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
@@ -59,7 +59,7 @@ impl Subject for PbftSubject {
         quorum(cluster.len())
     }
 
-    fn liars(cluster: &Cluster<Config>) -> usize {
+    fn tolerated_byzantine(cluster: &Cluster<Config>) -> usize {
         tolerated(cluster.len())
     }
 
@@ -93,7 +93,7 @@ impl Subject for PbftSubject {
 /// A replica that has asked for a view change on its own serves no client until the others join it, which they
 /// need never do. If too many replicas are in that state, the ending's requests fail.
 /// The operations whose replies are not checked by any property, each with an explanation of why.
-const UNJUDGED: &[CoveragePoint] = &[
+const UNCHECKED_REQUESTS: &[CoveragePoint] = &[
     point("get", OUTVOTED),
     point("put", OUTVOTED),
     point("delete", OUTVOTED),

@@ -24,7 +24,7 @@ impl Subject for PercolatorSubject {
 
     const NAME: &'static str = "percolator";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "atomic transactions across many nodes, each reading from a single snapshot";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -32,7 +32,7 @@ impl Subject for PercolatorSubject {
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const UNCHECKED_REQUESTS: &'static [CoveragePoint] = UNCHECKED_REQUESTS;
     const CLIENT_DISCARDS_WRONG_REPLIES: bool = true;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
@@ -69,7 +69,7 @@ impl Subject for PercolatorSubject {
 }
 
 /// The requests whose replies are not checked by any property, each with an explanation of why.
-const UNJUDGED: &[CoveragePoint] = &[
+const UNCHECKED_REQUESTS: &[CoveragePoint] = &[
     point("Commit", "a client ignores a reply that belongs to another transaction"),
     point("Read at", "a client ignores a reply that belongs to another transaction"),
 ];

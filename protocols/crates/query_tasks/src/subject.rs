@@ -20,7 +20,7 @@ impl Subject for QueryTasksSubject {
 
     const NAME: &'static str = "query_tasks";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "a query engine that survives worker failures: a task that is executed twice is \
+    const GUARANTEE: &'static str = "a query engine that survives worker failures: a task that is executed twice is \
          counted once";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

@@ -27,7 +27,7 @@ impl Subject for QuorumStoreSubject {
 
     const NAME: &'static str = "quorum_store";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "a linearizable register per key, served by any node while a majority is up";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

@@ -34,7 +34,7 @@ impl Subject for RegionsSubject {
 
     const NAME: &'static str = "regions";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "a multi-region database in which acknowledged writes survive the loss of one region";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

@@ -22,7 +22,7 @@ impl Subject for RegistrySubject {
 
     const NAME: &'static str = "registry";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "service discovery: a service is listed while it renews its lease, and clients are \
+    const GUARANTEE: &'static str = "service discovery: a service is listed while it renews its lease, and clients are \
      notified of changes";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

@@ -25,7 +25,8 @@ impl Subject for ReplicatedLogSubject {
 
     const NAME: &'static str = "replicated_log";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "an acknowledged record is in the log of every later leader, as long as one in-sync replica is left";
+    const GUARANTEE: &'static str = "an acknowledged record is in the log of every later leader, as long as one \
+         in-sync replica is left";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["controller", "leader", "follower"];

@@ -18,7 +18,7 @@ impl Subject for RetriesSubject {
 
     const NAME: &'static str = "retries";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "exponential back-off with jitter: callers spread out their retries to a service \
+    const GUARANTEE: &'static str = "exponential back-off with jitter: callers spread out their retries to a service \
          that was down";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

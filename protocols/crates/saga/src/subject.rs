@@ -24,7 +24,7 @@ impl Subject for SagaSubject {
 
     const NAME: &'static str = "saga";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "a trip is eventually booked at all services or at none, without locks";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -45,7 +45,7 @@ impl Subject for SagaSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const OPT_IN_PROPERTIES: &'static [&'static str] = &["isolated"];
-    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const UNCHECKED_REQUESTS: &'static [CoveragePoint] = UNCHECKED_REQUESTS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         // A trip is booked at every service.
@@ -89,7 +89,7 @@ impl Subject for SagaSubject {
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation of why.
-const UNJUDGED: &[CoveragePoint] = &[
+const UNCHECKED_REQUESTS: &[CoveragePoint] = &[
     point(
         "book",
         "no property compares the outcome returned to a client with the trip's actual outcome",

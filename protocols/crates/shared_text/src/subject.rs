@@ -22,7 +22,7 @@ impl Subject for SharedTextSubject {
 
     const NAME: &'static str = "shared_text";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "users see their own edits immediately, even offline, and all copies \
+    const GUARANTEE: &'static str = "users see their own edits immediately, even offline, and all copies \
                  eventually converge";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -30,7 +30,7 @@ impl Subject for SharedTextSubject {
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const UNCHECKED_REQUESTS: &'static [CoveragePoint] = UNCHECKED_REQUESTS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         .needs(RequiredNodes::AtLeast(1))
@@ -115,7 +115,7 @@ pub(super) fn command(text: &str) -> Result<Command, String> {
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation of why.
-const UNJUDGED: &[CoveragePoint] = &[point(
+const UNCHECKED_REQUESTS: &[CoveragePoint] = &[point(
     "read",
     "a node may be missing any of the other nodes' edits; the nodes' texts are compared \
      instead",

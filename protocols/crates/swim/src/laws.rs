@@ -26,7 +26,7 @@ pub fn detection(n: u32, targets: TargetSelection) -> f64 {
     }
 }
 
-pub(super) const LAWS: &[TheoreticalValue<SwimSubject>] = &[TheoreticalValue {
+pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<SwimSubject>] = &[TheoreticalValue {
     of: "detection_time",
     source: "Das, Gupta and Motivala 2002",
     says: |world, cluster| {

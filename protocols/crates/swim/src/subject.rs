@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::checks::BoundedGossip;
 use super::flaw::Flaw;
-use super::laws::LAWS;
+use super::laws::THEORETICAL_VALUES;
 use super::quantities::QUANTITIES;
 use super::wire::{ProbePayload, Timer};
 use super::{
@@ -23,7 +23,7 @@ impl Subject for SwimSubject {
 
     const NAME: &'static str = "swim";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "all members detect a crashed member, and a running member refutes any claim that it \
+    const GUARANTEE: &'static str = "all members detect a crashed member, and a running member refutes any claim that it \
          has failed";
     const MESSAGES: &'static [&'static str] = ProbePayload::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
@@ -31,7 +31,7 @@ impl Subject for SwimSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
-    const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
+    const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = THEORETICAL_VALUES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[3, 5, 8, 20])

@@ -22,7 +22,7 @@ impl Subject for TableCommitsSubject {
 
     const NAME: &'static str = "table_commits";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "serializable transactions on a table of files, using compare-and-swap on its \
+    const GUARANTEE: &'static str = "serializable transactions on a table of files, using compare-and-swap on its \
          current snapshot";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

@@ -21,7 +21,7 @@ impl Subject for TransfersSubject {
 
     const NAME: &'static str = "transfers";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "transfers between regions are atomic: both accounts change or neither does, and \
+    const GUARANTEE: &'static str = "transfers between regions are atomic: both accounts change or neither does, and \
          no account is overdrawn";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

@@ -21,7 +21,8 @@ impl Subject for TwoPhaseCommitSubject {
 
     const NAME: &'static str = "two_phase_commit";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str = "all participants commit a transaction or none does; they block while the coordinator is down";
+    const GUARANTEE: &'static str = "all participants commit a transaction or none does; they block while the \
+         coordinator is down";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["coordinator", "participant"];

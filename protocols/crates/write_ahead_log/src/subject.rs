@@ -19,7 +19,7 @@ impl Subject for WriteAheadLogSubject {
 
     const NAME: &'static str = "write_ahead_log";
     const RENAMES: subject::Renames = crate::renames::RENAMES;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "confirmed changes survive every crash, on a disk that loses unsynced data";
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
     const USAGE: subject::Usage = crate::usage::USAGE;

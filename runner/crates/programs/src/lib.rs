@@ -92,7 +92,8 @@ impl Subject for MaelstromSubject {
     const NAME: &'static str = "maelstrom";
     const RUNS_PROGRAMS: bool = true;
     const RENAMES: subject::Renames = renames::RENAMES;
-    const PROMISE: &'static str = "your own program, in any language, under Maelstrom's workloads";
+    const GUARANTEE: &'static str =
+        "your own program, in any language, under Maelstrom's workloads";
     const TIMERS: &'static [&'static str] = &["Wake"];
     const USAGE: subject::Usage = subject::Usage::NONE
         .nodes(

@@ -46,7 +46,7 @@ impl Subject for RealServerSubject {
     const NAME: &'static str = "linux";
     const RUNS_PROGRAMS: bool = true;
     const RENAMES: sim_core::subject::Renames = crate::renames::OF_SERVERS;
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "real servers, such as etcd or PostgreSQL, under Maelstrom's workloads";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Wake"];

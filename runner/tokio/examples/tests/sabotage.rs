@@ -142,11 +142,11 @@ impl Subject for SabotagedService {
     type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "service";
-    const PROMISE: &'static str = "the store is linearizable";
+    const GUARANTEE: &'static str = "the store is linearizable";
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.cluster_sizes(&[2]);
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
     const PROPERTIES: &'static [Property<Self>] =
-        &[Property::of_the_history("linearizable", Self::PROMISE, Kv::linearizable)];
+        &[Property::of_the_history("linearizable", Self::GUARANTEE, Kv::linearizable)];
 }
 
 /// Asserts that a scenario of the starter passes with the intact service. Each sabotage is paired with a text that its

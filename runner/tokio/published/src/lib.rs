@@ -70,13 +70,14 @@ impl<S: Store> Subject for StoreSubject<S> {
     type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = S::NAME;
-    const PROMISE: &'static str = "every operation appears to take effect at a single instant between its request and its \
-         reply";
+    const GUARANTEE: &'static str =
+        "every operation appears to take effect at a single instant between its request and \
+         its reply";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> = S::OPERATIONS;
     const PROPERTIES: &'static [Property<Self>] =
-        &[Property::of_the_history("linearizable", Self::PROMISE, Kv::linearizable)];
+        &[Property::of_the_history("linearizable", Self::GUARANTEE, Kv::linearizable)];
     const FLAWS: &'static [Flaw] = S::FLAWS;
 }
 

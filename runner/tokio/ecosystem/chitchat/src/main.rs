@@ -139,13 +139,13 @@ impl Subject for ChitchatSubject {
     type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "chitchat";
-    const PROMISE: &'static str = "all nodes end up with the owner's keys";
+    const GUARANTEE: &'static str = "all nodes end up with the owner's keys";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> =
         OperationTable { names: &["put", "delete"], ..kv::OPERATIONS };
     const PROPERTIES: &'static [Property<Self>] =
-        &[Property::eventually::<Convergence>("converged", Self::PROMISE)];
+        &[Property::eventually::<Convergence>("converged", Self::GUARANTEE)];
 }
 
 fn catalogue() -> Catalogue {

@@ -97,7 +97,7 @@ impl Subject for SlateDbSubject {
     type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "slatedb";
-    const PROMISE: &'static str = "a durable write is never lost";
+    const GUARANTEE: &'static str = "a durable write is never lost";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> =

@@ -190,7 +190,7 @@ pub(super) mod tests {
         type Protocol = <RaftSubject as Subject>::Protocol;
         type Client = <RaftSubject as Subject>::Client;
         const NAME: &'static str = RaftSubject::NAME;
-        const PROMISE: &'static str = RaftSubject::PROMISE;
+        const GUARANTEE: &'static str = RaftSubject::GUARANTEE;
         const OPERATIONS: OperationsOf<Self> = RaftSubject::OPERATIONS;
         const PROPERTIES: &'static [Property<Self>] =
             &[Property::of_the_history("linearizable", "panics once", || {

@@ -230,7 +230,7 @@ impl Subject for PaymentServiceSubject {
     type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "http_payments";
-    const PROMISE: &'static str = "each confirmed payment is credited exactly once";
+    const GUARANTEE: &'static str = "each confirmed payment is credited exactly once";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> = OperationTable {

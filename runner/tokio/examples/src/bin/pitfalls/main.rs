@@ -69,13 +69,13 @@ impl Subject for PitfallsSubject {
     type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "pitfalls";
-    const PROMISE: &'static str =
+    const GUARANTEE: &'static str =
         "every operation takes effect atomically between its request and its reply";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
     const PROPERTIES: &'static [Property<Self>] =
-        &[Property::of_the_history("linearizable", Self::PROMISE, Kv::linearizable)];
+        &[Property::of_the_history("linearizable", Self::GUARANTEE, Kv::linearizable)];
 }
 
 fn main() -> ExitCode {

@@ -159,7 +159,7 @@ impl Subject for CounterServiceSubject {
     type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "tally";
-    const PROMISE: &'static str = "the counters never lose an addition";
+    const GUARANTEE: &'static str = "the counters never lose an addition";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> = OperationTable {

@@ -149,7 +149,7 @@ impl Subject for ReplicatedStoreSubject {
     type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = "grpc_store";
-    const PROMISE: &'static str = "linearizable reads and writes through any replica";
+    const GUARANTEE: &'static str = "linearizable reads and writes through any replica";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
