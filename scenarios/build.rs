@@ -1,6 +1,5 @@
 //! Generates the list of scenario files in this folder, which `lib.rs` then includes.
 
-use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
@@ -9,16 +8,7 @@ fn main() -> io::Result<()> {
     let folder = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("Cargo sets it"));
     let mut files = Vec::new();
     collect(&folder, &mut files)?;
-    let current: Vec<_> = files.iter().map(|file| (name(&folder, file), file)).collect();
-    let renamed = fs::read_to_string(folder.join("renamed.txt"))?;
-    let pairs = renamed.lines().filter_map(|line| line.split_once(' '));
-    let former: BTreeMap<&str, &str> = pairs.map(|(former, current)| (current, former)).collect();
-    let identifier = |name: &str| former.get(name).copied().unwrap_or(name).to_owned();
-    write_list("all.rs", current.iter().map(|(name, file)| (identifier(name), *file)).collect())?;
-    write_list("files.rs", current)
-}
-
-fn write_list(target: &str, mut named: Vec<(String, &PathBuf)>) -> io::Result<()> {
+    let mut named: Vec<_> = files.iter().map(|file| (name(&folder, file), file)).collect();
     named.sort();
     let mut all = String::from("&[\n");
     for (name, file) in named {
@@ -27,7 +17,7 @@ fn write_list(target: &str, mut named: Vec<(String, &PathBuf)>) -> io::Result<()
     }
     all.push(']');
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets it"));
-    fs::write(out.join(target), all)
+    fs::write(out.join("files.rs"), all)
 }
 
 fn collect(folder: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {

@@ -28,7 +28,7 @@ step_ledger() {
 step_slow() {
     needs_release_build
     SIM=$sim with_oldest_rust cargo test --workspace --test cli -- --ignored \
-        --skip released:: --skip sabotage:: --skip own:: --skip learns:: --skip under_ptrace --skip in_gdb --skip slurm
+        --skip stored_files:: --skip sabotage:: --skip own:: --skip learns:: --skip under_ptrace --skip in_gdb --skip slurm
 }
 
 # CHROMIUM can name another browser.
@@ -106,10 +106,10 @@ step_tutorial() {
 
 # The starters and the examples of the latest release, unchanged. At night, also the crates that `sim new` writes today.
 step_starters() {
-    local tests=(released::crates::)
+    local tests=(stored_files::crates::)
     ! is_named || tests+=(sabotage::)
     if is_nightly; then
-        tests=(released::crates:: sabotage:: own::)
+        tests=(stored_files::crates:: sabotage:: own::)
     else
         # Each of these compiles the simulator, or each starter of a workload, once more.
         tests+=(--skip tokio_service --skip hash_maps --skip each_workload)

@@ -93,7 +93,6 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
     main_with(
         &catalogue.0.with_scenarios(
             BuiltInScenarios::new(sim_scenarios::FILES)
-                .with_renamed(sim_scenarios::RENAMED)
                 .with_worked_examples(sim_scenarios::WORKED_EXAMPLES),
         ),
         assets,

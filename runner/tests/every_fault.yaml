@@ -6,7 +6,7 @@ config:
   election_timeout: 150ms..300ms
   pre_vote: true
   reads: lease
-  clock_bound: 200ppm
+  max_clock_drift: 200ppm
 network: { latency: 1ms..10ms }
 disk: { fsync: 2ms }
 clients:
@@ -16,7 +16,7 @@ clients:
   until: 17s            # no transfers or removals after the faults end
   mix: { put: 38%, get: 38%, cas: 10%, delete: 5%, transfer: 3%, add: 3%, remove: 3% }
 swarm:
-  keep_each: 50%
+  enable_chance: 50%
   node_count: [3, 4, 5, 7]
   network: { latency: 1ms..100ms, loss: 0%..20%, duplicate: 0%..10%, reorder: 0%..30% }
   disk: { fsync: 0ms..20ms, torn_write: 0%..50%, lose_unsynced: 0%..100% }
@@ -26,7 +26,7 @@ swarm:
   faults:
     partition: { every: 500ms..4s, lasting: 50ms..3s, shape: [one_alone, halves, one_way, bridge] }
     crash: { every: 300ms..4s, lasting: 10ms..2s, at_most: any, mid_step: 50% }
-    traps: { at: [leader, messages], count: 3, after: 0ms..150ms, lasting: 50ms..400ms }
+    triggered: { at: [leader, messages], count: 3, after: 0ms..150ms, lasting: 50ms..400ms }
     pause: { every: 500ms..4s, lasting: 10ms..1s, at_most: minority }
     disk_fails: { every: 1s..5s, lasting: 1ms..500ms, at_most: any }
     disk_slow: { every: 1s..5s, lasting: 100ms..2s, at_most: any, fsync: 20ms..200ms }
@@ -39,15 +39,15 @@ expect:
     - leader_deposed
     - log_truncated
     - old_term_entry_committed
-    - candidate_disregarded
+    - vote_request_ignored
     - pre_vote_refused
-    - told_to_stand
+    - timeout_now_received
     - transfer_aborted
     - members_changed
     - learner_caught_up
-    - change_held_back
-    - change_undone
+    - reconfiguration_deferred
+    - reconfiguration_reverted
     - removed_leader_resigned
-    - lonely_leader_resigned
+    - check_quorum_failed
     - read_by_lease
     - read_confirmed

@@ -4,15 +4,8 @@
 
 #![forbid(unsafe_code)]
 
-/// The name (such as `raft/swarm`) and source of every scenario, sorted by name. A renamed scenario is listed under
-/// its former name.
-pub const ALL: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/all.rs"));
-
-/// Like [`ALL`], but with the current names.
+/// The name (such as `raft/swarm`) and source of every scenario, sorted by name.
 pub const FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
-
-/// A line for each renamed scenario, with its former and its current name. A line that starts with `#` is a comment.
-pub const RENAMED: &str = include_str!("../renamed.txt");
 
 /// A line for each of the manual's worked examples, with the arguments of its command, a colon, and its question. A line
 /// that starts with `#` is a comment.
@@ -24,10 +17,10 @@ mod tests {
 
     #[test]
     fn every_scenario_has_its_name_and_text() {
-        let text = |name| ALL.iter().find(|(known, _)| *known == name).map(|(_, text)| *text);
+        let text = |name| FILES.iter().find(|(known, _)| *known == name).map(|(_, text)| *text);
         assert!(text("partition").is_some_and(|text| text.contains("protocol: raft")));
         assert!(text("raft/flaws/commits_old_terms").is_some());
         assert_eq!(text("raft"), None);
-        assert!(ALL.is_sorted(), "in the order of the names");
+        assert!(FILES.is_sorted(), "in the order of the names");
     }
 }

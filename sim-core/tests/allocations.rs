@@ -167,12 +167,12 @@ fn lasting_faults() -> Vec<Fault> {
         FaultKind::ClockStops { seats: of(0) },
         FaultKind::Disk { seats: of(1), ails: slow },
         FaultKind::Buggify { site: "hasty" },
-        FaultKind::Corrupt { seats: of(2), lie: lie(ByzantineBehaviour::Mute) },
-        FaultKind::Corrupt {
+        FaultKind::Byzantine { seats: of(2), lie: lie(ByzantineBehaviour::Mute) },
+        FaultKind::Byzantine {
             seats: of(3),
             lie: lie(ByzantineBehaviour::Late(Duration::from_millis(2))),
         },
-        FaultKind::Corrupt { seats: of(4), lie: lie(ByzantineBehaviour::Parrot) },
+        FaultKind::Byzantine { seats: of(4), lie: lie(ByzantineBehaviour::Parrot) },
     ];
     kinds.into_iter().map(|kind| Fault::new(Time::ZERO, None, kind)).collect()
 }

@@ -64,7 +64,7 @@ impl HtmlPage {
 
     /// Generates the `sim explain` page for a run in which each half of a four-node cluster elects a leader.
     fn explained() -> Self {
-        let flaw = ["--set", "config.flaw=half_quorum_of_even", "--seed", "0"];
+        let flaw = ["--set", "config.flaw=half_counts_as_majority", "--seed", "0"];
         let scenario = ["scenarios/raft/even_cluster.yaml", "--no-shrink"];
         Self::by("explain", &[&scenario[..], &flaw, &ONE_AT_A_TIME].concat())
     }

@@ -82,7 +82,7 @@ fn native(source: &ScenarioSource, seed: u64) -> u64 {
 }
 
 fn built_in(name: &str) -> ScenarioSource {
-    let found = sim_scenarios::ALL.iter().find(|(known, _)| *known == name);
+    let found = sim_scenarios::FILES.iter().find(|(known, _)| *known == name);
     ScenarioSource::new(name, found.unwrap_or_else(|| panic!("there is no scenario {name}")).1)
 }
 
@@ -93,9 +93,9 @@ fn every_protocol_gives_the_fingerprints_of_a_sweep() {
     let of_protocols =
         catalogue.entries().filter_map(|entry| Some(entry.flaws().first()?.scenario));
     let mut site = SiteFixture::new();
-    // Also test `raft/connections`. That scenario limits the bandwidth, which makes its message delays depend on
+    // Also test `raft/limited_bandwidth`. That scenario limits the bandwidth, which makes its message delays depend on
     // message sizes.
-    for name in of_protocols.chain(["raft/connections"]) {
+    for name in of_protocols.chain(["raft/limited_bandwidth"]) {
         let here = native(&built_in(name), 1);
         assert_eq!(site.open(&format!("?scenario={name}&seed=1")), Ok(here), "{name}");
     }

@@ -20,7 +20,7 @@ fn built_in_scenarios_are_listed_shown_and_run() {
     assert!(list.lines().any(|line| line.starts_with("partition ")), "{list}");
     assert!(!list.contains("invalid: "), "{list}");
     let shown = sandbox.sim(&["show", "partition"]).assert_code(0).out;
-    let shipped = sim_scenarios::ALL.iter().find(|(name, _)| *name == "partition");
+    let shipped = sim_scenarios::FILES.iter().find(|(name, _)| *name == "partition");
     assert_eq!(Some(shown.as_str()), shipped.map(|(_, text)| *text));
     sandbox.write("mine.yaml", &shown);
     let _ = sandbox.sim(&["run", "mine.yaml", "--seeds", "1", "--quiet"]).assert_code(0);
@@ -75,7 +75,7 @@ fn the_schema_has_every_key_of_every_scenario() {
     let schema = sandbox.sim(&["schema"]).assert_code(0).out;
     let schema: Json = serde_json::from_str(&schema).expect("valid JSON");
     let mut found = Vec::new();
-    for (name, text) in sim_scenarios::ALL {
+    for (name, text) in sim_scenarios::FILES {
         let scenario: Yaml = yaml_serde::from_str(text).expect("valid YAML");
         unknown(&scenario, &schema, name, &mut found);
         let of_it = |part: &&Json| {

@@ -234,10 +234,10 @@ fn a_run_passes_as_a_trace_and_a_flawed_one_breaks_its_invariant() {
     assert!(properties.iter().all(|it| it["verdict"] == "holds"), "{fine}");
     for (flaw, property) in [
         ("vote_not_durable", "one_vote_per_term"),
-        ("half_quorum_of_even", "one_leader_per_term"),
+        ("half_counts_as_majority", "one_leader_per_term"),
         ("never_truncate", "log_matching"),
         ("no_up_to_date_check", "leader_completeness"),
-        ("commits_own_tail", "state_machine_safety"),
+        ("follower_commits_stale_entries", "state_machine_safety"),
         ("late_snapshot_installed", "commit_monotone"),
     ] {
         let scenario =

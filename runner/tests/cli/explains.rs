@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::sandbox::Sandbox;
 
-/// A four-node Raft cluster that is split in half. With the bug `half_quorum_of_even`, two nodes count as a majority,
+/// A four-node Raft cluster that is split in half. With the bug `half_counts_as_majority`, two nodes count as a majority,
 /// so each half elects a leader.
 const EVEN: &str = include_str!("../../../scenarios/raft/even_cluster.yaml");
 /// A scenario in which clients read from leaders that are partitioned from the rest of the cluster.
@@ -38,7 +38,7 @@ const OF_EVEN: [&str; 8] = [
     "--no-shrink",
     "even.yaml",
     "--set",
-    "config.flaw=half_quorum_of_even",
+    "config.flaw=half_counts_as_majority",
     "--seed",
     "0",
     ENOUGH_TIME,
@@ -106,7 +106,8 @@ fn a_violated_history_is_explained_with_the_writes_that_a_crash_lost() {
 
 #[test]
 fn two_records_of_one_version_are_both_evidence() {
-    let output = Sandbox::new().sim(&["explain", "dynamo/flaws/counts_from_one", ENOUGH_TIME]);
+    let output =
+        Sandbox::new().sim(&["explain", "dynamo/flaws/version_counter_resets", ENOUGH_TIME]);
     let brief = output.assert_code(0).out;
     assert_eq!(brief.matches("disk: Written(").count(), 2, "{brief}");
     assert!(brief.contains(" state: "), "the state after the violating step: {brief}");
@@ -117,8 +118,11 @@ fn two_records_of_one_version_are_both_evidence() {
 #[test]
 fn a_liveness_violation_is_explained_by_the_timer_that_stopped() {
     for (scenario, timer) in [
-        ("raft/flaws/ignores_members_between", "B fires its Election timer (never set again)"),
-        ("saga/flaws/begins_unwritten", "Agency crash cancels timer Silence(c1#1)"),
+        (
+            "raft/flaws/removed_voter_never_campaigns",
+            "B fires its Election timer (never set again)",
+        ),
+        ("saga/flaws/start_not_durable", "Agency crash cancels timer Silence(c1#1)"),
     ] {
         let brief = Sandbox::new()
             .sim(&["explain", scenario, "--no-shrink", ENOUGH_TIME])
@@ -256,7 +260,8 @@ fn the_counterfactual_passes_when_added_to_the_schedule() {
 #[ignore = "needs a release build: `.ci/run slow`"]
 fn a_run_is_shrunk_first_and_the_last_line_replays_the_shrunk_run() {
     let sandbox = sandbox();
-    let arguments = ["explain", "even.yaml", "--set=config.flaw=half_quorum_of_even", "--seed=0"];
+    let arguments =
+        ["explain", "even.yaml", "--set=config.flaw=half_counts_as_majority", "--seed=0"];
     let arguments = [&arguments[..], &[ENOUGH_TIME]].concat();
     let output = sandbox.sim(&arguments).assert_code(0);
     assert!(output.out.starts_with("even.yaml, seed 0, after shrinking\n"), "{}", output.out);
@@ -282,7 +287,7 @@ fn a_changed_decision_has_a_value_that_the_scenario_can_draw() {
     let ranges = ["--set=network.latency=5ms", "--set=config.election_timeout=150ms..300ms"];
     let mut changed = 0;
     for seed in ["--seed=0", "--seed=1", "--seed=2"] {
-        let flawed = ["explain", "even.yaml", "--set=config.flaw=half_quorum_of_even", seed];
+        let flawed = ["explain", "even.yaml", "--set=config.flaw=half_counts_as_majority", seed];
         let sibling =
             &explained(&sandbox, &[&flawed[..], &ranges, &[ENOUGH_TIME]].concat())["sibling"];
         let Some(value) = sibling["entry"][1][1].as_str() else { continue };
@@ -362,7 +367,7 @@ fn a_seed_that_passes_cannot_be_explained() {
 #[test]
 fn a_saved_failure_is_explained_like_its_seed() {
     let sandbox = sandbox();
-    let flaw = ["--set", "config.flaw=half_quorum_of_even", "--seeds", "0..1", "--quiet"];
+    let flaw = ["--set", "config.flaw=half_counts_as_majority", "--seeds", "0..1", "--quiet"];
     let _ = sandbox.sim(&[&["run", "even.yaml"], &flaw[..]].concat()).assert_code(1);
     let kept = "results/even/failures/one_leader_per_term-0.json";
     let explanation = explained(&sandbox, &["explain", kept]);

@@ -12,7 +12,7 @@ fn sandbox() -> Sandbox {
 }
 
 const EXPLORE: [&str; 4] = ["explore", "election.yaml", "--set", "nodes=[A, B]"];
-const FLAWED: [&str; 2] = ["--set", "config.flaw=half_quorum_of_even"];
+const FLAWED: [&str; 2] = ["--set", "config.flaw=half_counts_as_majority"];
 
 /// Removes the line with the elapsed time, which varies between runs.
 fn without_timing(out: &str) -> String {
@@ -82,14 +82,14 @@ fn a_scenario_that_cannot_be_searched_is_rejected() {
 const NEEDS_ORDER: &str = "\
 protocol: causal_memory
 nodes: [A, B]
-config: { flaw: shows_at_once }
+config: { flaw: applies_before_dependencies }
 network: { latency: 1ms..100ms, ordered: true }
 script:
   - { at: 0s, through: A, do: put x 1 }
   - { at: 0s, through: A, do: put y 2 }
 explore: {}
 run: { for: 1s }
-expect: { always: [causes_first] }
+expect: { always: [causal_visibility] }
 ";
 
 #[test]

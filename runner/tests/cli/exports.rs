@@ -232,7 +232,7 @@ fn a_history_that_a_checker_cannot_handle_is_rejected() {
         assert_eq!(output.out, "");
         output.err.split_whitespace().collect::<Vec<_>>().join(" ")
     };
-    let output = refused("paxos/duel", "elle");
+    let output = refused("paxos/duelling_proposers", "elle");
     assert!(output.contains("cannot export this run as elle: there is no model"), "{output}");
     assert!(output.contains("such as `propose "), "{output}");
     sandbox.write("silent.yaml", "protocol: raft\nnodes: 3\nrun: { for: 1s, seeds: 0..1 }\nexpect: { always: [log_matching] }\n");

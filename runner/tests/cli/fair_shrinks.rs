@@ -28,7 +28,7 @@ fn passes_without_the_flaw(sandbox: &Sandbox) {
 fn a_final_read_keeps_its_pause_and_a_hundred_runs_remove_most_requests() {
     let sandbox = Sandbox::new();
     let options = ["--no-control", "--runs=100"];
-    let (output, text) = shrunk(&sandbox, "maelstrom/broadcast", "tells_once", &options);
+    let (output, text) = shrunk(&sandbox, "maelstrom/broadcast", "no_retransmission", &options);
     assert!(output.contains("control none: no correct implementation has run"), "{output}");
     assert!(text.contains("messages finally") && text.matches("do: ").count() <= 6, "{text}");
     assert!(!text.contains("ns\n") && !text.contains("ns,"), "the times are rounded: {text}");
@@ -69,7 +69,7 @@ fn a_liveness_violation_keeps_the_nodes_and_the_request_that_it_needs() {
 fn a_bug_that_needs_impatient_clients_gets_a_request_after_the_violation() {
     let sandbox = Sandbox::new();
     let options = ["--no-control", "--runs=1500"];
-    let (_, text) = shrunk(&sandbox, "paxos/reborn_proposers", "ballot_not_durable", &options);
+    let (_, text) = shrunk(&sandbox, "paxos/proposers_restart", "ballot_not_durable", &options);
     assert!(text.contains("timeout: 50ms") && text.contains("through: P"), "{text}");
     passes_without_the_flaw(&sandbox);
 }

@@ -69,7 +69,7 @@ fn kills_and_stalls_have_their_own_names_however_they_choose_their_nodes() {
 
 #[test]
 fn a_swarm_that_only_draws_kills_has_injected_its_faults() {
-    let swarm = "swarm={ keep_each: 100%, faults: { crash: { every: 1s..1s, lasting: 10ms..20ms, \
+    let swarm = "swarm={ enable_chance: 100%, faults: { crash: { every: 1s..1s, lasting: 10ms..20ms, \
                  at_most: any, kill: 100% } } }";
     let counts = counts(&[swarm, "run={ chaos: 3s, calm: 3s, seeds: 3 }"]);
     assert_eq!(Vec::from_iter(counts.as_object().unwrap().keys()), ["kill"]);

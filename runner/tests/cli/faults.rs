@@ -67,7 +67,7 @@ fn isolate_is_shrunk_to_the_node_that_matters() {
 
 #[test]
 fn isolate_is_rejected_if_the_other_nodes_are_unknown() {
-    let drawn = ["--set", "swarm={ keep_each: 50%, node_count: [3, 5] }"];
+    let drawn = ["--set", "swarm={ enable_chance: 50%, node_count: [3, 5] }"];
     for (nodes, fault, more, error) in [
         (
             "A, B, C",

@@ -1,9 +1,9 @@
-//! Tests that former names still work and stay in machine-readable results, while people see the current names.
+//! Tests that a stored scenario may have former names, and that every output has the current ones.
 
-use std::collections::BTreeSet;
-
-use serde_json::{Value, json};
-use sim_core::subject::NameKind;
+use serde_json::json;
+use sim_core::subject::{NameKind, Rename, Renames};
+use sim_runner::TestErrorKind;
+use sim_runner::prelude::*;
 
 use super::sandbox::Sandbox;
 
@@ -13,108 +13,93 @@ fn sim(sandbox: &Sandbox, command: &str, code: i32) -> String {
 }
 
 #[test]
-fn results_keep_former_names_and_text_shows_current_ones() {
-    for (scenario, flaw) in
-        [("order", "undoes_all_at_once"), ("order_fulfilment", "compensates_in_parallel")]
-    {
-        let sandbox = Sandbox::new();
-        let run = format!("scenarios/saga/{scenario}.yaml --set config.flaw={flaw} --seed 0");
-        let sweep = sim(&sandbox, &format!("run {run} --format junit=report.xml"), 1);
-        let summary = sandbox.json("results/saga/order/summary.json");
-        assert_eq!(summary["scenario"]["path"], "scenarios/saga/order.yaml");
-        assert_eq!(summary["failures"][0]["property"], "last_first");
-        assert_eq!(summary["exercised"]["points"]["went_back"], json!({ "times": 1, "seeds": 1 }));
-        assert_eq!(summary["display_names"]["last_first"], "reverse_compensation_order");
-        let case = r#"classname="saga.order" name="scenarios/saga/order.yaml""#;
-        assert!(sandbox.read("report.xml").contains(case));
-        sim(&sandbox, "replay results/saga/order/failures/last_first-0.json", 1);
-
-        let sweep = sweep.split_whitespace().collect::<Vec<_>>().join(" ");
-        let note = "`last_first` for reverse_compensation_order";
-        assert!(sweep.contains(note), "{sweep}");
-        let sweep = sweep.replace(note, "");
-
-        sim(&sandbox, &format!("shrink {run} --out small.yaml"), 0);
-        let trace = sim(&sandbox, &format!("replay {run} --all"), 1);
-        for text in [sweep, trace, sandbox.read("small.yaml"), sim(&sandbox, "list saga", 0)] {
-            assert!(text.contains("reverse_compensation_order"), "{text}");
-            assert!(!text.contains("last_first") && !text.contains("went_back"), "{text}");
-        }
-    }
-}
-
-#[test]
-fn either_name_of_a_setting_overrides_either_name() {
+fn every_output_has_the_current_names() {
     let sandbox = Sandbox::new();
-    let fingerprint = |written: &str, set: &str| {
-        let text = format!(
-            "protocol: retries\nnodes: [A, B]\nconfig: {{ {written}: 1s }}\n\
-             network: {{ latency: 1ms, loss: 50% }}\nclients: {{ count: 1, rate: 1/s }}\n\
-             run: {{ for: 20s, seeds: 0..1 }}\nexpect: {{ always: [backs_off] }}\n"
-        );
-        sandbox.write("mine.yaml", &text);
-        sim(&sandbox, &format!("run mine.yaml --set config.{set}"), 0);
-        let summary = sandbox.json("results/mine/summary.json");
-        assert_eq!(summary["warnings"], Value::Null);
-        summary["fingerprint"].clone()
-    };
-    let expected = fingerprint("base", "base=50ms");
-    assert_ne!(fingerprint("base", "base=1s"), expected);
-    assert_eq!(fingerprint("base", "base_delay=50ms"), expected);
-    assert_eq!(fingerprint("base_delay", "base=50ms"), expected);
+    let current =
+        sim(&sandbox, "show saga/order_fulfilment --set config.flaw=compensates_in_parallel", 0);
+    let former = current
+        .replace("compensates_in_parallel", "undoes_all_at_once")
+        .replace("compensation_started", "went_back")
+        .replace("reverse_compensation_order", "last_first");
+    sandbox.write("old.yaml", &former);
+    assert_eq!(sim(&sandbox, "show old.yaml", 0), current);
+
+    let sweep = sim(&sandbox, "run old.yaml --seed 0 --format junit=report.xml", 1);
+    let summary = sandbox.json("results/old/summary.json");
+    assert_eq!(summary["schema"], 2);
+    assert_eq!(summary["failures"][0]["property"], "reverse_compensation_order");
+    assert_eq!(
+        summary["exercised"]["points"]["compensation_started"],
+        json!({ "times": 1, "seeds": 1 })
+    );
+
+    let saved = "results/old/failures/reverse_compensation_order-0.json";
+    sim(&sandbox, &format!("shrink {saved} --out small.yaml"), 0);
+    let trace = sim(&sandbox, &format!("replay {saved} --all"), 1);
+    let files =
+        ["small.yaml", "report.xml", "results/old/summary.json", saved].map(|it| sandbox.read(it));
+    for text in files.into_iter().chain([sweep, trace]) {
+        assert!(text.contains("reverse_compensation_order"), "{text}");
+        assert!(!text.contains("last_first") && !text.contains("went_back"), "{text}");
+    }
 }
 
 #[test]
-fn another_implementation_gets_the_former_names() {
-    assert!(sim(&Sandbox::new(), "show saga/order", 0).contains("compensation_started"));
-    let text = sim(&Sandbox::new(), "show saga/order --set protocol=my_saga", 0);
-    assert!(text.contains("went_back"), "{text}");
-}
-
-#[test]
-fn a_renamed_file_is_found_at_its_former_path() {
+fn an_override_replaces_a_setting_that_the_file_has_under_its_former_name() {
     let sandbox = Sandbox::new();
-    sandbox.write("other/scenarios/renamed.txt", "before after\n");
-    sandbox.write("other/scenarios/after.yaml", &sim(&sandbox, "show saga/order", 0));
-    for path in ["other/scenarios/before.yaml", "other/scenarios/after.yaml"] {
-        let report = sim(&sandbox, &format!("run {path} --seed 0 --format json"), 0);
-        let report: Value = serde_json::from_str(&report).expect("valid JSON");
-        assert_eq!(report["scenario"]["name"], "before");
+    sandbox.write("mine.yaml", "protocol: retries\nconfig: { base: 1s }\n");
+    let shown = sim(&sandbox, "show mine.yaml --set config.base_delay=50ms", 0);
+    assert_eq!(shown, "protocol: retries\nconfig: { base_delay: 50ms }\n");
+}
+
+#[derive(Debug)]
+struct Unrenamed;
+
+impl Protocol for Unrenamed {
+    type Config = ();
+    type Message = ();
+    type Timer = ();
+    type Request = Never;
+    type Reply = Never;
+    type Record = Never;
+
+    fn new(_: NodeId, _: &Cluster<()>) -> Self {
+        Self
     }
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.reached("came_back");
+    }
+    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, (): ()) {}
+}
+
+impl Subject for Unrenamed {
+    type Protocol = Self;
+    type Client = sim_core::client::NoClient;
+
+    const NAME: &'static str = "unrenamed";
+    const GUARANTEE: &'static str = "nothing";
+    const PROPERTIES: &'static [Property<Self>] = &[];
+    const POINTS: &'static [sim_core::subject::CoveragePoint] =
+        &[sim_core::subject::CoveragePoint { name: "came_back", about: "a node started" }];
+    const RENAMES: Renames = Renames::new(&[Rename::point("came_back", "restarted")]);
 }
 
 #[test]
-fn every_renamed_scenario_exists_under_one_name() {
-    let files: BTreeSet<&str> = sim_scenarios::FILES.iter().map(|(name, _)| *name).collect();
-    for line in sim_scenarios::RENAMED.lines().filter(|line| !line.starts_with('#')) {
-        let (former, current) = line.split_once(' ').expect("a line has two names");
-        assert!(files.contains(current) && !files.contains(former), "{line}");
-        assert!(sim_scenarios::ALL.iter().any(|(name, _)| *name == former), "{line}");
-        let folder = |name: &'static str| name.rsplit_once('/').map(|(folder, _)| folder);
-        assert_eq!(folder(former), folder(current), "a rename stays within its folder");
-    }
+fn a_former_name_in_the_code_is_named() {
+    let error = Test::of::<Unrenamed>().try_run().expect_err("the protocol is refused");
+    assert_eq!(error.kind(), TestErrorKind::InvalidInput);
+    assert!(error.to_string().contains("rename `came_back` to `restarted`"), "{error}");
 }
 
 #[test]
-fn no_rename_is_ambiguous() {
-    for facts in sim_protocols::engines().iter().map(|engine| engine.facts()) {
-        let renames = facts.renames;
-        let properties = facts.properties.iter().map(|it| (NameKind::Property, it.name));
-        let points = facts.points.iter().map(|it| (NameKind::Point, it.name));
-        for (kind, name) in properties.clone().chain(points.clone()) {
-            assert_eq!(renames.expectation(name), renames.current(kind, name), "{}", facts.name);
-        }
-        let flaws = facts.flaws.iter().map(|it| (NameKind::Flaw, it.name));
-        for (kind, name) in properties.chain(points).chain(flaws) {
-            assert_eq!(renames.identifier(kind, name), name, "{}", facts.name);
-            assert_eq!(renames.identifier(kind, renames.current(kind, name)), name);
-        }
-        // Quantities and roles can be written in some of the same places as coverage points.
-        for name in facts.quantities.iter().map(|it| it.name).chain(facts.roles.iter().copied()) {
-            assert_eq!(
-                [renames.expectation(name), renames.identifier(NameKind::Point, name)],
-                [name; 2]
-            );
+fn no_built_in_protocol_uses_a_former_name() {
+    for engine in sim_protocols::engines() {
+        let facts = engine.facts();
+        sim_scenario::migrate::check_renames(&facts, &mut *engine.terms())
+            .unwrap_or_else(|it| panic!("{it}"));
+        // Quantities can be written in some of the same places as coverage points.
+        for rename in facts.renames.entries().filter(|it| it.kind == NameKind::Point) {
+            assert!(facts.quantities.iter().all(|it| it.name != rename.former), "{rename:?}");
         }
     }
 }

@@ -10,11 +10,11 @@ use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system}
 
 use super::sandbox::{SIM, Sandbox};
 
-/// A four-node Raft cluster that is split in half. With the bug `half_quorum_of_even`, two nodes count as a majority,
+/// A four-node Raft cluster that is split in half. With the bug `half_counts_as_majority`, two nodes count as a majority,
 /// so each half elects a leader.
 const EVEN: &str = include_str!("../../../scenarios/raft/even_cluster.yaml");
 const REPLAY: [&str; 6] =
-    ["replay", "even.yaml", "--set", "config.flaw=half_quorum_of_even", "--seed", "0"];
+    ["replay", "even.yaml", "--set", "config.flaw=half_counts_as_majority", "--seed", "0"];
 
 /// `sim` running in a pseudo-terminal.
 struct TerminalSession {

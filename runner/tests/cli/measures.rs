@@ -11,7 +11,7 @@ config: { hash_power: 50%, interval: 10min }
 network: { latency: 10min }
 measure: [stale_blocks, block_interval, reorganised]
 run: { for: 50h, seeds: 0..100 }
-expect: { always: [most_work] }
+expect: { always: [mines_on_heaviest_chain] }
 ";
 
 /// A three-node Raft scenario that measures the cost of each request. The network latency is fixed.

@@ -7,7 +7,7 @@ use super::sandbox::Sandbox;
 const AS_JEPSEN: &str = "\
 protocol: raft
 nodes: [n1, n2, n3, n4]
-config: { flaw: half_quorum_of_even }
+config: { flaw: half_counts_as_majority }
 network: { latency: 1ms..10ms }
 faults: [{ partition: 'n1,n2 | n3,n4', at: 0s, until: 2s }]
 run: { for: 3s, seeds: 0..1 }

@@ -52,9 +52,9 @@ fn a_protocol_may_be_unavailable_until_a_needed_node_returns() {
 
 #[test]
 fn replies_that_only_report_failures_do_not_pass() {
-    assert_exits(1, "two_phase_commit", &["--set=config.refuse=100%"]);
+    assert_exits(1, "two_phase_commit", &["--set=config.abort_chance=100%"]);
     // Every call times out before the service has finished its work.
-    assert_exits(1, "circuit_breaker", &["--set=config.work=300ms"]);
+    assert_exits(1, "circuit_breaker", &["--set=config.service_time=300ms"]);
 }
 
 #[test]

@@ -103,14 +103,14 @@ fn anomalies_do_not_depend_on_messages() {
     for (scenario, anomaly) in [
         ("raft/flaws/no_read_index", "stale read"),
         ("erasure_code/flaws/mixes_versions", "garbage read"),
-        ("percolator/flaws/reads_past_locks", "read skew"),
-        ("table_commits/flaws/keeps_its_reads", "write skew"),
-        ("maelstrom/flaws/counts_again", "counter out of bounds"),
+        ("percolator/flaws/reads_ignore_locks", "read skew"),
+        ("table_commits/flaws/retry_uses_stale_reads", "write skew"),
+        ("maelstrom/flaws/duplicates_counted", "counter out of bounds"),
     ] {
         let failures = is_unaffected(&Sandbox::new(), &[scenario], 0);
         assert!(failures.contains(anomaly), "{scenario}: {failures}");
     }
-    let busy = ["percolator/busy", "--set=config.flaw=reads_past_locks"];
+    let busy = ["percolator/contention_without_faults", "--set=config.flaw=reads_ignore_locks"];
     is_unaffected(&Sandbox::new(), &busy, 1);
 }
 

@@ -29,25 +29,25 @@ const ONLY_DATA: [ExpectedExportResult; 3] = [Refused, Unchecked, Refused];
 
 /// Scenarios whose runs pass. There is at least one for each protocol and each Maelstrom workload.
 const CORRECT: &[ExportCase] = &[
-    ("ben_or/deaf_node", ONLY_DATA),
-    ("bracha/late", ONLY_DATA),
+    ("ben_or/node_cannot_receive", ONLY_DATA),
+    ("bracha/delaying_node", ONLY_DATA),
     ("byzantine_generals/costs", ONLY_DATA),
-    ("cache/half_written", ALL),
-    ("causal_memory/deaf_replica", NOT_ELLE),
-    ("causal_store/cart", ONLY_DATA),
+    ("cache/partial_write", ALL),
+    ("causal_memory/replica_cannot_receive", NOT_ELLE),
+    ("causal_store/shopping_cart", ONLY_DATA),
     ("circuit_breaker/invalid_requests", ONLY_DATA),
-    ("clocks/one_millisecond_apart", ONLY_DATA),
+    ("clocks/ordering_close_events", ONLY_DATA),
     ("consistent_hashing/churn", ONLY_DATA),
-    ("crdt/eleven", ONLY_DATA),
+    ("crdt/partitioned_counter", ONLY_DATA),
     ("crdt/slow_clock", [Unchecked; 3]),
     ("dynamo/cap", [Same, Unchecked, Same]),
-    ("erasure_code/dies", ALL),
-    ("gossip/members", [Unchecked, Unchecked, Refused]),
-    ("hash_ring/deaf_node", ALL),
-    ("kademlia/joins", ONLY_DATA),
+    ("erasure_code/disk_dies", ALL),
+    ("gossip/rumours_reach_only_members", [Unchecked, Unchecked, Refused]),
+    ("hash_ring/node_cannot_receive", ALL),
+    ("kademlia/nodes_join", ONLY_DATA),
     ("kraft/dead_replica", ONLY_DATA),
-    ("lock_manager/sleepers", ALL),
-    ("lock_service/circle_of_three", ONLY_DATA),
+    ("lock_manager/pauses_outlast_leases", ALL),
+    ("lock_service/three_way_deadlock", ONLY_DATA),
     ("maelstrom/broadcast", NOT_ELLE),
     ("maelstrom/echo", NOT_ELLE),
     ("maelstrom/g-counter", NOT_ELLE),
@@ -58,49 +58,49 @@ const CORRECT: &[ExportCase] = &[
     ("maelstrom/txn-list-append", ALL),
     ("maelstrom/txn-rw-register", ALL),
     ("maelstrom/unique-ids", NOT_ELLE),
-    ("multi_paxos/deaf_leader", NOT_ELLE),
-    ("mvcc/as_of", ONLY_DATA),
+    ("multi_paxos/leader_cannot_receive", NOT_ELLE),
+    ("mvcc/time_travel_reads", ONLY_DATA),
     ("nakamoto/restarts", ONLY_DATA),
     ("paxos/lost_proposals", ONLY_DATA),
     ("pbft/swapped_batches", ALL),
     ("percolator/lossy", ALL),
-    ("primary_backup/hunted_primaries", ALL),
+    ("primary_backup/new_primaries_crash", ALL),
     ("query_tasks/lossy", ONLY_DATA),
-    ("quorum_store/weak", [Unchecked; 3]),
+    ("quorum_store/weak_consistency", [Unchecked; 3]),
     ("raft/leader_dies", NOT_ELLE),
     ("regions/region_lost", ALL),
     ("registry/registry_restarts", ONLY_DATA),
-    ("replicated_log/deaf_follower", ONLY_DATA),
-    ("retries/herd", ONLY_DATA),
+    ("replicated_log/follower_cannot_receive", ONLY_DATA),
+    ("retries/thundering_herd", ONLY_DATA),
     ("saga/lossy", ONLY_DATA),
-    ("shared_text/states", ONLY_DATA),
-    ("swim/probes", ONLY_DATA),
+    ("shared_text/state_based_sync", ONLY_DATA),
+    ("swim/false_suspicions", ONLY_DATA),
     ("table_commits/lost_reply", ALL),
     ("transfers/lossy", ONLY_DATA),
-    ("two_phase_commit/deaf_participant", ONLY_DATA),
-    ("write_ahead_log/reopened", NOT_ELLE),
+    ("two_phase_commit/participant_cannot_receive", ONLY_DATA),
+    ("write_ahead_log/crash_during_recovery", NOT_ELLE),
 ];
 
 /// Scenarios with a deliberate bug that is visible in the clients' history of requests and replies.
 const FLAWED: &[ExportCase] = &[
     ("cache/flaws/forgets_to_invalidate", ALL),
     ("lock_manager/flaws/no_fencing", ALL),
-    ("maelstrom/flaws/counts_again", NOT_ELLE),
-    ("maelstrom/flaws/counts_in_memory", NOT_ELLE),
-    ("maelstrom/flaws/echoes_the_last", NOT_ELLE),
+    ("maelstrom/flaws/duplicates_counted", NOT_ELLE),
+    ("maelstrom/flaws/id_counter_not_durable", NOT_ELLE),
+    ("maelstrom/flaws/echoes_previous_request", NOT_ELLE),
     ("maelstrom/flaws/keeps_elements_in_memory", NOT_ELLE),
     ("maelstrom/flaws/keeps_logs_in_memory", NOT_ELLE),
-    ("maelstrom/flaws/leaves_out_a_field", [Unchecked, Unchecked, Refused]),
+    ("maelstrom/flaws/reply_omits_field", [Unchecked, Unchecked, Refused]),
     ("maelstrom/flaws/reads_an_old_state", ALL),
-    ("maelstrom/flaws/reads_its_own_copy", NOT_ELLE),
-    ("maelstrom/flaws/tells_once", NOT_ELLE),
+    ("maelstrom/flaws/stale_local_reads", NOT_ELLE),
+    ("maelstrom/flaws/no_retransmission", NOT_ELLE),
     // The Jepsen export is refused for this scenario. The only evidence of the violation is a failed compare-and-set,
     // and Jepsen's checkers ignore failed operations.
     ("multi_paxos/flaws/retry_applied_again", [Refused, Same, Refused]),
-    ("percolator/flaws/reads_past_locks", ALL),
+    ("percolator/flaws/reads_ignore_locks", ALL),
     ("raft/flaws/no_read_index", ALL),
     ("regions/flaws/reads_locked_rows", [Refused, Same, Same]),
-    ("table_commits/flaws/keeps_its_reads", ALL),
+    ("table_commits/flaws/retry_uses_stale_reads", ALL),
     ("transfers/flaws/reads_locked_accounts", ONLY_DATA),
 ];
 
@@ -228,11 +228,11 @@ fn options_and_own_models_override_the_check_that_a_file_asks_for() {
             .assert_code(0)
     };
     let strict = ["check", "export", "--consistency", "linearizable"];
-    export("causal_memory/deaf_replica");
+    export("causal_memory/replica_cannot_receive");
     let output = sandbox.sim(&["check", "export"]).assert_code(0).words();
     assert!(output.contains("Assumption: the right check is causal"), "{output}");
     sandbox.sim(&strict).assert_code(1);
-    export("quorum_store/weak");
+    export("quorum_store/weak_consistency");
     let error = unwrapped(&sandbox.sim(&["check", "export"]).assert_code(2).err);
     assert!(error.contains("choose a check with --consistency or --model"), "{error}");
     sandbox.sim(&strict).assert_code(1);

@@ -104,8 +104,8 @@ fn ineffective_settings_cause_a_warning() {
     assert_warns(&until("2500ms"), &[]);
     let short = "mine.yaml:10:14: warning: this fault ends at 2400ms, before `lasting` has elapsed";
     assert_warns(&until("2400ms"), &[short]);
-    let regardless = until("2600ms").replace("lasting:", "regardless: true\n    lasting:");
-    assert_warns(&regardless, &["`regardless` has no effect together with `when`"]);
+    let allow_overlap = until("2600ms").replace("lasting:", "allow_overlap: true\n    lasting:");
+    assert_warns(&allow_overlap, &["`regardless` has no effect together with `when`"]);
 }
 
 /// Naming a node after a role, such as `leader`, causes a warning instead of an error, because earlier releases allowed

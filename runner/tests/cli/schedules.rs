@@ -113,7 +113,7 @@ nodes: [A, B, C]
 faults:
   - { crash: A, at: 1s, until: 2s }
   - { crash: it, when: { role: leader }, lasting: 10ms }
-swarm: { keep_each: 100%, faults: { crash: { every: 500ms..1s, lasting: 100ms, at_most: any } } }
+swarm: { enable_chance: 100%, faults: { crash: { every: 500ms..1s, lasting: 100ms, at_most: any } } }
 run: { chaos: 3s, calm: 1s, seeds: 0..1 }
 expect: { always: [one_leader_per_term] }
 ";
@@ -148,7 +148,7 @@ fn the_plan_of_a_saved_failure_is_a_scenario_too() {
 const HALVES: &str = "\
 protocol: raft
 nodes: [A, B, C, D]
-config: { flaw: half_quorum_of_even, election_timeout: 150ms..300ms }
+config: { flaw: half_counts_as_majority, election_timeout: 150ms..300ms }
 network: { latency: 1ms..10ms, loss: 10%, reorder: 20% }
 disk: { fsync: 2ms }
 run: { for: 3s, seeds: 0..300 }

@@ -257,7 +257,7 @@ fn a_shrunk_liveness_violation_still_needs_its_faults() {
 const EARLY: &str = "\
 protocol: raft
 nodes: [A, B, C, D]
-config: { flaw: half_quorum_of_even, election_timeout: 150ms..300ms }
+config: { flaw: half_counts_as_majority, election_timeout: 150ms..300ms }
 network: { latency: 1ms..10ms }
 clients: { count: 3, rate: 50/s, timeout: 1s, mix: { put: 100% } }
 faults:
@@ -289,7 +289,7 @@ fn a_crash_stays_in_its_step_when_earlier_steps_are_removed() {
         concat!(env!("CARGO_MANIFEST_DIR"), "/../scenarios/write_ahead_log/power_cuts.yaml");
     let flaw = ["--set", "config.flaw=no_checksum", "--seed", "4", "--out", "small.yaml"];
     let short = ["--set", "clients.until=1s", "--set", "run.for=1200ms"];
-    let expected = ["--set", "expect={ always: [recovers_the_past] }"];
+    let expected = ["--set", "expect={ always: [recovers_log_prefix] }"];
     // The shrinker spends about 200 of these 900 runs on a coarse first pass and on rounding times. That leaves about
     // 700 for removing requests.
     let shrink = ["shrink", scenario, "--runs", "900", "--budget", "10min"];
@@ -363,8 +363,8 @@ const TWO_BUGS: &str = "\
 protocol: erasure_code
 nodes:
   - { name: A, config: { flaw: mixes_versions } }
-  - { name: B, config: { flaw: returns_unfinished } }
-  - { name: C, config: { flaw: returns_unfinished } }
+  - { name: B, config: { flaw: reads_partial_writes } }
+  - { name: C, config: { flaw: reads_partial_writes } }
 network: { latency: 1ms..30ms, loss: 20% }
 clients: { count: 3, rate: 100/s, keys: 1, timeout: 200ms, mix: { put: 1, get: 3 } }
 run: { for: 400ms, seeds: 0..30, ending: { enabled: false } }

@@ -57,10 +57,10 @@ fn a_violation_exits_with_1_and_prints_a_replay_command() {
 #[test]
 fn answers_can_be_demanded_while_faults_last() {
     let sandbox = Sandbox::new();
-    let run = ["run", "raft/answered_throughout", "--seeds", "5", "--verbose"];
+    let run = ["run", "raft/available_in_one_way_partition", "--seeds", "5", "--verbose"];
     let output = sandbox.sim(&run).assert_code(0);
     assert!(output.words().contains("answered_within held in 5 runs"), "{}", output.out);
-    let flaw = [&run[..], &["--set", "config.flaw=deaf_leader_stays"]].concat();
+    let flaw = [&run[..], &["--set", "config.flaw=no_check_quorum"]].concat();
     let output = sandbox.sim(&flaw).assert_code(1);
     assert_eq!(output.last_line(), "FAILED: answered_within was violated in 5 of 5 runs");
     assert!(output.out.contains(" was answered only after 3"), "{}", output.out);
@@ -237,7 +237,7 @@ fn a_sweep_that_checks_nothing_does_not_pass() {
     assert!(output.out.contains("held        in 5 runs: no_panic, no_runaway"), "{}", output.out);
     let output = expect("always: [script]", 2);
     assert!(output.err.contains("cannot check the `script` property"), "{}", output.err);
-    let never = "config.work=1s";
+    let never = "config.service_time=1s";
     let output = sandbox.ring(&[
         "run",
         "scenarios/ring.yaml",
@@ -298,7 +298,7 @@ fn the_for_option_sets_the_chaos_period_of_a_swarm() {
     let faults =
         RAFT.find("faults:").expect("the scenario has `faults`")..RAFT.find("run:").expect("a run");
     let mut text = RAFT.to_owned();
-    text.replace_range(faults, &format!("swarm:\n  keep_each: 100%\n  faults:\n  {swarm}"));
+    text.replace_range(faults, &format!("swarm:\n  enable_chance: 100%\n  faults:\n  {swarm}"));
     let text = text.replace("for: 5s", "chaos: 5s, calm: 4s");
     sandbox.write("scenarios/swarm.yaml", &text);
     let output = sandbox.sim(&["run", "scenarios/swarm.yaml", "--for", "3s", "--seeds", "4"]);
@@ -376,14 +376,15 @@ fn a_swarm_lists_what_no_run_has_seen() {
     let report = |more: &[&str]| sandbox.sim(&[&["run", "--seeds=20"], more].concat()).words();
     let without_pauses = report(&["registry/swarm", "--set=swarm.faults.pause=~"]);
     assert!(without_pauses.contains("never seen faults: pauses"), "{without_pauses}");
-    let scripted = report(&["registry/paused"]);
+    let scripted = report(&["registry/registry_paused"]);
     assert!(!scripted.contains("never seen"), "{scripted}");
 }
 
 #[test]
 fn a_scenario_with_a_script_shows_its_description_and_its_replies() {
     let sandbox = Sandbox::new();
-    let words = sandbox.sim(&["run", "crdt/eleven", "--seeds=2"]).assert_code(0).words();
+    let words =
+        sandbox.sim(&["run", "crdt/partitioned_counter", "--seeds=2"]).assert_code(0).words();
     assert!(words.contains("Three partitioned nodes increment a counter"), "{words}");
     assert!(
         words.contains("500ms node1: count -> 5") && words.contains("5s node3: count -> 11"),

@@ -72,7 +72,8 @@ fn explore_names_what_it_cannot_check() {
         3,
         "linearizable was not checked: no request is answered",
     );
-    let lesson = with("{ always: [one_value_per_version], violated: [answers_never_regress] }");
+    let lesson =
+        with("{ always: [one_value_per_version], violated: [no_stale_versions_returned] }");
     expect(sim(&lesson, "explore", &shallow), 3, "within 3 steps; raise explore.depth");
     expect(sim(&lesson, "explore", &[]), 1, "NOT BROKEN");
 }
@@ -85,7 +86,7 @@ fn explore_goes_on_after_an_expected_violation_and_through_a_grid() {
     let both = ["--set", "script.1.expect=value 7"];
     expect(sim(&weak, "explore", &both), 1, "VIOLATED: script");
     let strong = write_then_read("[A, B]", "{}", "x", "{ always: [linearizable] }");
-    let grid = ["--set", "matrix={ config.level: [strong, weak] }"];
+    let grid = ["--set", "matrix={ config.consistency: [strong, weak] }"];
     expect(sim(&strong, "explore", &grid), 1, "VIOLATED: linearizable");
 }
 
@@ -122,9 +123,11 @@ fn an_override_that_a_grid_replaces_is_in_the_verdict() {
 #[test]
 fn a_wrong_measurement_does_not_pass_with_few_seeds() {
     let sandbox = Sandbox::new();
-    let no_pause = ["--set", "config.base=0ms", "--set", "config.jitter=0ms"];
+    let no_pause = ["--set", "config.base_delay=0ms", "--set", "config.jitter=0ms"];
     let run = |seeds| {
-        sandbox.sim(&[&["run", "retries/three_attempts", "--seeds", seeds], &no_pause[..]].concat())
+        sandbox.sim(
+            &[&["run", "retries/exponential_backoff", "--seeds", seeds], &no_pause[..]].concat(),
+        )
     };
     expect(run("99"), 3, "run 100 seeds to find out");
     expect(run("100"), 1, "UNMET");
@@ -188,7 +191,7 @@ fn text_that_looks_like_a_node_stays_as_it_was_typed() {
             "protocol: shared_text\nnodes: [Ann, Bob]\nscript:\n  \
              - {{ at: 0s, through: Ann, do: type {word} at 0 }}\n  \
              - {{ at: 1s, through: Bob, do: read }}\n\
-             run: {{ for: 2s, seeds: 0..1 }}\nexpect: {{ always: [same_edits_same_text] }}\n"
+             run: {{ for: 2s, seeds: 0..1 }}\nexpect: {{ always: [strong_convergence] }}\n"
         );
         let typed = format!("type {word} at 0");
         expect(sim(&scenario, "replay", &["--all"]), 0, &format!("read = {word}"));
@@ -210,10 +213,10 @@ fn a_protocol_in_other_case_is_not_mistaken_for_a_similar_one() {
 fn an_acknowledgement_that_was_sent_before_the_sync_is_not_denied() {
     for fsync in ["30ms", "7ms"] {
         let scenario = format!(
-            "protocol: raft\nnodes: [A, B]\nconfig: {{ flaw: unsynced_tail }}\n\
+            "protocol: raft\nnodes: [A, B]\nconfig: {{ flaw: follower_acks_before_sync }}\n\
              network: {{ latency: 1ms }}\ndisk: {{ fsync: {fsync} }}\nschedule:\n  \
              - {{ choice: A Election#1, is: 150ms }}\n  - {{ choice: B Election#1, is: 300ms }}\n\
-             run: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [counts_its_own_term] }}\n"
+             run: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [no_stale_acks_counted] }}\n"
         );
         expect(sim(&scenario, "replay", &[]), 1, "B has both written to disk and acknowledged");
     }

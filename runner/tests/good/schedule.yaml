@@ -39,7 +39,7 @@ faults:
   - pause: A
     at: 1500ms
     until: 3s
-    regardless: true
+    allow_overlap: true
   - link: all
     at: 4s
     loss: 50%

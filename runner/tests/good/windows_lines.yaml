@@ -71,7 +71,7 @@ faults:
     at: 12s
   - leave: E
     at: 13s
-  - jump: A
+  - clock_jump: A
     at: 13s
     by: -500ms
   - disk_fails: A

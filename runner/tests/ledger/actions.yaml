@@ -15,7 +15,7 @@ swarm:
   enable_chance: 70%
   faults:
     crash: { every: 1s..4s, lasting: 10ms..1s, at_most: minority, kill: 25% }
-    jump: { every: 1s..4s, lasting: 100ms..1s, by: 1ms..2s }
+    clock_jump: { every: 1s..4s, lasting: 100ms..1s, by: 1ms..2s }
     actions:
       note: { every: 1s..3s }
       bounce: { every: 2s..4s, target: rolling }

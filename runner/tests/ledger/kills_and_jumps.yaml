@@ -11,6 +11,6 @@ swarm:
     crash: { every: 200ms..1s, lasting: 10ms..500ms, at_most: any, kill: 50% }
     pause: { every: 500ms..2s, lasting: 10ms..500ms, at_most: minority }
     partition: { every: 500ms..2s, lasting: 10ms..500ms, shape: [halves, one_way] }
-    jump: { every: 200ms..1s, lasting: 100ms..1s, by: 1ms..2s }
+    clock_jump: { every: 200ms..1s, lasting: 100ms..1s, by: 1ms..2s }
 run: { chaos: 4s, calm: 3s }
 expect: { always: all }

@@ -44,7 +44,7 @@ fn the_stored_plots_are_drawn_from_the_stored_tables() {
 
 /// Returns the scenario of each command in the manual that writes to `results/reference`, with its overrides.
 fn stored_grids() -> Vec<ScenarioSource> {
-    let built_in = BuiltInScenarios::new(sim_scenarios::FILES).with_renamed(sim_scenarios::RENAMED);
+    let built_in = BuiltInScenarios::new(sim_scenarios::FILES);
     let pages = pages();
     let commands = pages
         .iter()
@@ -93,7 +93,6 @@ fn draw(catalogue: &Catalogue, source: &ScenarioSource, table: &Path) -> Vec<Plo
             figures: quantities.iter().map(|it| EstimateReport::from_table(it, field)).collect(),
             reached: [].into(),
             expected_violations: Vec::new(),
-            renames: scenario.renames(),
         });
     }
     plots(&matrix, &rows).expect("the plots can be drawn")

@@ -41,7 +41,7 @@ fn large_sweeps_agree_with_what_was_proved() {
 fn the_figures_of_decisions_are_measured() {
     let reference = root().join("results/reference");
     let page = read("docs/course/choosing-a-protocol.md");
-    let path = reference.join("decisions/matrix.csv");
+    let path = reference.join("choosing_a_protocol/matrix.csv");
     let mut table = csv::Reader::from_path(&path).expect("a table");
     let cells: Vec<_> = table.records().map(|cell| cell.expect("a row")).collect();
     let figure = |system: &str, faults: &str, column| {

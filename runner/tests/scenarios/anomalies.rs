@@ -7,14 +7,14 @@ use sim_scenario::ScenarioSource;
 fn known_flaws_have_their_anomalies() {
     for (flaw, anomaly) in [
         ("raft/flaws/no_read_index", Some("stale read")),
-        ("erasure_code/flaws/returns_unfinished", Some("stale read")),
+        ("erasure_code/flaws/reads_partial_writes", Some("stale read")),
         ("erasure_code/flaws/mixes_versions", Some("garbage read")),
         ("multi_paxos/flaws/retry_applied_again", Some("wrong reply")),
-        ("lock_manager/flaws/does_it_twice", Some("duplicate write")),
+        ("lock_manager/flaws/retry_not_deduplicated", Some("duplicate write")),
         ("lock_manager/flaws/no_fencing", Some("lost update")),
-        ("percolator/flaws/reads_past_locks", Some("read skew")),
-        ("table_commits/flaws/keeps_its_reads", Some("write skew")),
-        ("table_commits/flaws/repeats_in_doubt", Some("future read")),
+        ("percolator/flaws/reads_ignore_locks", Some("read skew")),
+        ("table_commits/flaws/retry_uses_stale_reads", Some("write skew")),
+        ("table_commits/flaws/retry_not_deduplicated", Some("future read")),
         ("raft/flaws/vote_not_durable", None),
     ] {
         let path = format!("{}/../scenarios/{flaw}.yaml", env!("CARGO_MANIFEST_DIR"));

@@ -61,7 +61,7 @@ fn every_scenario_of_the_repository_can_be_written_seed_by_seed() {
 #[test]
 fn every_draw_of_a_swarm_can_be_written() {
     // Enable every kind of fault, so that outages overlap, cluster sizes vary and clocks are skewed.
-    let always = "swarm.keep_each=100%";
+    let always = "swarm.enable_chance=100%";
     let source = read("scenarios/raft/swarm.yaml", &[always, "run.chaos=6s"]);
     let texts: Vec<String> = (0..25).map(|seed| check(&source, seed)).collect();
     for part in [
@@ -96,7 +96,7 @@ fn planned_and_drawn_faults_may_overlap() {
     let planned = "faults=[{ crash: A, at: 1s }, { restart: A, at: 2s }, { pause: B, at: 1s, until: 4s }, \
                    { partition: 'A | B,C', at: 3s, until: 4s }, \
                    { upgrade: C, at: 3s, until: 4s, config: { heartbeat: 25ms } }]";
-    let all = ["swarm.keep_each=100%", "run.chaos=6s", "swarm.node_count=[3]", planned];
+    let all = ["swarm.enable_chance=100%", "run.chaos=6s", "swarm.node_count=[3]", planned];
     let source = read("scenarios/raft/swarm.yaml", &all);
     (0..10).for_each(|seed| drop(check(&source, seed)));
 }

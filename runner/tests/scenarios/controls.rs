@@ -155,7 +155,7 @@ fn every_example_passes_and_fails_under_its_controls() {
 fn a_control_that_changes_nothing_or_fails_for_another_reason_is_rejected() {
     let sim = Path::new(env!("CARGO_BIN_EXE_sim"));
     let checked = |given: &str, fails: &str| {
-        let (command, overrides) = ("run mvcc/as_of", vec![given]);
+        let (command, overrides) = ("run mvcc/time_travel_reads", vec![given]);
         check(sim, &NegativeControl { command, overrides, seeds: "0..3", fails, removes: "" })
     };
     assert_eq!(checked("config.retain=0", "script"), Ok(()));

@@ -22,24 +22,24 @@ const SEARCHED: &[(&str, &[&str])] = &[
     ("bracha/all_interleavings", &[]),
     ("bracha/all_interleavings", &["nodes=3", "explore={}"]),
     ("crdt/all_interleavings", &[]),
-    ("crdt/all_interleavings", &["config.flaw=ignores_adding_again"]),
+    ("crdt/all_interleavings", &["config.flaw=ignores_repeated_add"]),
     ("paxos/all_interleavings", &[]),
-    ("paxos/all_interleavings", &[THIRD[0], THIRD[1], "config.flaw=acceptance_is_no_promise"]),
+    ("paxos/all_interleavings", &[THIRD[0], THIRD[1], "config.flaw=accept_does_not_raise_promise"]),
     ("percolator/all_interleavings", &[]),
-    ("percolator/all_interleavings", &["config.flaw=forgets_what_it_undid"]),
+    ("percolator/all_interleavings", &["config.flaw=no_rollback_record"]),
     ("primary_backup/every_failover", &[]),
-    ("primary_backup/every_failover", &["config.flaw=answers_alone"]),
+    ("primary_backup/every_failover", &["config.flaw=replies_without_replicating"]),
     ("quorum_store/all_interleavings", &["config.flaw=no_write_back"]),
     ("saga/all_interleavings", &[]),
-    ("saga/all_interleavings", &["config.flaw=fails_unwritten"]),
+    ("saga/all_interleavings", &["config.flaw=abort_not_durable"]),
     ("shared_text/all_interleavings", &[]),
-    ("shared_text/all_interleavings", &["config.flaw=tie_by_arrival"]),
+    ("shared_text/all_interleavings", &["config.flaw=ties_broken_by_arrival"]),
     ("two_phase_commit/all_interleavings", &[]),
     ("two_phase_commit/all_interleavings", &["config.flaw=aborts_when_blocked"]),
     ("write_ahead_log/every_crash_point", &[]),
-    ("write_ahead_log/every_crash_point", &["config.flaw=truncates_before_marker"]),
+    ("write_ahead_log/every_crash_point", &["config.flaw=truncates_before_snapshot_durable"]),
     ("raft/every_election", &["nodes=[A, B]"]),
-    ("raft/every_election", &["nodes=[A, B]", "config.flaw=half_quorum_of_even"]),
+    ("raft/every_election", &["nodes=[A, B]", "config.flaw=half_counts_as_majority"]),
     ("raft/every_election", &["explore.crashes=0"]),
     ("raft/every_election", &["config.flaw=vote_not_durable"]),
     ("raft/every_election", &["nodes=4", FOUR]),
@@ -47,7 +47,7 @@ const SEARCHED: &[(&str, &[&str])] = &[
 ];
 
 /// Overrides for the Paxos scenario that let one of its two proposers retry, so that there are three ballots in total.
-const THIRD: [&str; 2] = ["config.last_round=2", "explore.timers.Retry=1"];
+const THIRD: [&str; 2] = ["config.max_round=2", "explore.timers.Retry=1"];
 
 /// Search bounds for a four-node cluster: up to two duplicated messages, and enough steps to elect two leaders.
 const FOUR: &str = "explore={ timers: { Election: 2 }, copies: 2, depth: 12 }";

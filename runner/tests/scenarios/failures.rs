@@ -18,9 +18,9 @@ const SAVED: [(&str, &str, &str, &[&str]); 6] = [
     ("vote_not_durable", "raft/lost_vote", "one_vote_per_term", &["crash_points", "syncs"]),
     ("acknowledged_before_committed", "raft/leader_crashes", "acknowledged_is_committed", &[]),
     ("stale_vote_reply", "raft/slow_votes", "one_leader_per_term", &["client_streams"]),
-    ("half_quorum_of_even", "raft/even_cluster", "one_leader_per_term", &["timers"]),
+    ("half_counts_as_majority", "raft/even_cluster", "one_leader_per_term", &["timers"]),
     ("no_up_to_date_check", "raft/swarm", "leader_completeness", &["crash_points", "client_gaps"]),
-    ("half_quorum_of_even", "raft/schedule", "one_leader_per_term", &[]),
+    ("half_counts_as_majority", "raft/schedule", "one_leader_per_term", &[]),
 ];
 
 fn tests() -> PathBuf {

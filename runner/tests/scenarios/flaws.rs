@@ -25,7 +25,7 @@ const SEEDS: Range<u64> = 0..10;
 
 /// Returns the path of the minimal scenario that demonstrates `flaw`.
 fn file(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
-    format!("scenarios/{}/flaws/{}.yaml", entry.name(), entry.renames().flaw(flaw.name))
+    format!("scenarios/{}/flaws/{}.yaml", entry.name(), flaw.name)
 }
 
 fn prepare(path: &str, overrides: &[String]) -> Result<Box<dyn PreparedScenario>, String> {
@@ -65,7 +65,7 @@ fn check(entry: &dyn CatalogueEntry, flaw: &Flaw) -> Result<(), String> {
         return Err(format!("{path} expects {:?}, not {}", expected.violated, flaw.breaks));
     }
     let text = fs::read_to_string(root().join(&path)).map_err(|error| error.to_string())?;
-    let (property, name) = (entry.renames().property(flaw.breaks), entry.renames().flaw(flaw.name));
+    let (property, name) = (flaw.breaks, flaw.name);
     let heading = format!("# {property} does not hold under the flaw {name}:");
     if !text.replace("\n# ", " ").starts_with(&heading) {
         return Err(format!("{path} does not begin with what it shows"));
@@ -109,7 +109,7 @@ fn shrunk_from(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
 /// Regenerates a flaw's scenario from the first seed that violates the flaw's property.
 fn bless(entry: &dyn CatalogueEntry, flaw: &Flaw) {
     let found_by = shrunk_from(entry, flaw);
-    let flawed = format!("config.flaw={}", entry.renames().flaw(flaw.name));
+    let flawed = format!("config.flaw={}", flaw.name);
     let scenario =
         prepare(&found_by, std::slice::from_ref(&flawed)).expect("the scenario is valid");
     let stop = AtomicBool::new(false);
@@ -145,7 +145,7 @@ fn blessed() -> Option<String> {
     DONE.call_once(|| {
         for entry in Catalogue::standard().entries() {
             for flaw in entry.flaws() {
-                let is_named = wanted.as_deref() == Some(entry.renames().flaw(flaw.name));
+                let is_named = wanted.as_deref() == Some(flaw.name);
                 let is_wrong = || wanted.as_deref() == Some("1") && check(entry, flaw).is_err();
                 if is_named || is_wrong() {
                     bless(entry, flaw);
@@ -219,10 +219,8 @@ fn shrunk_scenarios_have_few_faults_and_requests() {
 fn the_table_of_the_zoo_has_only_flaws_of_the_catalogue() {
     let page = fs::read_to_string(root().join("results/zoo.md")).expect("the file exists");
     let catalogue = Catalogue::standard();
-    let known: Vec<&str> = catalogue
-        .entries()
-        .flat_map(|entry| entry.flaws().iter().map(|it| entry.renames().flaw(it.name)))
-        .collect();
+    let known: Vec<&str> =
+        catalogue.entries().flat_map(|entry| entry.flaws().iter().map(|it| it.name)).collect();
     let rows = page.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
     let rows: Vec<&str> = rows.collect();
     assert!(!rows.is_empty() && rows.iter().all(|name| known.contains(name)), "{rows:?}");

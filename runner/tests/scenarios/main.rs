@@ -29,7 +29,6 @@ mod register;
 mod remedies;
 mod roles;
 mod saved_failures;
-mod searchable_names;
 mod shard;
 mod stories;
 mod subscriptions;

@@ -120,20 +120,11 @@ impl Case<'_> {
         for seed in 0..3 {
             let text = run(&["replay", "--as-scenario", &format!("--seed={seed}")]).stdout;
             let plan = sim_yaml::read(&String::from_utf8_lossy(&text)).expect("a scenario");
-            if let Some(step) =
-                self.steps.iter().find(|step| !is_used(&self.as_printed(step), &plan, seed == 0))
-            {
+            if let Some(step) = self.steps.iter().find(|step| !is_used(step, &plan, seed == 0)) {
                 return Err(format!("seed {seed} does not use `{step}`"));
             }
         }
         Ok(code)
-    }
-
-    /// Spells a step as a generated scenario does, which has the current name of a setting.
-    fn as_printed(&self, step: &str) -> String {
-        let Some(setting) = step.strip_prefix("config.") else { return step.into() };
-        let (name, rest) = setting.split_at(setting.find(['.', '=']).expect("a step has a value"));
-        format!("config.{}{rest}", self.facts.renames.setting(name))
     }
 
     fn check_properties(&self, code: i32, summary: &Value) -> Result<(), String> {

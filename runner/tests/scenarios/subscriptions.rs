@@ -45,11 +45,7 @@ fn every_flaw_is_found_at_the_same_event_without_subscriptions() {
     let catalogue = Catalogue::standard();
     for entry in catalogue.entries() {
         for flaw in entry.flaws() {
-            assert_same_results(
-                &catalogue,
-                &format!("{}/flaws/{}", entry.name(), entry.renames().flaw(flaw.name)),
-                &[],
-            );
+            assert_same_results(&catalogue, &format!("{}/flaws/{}", entry.name(), flaw.name), &[]);
         }
     }
 }
@@ -68,7 +64,7 @@ fn each_invariant_gives_the_same_results_on_its_own() {
         for invariant in invariants {
             let only = [format!("expect={{ always: [{invariant}] }}")];
             for flaw in entry.flaws() {
-                let scenario = format!("{protocol}/flaws/{}", entry.renames().flaw(flaw.name));
+                let scenario = format!("{protocol}/flaws/{}", flaw.name);
                 assert_same_results(&catalogue, &scenario, &only);
             }
         }

@@ -21,7 +21,7 @@ fn a_ring_change_that_cannot_complete_is_found() {
 
 #[test]
 fn a_property_is_only_checked_in_runs_that_have_its_change() {
-    for (protocol, property) in [("hash_ring", "settled"), ("raft", "no_change_pending")] {
+    for (protocol, property) in [("hash_ring", "settled"), ("raft", "reconfiguration_completes")] {
         let checks = |overrides| {
             let summary = sweep(&source(protocol, overrides), 17);
             assert_eq!(summary.verdict().kind(), VerdictKind::Passed, "{protocol}");

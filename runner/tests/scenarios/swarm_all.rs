@@ -75,7 +75,7 @@ fn raft_passes_and_its_flaws_are_found() {
     assert_eq!(correct.verdict().kind(), VerdictKind::Passed, "{:?}", correct.failures);
     // The second flaw shows up only with an even number of nodes. The third needs a non-default config setting, which
     // the scenario gets only because the fault model varies that setting.
-    for flaw in ["no_up_to_date_check", "half_quorum_of_even", "snapshot_without_sessions"] {
+    for flaw in ["no_up_to_date_check", "half_counts_as_majority", "snapshot_without_sessions"] {
         let flawed = source("raft", &[&format!("config.flaw={flaw}")]);
         assert!(sweep(&flawed, 2_000).has_failed(), "{flaw}");
     }
@@ -162,7 +162,7 @@ fn what_a_swarm_never_varies_is_listed() {
     };
     assert!(unvaried(&[])[0].starts_with("faults left out: "), "everything else varies");
     let narrow = [
-        "swarm={ keep_each: 50%, network: { loss: 0%..5% } }",
+        "swarm={ enable_chance: 50%, network: { loss: 0%..5% } }",
         "nodes=3",
         "clients={ count: 1, think: 10ms, mix: { list: 1 } }",
         "run={ chaos: 1s, calm: 1s }",
@@ -198,9 +198,10 @@ fn an_embedded_raft_keeps_its_flaws_invariants_and_messages() {
         ("lock_service", "RequestVote"),
         ("transfers", "Raft.RequestVote"),
     ] {
-        let flawed = ["config.flaw=unsynced_tail", "expect.always=[counts_its_own_term]"];
+        let flawed =
+            ["config.flaw=follower_acks_before_sync", "expect.always=[no_stale_acks_counted]"];
         let summary = sweep(&source(protocol, &flawed), 2_000);
-        assert!(summary.failures.contains_key("counts_its_own_term"), "{protocol}");
+        assert!(summary.failures.contains_key("no_stale_acks_counted"), "{protocol}");
 
         let text = format!(
             "protocol: {protocol}\nnodes: 6\nfaults: [{{ drop: true, when: {{ message: {message} }} }}]\n\

@@ -39,7 +39,7 @@ fn regions_and_links_keep_their_latency_during_faults() {
     let overrides = [
         "nodes=[{ name: A, region: eu }, { name: B, region: us }, { name: C, region: us }]",
         "network={ regions: { eu -> us: 23ms }, links: { B -> C: { latency: 17ms } } }",
-        "swarm.keep_each=100%",
+        "swarm.enable_chance=100%",
     ];
     let text = check(&source("raft", &overrides), 1);
     let (_, later) = text.split_once("link: all").expect("the seed draws network settings");
@@ -85,7 +85,7 @@ fn the_verdict_names_what_is_left_out_or_replaced() {
         ("percolator", "faults=[{ crash: A, at: 1s }]", "needs every node to return"),
         ("raft", "expect={ always: [linearizable], core: A }", "`core` has no effect"),
         ("raft", "run.calm=1s", "20s is used"),
-        ("cache", "config.level=eventual", "linearizable"),
+        ("cache", "config.consistency=eventual", "linearizable"),
     ] {
         assert!(warnings(protocol, &[given]).contains(named), "{given}");
     }
@@ -122,7 +122,8 @@ fn only_runs_that_check_safety_have_an_open_loop() {
 
 #[test]
 fn a_spared_node_is_among_those_that_must_make_progress() {
-    let texts = written(&source("raft", &["nodes=[{ name: A, spared: true }, B, C]"]), 400);
+    let texts =
+        written(&source("raft", &["nodes=[{ name: A, no_random_faults: true }, B, C]"]), 400);
     assert!(count(&texts, "core: ") > 0);
     assert_eq!(
         count(&texts, "core: "),
@@ -154,7 +155,7 @@ fn a_single_paxos_node_may_crash_right_after_it_replies() {
     let text = "protocol: paxos\nnodes: [A]\nnetwork: { latency: 1ms }\nclients: { count: 1 }\n\
         script: [{ at: 40ms, by: c1, do: propose 1 }]\n\
         schedule: [{ crash: A, when: { step: request#1, after_effect: 11 } }]\n\
-        run: { for: 1s }\nexpect: { always: [answered_is_chosen] }\n";
+        run: { for: 1s }\nexpect: { always: [returned_value_is_chosen] }\n";
     assert!(!sweep(&ScenarioSource::new("alone.yaml", text), 1).has_failed());
 }
 
@@ -162,7 +163,7 @@ fn a_single_paxos_node_may_crash_right_after_it_replies() {
 fn no_further_node_is_lost_if_the_scenario_loses_one() {
     let swarm = raft(&["faults=[{ leave: C, at: 1s }]"]).swarm.expect("a swarm");
     assert!(swarm.remains.is_never() && swarm.disks.rots.is_none());
-    assert!(swarm.crash.is_some_and(|crash| crash.for_ever.is_never()));
+    assert!(swarm.crash.is_some_and(|crash| crash.permanent.is_never()));
 }
 
 #[test]

@@ -14,11 +14,11 @@ fn runs_with(part: &str, protocol: &str, overrides: &[&str]) -> usize {
 fn each_addition_occurs_and_can_be_switched_off() {
     for (part, switches) in [
         ("kill:", &["swarm.faults.crash.kill=0%", "swarm.faults.crash=~"][..]),
-        ("jump:", &["swarm.faults.jump=~", "swarm.clock=~", "clock.skew=1ms"]),
+        ("clock_jump:", &["swarm.faults.clock_jump=~", "swarm.clock=~", "clock.skew=1ms"]),
         ("do: ", &["swarm.clients.final_reads=false", "clients.count=1", "clients.mix={ put: 1 }"]),
         ("retry: 400ms", &["clients.timeout=2s", "clients.retry=200ms"]),
         ("resume: seeded", &["resume=arrival", "ties=arrival"]),
-        ("role: leader", &["swarm.faults.traps=~"]),
+        ("role: leader", &["swarm.faults.triggered=~"]),
     ] {
         assert!(runs_with(part, "raft", &[]) > 0, "{part}");
         for switch in switches {
@@ -36,7 +36,7 @@ fn some_runs_are_partitioned_from_the_start_unless_partitions_are_configured() {
     };
     assert!(runs(&[]) > 0);
     assert_eq!(runs(&["swarm.faults.partition.every=1s"]), 0);
-    assert_eq!(runs(&["swarm.faults.traps=~"]), 0);
+    assert_eq!(runs(&["swarm.faults.triggered=~"]), 0);
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn a_ring_change_that_leaves_a_write_behind_is_found_without_a_read() {
 
 #[test]
 fn faults_that_do_not_apply_are_not_drawn() {
-    for (part, protocol) in [("disk_", "swim"), ("kill:", "swim"), ("jump:", "clocks")] {
+    for (part, protocol) in [("disk_", "swim"), ("kill:", "swim"), ("clock_jump:", "clocks")] {
         assert_eq!(runs_with(part, protocol, &[]), 0, "{part}");
     }
 }
@@ -83,8 +83,8 @@ fn faults_that_are_left_out_are_listed() {
         "faults left out: upgrade (new config), start (late node), leave (node gone), \
          clock_stops, disk_wipe, byzantine"
     );
-    let fewer = listed(&["swarm.faults.jump=~", "swarm.faults.crash.kill=0%"]);
-    assert!(fewer.contains("jump") && fewer.contains("kill"), "{fewer}");
+    let fewer = listed(&["swarm.faults.clock_jump=~", "swarm.faults.crash.kill=0%"]);
+    assert!(fewer.contains("clock_jump") && fewer.contains("kill"), "{fewer}");
     assert!(listed(&["swarm.faults.crash=~"]).contains("crash (except after disk errors)"));
 }
 
@@ -96,7 +96,7 @@ fn a_sweep_that_is_too_short_for_liveness_asks_for_more_seeds() {
 
 #[test]
 fn incomplete_settings_are_reported() {
-    let swarm = "swarm={ keep_each: 50%, clients: { final_reads: true }, faults: { jump: { every: 1s, lasting: 1s } } }";
+    let swarm = "swarm={ enable_chance: 50%, clients: { final_reads: true }, faults: { clock_jump: { every: 1s, lasting: 1s } } }";
     let message = error(&source("raft", &[swarm, "nodes=3", "run={ chaos: 1s, calm: 1s }"]));
     assert!(message.contains("key `by`") && message.contains("`final_reads` only"), "{message}");
 }

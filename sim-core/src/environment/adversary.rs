@@ -72,7 +72,7 @@ pub type ForgeFn<P> =
 ///
 /// // `n0` receives the request and forwards it to `n1`, but not to `n2`.
 /// let lie = ByzantineAttack { how: ByzantineBehaviour::Mute, towards: Some([NodeId(2)].into_iter().collect()) };
-/// let kind = FaultKind::Corrupt { seats: vec![MachineId(0)], lie };
+/// let kind = FaultKind::Byzantine { seats: vec![MachineId(0)], lie };
 /// setup.world.faults.push(Fault::new(Time::ZERO, None, kind));
 /// let mut run = Simulation::new(setup);
 /// while run.process(MachineId(1)).is_none_or(|node| node.seen < 7) {

@@ -182,7 +182,7 @@ pub enum FaultKind {
         seats: Vec<MachineId>,
     },
     /// Makes the nodes' wall clocks jump forwards or backwards.
-    Jump {
+    ClockJump {
         /// The affected nodes.
         seats: Vec<MachineId>,
         /// The size of the jump in nanoseconds. A negative value jumps backwards.
@@ -213,7 +213,7 @@ pub enum FaultKind {
     },
     /// Makes nodes Byzantine until the fault ends. These nodes are excluded from property checks for the rest of the
     /// run, even after the fault has ended.
-    Corrupt {
+    Byzantine {
         /// The nodes that become Byzantine, each identified by its primary machine.
         seats: Vec<MachineId>,
         /// How the nodes misbehave, and towards whom.
@@ -247,12 +247,12 @@ impl FaultKind {
             Self::Resume { .. } => FaultCategory::Resume,
             Self::Start { .. } => FaultCategory::Start,
             Self::Leave { .. } => FaultCategory::Leave,
-            Self::Jump { .. } => FaultCategory::Jump,
+            Self::ClockJump { .. } => FaultCategory::ClockJump,
             Self::ClockStops { .. } => FaultCategory::ClockStops,
             Self::Disk { ails, .. } => ails.family(),
             Self::DiskStalls { .. } => FaultCategory::DiskStalls,
             Self::Buggify { .. } => FaultCategory::Buggify,
-            Self::Corrupt { .. } => FaultCategory::Corrupt,
+            Self::Byzantine { .. } => FaultCategory::Byzantine,
             Self::Heal => FaultCategory::Heal,
         }
     }
@@ -261,7 +261,7 @@ impl FaultKind {
     /// identity. Otherwise, returns an empty slice.
     pub(crate) fn doubles(&self) -> &[MachineId] {
         match self {
-            Self::Corrupt { seats, lie } if lie.how == ByzantineBehaviour::Twins => seats,
+            Self::Byzantine { seats, lie } if lie.how == ByzantineBehaviour::Twins => seats,
             _ => &[],
         }
     }
@@ -296,11 +296,11 @@ impl FaultKind {
             | Self::Resume { seats }
             | Self::Start { seats }
             | Self::Leave { seats }
-            | Self::Jump { seats, .. }
+            | Self::ClockJump { seats, .. }
             | Self::ClockStops { seats }
             | Self::Disk { seats, .. }
             | Self::DiskStalls { seats }
-            | Self::Corrupt { seats, .. } => FaultTargets::Nodes(seats),
+            | Self::Byzantine { seats, .. } => FaultTargets::Nodes(seats),
             Self::Buggify { site } => FaultTargets::Site(site),
             Self::Heal => FaultTargets::All,
         }
@@ -338,11 +338,11 @@ impl FaultKind {
             | Self::Resume { seats }
             | Self::Start { seats }
             | Self::Leave { seats }
-            | Self::Jump { seats, .. }
+            | Self::ClockJump { seats, .. }
             | Self::ClockStops { seats }
             | Self::Disk { seats, .. }
             | Self::DiskStalls { seats }
-            | Self::Corrupt { seats, .. } => {
+            | Self::Byzantine { seats, .. } => {
                 *seats = std::mem::take(seats).into_iter().flat_map(by).collect();
             }
             Self::Buggify { .. } | Self::Heal => {}
@@ -383,7 +383,7 @@ pub enum FaultTargets<'a> {
 /// ```
 /// use sim_core::fault::{FaultCategory, AvailabilityChange};
 ///
-/// assert_eq!((FaultCategory::Pause.outage(), FaultCategory::Jump.outage()), (Some(AvailabilityChange::Begins), None));
+/// assert_eq!((FaultCategory::Pause.outage(), FaultCategory::ClockJump.outage()), (Some(AvailabilityChange::Begins), None));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AvailabilityChange {
@@ -428,7 +428,7 @@ pub enum FaultCategory {
     /// A node leaves the cluster.
     Leave,
     /// A wall clock jumps forwards or backwards.
-    Jump,
+    ClockJump,
     /// A node's clocks stop advancing.
     ClockStops,
     /// A disk whose syncs fail.
@@ -438,13 +438,13 @@ pub enum FaultCategory {
     /// A slow disk.
     DiskSlow,
     /// A disk with a corrupt record or sector.
-    DiskRots,
+    DiskCorruption,
     /// A disk that lost all data.
-    DiskForgets,
+    DiskWipe,
     /// A rarely taken code path is enabled (see [`Context::buggify`](crate::Context::buggify)).
     Buggify,
     /// A node becomes Byzantine.
-    Corrupt,
+    Byzantine,
     /// All active network faults are ended.
     Heal,
     /// A single message is dropped by an event-triggered fault.
@@ -475,15 +475,15 @@ impl FaultCategory {
         Self::Resume,
         Self::Start,
         Self::Leave,
-        Self::Jump,
+        Self::ClockJump,
         Self::ClockStops,
         Self::DiskFails,
         Self::DiskFull,
         Self::DiskSlow,
-        Self::DiskRots,
-        Self::DiskForgets,
+        Self::DiskCorruption,
+        Self::DiskWipe,
         Self::Buggify,
-        Self::Corrupt,
+        Self::Byzantine,
         Self::Heal,
         Self::Drop,
         Self::Delay,
@@ -534,15 +534,15 @@ impl FaultCategory {
             Self::Resume => ("resume", Instant, Some(Ends)),
             Self::Start => ("start", Instant, None),
             Self::Leave => ("leave", Instant, None),
-            Self::Jump => ("jump", Instant, None),
+            Self::ClockJump => ("clock_jump", Instant, None),
             Self::ClockStops => ("clock_stops", Lasts, None),
             Self::DiskFails => ("disk_fails", Lasts, None),
             Self::DiskFull => ("disk_full", Lasts, None),
             Self::DiskSlow => ("disk_slow", Lasts, None),
-            Self::DiskRots => ("disk_rots", Instant, None),
-            Self::DiskForgets => ("disk_forgets", Instant, None),
+            Self::DiskCorruption => ("disk_corruption", Instant, None),
+            Self::DiskWipe => ("disk_wipe", Instant, None),
             Self::Buggify => ("buggify", Lasts, None),
-            Self::Corrupt => ("corrupt", Lasts, None),
+            Self::Byzantine => ("byzantine", Lasts, None),
             Self::Heal => ("heal", Instant, None),
             Self::Drop => ("drop", Instant, None),
             Self::Delay => ("delay", Instant, None),

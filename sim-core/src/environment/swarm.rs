@@ -46,7 +46,7 @@ type FaultGenerator = fn(&SwarmSettings, &mut EnvironmentSettings, &mut KeyedRng
 ///
 /// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
 /// let swarm = SwarmSettings {
-///     keep_each: Probability::from_percent(50),
+///     enable_chance: Probability::from_percent(50),
 ///     loss: Some((Probability::NEVER, Probability::from_percent(10))),
 ///     crash: Some(OutageSettings {
 ///         every: (ms(500), secs(2)),
@@ -54,7 +54,7 @@ type FaultGenerator = fn(&SwarmSettings, &mut EnvironmentSettings, &mut KeyedRng
 ///         at_most: AffectedNodeLimit::Minority,
 ///         mid_step: Probability::from_percent(50),
 ///         aims: vec![OutageTarget::Any, OutageTarget::Rolling],
-///         for_ever: Probability::NEVER,
+///         permanent: Probability::NEVER,
 ///     }),
 ///     chaos: Time::ZERO + secs(20),
 ///     // …
@@ -72,7 +72,7 @@ type FaultGenerator = fn(&SwarmSettings, &mut EnvironmentSettings, &mut KeyedRng
 #[derive(Clone, Debug)]
 pub struct SwarmSettings {
     /// The probability that a given kind of fault is enabled in a run. This is decided independently for each kind.
-    pub keep_each: Probability,
+    pub enable_chance: Probability,
     /// The possible cluster sizes. Each run picks a size uniformly at random. If the list is empty, the size from the
     /// scenario is used.
     pub node_count: Vec<u32>,
@@ -113,7 +113,7 @@ pub struct SwarmSettings {
     /// The possible values for the number of keys. Each run picks a value uniformly at random. If the list is empty,
     /// the number from the scenario is used.
     pub keys: Vec<u32>,
-    /// Whether clients use a random subset of their operations. Each is kept with probability `keep_each`. If the
+    /// Whether clients use a random subset of their operations. Each is kept with probability `enable_chance`. If the
     /// subset turns out empty, all operations are used.
     pub some_operations: bool,
     /// The protocol's [`buggify`](crate::Context::buggify) sites, which guard rarely taken code paths. Each is enabled
@@ -153,8 +153,8 @@ enum SwarmFeature {
     DiskFails,
     DiskFull,
     DiskSlow,
-    DiskRots,
-    DiskForgets,
+    DiskCorruption,
+    DiskWipe,
     TornWrite,
     LoseUnsynced,
     ClockStops,
@@ -170,7 +170,7 @@ impl SwarmSettings {
     #[must_use]
     pub const fn calm() -> Self {
         Self {
-            keep_each: Probability::ALWAYS,
+            enable_chance: Probability::ALWAYS,
             node_count: Vec::new(),
             latency: None,
             loss: None,
@@ -208,7 +208,7 @@ impl SwarmSettings {
     /// # let every = (Duration::from_secs(1), Duration::from_secs(2));
     /// let rots = Some(DataLossSettings { every, at_most: AffectedNodeLimit::Minority });
     /// let swarm = SwarmSettings { disks: DiskFaultSettings { rots, ..DiskFaultSettings::healthy() }, ..SwarmSettings::calm() };
-    /// assert_eq!(swarm.families(), [FaultCategory::DiskRots]);
+    /// assert_eq!(swarm.families(), [FaultCategory::DiskCorruption]);
     /// ```
     #[must_use]
     pub fn families(&self) -> Vec<FaultCategory> {
@@ -223,10 +223,10 @@ impl SwarmSettings {
             (FaultCategory::DiskFails, fails.is_some()),
             (FaultCategory::DiskFull, full.is_some()),
             (FaultCategory::DiskSlow, slow.is_some()),
-            (FaultCategory::DiskRots, rots.is_some()),
-            (FaultCategory::DiskForgets, forgets.is_some()),
+            (FaultCategory::DiskCorruption, rots.is_some()),
+            (FaultCategory::DiskWipe, forgets.is_some()),
             (FaultCategory::Buggify, !self.sites.is_empty()),
-            (FaultCategory::Corrupt, self.corrupt.is_some()),
+            (FaultCategory::Byzantine, self.corrupt.is_some()),
         ];
         may_come.into_iter().filter(|(_, may)| *may).map(|(family, _)| family).collect()
     }
@@ -328,7 +328,7 @@ impl SwarmSettings {
         }
         if self.some_operations {
             let key = key.about(SwarmFeature::Operations as u64);
-            let is_kept = |operation| key.about(operation).draw().chance(self.keep_each);
+            let is_kept = |operation| key.about(operation).draw().chance(self.enable_chance);
             let mix = (0..).zip(&world.clients.mix);
             let kept = mix.map(|(operation, &weight)| if is_kept(operation) { weight } else { 0 });
             let kept: Vec<u32> = kept.collect();
@@ -369,17 +369,17 @@ impl SwarmSettings {
     ) -> Option<T> {
         let (from, to) = span?;
         let mut draw = key.about(feature as u64).draw();
-        draw.chance(self.keep_each).then(|| between(&mut draw, from, to))
+        draw.chance(self.enable_chance).then(|| between(&mut draw, from, to))
     }
 
     /// Returns the random stream for a feature, or `None` if it is disabled in this run.
     fn keeps(&self, feature: SwarmFeature, keys: &RootRngKeys) -> Option<KeyedRng> {
-        let kept = keys.swarm.about(feature as u64).draw().chance(self.keep_each);
+        let kept = keys.swarm.about(feature as u64).draw().chance(self.enable_chance);
         kept.then(|| keys.nemesis.about(feature as u64).draw())
     }
 }
 
-/// Decides whether to enable a feature, using the probability `share` instead of the usual `keep_each`.
+/// Decides whether to enable a feature, using the probability `share` instead of the usual `enable_chance`.
 fn happens(feature: SwarmFeature, share: Probability, key: RngKey) -> bool {
     !share.is_never() && key.about(feature as u64).draw().chance(share)
 }
@@ -432,7 +432,7 @@ mod tests {
     fn swarm() -> SwarmSettings {
         let ms = Duration::from_millis;
         SwarmSettings {
-            keep_each: Probability::from_percent(50),
+            enable_chance: Probability::from_percent(50),
             node_count: vec![3, 5],
             latency: Some((ms(1), ms(50))),
             loss: Some((Probability::NEVER, Probability::from_percent(10))),
@@ -448,7 +448,7 @@ mod tests {
                 at_most: AffectedNodeLimit::Minority,
                 mid_step: Probability::from_percent(50),
                 aims: Vec::new(),
-                for_ever: Probability::NEVER,
+                permanent: Probability::NEVER,
             }),
             chaos: Time::ZERO + Duration::from_secs(20),
             ..SwarmSettings::calm()
@@ -593,7 +593,7 @@ mod tests {
         let crash = swarm().crash.map(|crash| OutageSettings {
             at_most: AffectedNodeLimit::Any,
             aims: OutageTarget::ALL.map(|(_, aim)| aim).to_vec(),
-            for_ever: Probability::from_percent(30),
+            permanent: Probability::from_percent(30),
             ..crash
         });
         let crashing = SwarmSettings { crash, node_count: vec![5], partition: None, ..swarm() };
@@ -602,9 +602,9 @@ mod tests {
             let world = crashing.draw(&base, &RootRngKeys::new(seed));
             let crashes =
                 world.faults.iter().filter(|it| matches!(it.kind, FaultKind::Crash { .. }));
-            let for_ever = crashes.clone().filter(|fault| fault.until.is_none()).count();
-            assert!(for_ever <= 2);
-            gone += usize::from(for_ever > 0);
+            let permanent = crashes.clone().filter(|fault| fault.until.is_none()).count();
+            assert!(permanent <= 2);
+            gone += usize::from(permanent > 0);
             let crashes: Vec<&Fault> = crashes.collect();
             at_once += usize::from(crashes.windows(3).any(|few| few[0].at == few[2].at));
         }

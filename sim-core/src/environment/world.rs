@@ -141,7 +141,7 @@ impl EnvironmentSettings {
     ///
     /// let mut world = EnvironmentSettings::calm(3, Time::ZERO);
     /// let lie = ByzantineAttack { how: ByzantineBehaviour::Twins, towards: None };
-    /// let kind = FaultKind::Corrupt { seats: vec![MachineId(1)], lie };
+    /// let kind = FaultKind::Byzantine { seats: vec![MachineId(1)], lie };
     /// world.faults.push(Fault::new(Time::ZERO, None, kind));
     /// world.seat_twins();
     /// assert_eq!(world.twins, [NodeId(1)]);

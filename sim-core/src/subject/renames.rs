@@ -75,9 +75,7 @@ impl Rename {
 ///
 /// const RENAMES: Renames = Renames::new(&[Rename::property("no_circle", "no_deadlock")]);
 ///
-/// assert_eq!(RENAMES.property("no_circle"), "no_deadlock");
-/// assert_eq!(RENAMES.property("serializable"), "serializable");
-/// assert_eq!(RENAMES.identifier(NameKind::Property, "no_deadlock"), "no_circle");
+/// assert!(RENAMES.entries().all(|rename| rename.kind == NameKind::Property));
 /// ```
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 pub struct Renames {
@@ -107,49 +105,5 @@ impl Renames {
             .flat_map(|table| table.own)
             .filter(|rename| rename.kind != NameKind::Setting);
         self.own.iter().chain(inherited)
-    }
-
-    /// Returns the identifier for either name. Any other name is returned unchanged.
-    #[must_use]
-    pub fn identifier(self, kind: NameKind, name: &str) -> &str {
-        let found = self.entries().find(|rename| rename.kind == kind && rename.current == name);
-        found.map_or(name, |rename| rename.former)
-    }
-
-    /// Returns the current name for either name. Any other name is returned unchanged.
-    #[must_use]
-    pub fn current(self, kind: NameKind, name: &str) -> &str {
-        let found = self.entries().find(|rename| rename.kind == kind && rename.former == name);
-        found.map_or(name, |rename| rename.current)
-    }
-
-    /// Returns the current name of a property.
-    #[must_use]
-    pub fn property(self, name: &str) -> &str {
-        self.current(NameKind::Property, name)
-    }
-
-    /// Returns the current name of a flaw.
-    #[must_use]
-    pub fn flaw(self, name: &str) -> &str {
-        self.current(NameKind::Flaw, name)
-    }
-
-    /// Returns the current name of a coverage point.
-    #[must_use]
-    pub fn point(self, name: &str) -> &str {
-        self.current(NameKind::Point, name)
-    }
-
-    /// Returns the current name of a setting.
-    #[must_use]
-    pub fn setting(self, name: &str) -> &str {
-        self.current(NameKind::Setting, name)
-    }
-
-    /// Returns the current name of anything that a scenario can list under `expect`.
-    #[must_use]
-    pub fn expectation(self, name: &str) -> &str {
-        self.point(self.property(name))
     }
 }

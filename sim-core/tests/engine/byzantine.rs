@@ -27,7 +27,7 @@ fn counts(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 fn corrupt(how: ByzantineBehaviour, towards: Option<&[u32]>) -> FaultKind {
     let towards = towards.map(|nodes| nodes.iter().map(|&node| NodeId(node)).collect());
-    FaultKind::Corrupt { seats: vec![MachineId(1)], lie: ByzantineAttack { how, towards } }
+    FaultKind::Byzantine { seats: vec![MachineId(1)], lie: ByzantineAttack { how, towards } }
 }
 
 /// Returns an environment in which n1 is Byzantine from 25 ms to 65 ms.
@@ -51,7 +51,7 @@ fn a_mute_node_sends_nothing_to_its_targets_for_the_duration_of_the_fault() {
         simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Mute, None), counts));
     let left = [1_001, 1_002, 1_007, 1_008, 1_009];
     assert_eq!((received(&run, 0), received(&run, 2)), (left.to_vec(), left.to_vec()));
-    assert_eq!(run.counters().faults[FaultCategory::Corrupt as usize], 1);
+    assert_eq!(run.counters().faults[FaultCategory::Byzantine as usize], 1);
     assert!(log.has(
         "s1! forges [write 1, flush, timer 1 in 10ms] instead of \
                        [write 1, flush, -> * 1003, timer 1 in 10ms]"

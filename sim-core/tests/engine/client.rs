@@ -303,13 +303,16 @@ fn one_client_sends_all_scripted_requests_of_its_node() {
     assert_eq!(ids, ["c2#1", "c1#1", "c2#2"]);
 }
 
-/// Runs a simulation in which all nodes crash at 100 ms. They restart at 500 ms, unless `for_ever` is set.
-fn outage(for_ever: bool, within: u64) -> TestSimulation {
+/// Runs a simulation in which all nodes crash at 100 ms. They restart at 500 ms, unless `permanent` is set.
+fn outage(permanent: bool, within: u64) -> TestSimulation {
     let down =
         FaultKind::Crash { seats: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
     let mut world = world(3, ms(1), 4_000);
-    world =
-        if for_ever { with_permanent(world, 100, down) } else { with_fault(world, 100, 500, down) };
+    world = if permanent {
+        with_permanent(world, 100, down)
+    } else {
+        with_fault(world, 100, 500, down)
+    };
     let mut setup = with_clients(world, 2, CLOSED, answers);
     setup.reply_within = Some(ms(within));
     simulate(setup).0

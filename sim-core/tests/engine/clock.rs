@@ -64,7 +64,7 @@ fn an_offset_moves_the_wall_clock_only() {
 
 #[test]
 fn a_jump_moves_the_wall_clock_but_no_timer() {
-    let jump = |by_nanos| FaultKind::Jump { seats: vec![MachineId(0)], by_nanos };
+    let jump = |by_nanos| FaultKind::ClockJump { seats: vec![MachineId(0)], by_nanos };
     let world = with_permanent(world(1, ms(1), 1_050), 250, jump(1_000_000_000));
     let readings = readings(&with_permanent(world, 550, jump(-1_300_000_000)));
     let expected = |time: u64| match time {

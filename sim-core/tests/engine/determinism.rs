@@ -79,10 +79,10 @@ fn drawn(seed: u64) -> EnvironmentSettings {
         at_most,
         mid_step: Probability::from_percent(50),
         aims: OutageTarget::ALL.map(|(_, aim)| aim).to_vec(),
-        for_ever: Probability::from_percent(5),
+        permanent: Probability::from_percent(5),
     };
     let swarm = SwarmSettings {
-        keep_each: Probability::from_percent(60),
+        enable_chance: Probability::from_percent(60),
         node_count: vec![3, 4, 7],
         latency: span(1, 30),
         loss: ppm(20),

@@ -78,13 +78,12 @@ pub use self::read::added_names::warn_of_added_names;
 pub use self::read::bare_config::{config_keys, parse_config};
 pub use self::read::built_in::BuiltInScenarios;
 pub use self::read::matrix::{Matrix, MatrixCell};
-pub use self::read::renamed_files::path_under;
 pub use self::read::seeds::SeedRange;
 pub use self::read::source::ScenarioSource;
 pub use self::read::source::files_below;
 use self::read::written_text::WrittenText;
 use self::read::yaml;
-pub use self::read::{json_schema, lines, quantities, seeds, spelling};
+pub use self::read::{json_schema, lines, quantities, seeds};
 pub use self::write::added_entries::{AddedScenarioEntry, LISTS};
 pub use self::write::case::{key_order, standalone_scenario};
 pub use self::write::counterexample::counterexample_scenario;
@@ -473,13 +472,10 @@ pub fn compile(
     facts: &ProtocolMetadata,
     terms: &mut dyn ValueStore,
 ) -> Result<CompiledScenario, ScenarioErrors> {
-    let ParsedScenario { source, text, requester, tree: written } = parsed;
-    let mut tree = written.clone();
-    let duplicates = spelling::to_identifiers(&mut tree, facts.renames);
-    let tree = &tree;
+    let ParsedScenario { source, text, requester, tree } = parsed;
     let (mut compiled, mut found) = compile::scenario((text, *requester), tree, facts, terms)
         .map_err(|problems| {
-            source.errors(common_mistakes::reword_errors(&source.text, written, problems))
+            source.errors(common_mistakes::reword_errors(&source.text, tree, problems))
         })?;
     let settings = compiled.preset.as_ref().map_or(&[][..], |preset| preset.model.config);
     let empty = empty_keys::errors(text, tree, *requester, settings);
@@ -487,11 +483,10 @@ pub fn compile(
         return Err(source.errors(empty));
     }
     let unused = compiled.config_usage.check_variables(tree, &source.overrides);
-    let mut unused = unused.map_err(|problem| source.errors(vec![problem]))?;
-    unused.extend(duplicates);
+    let unused = unused.map_err(|problem| source.errors(vec![problem]))?;
     compiled.warnings.extend(unused.iter().map(|warning| warning.with_line_number(&source.text)));
     found.extend(unused);
-    compiled.warnings.extend(warnings::of_overrides(&source.overrides, tree, facts.renames));
+    compiled.warnings.extend(warnings::of_overrides(&source.overrides, tree));
     warnings::print(source, found);
     Ok(compiled)
 }

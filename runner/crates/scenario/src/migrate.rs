@@ -8,6 +8,7 @@ mod defaults;
 mod document;
 mod names;
 mod programs;
+mod recording;
 mod saved_failure;
 mod shard;
 #[cfg(test)]
@@ -16,7 +17,7 @@ mod tests;
 use sim_core::subject::Renames;
 
 use self::document::Document;
-pub use self::names::leftovers;
+pub use self::names::check_renames;
 pub use self::saved_failure::{FAILURE_SCHEMA, saved_failure};
 pub use self::shard::{SHARD_SCHEMA, shard_has_checksum, shard_header};
 

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use sim_core::Duration;
 use sim_yaml::{Node, list, map, scalar};
 
-use crate::read::spelling::KEYS;
 use crate::read::splice::{has_config, has_config_key};
 
 /// What a variation may change, besides the seed.
@@ -35,7 +34,7 @@ pub struct RegressionSettings {
     pub variations: u32,
     /// What they may change.
     pub vary: Vec<VariedPart>,
-    /// How long each kind of fault may become, by its identifier or [`DELAY`]. Other kinds never get longer.
+    /// How long each kind of fault may become, by its name or [`DELAY`]. Other kinds never get longer.
     pub longest: BTreeMap<String, Duration>,
     /// Overrides that restore the random ranges which the schedule replaced.
     pub unpinned: Vec<String>,
@@ -70,7 +69,7 @@ impl RegressionSettings {
     pub fn section(&self) -> Node {
         let vary = VariedPart::ALL.iter().filter(|(_, part)| self.vary.contains(part));
         let longest = self.longest.iter();
-        let longest = longest.map(|(kind, time)| (KEYS.setting(kind), scalar(time.to_string())));
+        let longest = longest.map(|(kind, time)| (kind.as_str(), scalar(time.to_string())));
         let lists = [
             ("vary", list(vary.map(|(name, _)| scalar(*name)).collect())),
             ("longest", map(longest)),

@@ -250,7 +250,7 @@ impl<'a> Sweep<'a> {
             }
             Repetition::Identical { seeds } => (of_runs(&summary, &unfinished), seeds, None),
         };
-        add_uncounted_failures(&mut verdict, &summary, &unfinished);
+        add_uncounted_failures(&mut verdict, &unfinished);
         verdict.add_remarks(further_seeds);
         let verdict = verdict.with_warnings(summary.warnings());
         let is_reported = self.verified_seeds.is_some() || difference.is_some();
@@ -368,16 +368,11 @@ fn of_runs(summary: &SweepSummary, unfinished: &UnfinishedSeeds) -> Verdict {
 }
 
 /// Prevents a pass if a seed failed too late to be included in the summary.
-fn add_uncounted_failures(
-    verdict: &mut Verdict,
-    summary: &SweepSummary,
-    unfinished: &UnfinishedSeeds,
-) {
+fn add_uncounted_failures(verdict: &mut Verdict, unfinished: &UnfinishedSeeds) {
     for (seed, property) in unfinished.uncounted() {
         verdict.prevent_pass(UncountedViolation.with_text(format!(
-            "seed {seed} violated {}, but the budget was over before it was counted, so run it \
-             with --seed {seed}",
-            summary.renames().property(property)
+            "seed {seed} violated {property}, but the budget was over before it was counted, so run it \
+             with --seed {seed}"
         )));
     }
     if let Some((seed, kind)) = unfinished.uncounted_system_failure() {

@@ -58,7 +58,7 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::Duration;
 use sim_core::check::builtin;
-use sim_scenario::ScenarioSource;
+use sim_scenario::NodeKind;
 use sim_scenario::ending::STAYS_UP;
 use sim_yaml::{Node, list, map, scalar};
 
@@ -267,9 +267,7 @@ pub fn tidy(options: &ShrinkOptions<'_>) -> ShrinkResult {
 
 impl<'a> Shrinker<'a> {
     fn of(options: &ShrinkOptions<'a>) -> Self {
-        let renames = options.catalogue.renames_of(&ScenarioSource::new("", &options.text));
-        let mut original =
-            CandidateScenario::new(&options.text, options.seed).with_identifiers(renames);
+        let mut original = CandidateScenario::new(&options.text, options.seed);
         let scenario = original.prepare(options.catalogue);
         if let Some(scenario) = &scenario {
             original = original.with_kind_of(&**scenario);
@@ -572,11 +570,11 @@ impl ShrinkResult {
         }
         let settings = self.regression.as_ref().map(|plan| plan.settings.clone());
         // The migration recognises the oldest regressions of programs by the lack of this section.
-        let settings = settings
-            .or_else(|| (draft.kind != sim_scenario::NodeKind::InProcess).then(Default::default));
+        let settings =
+            settings.or_else(|| (draft.kind != NodeKind::InProcess).then(Default::default));
         let draft =
             draft.with("regression", settings.filter(|_| !is_lesson).map(|it| it.section()));
-        draft.tidied().with_current_names().text()
+        draft.tidied().text()
     }
 }
 

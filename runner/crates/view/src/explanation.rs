@@ -10,7 +10,7 @@ mod stall;
 mod steps;
 
 use anstyle::Style;
-use sim_core::subject::{Flaw, Renames};
+use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
 
 use self::layout::{Detail, hanging, wrapped};
@@ -35,8 +35,6 @@ pub struct ExplanationContext<'a> {
     pub promise: Option<&'a str>,
     /// The deliberate bug that the scenario switches on, if any.
     pub flaw: Option<&'a Flaw>,
-    /// The current names of the protocol's identifiers.
-    pub renames: Renames,
     /// The shell command that replays the run.
     pub replay: &'a str,
     /// The path of the HTML timeline, if one was requested.
@@ -108,7 +106,6 @@ const INDENT: &str = "  ";
 
 fn opening(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let Explanation { property, message, .. } = explanation;
-    let property = about.renames.property(property);
     let mut lines = vec![about.title(explanation), String::new()];
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}"));
     lines.extend(
@@ -118,7 +115,6 @@ fn opening(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<Str
             .unwrap_or_default(),
     );
     if let Some(Flaw { name, about: what, .. }) = about.flaw {
-        let name = about.renames.flaw(name);
         lines.extend(paragraph(&format!("The flaw {name} is enabled: {what}.")));
     }
     let (seen, broken) = (explanation.seen_ns, explanation.broken_ns);

@@ -17,7 +17,6 @@ use std::ops::Range;
 
 use serde::Serialize;
 use sim_core::RequestId;
-use sim_core::subject::Renames;
 
 use crate::document::HtmlDocument;
 use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
@@ -54,9 +53,6 @@ pub struct RunMetadata<'a> {
     /// The options that select which part of the run the page shows.
     #[serde(skip)]
     pub(crate) excerpt: TraceCaptureOptions,
-    /// The current names of coverage points and properties.
-    #[serde(skip)]
-    pub(crate) renames: Renames,
     /// The requests whose reply reports a failure, and those that were declined without a reply.
     #[serde(skip)]
     pub(crate) exceptions: BTreeSet<RequestId>,

@@ -30,7 +30,7 @@ use sim_record::run::files::file_parts::ScenarioIdentity;
 use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::Verdict;
 use sim_record::verdict::summary::SweepSummary;
-use sim_scenario::{ScenarioSource, path_under};
+use sim_scenario::ScenarioSource;
 use sim_search::conclusion::{Conclusion, DeterminismResult, interim_verdict};
 use sim_text::paths;
 
@@ -40,8 +40,6 @@ pub struct SweepReport<'a> {
     pub path: &'a str,
     /// The scenario's name.
     pub name: &'a str,
-    /// The identifier of the scenario's file. It differs from `name` for a cell of a matrix.
-    pub identifier: &'a str,
     /// The scenario's YAML source, with the command-line overrides applied.
     pub text: &'a str,
     /// The overrides, as `key=value`.
@@ -83,7 +81,6 @@ impl<'a> SweepReport<'a> {
         Self {
             path,
             name: &source.name,
-            identifier: &source.name,
             text: &source.text,
             overrides: &source.overrides,
             protocol: scenario.protocol(),
@@ -104,22 +101,17 @@ impl<'a> SweepReport<'a> {
     pub fn scenario(&self) -> ScenarioIdentity {
         ScenarioIdentity {
             name: self.name.into(),
-            path: self.stable_path(),
+            path: paths::anywhere(Path::new(self.path)),
             protocol: self.protocol.into(),
             about: self.about.into(),
             overrides: self.overrides.to_vec(),
         }
     }
 
-    /// The path for result files, which stays the same on other machines and when the scenario is renamed.
-    fn stable_path(&self) -> String {
-        paths::anywhere(&path_under(Path::new(self.path), self.identifier))
-    }
-
     /// Returns a replay command that also works on other machines. The command assumes that the program is installed and
     /// that the scenario is at the same relative path.
     pub fn replay_anywhere(&self, seed: u64) -> String {
-        let path = self.stable_path();
+        let path = paths::anywhere(Path::new(self.path));
         CommandPrefix::installed().replay(&path, seed, self.overrides)
     }
 }

@@ -32,9 +32,8 @@ pub extern "C" fn room(bytes: usize) {
 #[unsafe(export_name = "sim_answer")]
 pub extern "C" fn answer() -> bool {
     let engines = sim_protocols::engines().into_iter().chain([sim_programs::engine()]);
-    let catalogue = Catalogue::from_iter(engines).with_scenarios(
-        BuiltInScenarios::new(sim_scenarios::FILES).with_renamed(sim_scenarios::RENAMED),
-    );
+    let catalogue =
+        Catalogue::from_iter(engines).with_scenarios(BuiltInScenarios::new(sim_scenarios::FILES));
     let page = site::page(&catalogue, &String::from_utf8_lossy(&BUFFER.take()));
     let is_page = page.is_ok();
     BUFFER.set(page.unwrap_or_else(String::into_bytes));

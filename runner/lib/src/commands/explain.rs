@@ -70,8 +70,7 @@ pub(super) fn explain(
     let scenario = prepare(run.text.clone())?;
     // `control` is a correct implementation to compare the failing run against. Use it only if it is the same code with
     // the bug disabled, because a different program would diverge from the failing run at the very first step.
-    let control =
-        control.scenario(&run.text, run.seed, run.renames).filter(|_| control.is_same_code());
+    let control = control.scenario(&run.text, run.seed).filter(|_| control.is_same_code());
     let control = control.map(prepare).transpose()?;
     let essential = failing::essential(deadline, &*scenario);
     let options = ExplainOptions {
@@ -112,7 +111,6 @@ pub(super) fn explain(
             shrunk_from: shrunk.is_some().then_some(original.seed),
             promise: origin::property_description(catalogue, &*scenario, run.property),
             flaw: run.flaw,
-            renames: run.renames,
             replay: &CommandPrefix::of_this_process().replay(
                 &path,
                 run.seed,

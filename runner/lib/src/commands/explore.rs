@@ -16,7 +16,6 @@ use sim_core::explore::{
     SearchResult, StopReason,
 };
 use sim_core::report::Reason;
-use sim_core::subject::Renames;
 
 use self::findings::ExplorationResults;
 use super::{cells, labelled, read, threads};
@@ -97,12 +96,7 @@ fn explore_one(
     let (verdict, code) = findings.verdict(&found);
     let notes = no_violation_hints(catalogue, source, &*scenario, &found.ending);
     out.print(settings::describe(source, order))?;
-    out.print(
-        statistics(&found, scenario.renames(), elapsed, jobs)
-            .into_iter()
-            .chain(notes)
-            .chain(verdict),
-    )?;
+    out.print(statistics(&found, elapsed, jobs).into_iter().chain(notes).chain(verdict))?;
     Ok(code)
 }
 
@@ -125,10 +119,7 @@ fn no_violation_hints(
     });
     let flaw = catalogue.flaw_of(scenario, &source.text);
     let flaw = flaw.filter(|_| scenario.expectations().violated.is_empty()).map(|flaw| {
-        format!(
-            "note: the flaw {} is switched on, but caused no violation",
-            scenario.renames().flaw(flaw.name)
-        )
+        format!("note: the flaw {} is switched on, but caused no violation", flaw.name)
     });
     timer.into_iter().chain(flaw).flat_map(|note| wrapped(&note, WIDTH)).collect()
 }
@@ -239,7 +230,6 @@ impl CounterexampleWriter<'_> {
             property,
             message: &violation.message,
             flaw,
-            renames: scenario.renames(),
             from: &paths::anywhere(&self.source.path),
             overrides: &self.source.overrides,
             origin: FailureOrigin::Search { steps },
@@ -277,12 +267,7 @@ impl CounterexampleWriter<'_> {
 }
 
 /// Formats the size and cost of the search.
-fn statistics(
-    found: &SearchResult,
-    renames: Renames,
-    elapsed: Duration,
-    jobs: usize,
-) -> Vec<String> {
+fn statistics(found: &SearchResult, elapsed: Duration, jobs: usize) -> Vec<String> {
     let stand_for = match found.namings {
         1 => String::new(),
         ways => format!(
@@ -294,7 +279,7 @@ fn statistics(
         format!("states      {}{stand_for}", grouped(found.states)),
         format!("steps       {}, maximum depth {}", grouped(found.transitions), found.depth),
     ];
-    let reached: Vec<&str> = found.points.iter().map(|point| renames.point(point)).collect();
+    let reached: Vec<&str> = found.points.iter().copied().collect();
     if !reached.is_empty() {
         lines.extend(labelled("coverage", &format!("points reached: {}", reached.join(", "))));
     }

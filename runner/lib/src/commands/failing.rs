@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
-use sim_core::subject::{Flaw, Renames};
+use sim_core::subject::Flaw;
 
 use super::{INCONCLUSIVE, prepare, seed_or_only, stored_plan};
 use crate::commands::args;
@@ -43,8 +43,6 @@ pub(super) struct FailingRun {
     drawn_sizes: Option<Vec<u32>>,
     /// The deliberate bug that the scenario switches on, if any.
     pub(super) flaw: Option<&'static Flaw>,
-    /// The current names of the property and the flaw.
-    pub(super) renames: Renames,
     pub(super) runs_programs: bool,
 }
 
@@ -168,8 +166,7 @@ pub(super) fn report_none(
 impl FailingRun {
     /// Prints the seed and the violation to standard error, so that the user need not wait for the search to see them.
     pub(super) fn announce(&self, color: ColorMode) {
-        let (property, message) =
-            (self.renames.property(self.property), self.message.lines().next());
+        let (property, message) = (self.property, self.message.lines().next());
         let text =
             format!("seed {} violated {property}: {}", self.seed, message.unwrap_or_default());
         print_error(color, &wrapped(&text, WIDTH).join("\n"));
@@ -298,7 +295,6 @@ impl FailingRun {
             has_drawn_faults: source.has_swarm(),
             drawn_sizes: drawn_sizes(catalogue, &source),
             flaw: catalogue.flaw_of(scenario, &text),
-            renames: scenario.renames(),
             runs_programs: scenario.runs_programs(),
             source,
             text,

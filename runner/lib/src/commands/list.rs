@@ -13,7 +13,7 @@ use anyhow::bail;
 use sim_core::Duration;
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::check::builtin;
-use sim_core::subject::CoveragePoint;
+use sim_core::subject::{CoveragePoint, Flaw};
 
 use crate::commands::args::{ListArgs, ListTopic};
 use sim_record::run::scenario::catalogue::{Catalogue, CatalogueEntry};
@@ -133,10 +133,7 @@ impl ListFormatter<'_> {
             ListTopic::Flaws => self.flaws(),
             ListTopic::Points => self.protocol_tables(|entry| {
                 let rows = |points: &[CoveragePoint]| {
-                    points
-                        .iter()
-                        .map(|point| [entry.renames().point(point.name), point.about])
-                        .collect::<Vec<_>>()
+                    points.iter().map(|point| [point.name, point.about]).collect::<Vec<_>>()
                 };
                 vec![(POINTS, rows(entry.points())), (SITES, rows(entry.sites()))]
             }),
@@ -175,9 +172,7 @@ impl ListFormatter<'_> {
             let own = entry.properties().into_iter().map(|(name, _, about)| [name, about]);
             let properties: Vec<_> = own.chain(ALWAYS).chain(EVENTUALLY).collect();
             for flaw in entry.flaws() {
-                let (name, breaks) =
-                    (entry.renames().flaw(flaw.name), entry.renames().property(flaw.breaks));
-                let scenario = self.catalogue.scenarios().current_name(flaw.scenario);
+                let Flaw { name, breaks, scenario, .. } = flaw;
                 let required = properties.iter().find(|[name, _]| *name == flaw.breaks);
                 let required = required
                     .map(|[_, about]| format!(", which requires that {}", first_sentence(about)))
@@ -208,8 +203,7 @@ impl ListFormatter<'_> {
             let properties = entry.properties();
             let of_tense = |tense: &str| {
                 let rows = properties.iter().filter(|property| property.1 == tense);
-                rows.map(|property| [entry.renames().property(property.0), property.2])
-                    .collect::<Vec<_>>()
+                rows.map(|property| [property.0, property.2]).collect::<Vec<_>>()
             };
             let unchecked =
                 entry.unchecked_replies().iter().map(|request| [request.name, request.about]);

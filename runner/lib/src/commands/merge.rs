@@ -312,7 +312,6 @@ fn describe_failures(
         if let Some(failure) = summary.shown(property).filter(|_| !summary.is_lesson(property)) {
             let runs = many(failures.count, "run");
             let replay = sim.replay(&scenario.path, failure.seed, &scenario.overrides);
-            let property = summary.renames().property(property);
             lines.push(format!("The other shards violate {property} in {runs}:\n  {replay}"));
         }
     }

@@ -200,7 +200,7 @@ fn save_results(
     let (source, scenario) = conclusion.scenario((source, sweep.scenario));
     let path = paths::shown(&source.path);
     let mut report = SweepReport::new(&path, source, scenario, conclusion);
-    if let Some(flaw) = flaw.filter(|(flaw, _)| flaw.scenario != source.name) {
+    if let Some(flaw) = flaw.filter(|flaw| flaw.scenario != source.name) {
         report.verdict.add_remarks(undetected_flaw_hint(flaw, conclusion));
     }
     let folder = ResultsFolder::new(&args.out, source);
@@ -233,11 +233,10 @@ fn save_results(
 /// If all runs passed even though a deliberate bug is enabled, returns a hint that names a scenario that does expose
 /// the bug.
 fn undetected_flaw_hint(
-    (flaw, scenario): (&Flaw, &str),
+    Flaw { name, scenario, .. }: &Flaw,
     Conclusion { verdict, summary, .. }: &Conclusion,
 ) -> Option<VerdictReason> {
     let is_hidden = verdict.kind() == VerdictKind::Passed && summary.broken_runs() == 0;
-    let name = summary.renames().flaw(flaw.name);
     is_hidden.then(|| {
         VerdictReasonKind::FlawNotExposed.with_text(format!(
             "the flaw {name} caused no violation here; the scenario {scenario} exposes it"

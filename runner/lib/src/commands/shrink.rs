@@ -123,7 +123,6 @@ pub(super) fn file_text(
         property: run.property,
         message,
         flaw: run.flaw.filter(|_| shrunk.has_flaw()),
-        renames: run.renames,
         from: &paths::anywhere(&run.source.path),
         overrides: &run.source.overrides,
         origin: FailureOrigin::Seed(run.seed),
@@ -148,8 +147,8 @@ pub(super) fn check(
         other => bail!(
             "the shrunk scenario {} violates {} instead of {}. This is a bug in sim",
             paths::shown(path),
-            other.map_or("nothing", |other| run.renames.property(other.property)),
-            run.renames.property(run.property)
+            other.map_or("nothing", |other| other.property),
+            run.property
         ),
     }
 }
@@ -228,7 +227,7 @@ fn summary(
     };
     lines.push(format!(
         "violates    {} at {}; {seeds}",
-        run.renames.property(run.property),
+        run.property,
         shrunk.outcome().violation().map_or_else(|| shrunk.outcome().ended, |it| it.time)
     ));
     if let Some((_, evidence)) = shrunk.outcome().violated()
@@ -264,14 +263,6 @@ fn summary(
     lines.push(format!("file        {file}"));
     if written.is_none() && shrunk.ending != StopReason::Interrupted {
         lines.push(String::from("            (there was no time to run the file once more)"));
-    }
-    if run.renames.property(run.property) != run.property
-        && file.contains(&format!("{}-", run.property))
-    {
-        lines.push(format!(
-            "            (paths keep the property's former name, `{}`)",
-            run.property
-        ));
     }
     lines.extend([String::from("to replay it:"), format!("  {replay}"), String::new()]);
     let (style, word, why) = match shrunk.ending {

@@ -11,7 +11,7 @@ fn recorded_keys(parent: &str) -> Option<&'static str> {
         "" => {
             "schema seeds verdict why warnings exit_code fingerprint simulated_ns properties \
              missing_evidence measured exercised schedule coverage failures undecided determinism \
-             display_names scenario"
+             scenario"
         }
         ".scenario" => "name path protocol overrides",
         ".properties" => "name tense verdict within_ns runs broken undecided times tally",

@@ -4,7 +4,6 @@ use std::fs;
 
 use serde_json::Value;
 use sim_core::engine::ProtocolMetadata;
-use sim_core::subject::NameKind;
 use sim_core::time::Duration;
 
 use super::common_steps::{self, scaled};
@@ -23,12 +22,7 @@ fn settings(facts: &ProtocolMetadata, schema: &Value) -> Vec<String> {
     let config = &part.expect("every protocol has a schema")["then"]["properties"]["config"];
     let mut steps = Vec::new();
     for (key, shape) in config["properties"].as_object().into_iter().flatten() {
-        // The schema has a renamed setting twice. The manual has its current name, and the step its identifier.
-        if facts.renames.setting(key) != key {
-            continue;
-        }
         let row = page.lines().find_map(|line| line.strip_prefix(&format!("| `{key}` ")));
-        let key = facts.renames.identifier(NameKind::Setting, key);
         let default = row.and_then(|row| row.split('|').nth(1)).unwrap_or_default();
         let default = default.trim_matches([' ', '`']);
         let is_per_node = row.is_some_and(|row| row.starts_with("(per node)"));

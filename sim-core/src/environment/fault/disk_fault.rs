@@ -64,8 +64,8 @@ impl DiskFault {
             Self::Fails => FaultCategory::DiskFails,
             Self::Full => FaultCategory::DiskFull,
             Self::Slow { .. } => FaultCategory::DiskSlow,
-            Self::Rots { .. } => FaultCategory::DiskRots,
-            Self::Forgets => FaultCategory::DiskForgets,
+            Self::Rots { .. } => FaultCategory::DiskCorruption,
+            Self::Forgets => FaultCategory::DiskWipe,
         }
     }
 

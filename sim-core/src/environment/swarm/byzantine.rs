@@ -78,7 +78,7 @@ impl SwarmSettings {
                     .saturating_add(draw.between(Duration::ZERO, self.chaos.since(Time::ZERO))),
                 _ => Time::ZERO,
             };
-            let kind = FaultKind::Corrupt {
+            let kind = FaultKind::Byzantine {
                 seats: vec![MachineId(node)],
                 lie: ByzantineAttack { how, towards },
             };

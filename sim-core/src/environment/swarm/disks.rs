@@ -119,7 +119,7 @@ impl SwarmSettings {
             }
         }
         let lasting =
-            [(SwarmFeature::DiskRots, &disks.rots), (SwarmFeature::DiskForgets, &disks.forgets)];
+            [(SwarmFeature::DiskCorruption, &disks.rots), (SwarmFeature::DiskWipe, &disks.forgets)];
         for (feature, data_loss) in lasting {
             if let Some(data_loss) = data_loss
                 && let Some(mut draw) = self.keeps(feature, keys)
@@ -144,7 +144,7 @@ impl SwarmSettings {
             }
             let seat = MachineId(u32_below(draw, world.nodes));
             let ails = match feature {
-                SwarmFeature::DiskRots => DiskFault::Rots {
+                SwarmFeature::DiskCorruption => DiskFault::Rots {
                     place: chance_between(draw, Probability::NEVER, Probability::ALWAYS),
                 },
                 _ => DiskFault::Forgets,
@@ -185,7 +185,7 @@ mod tests {
             at_most: AffectedNodeLimit::Any,
             mid_step: Probability::NEVER,
             aims: vec![OutageTarget::Any],
-            for_ever: Probability::from_percent(5),
+            permanent: Probability::from_percent(5),
         };
         let rots = Some(DataLossSettings { every, at_most: AffectedNodeLimit::Minority });
         let swarm = SwarmSettings {

@@ -23,7 +23,7 @@ use crate::values::time::{Duration, Time};
 ///     at_most: AffectedNodeLimit::One,
 ///     mid_step: Probability::NEVER,
 ///     aims: vec![OutageTarget::Any],
-///     for_ever: Probability::NEVER,
+///     permanent: Probability::NEVER,
 /// };
 /// # let chaos = Time::ZERO + secs(20);
 /// # let swarm = SwarmSettings { crash: Some(crashes), chaos, ..SwarmSettings::calm() };
@@ -46,7 +46,7 @@ pub struct OutageSettings {
     /// this list. If the list is empty, each outage affects a single random node.
     pub aims: Vec<OutageTarget>,
     /// The probability that an outage is permanent. At most a minority of the nodes fail permanently.
-    pub for_ever: Probability,
+    pub permanent: Probability,
 }
 
 /// Selects which nodes an outage affects.
@@ -197,7 +197,7 @@ impl SwarmSettings {
                     continue;
                 }
                 let most_gone = AffectedNodeLimit::Minority.of(nodes).min(bound);
-                let never = !outages.for_ever.is_never() && draw.chance(outages.for_ever);
+                let never = !outages.permanent.is_never() && draw.chance(outages.permanent);
                 let until = if never && gone < most_gone { None } else { Some(until) };
                 gone += usize::from(until.is_none());
                 back[seat.index()] = until.unwrap_or(Time::MAX);

@@ -64,7 +64,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if self.nodes[seat.index()].status == ProcessStatus::Left {
             return;
         }
-        self.state.counters.fault(FaultCategory::Corrupt);
+        self.state.counters.fault(FaultCategory::Byzantine);
         let node = self.state.world.identity(seat);
         self.mark_byzantine(node);
         match attack.how {

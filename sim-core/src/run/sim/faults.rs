@@ -84,7 +84,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             FaultKind::Resume { seats } => return self.each(kind, seats, &Self::resume),
             FaultKind::Leave { seats } => return self.each(kind, seats, &Self::leave),
-            FaultKind::Jump { seats, by_nanos } => {
+            FaultKind::ClockJump { seats, by_nanos } => {
                 for seat in seats {
                     self.nodes[seat.index()].clock.jump(*by_nanos);
                 }
@@ -106,7 +106,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             FaultKind::DiskStalls { seats } => {
                 return seats.iter().for_each(|&seat| self.begin_stall(number, seat));
             }
-            FaultKind::Corrupt { seats, lie } => {
+            FaultKind::Byzantine { seats, lie } => {
                 for &seat in seats {
                     self.begin_corruption(number, seat, lie);
                 }
@@ -164,7 +164,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                     self.end_stall(number, seat);
                 }
             }
-            FaultKind::Corrupt { seats, lie } => {
+            FaultKind::Byzantine { seats, lie } => {
                 for &seat in seats {
                     self.end_corruption(number, seat, lie);
                 }
@@ -174,7 +174,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             | FaultKind::Resume { .. }
             | FaultKind::Start { .. }
             | FaultKind::Leave { .. }
-            | FaultKind::Jump { .. }
+            | FaultKind::ClockJump { .. }
             // A stopped clock needs no action here, because its resume time was set when the fault began.
             | FaultKind::ClockStops { .. }
             | FaultKind::Heal => {}

@@ -135,7 +135,7 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
         disk_fault(2, DiskFault::Slow { fsync: ms(9).into() }),
         disk_fault(2, DiskFault::Rots { place: Probability::ALWAYS }),
         disk_fault(2, DiskFault::Forgets),
-        FaultKind::Jump { seats: vec![MachineId(2)], by_nanos: 5 },
+        FaultKind::ClockJump { seats: vec![MachineId(2)], by_nanos: 5 },
         FaultKind::ClockStops { seats: vec![MachineId(2)] },
         FaultKind::Partition { groups: vec![seats(&[0, 1]), seats(&[2])] },
         FaultKind::Cut { from: seats(&[2]), to: seats(&[0]) },
@@ -158,7 +158,7 @@ fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
     };
     for seed in 0..50 {
         let plan = with_fault(unreliable_world(), 30, 60, crash_mid_step(2));
-        let jump = FaultKind::Jump { seats: vec![MachineId(0)], by_nanos: 7 };
+        let jump = FaultKind::ClockJump { seats: vec![MachineId(0)], by_nanos: 7 };
         let mut behind_another = with_permanent(unreliable_world(), 10, jump);
         behind_another.faults.extend(plan.faults.clone());
         assert_eq!(crashes(seed, &plan).len(), 1);

@@ -37,7 +37,7 @@ fn an_unsynced_write_survives_a_kill_but_no_crash() {
     assert!(survives("{ kill: n0, at: 10ms }, { restart: n0, at: 20ms }"));
     assert!(survives("{ kill: it, when: { step: start, times: 1 }, lasting: 10ms }"));
     assert!(!survives("{ crash: n0, at: 10ms, until: 20ms }"));
-    let crash = "{ crash: n0, at: 15ms, until: 16ms, regardless: true }";
+    let crash = "{ crash: n0, at: 15ms, until: 16ms, allow_overlap: true }";
     assert!(!survives(&format!("{{ kill: n0, at: 10ms, until: 20ms }}, {crash}")));
 }
 

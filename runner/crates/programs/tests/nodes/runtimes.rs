@@ -49,7 +49,7 @@ fn scenario(runtime: &str, seeds: &str) -> String {
         "config: {{ runtime: {runtime} }}
 network: {{ latency: 1ms..10ms }}
 disk: {{ fsync: 1ms..5ms }}
-swarm: {{ keep_each: 100%, faults: {{ crash: {{ every: 100ms..300ms, lasting: 1ms..20ms, at_most: any }} }} }}
+swarm: {{ enable_chance: 100%, faults: {{ crash: {{ every: 100ms..300ms, lasting: 1ms..20ms, at_most: any }} }} }}
 run: {{ chaos: 1s, calm: 100ms, seeds: {seeds} }}
 expect: {{ always: [no_panic] }}"
     )

@@ -97,7 +97,7 @@ fn a_killed_server_refuses_connections_unless_its_power_is_cut() {
 #[ignore = "needs ptrace and cc"]
 fn the_installed_files_survive_a_crash_at_the_start_and_other_faults_apply() {
     let plan = "faults=[{ crash: n0, at: 1ns, until: 1ms }, { partition: n0 | n1, at: 900ms, until: 1500ms }, \
-                { pause: n0, at: 2900ms, until: 3100ms }, { jump: n0, by: -1s, at: 4s }, \
+                { pause: n0, at: 2900ms, until: 3100ms }, { clock_jump: n0, by: -1s, at: 4s }, \
                 { disk_slow: it, fsync: 50ms, when: { reached: ready, times: 1 }, lasting: 1s }]";
     let summary = passes(&[plan]);
     assert_eq!(faults(&summary), 10);

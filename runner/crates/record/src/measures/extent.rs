@@ -15,7 +15,6 @@ pub struct Extent {
     pub(crate) runs: u64,
     longest_run_ns: u64,
     longest_fault_ns: u64,
-    /// The shards of earlier releases lack this.
     #[serde(default)]
     longest_slowdown_ns: u64,
     /// Whether a timer fired, for each kind that was set. The timers of a service are named by their positions.

@@ -107,13 +107,10 @@ pub(crate) fn effect(environment: &EnvironmentWithNames, effect: &Effect<'_>) ->
             let (op, text) = (format!("=> {request}"), format!("redirect to {whom}"));
             TraceLine::new(op, text, LineKind::Client, LineStyle::Warning).about(*request)
         }
-        Effect::Reached { point } => TraceLine::new(
-            "reached",
-            environment.renames.point(point),
-            LineKind::Reached,
-            LineStyle::Milestone,
-        )
-        .with_topic(LineTopic::Point(point)),
+        Effect::Reached { point } => {
+            TraceLine::new("reached", *point, LineKind::Reached, LineStyle::Milestone)
+                .with_topic(LineTopic::Point(point))
+        }
         Effect::Halt => {
             TraceLine::new("halt", "the node cannot continue", LineKind::Note, LineStyle::Fault)
         }
@@ -216,7 +213,7 @@ fn settings(environment: &EnvironmentWithNames, kind: &FaultKind) -> String {
             "silently dropped".into()
         }
         FaultKind::Crash { mid_step: true, .. } => " during its next step".into(),
-        FaultKind::Jump { by_nanos, .. } => {
+        FaultKind::ClockJump { by_nanos, .. } => {
             let far = length(Duration::from_nanos(by_nanos.unsigned_abs()));
             format!("{far} {}", if *by_nanos < 0 { "back" } else { "ahead" })
         }
@@ -226,7 +223,7 @@ fn settings(environment: &EnvironmentWithNames, kind: &FaultKind) -> String {
             Probability::ALWAYS => "the newest".into(),
             _ => "a".into(),
         },
-        FaultKind::Corrupt { lie, .. } => behaviour(environment, lie),
+        FaultKind::Byzantine { lie, .. } => behaviour(environment, lie),
         _ => String::new(),
     }
 }

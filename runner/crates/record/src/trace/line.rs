@@ -73,7 +73,7 @@ pub(crate) enum LineTopic {
     Deviation,
     /// A record is written to disk.
     Write,
-    /// The coverage point with this identifier is reached.
+    /// The coverage point with this name is reached.
     Point(&'static str),
     /// An operation completes with a reply. The last `latency_bytes` bytes of the text say how long it took.
     Reply {

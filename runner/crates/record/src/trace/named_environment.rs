@@ -5,7 +5,6 @@ use std::fmt;
 
 use sim_core::events::ProcessView;
 use sim_core::id::{ClientId, NodeId, NodeSet};
-use sim_core::subject::Renames;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_core::{MachineId, Time};
 
@@ -18,23 +17,17 @@ pub(crate) struct EnvironmentWithNames {
     pub(crate) world: EnvironmentSettings,
     /// The operators' actions.
     pub(crate) actions: Vec<PlannedAction>,
-    /// The current names of coverage points and properties.
-    pub(crate) renames: Renames,
     /// Whether long values are printed in full rather than abbreviated.
     in_full: bool,
 }
 
 impl EnvironmentWithNames {
     pub(crate) fn new(names: NodeNames, world: EnvironmentSettings) -> Self {
-        Self { names, world, actions: Vec::new(), renames: Renames::NONE, in_full: false }
+        Self { names, world, actions: Vec::new(), in_full: false }
     }
 
     pub(crate) fn with_actions(self, actions: Vec<PlannedAction>) -> Self {
         Self { actions, ..self }
-    }
-
-    pub(crate) fn with_renames(self, renames: Renames) -> Self {
-        Self { renames, ..self }
     }
 
     /// Combines the environment generated for a seed with the scenario's node names. If there are more nodes than

@@ -40,7 +40,7 @@ pub(crate) struct TextTrace<'a> {
     pub(crate) messages: &'static [&'static str],
     /// The properties that the scenario expects to be violated.
     pub(crate) expected_violations: &'a [&'static str],
-    /// The identifier and description of each coverage point that the scenario expects.
+    /// The name and description of each coverage point that the scenario expects.
     pub(crate) expected_points: BTreeMap<&'static str, &'static str>,
     /// The IDs of the scripted clients, whose operations are included in summaries.
     pub(crate) scripted: Range<u32>,

@@ -5,7 +5,6 @@
 //! are reported with the verdict. If a command fails to check a property, the verdict is therefore inconclusive rather
 //! than an accidental pass.
 
-use sim_core::subject::Renames;
 use sim_text::words::{grouped, listed};
 
 use crate::verdict::VerdictReasonKind::{EndedEarly, NothingToCheck, OutsideSearch, TooFewSeeds};
@@ -57,8 +56,6 @@ pub struct Checklist {
     /// Limitations of what was tested. They do not affect the verdict, but must be reported alongside a passing
     /// verdict.
     gaps: Vec<VerdictReason>,
-    /// The names under which the verdict shows the items.
-    renames: Renames,
 }
 
 impl Checklist {
@@ -68,7 +65,6 @@ impl Checklist {
             items: requested.into_iter().map(|item| (item, None)).collect(),
             doubts: Vec::new(),
             gaps: Vec::new(),
-            renames: Renames::NONE,
         }
     }
 
@@ -118,11 +114,6 @@ impl Checklist {
             .map(|((_, name), why)| (name, why.text))
     }
 
-    /// Shows the items under their current names.
-    pub(crate) fn with_renames(self, renames: Renames) -> Self {
-        Self { renames, ..self }
-    }
-
     /// Computes the overall verdict. It is left to the caller to describe what held or was violated.
     #[must_use]
     pub fn conclusion(&self) -> Verdict {
@@ -159,7 +150,7 @@ impl Checklist {
     fn unchecked(&self) -> impl Iterator<Item = (ChecklistItem, VerdictReason)> {
         self.items.iter().filter_map(|(item, status)| match status {
             None => {
-                let name = self.renames.expectation(item.1);
+                let name = item.1;
                 Some((*item, NothingToCheck.with_text(format!("{name} was never checked"))))
             }
             Some(CheckStatus::NotChecked(why)) => Some((*item, why.clone())),
@@ -172,7 +163,6 @@ impl Checklist {
         let mut groups: Vec<(ExemptionReason, Vec<&str>)> = Vec::new();
         for ((_, name), status) in &self.items {
             let Some(CheckStatus::Exempt(exemption)) = status else { continue };
-            let name = self.renames.expectation(name);
             match groups.iter_mut().find(|(known, _)| known == exemption) {
                 Some((_, names)) => names.push(name),
                 None => groups.push((*exemption, vec![name])),

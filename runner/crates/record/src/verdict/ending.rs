@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 use sim_core::Time;
 use sim_core::check::builtin;
 use sim_core::report::{PropertyResult, Reason};
-use sim_scenario::spelling::KEYS;
 use sim_text::durations::length;
 use sim_text::words::{grouped, listed, many};
 
@@ -87,7 +86,7 @@ fn describe_lasting_fault(lasting: &LastingFault) -> String {
         count => format!(" without {}", many(count as u64, "node")),
     };
     let cause = fault.map(|(kind, at)| {
-        format!(" after the `{}` at {}", KEYS.setting(kind.name()), length(at.since(Time::ZERO)))
+        format!(" after the `{}` at {}", kind.name(), length(at.since(Time::ZERO)))
     });
     let declaration = match needs {
         Needs::Undeclared => "nothing declares which nodes are enough".into(),
@@ -152,7 +151,6 @@ impl SweepSummary {
         &self,
         property: &str,
     ) -> impl Iterator<Item = (u64, VerdictReason)> {
-        let name = self.renames().property(property);
         self.unchecked.of(property).iter().filter_map(move |group| {
             let what = match group.kind {
                 VerdictReasonKind::Stuck => "was stuck",
@@ -161,7 +159,7 @@ impl SweepSummary {
             };
             let (seed, runs, all) = (group.seed?, grouped(group.runs), many(self.ran, "run"));
             let text = format!(
-                "the system {what} in {runs} of {all}, first on seed {seed} ({name}): {}",
+                "the system {what} in {runs} of {all}, first on seed {seed} ({property}): {}",
                 group.text
             );
             Some((seed, group.kind.with_text(text)))

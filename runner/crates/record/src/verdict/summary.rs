@@ -21,7 +21,6 @@ use sim_core::counters::RunCounters;
 use sim_core::fault::FaultCategory;
 use sim_core::hash::Fingerprint;
 use sim_core::report::{Warning, WarningKind};
-use sim_core::subject::Renames;
 use sim_core::time::Duration;
 
 use self::over_time::{RunTimeSeries, TimeSeries};
@@ -128,8 +127,6 @@ pub(crate) struct VerdictContext {
     pub(crate) exemptions: Vec<String>,
     /// The quantity whose value for a sweep is the maximum over its runs.
     pub(crate) maximised: Option<&'static str>,
-    /// The current names of the protocol's identifiers.
-    pub(crate) renames: Renames,
     /// The names of the nodes.
     pub(crate) nodes: BTreeSet<String>,
 }
@@ -190,6 +187,8 @@ pub struct SweepSummary {
     pub(crate) met_faults: Vec<bool>,
     /// The number of runs from shards before schema 4, which had no ending and lack the three tallies above.
     pub(crate) runs_without_ending: u64,
+    /// The kinds of faults that a shard has included in the count of another kind.
+    pub(crate) uncounted_faults: BTreeSet<String>,
     /// If another build ran the seeds, the failures that this build has repeated, by seed.
     repeated_failures: Option<BTreeMap<u64, Failure>>,
     /// For each property in `undecided`, the kind of reason that its lowest seed gave.
@@ -356,6 +355,7 @@ impl SweepSummary {
             endings: EndingTally::default(),
             met_faults: Vec::new(),
             runs_without_ending: 0,
+            uncounted_faults: BTreeSet::new(),
             repeated_failures: None,
             undecided_kinds: BTreeMap::new(),
             failed_control_run: None,

@@ -4,8 +4,6 @@
 use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::fault::FaultCategory;
-use sim_core::subject::Renames;
-use sim_scenario::spelling::KEYS;
 
 use crate::measures::estimate::Estimate;
 use crate::verdict::VerdictReasonKind::{
@@ -71,12 +69,6 @@ impl SweepSummary {
         limits.find(|(name, _)| *name == property).map(|(_, limit)| *limit)
     }
 
-    /// The current names of the protocol's identifiers.
-    #[must_use]
-    pub const fn renames(&self) -> Renames {
-        self.conditions.renames
-    }
-
     /// Returns a checklist of all the checks that the scenario asks for, with no results filled in.
     #[doc(hidden)]
     pub fn requested(&self) -> Checklist {
@@ -94,7 +86,7 @@ impl SweepSummary {
             .chain(expect.often.iter().map(|(name, _)| (ExpectationKind::Often, *name)))
             .chain(expect.violated.iter().map(|name| (ExpectationKind::Violated, *name)))
             .chain(self.expected().map(|(expected, _)| (ExpectationKind::Measured, expected.name)));
-        let mut checklist = Checklist::new(items).with_renames(self.renames());
+        let mut checklist = Checklist::new(items);
         for property in &self.conditions.inapplicable {
             checklist.record(
                 (ExpectationKind::Always, property),
@@ -123,11 +115,7 @@ impl SweepSummary {
                 .with_text(format!("no run applied {} of the schedule", many(idle, "decision")))]),
             _ => checklist.doubt(self.idle().map(|text| NotApplied.with_text(text))),
         }
-        checklist.doubt(
-            self.estimates
-                .iter()
-                .filter_map(|estimate| contradicted_prediction(estimate, self.renames())),
-        );
+        checklist.doubt(self.estimates.iter().filter_map(contradicted_prediction));
         if self.conditions.is_schedule_optional && self.broken_runs() == 0 {
             checklist.qualify(self.untriggered_traps());
         } else if !self.judges_sometimes() && self.broken_runs() == 0 {
@@ -166,21 +154,21 @@ impl SweepSummary {
     }
 
     pub(crate) fn why_unmet(&self, (kind, property): ChecklistItem) -> VerdictReason {
-        let name = self.renames().expectation(property);
         match kind {
             ExpectationKind::Violated => ViolationMissing
-                .with_text(format!("expected a violation of {name}, but found none")),
+                .with_text(format!("expected a violation of {property}, but found none")),
             ExpectationKind::Often => PointMissed.with_text(format!(
-                "`often` point {name} needs {}, but was reached in {} of {}",
+                "`often` point {property} needs {}, but was reached in {} of {}",
                 self.least(property),
                 grouped(self.reached.get(property).map_or(0, |hits| hits.seeds)),
                 grouped(self.ran)
             )),
             ExpectationKind::Measured => {
                 let (values, is) = self.compared(property);
-                OutOfRange.with_text(format!("{name} is {is}, but the scenario expects {values}"))
+                OutOfRange
+                    .with_text(format!("{property} is {is}, but the scenario expects {values}"))
             }
-            _ => PointMissed.with_text(format!("`sometimes` point {name} was never reached")),
+            _ => PointMissed.with_text(format!("`sometimes` point {property} was never reached")),
         }
     }
 
@@ -234,9 +222,9 @@ impl SweepSummary {
         }
         let first = self.undecided.get(property).and_then(|found| found.lowest.first());
         let first = first.map(|(seed, why)| format!("; seed {seed}: {why}")).unwrap_or_default();
-        let (name, runs) = (self.renames().property(property), many(runs, "run"));
+        let runs = many(runs, "run");
         self.undecided_kind(property)
-            .with_text(format!("{name} could not be decided in {runs}{first}"))
+            .with_text(format!("{property} could not be decided in {runs}{first}"))
     }
 
     /// The field `undecided` is public, so it can have entries whose kind is not known.
@@ -248,13 +236,12 @@ impl SweepSummary {
     /// acceptable, and otherwise `NotChecked` with the reason.
     pub(crate) fn unchecked_status(&self, item @ (kind, property): ChecklistItem) -> CheckStatus {
         let enough = self.expectations.enough_seeds;
-        let name = self.renames().expectation(property);
         if let Some(point) =
             sim_scenario::required_point(self.expectations.words.protocol, property)
             && !self.reached.contains_key(point)
         {
             return CheckStatus::NotChecked(NothingToCheck.with_text(format!(
-                "{name} was never checked, because no run reached the coverage point `{point}`"
+                "{property} was never checked, because no run reached the coverage point `{point}`"
             )));
         }
         let is_of_ending = ending::PROPERTIES.contains(&property);
@@ -266,7 +253,8 @@ impl SweepSummary {
             // If many runs requested a change and none began, the system may be ignoring the requests.
             return match self.conditions.tests_administration && self.ran >= SEEDS_FOR_LIVENESS {
                 true => CheckStatus::NotChecked(
-                    NothingToCheck.with_text(format!("{name} was never checked, because {why}")),
+                    NothingToCheck
+                        .with_text(format!("{property} was never checked, because {why}")),
                 ),
                 false => CheckStatus::Exempt(ExemptionReason::NoOccasion),
             };
@@ -274,13 +262,13 @@ impl SweepSummary {
         let lacks_ending = is_of_ending && no_occasion.is_none();
         CheckStatus::NotChecked(match kind {
             ExpectationKind::Sometimes if self.has_only_failed_attempts(property) => {
-                NoProgress.with_text(format!("`{name}` was not tested"))
+                NoProgress.with_text(format!("`{property}` was not tested"))
             }
             ExpectationKind::Sometimes | ExpectationKind::Often => {
                 return CheckStatus::Exempt(ExemptionReason::FewerSeedsThan(enough));
             }
             ExpectationKind::Measured if self.compared(property).1.is_empty() => {
-                NothingToCheck.with_text(format!("{name} was never measured"))
+                NothingToCheck.with_text(format!("{property} was never measured"))
             }
             ExpectationKind::Measured => TooFewSeeds.with_text(format!(
                 "{}; run {} seeds to find out whether that is due to chance",
@@ -291,7 +279,7 @@ impl SweepSummary {
                 && (kind == ExpectationKind::Eventually || property == builtin::SCRIPT)
                 && self.broken_runs() < self.ran =>
             {
-                EndedEarly.with_text(format!("{name} was never fully checked, because `run.until` ended the runs first"))
+                EndedEarly.with_text(format!("{property} was never fully checked, because `run.until` ended the runs first"))
             }
             _ if (kind == ExpectationKind::Eventually || lacks_ending)
                     && self.conditions.samples_liveness
@@ -299,7 +287,7 @@ impl SweepSummary {
                     && self.broken_runs() < self.ran =>
             {
                 let why = self.why_liveness_was_not_sampled();
-                LivenessNotSampled.with_text(format!("{name} was never checked: {why}"))
+                LivenessNotSampled.with_text(format!("{property} was never checked: {why}"))
             }
             ExpectationKind::Eventually if self.broken_runs() < self.ran => {
                 let within = self.time_limit(property).unwrap_or(Duration::ZERO);
@@ -309,20 +297,20 @@ impl SweepSummary {
                 } else {
                     "; extend the run"
                 };
-                EndedEarly.with_text(format!("{name} was never checked: {why}{remedy}"))
+                EndedEarly.with_text(format!("{property} was never checked: {why}{remedy}"))
             }
             _ if self.conditions.inapplicable.contains(&property) => {
                 return CheckStatus::Exempt(ExemptionReason::NoRequests);
             }
             _ if self.broken_runs() < self.ran => match no_occasion {
-                Some(why) => NothingToCheck.with_text(format!("{name} was never checked, because {why}")),
+                Some(why) => NothingToCheck.with_text(format!("{property} was never checked, because {why}")),
                 None if lacks_ending => {
-                    EndedEarly.with_text(format!("{name} was never checked, because no run had an ending that checks it"))
+                    EndedEarly.with_text(format!("{property} was never checked, because no run had an ending that checks it"))
                 }
                 None if self.latencies.count() == 0 => {
-                    NoProgress.with_text(format!("{name} was never checked, because no request was answered"))
+                    NoProgress.with_text(format!("{property} was never checked, because no request was answered"))
                 }
-                None => NothingToCheck.with_text(format!("{name} was never checked")),
+                None => NothingToCheck.with_text(format!("{property} was never checked")),
             },
             // This is the implicit check of the script's expected replies. Allow it to be skipped, because a violation
             // that the scenario expects may end every run before the script finishes.
@@ -330,7 +318,7 @@ impl SweepSummary {
                 return CheckStatus::Exempt(ExemptionReason::CutShort);
             }
             _ => EndedEarly.with_text(format!(
-                "{name} was never fully checked: every run ended with another violation; check it in \
+                "{property} was never fully checked: every run ended with another violation; check it in \
                  a scenario that does not have that violation"
             )),
         })
@@ -375,7 +363,10 @@ impl SweepSummary {
         if self.expectations.has_clients && self.latencies.count() == 0 {
             reasons.push(NoProgress.with_text("no request was answered"));
         }
-        let took_place = |family: &&FaultCategory| self.totals.faults[**family as usize] > 0;
+        let took_place = |family: &&FaultCategory| {
+            self.totals.faults[**family as usize] > 0
+                || self.uncounted_faults.contains(family.name())
+        };
         let planned = &self.expectations.planned;
         if !planned.is_empty() && !planned.iter().any(|family| took_place(&family)) {
             reasons.push(NotApplied.with_text("no fault was injected"));
@@ -384,11 +375,9 @@ impl SweepSummary {
                 self.conditions.scheduled.contains(family) && !took_place(&family)
             };
             let missing = FaultCategory::ALL.into_iter().filter(is_missing);
-            reasons.extend(missing.map(|name| {
-                NotApplied.with_text(format!(
-                    "the scenario's {} fault was never injected",
-                    KEYS.setting(name.name())
-                ))
+            reasons.extend(missing.map(|family| {
+                NotApplied
+                    .with_text(format!("the scenario's {} fault was never injected", family.name()))
             }));
         }
         if !self.conditions.is_schedule_optional {
@@ -408,11 +397,11 @@ impl SweepSummary {
 }
 
 /// Returns a message if a measured value contradicts its theoretical prediction.
-fn contradicted_prediction(estimate: &Estimate, renames: Renames) -> Option<VerdictReason> {
+fn contradicted_prediction(estimate: &Estimate) -> Option<VerdictReason> {
     let deviation = estimate.contradiction()?;
     let (_, source) = estimate.measure.law?;
     let side = if deviation < 0.0 { "below" } else { "above" };
-    let (name, far) = (renames.point(estimate.measure.name), deviation.abs());
+    let (name, far) = (estimate.measure.name, deviation.abs());
     Some(PredictionContradicted.with_text(format!(
         "{name} is {far:.1}σ {side} the value predicted by {source}: the runs may be too short for an \
          asymptotic result, or the scenario may not meet its assumptions"

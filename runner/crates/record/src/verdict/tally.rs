@@ -84,7 +84,7 @@ fn describe_violation(summary: &SweepSummary, property: &str, verb: &str) -> Str
     let tally =
         rows.iter().filter(|row| row.property == property).find_map(|row| Tally::of(row, summary));
     let tally = tally.expect("every violated property has a result");
-    format!("{} was {}", summary.renames().property(property), tally.phrases_with(verb).join(", "))
+    format!("{property} was {}", tally.phrases_with(verb).join(", "))
 }
 
 /// Describes either the violations that the scenario expects or all others, with a `verb` such as "violated". Returns
@@ -100,8 +100,7 @@ pub fn describe_violations(
         [] => None,
         [(property, _)] => Some(describe_violation(summary, property, verb)),
         _ => {
-            let names: Vec<_> =
-                failed.iter().map(|(name, _)| summary.renames().property(name)).collect();
+            let names: Vec<_> = failed.iter().map(|(name, _)| *name).collect();
             let count = grouped(failed.iter().map(|(_, failures)| failures.count).sum());
             let runs = many(summary.ran, "run");
             Some(format!("{} were {verb} in a total of {count} of {runs}", listed(&names)))

@@ -198,8 +198,7 @@ impl SweepSummary {
         }
         let first = self.unchecked.first_without_violation(property);
         CheckStatus::NotChecked(NotCheckedUnderFaults.with_text(format!(
-            "{} was checked in no run with a fault; leave more time and requests after the faults, or run more seeds{}",
-            self.renames().property(property),
+            "{property} was checked in no run with a fault; leave more time and requests after the faults, or run more seeds{}",
             first.map(|group| format!(" ({})", group.describe())).unwrap_or_default(),
         )))
     }
@@ -207,10 +206,9 @@ impl SweepSummary {
     /// Returns a remark if a property passes although no run with a fault checked it.
     pub(super) fn remark_on_faulty_runs(&self, property: &str) -> Option<VerdictReason> {
         let why = self.excuse_for_faulty_runs(property)?;
-        let name = self.renames().property(property);
         self.held_only_without_faults(property).then(|| {
             NotCheckedUnderFaults
-                .with_text(format!("{name} was checked in no run with a fault, because {why}"))
+                .with_text(format!("{property} was checked in no run with a fault, because {why}"))
         })
     }
 

@@ -2,7 +2,6 @@
 
 use std::ops::Range;
 
-use sim_core::subject::Renames;
 use sim_core::time::{Duration, Time};
 use sim_core::units::PartsPerMillion;
 use sim_yaml::Node;
@@ -27,8 +26,6 @@ pub(super) struct Diagnostics<'a> {
     /// adding a field to the public [`ProtocolVocabulary`](crate::vocabulary::ProtocolVocabulary) would be a breaking
     /// change.
     pub(super) embedded_messages: &'a [String],
-    /// The current names of the protocol's identifiers.
-    pub(super) renames: Renames,
 }
 
 /// A substring of a YAML scalar, along with its position in the scenario file.
@@ -51,7 +48,6 @@ impl<'a> Diagnostics<'a> {
             warnings: Vec::new(),
             chaos: None,
             embedded_messages: &[],
-            renames: Renames::NONE,
         }
     }
 
@@ -93,21 +89,6 @@ impl<'a> Diagnostics<'a> {
         starts.into_iter().any(|span| bytes.contains(&span.start))
     }
 
-    /// Returns the name of a key as the user wrote it before the value at `value`, or else its current name.
-    pub(super) fn written_key<'k>(
-        &self,
-        renames: Renames,
-        identifier: &'k str,
-        value: &Range<usize>,
-    ) -> &'k str {
-        let before = self.text.get(..value.start).unwrap_or_default();
-        let mut words = before.rsplit(|c: char| !c.is_alphanumeric() && c != '_');
-        if words.find(|word| !word.is_empty()) == Some(identifier) {
-            return identifier;
-        }
-        renames.setting(identifier)
-    }
-
     /// Records that a part of the scenario is missing.
     pub(super) fn missing(&mut self, what: &str, suggestion: impl Into<SuggestedFix>) {
         self.problems.push(ScenarioDiagnostic::new(what).help(suggestion));
@@ -138,7 +119,6 @@ impl<'a> Diagnostics<'a> {
         for name in section(list).map_or(&[][..], |list| &list.0) {
             let Some(known) = find(self, name) else { continue };
             if found.contains(&known) {
-                let known = self.renames.expectation(known);
                 self.error(&name.span, format!("`{known}` is listed twice"), cut());
             } else {
                 found.push(known);

@@ -1,7 +1,6 @@
 //! Lists the checks that a scenario switches off, so that every report can name them.
 
 use sim_core::engine::{PropertyKind, ProtocolMetadata};
-use sim_core::subject::Renames;
 use sim_yaml::{Node, Value};
 
 use super::diagnostics::{given, section};
@@ -12,7 +11,7 @@ use crate::read::schema::ScenarioDocument;
 use crate::rules::RunRules;
 
 /// Returns the settings of the `written` scenario that switch off a check, as the user would look for them.
-pub(super) fn checks(written: &Node, document: &ScenarioDocument, renames: Renames) -> Vec<String> {
+pub(super) fn checks(written: &Node, document: &ScenarioDocument) -> Vec<String> {
     let ending = section(&document.run).and_then(|run| section(&run.ending));
     let rules = section(&document.rules);
     let is_optional = |key| at(written, &["expect", key]).and_then(Node::text) == Some("optional");
@@ -37,11 +36,10 @@ pub(super) fn checks(written: &Node, document: &ScenarioDocument, renames: Renam
     ];
     let settings = settings.into_iter().filter(|(_, is_set)| *is_set).map(|(name, _)| name);
     let excluded = listed_properties(document).filter_map(|entry| entry.strip_prefix("not "));
-    let excluded = excluded.map(|name| format!("not {}", renames.property(name)));
+    let excluded = excluded.map(|name| format!("not {name}"));
     let removed = limits.into_iter().flat_map(Node::entries);
     let removed = removed.filter(|(_, limit)| limit.value == Value::Null);
-    let removed =
-        removed.filter_map(|(name, _)| Some(format!("{}: ~", renames.property(name.text()?))));
+    let removed = removed.filter_map(|(name, _)| Some(format!("{}: ~", name.text()?)));
     settings.map(String::from).chain(excluded).chain(removed).collect()
 }
 

@@ -28,8 +28,7 @@ pub(crate) fn errors(
             _ => true,
         };
         if let Some(removed) = removed_by(tree, path).filter(|_| has_defaults) {
-            // The tree has identifiers in place of renamed keys.
-            let name = &text.as_str()[key.span.clone()];
+            let name = key.text().unwrap_or_default();
             let removed = match removed {
                 Removed::Inherited => "the settings that it inherits".into(),
                 Removed::Defaults => format!("defaults of {requester}"),

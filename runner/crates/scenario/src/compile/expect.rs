@@ -3,7 +3,6 @@
 use sim_core::chance::Probability;
 use sim_core::check::builtin;
 use sim_core::id::NodeId;
-use sim_core::subject::Renames;
 use sim_core::time::{Duration, Time};
 
 use super::diagnostics::{Diagnostics, section};
@@ -269,15 +268,14 @@ fn violated(
     let violated = names(diagnostics, vocabulary, list, "violated", &all.collect::<Vec<_>>());
     let entries = section(list).map_or(&[][..], |list| &list.0);
     for (name, text) in entries.iter().filter_map(|name| Some((name, name.value.as_deref()?))) {
-        let shown = diagnostics.renames.property(text);
         if expect.always.contains(&text) {
-            let what = format!("`{shown}` cannot be listed under both `always` and `violated`");
+            let what = format!("`{text}` cannot be listed under both `always` and `violated`");
             diagnostics.error(&name.span, what, cut().or("remove it from `always`"));
         }
         let timed = expect.eventually.iter().any(|(goal, _)| *goal == text);
         if vocabulary.eventually.contains(&text) && !timed {
-            let what = format!("missing time limit for liveness property `{shown}`");
-            diagnostics.error(&name.span, what, set_at(["expect", "eventually", shown], "2s"));
+            let what = format!("missing time limit for liveness property `{text}`");
+            diagnostics.error(&name.span, what, set_at(["expect", "eventually", text], "2s"));
         }
     }
     violated
@@ -338,7 +336,6 @@ fn invariants(
             continue;
         }
         let Some(left_out) = text.strip_prefix("not ") else {
-            let text = diagnostics.renames.property(text);
             let help = cut().or(write(format!("not {text}")));
             diagnostics.error(&name.span, format!("`{text}` is already included in `all`"), help);
             continue;
@@ -396,16 +393,13 @@ fn find(
     if found.is_some() {
         return found;
     }
-    let renames = diagnostics.renames;
-    let text = renames.expectation(text);
-    if let Some((sort, there)) = elsewhere(vocabulary, renames, text) {
+    if let Some((sort, there)) = elsewhere(vocabulary, text) {
         let what = format!("`{text}` cannot be listed under `{key}`");
         let help = format!("it is {sort}: {there}");
         return diagnostics.reject(&name.span, what, there.and(cut()).in_words(help));
     }
     let all_of_them = (key == "always").then_some(ALL);
-    let allowed =
-        || all_of_them.into_iter().chain(allowed.iter().map(|name| renames.expectation(name)));
+    let allowed = || all_of_them.into_iter().chain(allowed.iter().copied());
     let here = format!("`{key}` accepts {}", suggest::list(allowed(), "and"));
     let help = match suggest::closest(text, allowed()) {
         Some(meant) => write(meant).in_words(format!("did you mean `{meant}`? {here}")),
@@ -416,15 +410,11 @@ fn find(
 
 /// Diagnoses a name that is listed under the wrong key of `expect`. Returns what kind of thing it names, such as an
 /// invariant, and a fix that lists it under the right key.
-fn elsewhere(
-    vocabulary: &ProtocolVocabulary,
-    renames: Renames,
-    name: &str,
-) -> Option<(&'static str, SuggestedFix)> {
+fn elsewhere(vocabulary: &ProtocolVocabulary, name: &str) -> Option<(&'static str, SuggestedFix)> {
     // If the list already exists, append the name to it.
     let listed =
         |key| set_at(["expect", key, APPENDED], name).in_words(format!("list it under `{key}`"));
-    let is_in = |names: &[&str]| names.iter().any(|known| renames.expectation(known) == name);
+    let is_in = |names: &[&str]| names.contains(&name);
     if is_in(&vocabulary.always) {
         Some(("an invariant", listed("always")))
     } else if is_in(&vocabulary.eventually) {

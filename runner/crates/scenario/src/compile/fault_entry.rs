@@ -79,7 +79,7 @@ impl FaultEntryCompiler<'_, '_> {
     fn needs<T>(&mut self, key: &str, field: &OptionalField<T>, help: impl Into<SuggestedFix>) {
         if field.is_none() {
             self.error(
-                format!("`{}` is missing the required key `{key}`", self.named.kind.name()),
+                format!("`{}` is missing the required key `{key}`", self.named.kind.key),
                 help,
             );
         }
@@ -289,8 +289,7 @@ impl FaultEntryCompiler<'_, '_> {
         if self.vocabulary.messages != PACKET_KINDS {
             let what = format!(
                 "`{}` needs TCP, but the nodes of `{}` exchange plain messages",
-                self.named.kind.name(),
-                self.vocabulary.protocol
+                self.named.kind.key, self.vocabulary.protocol
             );
             let help = "use `isolate` or `cut` to lose messages; a tokio service that does use TCP must declare \
                         `messages = Packet`";
@@ -322,7 +321,7 @@ impl FaultEntryCompiler<'_, '_> {
             let help = limit(format!("{sign}{MAX_DURATION_TEXT}"));
             self.diagnostics.error(&by.span, "this clock jump is too large", help);
         }
-        Some(FaultKind::Jump { seats: seats?, by_nanos })
+        Some(FaultKind::ClockJump { seats: seats?, by_nanos })
     }
 
     pub(super) fn disks(&mut self, ails: fn(&mut Self) -> Option<DiskFault>) -> Option<FaultKind> {
@@ -383,7 +382,7 @@ impl FaultEntryCompiler<'_, '_> {
                 remove("towards").because("this behaviour affects all nodes in the same way"),
             );
         }
-        Some(FaultKind::Corrupt { seats: seats?, lie: ByzantineAttack { how: all[0], towards } })
+        Some(FaultKind::Byzantine { seats: seats?, lie: ByzantineAttack { how: all[0], towards } })
     }
 }
 

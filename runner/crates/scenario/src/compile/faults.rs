@@ -23,7 +23,6 @@ use crate::error::suggestion::{cut_entry, remove, set, write};
 use crate::read::de::Spanned;
 use crate::read::fault_spec::{FaultClause, FaultOperand, FaultSpec};
 use crate::read::schema::{FaultOptions, ScenarioDocument};
-use crate::read::spelling::KEYS;
 use crate::vocabulary::ProtocolVocabulary;
 use sim_text::suggest;
 
@@ -62,7 +61,7 @@ pub(super) struct SpannedFault {
     /// The index of the fault's entry in the scenario's `faults` list.
     pub(super) entry: usize,
     /// Whether the fault may overlap other outages of the same node.
-    pub(super) regardless: bool,
+    pub(super) allow_overlap: bool,
 }
 
 pub(super) fn faults(
@@ -146,8 +145,8 @@ pub(super) fn faults(
             }
             let fault = Fault::new(at, until, kind);
             plan.behaviours.extend(cycle(WrittenFault::Timed(fault.clone())));
-            let regardless = given(&keys.regardless).unwrap_or(false);
-            plan.faults.push(SpannedFault { fault, span: span.clone(), entry, regardless });
+            let allow_overlap = given(&keys.allow_overlap).unwrap_or(false);
+            plan.faults.push(SpannedFault { fault, span: span.clone(), entry, allow_overlap });
         }
     }
     upgrades::check_order(diagnostics, &plan.upgrades);
@@ -206,7 +205,7 @@ fn only_kind<'k>(
     // Do not report a missing fault type if the entry already has an error. The type may just be misspelt, in which
     // case it has already been reported as an unknown key.
     if kinds.is_empty() && !diagnostics.has_error_in(extent) {
-        let known = suggest::list(KINDS.iter().map(|kind| kind.name()), "or");
+        let known = suggest::list(KINDS.iter().map(|kind| kind.key), "or");
         let help = set("crash", topology.first()).because(format!("the fault types are {known}"));
         diagnostics.error(&at.span, "this entry does not specify a fault type", help);
     }
@@ -217,7 +216,7 @@ fn only_kind<'k>(
             first.kind.noun_phrase(),
             kind.noun_phrase()
         );
-        let key = diagnostics.written_key(KEYS, kind.key, span);
+        let key = kind.key;
         let help = format!("start a separate entry: `- {key}: …`");
         diagnostics.error(span, what, remove(key).or(help));
     }
@@ -228,7 +227,6 @@ fn only_kind<'k>(
 fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultTypeDefinition, written: &Node) {
     let mut reject = |key: &str, why: &str| {
         if let Some(span) = span_of(diagnostics.written, written, key) {
-            let key = diagnostics.written_key(KEYS, key, &span);
             diagnostics.error(
                 &span,
                 format!("{} does not accept the key `{key}`", kind.noun_phrase()),
@@ -243,7 +241,7 @@ fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultTypeDefinitio
         }
     }
     if kind.family.outage().is_none() {
-        reject("regardless", "it only applies to faults that stop or start a process");
+        reject("allow_overlap", "it only applies to faults that stop or start a process");
     }
     // Skip faults that tamper with a single message. These faults must have a `when` key, and the validation of `when`
     // already rejects `until`.
@@ -260,7 +258,7 @@ fn check_is_timed(
     keys: &FaultOptions,
 ) {
     if named.kind.tampers() {
-        let what = format!("`{}` requires `when` with a `message` key", named.kind.name());
+        let what = format!("`{}` requires `when` with a `message` key", named.kind.key);
         let help = traps::suggest_message_trigger(vocabulary);
         let help = if keys.at.is_some() { help.and(remove("at")) } else { help };
         diagnostics.error(&named.span, what, help);

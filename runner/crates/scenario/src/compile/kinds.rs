@@ -13,7 +13,6 @@ use self::FaultCompileFn::{Many, One, Tamper};
 use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};
 use super::fault_entry::FaultEntryCompiler;
 use crate::error::suggestion::{cut_entry, write};
-use crate::read::spelling::KEYS;
 
 /// All fault types, in the order in which error messages list them.
 pub(crate) static KINDS: &[FaultTypeDefinition] = &[
@@ -87,7 +86,7 @@ pub(crate) static KINDS: &[FaultTypeDefinition] = &[
         One(|entry| Some(FaultKind::Leave { seats: entry.seats()? })),
     )
     .begins("{targets} leaves permanently"),
-    FaultTypeDefinition::new(FaultCategory::Jump, Nodes, One(|entry| entry.jump()))
+    FaultTypeDefinition::new(FaultCategory::ClockJump, Nodes, One(|entry| entry.jump()))
         .with(&["by"])
         .begins("the wall clock of {targets} jumps {settings}"),
     FaultTypeDefinition::new(
@@ -127,14 +126,14 @@ pub(crate) static KINDS: &[FaultTypeDefinition] = &[
     .begins("the disk of {targets} stalls: no fsync completes")
     .ends("the disk of {targets} completes its pending fsyncs"),
     FaultTypeDefinition::new(
-        FaultCategory::DiskRots,
+        FaultCategory::DiskCorruption,
         Nodes,
         One(|entry| entry.disks(FaultEntryCompiler::disk_corruption)),
     )
     .with(&["place"])
     .begins("{settings} record on the disk of {targets} is corrupted"),
     FaultTypeDefinition::new(
-        FaultCategory::DiskForgets,
+        FaultCategory::DiskWipe,
         Nodes,
         One(|entry| entry.disks(|_| Some(DiskFault::Forgets))),
     )
@@ -142,7 +141,7 @@ pub(crate) static KINDS: &[FaultTypeDefinition] = &[
     FaultTypeDefinition::new(FaultCategory::Buggify, Sites, Many(|entry| entry.sites()))
         .begins("buggify {targets}: at random")
         .ends("buggify {targets} ends"),
-    FaultTypeDefinition::new(FaultCategory::Corrupt, Nodes, One(|entry| entry.corruption()))
+    FaultTypeDefinition::new(FaultCategory::Byzantine, Nodes, One(|entry| entry.corruption()))
         .with(&["how", "towards", "late"])
         .begins("corrupt {targets}: {settings}")
         .ends("{targets} follows its protocol again"),
@@ -271,16 +270,9 @@ impl FaultTypeDefinition {
         Self::called(fault.name()).expect("every fault family has a definition")
     }
 
-    /// Whether an entry of `faults` names an instantaneous fault, in either spelling.
+    /// Whether an entry of `faults` names an instantaneous fault.
     pub fn is_instant_entry(entry: &Node) -> bool {
-        let is_named =
-            |kind: &Self| entry.get(kind.key).or_else(|| entry.get(kind.name())).is_some();
-        KINDS.iter().any(|kind| !kind.family.has_an_end() && is_named(kind))
-    }
-
-    /// The current name of the key.
-    pub(super) fn name(&self) -> &'static str {
-        KEYS.setting(self.key)
+        KINDS.iter().any(|kind| !kind.family.has_an_end() && entry.get(kind.key).is_some())
     }
 
     /// Whether the fault accepts `when` and roles, which all do that are about particular nodes or messages.
@@ -295,8 +287,8 @@ impl FaultTypeDefinition {
     /// Returns a phrase that names this fault type in error messages, such as "a `crash` fault" or "an `upgrade`
     /// fault".
     pub(super) fn noun_phrase(&self) -> String {
-        let article = if self.name().starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
-        format!("{article} `{}` fault", self.name())
+        let article = if self.key.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
+        format!("{article} `{}` fault", self.key)
     }
 }
 
@@ -326,7 +318,7 @@ mod tests {
     fn the_manual_has_each_kind_with_its_further_keys() {
         let manual = include_str!("../../../../../docs/reference/scenarios/faults.md");
         for kind in KINDS.iter().filter(|kind| !kind.tampers()) {
-            let begins = format!("| `{}: ", kind.name());
+            let begins = format!("| `{}: ", kind.key);
             let row = manual.lines().find(|line| line.starts_with(&begins));
             let row = row.unwrap_or_else(|| panic!("no row begins with {begins}"));
             assert!(kind.extra_keys.iter().all(|key| row.contains(&format!("`{key}"))), "{row}");

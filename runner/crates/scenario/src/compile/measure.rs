@@ -1,7 +1,6 @@
 //! Compiles `measure`, `expect.measured` and `run.until`.
 
 use sim_core::engine::ProtocolMetadata;
-use sim_core::subject::NameKind;
 
 use super::diagnostics::{Diagnostics, section};
 use super::expect::suggest_workload;
@@ -92,9 +91,7 @@ fn find(
     if let Some(found) = known.iter().find(|known| **known == text) {
         return Some(found);
     }
-    let renames = diagnostics.renames;
-    let property = renames.identifier(NameKind::Property, text);
-    if vocabulary.always.contains(&property) || vocabulary.eventually.contains(&property) {
+    if vocabulary.always.contains(&text) || vocabulary.eventually.contains(&text) {
         let help = cut().because("to check a property, list it under `expect`");
         return diagnostics.reject(
             &name.span,
@@ -102,6 +99,6 @@ fn find(
             help,
         );
     }
-    let help = did_you_mean(text, known.iter().map(|name| renames.point(name)), "The choices are");
+    let help = did_you_mean(text, known.iter().copied(), "The choices are");
     diagnostics.reject(&name.span, format!("unknown {sort} `{text}`"), help)
 }

@@ -31,7 +31,7 @@ pub(super) fn swarm(
 ) -> Option<SwarmSettings> {
     let at = document.swarm.as_ref()?;
     let spec = at.value.as_ref()?;
-    let keep_each = keep_each(diagnostics, at, spec);
+    let enable_chance = enable_chance(diagnostics, at, spec);
     if let (Some(startup), None) = (&spec.startup, &spec.extends) {
         let what = "`startup` only applies to a swarm that extends `all`";
         diagnostics.error(&startup.span, what, "add `extends: all`, or remove this key");
@@ -43,7 +43,7 @@ pub(super) fn swarm(
     let chaos = chaos.unwrap_or(Time::ZERO);
     let sizes = section(&spec.node_count).map_or(&[][..], |counts| &counts.0);
     let swarm = SwarmSettings {
-        keep_each,
+        enable_chance,
         node_count: sizes.iter().filter_map(|count| count.value).collect(),
         latency: network.and_then(|network| span(&network.latency)),
         loss: network.and_then(|network| span(&network.loss)),
@@ -89,12 +89,12 @@ pub(super) fn unknown_name(tree: &Node) -> Option<ScenarioDiagnostic> {
     Some(ScenarioDiagnostic::at(word.span.clone(), format!("unknown swarm `{name}`")).help(help))
 }
 
-fn keep_each(
+fn enable_chance(
     diagnostics: &mut Diagnostics<'_>,
     at: &Spanned<SwarmSpec>,
     spec: &SwarmSpec,
 ) -> Probability {
-    match &spec.keep_each {
+    match &spec.enable_chance {
         None => {
             let help = set("enable_chance", "50%").because(
                 "`enable_chance` is the probability that each setting or fault is enabled in a \
@@ -111,7 +111,7 @@ fn keep_each(
         }
         Some(_) => {}
     }
-    given(&spec.keep_each).unwrap_or(Probability::ALWAYS)
+    given(&spec.enable_chance).unwrap_or(Probability::ALWAYS)
 }
 
 fn draws_nothing(text: &WrittenText<'_>, spec: &SwarmSpec, tree: &Node) -> bool {
@@ -203,11 +203,16 @@ fn crashes(
     let outages =
         outages(diagnostics, "crash", at, (&spec.every, &spec.lasting), &spec.at_most, chaos);
     let unknown = |text: &str| format!("unknown crash target `{text}`");
-    let aims =
-        choices(diagnostics, ("target", &spec.aim), &OutageTarget::ALL, "The choices are", unknown);
+    let aims = choices(
+        diagnostics,
+        ("target", &spec.target),
+        &OutageTarget::ALL,
+        "The choices are",
+        unknown,
+    );
     let mid_step = given(&spec.mid_step).unwrap_or(Probability::NEVER);
-    let for_ever = given(&spec.for_ever).unwrap_or(Probability::NEVER);
-    Some(OutageSettings { mid_step, aims, for_ever, ..outages? })
+    let permanent = given(&spec.permanent).unwrap_or(Probability::NEVER);
+    Some(OutageSettings { mid_step, aims, permanent, ..outages? })
 }
 
 pub(super) fn kill_share(document: &ScenarioDocument) -> Probability {
@@ -221,7 +226,7 @@ pub(super) fn clock_jumps(
     chaos: Time,
 ) -> Option<JumpSettings> {
     let faults = section(&section(&document.swarm)?.faults)?;
-    let (at, spec) = (faults.jump.as_ref()?, section(&faults.jump)?);
+    let (at, spec) = (faults.clock_jump.as_ref()?, section(&faults.clock_jump)?);
     if spec.by.is_none() {
         diagnostics.error(
             &at.span,
@@ -262,8 +267,8 @@ fn disks(
         lose_unsynced: disk.and_then(|disk| span(&disk.lose_unsynced)),
         fails: pauses(diagnostics, "disk_fails", &faults.disk_fails, chaos),
         full: pauses(diagnostics, "disk_full", &faults.disk_full, chaos),
-        rots: data_loss(diagnostics, "disk_corruption", &faults.disk_rots, chaos),
-        forgets: data_loss(diagnostics, "disk_wipe", &faults.disk_forgets, chaos),
+        rots: data_loss(diagnostics, "disk_corruption", &faults.disk_corruption, chaos),
+        forgets: data_loss(diagnostics, "disk_wipe", &faults.disk_wipe, chaos),
         ..DiskFaultSettings::healthy()
     };
     if let Some(at @ Spanned { value: Some(spec), .. }) = &faults.disk_slow {
@@ -388,8 +393,8 @@ fn outages<T>(
     let (timing, at_most) =
         (timing(diagnostics, what, at, times, chaos), at_most(diagnostics, at, most));
     let (every, lasting) = timing?;
-    let (aims, mid_step, for_ever) = (Vec::new(), Probability::NEVER, Probability::NEVER);
-    Some(OutageSettings { every, lasting, at_most: at_most?, mid_step, aims, for_ever })
+    let (aims, mid_step, permanent) = (Vec::new(), Probability::NEVER, Probability::NEVER);
+    Some(OutageSettings { every, lasting, at_most: at_most?, mid_step, aims, permanent })
 }
 
 fn at_most<T>(

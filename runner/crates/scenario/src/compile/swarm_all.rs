@@ -121,8 +121,7 @@ impl Preset {
                     terms,
                 ))
         };
-        let pinned_settings =
-            settings::vary(tree, written, &model.faults, facts.renames, span, times_out);
+        let pinned_settings = settings::vary(tree, written, &model.faults, span, times_out);
         let varied = ConfiguredModel::new(original, &configs(tree, terms), facts, terms);
         model.faults = model.faults.times_out_after(varied.faults.shortest_timeout);
         let inputs = Inputs {

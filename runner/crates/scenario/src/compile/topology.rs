@@ -188,7 +188,7 @@ impl Topology {
         if let Some(Spanned { span, value: Some(region) }) = &full.region {
             self.regions.push((node, region.clone(), span.clone()));
         }
-        if given(&full.spared) == Some(true) {
+        if given(&full.no_random_faults) == Some(true) {
             self.spared.push(MachineId(node.0));
         }
         if let Some(clock) = section(&full.clock) {

@@ -19,7 +19,6 @@ use crate::read::fault_spec::{FaultClause, FaultSpec};
 use crate::read::schema::{
     FaultOptions, OptionalField, RandomFaultsSpec, TriggerSpec, TriggeredFaultsSpec,
 };
-use crate::read::spelling::KEYS;
 use crate::vocabulary::ProtocolVocabulary;
 
 /// Compiles the trigger and timing of a fault that has a `when` key. The caller fills in the action to take.
@@ -30,8 +29,8 @@ pub(super) fn trap(
     (fault, keys): (&Spanned<FaultSpec>, &FaultOptions),
     end: Time,
 ) -> Option<TriggeredFault> {
-    if let Some(span) = span(&keys.regardless) {
-        let key = diagnostics.written_key(KEYS, "regardless", &span);
+    if let Some(span) = span(&keys.allow_overlap) {
+        let key = "allow_overlap";
         let help =
             remove(key).because("a fault with `when` is always allowed to overlap other faults");
         diagnostics.warn(&span, format!("`{key}` has no effect together with `when`"), help);
@@ -47,7 +46,7 @@ pub(super) fn trap(
         }
     }
     if !kind.may_wait() {
-        let what = format!("`{}` does not support `when`", kind.name());
+        let what = format!("`{}` does not support `when`", kind.key);
         diagnostics.error(&named.span, what, set("at", "2s").and(remove("when")));
     }
     if let Some(span) = span(&keys.lasting).filter(|_| !kind.family.has_an_end()) {
@@ -92,7 +91,7 @@ pub(super) fn random_traps(
     vocabulary: &ProtocolVocabulary,
     faults: &RandomFaultsSpec,
 ) -> Option<TriggeredFaultSettings> {
-    let at = faults.traps.as_ref()?;
+    let at = faults.triggered.as_ref()?;
     let TriggeredFaultsSpec { at: moments, count, after, lasting } = at.value.as_ref()?;
     let missing = [
         (
@@ -125,11 +124,11 @@ pub(super) fn random_traps(
     }
     if let Some(Spanned { value: Some(number), span }) = count {
         match *number {
-            0 => diagnostics.error(span, "`traps.count` must be at least 1", write("1")),
+            0 => diagnostics.error(span, "`triggered.count` must be at least 1", write("1")),
             1..=MAX_TRAPS => {}
             many => {
                 let help = limit(MAX_TRAPS.to_string());
-                diagnostics.error(span, format!("`traps.count` is too large: {many}"), help);
+                diagnostics.error(span, format!("`triggered.count` is too large: {many}"), help);
             }
         }
     }
@@ -165,7 +164,7 @@ fn triggers_for(
     let point = vocabulary.points.iter().find(|point| **point == text);
     let known = role.or_else(|| point.map(|point| Trigger::Reached(point)));
     if known.is_none() {
-        let points = vocabulary.points.iter().map(|point| diagnostics.renames.point(point));
+        let points = vocabulary.points.iter().copied();
         let all = vocabulary.roles.iter().copied().chain(points).chain([MESSAGES]);
         let help = did_you_mean(text, all, "The possible triggers are");
         diagnostics.error(&name.span, format!("unknown role or coverage point `{text}`"), help);
@@ -302,7 +301,7 @@ pub(super) fn named(
 ) -> Option<&'static str> {
     let found = known.iter().copied().find(|known| *known == text);
     if found.is_none() {
-        let known = known.iter().map(|name| diagnostics.renames.point(name));
+        let known = known.iter().copied();
         let help = did_you_mean(text, known, &format!("The {what}s are"));
         diagnostics.error(&field.span, format!("unknown {what} `{text}`"), help);
     }

@@ -8,7 +8,6 @@ use sim_yaml::Node;
 
 use crate::ScenarioSettings;
 use crate::draw::GeneratorSettings;
-use crate::read::spelling::KEYS;
 
 /// The maximum number of unused request types to list by name.
 const MAX_LISTED: usize = 15;
@@ -31,7 +30,7 @@ pub(crate) fn unvaried(
     }
     let planned = world.faults.iter().map(|Fault { kind, .. }| kind.family());
     let trapped = world.traps.iter().map(|trap| trap.blow.family());
-    let jumps = generators.clock_jumps.as_ref().map(|_| FaultCategory::Jump);
+    let jumps = generators.clock_jumps.as_ref().map(|_| FaultCategory::ClockJump);
     let kills = (!generators.kill_share.is_never()).then_some(FaultCategory::Kill);
     let mut families: Vec<FaultCategory> =
         planned.chain(trapped).chain(swarm.families()).chain(jumps).chain(kills).collect();
@@ -50,7 +49,7 @@ pub(crate) fn unvaried(
             .any(|latency| latency.shortest() < latency.longest());
     let clocks_differ = swarm.skew.is_some()
         || swarm.drift_ppm.is_some()
-        || has_any(&[FaultCategory::Jump, FaultCategory::ClockStops])
+        || has_any(&[FaultCategory::ClockJump, FaultCategory::ClockStops])
         || !(clocks.skew.1.is_zero() && clocks.drift_ppm.1 == 0 && clocks.fixed.is_empty());
     // With their defaults, these two settings hide a program's classic bugs, such as renaming a file before syncing it.
     let cuts_power = facts.runs_programs && has_any(&[FaultCategory::Crash]);
@@ -93,7 +92,7 @@ pub(crate) fn unvaried(
         FaultCategory::Upgrade => "upgrade (new config)",
         FaultCategory::Start => "start (late node)",
         FaultCategory::Leave => "leave (node gone)",
-        _ => KEYS.setting(family.name()),
+        _ => family.name(),
     };
     let absent = FaultCategory::ALL.into_iter().filter(|family| !families.contains(family));
     let left_out: Vec<&str> = absent.filter(|family| is_a_gap(*family, facts)).map(name).collect();
@@ -108,9 +107,9 @@ pub(crate) fn unvaried(
 const fn is_a_gap(family: FaultCategory, facts: &ProtocolMetadata) -> bool {
     use FaultCategory::*;
     match family {
-        Partition | Cut | Clog | Crash | Upgrade | Pause | Start | Leave | Jump | ClockStops
-        | Corrupt => true,
-        DiskFails | DiskFull | DiskSlow | DiskRots | DiskForgets | Kill => facts.has_disk,
+        Partition | Cut | Clog | Crash | Upgrade | Pause | Start | Leave | ClockJump
+        | ClockStops | Byzantine => true,
+        DiskFails | DiskFull | DiskSlow | DiskCorruption | DiskWipe | Kill => facts.has_disk,
         Buggify => !facts.sites.is_empty(),
         // These only end other faults.
         Restart | Resume | Heal => false,

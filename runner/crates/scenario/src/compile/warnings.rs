@@ -8,12 +8,10 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use sim_core::subject::Renames;
 use sim_yaml::{Node, Value};
 
 use crate::ScenarioSource;
 use crate::error::ScenarioDiagnostic;
-use crate::read::spelling::as_written;
 use crate::read::splice::follow;
 
 /// The files that have been read but not yet compiled.
@@ -41,11 +39,8 @@ pub(crate) fn print(source: &ScenarioSource, warnings: Vec<ScenarioDiagnostic>) 
 /// Returns a warning for each override that has no effect because it is replaced by a later override, or by a random
 /// value from `swarm.config`. The values of a `matrix` count as overrides that are applied after the command-line
 /// overrides.
-pub(crate) fn of_overrides(overrides: &[String], tree: &Node, renames: Renames) -> Vec<String> {
-    let key = |given: &'_ str| {
-        let path = given.split_once('=').map_or(given, |(path, _)| path).trim();
-        as_written(&path.split('.').collect::<Vec<_>>(), tree, renames).join(".")
-    };
+pub(crate) fn of_overrides(overrides: &[String], tree: &Node) -> Vec<String> {
+    let key = |given: &str| given.split_once('=').map_or(given, |(path, _)| path).trim().to_owned();
     let covers = |outer: &str, inner: &str| {
         inner.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     };

@@ -74,7 +74,7 @@ pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun
         let nodes = (0..world.nodes).filter(|node| !scenario.spared.contains(&MachineId(*node)));
         let nodes: Vec<MachineId> = nodes.map(MachineId).collect();
         let mut draw = inputs.keys().nemesis.about(content(&("action", action.name))).draw();
-        if nodes.is_empty() || !draw.chance(swarm.keep_each) {
+        if nodes.is_empty() || !draw.chance(swarm.enable_chance) {
             continue;
         }
         let (shortest, longest) = action.every;

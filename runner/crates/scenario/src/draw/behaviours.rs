@@ -46,7 +46,7 @@ impl WrittenFault {
 
 pub(super) fn take_turns(inputs: &Inputs<'_>, run: &mut DrawnRun) {
     for BehaviourCycle { written, behaviours } in &inputs.scenario.generators.behaviours {
-        if let Some(FaultKind::Corrupt { lie, .. }) = written.find_in(&mut run.world) {
+        if let Some(FaultKind::Byzantine { lie, .. }) = written.find_in(&mut run.world) {
             lie.how = behaviours[(inputs.seed % behaviours.len() as u64) as usize];
         }
         // Only some behaviours need a second machine.

@@ -23,7 +23,7 @@ pub(crate) struct JumpSettings {
 pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun) {
     let Some(jumps) = &inputs.scenario.generators.clock_jumps else { return };
     let mut draw = inputs.keys().nemesis.about(content("jump")).draw();
-    if draw.chance(swarm.keep_each) {
+    if draw.chance(swarm.enable_chance) {
         jumps.add(run, &mut draw);
         run.world.sort_faults();
     }
@@ -45,7 +45,7 @@ impl JumpSettings {
             let size = i64::try_from(size.as_nanos()).unwrap_or(i64::MAX).max(1);
             let by = if draw.below(2) == 0 { size } else { -size };
             for (at, by_nanos) in [(at, by), (corrected, -by)] {
-                let kind = FaultKind::Jump { seats: vec![MachineId(node)], by_nanos };
+                let kind = FaultKind::ClockJump { seats: vec![MachineId(node)], by_nanos };
                 run.add(at, None, kind);
             }
         }

@@ -3,7 +3,6 @@
 use sim_core::chance::Probability;
 use sim_core::hash::content;
 use sim_core::rng::{RngKey, RootRngKeys};
-use sim_core::subject::Renames;
 use sim_yaml::{Node, Value, scalar};
 
 use super::seed_settings::SeedSetting;
@@ -11,7 +10,7 @@ use super::seed_settings::SeedSetting;
 /// The protocol settings that vary from seed to seed (`swarm.config`), each with its possible values.
 #[derive(Clone, Default, Debug)]
 pub struct ConfigVariations {
-    keep_each: Probability,
+    enable_chance: Probability,
     knobs: Vec<RandomizedSetting>,
     /// In the index of a combination, each of these has one bit above the random settings.
     by_seed: Vec<SeedSetting>,
@@ -31,12 +30,12 @@ impl ConfigVariations {
         let entries = swarm.get("config").map_or(&[][..], Node::entries).iter();
         let knobs = entries
             .map(|(key, value)| RandomizedSetting { key: key.clone(), values: extremes(value) });
-        Self { keep_each: Probability::ALWAYS, knobs: knobs.collect(), by_seed: Vec::new() }
+        Self { enable_chance: Probability::ALWAYS, knobs: knobs.collect(), by_seed: Vec::new() }
     }
 
     /// Sets the probability that a run overrides each setting, if there is one.
-    pub(crate) fn keeping(self, keep_each: Option<Probability>) -> Self {
-        Self { keep_each: keep_each.unwrap_or(self.keep_each), ..self }
+    pub(crate) fn keeping(self, enable_chance: Option<Probability>) -> Self {
+        Self { enable_chance: enable_chance.unwrap_or(self.enable_chance), ..self }
     }
 
     /// Adds settings that depend on the kind of run instead of chance.
@@ -85,24 +84,16 @@ impl ConfigVariations {
 
     /// Formats the config overrides that are chosen for `seed`, for example `max_batch 1, noop false`.
     #[doc(hidden)]
-    pub fn said(&self, seed: u64) -> String {
-        self.describe(seed, Renames::NONE)
-    }
-
-    /// Like [`said`](Self::said), but with the current names of the settings.
-    #[doc(hidden)]
-    pub fn describe(&self, seed: u64, renames: Renames) -> String {
+    pub fn describe(&self, seed: u64) -> String {
         let drawn = self.set(self.combination(seed) % self.combinations());
         let word = |node: &Node| node.text().unwrap_or("…").to_owned();
-        let each = drawn
-            .entries()
-            .iter()
-            .map(|(key, value)| format!("{} {}", renames.setting(&word(key)), word(value)));
+        let each =
+            drawn.entries().iter().map(|(key, value)| format!("{} {}", word(key), word(value)));
         each.collect::<Vec<_>>().join(", ")
     }
 
     /// Randomly chooses a combination of settings for `seed`, and returns its index. Each setting is overridden with
-    /// probability `keep_each`.
+    /// probability `enable_chance`.
     pub(crate) fn combination(&self, seed: u64) -> usize {
         let keys = RootRngKeys::new(seed).swarm.about(content("config"));
         let (mut combination, mut place) = (0, 1);
@@ -120,7 +111,7 @@ impl ConfigVariations {
 /// or 0 if the setting is left unchanged.
 fn pick_value(key: RngKey, knobs: &ConfigVariations, values: &[Node]) -> usize {
     let mut draw = key.draw();
-    let is_set = !values.is_empty() && draw.chance(knobs.keep_each);
+    let is_set = !values.is_empty() && draw.chance(knobs.enable_chance);
     let pick = |place| usize::try_from(place).expect("the index fits in usize") + 1;
     if is_set { pick(draw.below(values.len() as u64)) } else { 0 }
 }

@@ -178,8 +178,8 @@ impl SwarmRandomizer {
         let may_focus = may_disrupt_anyone
             && !model.tolerates(FaultClass::Byzantine)
             && swarm.as_ref().is_some_and(|swarm| swarm.traps.is_some())
-            && lacks(&["swarm", "faults", "traps"])
-            && lacks(&["swarm", "keep_each"]);
+            && lacks(&["swarm", "faults", "triggered"])
+            && lacks(&["swarm", "enable_chance"]);
         let checks_history = (facts.properties.iter())
             .any(|it| it.tense == PropertyKind::History && expect.judges(it.name));
         // The checkers of external programs take the last reads of a run to be those of a settled cluster.

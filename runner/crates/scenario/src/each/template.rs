@@ -13,7 +13,7 @@ use std::ops::Range;
 use sim_core::check::builtin;
 use sim_core::engine::ProtocolMetadata;
 use sim_core::id::{Endpoint, MachineId, NodeId};
-use sim_core::subject::{FaultModel, Renames};
+use sim_core::subject::FaultModel;
 use sim_core::time::{Duration, Time};
 use sim_core::world::{ClientSettings, RequestPacing};
 use sim_text::names::NodeNames;
@@ -25,7 +25,6 @@ use crate::compile::swarm_all::{AdminSource, Preset, percent, requested};
 use crate::compile::timing::rest_margin;
 use crate::config_usage::configs;
 use crate::error::ScenarioErrors;
-use crate::read::spelling;
 use crate::read::splice::follow;
 use crate::rules::RunRules;
 use crate::write::case;
@@ -53,7 +52,6 @@ pub(super) const SEEDS: u64 = 20;
 pub struct RowTemplate {
     /// The scenario, without faults and times.
     tree: Node,
-    renames: Renames,
     /// The rules of a row, apart from the start of its facts.
     rules: RunRules,
     rules_writer: RulesWriter,
@@ -194,7 +192,6 @@ impl RowTemplate {
         let warnings = preset.warnings.iter().filter(|_| wants_defaults).cloned();
         Ok(Self {
             tree,
-            renames: facts.renames,
             rules: rules_of_rows(scenario, facts),
             rules_writer: RulesWriter::new(scenario),
             system: System::new(scenario, facts, preset),
@@ -329,7 +326,6 @@ impl RowTemplate {
             // Without a fault, the limits count from time 0.
             None => case::lengthen_limits(&mut tree, calm.since(Time::ZERO), |_| true),
         }
-        spelling::to_current(&mut tree, self.renames);
         let mut entries = tree.entries().to_vec();
         entries.sort_by_key(|(key, _)| case::key_order(key));
         document(&entries)

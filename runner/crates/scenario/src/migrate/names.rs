@@ -2,10 +2,12 @@
 //!
 //! A name is recognised by its position, so a node, a request or a description that contains the same word is not changed.
 
+use serde_json::Value;
 use sim_core::engine::{ProtocolMetadata, ValueStore};
 use sim_core::subject::{NameKind, Rename, Renames};
 
 use super::document::{Document, Edit, Part, path_of};
+use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 use crate::read::bare_config::config_keys;
 
 /// The renamed keys of the scenario language. Those of faults also appear in recordings and in shards.
@@ -23,7 +25,7 @@ pub(super) const KEYS: Renames = Renames::new(&[
 ]);
 
 /// Returns the current name for a former one. Any other name is returned unchanged.
-pub(super) fn current(table: Renames, kind: NameKind, name: &str) -> &str {
+fn current(table: Renames, kind: NameKind, name: &str) -> &str {
     let found = table.entries().find(|rename| rename.kind == kind && rename.former == name);
     found.map_or(name, |rename| rename.current)
 }
@@ -89,6 +91,22 @@ pub(super) fn migrate(document: &mut Document, protocol: Renames) {
     });
 }
 
+/// Replaces the former names in a string, in a list of strings, or in the keys of an object.
+pub(super) fn in_json(value: Option<&mut Value>, table: Renames, kind: NameKind) {
+    match value {
+        Some(Value::String(name)) => *name = current(table, kind, name).to_owned(),
+        Some(Value::Array(items)) => {
+            items.iter_mut().for_each(|item| in_json(Some(item), table, kind))
+        }
+        Some(Value::Object(entries)) => {
+            let renamed =
+                |(key, value): (String, Value)| (current(table, kind, &key).to_owned(), value);
+            *entries = std::mem::take(entries).into_iter().map(renamed).collect();
+        }
+        _ => {}
+    }
+}
+
 /// Migrates a stored override of the form `path=value`.
 pub(super) fn assignment(given: &str, protocol: Renames) -> String {
     // A named value of a matrix is the place where a scenario can hold any override.
@@ -103,9 +121,15 @@ pub(super) fn assignment(given: &str, protocol: Renames) -> String {
     migrated().unwrap_or_else(|| given.to_owned())
 }
 
-/// Returns the entries of a protocol's [`Renames`] whose former name its code still declares. No scenario could use such a
-/// name, because the migration would replace it.
-pub fn leftovers(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Vec<&'static Rename> {
+/// Checks that a protocol's code has none of its former names. No scenario could use such a name, because the migration would
+/// replace it.
+///
+/// # Errors
+/// Lists the names that are left.
+pub fn check_renames(
+    facts: &ProtocolMetadata,
+    terms: &mut dyn ValueStore,
+) -> Result<(), ScenarioErrors> {
     let mut settings = None;
     let is_declared = |&&Rename { kind, former, .. }: &&Rename| match kind {
         NameKind::Property => facts.properties.iter().any(|it| it.name == former),
@@ -113,5 +137,14 @@ pub fn leftovers(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Vec<&'
         NameKind::Point => facts.points.iter().any(|it| it.name == former),
         _ => settings.get_or_insert_with(|| config_keys(terms)).contains(&former),
     };
-    facts.renames.entries().filter(is_declared).collect()
+    let left = facts.renames.entries().filter(is_declared);
+    let left: Vec<String> = left.map(|it| format!("`{}` to `{}`", it.former, it.current)).collect();
+    if left.is_empty() {
+        return Ok(());
+    }
+    let problem = ScenarioDiagnostic::new(
+        "this protocol still declares names that its `RENAMES` lists as former",
+    )
+    .help(format!("in its code, rename {}", left.join(", ")));
+    Err(ScenarioErrors::file(facts.name, problem))
 }

@@ -1,9 +1,10 @@
 //! Migrates a saved failure.
 
 use serde_json::{Value, json};
+use sim_core::subject::NameKind;
 
 use super::document::Document;
-use super::{RenamesOf, defaults, finish, schema_of};
+use super::{RenamesOf, defaults, finish, names, recording, schema_of};
 
 /// The schema of the saved failures that this build writes.
 pub const FAILURE_SCHEMA: u64 = 9;
@@ -32,6 +33,11 @@ pub fn saved_failure(mut file: Value, renames_of: RenamesOf<'_>) -> Result<Value
             defaults::resume_in_arrival_order(&mut document);
         }
         file[key] = finish(document, defaults::kernel(schema), renames_of).lines().collect();
+    }
+    let renames = renames_of(file["scenario"]["protocol"].as_str().unwrap_or_default());
+    names::in_json(file.get_mut("property"), renames, NameKind::Property);
+    if schema < 9 {
+        recording::migrate(&mut file);
     }
     file["schema"] = FAILURE_SCHEMA.into();
     Ok(file)

@@ -5,8 +5,10 @@ use std::io;
 use serde::Serialize as _;
 use serde_json::ser::{CompactFormatter, Formatter};
 use serde_json::{Value, json};
+use sim_core::subject::{NameKind, Renames};
 
 use super::document::Document;
+use super::names::KEYS;
 use super::{RenamesOf, defaults, finish, names, schema_of};
 
 /// The schema of the shards that this build writes.
@@ -26,9 +28,14 @@ pub fn shard_header(line: &[u8], renames_of: RenamesOf<'_>) -> Result<Vec<u8>, S
     let original: Value = serde_json::from_slice(line).map_err(|error| error.to_string())?;
     let schema = schema_of(&original, SHARD_SCHEMA)?;
     let mut header = original.clone();
-    migrate_scenario(&mut header, schema, renames_of);
-    if let Some(sums) = header.get_mut("sums").filter(|sums| sums.is_object() && schema < 4) {
-        add_missing_ending(sums);
+    let renames = renames_of(header["sweep"]["scenario"]["protocol"].as_str().unwrap_or_default());
+    migrate_scenario(&mut header, schema, renames);
+    if let Some(sums) = header.get_mut("sums").filter(|sums| sums.is_object()) {
+        if schema < 4 {
+            add_missing_ending(sums);
+        }
+        name_faults(sums);
+        rename(sums, renames);
     }
     header["schema"] = SHARD_SCHEMA.into();
     if header == original {
@@ -40,7 +47,7 @@ pub fn shard_header(line: &[u8], renames_of: RenamesOf<'_>) -> Result<Vec<u8>, S
     Ok(line)
 }
 
-fn migrate_scenario(header: &mut Value, schema: u64, renames_of: RenamesOf<'_>) {
+fn migrate_scenario(header: &mut Value, schema: u64, renames: Renames) {
     let Some(stored) = header["sweep"]["text"].as_str() else { return };
     // The last builds that wrote shards of schemas 2 to 5 wrote saved failures of schemas 4 to 7.
     let failure_schema = schema.max(2) + 2;
@@ -48,9 +55,8 @@ fn migrate_scenario(header: &mut Value, schema: u64, renames_of: RenamesOf<'_>) 
     let is_third_kernel = schema == 6 && header["swarm_version"].is_null();
     let kernel = defaults::kernel(failure_schema).or(is_third_kernel.then_some(3));
     let mut document = Document::new(stored);
-    let renames = renames_of(document.protocol().unwrap_or_default());
     defaults::restore(&mut document, failure_schema);
-    let text = finish(document, kernel, renames_of);
+    let text = finish(document, kernel, &|_| renames);
     if text != stored {
         header["sweep"]["text"] = text.into();
         // The hash of a cell's text no longer applies.
@@ -65,6 +71,46 @@ fn migrate_scenario(header: &mut Value, schema: u64, renames_of: RenamesOf<'_>) 
         let kept = overrides.iter().filter_map(Value::as_str).filter(|it| !is_version(it));
         *overrides = kept.map(|given| names::assignment(given, renames).into()).collect();
     }
+}
+
+/// Up to schema 6, faults were counted by position, and three kinds were counted as others.
+fn name_faults(sums: &mut Value) {
+    const POSITIONS: &str = "partition cut clog link crash restart upgrade pause resume start leave clock_jump clock_stops \
+        disk_fails disk_full disk_slow disk_corruption disk_wipe buggify byzantine heal drop delay copy";
+    const COUNTED_AS: [(&str, &str); 3] =
+        [("kill", "crash"), ("disk_stalls", "disk_slow"), ("break_connections", "cut")];
+    let Value::Array(counts) = &sums["totals"]["faults"] else { return };
+    let named = Value::from_iter(POSITIONS.split(' ').zip(counts.iter().cloned()));
+    let uncounted = COUNTED_AS.iter().filter(|(_, other)| named[other] != 0);
+    sums["uncounted_faults"] = uncounted.map(|(kind, _)| *kind).collect();
+    sums["totals"]["faults"] = named;
+}
+
+/// Replaces the former names of properties, coverage points and faults.
+fn rename(sums: &mut Value, protocol: Renames) {
+    const BY_PROPERTY: [&str; 7] = [
+        "/judged",
+        "/failures",
+        "/undecided",
+        "/undecided_kinds",
+        "/evidence/verified",
+        "/unchecked/reasons",
+        "/unchecked/held_under_faults",
+    ];
+    for pointer in BY_PROPERTY {
+        names::in_json(sums.pointer_mut(pointer), protocol, NameKind::Property);
+    }
+    names::in_json(sums.get_mut("reached"), protocol, NameKind::Point);
+    for pair in items(sums.pointer_mut("/totals/reached")) {
+        names::in_json(pair.get_mut(0), protocol, NameKind::Point);
+    }
+    for interval in items(sums.pointer_mut("/over_time/intervals")) {
+        names::in_json(interval.get_mut("faulty_ns"), KEYS, NameKind::Setting);
+    }
+}
+
+fn items(array: Option<&mut Value>) -> impl Iterator<Item = &mut Value> {
+    array.and_then(Value::as_array_mut).into_iter().flatten()
 }
 
 /// Converts the totals of runs that had no ending, and whose checkers counted nothing.

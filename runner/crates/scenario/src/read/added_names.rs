@@ -8,26 +8,17 @@ use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 
 use sim_core::engine::ValueStore;
-use sim_core::subject::Renames;
 use sim_text::suggest;
 use sim_yaml::Node;
 
 use crate::config_usage::configs;
 use crate::read::shape::{InferredSchema, config_shape};
-use crate::read::spelling;
 use crate::read::yaml;
 
 /// Prints a warning to standard error for each such name that the scenario has `after` its overrides, but not `before`.
-pub fn warn_of_added_names(
-    before: &str,
-    after: &str,
-    renames: Renames,
-    terms: &mut dyn ValueStore,
-) {
+pub fn warn_of_added_names(before: &str, after: &str, terms: &mut dyn ValueStore) {
     // Syntax errors are reported when the scenario is compiled.
-    let (Ok(mut before), Ok(mut after)) = (yaml::parse(before), yaml::parse(after)) else { return };
-    spelling::to_identifiers(&mut before, renames);
-    spelling::to_identifiers(&mut after, renames);
+    let (Ok(before), Ok(after)) = (yaml::parse(before), yaml::parse(after)) else { return };
     for warning in warnings(&before, &after, || config_shape(terms)) {
         // Ignore write errors, since there is nowhere else to print the warning.
         let _ = writeln!(io::stderr(), "warning: {warning}\n");

@@ -1,14 +1,13 @@
 //! Examines a protocol's `config` without a scenario around it.
 
 use sim_core::engine::{ConfigId, ValueStore};
-use sim_core::subject::Renames;
 
 use crate::read::de;
 use crate::read::shape;
 use crate::read::written_text::WrittenText;
 use crate::read::yaml;
 
-/// Returns the identifiers of the keys that a protocol's config accepts.
+/// Returns the keys that a protocol's config accepts.
 pub fn config_keys(terms: &mut dyn ValueStore) -> Vec<&'static str> {
     shape::config_shape(terms).keys.into_iter().map(|(key, _)| key).collect()
 }
@@ -17,8 +16,6 @@ pub fn config_keys(terms: &mut dyn ValueStore) -> Vec<&'static str> {
 pub fn parse_config(text: &str, terms: &mut dyn ValueStore) -> Option<ConfigId> {
     let (tree, mut problems) = (yaml::parse(text).ok()?, Vec::new());
     let text = &WrittenText::new(text, &tree);
-    let config = de::read_part(text, &tree, "config", Renames::NONE, &mut problems, |part| {
-        terms.config(part)
-    });
+    let config = de::read_part(text, &tree, "config", &mut problems, |part| terms.config(part));
     config.filter(|_| problems.is_empty())
 }

@@ -4,8 +4,6 @@ use std::path::{Path, PathBuf};
 
 use sim_text::paths;
 
-use crate::read::renamed_files::RenamedFiles;
-
 /// Scenarios that can be run by name, without a file.
 ///
 /// The executable passes the scenarios to the runner's libraries at run time, so that editing a scenario does not cause
@@ -13,7 +11,6 @@ use crate::read::renamed_files::RenamedFiles;
 #[derive(Clone, Copy, Debug)]
 pub struct BuiltInScenarios {
     files: &'static [(&'static str, &'static str)],
-    renamed: RenamedFiles<'static>,
     worked_examples: &'static str,
 }
 
@@ -24,13 +21,7 @@ impl BuiltInScenarios {
     /// Creates the collection from pairs of a name, such as `raft/swarm`, and the scenario's YAML text.
     #[must_use]
     pub const fn new(scenarios: &'static [(&'static str, &'static str)]) -> Self {
-        Self { files: scenarios, renamed: RenamedFiles(""), worked_examples: "" }
-    }
-
-    /// Also accepts former names. `table` has the format of `scenarios/renamed.txt`.
-    #[must_use]
-    pub const fn with_renamed(self, table: &'static str) -> Self {
-        Self { renamed: RenamedFiles(table), ..self }
+        Self { files: scenarios, worked_examples: "" }
     }
 
     /// Adds the worked examples. `table` has the format of `scenarios/worked_examples.txt`.
@@ -47,12 +38,6 @@ impl BuiltInScenarios {
         rows.filter_map(|row| row.split_once(": "))
     }
 
-    /// Returns the current name of a scenario.
-    #[must_use]
-    pub fn current_name(self, name: &str) -> &str {
-        self.renamed.names(name).1
-    }
-
     /// The name and text of each scenario.
     pub fn entries(self) -> impl Iterator<Item = (&'static str, &'static str)> + Clone {
         self.files.iter().copied()
@@ -64,15 +49,13 @@ impl BuiltInScenarios {
     }
 
     /// Looks up a built-in scenario by a path such as `raft/swarm` or `scenarios/raft/swarm.yaml`, and returns its
-    /// identifier and text.
+    /// name and text.
     pub(crate) fn find(self, path: &Path) -> Option<(&'static str, &'static str)> {
         let shown = paths::shown(path);
         let name = shown.strip_prefix("./").unwrap_or(&shown);
         let name = name.strip_prefix("scenarios/").unwrap_or(name);
         let name = name.strip_suffix(".yaml").unwrap_or(name);
-        let current = self.current_name(name);
-        let (name, text) = self.entries().find(|(known, _)| *known == current)?;
-        Some((self.renamed.names(name).0, text))
+        self.entries().find(|(known, _)| *known == name)
     }
 
     /// Returns the names of all built-in scenarios under a folder such as `raft` or `scenarios/raft`.

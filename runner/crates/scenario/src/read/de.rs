@@ -15,7 +15,6 @@ use serde::de::{
     self, Deserialize, DeserializeSeed, EnumAccess, Expected, IntoDeserializer, MapAccess,
     SeqAccess, Unexpected, VariantAccess, Visitor,
 };
-use sim_core::subject::Renames;
 use sim_yaml::{Node, Value};
 
 use self::read_error::ReadError;
@@ -23,7 +22,6 @@ pub(crate) use self::wrappers::{MapEntries, ONE_OR_MORE, OneOrMore, SPANNED, Spa
 use crate::error::ScenarioDiagnostic;
 use crate::error::common_mistakes;
 use crate::error::suggestion::{did_you_mean, write};
-use crate::read::spelling::KEYS;
 use crate::read::written_text::WrittenText;
 use sim_text::suggest;
 
@@ -33,7 +31,7 @@ pub(crate) fn read<'de, T: Deserialize<'de>>(
     node: &'de Node,
     problems: &mut Vec<ScenarioDiagnostic>,
 ) -> Option<T> {
-    read_as(text, node, ParentMap::Scenario, KEYS, problems, |reader| T::deserialize(reader))
+    read_as(text, node, ParentMap::Scenario, problems, |reader| T::deserialize(reader))
 }
 
 /// Deserializes the value of `key` by calling a type-erased function. This is used for protocol-specific types, which
@@ -42,11 +40,10 @@ pub(crate) fn read_part<T>(
     text: &WrittenText<'_>,
     node: &Node,
     key: &str,
-    renames: Renames,
     problems: &mut Vec<ScenarioDiagnostic>,
     read: impl FnOnce(&mut dyn erased_serde::Deserializer<'_>) -> Result<T, erased_serde::Error>,
 ) -> Option<T> {
-    read_as(text, node, ParentMap::Key(key), renames, problems, |reader| {
+    read_as(text, node, ParentMap::Key(key), problems, |reader| {
         read(&mut <dyn erased_serde::Deserializer<'_>>::erase(reader))
             .map_err(|error| reader.located(de::Error::custom(error)))
     })
@@ -56,15 +53,11 @@ fn read_as<'de, T>(
     text: &WrittenText<'_>,
     node: &'de Node,
     owner: ParentMap<'de>,
-    renames: Renames,
     problems: &mut Vec<ScenarioDiagnostic>,
     read: impl FnOnce(NodeDeserializer<'de, '_>) -> Result<T, ReadError>,
 ) -> Option<T> {
-    let sink = ErrorSink {
-        problems: RefCell::new(std::mem::take(problems)),
-        last: Cell::default(),
-        renames,
-    };
+    let sink =
+        ErrorSink { problems: RefCell::new(std::mem::take(problems)), last: Cell::default() };
     let read = read(NodeDeserializer { text, node, owner, sink: &sink, is_cut: false });
     *problems = sink.problems.into_inner();
     read.map_err(|error| problems.push(*error.0)).ok()
@@ -76,8 +69,6 @@ struct ErrorSink {
     /// The most recent error that had a source position. An error that passes through `erased_serde` is reduced to a
     /// string, so this copy is kept in order to restore its position afterwards.
     last: Cell<Option<Box<ScenarioDiagnostic>>>,
-    /// The current names of the keys that errors mention.
-    renames: Renames,
 }
 
 /// The deserializer for one node of the tree.
@@ -191,10 +182,7 @@ impl<'de> NodeDeserializer<'de, '_> {
             _ => {
                 let mut error = self.mismatch(wanted);
                 if let Some(known) = known {
-                    let keys = suggest::list(
-                        known.iter().map(|key| self.sink.renames.setting(key)),
-                        "and",
-                    );
+                    let keys = suggest::list(known.iter().copied(), "and");
                     let help = format!("expected a map with the keys {keys}");
                     error.0 = Box::new(error.0.help(help));
                 }
@@ -381,16 +369,15 @@ impl<'de, 's> YamlMapAccess<'de, 's> {
         while let Some((key, value)) = self.entries.next() {
             let text = key.text().unwrap_or_default();
             if let Some(known) = self.known.filter(|known| !known.contains(&text)) {
-                let text = self.parent.sink.renames.setting(text);
                 let what = format!("unknown key `{text}` in {}", self.parent.owner);
-                let known = known.iter().map(|key| self.parent.sink.renames.setting(key));
+                let known = known.iter().copied();
                 let help = did_you_mean(text, known, "The valid keys are");
                 let problem = ScenarioDiagnostic::at(key.span.clone(), what).help(help);
                 self.parent.sink.problems.borrow_mut().push(problem);
                 continue;
             }
             let is_cut = self.is_cut_by_a_comma(text, value);
-            let owner = ParentMap::Key(self.parent.sink.renames.setting(text));
+            let owner = ParentMap::Key(text);
             self.value = Some(NodeDeserializer { node: value, owner, is_cut, ..self.parent });
             return Some(NodeDeserializer { node: key, ..self.parent });
         }

@@ -7,13 +7,11 @@
 use serde_json::{Map, Value, json};
 use sim_core::check::builtin;
 use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
-use sim_core::subject::{NameKind, Renames};
 
 use crate::compile::swarm_all;
 use crate::each::{ADD, EACH, REMOVE};
 use crate::read::schema::ScenarioDocument;
 use crate::read::shape::{InferredSchema, config_shape, shape_of};
-use crate::read::spelling::keys_at;
 use crate::vocabulary::{ALWAYS_CHECKED, COMMON, FACTS, STATE_IS_RESTORED};
 
 /// A name and its description.
@@ -28,7 +26,6 @@ fn of_document() -> Value {
 /// each protocol.
 pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item = Value>) -> Value {
     let mut schema = of_document();
-    add_current_keys(&mut schema, &[], Renames::NONE);
     schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();
     schema["title"] = "A sim scenario".into();
     schema["properties"]["protocol"] = one_of(protocols);
@@ -71,13 +68,7 @@ const NAMED: &str = "definitions";
 /// Builds the schema for the parts of a scenario that are specific to the given protocol.
 pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Value {
     let mut config = of_shape(&config_shape(terms));
-    let renames = facts.renames;
-    add_current_keys(&mut config, &["config"], renames);
-    let both = |kind, [name, about]: NameAndDescription| {
-        let current = renames.current(kind, name);
-        [[current, about]].into_iter().chain((current != name).then_some([name, FORMER]))
-    };
-    let flaws = facts.flaws.iter().flat_map(|flaw| both(NameKind::Flaw, [flaw.name, flaw.about]));
+    let flaws = facts.flaws.iter().map(|flaw| [flaw.name, flaw.about]);
     let flaws: Vec<NameAndDescription> = flaws.chain([["none", "the correct protocol"]]).collect();
     config["properties"]["flaw"] = one_of(&flaws);
     // `swarm.config` has the same keys as `config`, but each holds a list or range, so accept any value there.
@@ -89,19 +80,15 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
         let properties = facts.properties.iter();
         let some =
             properties.filter(|property| (property.tense == PropertyKind::Eventually) == are_goals);
-        some.flat_map(|property| both(NameKind::Property, [property.name, property.about]))
-            .collect()
+        some.map(|property| [property.name, property.about]).collect()
     };
     let (invariants, goals) = (properties(false), properties(true));
     let checked = ALWAYS_CHECKED.map(|name| [name, "checked in every run"]);
     let always =
         [&invariants[..], &checked, &crate::ending::PROPERTIES, &[STATE_IS_RESTORED]].concat();
     let eventually = [&goals[..], &[[builtin::REPLY, "every request is answered"]]].concat();
-    let points: Vec<NameAndDescription> = facts
-        .points
-        .iter()
-        .flat_map(|point| both(NameKind::Point, [point.name, point.about]))
-        .collect();
+    let points: Vec<NameAndDescription> =
+        facts.points.iter().map(|point| [point.name, point.about]).collect();
     let quantities = facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]);
     let quantities: Vec<NameAndDescription> = quantities.chain(COMMON).chain(FACTS).collect();
     let measured = [&quantities[..], &points].concat();
@@ -136,29 +123,6 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
             } },
         } },
     })
-}
-
-/// The description of a former name.
-const FORMER: &str = "a former name, which is still accepted";
-
-/// Makes the schema of the value at `path` accept each renamed key under its current name too.
-fn add_current_keys(schema: &mut Value, path: &[&str], protocol: Renames) {
-    if let Some(items) = schema.get_mut("items") {
-        add_current_keys(items, path, protocol);
-    }
-    let Some(Value::Object(keys)) = schema.get_mut("properties") else { return };
-    for (key, value) in &mut *keys {
-        add_current_keys(value, &[path, &[key]].concat(), protocol);
-    }
-    let Some((table, kind)) = keys_at(path, protocol) else { return };
-    for rename in table.entries().filter(|rename| rename.kind == kind) {
-        let Some(former) = keys.get_mut(rename.former) else { continue };
-        let current = former.clone();
-        if let Value::Object(former) = former {
-            former.insert("description".into(), FORMER.into());
-        }
-        keys.insert(rename.current.into(), current);
-    }
 }
 
 fn one_of(words: &[NameAndDescription]) -> Value {

@@ -1,17 +1,14 @@
 //! Finds the line numbers of a scenario's expectations.
 
-use sim_core::subject::Renames;
 use sim_yaml::Node;
 
-use crate::read::spelling;
 use crate::read::yaml;
 
 /// Returns the 1-based number of the line on which the property or coverage point `name` appears under `expect`. If it
 /// is not there, returns the line of a top-level key with that name (such as `script`) or, failing that, the line of
 /// `expect` itself.
-pub fn line_of(text: &str, name: &str, renames: Renames) -> usize {
-    let Ok(mut tree) = yaml::parse(text) else { return 1 };
-    spelling::to_identifiers(&mut tree, renames);
+pub fn line_of(text: &str, name: &str) -> usize {
+    let Ok(tree) = yaml::parse(text) else { return 1 };
     let expect = tree.entry("expect");
     let named = expect.and_then(|(_, expect)| find(expect, name));
     let key = || tree.entry(name).or(expect).map(|(key, _)| key);
@@ -46,7 +43,7 @@ expect:
     - leader_elected
 ";
         let names = ["linearizable", "reply", "leader_elected", "script", "no_panic"];
-        assert_eq!(names.map(|name| line_of(text, name, Renames::NONE)), [5, 7, 9, 2, 4]);
-        assert_eq!(line_of("a: [", "a", Renames::NONE), 1);
+        assert_eq!(names.map(|name| line_of(text, name)), [5, 7, 9, 2, 4]);
+        assert_eq!(line_of("a: [", "a"), 1);
     }
 }

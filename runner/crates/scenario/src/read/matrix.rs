@@ -9,7 +9,6 @@ use sim_yaml::{Node, Value, in_brackets};
 
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 use crate::read::overrides;
-use crate::read::released_spellings;
 use crate::read::source::ScenarioSource;
 use crate::read::splice::{self, TextReplacement};
 use crate::read::yaml;
@@ -78,14 +77,12 @@ impl MatrixCell {
         plain: ScenarioSource,
     ) -> Result<ScenarioSource, ScenarioErrors> {
         let mut source = plain;
-        let renames = released_spellings::of(&source.name);
         for (given, place) in self.overrides.iter().zip(&self.places) {
-            source.text =
-                overrides::apply_for(renames, &source.text, given).map_err(|refusal| {
-                    let (overrides::OverrideError::Override(problem)
-                    | overrides::OverrideError::Scenario(problem)) = refusal;
-                    written.errors(vec![problem.placed(place.clone())])
-                })?;
+            source.text = overrides::apply(&source.text, given).map_err(|refusal| {
+                let (overrides::OverrideError::Override(problem)
+                | overrides::OverrideError::Scenario(problem)) = refusal;
+                written.errors(vec![problem.placed(place.clone())])
+            })?;
             source.overrides.push(given.clone());
         }
         Ok(source)

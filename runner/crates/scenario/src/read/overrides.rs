@@ -1,13 +1,11 @@
 //! Implements `--set path=value` by editing the source text. The result is an ordinary scenario, so error messages show
 //! the overridden line.
 
-use sim_core::subject::Renames;
 use sim_yaml::{Node, Value};
 
 use crate::compile::swarm_all::{ALL, EXTENDS};
 use crate::each::EACH;
 use crate::error::ScenarioDiagnostic;
-use crate::read::spelling;
 use crate::read::splice::{self, follow, plain, quoted};
 use crate::read::yaml;
 
@@ -21,15 +19,6 @@ pub(crate) enum OverrideError {
 
 /// Applies an override of the form `path=value` to a scenario's text, replacing or adding that value.
 pub(crate) fn apply(text: &str, given: &str) -> Result<String, OverrideError> {
-    apply_for(Renames::NONE, text, given)
-}
-
-/// Like [`apply`], for a protocol that has renamed some of its keys.
-pub(crate) fn apply_for(
-    renames: Renames,
-    text: &str,
-    given: &str,
-) -> Result<String, OverrideError> {
     let refuse = |what: &str, help: &str| {
         Err(OverrideError::Override(ScenarioDiagnostic::new(what).help(help)))
     };
@@ -72,7 +61,6 @@ pub(crate) fn apply_for(
     if keys == ["faults", EACH] && tree.get("faults").is_some_and(|it| it.entries().is_empty()) {
         return apply(text, &format!("faults={{ {EACH}: {written} }}"));
     }
-    let keys = spelling::as_written(&keys, &tree, renames);
     let splice = splice::set(text, &tree, &keys, &written).map_err(OverrideError::Override)?;
     let changed = splice.applied_to(text);
     // Parse the edited text to check that the value was really set, because YAML comments, anchors and block scalars

@@ -105,7 +105,7 @@ pub(crate) struct NodeSettings {
     #[serde(rename = "config")]
     _config: Option<IgnoredAny>,
     pub(crate) clock: OptionalField<NodeClockSpec>,
-    pub(crate) spared: OptionalField<bool>,
+    pub(crate) no_random_faults: OptionalField<bool>,
 }
 
 /// The clock skew and drift of one node.
@@ -224,7 +224,7 @@ pub(crate) struct FaultOptions {
     pub(crate) until: OptionalField<Duration>,
     pub(crate) mid_step: OptionalField<bool>,
     pub(crate) silently: OptionalField<bool>,
-    pub(crate) regardless: OptionalField<bool>,
+    pub(crate) allow_overlap: OptionalField<bool>,
     pub(crate) by: OptionalField<ClockJump>,
     pub(crate) fsync: OptionalField<DelayDistribution>,
     pub(crate) place: OptionalField<Probability>,
@@ -314,7 +314,7 @@ pub(crate) struct SwarmSpec {
     pub(crate) extends: OptionalField<String>,
     /// The time that a node needs to start, during which `swarm: all` injects no random faults.
     pub(crate) startup: OptionalField<Duration>,
-    pub(crate) keep_each: OptionalField<Probability>,
+    pub(crate) enable_chance: OptionalField<Probability>,
     /// The protocol settings to vary by seed. They are parsed separately, using the protocol's config type.
     pub(crate) config: Option<IgnoredAny>,
     pub(crate) node_count: OptionalField<OneOrMore<Spanned<u32>>>,
@@ -384,15 +384,15 @@ pub(crate) struct RandomFaultsSpec {
     pub(crate) pause: OptionalField<RandomOutageSpec>,
     pub(crate) clog: OptionalField<RandomLinkStallSpec>,
     pub(crate) clock_stops: OptionalField<RandomOutageSpec>,
-    pub(crate) jump: OptionalField<RandomJumpSpec>,
+    pub(crate) clock_jump: OptionalField<RandomJumpSpec>,
     pub(crate) disk_fails: OptionalField<RandomOutageSpec>,
     pub(crate) disk_full: OptionalField<RandomOutageSpec>,
     pub(crate) disk_slow: OptionalField<DiskSlowdownSpec>,
-    pub(crate) disk_rots: OptionalField<RandomDataLossSpec>,
-    pub(crate) disk_forgets: OptionalField<RandomDataLossSpec>,
+    pub(crate) disk_corruption: OptionalField<RandomDataLossSpec>,
+    pub(crate) disk_wipe: OptionalField<RandomDataLossSpec>,
     pub(crate) buggify: OptionalField<OneOrMore<Spanned<String>>>,
-    pub(crate) corrupt: OptionalField<ByzantineFaultSpec>,
-    pub(crate) traps: OptionalField<TriggeredFaultsSpec>,
+    pub(crate) byzantine: OptionalField<ByzantineFaultSpec>,
+    pub(crate) triggered: OptionalField<TriggeredFaultsSpec>,
     pub(crate) actions: OptionalField<MapEntries<RandomActionSpec>>,
 }
 
@@ -414,7 +414,7 @@ pub(crate) struct DiskSlowdownSpec {
     pub(crate) fsync: OptionalField<InclusiveRange<Duration>>,
 }
 
-/// The settings for randomly injected data loss (`disk_rots` and `disk_forgets`).
+/// The settings for randomly injected data loss (`disk_corruption` and `disk_wipe`).
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct RandomDataLossSpec {
@@ -448,8 +448,8 @@ pub(crate) struct RandomCrashSpec {
     pub(crate) lasting: OptionalField<InclusiveRange<Duration>>,
     pub(crate) at_most: OptionalField<String>,
     pub(crate) mid_step: OptionalField<Probability>,
-    pub(crate) aim: OptionalField<OneOrMore<Spanned<String>>>,
-    pub(crate) for_ever: OptionalField<Probability>,
+    pub(crate) target: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(crate) permanent: OptionalField<Probability>,
     pub(crate) kill: OptionalField<Probability>,
 }
 

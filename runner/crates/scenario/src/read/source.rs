@@ -5,16 +5,12 @@ use std::io::{self, ErrorKind, Read as _};
 use std::path::{Path, PathBuf};
 
 use serde::de::DeserializeOwned;
-use sim_core::subject::Renames;
 
 use crate::BuiltInScenarios;
 use crate::compile::warnings;
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 use crate::read::de;
 use crate::read::overrides;
-use crate::read::released_spellings;
-use crate::read::renamed_files::locate;
-use crate::read::spelling;
 use crate::read::splice::follow;
 use crate::read::written_text::WrittenText;
 use crate::read::yaml;
@@ -26,7 +22,7 @@ pub struct ScenarioSource {
     /// The path of the scenario file.
     pub path: PathBuf,
     /// The scenario's name, such as `raft/swarm`. This is its path relative to the enclosing `scenarios` folder,
-    /// without the extension. A renamed scenario keeps its former name here.
+    /// without the extension.
     pub name: String,
     /// The contents of the file, with the overrides applied.
     pub text: String,
@@ -60,17 +56,16 @@ impl ScenarioSource {
     ) -> Result<Self, ScenarioErrors> {
         let path = path.as_ref();
         let named = in_scenarios(path);
-        let is_name = path.is_relative() && !path.exists() && is_file(&named);
+        let is_name = path.is_relative() && !path.exists() && named.is_file();
         let path = if is_name { &named } else { path };
         warnings::mark_as_read(path);
-        let (identifier, file) = locate(path, &name(path));
-        if let Some((name, text)) = built_in.find(path).filter(|_| !file.exists()) {
+        if let Some((name, text)) = built_in.find(path).filter(|_| !path.exists()) {
             return Ok(Self { name: name.to_owned(), ..Self::new(path, text) });
         }
         let shown = paths::shown(path);
         let bytes =
-            bytes(&file, built_in).map_err(|problem| ScenarioErrors::file(&shown, problem))?;
-        Ok(Self { name: identifier, ..Self::from_bytes(path, bytes)? })
+            bytes(path, built_in).map_err(|problem| ScenarioErrors::file(&shown, problem))?;
+        Self::from_bytes(path, bytes)
     }
 
     /// Sets the scenario's name to its path relative to `folder`. A scenario that is inside a `scenarios` folder keeps
@@ -89,7 +84,7 @@ impl ScenarioSource {
     /// Whether `path` names a file or a built-in scenario.
     #[doc(hidden)]
     pub fn exists(path: &Path, built_in: BuiltInScenarios) -> bool {
-        is_file(path) || built_in.find(path).is_some()
+        path.is_file() || built_in.find(path).is_some()
     }
 
     /// Creates a scenario from the raw contents of the file at `path`, which may be encoded as UTF-8 or UTF-16.
@@ -106,25 +101,9 @@ impl ScenarioSource {
     /// # Errors
     /// Fails if an override is malformed or has an invalid path.
     pub fn with_overrides(self, overrides: &[String]) -> Result<Self, ScenarioErrors> {
-        self.with_overrides_for(Renames::NONE, overrides)
-    }
-
-    /// Like [`with_overrides`](Self::with_overrides), but also replaces a protocol's key that has its other name.
-    #[doc(hidden)]
-    pub fn with_overrides_for(
-        self,
-        renames: Renames,
-        overrides: &[String],
-    ) -> Result<Self, ScenarioErrors> {
         let mut source = self;
-        let replaced = released_spellings::of(&source.name);
-        let mut assignments = overrides.iter().filter_map(|given| given.split_once('='));
-        if replaced != Renames::NONE && assignments.any(|(key, _)| key.trim() == "protocol") {
-            source.text = spelling::with_identifiers(&source.text, replaced);
-        }
-        let renames = if renames == Renames::NONE { replaced } else { renames };
         for given in overrides {
-            match overrides::apply_for(renames, &source.text, given) {
+            match overrides::apply(&source.text, given) {
                 Ok(text) => source.text = text,
                 Err(overrides::OverrideError::Override(problem)) => {
                     return Err(ScenarioErrors::file(&format!("--set {given}"), problem));
@@ -152,9 +131,8 @@ impl ScenarioSource {
         let tree = yaml::parse(&self.text).map_err(|problem| self.errors(vec![problem]))?;
         let mut problems = Vec::new();
         let text = &WrittenText::new(&self.text, &tree);
-        let read = de::read_part(text, &tree, what, Renames::NONE, &mut problems, |part| {
-            erased_serde::deserialize(part)
-        });
+        let read =
+            de::read_part(text, &tree, what, &mut problems, |part| erased_serde::deserialize(part));
         read.filter(|_| problems.is_empty()).ok_or_else(|| self.errors(problems))
     }
 
@@ -174,11 +152,6 @@ impl ScenarioSource {
         let path = paths::shown(&self.path);
         ScenarioErrors::new(&path, &self.text, problems).with_overrides(&self.overrides)
     }
-}
-
-/// Whether `path` is a file, or the former path of one.
-fn is_file(path: &Path) -> bool {
-    locate(path, &name(path)).1.is_file()
 }
 
 /// The path of the named scenario in the `scenarios` folder.

@@ -18,7 +18,7 @@ use super::rules::RulesWriter;
 use super::schedule_entry::ScheduleEntryFields;
 use crate::compile::merged;
 use crate::draw::{GeneratedRequest, may_stop_serving};
-use crate::read::{spelling, yaml};
+use crate::read::yaml;
 use crate::rules::Case;
 use crate::{CompiledScenario, DrawnRun};
 
@@ -62,11 +62,10 @@ pub fn standalone_scenario(
     } = world;
 
     let (names, base) = (&scenario.outline.names, &scenario.outline.world);
-    let mut tree = match &scenario.preset {
+    let tree = match &scenario.preset {
         Some(preset) => preset.tree.clone(),
         None => yaml::parse(text).expect("the text has been parsed before"),
     };
-    spelling::to_identifiers(&mut tree, facts.renames);
     let mut builder = ScenarioBuilder { tree, names, world };
     let about = builder.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
     builder.set("about", about);
@@ -102,7 +101,6 @@ pub fn standalone_scenario(
         RulesWriter::new(scenario).write(&mut builder.tree, rules, true);
     }
     builder.expect();
-    spelling::to_current(&mut builder.tree, facts.renames);
     let mut entries = builder.tree.entries().to_vec();
     entries.sort_by_key(|(key, _)| key_order(key));
     document(&entries)

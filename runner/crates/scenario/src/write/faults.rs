@@ -26,7 +26,7 @@ pub fn fault_entries(
     let writer = FaultWriter { names, world };
     let spell = |fault: &Fault| {
         let mut node = writer.fault(fault);
-        node.set("regardless", fault.kind.family().outage().map(|_| scalar("true")));
+        node.set("allow_overlap", fault.kind.family().outage().map(|_| scalar("true")));
         node
     };
     faults.iter().filter(|fault| fault.kind.family() != FaultCategory::Upgrade).map(spell).collect()
@@ -40,8 +40,7 @@ pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
             fault.entries().iter().filter_map(|(key, _)| FaultTypeDefinition::called(key.text()?));
         // A triggered fault (one with a `when` key) does not need it, because it is always allowed to overlap
         // other faults.
-        let is_set =
-            ["allow_overlap", "regardless", "when"].iter().any(|key| fault.get(key).is_some());
+        let is_set = ["allow_overlap", "when"].iter().any(|key| fault.get(key).is_some());
         if kinds.any(|kind| kind.family.outage().is_some()) && !is_set {
             fault.set("allow_overlap", Some(scalar("true")));
         }
@@ -110,7 +109,7 @@ impl FaultWriter<'_> {
         entries.extend(fault.until.map(|until| ("until", since_start(until))));
         entries.extend(extras);
         let meets = self.may_overlap(fault);
-        entries.extend(meets.then(|| ("regardless", scalar("true"))));
+        entries.extend(meets.then(|| ("allow_overlap", scalar("true"))));
         map(entries)
     }
 
@@ -137,14 +136,14 @@ impl FaultWriter<'_> {
                 vec![("silently", scalar("true"))]
             }
             FaultKind::Crash { mid_step: true, .. } => vec![("mid_step", scalar("true"))],
-            FaultKind::Jump { by_nanos, .. } => vec![("by", scalar(shift(*by_nanos)))],
+            FaultKind::ClockJump { by_nanos, .. } => vec![("by", scalar(shift(*by_nanos)))],
             FaultKind::Disk { ails: DiskFault::Slow { fsync }, .. } => {
                 vec![("fsync", delay(*fsync))]
             }
             FaultKind::Disk { ails: DiskFault::Rots { place }, .. } => {
                 vec![("place", scalar(place.to_string()))]
             }
-            FaultKind::Corrupt { lie, .. } => {
+            FaultKind::Byzantine { lie, .. } => {
                 let mut extra_keys = vec![("how", scalar(lie.how.name()))];
                 if let ByzantineBehaviour::Late(late) = lie.how {
                     extra_keys.push(("late", scalar(late.to_string())));
@@ -254,7 +253,7 @@ mod tests {
         assert_eq!(
             Vec::from_iter(entries.iter().map(sim_yaml::in_brackets)),
             [
-                "{ kill: B, at: 1s, until: 2s, regardless: true }",
+                "{ kill: B, at: 1s, until: 2s, allow_overlap: true }",
                 "{ disk_stalls: B, at: 1s, until: 2s }",
                 "{ break_connections: B, at: 1s }",
                 "{ break_connections: B, at: 1s, silently: true }",

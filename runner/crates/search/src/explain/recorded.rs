@@ -20,17 +20,6 @@ const MIN_SAMPLE: Duration = Duration::from_millis(500);
 /// No time needs to be set aside for examining a trace with fewer events.
 const QUICK_TO_EXAMINE: u64 = 5_000;
 
-/// Records a run with the current names, since an explanation quotes its events.
-pub(super) fn trace(
-    scenario: &dyn PreparedScenario,
-    seed: u64,
-    variation: &RunVariation,
-    has_states: bool,
-) -> (RunTrace, EffectSourceLocations) {
-    let (run, lines) = scenario.chronicle_with_lines(seed, variation, has_states);
-    (run.with_current_names(scenario.renames()), lines)
-}
-
 /// The events of a run, the source lines that it executed, and the states of its processes.
 pub(super) struct RecordedRun {
     pub(super) run: RunTrace,
@@ -52,10 +41,9 @@ impl RecordedRun {
         has_states: bool,
     ) -> Self {
         let (run, lines, states) = if has_states {
-            let (run, lines, states) = scenario.trace_with_states(seed, variation);
-            (run.with_current_names(scenario.renames()), lines, states)
+            scenario.trace_with_states(seed, variation)
         } else {
-            let (run, lines) = trace(scenario, seed, variation, false);
+            let (run, lines) = scenario.chronicle_with_lines(seed, variation, false);
             (run, lines, StateHistory::default())
         };
         let has_packets = run.kinds == sim_core::process::host::PACKET_KINDS;

@@ -73,7 +73,7 @@ mod tests {
     const SPLIT_BRAIN: &str = "\
 protocol: raft
 nodes: [A, B, C, D]
-config: { flaw: half_quorum_of_even }
+config: { flaw: half_counts_as_majority }
 about: unneeded
 resume: seeded
 faults: [{ partition: 'A,B | C,D', at: 0s }]

@@ -1,7 +1,6 @@
 //! Selects the *control*, a correct implementation that must pass every shrunk scenario. If the control also fails,
 //! then the scenario's expectations cannot be met, and the scenario no longer demonstrates the bug.
 
-use sim_core::subject::Renames;
 use sim_scenario::ScenarioSource;
 
 use super::draft::{CandidateScenario, path};
@@ -54,8 +53,8 @@ impl ReferenceImplementation {
     }
 
     /// Rewrites a scenario's text to run the correct implementation instead of the failing one.
-    pub fn scenario(&self, text: &str, seed: u64, renames: Renames) -> Option<String> {
-        Some(self.replacing(&CandidateScenario::new(text, seed).with_identifiers(renames))?.text())
+    pub fn scenario(&self, text: &str, seed: u64) -> Option<String> {
+        Some(self.replacing(&CandidateScenario::new(text, seed))?.text())
     }
 
     /// Returns a copy of the scenario that runs the correct implementation instead of the failing one.
@@ -71,8 +70,8 @@ impl ReferenceImplementation {
                 )
             }
             Self::Overrides(overrides) => {
-                let source = ScenarioSource::new("control.yaml", draft.text())
-                    .with_overrides_for(draft.renames, overrides);
+                let source =
+                    ScenarioSource::new("control.yaml", draft.text()).with_overrides(overrides);
                 Some(draft.reparsed(&source.ok()?.text))
             }
         }

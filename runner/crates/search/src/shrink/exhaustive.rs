@@ -104,10 +104,8 @@ fn shortest_failure(
     });
     search.budget.take(states.div_ceil(STATES_PER_RUN));
     let StopReason::Violated(found) = report.ok()?.found.ending else { return None };
-    is_fair(search, &found).then(|| {
-        CandidateScenario::new(&scenario.retell(&model.text(), &found), 0)
-            .with_identifiers(model.renames)
-    })
+    is_fair(search, &found)
+        .then(|| CandidateScenario::new(&scenario.retell(&model.text(), &found), 0))
 }
 
 /// Whether the run only drops or delays messages on links that the original run cut, and for no longer.

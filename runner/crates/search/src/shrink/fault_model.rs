@@ -49,7 +49,7 @@ impl ModelLimits {
         }
         let mut forbidden_if_smaller: Vec<Demand> =
             vec![|draft| strikes_half(draft, &["crash", "kill"]), |draft| {
-                strikes_half(draft, &["disk_rots", "disk_forgets"])
+                strikes_half(draft, &["disk_corruption", "disk_wipe"])
             }];
         forbidden.retain(|demands| !demands(original));
         forbidden_if_smaller.retain(|demands| !demands(original));

@@ -1,7 +1,7 @@
 //! Writes the comment at the top of a shrunk scenario file. The comment describes the failure, how it was found and how
 //! to replay it.
 
-use sim_core::subject::{Flaw, Renames};
+use sim_core::subject::Flaw;
 
 use sim_text::words::wrapped;
 
@@ -16,8 +16,6 @@ pub struct ScenarioHeader<'a> {
     pub message: &'a str,
     /// The known bug that the scenario switches on, if any.
     pub flaw: Option<&'a Flaw>,
-    /// The current names of the property and the flaw.
-    pub renames: Renames,
     /// The name of the scenario that was shrunk.
     pub from: &'a str,
     /// The overrides that were applied to the original scenario, each in the form `key=value`.
@@ -46,7 +44,7 @@ const WIDTH: usize = 98;
 impl ScenarioHeader<'_> {
     /// Returns the text for the shrunk scenario's `about` key.
     pub fn about(&self) -> String {
-        let property = self.renames.property(self.property);
+        let property = self.property;
         match self.flaw {
             Some(Flaw { about, .. }) => {
                 format!("Reproduces a known bug: {about}. This violates the `{property}` property.")
@@ -72,13 +70,10 @@ impl ScenarioHeader<'_> {
 
     /// Renders the header as a YAML comment.
     pub fn comment(&self, shrunk: &ShrinkResult) -> String {
-        let under = self
-            .flaw
-            .map(|flaw| format!(" under the flaw {}", self.renames.flaw(flaw.name)))
-            .unwrap_or_default();
+        let under =
+            self.flaw.map(|flaw| format!(" under the flaw {}", flaw.name)).unwrap_or_default();
         let (message, details) = self.split_message();
-        let what =
-            format!("{} does not hold{under}: {message}", self.renames.property(self.property));
+        let what = format!("{} does not hold{under}: {message}", self.property);
         let with = match self.overrides {
             [] => String::new(),
             overrides => format!(" with {}", overrides.join(" and ")),

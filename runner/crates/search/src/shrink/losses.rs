@@ -113,7 +113,7 @@ mod tests {
     const HALVES: &str = "\
 protocol: raft
 nodes: [A, B, C, D]
-config: { flaw: half_quorum_of_even, election_timeout: 300ms }
+config: { flaw: half_counts_as_majority, election_timeout: 300ms }
 network: { latency: 10ms }
 schedule:
   - { choice: A Election#1, is: 100ms }

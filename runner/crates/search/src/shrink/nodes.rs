@@ -209,7 +209,7 @@ mod tests {
     use sim_record::run::scenario::catalogue::Catalogue;
 
     const TEXT: &str = "\
-nodes: [A, { name: B, config: { standing: learner } }, C, D]
+nodes: [A, { name: B, config: { membership: learner } }, C, D]
 network: { latency: 1ms, links: { 'B,C -> A': { loss: 1% }, B -> D: { loss: 2% } } }
 script:
   - { at: 1s, through: B, do: put x 1 }
@@ -256,10 +256,10 @@ schedule:
         let stop = AtomicBool::new(false);
         let oracle = CandidateTester {
             catalogue: &catalogue,
-            property: "no_circle",
+            property: "no_deadlock",
             signature: FailureFingerprint::NONE,
             control: &ReferenceImplementation::None,
-            preconditions: ShrinkConstraints::waived("no_circle"),
+            preconditions: ShrinkConstraints::waived("no_deadlock"),
             fault_free_attempts: 0,
             needs_faults: false,
             needs_a_reply: false,

@@ -92,9 +92,8 @@ impl<'a> RegressionSweep<'a> {
         (source, scenario): (&'a ScenarioSource, &dyn PreparedScenario),
         settings: &RegressionSettings,
     ) -> Result<Self, ScenarioErrors> {
-        let draft = CandidateScenario::new(&source.text, scenario.seeds().end - 1)
-            .with_identifiers(scenario.renames())
-            .with_kind_of(scenario);
+        let draft =
+            CandidateScenario::new(&source.text, scenario.seeds().end - 1).with_kind_of(scenario);
         let variations = Variations::new(&draft, settings, scenario.ending_section().is_some())?;
         let name = format!("{} with regression.unpinned", source.path.display());
         catalogue.prepare(&ScenarioSource::new(name, variations.unpinned.text()))?;
@@ -130,8 +129,7 @@ impl<'a> RegressionSweep<'a> {
     pub fn variation(&self, number: u32) -> Result<Variation, ScenarioErrors> {
         let compile = |draft: CandidateScenario| {
             let seed = draft.seed;
-            let source =
-                ScenarioSource { text: draft.with_current_names().text(), ..self.source.clone() };
+            let source = ScenarioSource { text: draft.text(), ..self.source.clone() };
             Ok(Variation { number, seed, scenario: self.catalogue.prepare(&source)?, source })
         };
         // A change can be invalid, for example if it makes the run longer than the simulator allows.

@@ -284,7 +284,6 @@ fn replaced_ranges(original: &CandidateScenario, draft: &CandidateScenario) -> V
         .filter_map(|path| {
             // The entries of a list cannot be matched, because some have been removed.
             let [PathSegment::Key(section), PathSegment::Key(key)] = &path[..] else { return None };
-            let key = if section == "config" { draft.renames.setting(key) } else { key };
             Some(format!("{section}.{key}={}", in_brackets(original.at(&path)?)))
         })
         .collect()

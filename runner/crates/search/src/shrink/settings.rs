@@ -203,7 +203,7 @@ fn settings(draft: &CandidateScenario) -> Vec<YamlPath> {
     }
     let of_entries: [(&str, &[&str]); 3] = [
         ("nodes", &["clock", "config", "region", "start"]),
-        ("faults", &["mid_step", "regardless", "until", "loss", "duplicate", "reorder"]),
+        ("faults", &["mid_step", "allow_overlap", "until", "loss", "duplicate", "reorder"]),
         ("script", &["expect"]),
     ];
     for (list, names) in of_entries {

@@ -155,7 +155,7 @@ mod tests {
             "\
 protocol: raft
 nodes: [A, B, C, D]
-config: {{ flaw: half_quorum_of_even }}
+config: {{ flaw: half_counts_as_majority }}
 network: {{ latency: 1ms }}
 faults: [{{ partition: 'A,B | C,D', at: 0s, until: {until} }}]
 run: {{ for: 400ms, seeds: 0..1 }}

@@ -54,8 +54,8 @@ impl Variations {
             unpinned = unpinned.with_list("nodes", nodes);
         }
         let text = unpinned.text();
-        let source = ScenarioSource::new("regression.unpinned", text)
-            .with_overrides_for(draft.renames, &settings.unpinned)?;
+        let source =
+            ScenarioSource::new("regression.unpinned", text).with_overrides(&settings.unpinned)?;
         let unpinned = draft.reparsed(&source.text);
         Ok(Self { exact, unpinned, settings: settings.clone() })
     }

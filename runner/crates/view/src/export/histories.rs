@@ -5,7 +5,6 @@
 //! would lead a checker to the wrong verdict. The `history` format is also useful as plain data, so exporting to it
 //! always succeeds.
 
-use sim_core::subject::Renames;
 use sim_histories::{Model, NO_CHECK};
 
 use super::read_back::{self, VerdictComparison};
@@ -28,7 +27,6 @@ pub(super) struct HistoryExporter<'a> {
     report: RunReport,
     /// The properties that the scenario checks.
     properties: Vec<&'static str>,
-    renames: Renames,
     /// The models that the user has defined.
     models: &'a [Model],
 }
@@ -54,7 +52,6 @@ impl<'a> HistoryExporter<'a> {
             is_maelstrom: maelstrom::PROTOCOLS.contains(&scenario.protocol()),
             report,
             properties: [expectations.always, expectations.violated].concat(),
-            renames: scenario.renames(),
             models,
         })
     }
@@ -113,7 +110,7 @@ impl<'a> HistoryExporter<'a> {
         let comparison = match nothing_to_check {
             Some(why) => VerdictComparison::Unusable { why },
             None if read_back::has_user_model(&text, self.models) => return Ok(text),
-            None => read_back::compare(&text, &self.report, &self.properties, self.renames),
+            None => read_back::compare(&text, &self.report, &self.properties),
         };
         let check = match comparison {
             VerdictComparison::Same { check } => check,

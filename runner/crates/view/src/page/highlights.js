@@ -45,7 +45,7 @@ function findAttackers(run) {
   /** @type {Map<number, { event: number, label: string }>} */
   const attackers = new Map();
   for (const { kind, groups, from } of run.bands) {
-    for (const place of kind === "corrupt" ? groups.flat() : []) entryOf(attackers, place, () => ({ event: from, label: "Byzantine" }));
+    for (const place of kind === "byzantine" ? groups.flat() : []) entryOf(attackers, place, () => ({ event: from, label: "Byzantine" }));
   }
   for (const place of run.twins) attackers.set(place, { event: 0, label: "Byzantine" });
   forEachChange(run, "@is attacker", (_name, _value, place, event) => entryOf(attackers, place, () => ({ event, label: "attacker" })));

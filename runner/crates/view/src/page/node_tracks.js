@@ -12,7 +12,7 @@ const FAULT_LANES = [
   { name: "cut off", hue: "#e0a100", kinds: /^(partition|cut)$/, about: "partition or cut link" },
   { name: "link", hue: "#2a9db5", kinds: /^(clog|link|drop|delay|copy)$/, about: "stalled, slow or lossy link" },
   { name: "disk", hue: "#9a62d6", kinds: /^disk/, about: "disk fault" },
-  { name: "attack", hue: ATTACKER_HUE, kinds: /^corrupt$/, about: "Byzantine behaviour" },
+  { name: "attack", hue: ATTACKER_HUE, kinds: /^byzantine$/, about: "Byzantine behaviour" },
   { name: "other", hue: "#7d8799", kinds: /^/, about: "clock or other fault" },
 ];
 

@@ -47,9 +47,7 @@ impl<'a> RunOrigin<'a> {
             promise: violated
                 .and_then(|property| property_description(catalogue, scenario, property)),
             is_liveness: liveness.any(|property| Some(property) == violated),
-            flaw: catalogue
-                .flaw_of(scenario, &source.text)
-                .map(|flaw| (scenario.renames().flaw(flaw.name), flaw.about)),
+            flaw: catalogue.flaw_of(scenario, &source.text).map(|flaw| (flaw.name, flaw.about)),
             points: expected_points(catalogue, scenario),
             has_clients: run.world.clients.count > 0,
             rests: rests.map(|rest| rest.start.as_nanos()..rest.end.as_nanos()).collect(),
@@ -59,14 +57,13 @@ impl<'a> RunOrigin<'a> {
             build: BuildInfo::this().to_string(),
             excerpt: excerpt.clone(),
             play: None,
-            renames: scenario.renames(),
             exceptions: exceptions(scenario, run),
             local_clients: scenario.local_clients(),
         }
     }
 }
 
-/// Returns the current name and the description of each coverage point that the scenario expects.
+/// Returns the name and the description of each coverage point that the scenario expects.
 fn expected_points(
     catalogue: &Catalogue,
     scenario: &dyn PreparedScenario,
@@ -77,7 +74,7 @@ fn expected_points(
     let declared = catalogue.entry_of(scenario).map(CatalogueEntry::points).unwrap_or_default();
     let describe = |name: &'static str| {
         let point = declared.iter().find(|point| point.name == name);
-        (scenario.renames().point(name), point.map_or("", |point| point.about))
+        (name, point.map_or("", |point| point.about))
     };
     names.into_iter().map(describe).collect()
 }

@@ -7,7 +7,7 @@
 const SCENARIO_KEYS = ["scenario", "yaml", "set"];
 
 /** The suffix of a no-op fault that only marks the time of the next change. It resumes a node that is already running. */
-const MARKER = ", regardless: true";
+const MARKER = ", allow_overlap: true";
 const isMarker = ([, entry]) => entry.startsWith("resume: ") && entry.endsWith(MARKER);
 
 /** Opens the page of the run with these changes, at this event or a later time, and in the current view. */

@@ -8,10 +8,8 @@ use sim_text::words::{WIDTH, wrapped};
 /// Returns one sentence and the declaration to paste, if `property` has a default limit in this scenario.
 #[must_use]
 pub fn advice(scenario: &dyn PreparedScenario, property: &str) -> Vec<String> {
-    let renames = scenario.renames();
-    let name = renames.property(property);
     let mut limits = scenario.default_limits().iter();
-    let Some(limit) = limits.find(|it| renames.property(it.property) == name) else {
+    let Some(limit) = limits.find(|it| it.property == property) else {
         return Vec::new();
     };
     let code = limit.settings.iter().map(|setting| match *setting {
@@ -19,7 +17,7 @@ pub fn advice(scenario: &dyn PreparedScenario, property: &str) -> Vec<String> {
         LimitSetting::Recovery(time) => format!("  .recovers_within({})", in_rust(time)),
         LimitSetting::Timeout(time) => format!("  .answers_within({})", in_rust(time)),
         LimitSetting::Expectation(time) => {
-            format!("  expect: {{ eventually: {{ {name}: {time} }} }}")
+            format!("  expect: {{ eventually: {{ {property}: {time} }} }}")
         }
     });
     let place = match limit.settings[..] {
@@ -29,7 +27,7 @@ pub fn advice(scenario: &dyn PreparedScenario, property: &str) -> Vec<String> {
         }
     };
     let sentence = format!(
-        "{name} missed a default limit of {}, so if correct code may need longer, add this to {place}:",
+        "{property} missed a default limit of {}, so if correct code may need longer, add this to {place}:",
         limit.length
     );
     wrapped(&sentence, WIDTH).into_iter().chain(code).collect()

@@ -47,15 +47,15 @@ pub(super) const fn noun(family: FaultCategory) -> &'static str {
         FaultCategory::Resume => "resumed node",
         FaultCategory::Start => "late start",
         FaultCategory::Leave => "departure",
-        FaultCategory::Jump => "clock jump",
+        FaultCategory::ClockJump => "clock jump",
         FaultCategory::ClockStops => "stopped clock",
         FaultCategory::DiskFails => "disk failure",
         FaultCategory::DiskFull => "full disk",
         FaultCategory::DiskSlow => "slow disk",
-        FaultCategory::DiskRots => "corrupted record",
-        FaultCategory::DiskForgets => "wiped disk",
+        FaultCategory::DiskCorruption => "corrupted record",
+        FaultCategory::DiskWipe => "wiped disk",
         FaultCategory::Buggify => "forced rare code path",
-        FaultCategory::Corrupt => "Byzantine node",
+        FaultCategory::Byzantine => "Byzantine node",
         FaultCategory::Heal => "network repair",
         FaultCategory::Drop => "dropped message",
         FaultCategory::Delay => "delayed message",
@@ -75,7 +75,7 @@ mod tests {
         let mut numbers = [0; FaultCategory::ALL.len()];
         assert_eq!(faults(numbers, 0), ["none"]);
         numbers[FaultCategory::Crash as usize] = 10_000;
-        numbers[FaultCategory::Jump as usize] = 1;
+        numbers[FaultCategory::ClockJump as usize] = 1;
         assert_eq!(faults(numbers, 0), ["10,001 injected: 10,000 crashes", "1 clock jump"]);
         let some =
             ["10,001 injected: 10,000 crashes (997 while handling an event)", "1 clock jump"];

@@ -202,7 +202,7 @@ fn sweep_details(
         lines.push(fingerprint);
     }
     if let Some(saved) = session.results.as_ref().filter(|_| layout.has_files) {
-        lines.extend(results::saved_files(report, saved));
+        lines.extend(results::saved_files(saved));
     }
     lines
 }

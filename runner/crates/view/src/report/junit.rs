@@ -8,7 +8,6 @@
 
 use anstream::adapter::strip_str;
 use sim_core::Duration;
-use sim_scenario::path_under;
 use sim_text::paths;
 
 use super::scenario_report::ScenarioReport;
@@ -68,8 +67,7 @@ struct TestCase<'a> {
 /// although all of its rows do.
 fn cases(report: &ScenarioReport) -> Vec<TestCase<'_>> {
     let case = |name, elapsed, result| TestCase { scenario: &report.name, name, elapsed, result };
-    // A renamed scenario keeps its test name, so that CI servers keep its history.
-    let path = paths::shown(&path_under(report.path.as_ref(), &report.name));
+    let path = paths::shown(report.path.as_ref());
     let mut cases = vec![case(path, report.elapsed, Some((&report.verdict, &*report.brief)))];
     if let Some(table) = &report.table {
         cases.extend(table.rows.iter().map(|row| {

@@ -11,7 +11,7 @@ use serde::Serialize;
 use self::axis::Axis;
 use self::chart::{COLOURS, Chart, Point, Series};
 use super::figures::EstimateReport;
-use super::grid::{MatrixRow, axis_titles, heading, measures};
+use super::grid::{MatrixRow, measures};
 use sim_record::measures::estimate::DisplayUnit;
 use sim_record::measures::measure::QuantityKind;
 use sim_scenario::Matrix;
@@ -46,11 +46,10 @@ pub fn file_names(measure: &str) -> [String; 2] {
 
 /// Draws the charts of every measured quantity.
 pub fn plots(matrix: &Matrix, rows: &[MatrixRow<'_>]) -> anyhow::Result<Vec<Plot>> {
-    let (mut plots, axes) = (Vec::new(), axis_titles(matrix, rows));
+    let mut plots = Vec::new();
     for measure in measures(rows) {
         let cells = rows.iter().filter_map(|row| Some((&row.cell.labels[..], row.of(measure)?)));
-        let data =
-            Measurements { name: heading(measure, rows), axes: &axes, cells: cells.collect() };
+        let data = Measurements { name: measure, axes: &matrix.axes, cells: cells.collect() };
         let charts = [Some(data.values()), data.distribution()];
         for (file_name, chart) in file_names(measure).into_iter().zip(charts) {
             let Some(chart) = chart else { continue };

@@ -132,7 +132,7 @@ pub fn broken(
         let mut text: Vec<String> = human::example(shown);
         text.push(session.replay(report, shown.seed));
         broken.push(UnmetExpectation {
-            line: line_of(written, property, summary.renames()),
+            line: line_of(written, property),
             title: violation_sentence(summary, property),
             text: text.iter().map(|line| line.trim()).collect::<Vec<_>>().join("\n"),
         });
@@ -142,7 +142,7 @@ pub fn broken(
         VerdictKind::Passed | VerdictKind::Failed => {}
         VerdictKind::Unmet => {
             let unmet = summary.unmet(&property_results(summary)).into_iter();
-            let unmet = unmet.map(|(name, text)| (line_of(written, name, summary.renames()), text));
+            let unmet = unmet.map(|(name, text)| (line_of(written, name), text));
             broken.extend(unmet.map(|(line, text)| UnmetExpectation {
                 line,
                 title: title(),
@@ -152,7 +152,7 @@ pub fn broken(
         VerdictKind::Inconclusive | VerdictKind::Interrupted => {
             let mut text = report.verdict.why();
             text.extend(summary.undecided_seed().map(|seed| session.replay(report, seed)));
-            let line = line_of(written, "expect", summary.renames());
+            let line = line_of(written, "expect");
             broken.push(UnmetExpectation { line, title: title(), text: text.join("\n") });
         }
     }

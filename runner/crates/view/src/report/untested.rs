@@ -20,8 +20,8 @@ const FAULTS: [(&str, &[FaultCategory]); 4] = [
             FaultCategory::DiskFull,
             FaultCategory::DiskSlow,
             FaultCategory::DiskStalls,
-            FaultCategory::DiskRots,
-            FaultCategory::DiskForgets,
+            FaultCategory::DiskCorruption,
+            FaultCategory::DiskWipe,
         ],
     ),
 ];
@@ -67,5 +67,5 @@ pub(super) fn unreached_points(report: &SweepReport<'_>) -> Vec<&'static str> {
         false => summary.expectations.words.points.clone(),
     };
     let unreached = declared.into_iter().filter(|point| !summary.reached.contains_key(point));
-    unreached.map(|point| summary.renames().point(point)).collect()
+    unreached.collect()
 }

@@ -186,7 +186,6 @@ impl<'a> GridResults<'a> {
             expected_violations: grid::expected_violations(summary),
             assertions: required.map(|(name, is_met)| (name.into(), is_met)).collect(),
             file: faults.map(|_| paths::anywhere(&source.path)),
-            renames: summary.renames(),
         });
         Ok(())
     }

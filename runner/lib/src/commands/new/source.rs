@@ -9,11 +9,7 @@ use crate::commands::args::NewArgs;
 use sim_text::paths::{absolute, shown};
 
 /// Maps each crate name to its folder in the `sim` repository.
-const CRATES: [(&str, &str); 7] = [
-    ("sim-core", "sim-core"),
-    ("sim-protocol-parts", "protocols/src/parts"),
-    ("sim-workloads", "protocols/workloads"),
-    ("sim-runner", "runner"),
+const CRATES: [(&str, &str); 3] = [
     ("sim-runner-lib", "runner/lib"),
     ("sim-tokio", "runner/tokio"),
     ("tokio", "runner/tokio/patch/tokio"),

@@ -57,8 +57,7 @@ impl FirstFailures {
         let mut lines = Vec::new();
         for (property, failure) in self.unannounced(report.summary) {
             self.properties.borrow_mut().insert(property);
-            let name = report.summary.renames().property(property);
-            lines.push(format!("seed {} has violated {name}", failure.seed));
+            lines.push(format!("seed {} has violated {property}", failure.seed));
             let file = self.is_saving.then(|| self.save_one(results, report, property, failure));
             lines.extend(file.and_then(Result::ok).map(|it| format!("  {}", paths::shown(&it))));
         }

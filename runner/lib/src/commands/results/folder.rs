@@ -12,7 +12,7 @@ use super::{MATRIX, SUMMARY, read_report};
 use sim_record::run::files::file_parts::ScenarioIdentity;
 use sim_record::run::files::shards;
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_scenario::{ScenarioSource, path_under};
+use sim_scenario::ScenarioSource;
 use sim_text::paths;
 use sim_text::stamps::{self, StampFolder};
 
@@ -30,7 +30,7 @@ pub(crate) struct ResultsFolder {
 
 impl ResultsFolder {
     pub(crate) fn new(out: &Path, source: &ScenarioSource) -> Self {
-        let path = paths::anywhere(&path_under(&source.path, &source.name));
+        let path = paths::anywhere(&source.path);
         Self {
             usual: out.join(sanitise_name(&source.name)),
             name: source.name.clone(),

@@ -54,7 +54,6 @@ impl Alerts {
             return;
         }
         self.violation.get_or_init(|| {
-            let property = summary.renames().property(property);
             let mut lines =
                 vec![format!("seed {} violated {property}; a report follows", run.seed)];
             let message = evidence.text.lines().flat_map(|line| wrapped(line, WIDTH - 2));

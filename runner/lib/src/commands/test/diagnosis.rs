@@ -227,7 +227,6 @@ impl TestSession<'_> {
             shrunk_from: None,
             promise: origin::property_description(catalogue, &*scenario, run.property),
             flaw: run.flaw,
-            renames: run.renames,
             replay: &self.location.command,
             drawn: None,
             is_interrupted: false,

@@ -85,7 +85,7 @@ fn indented(note: &str) -> Vec<String> {
 /// Names the protocol's own liveness properties if the scenario checks none. Only a swarm does so by default.
 fn unlisted_liveness(summary: &SweepSummary) -> Option<String> {
     let own = summary.expectations.words.eventually.iter().filter(|name| **name != REPLY);
-    let names: Vec<&str> = own.map(|name| summary.renames().property(name)).collect();
+    let names: Vec<&str> = own.copied().collect();
     (summary.expectations.eventually.is_empty() && !names.is_empty()).then(|| {
         format!("not checked, because `expect.eventually` is missing: {}", names.join(", "))
     })

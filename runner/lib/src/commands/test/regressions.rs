@@ -118,9 +118,7 @@ fn limit_advice(
 ) -> Vec<String> {
     let limit = |scenario: &dyn PreparedScenario| {
         let mut limits = scenario.expectations().eventually.into_iter();
-        limits
-            .find(|(name, _)| scenario.renames().property(name) == property)
-            .map(|(_, limit)| limit)
+        limits.find(|(name, _)| *name == property).map(|(_, limit)| limit)
     };
     let declared = own.iter().filter_map(|(_, scenario)| limit(&**scenario)).min();
     match limit(regression).zip(declared) {

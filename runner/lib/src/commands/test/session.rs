@@ -204,7 +204,6 @@ impl TestSession<'_> {
         Ok(match failures.filter(|(_, property)| !summary.is_lesson(property)).min() {
             Some((seed, property)) => {
                 notes::print_warnings_of_failure(&summary);
-                let property = summary.renames().property(property);
                 let failure = FailingSeed { seed, property };
                 match derived {
                     Some(variation) => TestResult::VariationViolated(Box::new(variation), failure),

@@ -122,10 +122,7 @@ impl Scenario<'_> {
         for (index, service) in project.services.iter().enumerate() {
             let Some(node) = self.node(&node_name(&service.name, index)) else { return };
             fill(node, &["config", "service"], scalar(&service.name), &span);
-            if has_system
-                && only_drives(service)
-                && node.get(SPARED).or_else(|| node.get("spared")).is_none()
-            {
+            if has_system && only_drives(service) && node.get(SPARED).is_none() {
                 fill(node, &[SPARED], scalar("true"), &span);
                 fill(node, &["config", "assumed_driver"], scalar("true"), &span);
             }

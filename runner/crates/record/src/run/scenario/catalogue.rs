@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSubject, TraceCodec};
-use sim_core::subject::{CoveragePoint, Flaw, NameKind, Renames};
+use sim_core::subject::{CoveragePoint, Flaw, Renames};
 use sim_histories::{Model, Specification};
 
 use crate::run::scenario::prepared::PreparedScenario;
@@ -92,8 +92,14 @@ impl Catalogue {
     }
 
     /// Brings a scenario that a user has stored into the current form.
+    ///
+    /// # Errors
+    /// Fails if the code of the scenario's protocol still has one of its former names.
     #[doc(hidden)]
     pub fn migrated(&self, source: ScenarioSource) -> Result<ScenarioSource, ScenarioErrors> {
+        if let Some(entry) = self.protocol_of(&source) {
+            migrate::check_renames(&entry.facts, &mut *entry.engine.terms())?;
+        }
         let text = migrate::scenario(&source.text, &|protocol| self.renames(protocol));
         Ok(ScenarioSource { text, ..source })
     }
@@ -102,12 +108,6 @@ impl Catalogue {
     pub(crate) fn renames(&self, protocol: &str) -> Renames {
         let entry = self.entries.iter().find(|entry| entry.facts.name == protocol);
         entry.map_or(Renames::NONE, |entry| entry.facts.renames)
-    }
-
-    /// Returns the renames of a scenario's protocol, or none if the scenario does not name a known protocol.
-    #[doc(hidden)]
-    pub fn renames_of(&self, source: &ScenarioSource) -> Renames {
-        self.protocol_of(source).map_or(Renames::NONE, |entry| entry.facts.renames)
     }
 
     /// Returns the declarations and parsers of the protocol with this name.
@@ -129,7 +129,7 @@ impl Catalogue {
         self.entries.iter().find(|entry| entry.facts.name == protocol)
     }
 
-    /// Applies overrides, each of which may use either name of a renamed key. Warns about names that may be misspelt.
+    /// Applies overrides, and warns about names that may be misspelt.
     #[doc(hidden)]
     pub fn overridden(
         &self,
@@ -142,14 +142,9 @@ impl Catalogue {
         let Some(entry) = self.protocol_of(&source) else {
             return source.with_overrides(overrides);
         };
-        let (before, renames) = (source.text.clone(), entry.facts.renames);
-        let source = source.with_overrides_for(renames, overrides)?;
-        sim_scenario::warn_of_added_names(
-            &before,
-            &source.text,
-            renames,
-            &mut *entry.engine.terms(),
-        );
+        let before = source.text.clone();
+        let source = source.with_overrides(overrides)?;
+        sim_scenario::warn_of_added_names(&before, &source.text, &mut *entry.engine.terms());
         Ok(source)
     }
 
@@ -176,7 +171,6 @@ impl Catalogue {
     pub fn flaw_of(&self, scenario: &dyn PreparedScenario, text: &str) -> Option<&'static Flaw> {
         let tree = sim_scenario::tree_of(text);
         let named = tree.get("config")?.get("flaw")?.text()?;
-        let named = scenario.renames().identifier(NameKind::Flaw, named);
         self.entry_of(scenario)?.flaws().iter().find(|flaw| flaw.name == named)
     }
 
@@ -242,10 +236,6 @@ pub trait CatalogueEntry: Send + Sync {
     fn schedulers(&self) -> Vec<[&'static str; 2]>;
     /// The known bugs that a scenario can switch on with `config.flaw`.
     fn flaws(&self) -> &'static [Flaw];
-    /// The current names of the identifiers that the other methods return.
-    fn renames(&self) -> Renames {
-        Renames::NONE
-    }
     /// Returns the request types whose replies cannot be checked by any property, each with an explanation of why not.
     fn unjudged(&self) -> &'static [CoveragePoint] {
         &[]
@@ -345,10 +335,6 @@ impl CatalogueEntry for RegisteredProtocol {
 
     fn flaws(&self) -> &'static [Flaw] {
         self.facts.flaws
-    }
-
-    fn renames(&self) -> Renames {
-        self.facts.renames
     }
 
     fn unjudged(&self) -> &'static [CoveragePoint] {

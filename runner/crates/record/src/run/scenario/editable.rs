@@ -169,7 +169,7 @@ fn ending(change: &AddedScenarioEntry) -> Option<AddedScenarioEntry> {
 impl EditedScenario {
     /// Runs the modified scenario and records a structured trace for display.
     pub fn chronicle(&self, seed: u64) -> RunTrace {
-        self.scenario.chronicle(seed, None).with_current_names(self.scenario.renames())
+        self.scenario.chronicle(seed, None)
     }
 }
 

@@ -214,7 +214,7 @@ mod tests {
             { protocol: write_ahead_log, nodes: [A], config: { flaw: no_checksum }, disk: { fsync: 1ms }, \
             script: [{ at: 0s, through: A, do: delete x }, { at: 2s, through: A, do: delete y }], \
             faults: [{ crash: A, at: 2ms, until: 2500us }], schedule: [{ left: 'A#1', kept: 0, torn: true }], \
-            run: { for: 3s, seeds: 0..8 }, expect: { violated: [recovers_the_past] } }";
+            run: { for: 3s, seeds: 0..8 }, expect: { violated: [recovers_log_prefix] } }";
         let scenario = Catalogue::from_iter(sim_protocols::engines())
             .prepare(&ScenarioSource::new("torn.yaml", scenario));
         let scenario = scenario.unwrap_or_else(|wrong| panic!("{wrong}"));

@@ -3,7 +3,6 @@
 use sim_core::Time;
 use sim_core::engine::Simulator;
 use sim_core::fault::Fault;
-use sim_scenario::spelling::KEYS;
 
 use crate::run::scenario::runnable::RunnableScenario;
 use crate::verdict::summary::over_time::is_ended_by;
@@ -32,11 +31,7 @@ pub(crate) fn of(scenario: &RunnableScenario) -> Vec<FaultWindow> {
         FaultWindow {
             from: fault.at,
             until: fault.until.or_else(repaired).unwrap_or(Time::MAX),
-            name: format!(
-                "the `{}` at {}",
-                KEYS.setting(fault.kind.name()),
-                fault.at.since(Time::ZERO)
-            ),
+            name: format!("the `{}` at {}", fault.kind.name(), fault.at.since(Time::ZERO)),
         }
     });
     // The engine does not record when a trigger fired, so this is the whole period in which its fault can be active.

@@ -6,7 +6,7 @@ use std::ops::Range;
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::report::{PropertyResult, ReasonKind};
 use sim_core::schedule::ScheduledDecision;
-use sim_core::subject::{FaultModel, Renames};
+use sim_core::subject::FaultModel;
 use sim_core::{Duration, Time};
 use sim_scenario::each::{EachFault, Rehearsal, RowTemplate};
 use sim_scenario::regression::RegressionSettings;
@@ -33,8 +33,6 @@ pub trait PreparedScenario: Send + Sync {
     fn about(&self) -> &str;
     /// The protocol's name.
     fn protocol(&self) -> &'static str;
-    /// The current names of the protocol's identifiers.
-    fn renames(&self) -> Renames;
     /// If the nodes do not all start in the same role, returns a description of their roles, such as
     /// `A as database; B and C as cache`.
     fn roles(&self) -> Option<String>;

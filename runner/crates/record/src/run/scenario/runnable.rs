@@ -80,9 +80,7 @@ impl RunnableScenario {
     /// Returns the environment and the faults of a seed, with the names of the nodes.
     pub(crate) fn named_environment(&self, seed: u64) -> EnvironmentWithNames {
         let drawn = self.scenario.draw(seed);
-        EnvironmentWithNames::drawn(self.names(), drawn.world)
-            .with_actions(drawn.actions)
-            .with_renames(self.facts.renames)
+        EnvironmentWithNames::drawn(self.names(), drawn.world).with_actions(drawn.actions)
     }
 
     /// Creates a simulator for this scenario's protocol.
@@ -240,7 +238,6 @@ impl RunnableScenario {
                 .map(ToString::to_string)
                 .collect(),
             maximised: is_fact(LONGEST_OUTAGE, &self.facts).then_some(LONGEST_OUTAGE),
-            renames: self.facts.renames,
             nodes: self.names().iter().map(String::from).collect(),
         }
     }

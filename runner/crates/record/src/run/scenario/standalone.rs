@@ -7,7 +7,6 @@ use std::fmt;
 
 use sim_core::Time;
 use sim_core::check::Violation;
-use sim_core::subject::Renames;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_text::words::{grouped, hex};
 
@@ -39,11 +38,11 @@ impl RunIdentity {
         Self::new(report.fingerprint, report.violation().as_ref())
     }
 
-    fn describe(&self, renames: Renames) -> String {
+    fn describe(&self) -> String {
         let violation = self.violation.map_or_else(
             || "no violation".into(),
             |(property, time, event)| {
-                let (property, event) = (renames.property(property), grouped(event));
+                let event = grouped(event);
                 format!("a violation of {property} at {time}, event {event}")
             },
         );
@@ -147,8 +146,7 @@ impl<'a> Standalone<'a> {
         if !(repeats(self.original, original) && repeats(self.scenario(), standalone)) {
             return Ok(Comparison::Nondeterministic);
         }
-        let [original, standalone] =
-            [original, standalone].map(|run| run.describe(self.original.renames()));
+        let [original, standalone] = [original, standalone].map(|run| run.describe());
         Err(WrongStandalone {
             seed: self.seed,
             difference: Difference::Run { original, standalone },

@@ -3,7 +3,6 @@
 use sim_core::NodeId;
 use sim_core::client::Expectation;
 use sim_core::engine::{ProtocolMetadata, ValueStore};
-use sim_core::subject::NameKind;
 
 /// A protocol's declarations, together with its parsers.
 pub struct ProtocolUsage<'a> {
@@ -36,12 +35,12 @@ impl ProtocolUsage<'_> {
     /// Returns the keys of `config`, apart from `flaw`.
     pub fn setting_names(&mut self) -> Vec<&'static str> {
         let keys = sim_scenario::config_keys(&mut *self.terms).into_iter();
-        keys.filter(|key| *key != "flaw").map(|key| self.facts.renames.setting(key)).collect()
+        keys.filter(|key| *key != "flaw").collect()
     }
 
     /// Returns the `Debug` output of a setting in the default config, if it has a field of that name and fits on a line.
     pub fn printed_default(&mut self, name: &str) -> Option<String> {
-        let field = format!("    {}: ", self.facts.renames.identifier(NameKind::Setting, name));
+        let field = format!("    {name}: ");
         let config = self.terms.usual_config();
         let printed = format!("{:#?}", self.terms.stored_config(config)?);
         let value =
@@ -63,8 +62,7 @@ impl ProtocolUsage<'_> {
 
     /// Returns whether the YAML `value` leaves the default config unchanged, or `None` if the setting does not accept it.
     pub fn is_default(&mut self, name: &str, value: &str) -> Option<bool> {
-        let key = self.facts.renames.identifier(NameKind::Setting, name);
-        let written = sim_scenario::parse_config(&format!("{key}: {value}\n"), &mut *self.terms)?;
+        let written = sim_scenario::parse_config(&format!("{name}: {value}\n"), &mut *self.terms)?;
         let [written, default] = [written, self.terms.usual_config()]
             .map(|config| format!("{:?}", self.terms.stored_config(config)));
         Some(written == default)

@@ -1,28 +1,10 @@
 //! One-line descriptions of events, for exports and explanations.
 
-use sim_core::subject::Renames;
 use sim_core::world::Endpoint;
 
 use super::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 
 impl RunTrace {
-    /// Gives the events the current names of coverage points and properties, for display. The outcome keeps its identifiers.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_current_names(mut self, renames: Renames) -> Self {
-        for event in &mut self.events {
-            if let EventKind::Violation { property, .. } = &mut event.what {
-                *property = renames.property(property);
-            }
-            for effect in &mut event.effects {
-                if let Effect::Reached(point) = effect {
-                    *point = renames.point(point);
-                }
-            }
-        }
-        self
-    }
-
     /// Describes an event in one line, without naming its node: `<- A Vote(term 1, granted)`.
     #[must_use]
     pub fn headline(&self, id: EventId) -> String {

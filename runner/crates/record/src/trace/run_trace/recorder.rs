@@ -345,12 +345,7 @@ impl TraceRecorder {
         self.write(
             time,
             place,
-            TraceLine::new(
-                "VIOLATED",
-                self.environment.renames.property(property),
-                LineKind::Violation,
-                LineStyle::Violation,
-            ),
+            TraceLine::new("VIOLATED", property, LineKind::Violation, LineStyle::Violation),
         );
         let what = EventKind::Violation {
             property,

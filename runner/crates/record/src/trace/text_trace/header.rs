@@ -153,7 +153,7 @@ fn traps(environment: &EnvironmentWithNames) -> impl Iterator<Item = String> + '
     environment.world.traps.iter().filter_map(|trap| {
         let moment = match &trap.when {
             Trigger::Role(role) => format!("becomes {role}"),
-            Trigger::Reached(point) => format!("reaches {}", environment.renames.point(point)),
+            Trigger::Reached(point) => format!("reaches {point}"),
             _ => return None,
         };
         let blow = match &trap.blow {

@@ -21,7 +21,6 @@ pub(super) fn write(
     printer: &TracePrinter,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
-    let renames = text_trace.environment.renames;
     if report.violated().is_none() {
         for entry in remark_entries(&report.remarks(), ListLength::Bounded) {
             printer.paragraph(out, &entry, LineStyle::Plain)?;
@@ -36,9 +35,8 @@ pub(super) fn write(
                 LineStyle::Good,
             )?;
             let reached = report.counters.reached.iter();
-            let reached: Vec<String> = reached
-                .map(|(point, times)| format!("{} {}", renames.point(point), grouped(*times)))
-                .collect();
+            let reached: Vec<String> =
+                reached.map(|(point, times)| format!("{point} {}", grouped(*times))).collect();
             if !reached.is_empty() {
                 printer.paragraph(
                     out,
@@ -58,11 +56,7 @@ pub(super) fn write(
                     printer.paragraph(out, line, LineStyle::Plain)?;
                 }
             }
-            let text = format!(
-                "undecided: {} ({})",
-                renames.property(property),
-                summary(text_trace, report)
-            );
+            let text = format!("undecided: {property} ({})", summary(text_trace, report));
             printer.paragraph(out, &text, LineStyle::Warning)
         }
     }
@@ -77,7 +71,7 @@ fn violated(
 ) -> io::Result<()> {
     let is_lesson = text_trace.expected_violations.contains(&violation.property);
     let wanted = if is_lesson { " (the scenario expects this)" } else { "" };
-    let property = text_trace.environment.renames.property(violation.property);
+    let property = violation.property;
     printer.bold_rule(out, &format!("VIOLATED: {property}{wanted}"))?;
     let Violation { time, event, .. } = violation;
     let place = match violation.seat {

@@ -87,7 +87,7 @@ impl SweepSummary {
         checklist.qualify(minor.iter().map(caveat));
         let Some(advice) = serious.first().map(advice) else { return };
         let unproven = self.unproven();
-        let names: Vec<_> = unproven.iter().map(|name| self.renames().property(name)).collect();
+        let names: Vec<_> = unproven.iter().collect();
         let reasons: Vec<String> = serious.iter().map(ToString::to_string).collect();
         let why = MissingEvidence.with_text(format!(
             "{}, so {} could not be checked; {advice}",

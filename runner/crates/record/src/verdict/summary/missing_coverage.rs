@@ -26,7 +26,7 @@ impl SweepSummary {
     pub fn unreached_points(&self) -> Vec<&'static str> {
         let points = self.expectations.words.points.iter();
         let unreached = points.filter(|point| !self.reached.contains_key(*point));
-        unreached.map(|point| self.renames().point(point)).collect()
+        unreached.copied().collect()
     }
 
     /// Reports a swarm without clients that reached none of its protocol's coverage points. Nothing then shows that the

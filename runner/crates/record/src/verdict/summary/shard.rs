@@ -5,7 +5,7 @@
 //! sweep's fingerprint and its floating-point sums cannot, because they depend on the order in which runs are added.
 //! They are recomputed from each run's [`PerRunData`] instead.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -69,6 +69,8 @@ pub struct ShardSummary {
     service: SweepService,
     #[serde(default)]
     runs_without_ending: u64,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    uncounted_faults: BTreeSet<String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     undecided_kinds: BTreeMap<InternedName, VerdictReasonKind>,
     /// A seed, and a time in nanoseconds.
@@ -107,6 +109,7 @@ struct SerdeCounters {
     timers: u64,
     syncs: u64,
     sprung: Vec<u64>,
+    #[serde(with = "faults")]
     faults: [u64; FaultCategory::ALL.len()],
     cut_steps: u64,
     kinds: Vec<u64>,
@@ -208,6 +211,7 @@ impl ShardSummary {
             met_faults: summary.met_faults.clone(),
             service: summary.service.clone(),
             runs_without_ending: summary.runs_without_ending,
+            uncounted_faults: summary.uncounted_faults.clone(),
             failed_control_run: summary
                 .failed_control_run
                 .map(|(seed, end)| (seed, end.as_nanos())),
@@ -284,6 +288,7 @@ impl ShardSummary {
         summary.endings.merge(self.endings);
         summary.add_met_faults(&self.met_faults);
         summary.runs_without_ending += self.runs_without_ending;
+        summary.uncounted_faults.extend(self.uncounted_faults);
         let control_run = self.failed_control_run.map(|(seed, end)| (seed, Time::from_nanos(end)));
         summary.failed_control_run = summary.failed_control_run.or(control_run);
         for (InternedName(property), (count, lowest)) in self.undecided {
@@ -418,6 +423,33 @@ impl Serialize for InternedName {
 impl<'de> Deserialize<'de> for InternedName {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         String::deserialize(deserializer).map(|text| Self::new(&text))
+    }
+}
+
+/// Serializes the counts of faults in [`RunCounters`] by name, so that the kinds of faults can change.
+mod faults {
+    use serde::de::Error as _;
+
+    use super::{BTreeMap, Deserialize, Deserializer, FaultCategory, Serializer};
+
+    type Counts = [u64; FaultCategory::ALL.len()];
+
+    pub(super) fn serialize<S: Serializer>(
+        counts: &Counts,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(FaultCategory::ALL.map(|kind| (kind.name(), counts[kind as usize])))
+    }
+
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Counts, D::Error> {
+        let mut named = BTreeMap::<String, u64>::deserialize(deserializer)?;
+        let counts = FaultCategory::ALL.map(|kind| named.remove(kind.name()).unwrap_or(0));
+        match named.keys().next() {
+            Some(name) => Err(D::Error::custom(format!("it counts the unknown fault `{name}`"))),
+            None => Ok(counts),
+        }
     }
 }
 

@@ -46,7 +46,7 @@ impl DefaultFaults<'_> {
         // Traps and `majority_remains` crash, pause and isolate nodes, so they need all three kinds of faults.
         let may_disable =
             faults.has(key!(crash)) && faults.has(key!(pause)) && faults.has(key!(partition));
-        self.traps(faults, may_disable);
+        self.triggered(faults, may_disable);
         let share = Probability::from_percent(25);
         swarm.fill_if(may_disable && self.minority_may_die(), key!(majority_remains), share);
     }
@@ -84,7 +84,7 @@ impl DefaultFaults<'_> {
 
     fn crashes(&self, faults: &mut Faults<'_>) {
         let restarts = self.inputs.tolerates(FaultClass::Restarts);
-        let (at_most, for_ever) = match (restarts, self.minority_may_die()) {
+        let (at_most, permanent) = match (restarts, self.minority_may_die()) {
             (true, true) => (ANY, 5),
             (true, false) => (ANY, 0),
             (false, true) => (MINORITY, 100),
@@ -97,9 +97,9 @@ impl DefaultFaults<'_> {
             .fill(key!(every), self.range((300, 4_000)))
             .fill(key!(lasting), self.range((10, 2_000)))
             .fill(key!(at_most), at_most.into())
-            .fill_list(key!(aim), OutageTarget::ALL.map(|(name, _)| name.into()))
+            .fill_list(key!(target), OutageTarget::ALL.map(|(name, _)| name.into()))
             .fill(key!(mid_step), Probability::from_percent(50))
-            .fill(key!(for_ever), Probability::from_percent(for_ever))
+            .fill(key!(permanent), Probability::from_percent(permanent))
             .fill(key!(kill), Probability::from_percent(kills));
     }
 
@@ -107,11 +107,11 @@ impl DefaultFaults<'_> {
         if self.inputs.tolerates(FaultClass::StoppedClocks) {
             self.outages(faults.section(key!(clock_stops)), SELDOM, (10, 1_000));
         }
-        if faults.has(key!(jump))
+        if faults.has(key!(clock_jump))
             || self.inputs.tolerates(FaultClass::ClockJumps) && !self.bounds_skew
         {
             faults
-                .section(key!(jump))
+                .section(key!(clock_jump))
                 .fill(key!(every), self.range(OFTEN))
                 .fill(key!(lasting), self.range((10, 2_000)))
                 .fill(key!(by), self.range((10, 2_000)));
@@ -143,9 +143,9 @@ impl DefaultFaults<'_> {
                 .fill(key!(at_most), ANY.into())
                 .fill(key!(fsync), InclusiveRange { from, to });
         }
-        if applies(FaultClass::DiskCorruption, faults.has(key!(disk_rots))) {
+        if applies(FaultClass::DiskCorruption, faults.has(key!(disk_corruption))) {
             faults
-                .section(key!(disk_rots))
+                .section(key!(disk_corruption))
                 .fill(key!(every), self.range((500, 5_000)))
                 .fill(key!(at_most), MINORITY.into());
         }
@@ -158,21 +158,23 @@ impl DefaultFaults<'_> {
         let plain = ByzantineBehaviour::PLAIN.map(ByzantineBehaviour::name).into_iter();
         let forgeries = self.inputs.facts.forgeries.iter().map(|[name, _]| *name);
         faults
-            .section(key!(corrupt))
+            .section(key!(byzantine))
             .fill(key!(at_most), "f".into())
             .fill_list(key!(how), plain.chain(["late"]).chain(forgeries).map(String::from))
             .fill(key!(late), self.range((10, 2_000)));
     }
 
     /// Traps can strike any number of nodes, so they are left out if crashes or pauses are restricted.
-    fn traps(&self, faults: &mut Faults<'_>, may_disable: bool) {
+    fn triggered(&self, faults: &mut Faults<'_>, may_disable: bool) {
         let is_any = |limit: Option<&String>| limit.is_some_and(|limit| limit == ANY);
         let is_unrestricted = may_disable
             && is_any(faults.value(key!(crash)).and_then(|it| section(&it.at_most)))
             && is_any(faults.value(key!(pause)).and_then(|it| section(&it.at_most)));
-        if !self.inputs.facts.messages.is_empty() && (is_unrestricted || faults.has(key!(traps))) {
+        if !self.inputs.facts.messages.is_empty()
+            && (is_unrestricted || faults.has(key!(triggered)))
+        {
             faults
-                .section(key!(traps))
+                .section(key!(triggered))
                 .fill_list(key!(at), ["messages".into()])
                 .fill(key!(count), 3)
                 .fill(key!(after), self.range((0, 50)))

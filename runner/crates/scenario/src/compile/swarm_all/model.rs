@@ -155,8 +155,8 @@ fn endless_faults(document: &ScenarioDocument) -> Vec<FaultCategory> {
 
 /// Whether a fault of this kind takes a node or its data away.
 const fn loses_node(kind: &FaultCategory) -> bool {
-    use FaultCategory::{Crash, Cut, DiskForgets, DiskRots, Kill, Leave, Partition, Pause};
-    matches!(kind, Crash | Cut | DiskForgets | DiskRots | Kill | Leave | Partition | Pause)
+    use FaultCategory::{Crash, Cut, DiskCorruption, DiskWipe, Kill, Leave, Partition, Pause};
+    matches!(kind, Crash | Cut | DiskWipe | DiskCorruption | Kill | Leave | Partition | Pause)
 }
 
 /// Returns the model's cluster sizes. None is smaller than `least`, because the scenario may refer to any of its nodes.

@@ -2,7 +2,7 @@
 
 use sim_core::check::builtin;
 use sim_core::engine::PropertyKind;
-use sim_core::subject::{FaultClass, Renames};
+use sim_core::subject::FaultClass;
 use sim_core::time::Duration;
 use sim_text::suggest;
 
@@ -30,7 +30,6 @@ pub(super) struct DefaultProperties {
     pub(super) need_admin_to_stop: bool,
     /// The warnings about defaults that are not checked.
     pub(super) warnings: Vec<String>,
-    renames: Renames,
     requester: Requester,
 }
 
@@ -78,7 +77,6 @@ impl DefaultProperties {
             is_explicit,
             need_admin_to_stop: false,
             warnings: Vec::new(),
-            renames: facts.renames,
             requester: inputs.requester,
         };
         let is_early = |name: &str| builtin::EARLY_WARNINGS.contains(&name);
@@ -230,7 +228,7 @@ impl DefaultProperties {
     }
 
     fn warn(&mut self, left_out: impl Iterator<Item = &'static str>, reason: &str) {
-        let names: Vec<&str> = left_out.map(|name| self.renames.property(name)).collect();
+        let names: Vec<&str> = left_out.collect();
         if !names.is_empty() {
             let names = suggest::list(names, "or");
             self.warnings.push(format!("{reason}, so {} does not check {names}", self.requester));

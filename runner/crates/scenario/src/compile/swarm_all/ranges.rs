@@ -38,7 +38,7 @@ impl<'a> DefaultRanges<'a> {
         timing: &'a Timing,
     ) -> Vec<String> {
         let mut ranges = Self { inputs, timing, pinned: Vec::new() };
-        swarm.fill(key!(keep_each), Probability::from_percent(70));
+        swarm.fill(key!(enable_chance), Probability::from_percent(70));
         swarm.fill_list(key!(node_count), inputs.model.sizes.iter().copied());
         ranges.network(&mut swarm.section(key!(network)));
         ranges.disk(&mut swarm.section(key!(disk)));

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use sim_core::engine::ProtocolMetadata;
-use sim_core::subject::{FaultModel, Renames};
+use sim_core::subject::FaultModel;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
 use super::{EXTENDS, at, requested};
@@ -43,7 +43,6 @@ pub(super) fn vary(
     tree: &mut Node,
     written: &Node,
     model: &FaultModel,
-    renames: Renames,
     span: &Range<usize>,
     mut times_out: impl FnMut(&Node) -> bool,
 ) -> Vec<String> {
@@ -53,21 +52,20 @@ pub(super) fn vary(
     for &(key, values) in model.settings {
         let range =
             own.and_then(|own| if own.value == Value::Null { Some(own) } else { own.get(key) });
-        let name = renames.setting(key);
         let more = combinations.saturating_mul(values.len() + 1);
         match (range, at(written, &["config", key])) {
             (None, Some(_)) => {
-                pinned.push(format!("config.{name}"));
+                pinned.push(format!("config.{key}"));
                 continue;
             }
             // The scenario's own variations take precedence if there is not room for all.
             (None, None) if more > MAX_COMBINATIONS => {
-                pinned.push(format!("config.{name} (too many combinations)"));
+                pinned.push(format!("config.{key} (too many combinations)"));
                 continue;
             }
             (None, None) => combinations = more,
             (Some(range), Some(_)) if range.value != Value::Null => {
-                pinned.push(format!("config.{name} (in runs that draw none)"));
+                pinned.push(format!("config.{key} (in runs that draw none)"));
             }
             (Some(_), _) => {}
         }
@@ -79,7 +77,7 @@ pub(super) fn vary(
         if !left_out.is_empty() {
             let values = left_out.join(" or ");
             pinned
-                .push(format!("config.{name} (never {values}, since a round trip would time out)"));
+                .push(format!("config.{key} (never {values}, since a round trip would time out)"));
         }
         if !kept.is_empty() {
             varied.push((key, list(kept.into_iter().map(scalar).collect())));

@@ -138,8 +138,8 @@ pub(super) fn keep_every_node(swarm: &mut SwarmSettings) {
     swarm.remains = Probability::NEVER;
     (swarm.disks.rots, swarm.disks.forgets) = (None, None);
     // If every crash is permanent, the protocol may not tolerate restarts.
-    swarm.crash.take_if(|crash| crash.for_ever == Probability::ALWAYS);
+    swarm.crash.take_if(|crash| crash.permanent == Probability::ALWAYS);
     if let Some(crash) = &mut swarm.crash {
-        crash.for_ever = Probability::NEVER;
+        crash.permanent = Probability::NEVER;
     }
 }

@@ -150,7 +150,7 @@ pub(crate) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
     }
     let started = randomizer.first_fault(world.chaos);
     world.faults.retain_mut(|fault| {
-        let is_byzantine = matches!(fault.kind, FaultKind::Corrupt { .. });
+        let is_byzantine = matches!(fault.kind, FaultKind::Byzantine { .. });
         if !fault.origin.is_drawn() || is_byzantine {
             return true;
         }

@@ -33,7 +33,6 @@ pub fn program_failure(
     let commands: &[_] = if is_verbose { &["explain", "shrink", "replay"] } else { &["explain"] };
     let mut lines = Vec::new();
     for (property, _) in groups(summary).into_iter().filter(|it| !summary.is_lesson(it.0)) {
-        let name = summary.renames().property(property);
         let kinds = human::kinds(report, property);
         let shown = if is_verbose { kinds.len() } else { kinds.len().min(MAX_MESSAGES) };
         for kind in &kinds[..shown] {
@@ -41,7 +40,7 @@ pub fn program_failure(
             let Failure { seed, violation, .. } = failure;
             let (count, runs) = (grouped(kind.group.count), many(summary.ran, "run"));
             lines.push(format!(
-                "  {BAD}{name}{BAD:#} violated in {count} of {runs}; seed {seed} at {}:",
+                "  {BAD}{property}{BAD:#} violated in {count} of {runs}; seed {seed} at {}:",
                 violation.time
             ));
             // The example's own heading counts the simulator's events, which say nothing about a program.

@@ -60,7 +60,7 @@ fn verified(summary: &SweepSummary) -> Vec<String> {
     let mut lines = Vec::new();
     for (property, verified) in summary.verified() {
         let mut phrases = VerifiedCounts::new(verified).phrases();
-        phrases[0].insert_str(0, &format!("{}: ", summary.renames().property(property)));
+        phrases[0].insert_str(0, &format!("{property}: "));
         lines.extend(paragraph(if lines.is_empty() { "verified" } else { "" }, &phrases));
     }
     lines

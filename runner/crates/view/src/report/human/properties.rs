@@ -180,7 +180,7 @@ fn narrowed(row: String) -> Vec<String> {
 }
 
 fn name_of(row: &ExpectationResult, summary: &SweepSummary) -> String {
-    let name = summary.renames().expectation(row.property);
+    let name = row.property;
     match (row.within, row.tense) {
         (Some(within), _) => format!("{name} within {within}"),
         (None, ExpectationKind::Measured) => format!("{name} {}", summary.compared(row.property).0),
@@ -305,7 +305,7 @@ pub(super) fn measured(summary: &SweepSummary) -> Vec<String> {
     let (mut rows, mut lengths): (Vec<[Cell; 4]>, Vec<String>) = (Vec::new(), Vec::new());
     for figures in summary.estimates.iter().map(EstimateReport::of) {
         let label = Cell::from(if rows.is_empty() { "measured" } else { "" }).at_least(INDENT - 2);
-        let (name, shown) = (summary.renames().point(figures.name), figures.shown());
+        let (name, shown) = (figures.name, figures.shown());
         let interval =
             shown.interval.map(|interval| format!("(95% CI: {interval})")).unwrap_or_default();
         rows.push([label, name.into(), shown.value.into(), interval.into()]);

@@ -213,7 +213,7 @@ impl DecisionLog {
             DecisionStreamId::Choice(seat) => ("choices", node(seat)),
             DecisionStreamId::Entropy(seat) => ("entropy", node(seat)),
             DecisionStreamId::CrashPoint(seat) => ("crash_points", node(seat)),
-            DecisionStreamId::Trap(number) => ("traps", number.to_string()),
+            DecisionStreamId::Trap(number) => ("triggered", number.to_string()),
             DecisionStreamId::Left(seat) => ("left_by_crashes", node(seat)),
             DecisionStreamId::Gap(client) => ("client_gaps", client.to_string()),
             DecisionStreamId::Stream(client) => ("client_streams", client.to_string()),

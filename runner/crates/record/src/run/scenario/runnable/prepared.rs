@@ -11,7 +11,7 @@ use sim_core::engine::PropertyKind;
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::process::host::TASK_DELAY;
 use sim_core::schedule::ScheduledDecision;
-use sim_core::subject::{FaultModel, Renames};
+use sim_core::subject::FaultModel;
 use sim_core::{Duration, Time};
 
 use crate::run::files::fingerprints::FingerprintRecorder;
@@ -58,10 +58,6 @@ impl PreparedScenario for RunnableScenario {
 
     fn runs_programs(&self) -> bool {
         self.facts.runs_programs
-    }
-
-    fn renames(&self) -> Renames {
-        self.facts.renames
     }
 
     fn invariants(&self) -> Vec<&'static str> {
@@ -157,7 +153,7 @@ impl PreparedScenario for RunnableScenario {
     fn drawn(&self, seed: u64) -> Option<String> {
         let sizes = &self.outline().swarm.as_ref()?.node_count;
         let size = sim_text::words::many(self.scenario.draw(seed).world.nodes.into(), "node");
-        match self.outline().knobs.describe(seed, self.renames()).as_str() {
+        match self.outline().knobs.describe(seed).as_str() {
             "" => (sizes.len() > 1).then_some(size),
             settings => Some(format!("{size}, {settings}")),
         }
@@ -293,8 +289,7 @@ impl PreparedScenario for RunnableScenario {
         let offending = outcome.offending_requests().iter().copied().collect();
         let outcome = self.on_its_own(outcome);
         let (trace_buffer, environment) = recorder.trace_buffer();
-        let (outline, constants) =
-            (self.outline(), self.outline().knobs.describe(seed, self.renames()));
+        let (outline, constants) = (self.outline(), self.outline().knobs.describe(seed));
         let often = outline.expect.often.iter().map(|(point, _)| point);
         let expected_points = outline.expect.sometimes.iter().chain(often).map(|name| {
             let declared = self.facts.points.iter().find(|point| point.name == *name);
