@@ -133,3 +133,14 @@ expect: { always: [linearizable] }
     let replay = sandbox.sim(&["replay", file, "--all"]).assert_code(1).words();
     assert_in_order(&replay, &["kill A", "restart A", "the disk of A stalls", "got no reply"]);
 }
+
+#[test]
+fn a_restart_that_only_meets_running_nodes_is_not_a_pass() {
+    let sandbox = Sandbox::new();
+    let text = "protocol: raft\nnodes: 3\nclients: { count: 1, think: 100ms }\n\
+                faults: [{ kill: leader, at: 1s }, { restart: leader, at: 2s }]\n\
+                run: { for: 4s, seeds: 3 }\nexpect: { always: all }\n";
+    sandbox.write("s.yaml", text);
+    let report = sandbox.sim(&["run", "s.yaml"]).assert_code(3).words();
+    assert!(report.contains("restart fault was never injected"), "{report}");
+}

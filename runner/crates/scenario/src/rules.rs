@@ -73,7 +73,7 @@ pub enum RequiredWork {
 pub struct RequiredFaults {
     /// How many entries of `faults` these are, counted from the first.
     pub(crate) entries: usize,
-    /// The kinds of the timed faults among them.
+    /// The kinds of those faults that a sweep must have counted.
     pub kinds: Vec<FaultCategory>,
     /// The number of triggered faults among them. These precede the others in the environment.
     pub triggers: usize,

@@ -4,6 +4,9 @@ use std::collections::BTreeSet;
 
 use sim_core::Time;
 
+use sim_core::fault::FaultCategory;
+use sim_core::trap::TriggeredAction;
+
 use super::diagnostics::{Diagnostics, given, section};
 use super::faults::CompiledFaults;
 use crate::read::schema::{OptionalField, RulesSpec, ScenarioDocument};
@@ -18,9 +21,18 @@ pub(super) fn required_faults(
 ) -> RequiredFaults {
     let entries = required_entries(document, &document.faults, |it| &it.required_faults);
     let timed = plan.faults.iter().filter(|placed| placed.entry < entries);
+    // These do nothing to a running node, so it is not enough that their trigger fires.
+    let is_revival = |kind: &FaultCategory| {
+        matches!(kind, FaultCategory::Restart | FaultCategory::Resume | FaultCategory::Start)
+    };
+    let triggered = plan.traps.iter().zip(&plan.entries).filter(|(_, it)| it.number < entries);
+    let triggered = triggered.filter_map(|(trap, _)| match &trap.blow {
+        TriggeredAction::Fault(kind) => Some(kind.family()).filter(is_revival),
+        _ => None,
+    });
     RequiredFaults {
         entries,
-        kinds: timed.map(|placed| placed.fault.kind.family()).collect(),
+        kinds: timed.map(|placed| placed.fault.kind.family()).chain(triggered).collect(),
         triggers: plan.entries.iter().filter(|trigger| trigger.number < entries).count(),
         script_lines: required_script_lines(document),
         actions,
