@@ -300,6 +300,10 @@ fn an_override_that_cannot_change_a_plan_is_refused() {
             assert!(output.contains(&format!("--set {set} cannot change")), "{output}");
         }
     }
+    let swarm = "released/406f92bd/failures/swarm_version_2.json";
+    let (code, output) = sim(&["replay", swarm, "--set", "network.loss=100%"]);
+    assert_eq!(code, 2, "{output}");
+    assert!(output.contains(".loss` instead"), "{output}");
 }
 
 #[test]
@@ -312,9 +316,11 @@ fn a_damaged_file_is_refused_and_says_why() {
     assert_eq!(code, 2, "{output}");
     assert!(output.contains("its `trail` has an entry that is not an event"), "{output}");
     let (_folder, path) = modified(&file, |value| value["schema"] = 99.into());
-    let (code, output) = replay(&path);
-    assert_eq!(code, 2, "{output}");
-    assert!(output.contains("it has schema 99, but this build reads only 1 to 9"), "{output}");
+    for command in ["replay", "run", "show"] {
+        let (code, output) = sim(&[command, path.to_str().unwrap()]);
+        assert_eq!(code, 2, "{output}");
+        assert!(output.contains("it has schema 99, but this build reads only 1 to 9"), "{output}");
+    }
 }
 
 /// These files have no decisions, so their replay depends on what this build draws from the seed.

@@ -84,7 +84,7 @@ pub(super) fn find_run(
         return essential(deadline, &*prepared).run(run).unwrap_or(out_of_time);
     }
     let saved = stored_plan::read(catalogue, path)?;
-    let plan = stored_plan::changed(catalogue, &saved.plan, &scenario.changes)?;
+    let plan = stored_plan::changed(catalogue, &saved, &scenario.changes)?;
     let seed = seed.unwrap_or(saved.seed);
     let _ends = signals::exit_on_signal(format!("seed {seed}"));
     let prepared = catalogue.prepare(&plan)?;

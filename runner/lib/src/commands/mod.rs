@@ -126,8 +126,8 @@ fn cells(source: ScenarioSource) -> Result<Vec<ScenarioSource>, ScenarioErrors> 
 
 /// Reads a scenario or the plan of a saved failure, and applies the command-line overrides.
 fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> anyhow::Result<ScenarioSource> {
-    match stored_plan::of_file(catalogue, scenario.path()) {
-        Some(plan) => stored_plan::changed(catalogue, &plan, &scenario.changes),
+    match stored_plan::of_file(catalogue, scenario.path())? {
+        Some(saved) => stored_plan::changed(catalogue, &saved, &scenario.changes),
         None => {
             Ok(apply_overrides(catalogue, catalogue.read(scenario.path())?, &scenario.changes)?)
         }

@@ -1,13 +1,15 @@
 //! Lets a saved failure stand for its plan, which is a standalone scenario.
 
+use std::fs;
 use std::path::Path;
 
 use anyhow::bail;
+use serde_json::Value;
 use sim_record::run::files::saved_failure::{self, SavedFailure};
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_scenario::ScenarioSource;
 use sim_text::paths;
-use sim_view::invocation::CommandPrefix;
+use sim_view::invocation::{CommandPrefix, quoted};
 
 use super::args::OverrideArgs;
 use super::{apply_overrides, results};
@@ -30,45 +32,71 @@ pub(super) fn read(catalogue: &Catalogue, path: &Path) -> anyhow::Result<SavedFa
     saved_failure::read(catalogue, path)
 }
 
-/// Returns the plan if the file is a saved failure. A scenario may be written in JSON too, so the extension does not decide.
-pub(super) fn of_file(catalogue: &Catalogue, path: &Path) -> Option<ScenarioSource> {
-    let saved = saved_failure::is_saved_failure(path).then(|| saved_failure::read(catalogue, path));
-    Some(saved?.ok()?.plan)
+/// Reads the file if it is a result of `sim`. A scenario may be written in JSON too, but has no key `schema`.
+pub(super) fn of_file(catalogue: &Catalogue, path: &Path) -> anyhow::Result<Option<SavedFailure>> {
+    let text =
+        saved_failure::is_saved_failure(path).then(|| fs::read_to_string(path).ok()).flatten();
+    let is_result = |text: String| match text.parse::<Value>() {
+        Ok(file) => file.get("schema").is_some(),
+        Err(_) => text.contains("\"schema\":"),
+    };
+    text.is_some_and(is_result).then(|| saved_failure::read(catalogue, path)).transpose()
 }
 
 /// Applies the overrides of the command line to a plan.
 pub(super) fn changed(
     catalogue: &Catalogue,
-    plan: &ScenarioSource,
+    saved: &SavedFailure,
     changes: &OverrideArgs,
 ) -> anyhow::Result<ScenarioSource> {
-    refuse_drawn_keys(plan, changes)?;
-    Ok(apply_overrides(catalogue, plan.clone(), changes)?)
+    refuse_ineffective(saved, changes)?;
+    Ok(apply_overrides(catalogue, saved.plan.clone(), changes)?)
 }
 
-/// Fails if an override names a key that only affects how a plan is drawn.
-pub(super) fn refuse_drawn_keys(
-    plan: &ScenarioSource,
+/// Fails if an override cannot change the plan, because it names something that the plan already has in another form.
+pub(super) fn refuse_ineffective(
+    saved: &SavedFailure,
     changes: &OverrideArgs,
 ) -> anyhow::Result<()> {
+    let plan = &saved.plan;
     for given in changes.set() {
         let path = given.split('=').next().unwrap_or_default();
         let keys: Vec<&str> = path.split('.').map(str::trim).collect();
-        let is_drawn = |(drawn, _): &&(&str, &str)| {
-            let drawn: Vec<&str> = drawn.split('.').collect();
-            keys.starts_with(&drawn) && !plan.has(&drawn)
-        };
-        if let Some((key, instead)) = DRAWN.iter().find(is_drawn) {
+        if let Some((why, instead)) = drawn(plan, &keys).or_else(|| replaced_link(saved, &keys)) {
             let (file, sim) = (paths::shown(&plan.path), CommandPrefix::of_this_process());
             bail!(
-                "--set {given} cannot change {file}, whose plan already has what `{key}` drew\n\
-                 help: {instead} instead, or sweep the original scenario with this override. To see the plan, run: {} show {}",
+                "--set {given} cannot change {file}, because {why}\n\
+                 help: {instead} instead, or sweep the original scenario with this override\n\
+                 to see the plan, run: {} show {}",
                 sim.program(),
-                sim_view::invocation::quoted(&file)
+                quoted(&file)
             );
         }
     }
     Ok(())
+}
+
+/// Returns the reason and the alternative if `keys` only affect how a plan is drawn.
+fn drawn(plan: &ScenarioSource, keys: &[&str]) -> Option<(String, String)> {
+    let (key, instead) = DRAWN.iter().find(|(key, _)| {
+        let drawn: Vec<&str> = key.split('.').collect();
+        keys.starts_with(&drawn) && !plan.has(&drawn)
+    })?;
+    Some((format!("its plan already has what `{key}` drew"), (*instead).into()))
+}
+
+/// Returns the reason and the alternative if `keys` name a setting of the network that a swarm has drawn. The plan has those as a
+/// fault on all links, which begins with the run.
+fn replaced_link(saved: &SavedFailure, keys: &[&str]) -> Option<(String, String)> {
+    let ["network", key, ..] = keys else { return None };
+    let may_be_drawn = saved.source.has_swarm() && saved.plan.has(&["faults"]);
+    let tree = may_be_drawn.then(|| sim_scenario::tree_of(&saved.plan.text))?;
+    let index = tree.get("faults")?.items().iter().position(|fault| {
+        let text = |key| fault.get(key)?.text();
+        (text("link"), text("at")) == (Some("all"), Some("0s")) && fault.get(key).is_some()
+    })?;
+    let why = format!("its plan replaces `network.{key}` with a fault on all links");
+    Some((why, format!("set `faults.{index}.{key}`")))
 }
 
 /// Returns the command that runs a plan on many seeds.
