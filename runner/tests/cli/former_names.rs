@@ -50,6 +50,13 @@ fn an_override_replaces_a_setting_that_the_file_has_under_its_former_name() {
     sandbox.write("mine.yaml", "protocol: retries\nconfig: { base: 1s }\n");
     let shown = sim(&sandbox, "show mine.yaml --set config.base_delay=50ms", 0);
     assert_eq!(shown, "protocol: retries\nconfig: { base_delay: 50ms }\n");
+    for (set, help) in [
+        ("config.base=50ms", "write config.base_delay=50ms"),
+        ("swarm.version=2", "has no versions"),
+    ] {
+        let refused = sandbox.sim(&["show", "mine.yaml", "--set", set]).assert_code(2);
+        assert!(refused.err.contains(help), "{}", refused.err);
+    }
 }
 
 #[derive(Debug)]

@@ -20,6 +20,7 @@ use self::document::Document;
 pub use self::names::check_renames;
 pub use self::saved_failure::{FAILURE_SCHEMA, saved_failure};
 pub use self::shard::{SHARD_SCHEMA, shard_has_checksum, shard_header};
+use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 
 /// Returns the former names of the protocol with the given name.
 pub type RenamesOf<'a> = &'a dyn Fn(&str) -> Renames;
@@ -28,6 +29,27 @@ pub type RenamesOf<'a> = &'a dyn Fn(&str) -> Renames;
 #[must_use]
 pub fn scenario(text: &str, renames_of: RenamesOf<'_>) -> String {
     finish(Document::new(text), None, renames_of)
+}
+
+/// Refuses an override that a user has typed in a form that is only migrated in stored files.
+///
+/// # Errors
+/// Gives the current form.
+pub fn check_override(given: &str, protocol: &str, renames: Renames) -> Result<(), ScenarioErrors> {
+    let current = names::assignment(given, renames);
+    let problem = match given.split('=').next().map(str::trim) {
+        Some("swarm.version") => {
+            ScenarioDiagnostic::new("`swarm: all` has no versions").help("remove this override")
+        }
+        Some("config.kernel") if programs::PROTOCOLS.contains(&protocol) => {
+            ScenarioDiagnostic::new("the simulated kernel has no revisions")
+                .help("remove this override")
+        }
+        _ if current != given => ScenarioDiagnostic::new("this override uses a former name")
+            .help(format!("write {current}")),
+        _ => return Ok(()),
+    };
+    Err(ScenarioErrors::file(&format!("--set {given}"), problem))
 }
 
 /// Applies the migrations that every scenario needs. `kernel` is the revision that it ran on unless it names another.

@@ -67,6 +67,21 @@ impl Document {
 
     /// Removes the keys at which releases recorded one of their four kernels or swarms. Any other value is a mistake.
     pub(super) fn remove_version(&mut self, is_version: impl Fn(&[&str]) -> bool) {
+        // An axis keeps its cells, which become named values without overrides.
+        let axes = self.get(&["matrix"]).map_or_else(Vec::new, |it| it.entries().to_vec());
+        for (axis, values) in &axes {
+            let axis = axis.text().unwrap_or_default();
+            if is_version(&path_of(&[], &Vec::from_iter(axis.split('.'))))
+                && !values.items().is_empty()
+            {
+                let cells = values.items().iter().map(|it| format!("{}: ~", in_brackets(it)));
+                let cells = format!("{{ {} }}", cells.collect::<Vec<_>>().join(", "));
+                let set = |tree| splice::set(&self.text, tree, &["matrix", axis], &cells).ok();
+                if let Some(replacement) = self.tree.as_ref().and_then(set) {
+                    *self = Self::new(replacement.applied_to(&self.text));
+                }
+            }
+        }
         self.edit(|part| {
             let Part::Key { above, map, key, words } = part else { return None };
             let value = map.get(key.text()?)?;

@@ -5,12 +5,13 @@ use sim_yaml::{Node, Value, in_brackets, list, scalar};
 use super::document::{Document, Edit, Part};
 use crate::ending::STAYS_UP;
 
+/// The protocols that had the setting `kernel`.
+pub(super) const PROTOCOLS: [&str; 2] = ["linux", "maelstrom"];
+
 /// `stored` is the revision that the scenario ran on, unless it names another.
 pub(super) fn migrate(document: &mut Document, stored: Option<u32>) {
-    let is_linux = document.protocol() == Some("linux");
-    if !is_linux && document.protocol() != Some("maelstrom") {
-        return;
-    }
+    let Some(protocol) = document.protocol().filter(|it| PROTOCOLS.contains(it)) else { return };
+    let is_linux = protocol == "linux";
     let is_first_regression = is_first_regression(document);
     let named = document.get(&["config", "kernel"]).and_then(|it| it.text()?.parse().ok());
     let revision = named.or(stored).or(is_first_regression.then_some(1));

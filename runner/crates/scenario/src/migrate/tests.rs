@@ -111,6 +111,16 @@ fn versions_are_removed_without_moving_other_lines() {
 }
 
 #[test]
+fn a_matrix_of_versions_keeps_its_cells() {
+    assert_means(
+        &scenario(
+            "protocol: linux\nmatrix:\n  swarm.version: [1, 2]\n  k: { old: { config.kernel: 3 } }\n",
+        ),
+        "protocol: linux\nmatrix:\n  swarm.version: { 1: ~, 2: ~ }\n  k: { old: {} }\n",
+    );
+}
+
+#[test]
 fn other_texts_are_left_to_the_compiler() {
     for text in [
         "protocol: mine\nconfig: { kernel: 1 }\n",

@@ -144,6 +144,11 @@ impl Catalogue {
         };
         let before = source.text.clone();
         let source = source.with_overrides(overrides)?;
+        // One of the overrides may have chosen another protocol.
+        let facts = &self.protocol_of(&source).unwrap_or(entry).facts;
+        overrides
+            .iter()
+            .try_for_each(|it| migrate::check_override(it, facts.name, facts.renames))?;
         sim_scenario::warn_of_added_names(&before, &source.text, &mut *entry.engine.terms());
         Ok(source)
     }
@@ -177,7 +182,7 @@ impl Catalogue {
     /// Builds the JSON schema for scenario files that use any of the registered protocols.
     #[doc(hidden)]
     pub fn json_schema(&self) -> Value {
-        let protocols = self.entries().map(|entry| [entry.name(), entry.promise()]);
+        let protocols = self.entries().map(|entry| [entry.name(), entry.guarantee()]);
         let protocols: Vec<[&str; 2]> = protocols.collect();
         sim_scenario::json_schema::of_scenarios(
             &protocols,
@@ -221,7 +226,7 @@ pub trait CatalogueEntry: Send + Sync {
     /// The name that scenarios use for the protocol.
     fn name(&self) -> &'static str;
     /// A one-line summary of the protocol's guarantee.
-    fn promise(&self) -> &'static str;
+    fn guarantee(&self) -> &'static str;
     /// The name, kind (`always` or `eventually`) and description of each property.
     fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)>;
     /// The protocol's coverage points.
@@ -237,12 +242,12 @@ pub trait CatalogueEntry: Send + Sync {
     /// The known bugs that a scenario can switch on with `config.flaw`.
     fn flaws(&self) -> &'static [Flaw];
     /// Returns the request types whose replies cannot be checked by any property, each with an explanation of why not.
-    fn unjudged(&self) -> &'static [CoveragePoint] {
+    fn unchecked_requests(&self) -> &'static [CoveragePoint] {
         &[]
     }
-    /// Returns those of the [`unjudged`](Self::unjudged) request types whose replies the client does not check either.
+    /// Returns those of the [`unchecked_requests`](Self::unchecked_requests) whose replies the client does not check either.
     fn unchecked_replies(&self) -> &'static [CoveragePoint] {
-        self.unjudged()
+        self.unchecked_requests()
     }
     /// The names of the client operations.
     fn operations(&self) -> &'static [&'static str];
@@ -297,8 +302,8 @@ impl CatalogueEntry for RegisteredProtocol {
         self.facts.name
     }
 
-    fn promise(&self) -> &'static str {
-        self.facts.promise
+    fn guarantee(&self) -> &'static str {
+        self.facts.guarantee
     }
 
     fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)> {
@@ -337,8 +342,8 @@ impl CatalogueEntry for RegisteredProtocol {
         self.facts.flaws
     }
 
-    fn unjudged(&self) -> &'static [CoveragePoint] {
-        self.facts.unjudged
+    fn unchecked_requests(&self) -> &'static [CoveragePoint] {
+        self.facts.unchecked_requests
     }
 
     fn unchecked_replies(&self) -> &'static [CoveragePoint] {
