@@ -70,17 +70,22 @@ fn a_run_with_another_ending_still_fails_and_says_where_it_differs() {
     assert!(replay.contains(DIVERGES), "{replay}");
 }
 
-/// The shard's build drew another run from this seed than this build does.
+/// The shard's build drew other runs from its two seeds than this build does. Only the first still fails.
 #[test]
-fn a_shard_whose_failure_cannot_be_repeated_still_fails() {
-    let (folder, sandbox) =
-        (concat!(env!("CARGO_MANIFEST_DIR"), "/tests/schema_7"), Sandbox::new());
+fn a_merge_reports_the_seed_that_it_cannot_repeat_and_saves_the_other() {
+    let folder =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/406f92bd/shards/swarm_version_2");
     for extra in [&[][..], &["--any-build"]] {
+        let sandbox = Sandbox::new();
         let merged = sandbox.sim(&[&["merge", folder], extra].concat()).assert_code(1).words();
-        assert!(merged.contains("C became the primary in view 5"), "{merged}");
-        assert!(merged.contains("this build cannot repeat seed 37"), "{merged}");
-        let summary = sandbox.json("results/s/summary.json");
-        assert_eq!(summary["failures"][0]["count"], 1);
-        assert!(!sandbox.at("results/s/failures").exists());
+        assert!(merged.contains("this build cannot repeat seed 40"), "{merged}");
+        assert!(merged.contains("it violated acknowledged_writes_durable: "), "{merged}");
+        assert!(!merged.contains("--seed 40"), "{merged}");
+        assert!(merged.ends_with("was violated in 2 of 2 runs"), "{merged}");
+        let saved = |seed| {
+            format!("results/swarm_version_2/failures/acknowledged_writes_durable-{seed}.json")
+        };
+        sandbox.sim(&["replay", &saved(39)]).assert_code(1);
+        assert!(!sandbox.at(&saved(40)).exists());
     }
 }

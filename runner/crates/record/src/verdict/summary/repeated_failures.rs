@@ -32,6 +32,12 @@ impl SweepSummary {
         remarks
     }
 
+    /// Whether a failing seed that is kept also fails in this build, so that a command can show it.
+    #[must_use]
+    pub fn is_repeatable(&self, seed: u64) -> bool {
+        self.repeated_failures.as_ref().is_none_or(|repeated| repeated.contains_key(&seed))
+    }
+
     /// Returns those of the failures [to keep](Self::to_keep) that this build produces, as it produces them.
     #[must_use]
     pub fn to_save(&self, property: &str, most: usize) -> Vec<&Failure> {
