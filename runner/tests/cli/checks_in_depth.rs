@@ -69,8 +69,12 @@ fn a_busy_register_is_decided() {
                     clients: { count: 5, rate: 200/s, keys: 1 }\nrun: { for: 5s, seeds: 0..3 }\n\
                     expect: { always: [linearizable] }\n";
     sandbox.write("busy.yaml", scenario);
-    sandbox.sim(&["run", "busy.yaml", "--set", "config={read: 3, write: 3}"]).assert_code(0);
-    sandbox.sim(&["run", "busy.yaml", "--set", "config={read: 1, write: 1}"]).assert_code(1);
+    sandbox
+        .sim(&["run", "busy.yaml", "--set", "config={read_quorum: 3, write_quorum: 3}"])
+        .assert_code(0);
+    sandbox
+        .sim(&["run", "busy.yaml", "--set", "config={read_quorum: 1, write_quorum: 1}"])
+        .assert_code(1);
 }
 
 #[test]

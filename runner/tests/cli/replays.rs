@@ -66,8 +66,8 @@ fn a_saved_failure_is_replayed_as_it_is() {
     let flaw = ["run", "scenarios/ring.yaml", "--set", "config.flaw=keeps_a_copy"];
     let _ = sandbox.ring(&[&flaw[..], &["--seed", "7"]].concat()).assert_code(1);
     let path = "results/ring/failures/one_holder-7.json";
-    let swept = sandbox.ring(&["run", path]).assert_code(2);
-    assert!(swept.err.contains(&format!("replay {path}")), "{}", swept.err);
+    let swept = sandbox.ring(&["run", path]).assert_code(1);
+    assert!(swept.out.contains("one_holder violated on seed 7"), "{}", swept.out);
     let output = sandbox.ring(&["replay", path]).assert_code(1);
     assert!(output.out.starts_with("seed 7"), "{}", output.out);
     assert!(output.out.contains("VIOLATED: one_holder"), "{}", output.out);

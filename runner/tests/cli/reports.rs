@@ -63,7 +63,7 @@ fn a_grid_shows_its_throughput_and_its_expected_violations() {
         |cell: &str| words.split_once(cell)?.1.split_once(" of 20 runs")?.0.parse::<u32>().ok();
     let runs = failed("value 0 script ").zip(failed("value 1 script "));
     assert_eq!(runs.map(|(one, zero)| one + zero), Some(20), "{words}");
-    assert!(words.contains("both_outcomes") && !words.contains("former names"), "{words}");
+    assert!(words.contains("results/ben_or/bivalent_initial_state"), "{words}");
 }
 
 #[test]

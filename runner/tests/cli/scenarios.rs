@@ -105,7 +105,7 @@ fn ineffective_settings_cause_a_warning() {
     let short = "mine.yaml:10:14: warning: this fault ends at 2400ms, before `lasting` has elapsed";
     assert_warns(&until("2400ms"), &[short]);
     let allow_overlap = until("2600ms").replace("lasting:", "allow_overlap: true\n    lasting:");
-    assert_warns(&allow_overlap, &["`regardless` has no effect together with `when`"]);
+    assert_warns(&allow_overlap, &["`allow_overlap` has no effect together with `when`"]);
 }
 
 /// Naming a node after a role, such as `leader`, causes a warning instead of an error, because earlier releases allowed
@@ -176,10 +176,13 @@ fn a_replaced_setting_causes_a_warning() {
         )
     };
     let store = |config| scenario("quorum_store", "5", config);
-    assert_warns(&store("{ read: 1, write: 5 }"), &[]);
-    assert_warns(&store("{ read: 7 }"), &["`read: 5` is used instead of the value given"]);
-    let weak = store("{ level: weak, write: 2 }").replace("linearizable", "no_panic");
-    assert_warns(&weak, &["`write` has no effect"]);
+    assert_warns(&store("{ read_quorum: 1, write_quorum: 5 }"), &[]);
+    assert_warns(
+        &store("{ read_quorum: 7 }"),
+        &["`read_quorum: 5` is used instead of the value given"],
+    );
+    let weak = store("{ consistency: weak, write_quorum: 2 }").replace("linearizable", "no_panic");
+    assert_warns(&weak, &["`write_quorum` has no effect"]);
     let ring =
         |config| scenario("hash_ring", "[K, A, { name: B, config: { places: 64 } }]", config);
     assert_warns(&ring("{ places: 64 }"), &[]);

@@ -149,7 +149,7 @@ fn json_is_one_object_and_nothing_else() {
     let object = printed.as_object_mut().expect("the summary is an object");
     object.remove("session");
     assert_eq!(printed, sandbox.json("results/ring/summary.json"), "the rest is what the file has");
-    assert_eq!(printed["schema"], 1);
+    assert_eq!(printed["schema"], 2);
     assert_eq!(printed["verdict"], "failed");
     assert_eq!(printed["seeds"]["until"], "20", "seeds are strings");
     assert_eq!(printed["failures"][0]["property"], "one_holder");
@@ -237,7 +237,7 @@ fn a_sweep_that_checks_nothing_does_not_pass() {
     assert!(output.out.contains("held        in 5 runs: no_panic, no_runaway"), "{}", output.out);
     let output = expect("always: [script]", 2);
     assert!(output.err.contains("cannot check the `script` property"), "{}", output.err);
-    let never = "config.service_time=1s";
+    let never = "config.work=1s";
     let output = sandbox.ring(&[
         "run",
         "scenarios/ring.yaml",

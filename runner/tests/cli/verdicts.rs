@@ -94,19 +94,24 @@ fn explore_goes_on_after_an_expected_violation_and_through_a_grid() {
 fn quorums_that_do_not_overlap_run_as_written() {
     for nodes in ["[A, B, C]", "[A, B, C, D, E]"] {
         let with = |config| write_then_read(nodes, config, "x", "{ always: [linearizable] }");
-        expect(sim(&with("{ read: 1, write: 1 }"), "run", &[]), 1, "FAILED: linearizable");
-        expect(sim(&with("{ read: 1 }"), "run", &[]), 0, "all expectations met");
+        expect(
+            sim(&with("{ read_quorum: 1, write_quorum: 1 }"), "run", &[]),
+            1,
+            "FAILED: linearizable",
+        );
+        expect(sim(&with("{ read_quorum: 1 }"), "run", &[]), 0, "all expectations met");
     }
 }
 
 #[test]
 fn a_replaced_setting_is_in_the_verdict_and_in_the_json() {
-    let scenario = write_then_read("[A, B, C]", "{ read: 9 }", "x", "{ always: [linearizable] }");
-    let warning = "`read: 3` is used instead of the value given (line 3 of the scenario)";
+    let scenario =
+        write_then_read("[A, B, C]", "{ read_quorum: 9 }", "x", "{ always: [linearizable] }");
+    let warning = "`read_quorum: 3` is used instead of the value given (line 3 of the scenario)";
     expect(sim(&scenario, "run", &["--quiet"]), 0, warning);
     expect(sim(&scenario, "explore", &[]), 0, warning);
     let grid = ["--set", "matrix={ network.latency: [1ms, 2ms] }"];
-    expect(sim(&scenario, "run", &grid), 0, "`read: 3` is used instead");
+    expect(sim(&scenario, "run", &grid), 0, "`read_quorum: 3` is used instead");
     let output = sim(&scenario, "run", &["--format", "json"]).assert_code(0);
     let json: serde_json::Value = serde_json::from_str(&output.out).unwrap();
     assert_eq!(json["warnings"], serde_json::json!([warning]));

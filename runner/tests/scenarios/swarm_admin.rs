@@ -16,12 +16,18 @@ fn violated(text: &str, overrides: &[&str]) -> Vec<&'static str> {
 fn a_ring_change_that_cannot_complete_is_found() {
     let text = "protocol: hash_ring\nnodes: [K, A, B, C]\nswarm: all\nfaults: [{ cut: A -> B, at: 0s }]\n\
         expect: { eventually: { rebalancing_completes: 18s, reply: ~ } }\n";
-    assert!(sweep(&ScenarioSource::new("cut.yaml", text), 100).failures.contains_key("settled"));
+    assert!(
+        sweep(&ScenarioSource::new("cut.yaml", text), 100)
+            .failures
+            .contains_key("rebalancing_completes")
+    );
 }
 
 #[test]
 fn a_property_is_only_checked_in_runs_that_have_its_change() {
-    for (protocol, property) in [("hash_ring", "settled"), ("raft", "reconfiguration_completes")] {
+    for (protocol, property) in
+        [("hash_ring", "rebalancing_completes"), ("raft", "reconfiguration_completes")]
+    {
         let checks = |overrides| {
             let summary = sweep(&source(protocol, overrides), 17);
             assert_eq!(summary.verdict().kind(), VerdictKind::Passed, "{protocol}");

@@ -137,7 +137,7 @@ fn correct_protocols_pass_with_unusual_settings() {
     for (protocol, overrides) in [
         ("crdt", &["config.type=g_counter"][..]),
         ("mvcc", &["config.retain=2"]),
-        ("quorum_store", &["nodes=4", "config={ read: 1, write: 4 }"]),
+        ("quorum_store", &["nodes=4", "config={ read_quorum: 1, write_quorum: 4 }"]),
         ("circuit_breaker", &["config={ failures: 5, rest: 60s }"]),
         ("query_tasks", &["config.retry=query"]),
         ("byzantine_generals", &["nodes=4"]),

@@ -282,7 +282,7 @@ pub enum StepCause<'a> {
 ///
 /// // Crash after the first effect (the write), before the flush.
 /// let crash = MidStepCrash { after: 1, lasting: Some(Duration::from_millis(5)) };
-/// let chosen = Chosen::Crash { seat: MachineId(0), step: StepKind::Request, nth: 1, crash };
+/// let chosen = ScheduledDecision::Crash { seat: MachineId(0), step: StepKind::Request, nth: 1, crash };
 /// # use {sim_core::{Simulation, schedule::DecisionSchedule, fault::FaultCategory}, std::{cell::RefCell, rc::Rc}};
 /// # let mut setup = sim_core::example::asking(&[7]);
 /// # setup.decider = Some(Rc::new(RefCell::new(DecisionSchedule::new(&[chosen]))));

@@ -24,7 +24,7 @@ pub struct ProtocolMetadata {
     /// The protocol's name in scenarios.
     pub name: &'static str,
     /// A one-line summary of what the protocol guarantees.
-    pub promise: &'static str,
+    pub guarantee: &'static str,
     /// The names of the message kinds.
     pub messages: &'static [&'static str],
     /// The names of the messages of embedded protocols, such as `Quorum.RequestVote`: see
@@ -65,7 +65,7 @@ pub struct ProtocolMetadata {
     /// The names to show in place of the identifiers in the other fields.
     pub renames: Renames,
     /// The request kinds whose replies cannot be checked by any property, each with an explanation of why not.
-    pub unjudged: &'static [CoveragePoint],
+    pub unchecked_requests: &'static [CoveragePoint],
     /// Those of them that are not [discarded by the client](Subject::CLIENT_DISCARDS_WRONG_REPLIES) if they are wrong.
     pub unchecked_replies: &'static [CoveragePoint],
     /// The properties that can be checked.
@@ -202,7 +202,7 @@ impl ProtocolMetadata {
         }
         Self {
             name: S::NAME,
-            promise: S::GUARANTEE,
+            guarantee: S::GUARANTEE,
             messages: S::MESSAGES,
             embedded_messages,
             timers: S::TIMERS,
@@ -221,7 +221,7 @@ impl ProtocolMetadata {
             fault_model: S::FAULT_MODEL,
             flaws: S::FLAWS,
             renames: S::RENAMES,
-            unjudged: S::UNCHECKED_REQUESTS,
+            unchecked_requests: S::UNCHECKED_REQUESTS,
             unchecked_replies: if S::CLIENT_DISCARDS_WRONG_REPLIES {
                 &[]
             } else {

@@ -116,8 +116,7 @@ pub struct RunPlan {
     /// Whether the seed orders the inputs that are waiting at the end of a pause. See
     /// [`resume_in_seeded_order`](crate::Simulation::resume_in_seeded_order).
     pub seeded_resume: bool,
-    /// Whether retrying clients also try the nodes that redirects keep them from. Failures that earlier releases saved
-    /// only replay without this.
+    /// Whether retrying clients also try the nodes that redirects keep them from.
     pub tries_every_node: bool,
     /// Whether the seed also decides the order of hash maps. See [`Simulator::hash_seed`](super::Simulator::hash_seed).
     pub seeds_hash_maps: bool,

@@ -114,7 +114,7 @@ pub trait ValueStore {
         false
     }
     /// The number of Byzantine nodes that the protocol tolerates: see [`Subject::tolerated_byzantine`].
-    fn liars(&self, cluster: &Cluster<ConfigId>) -> usize;
+    fn tolerated_byzantine(&self, cluster: &Cluster<ConfigId>) -> usize;
     /// Returns the value that theory predicts for the coverage point or quantity named `of` in the given environment,
     /// together with a citation for that prediction.
     fn law(
@@ -332,7 +332,7 @@ where
         })
     }
 
-    fn liars(&self, cluster: &Cluster<ConfigId>) -> usize {
+    fn tolerated_byzantine(&self, cluster: &Cluster<ConfigId>) -> usize {
         S::tolerated_byzantine(&self.cluster(cluster))
     }
 

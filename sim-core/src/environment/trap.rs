@@ -247,6 +247,13 @@ pub const fn another(number: u32) -> MachineId {
 pub const MOST_OTHERS: u32 = 1_000;
 
 /// Whether `seat` stands for machines that are only chosen when a trigger fires.
+///
+/// ```
+/// use sim_core::MachineId;
+/// use sim_core::trap::{REST, is_placeholder};
+///
+/// assert!(is_placeholder(REST) && !is_placeholder(MachineId(0)));
+/// ```
 #[must_use]
 pub const fn is_placeholder(seat: MachineId) -> bool {
     seat.0 >= REST.0 - MOST_OTHERS

@@ -126,7 +126,7 @@ impl ListFormatter<'_> {
             ListTopic::Scenarios => self.scenario_lines(),
             ListTopic::Protocols => {
                 let rows: Vec<_> =
-                    self.entries().map(|entry| [entry.name(), entry.promise()]).collect();
+                    self.entries().map(|entry| [entry.name(), entry.guarantee()]).collect();
                 if rows.is_empty() { Vec::new() } else { self.table("WHAT IT PROVIDES", &rows, 0) }
             }
             ListTopic::Properties => self.properties(),

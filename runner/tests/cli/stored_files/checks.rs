@@ -119,8 +119,8 @@ fn check_saved_failure(file: &StoredFile, program: &Path) {
         println!("SKIPPED: the violation of {}, because {differing} differs", file.name);
         assert!(matches!(replay.code, Some(1..=3)), "it must not pass: {replay:#?}");
     } else if replay.code == Some(3) {
-        let start = format!("sim run {} ", file.folder_and_argument().1);
-        let flags = replay.out.lines().find_map(|line| line.trim().strip_prefix(&start));
+        let start = format!(" run {} ", file.folder_and_argument().1);
+        let flags = replay.out.lines().find_map(|line| Some(line.split_once(&start)?.1));
         let flags = flags.unwrap_or_else(|| panic!("no command sweeps the plan: {}", replay.out));
         assert_violates(&sweep(file, program, &Vec::from_iter(flags.split(' '))), &property);
     } else {

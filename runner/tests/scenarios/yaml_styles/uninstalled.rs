@@ -70,8 +70,8 @@ impl ValueStore for Uninstalled<Box<dyn ValueStore + Send + Sync>> {
         self.0.fault_model(cluster)
     }
 
-    fn liars(&self, cluster: &Cluster<ConfigId>) -> usize {
-        self.0.liars(cluster)
+    fn tolerated_byzantine(&self, cluster: &Cluster<ConfigId>) -> usize {
+        self.0.tolerated_byzantine(cluster)
     }
 
     fn law(

@@ -1,6 +1,8 @@
 //! Tests which file contents survive a fault.
 
-use crate::{sweep, try_sweep};
+use sim_core::fault::FaultCategory;
+
+use crate::sweep;
 
 /// A program that appends a byte to the file `a` without syncing it. It exits if the file already contained a byte from
 /// before a restart.
@@ -42,10 +44,10 @@ fn an_unsynced_write_survives_a_kill_but_no_crash() {
 }
 
 #[test]
-fn a_triggered_kill_takes_one_node() {
-    for nodes in ["rest", "'it,another'"] {
-        let faults = format!("{{ kill: {nodes}, when: {{ step: start }} }}");
-        let errors = try_sweep(&[APPENDS.into(), APPENDS.into()], &scenario(&faults)).err();
-        assert!(errors.is_some_and(|it| it.contains("a separate entry for each node")), "{nodes}");
+fn a_triggered_kill_takes_several_nodes() {
+    for (nodes, kills) in [("rest", 1), ("'it,another'", 2)] {
+        let faults = format!("{{ kill: {nodes}, when: {{ step: start, times: 1 }}, after: 10ms }}");
+        let summary = sweep(&[APPENDS.into(), APPENDS.into()], &scenario(&faults));
+        assert_eq!(summary.totals.faults[FaultCategory::Kill as usize], kills, "{nodes}");
     }
 }

@@ -199,14 +199,13 @@ pub struct NodeSighting {
 #[non_exhaustive]
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub struct SweepService {
-    /// The number of runs that this covers. Shards of earlier releases did not record it.
+    /// The number of runs that this covers. A shard may lack these measurements.
     pub runs: u64,
     /// How the requests ended.
     pub requests: ClassCounts,
     /// The longest outage, and the lowest seed that has one so long.
     pub outage: Option<(Outage, u64)>,
-    /// Like `outage`, but a run with only ordinary latency counts as having an empty outage. Shards of earlier releases
-    /// did not record it.
+    /// Like `outage`, but a run with only ordinary latency counts as having an empty outage.
     #[serde(default)]
     notable_outage: Option<(Outage, u64)>,
     /// The worst [recovery](RunService::recovery).

@@ -469,7 +469,7 @@ impl SweepSummary {
     }
 
     /// Returns the time series of requests and faults, or `None` if it does not cover every run. That can happen after
-    /// merging shard files that an earlier release wrote.
+    /// merging a shard without one.
     #[doc(hidden)]
     pub fn over_time(&self) -> Option<&TimeSeries> {
         Some(&self.over_time).filter(|series| series.runs() == self.ran && self.ran > 0)
@@ -567,7 +567,7 @@ impl SweepSummary {
     /// Groups a property's violations by consistency anomaly, such as "stale read", most common first.
     ///
     /// Returns an empty list unless every violation has been classified as an anomaly. Invariant violations are never
-    /// classified, and neither are violations loaded from the shard files of earlier releases.
+    /// classified, and neither are violations from a shard that does not record anomalies.
     #[doc(hidden)]
     pub fn anomalies(&self, property: &str) -> Vec<(&String, &FailureGroup)> {
         let runs = self.failures.get(property).map_or(0, |failures| failures.count);

@@ -357,7 +357,7 @@ impl FaultEntryCompiler<'_, '_> {
         Some(nodes.into_iter().collect())
     }
 
-    /// Builds a `corrupt` fault, which specifies which nodes become Byzantine, how they misbehave, and whom they
+    /// Builds a `byzantine` fault, which specifies which nodes become Byzantine, how they misbehave, and whom they
     /// target.
     pub(super) fn corruption(&mut self) -> Option<FaultKind> {
         let (seats, keys) = (self.seats(), self.keys);

@@ -175,7 +175,7 @@ fn fitting_list(lead: &str, names: &[String]) -> Option<String> {
 /// The facts in a JSON report.
 #[derive(Serialize)]
 pub(super) struct JsonFacts {
-    /// This is absent if shards of an earlier release did not record it.
+    /// This is absent if a shard did not record it.
     #[serde(flatten)]
     requests: Option<ClassCounts>,
     longest_outage: Option<JsonOutage>,

@@ -33,7 +33,7 @@ pub struct ServiceMetrics {
 }
 
 impl ServiceMetrics {
-    /// Counts every reply, even one that reports a failure. The released keys of JSON and CSV have this meaning.
+    /// Counts every reply, even one that reports a failure. Several keys of JSON and CSV have this meaning.
     pub fn of(summary: &SweepSummary) -> Self {
         Self::new(summary, &summary.latencies, summary.served, summary.throughput)
     }

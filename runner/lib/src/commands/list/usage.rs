@@ -15,7 +15,7 @@ const OUTCOMES: &str = "`expect` takes a reply, `ok` (any reply but a failure), 
 pub(super) fn lines(mut protocol: ProtocolUsage<'_>, width: usize) -> Vec<String> {
     let (facts, mut page) =
         (protocol.facts, Page { lines: Vec::new(), width: width.clamp(40, WIDTH) });
-    page.text(0, &format!("{}: {}", facts.name, facts.promise));
+    page.text(0, &format!("{}: {}", facts.name, facts.guarantee));
     page.requests(&mut protocol);
     page.settings(&mut protocol);
     page.roles(facts);

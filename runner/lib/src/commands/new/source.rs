@@ -145,7 +145,7 @@ mod tests {
     fn a_build_from_git_pins_its_revision() {
         let origin = BuildOrigin::Git { url: "https://example.com/sim", revision: "1a" };
         let source = DependencySource::of_this_build(Some(origin)).expect("a source");
-        let manifest = "other = { git = \"x\" }\nsim-core = { git = \"SOURCE\", features = [] }\n";
+        let manifest = "other = { git = \"x\" }\nsim-tokio = { git = \"SOURCE\", features = [] }\n";
         let filled = manifest.replace("\"SOURCE\"", "\"https://example.com/sim\", rev = \"1a\"");
         assert_eq!(source.fill_in(manifest), filled);
     }

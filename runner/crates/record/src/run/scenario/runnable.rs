@@ -177,8 +177,7 @@ impl RunnableScenario {
     /// Whether a service's async tasks are delayed at random.
     ///
     /// A scenario with a `schedule` describes one specific interleaving, so tasks are only delayed where the schedule
-    /// says so. This lets the shrinker remove a delay by deleting its schedule entry. It also keeps schedules written
-    /// for earlier releases working as before.
+    /// says so. This lets the shrinker remove a delay by deleting its schedule entry.
     fn draws_task_delays(&self) -> bool {
         self.terms.is_service() && self.outline().schedule.is_empty()
     }

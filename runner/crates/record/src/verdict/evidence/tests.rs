@@ -45,20 +45,20 @@ fn a_kind_of_request_must_be_answered_unless_it_is_rare() {
 }
 
 #[test]
-fn the_gaps_in_a_released_shard_are_kept() {
+fn the_overall_evidence_of_a_shard_applies_to_each_property() {
     let rule = EvidenceRule { properties: vec!["linearizable"], unanswered: Vec::new() };
-    let gaps = |reads: &str, stalled: u64| {
-        let requests = json!({ "kinds": {}, "writes": "achieved", "reads": reads });
-        let recovery = json!({ "groups": [{ "answering": 4, "stalled": stalled }] });
-        let stored = json!({ "runs": 5, "requests": requests, "recovery": recovery });
+    let gaps = |observed: u64, has_stopped: bool| {
+        let verified = json!({ "writes": 1, "acknowledged_writes": 1, "reads": 1, "observed_writes": observed });
+        let stored =
+            json!({ "runs": 5, "overall": { "verified": verified, "has_stopped": has_stopped } });
         let mut evidence = SweepEvidence::default();
         evidence.merge(&serde_json::from_value(stored).unwrap());
         assert_eq!(evidence, serde_json::from_value::<SweepEvidence>(json!(evidence)).unwrap());
         names(&evidence.gaps(&rule, "linearizable"))
     };
-    assert_eq!(gaps("achieved", 0), []);
-    assert_eq!(gaps("tried", 0), [("no_write_observed", true)]);
-    assert_eq!(gaps("achieved", 1), [("stopped_answering", true)]);
+    assert_eq!(gaps(1, false), []);
+    assert_eq!(gaps(0, false), [("no_write_observed", true)]);
+    assert_eq!(gaps(1, true), [("stopped_answering", true)]);
 }
 
 #[test]

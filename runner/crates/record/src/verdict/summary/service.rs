@@ -6,7 +6,7 @@ use crate::measures::service::{Successes, SweepService};
 use crate::run::report::RunReport;
 
 impl SweepSummary {
-    /// Returns the facts about the requests, or `None` if shards of an earlier release did not record them.
+    /// Returns the facts about the requests, or `None` if a shard did not record them.
     #[doc(hidden)]
     pub fn service(&self) -> Option<&SweepService> {
         Some(&self.service).filter(|service| service.runs == self.ran)
@@ -24,7 +24,7 @@ impl SweepSummary {
         &self.conditions.exemptions
     }
 
-    /// Returns the measurements of the requests that succeeded. In shards of an earlier release, any reply counts.
+    /// Returns the measurements of the requests that succeeded. In a shard that did not record them, any reply counts.
     #[doc(hidden)]
     pub fn successes(&self) -> Successes {
         self.service.successes.clone().unwrap_or_else(|| self.replies())
