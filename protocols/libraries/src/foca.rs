@@ -22,7 +22,7 @@ use sim_core::protocol::{Cluster, MessageKindId, Never};
 use sim_core::subject::{CheckerFactory, CoveragePoint, Flaw, Property, Renames, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, Time};
 use sim_protocol_parts::tables::point;
-use sim_swim::{Detector, FailureDetectorAccuracy, FailureDetectorCompleteness, SwimNode};
+use sim_swim::{FailureDetector, FailureDetectorAccuracy, FailureDetectorCompleteness, SwimNode};
 
 use crate::flaw::flaw;
 
@@ -273,7 +273,7 @@ fn header(mut bytes: &[u8]) -> ::foca::Header<Id> {
 }
 
 /// Allows `foca` to be checked against the liveness properties of the built-in SWIM protocol.
-impl Detector for FocaNode {
+impl FailureDetector for FocaNode {
     fn dead(&self) -> &NodeSet {
         &self.dead
     }

@@ -24,7 +24,7 @@ use sim_core::subject::{
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output, parse_command};
 use sim_protocol_parts::tables::point;
-use sim_raft::{ClaimedRole, EntryPayload, Index, Log, Term};
+use sim_raft::{ClaimedRole, EntryPayload, Index, Log, RaftNode as _, Term};
 
 use crate::flaw::flaw;
 use crate::members::{impl_replica, node, number};

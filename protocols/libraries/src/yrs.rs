@@ -26,7 +26,8 @@ use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::copies::{ConvergentReplica, ReplicaConvergence};
 use sim_protocol_parts::tables::point;
 use sim_shared_text::{
-    AnsweredIsKept, CollaborativeText, Command, Editor, Reply, SameEditsSameText, Spread,
+    CollaborativeEditor, Command, NoLostEdits, PropagationMode, Reply, SharedTextSubject,
+    StrongConvergence,
 };
 
 use crate::flaw::flaw;
@@ -50,7 +51,7 @@ pub(crate) struct EditorNode {
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
     anti_entropy: Duration,
-    spread: Spread,
+    spread: PropagationMode,
     collect_tombstones: bool,
     flaw: Option<LibraryMisuse>,
 }
@@ -58,7 +59,7 @@ pub(crate) struct Config {
 impl Default for Config {
     fn default() -> Self {
         let anti_entropy = Duration::from_millis(200);
-        Self { anti_entropy, spread: Spread::Edits, collect_tombstones: false, flaw: None }
+        Self { anti_entropy, spread: PropagationMode::Edits, collect_tombstones: false, flaw: None }
     }
 }
 
@@ -135,7 +136,7 @@ impl Protocol for EditorNode {
         }
         let document = self.document.transact();
         let message = match self.config.spread {
-            Spread::State => update_for(&document, &StateVector::default()),
+            PropagationMode::State => update_for(&document, &StateVector::default()),
             _ => Message::StateVector(document.state_vector().encode_v1().into()),
         };
         let another = cx.sample(1);
@@ -195,7 +196,7 @@ impl Protocol for EditorNode {
         if self.config.flaw != Some(LibraryMisuse::NoFsync) {
             cx.flush();
         }
-        if self.config.spread == Spread::Edits {
+        if self.config.spread == PropagationMode::Edits {
             cx.broadcast(Message::Update(update));
         }
         cx.reply(id, Reply::Done);
@@ -232,7 +233,7 @@ impl ConvergentReplica for EditorNode {
 }
 
 /// Allows this library to be checked with the invariants of the built-in `shared_text` protocol.
-impl Editor for EditorNode {
+impl CollaborativeEditor for EditorNode {
     fn knows(&self) -> Cow<'_, [u32]> {
         let erased = self.document.transact().snapshot().delete_set;
         let numbers = |letters: &IdSet| -> Vec<u32> {
@@ -287,7 +288,7 @@ impl Subject for YrsSubject {
     const RENAMES: Renames = sim_shared_text::SharedTextSubject::RENAMES;
     const GUARANTEE: &'static str = "the library `yrs` keeps the copies of a shared text in sync";
     const MESSAGES: &'static [&'static str] = &["Update", "StateVector"];
-    const OPERATIONS: OperationsOf<Self> = CollaborativeText::OPERATIONS;
+    const OPERATIONS: OperationsOf<Self> = SharedTextSubject::OPERATIONS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::AtLeast(1));
     const POINTS: &'static [CoveragePoint] = &[
         point("duplicate_update", "a node received an update that it already had"),
@@ -296,12 +297,12 @@ impl Subject for YrsSubject {
         point("duplicate_request", "a user retried a request that had already completed"),
     ];
     const PROPERTIES: &'static [Property<Self>] = &[
-        Property::always::<SameEditsSameText>(
+        Property::always::<StrongConvergence>(
             "strong_convergence",
             "nodes that know the same edits have the same text, in whatever order the edits \
              arrived",
         ),
-        Property::always::<AnsweredIsKept>(
+        Property::always::<NoLostEdits>(
             "acknowledged_writes_durable",
             "after a crash, a node still has every edit that it confirmed to its users",
         ),

@@ -31,7 +31,7 @@ fn counts(settings: &[&str]) -> Value {
     let (sandbox, output) = sim(&["run"], settings);
     output.assert_code(0);
     let mut counts = sandbox.json("results/s/summary.json")["exercised"]["faults"].clone();
-    counts.as_object_mut().unwrap().retain(|_, count| *count != 0);
+    counts.as_object_mut().expect("the counts are a map").retain(|_, count| *count != 0);
     counts
 }
 

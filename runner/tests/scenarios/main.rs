@@ -77,7 +77,9 @@ fn entries(folder: &Path) -> Vec<PathBuf> {
 /// Returns the plan of a saved failure of this schema, as it is read.
 fn migrated_plan(plan: &str, schema: u64) -> sim_scenario::ScenarioSource {
     let file = serde_json::json!({ "schema": schema, "plan": Vec::from_iter(plan.lines()) });
-    let file = sim_scenario::migrate::saved_failure(file, &|_| Default::default()).unwrap();
-    let lines: Vec<String> = serde_json::from_value(file["plan"].clone()).unwrap();
+    let file = sim_scenario::migrate::saved_failure(file, &|_| Default::default())
+        .expect("the schema is known");
+    let lines: Vec<String> =
+        serde_json::from_value(file["plan"].clone()).expect("a plan is a list of lines");
     sim_record::run::files::saved_failure::stored_scenario("plan.json".as_ref(), &lines)
 }

@@ -190,7 +190,7 @@ mod tests {
 
     /// Returns node 0 of a four-node cluster.
     fn node(flaw: Option<Flaw>) -> TestNode<BrachaNode> {
-        TestNode::new(0, 4, Config { flaw, ..Config::default() })
+        TestNode::new(0, 4, Config { flaw })
     }
 
     fn initial(value: u32) -> Message {

@@ -14,7 +14,7 @@ pub(super) fn migrate(document: &mut Document, stored: Option<u32>) {
     let is_linux = protocol == "linux";
     let is_first_regression = is_first_regression(document);
     let named = document.get(&["config", "kernel"]).and_then(|it| it.text()?.parse().ok());
-    let revision = named.or(stored).or(is_first_regression.then_some(1));
+    let revision = named.or(stored).or_else(|| is_first_regression.then_some(1));
     document.remove_version(|path| setting(path) == Some("kernel"));
     if revision == Some(1) {
         // `ext4` had the rules of `ext4-strict`, and was the default for Linux programs.

@@ -53,7 +53,7 @@ fn migrate_scenario(header: &mut Value, schema: u64, renames: Renames) {
     let failure_schema = schema.max(2) + 2;
     // The first release with schema 6 had the third kernel, and did not record its version of `swarm: all`.
     let is_third_kernel = schema == 6 && header["swarm_version"].is_null();
-    let kernel = defaults::kernel(failure_schema).or(is_third_kernel.then_some(3));
+    let kernel = defaults::kernel(failure_schema).or_else(|| is_third_kernel.then_some(3));
     let mut document = Document::new(stored);
     defaults::restore(&mut document, failure_schema);
     let text = finish(document, kernel, &|_| renames);
