@@ -70,8 +70,7 @@ impl<S: Store> Subject for StoreSubject<S> {
     type Client = SingleReplyClient<Process<Self>>;
 
     const NAME: &'static str = S::NAME;
-    const GUARANTEE: &'static str =
-        "every operation appears to take effect at a single instant between its request and \
+    const GUARANTEE: &'static str = "every operation appears to take effect at a single instant between its request and \
          its reply";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
