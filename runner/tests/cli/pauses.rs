@@ -154,9 +154,12 @@ fn the_preset_switches_pauses_on_under_ptrace() {
         let scenario = RACE.replace("[lost], pauses: memory", &format!("[done]{key}"));
         let scenario = scenario.replace("for: 2s, ", "") + "clients: ~\n";
         let sandbox = &sandbox(&format!("{scenario}swarm: all"));
-        find_failure(sandbox);
-        let plan = sandbox.json("failure.json")["plan"].to_string();
-        assert_eq!(plan.contains("pauses: true"), has_pauses, "{plan}");
+        // One seed in four has pauses.
+        let plans = ["0", "1", "2", "3"].map(|seed| {
+            sandbox.sim(&["replay", "a.yaml", "--as-scenario", "--seed", seed]).assert_code(0).out
+        });
+        let with_pauses = plans.iter().filter(|plan| plan.contains("pauses: true")).count();
+        assert_eq!(with_pauses, usize::from(has_pauses), "{plans:#?}");
     }
 }
 

@@ -46,7 +46,7 @@ fn an_unsynced_write_survives_a_kill_but_no_crash() {
 #[test]
 fn a_triggered_kill_takes_several_nodes() {
     for (nodes, kills) in [("rest", 1), ("'it,another'", 2)] {
-        let faults = format!("{{ kill: {nodes}, when: {{ step: start, times: 1 }}, after: 10ms }}");
+        let faults = format!("{{ kill: {nodes}, when: {{ step: start, times: 1, after: 10ms }} }}");
         let summary = sweep(&[APPENDS.into(), APPENDS.into()], &scenario(&faults));
         assert_eq!(summary.totals.faults[FaultCategory::Kill as usize], kills, "{nodes}");
     }
