@@ -183,8 +183,12 @@ fn a_replaced_setting_causes_a_warning() {
     );
     let weak = store("{ consistency: weak, write_quorum: 2 }").replace("linearizable", "no_panic");
     assert_warns(&weak, &["`write_quorum` has no effect"]);
-    let ring =
-        |config| scenario("hash_ring", "[K, A, { name: B, config: { places: 64 } }]", config);
-    assert_warns(&ring("{ places: 64 }"), &[]);
-    assert_warns(&ring("{ places: 8 }"), &["`places: 8` is used instead of the value given"]);
+    let ring = |config| {
+        scenario("hash_ring", "[K, A, { name: B, config: { virtual_nodes: 64 } }]", config)
+    };
+    assert_warns(&ring("{ virtual_nodes: 64 }"), &[]);
+    assert_warns(
+        &ring("{ virtual_nodes: 8 }"),
+        &["`virtual_nodes: 8` is used instead of the value given"],
+    );
 }
