@@ -35,6 +35,12 @@ impl Clock {
 
     /// Creates a clock whose offset and drift are chosen at random from the ranges in `settings`.
     pub(crate) fn drawn(settings: &ClockSettings, key: RngKey) -> Self {
+        let (skew_from, skew_to) = settings.skew;
+        let (drift_from, drift_to) = settings.drift_ppm;
+        // Most scenarios have exact clocks, and every run creates one for each node.
+        if skew_to == Duration::ZERO && drift_to == 0 {
+            return Self::off_by(ClockDeviation::default());
+        }
         let signed = |what: u64, from: u64, to: u64| {
             if to == 0 {
                 return 0;
@@ -45,8 +51,6 @@ impl Clock {
             let size = i64::try_from(size).unwrap_or(i64::MAX);
             if draw.below(2) == 0 { size } else { -size }
         };
-        let (skew_from, skew_to) = settings.skew;
-        let (drift_from, drift_to) = settings.drift_ppm;
         let drift = signed(2, u64::from(drift_from), u64::from(drift_to));
         Self::off_by(ClockDeviation {
             drift_ppm: i32::try_from(drift).expect("the scenario limits the drift"),

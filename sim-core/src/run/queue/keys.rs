@@ -45,15 +45,22 @@ impl KeyQueue {
     }
 
     /// Prepares for keys that refer to a new slot. Slots must be added in order, starting from zero.
+    #[inline(always)]
     pub(super) fn add_slot(&mut self, slot: usize) {
+        if slot == FEW || slot == wheel::SLOTS {
+            self.rearrange(slot);
+        }
+    }
+
+    /// Starts or stops using the wheel. This is not inlined, so that other slots do not pay for its stack frame.
+    #[inline(never)]
+    fn rearrange(&mut self, slot: usize) {
         if slot == FEW {
             self.has_few = false;
             self.ladder.unsort();
             self.wheel = Some(self.spare_wheel.take().unwrap_or_default());
             self.first_in_ladder = self.ladder.first().unwrap_or(u128::MAX);
-        } else if slot == wheel::SLOTS
-            && let Some(mut wheel) = self.wheel.take()
-        {
+        } else if let Some(mut wheel) = self.wheel.take() {
             // Looking ahead for `first_in_ladder` may have sorted the ladder up to a distant time, and inserting many
             // keys before that time would be slow.
             self.ladder.unsort();
