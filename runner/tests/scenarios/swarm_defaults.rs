@@ -138,7 +138,7 @@ fn correct_protocols_pass_with_unusual_settings() {
         ("crdt", &["config.type=g_counter"][..]),
         ("mvcc", &["config.retain=2"]),
         ("quorum_store", &["nodes=4", "config={ read_quorum: 1, write_quorum: 4 }"]),
-        ("circuit_breaker", &["config={ failures: 5, rest: 60s }"]),
+        ("circuit_breaker", &["config={ failure_threshold: 5, cooldown: 60s }"]),
         ("query_tasks", &["config.retry=query"]),
         ("byzantine_generals", &["nodes=4"]),
         ("dynamo", alone),

@@ -277,7 +277,7 @@ pub enum StepCause<'a> {
 /// ```
 /// use sim_core::Duration;
 /// use sim_core::decide::MidStepCrash;
-/// use sim_core::schedule::{Chosen, StepKind};
+/// use sim_core::schedule::{ScheduledDecision, StepKind};
 /// # use sim_core::MachineId;
 ///
 /// // Crash after the first effect (the write), before the flush.
