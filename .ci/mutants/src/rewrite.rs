@@ -14,7 +14,7 @@ use crate::correct::{self, Constants};
 
 /// The modules that are not mutated, because they do not implement the behaviour of a correct node.
 #[rustfmt::skip]
-const EXCLUDED: [&str; 23] = [
+const EXCLUDED: &[&str] = &[
     // Modules that check properties.
     "checks", "causes", "consistency", "history", "spec", "subject",
     // Modules that measure or format results.
