@@ -23,7 +23,7 @@ faults:
     until: 320ms
   - disk_slow: A
     at: 400ms
-    until: 580ms
+    until: 691ms
     fsync: 140ms
   - pause: A
     at: 600ms
@@ -36,7 +36,7 @@ faults:
     until: 880ms
   - disk_slow: A
     at: 850ms
-    until: 1s
+    until: 1080ms
     fsync: 100ms
   - crash: A
     at: 1110ms

@@ -12,7 +12,7 @@ script:
 faults:
   - disk_slow: A
     at: 100ms
-    until: 220ms
+    until: 255ms
     fsync: 100ms
   - disk_fails: A
     at: 250ms

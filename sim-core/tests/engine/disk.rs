@@ -177,8 +177,21 @@ fn a_slow_disk_is_slow_for_a_while() {
     let slow = disk_fault(0, DiskFault::Slow { fsync: ms(12).into() });
     let log = log_of(1, &with_fault(disk(ms(5)), 15, 25, slow), saves);
     assert_eq!(log.when("s0 disk Synced(Tag(1))"), [15_000], "begun before");
-    assert_eq!(log.when("s0 disk Synced(Tag(2))"), [32_000]);
+    assert_eq!(log.when("s0 disk Synced(Tag(2))"), [25_000], "in progress at the end");
     assert_eq!(log.when("s0 disk Synced(Tag(3))"), [35_000], "begun afterwards");
+
+    let slow = disk_fault(0, DiskFault::Slow { fsync: ms(12).into() });
+    let log = log_of(1, &with_fault(disk(ms(5)), 15, 33, slow), saves);
+    assert_eq!(log.when("s0 disk Synced(Tag(2))"), [32_000], "within the fault");
+    assert_eq!(log.when("s0 disk Synced(Tag(3))"), [33_000]);
+}
+
+#[test]
+fn a_slow_sync_waits_for_a_stall_that_outlasts_the_slowness() {
+    let slow = disk_fault(0, DiskFault::Slow { fsync: ms(500).into() });
+    let stall = FaultKind::DiskStalls { seats: vec![MachineId(0)] };
+    let log = log_of(1, &with_fault(with_fault(disk(ms(5)), 15, 25, slow), 22, 28, stall), saves);
+    assert_eq!(log.when("s0 disk Synced(Tag(2))"), [28_000]);
 }
 
 #[test]

@@ -32,7 +32,7 @@ pub enum DiskFault {
     /// The disk is full, so no more data can be added. A checkpoint still succeeds if it does not increase the number
     /// of records on the disk.
     Full,
-    /// The disk is slow.
+    /// The disk is slow. The syncs that are still in progress complete when the fault ends.
     Slow {
         /// The fsync latency.
         fsync: DelayDistribution,

@@ -1,6 +1,6 @@
 //! Executes flushes and syncs, and delivers their results.
 
-use super::disk_stalls::HeldSync;
+use super::sync_delays::HeldSync;
 use super::{Event, Simulation};
 use crate::contract::client::Client;
 use crate::contract::decide::{DecisionHook, ask};
@@ -31,9 +31,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let latency = self.fsync_latency(seat);
         let node = &mut self.nodes[seat.index()];
         let upto = node.disk.written();
-        if !latency.is_zero() || self.state.stalls.includes(seat) {
-            let event = || Event::Durable { seat, incarnation: node.incarnation, upto };
-            self.queue.push(self.state.now.saturating_add(latency), event);
+        if !latency.is_zero() || self.state.sync_delays.stall_of(seat).is_some() {
+            let incarnation = node.incarnation;
+            if let Some((fault, _)) = node.disk.slowdown() {
+                self.slow_down_sync(
+                    fault,
+                    HeldSync { seat, incarnation, upto, tag: None },
+                    latency,
+                );
+            } else {
+                let event = || Event::Durable { seat, incarnation, upto };
+                self.queue.push(self.state.now.saturating_add(latency), event);
+            }
             return FlushStatus::Waits;
         }
         if node.disk.sync_fails(upto) {
@@ -48,6 +57,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let latency = self.fsync_latency(seat);
         let node = &self.nodes[seat.index()];
         let (incarnation, upto) = (node.incarnation, node.disk.written());
+        if let Some((fault, _)) = node.disk.slowdown() {
+            let sync = HeldSync { seat, incarnation, upto, tag: Some(tag) };
+            return self.slow_down_sync(fault, sync, latency);
+        }
         let event = Event::Synced { seat, incarnation, upto, tag };
         self.queue.push_rare(self.state.now.saturating_add(latency), event);
     }
@@ -56,7 +69,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.counters.syncs += 1;
         let node = &mut self.nodes[seat.index()];
         node.syncs += 1;
-        let drawn = match node.disk.fsync(self.state.world.disk.fsync) {
+        let usual = self.state.world.disk.fsync;
+        let drawn = match node.disk.slowdown().map_or(usual, |(_, slow)| slow) {
             DelayDistribution::Fixed(length) => length,
             delay => {
                 let about = self.state.keys.disks.about(u64::from(seat.0));
@@ -73,8 +87,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if node.incarnation != incarnation || !node.status.is_alive() {
             return;
         }
-        if self.state.stalls.includes(seat) {
-            return self.state.stalls.hold(HeldSync { seat, incarnation, upto, tag: None });
+        if let Some(fault) = self.state.sync_delays.stall_of(seat) {
+            self.state.sync_delays.hold(fault, HeldSync { seat, incarnation, upto, tag: None });
+            return;
         }
         if node.disk.sync_fails(upto) {
             return self.flush_failed(seat);
@@ -98,8 +113,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if node.incarnation != incarnation || !node.status.is_alive() {
             return;
         }
-        if self.state.stalls.includes(seat) {
-            return self.state.stalls.hold(HeldSync { seat, incarnation, upto, tag: Some(tag) });
+        if let Some(fault) = self.state.sync_delays.stall_of(seat) {
+            self.state
+                .sync_delays
+                .hold(fault, HeldSync { seat, incarnation, upto, tag: Some(tag) });
+            return;
         }
         let failed = node.disk.sync_fails(upto);
         if !failed {

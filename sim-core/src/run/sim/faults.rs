@@ -153,17 +153,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             FaultKind::Buggify { site } => self.context().disarm(site),
             FaultKind::Disk { seats, .. } => {
+                self.end_sync_delay(number);
                 for &seat in seats {
                     if self.nodes[seat.index()].disk.recover(number) {
                         self.release(seat, FaultCause::Disk);
                     }
                 }
             }
-            FaultKind::DiskStalls { seats } => {
-                for &seat in seats {
-                    self.end_stall(number, seat);
-                }
-            }
+            FaultKind::DiskStalls { .. } => self.end_sync_delay(number),
             FaultKind::Byzantine { seats, lie } => {
                 for &seat in seats {
                     self.end_corruption(number, seat, lie);

@@ -12,11 +12,11 @@ use std::rc::Rc;
 
 use super::continuation::EndingState;
 use super::deadlines::Deadlines;
-use super::disk_stalls::DiskStalls;
 use super::moments::TimingState;
 use super::request_log::RequestLog;
 use super::shared_clocks::SharedClocks;
 use super::swap::ReplySwapper;
+use super::sync_delays::SyncDelays;
 use super::traps::{ArmedTraps, TriggeredFaultStates};
 use super::{AdminTasks, CrashLimit};
 use crate::contract::decide::SharedDecider;
@@ -53,7 +53,7 @@ pub(super) struct RunState {
     pub(super) begins_when_free: bool,
     /// How many more clients an open loop may add for [independent tasks](crate::Client::is_independent).
     pub(super) spare_clients: u32,
-    pub(super) stalls: DiskStalls,
+    pub(super) sync_delays: SyncDelays,
     pub(super) deadlines: Deadlines,
     /// The last time at which a fault actually began or ended. Deadlines count from the last time at which one could.
     pub(super) last_fault: Time,
@@ -148,7 +148,7 @@ impl RunState {
             ending: EndingState::new(world.nodes),
             begins_when_free: false,
             spare_clients: 0,
-            stalls: DiskStalls::default(),
+            sync_delays: SyncDelays::default(),
             deadlines: Deadlines::new(&world, reply_within),
             last_fault: Time::ZERO,
             counters: RunCounters::default(),
