@@ -39,9 +39,15 @@ impl Invariant<HashRingNode> for OneOwnerPerKey {
             }
         }
         let Some(state) = step.state else {
-            // A crash interrupted the step, so replay its records to get the view that the node will recover.
-            let known = self.nodes.entry(step.node);
-            known.and_modify(|(_, place)| step.records().for_each(|record| place.restore(record)));
+            match self.nodes.get_mut(&step.node) {
+                // A crash interrupted the step, so replay its records to get the view that the node will recover.
+                Some((incarnation, place)) if *incarnation == step.incarnation => {
+                    step.records().for_each(|record| place.restore(record));
+                }
+                // No step has shown what this process recovered, which can include a write that was never synced. It may
+                // already have handed over its keys, so its view is unknown until it completes a step.
+                _ => drop(self.nodes.remove(&step.node)),
+            }
             return Ok(());
         };
         let Some(place) = place(state) else { return Ok(()) };
