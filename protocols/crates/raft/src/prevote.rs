@@ -1,8 +1,9 @@
 //! Pre-votes, which prevent unnecessary elections. A node only starts an election after checking that it could win
 //! (Raft dissertation §9.6). In addition, a node that has recently heard from a leader ignores candidates (§4.2.3).
+//! Even without pre-votes, a node that has a leader ignores a candidate that was removed from the cluster.
 //!
 //! A node that is partitioned, or that does not know that it was removed from the cluster, keeps timing out. Without
-//! pre-votes, each timeout would increase its term, and that higher term would force the leader to step down as soon as
+//! these rules, each timeout would increase its term, and that higher term would force the leader to step down as soon as
 //! the node reconnected.
 
 use sim_protocol_parts::machine::StateMachine;
@@ -85,21 +86,34 @@ impl<M: StateMachine> Raft<M> {
     /// Returns whether this node should ignore a vote request because it already has a leader (Raft dissertation
     /// §4.2.3). The node does not even adopt the term of an ignored request. Requests that result from a leadership
     /// transfer are never ignored (§3.10).
-    pub(super) fn ignores_candidate(&self, cx: &mut Context<Self>, message: &Message<M>) -> bool {
-        let from_candidate = match message {
-            Message::RequestVote { told, .. } => !told,
-            Message::PreVote { .. } => true,
-            _ => false,
+    pub(super) fn ignores_candidate(
+        &self,
+        cx: &mut Context<Self>,
+        from: NodeId,
+        message: &Message<M>,
+    ) -> bool {
+        let (Message::RequestVote { last, told: false, .. } | Message::PreVote { last, .. }) =
+            *message
+        else {
+            return false;
         };
-        let ignored = from_candidate && self.has_leader(cx);
+        let ignored =
+            self.has_recent_leader(cx) || (self.leader.is_some() && self.was_removed(from, last));
         if ignored {
             cx.reached("vote_request_ignored");
         }
         ignored
     }
 
-    /// Returns whether this node is the leader, or has heard from one within the minimum election timeout.
-    fn has_leader(&self, cx: &Context<Self>) -> bool {
+    /// Returns whether a candidate whose log ends with `last` is not a member. If its log is ahead of this node's, it may
+    /// have been added by an entry that this node lacks, and the cluster may be unable to elect anyone without this vote.
+    fn was_removed(&self, candidate: NodeId, last: EntryId) -> bool {
+        !self.members.has(candidate) && last <= self.log.last()
+    }
+
+    /// Returns whether this node sticks to its leader, and is the leader or has heard from one within the minimum election
+    /// timeout.
+    fn has_recent_leader(&self, cx: &Context<Self>) -> bool {
         if !self.sticks_to_leader() {
             return false;
         }
@@ -157,6 +171,23 @@ mod tests {
 
     fn request_vote(term: u64, told: bool) -> Message<Kv> {
         Message::RequestVote { term: Term(term), last: id(9, 9), told }
+    }
+
+    #[test]
+    fn a_node_with_a_leader_ignores_a_removed_candidate() {
+        let term_after_request = |mut node: Raft<Kv>, last| {
+            node.members = node.members.without(NodeId(2)).into();
+            let request = Message::RequestVote { term: Term(5), last, told: false };
+            node.on_message(&mut cx(), NodeId(2), request);
+            node.term
+        };
+        assert_eq!(term_after_request(leader(2, &[2]), id(2, 1)), Term(2));
+        assert_eq!(term_after_request(in_term(2, node(&[2])), id(2, 1)), Term(5), "no leader");
+        assert_eq!(
+            term_after_request(leader(2, &[2]), id(4, 9)),
+            Term(5),
+            "it may be a new member"
+        );
     }
 
     #[test]
