@@ -2,6 +2,7 @@
 //! compares only the keys that a step wrote.
 
 use sim_core::check::Subscription;
+use sim_protocol_parts::copies::NO_WRITE;
 use sim_protocol_parts::prelude::*;
 
 use super::{CausalStore, Siblings};
@@ -13,6 +14,7 @@ pub(super) struct Convergence {
     /// The keys that may differ between nodes. A key is added when it is written, and removed once all nodes are seen
     /// to have the same value for it.
     unconfirmed: BTreeSet<Key>,
+    has_write: bool,
     since: Option<Time>,
 }
 
@@ -35,6 +37,7 @@ impl LivenessChecker<CausalStore> for Convergence {
 
     fn observe(&mut self, step: &Step<'_, CausalStore>) {
         let Some(state) = step.state else { return };
+        self.has_write |= !state.copies.is_empty();
         match self.nodes.get_mut(&step.node) {
             Some(_) if step.records().next().is_none() => return,
             Some(copies) => {
@@ -65,6 +68,10 @@ impl LivenessChecker<CausalStore> for Convergence {
 
     fn met_since(&self) -> Option<Time> {
         self.since
+    }
+
+    fn missing_occasion(&self) -> Option<&'static str> {
+        (!self.has_write).then_some(NO_WRITE)
     }
 
     fn waiting_for(&self) -> String {

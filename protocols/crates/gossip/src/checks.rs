@@ -1,6 +1,7 @@
 //! The invariants and liveness properties of gossip, which are checked against the nodes' records and messages.
 
 use sim_core::check::Subscription;
+use sim_protocol_parts::copies::NO_WRITE;
 use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
@@ -152,6 +153,7 @@ pub struct ReplicaConvergence {
     nodes: Vec<Option<u64>>,
     /// Maps each checksum to the number of nodes that currently have it.
     counts: BTreeMap<u64, u32>,
+    has_write: bool,
     since: Option<Time>,
 }
 
@@ -162,6 +164,9 @@ impl ReplicaConvergence {
         if before == checksum {
             return;
         }
+        // Until the first write, all nodes have the same checksum.
+        self.has_write |=
+            checksum.is_some_and(|it| !self.counts.is_empty() && !self.counts.contains_key(&it));
         if let Some(before) = before
             && let Some(count) = self.counts.get_mut(&before)
         {
@@ -190,6 +195,10 @@ impl LivenessChecker<GossipNode> for ReplicaConvergence {
 
     fn met_since(&self) -> Option<Time> {
         self.since
+    }
+
+    fn missing_occasion(&self) -> Option<&'static str> {
+        (!self.has_write).then_some(NO_WRITE)
     }
 
     fn waiting_for(&self) -> String {

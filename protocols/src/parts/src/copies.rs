@@ -16,16 +16,20 @@ pub trait ConvergentReplica: Protocol {
     fn copy(&self) -> Self::Copy;
 }
 
+/// Why `replicas_converge` is not checked in a run in which the replicas never had anything to converge on.
+pub const NO_WRITE: &str = "no write changed a replica";
+
 /// `replicas_converge`: all nodes that are up hold identical replicas.
 #[derive(Clone, Hash, Debug, Described)]
 pub struct ReplicaConvergence<C> {
     nodes: SortedMap<NodeId, C>,
+    has_write: bool,
     since: Option<Time>,
 }
 
 impl<C> Default for ReplicaConvergence<C> {
     fn default() -> Self {
-        Self { nodes: SortedMap::new(), since: None }
+        Self { nodes: SortedMap::new(), has_write: false, since: None }
     }
 }
 
@@ -48,7 +52,10 @@ impl<P: ConvergentReplica> LivenessChecker<P> for ReplicaConvergence<P::Copy> {
         if self.nodes.contains_key(&step.node) && step.records().next().is_none() {
             return;
         }
-        self.nodes.insert(step.node, state.copy());
+        let copy = state.copy();
+        // Until the first write, all replicas are equal, so any of them shows a change.
+        self.has_write = self.has_write || self.nodes.values().next().is_some_and(|it| *it != copy);
+        self.nodes.insert(step.node, copy);
         self.reevaluate(step.time);
     }
 
@@ -59,6 +66,10 @@ impl<P: ConvergentReplica> LivenessChecker<P> for ReplicaConvergence<P::Copy> {
 
     fn met_since(&self) -> Option<Time> {
         self.since
+    }
+
+    fn missing_occasion(&self) -> Option<&'static str> {
+        (!self.has_write).then_some(NO_WRITE)
     }
 
     fn waiting_for(&self) -> String {

@@ -1,6 +1,7 @@
 //! Checks that replicas converge.
 
 use sim_core::check::Subscription;
+use sim_protocol_parts::copies::NO_WRITE;
 use sim_protocol_parts::prelude::*;
 
 use super::received::UpdateTracker;
@@ -113,12 +114,14 @@ pub struct ReplicaConvergence {
     up: SortedMap<NodeId, ReplicaSummary>,
     /// Counts how many running replicas are in each state. The key is the hash of the state's `ReplicaSummary`.
     summary_counts: SortedMap<u64, usize>,
+    has_write: bool,
     since: Option<Time>,
 }
 
 impl ReplicaConvergence {
     fn set(&mut self, time: Time, node: NodeId, summary: Option<ReplicaSummary>) {
         if let Some(summary) = &summary {
+            self.has_write |= summary.updates > 0;
             *self.summary_counts.entry(content(summary)).or_default() += 1;
         }
         let before = match summary {
@@ -154,6 +157,10 @@ impl LivenessChecker<Replica> for ReplicaConvergence {
 
     fn met_since(&self) -> Option<Time> {
         self.since
+    }
+
+    fn missing_occasion(&self) -> Option<&'static str> {
+        (!self.has_write).then_some(NO_WRITE)
     }
 
     fn waiting_for(&self) -> String {

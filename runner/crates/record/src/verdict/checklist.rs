@@ -36,7 +36,7 @@ pub enum ExemptionReason {
     /// The property is about client requests, but the scenario does not send any. The property was only selected
     /// implicitly, by `always: all`.
     NoRequests,
-    /// The liveness property is about an event, such as a membership change, that the scenario need not cause.
+    /// The liveness property is about an event, such as a write or a membership change, that the scenario need not cause.
     NoOccasion,
     /// The item depends on time or probability, which an exhaustive search does not model.
     OutsideSearch,
@@ -182,7 +182,8 @@ impl ExemptionReason {
                 "{names} {were} not checked, because the scenario has no requests"
             )),
             Self::NoOccasion => NothingToCheck.with_text(format!(
-                "{names} {were} not checked, because no run that checks liveness had such a change"
+                "{names} {were} not checked, because no run that checks liveness had a write or other change to \
+                 wait for"
             )),
             Self::OutsideSearch => OutsideSearch.with_text(format!(
                 "{names} {were} not checked, because the search does not model time or probability"
