@@ -1,6 +1,6 @@
 //! Tests the list above the verdict line, and how reports show a run that failed in its ending.
 
-use super::sandbox::{CommandOutput, RAFT, Sandbox};
+use super::sandbox::{CommandOutput, Sandbox};
 
 const SCENARIO: &str = "\
 protocol: raft
@@ -77,17 +77,4 @@ fn a_merge_reports_stuck_runs_even_while_a_shard_is_missing() {
     let summary = sandbox.json("results/s/summary.json");
     assert_eq!(summary["reasons"][0]["kind"], "stuck");
     assert_eq!(sandbox.json("merged/s/summary.json"), summary);
-}
-
-#[test]
-fn a_timeout_that_leaves_no_time_for_a_retry_is_a_warning() {
-    let sandbox = Sandbox::new();
-    sandbox.write("raft.yaml", RAFT);
-    let warns = |flags: &[&str]| {
-        let output = sandbox.sim(&[&["run", "raft.yaml", "--seeds=1"], flags].concat());
-        output.words().contains("never resent to another node")
-    };
-    assert!(warns(&["--set=clients.timeout=200ms"]));
-    assert!(!warns(&["--set=clients.timeout=200ms", "--set=clients.retry=50ms"]));
-    assert!(!warns(&[]));
 }

@@ -51,6 +51,7 @@ use sim_yaml::{Node, Value};
 pub use self::compile::declared::with_declared_names;
 pub use self::compile::published_state::required_point;
 pub use self::compile::search_keys::ignored_by_search;
+pub use self::compile::swarm_all::slow_case;
 use self::compile::swarm_all::{Preset, Requester};
 pub use self::compile::timing::{empty_timing, rest_margin};
 pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles, parse_expectation};

@@ -458,7 +458,10 @@ impl<'a> Ending<'a> {
         let mut miss = self.prober.send_all(&probes)?.pop();
         // An outage may have cut off the workload's clients, or the nodes that they insist on.
         if miss.is_none() && !cluster.has_outage() {
-            let slowest = self.prober.slowest_success();
+            // The ending's clients run beside their nodes, whereas those of the workload also need a round trip.
+            let one_way = sim_scenario::slow_case(self.prober.run.world().network.link.latency);
+            let slowest =
+                self.prober.slowest_success().saturating_add(one_way).saturating_add(one_way);
             let is_in_time =
                 slowest.saturating_add(slowest) < self.prober.run.world().clients.timeout;
             let routes = [

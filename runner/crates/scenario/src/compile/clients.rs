@@ -41,7 +41,8 @@ pub(super) fn clients(
     settings.count = if only_scripted { 0 } else { count(diagnostics, at, spec).unwrap_or(0) };
     let mut positive = |field, what| diagnostics.positive(field, what, write("250ms"));
     settings.timeout = positive(&spec.timeout, "`timeout`").unwrap_or(settings.timeout);
-    settings.retry = positive(&spec.retry, "`retry`").unwrap_or(settings.retry);
+    settings.retry = positive(&spec.retry, "`retry`")
+        .unwrap_or_else(|| default_retry(settings.retry, settings.timeout));
     match &spec.keys {
         Some(at) if at.value == Some(0) => {
             diagnostics.error(&at.span, "`keys` must be at least 1", write("5"));
@@ -87,25 +88,10 @@ pub(super) fn clients(
     settings
 }
 
-/// Warns about a random workload whose `timeout` ends each request before the default `retry` can resend it. The default
-/// client then keeps sending to a node that is down, which looks like an outage of the cluster.
-pub(super) fn warn_if_never_retried(
-    diagnostics: &mut Diagnostics<'_>,
-    document: &ScenarioDocument,
-    world: &EnvironmentSettings,
-) {
-    let Some(ClientsSpec { timeout: Some(at), retry: None, .. }) = section(&document.clients)
-    else {
-        return;
-    };
-    let ClientSettings { count, timeout, retry, .. } = world.clients;
-    if count > 0 && !has_client_scripts(document) && world.nodes > 1 && timeout <= retry {
-        let what = format!(
-            "a request times out after {timeout}, so it is never resent to another node, which \
-             `retry` does after {retry}"
-        );
-        diagnostics.warn(&at.span, what, "set a `retry` that is shorter than `timeout`");
-    }
+/// Shortens the `usual` interval between retries to a quarter of the timeout. Otherwise a request to a node that is down
+/// would time out before it has tried the others, which looks like an outage of the cluster.
+pub(super) fn default_retry(usual: Duration, timeout: Duration) -> Duration {
+    usual.min(Duration::from_nanos(timeout.as_nanos().div_ceil(4)))
 }
 
 fn count(

@@ -35,9 +35,10 @@ use self::ranges::DefaultRanges;
 pub(crate) use self::requester::Requester;
 use self::section::{Section, key};
 pub(crate) use self::settings::configured;
-pub(crate) use self::timing::slow_case;
+pub use self::timing::slow_case;
 use self::timing::{Timing, excessive_round_trip, has_written_delays};
 use crate::NodeConfigs;
+use crate::compile::diagnostics::given;
 use crate::compile::section;
 use crate::error::ScenarioDiagnostic;
 use crate::read::de;
@@ -228,11 +229,13 @@ impl Inputs<'_> {
     fn fill_clients(&self, clients: &mut Section<'_, ClientsSpec>, timing: &Timing) {
         let written = section(&self.document.clients);
         let is_closed = written.is_none_or(|it| it.rate.is_none());
+        let retry = percent(timing.unit, 200);
+        let timeout = written.and_then(|it| given(&it.timeout)).filter(|it| !it.is_zero());
         clients
             .fill(key!(count), 4)
             .fill_if(is_closed, key!(think), uniform(timing.unit, 10, 100))
             .fill(key!(timeout), timing.timeout)
-            .fill(key!(retry), percent(timing.unit, 200))
+            .fill(key!(retry), timeout.map_or(retry, |it| super::clients::default_retry(retry, it)))
             .fill(key!(until), timing.chaos.saturating_add(timing.clients_stop));
         if written.is_some_and(|it| it.mix.is_some()) {
             return;

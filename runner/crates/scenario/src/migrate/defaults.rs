@@ -1,5 +1,6 @@
 //! Writes out the defaults and meanings that have changed since a saved failure or a shard stored its scenario.
 
+use sim_core::Duration;
 use sim_yaml::{Node, Value};
 
 use super::document::{Document, Edit, Part};
@@ -36,6 +37,22 @@ pub(super) fn restore(document: &mut Document, schema: u64) {
     }
     if schema < 6 {
         accept_any_reply(document);
+    }
+    if schema < 9 {
+        keep_constant_retry(document);
+    }
+}
+
+/// The default `retry` was 250 ms for any timeout. `swarm: all` chooses its own.
+fn keep_constant_retry(document: &mut Document) {
+    let timeout = document.get(&["clients", "timeout"]).and_then(|it| it.text()?.parse().ok());
+    let is_default_swarm = document.get(&["swarm"]).is_some_and(|it| it.text().is_some())
+        || document.has(&["swarm", "extends"]);
+    if timeout.is_some_and(|it: Duration| it < Duration::from_secs(1))
+        && !is_default_swarm
+        && !document.has(&["clients", "retry"])
+    {
+        document.set("clients.retry=250ms");
     }
 }
 

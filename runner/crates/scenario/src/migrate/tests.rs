@@ -229,3 +229,14 @@ fn json_of_any_shape_is_left_for_the_reader() {
         }
     }
 }
+
+#[test]
+fn a_stored_run_keeps_the_retry_that_it_had() {
+    let short = "clients: { timeout: 200ms }\n";
+    assert_means(&stored(short, 8), "clients: { timeout: 200ms, retry: 250ms }");
+    assert_means(&stored(short, 9), short);
+    assert_means(&scenario(short), short);
+    for same in ["clients: { timeout: 1s }\n", "clients: { timeout: 200ms, retry: 1s }\n"] {
+        assert_eq!(stored(same, 8), same);
+    }
+}

@@ -210,7 +210,8 @@ fn written_latencies(document: &ScenarioDocument) -> impl Iterator<Item = DelayD
 }
 
 /// Returns a delay that at most 1 % of the draws exceed.
-pub(crate) fn slow_case(delay: DelayDistribution) -> Duration {
+#[must_use]
+pub fn slow_case(delay: DelayDistribution) -> Duration {
     match delay {
         DelayDistribution::Exponential { mean, max } => percent(mean, 500).min(max),
         DelayDistribution::LogNormal { p99, max, .. } => p99.min(max),
