@@ -13,6 +13,7 @@ mod checks_in_depth;
 mod compose_projects;
 mod connections;
 mod containers;
+mod defaults;
 mod ending;
 mod ending_scenarios;
 mod evidence;

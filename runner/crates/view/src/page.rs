@@ -13,7 +13,6 @@ pub mod query;
 
 use std::collections::BTreeSet;
 use std::io;
-use std::ops::Range;
 
 use serde::Serialize;
 use sim_core::RequestId;
@@ -40,10 +39,6 @@ pub struct RunMetadata<'a> {
     pub(crate) points: Vec<(&'a str, &'a str)>,
     /// Whether the scenario has clients, as opposed to only requests that its script sends through a node.
     pub(crate) has_clients: bool,
-    /// The periods in which the load rests, in nanoseconds.
-    pub(crate) rests: Vec<Range<u64>>,
-    /// How long an outage must last on each side of a rest to span it, in nanoseconds.
-    pub(crate) side_of_rest: u64,
     /// The command that replays the run.
     pub replay: String,
     /// The version of `sim` that generated the HTML file.
@@ -56,9 +51,6 @@ pub struct RunMetadata<'a> {
     /// The requests whose reply reports a failure, and those that were declined without a reply.
     #[serde(skip)]
     pub(crate) exceptions: BTreeSet<RequestId>,
-    /// The IDs of the clients that send the script's requests through a node.
-    #[serde(skip)]
-    pub(crate) local_clients: Range<u32>,
 }
 
 /// The state of an interactive timeline.

@@ -1,7 +1,8 @@
-//! Finds the longest *outage*: a period in which some request was pending or failing throughout, and none succeeded.
+//! Finds the *outages* of a run or a history, for every report.
 //!
-//! A system that fails at once has a pending request for very little of the time. Requests therefore also count as failing
-//! between one that did not succeed and the next, unless that one succeeds.
+//! An outage begins with a request that waits or fails, and lasts until the next success ends. A system that fails at once
+//! has a pending request for very little of the time. The idle time after a failed request therefore counts too, if the next
+//! one also fails or is slow. Otherwise, the outage ended with that failure.
 //!
 //! That rule is too weak for a rest of the load, which can last minutes. If one of several nodes is down, the requests on
 //! both sides of the rest may go to that node by chance. An outage must therefore be evident on each side to span a rest.
@@ -15,8 +16,7 @@ use sim_core::engine::Simulator;
 use sim_core::{Duration, Time};
 use sim_scenario::rest_margin;
 
-/// A wait is ordinary latency unless it is longer than this, and than [`LATENCY_FACTOR`] times the median latency. The
-/// overview of a run has the same limits, in `service.js`.
+/// A wait is ordinary latency unless it is longer than this, and than [`LATENCY_FACTOR`] times the median latency.
 const SHORTEST_NOTABLE: Duration = Duration::from_millis(50);
 const LATENCY_FACTOR: u64 = 5;
 
@@ -42,23 +42,55 @@ impl Outage {
     /// Returns whether it is more than ordinary latency, given the `latencies` of the requests that succeeded in the
     /// same run. Text for people only calls it an outage if it is.
     pub fn is_notable(self, latencies: &[Duration]) -> bool {
-        let is_short = |latency: &&Duration| {
-            latency.as_nanos().saturating_mul(LATENCY_FACTOR) < self.length_ns
-        };
-        // The median is short if at least half of the latencies are, so they need not be sorted.
-        self.length() > SHORTEST_NOTABLE
-            && 2 * latencies.iter().filter(is_short).count() >= latencies.len()
+        is_slow(self.length_ns, latencies)
+    }
+
+    const fn between(start_ns: u64, end_ns: u64) -> Self {
+        Self { start_ns, length_ns: end_ns - start_ns }
     }
 }
 
-/// Returns how long an outage must last on each side of a rest to span it, given the clients' `timeout`.
-#[must_use]
-pub fn side_of_rest(timeout: Duration) -> Duration {
-    // The other half of the margin allows for the time until a request meets the fault.
-    Duration::from_nanos(rest_margin(timeout).as_nanos() / 2)
+/// The rule that tells an outage from a wait.
+fn is_slow(wait_ns: u64, latencies: &[Duration]) -> bool {
+    let is_short =
+        |latency: &&Duration| latency.as_nanos().saturating_mul(LATENCY_FACTOR) < wait_ns;
+    // The median is short if at least half of the latencies are, so they need not be sorted.
+    wait_ns > SHORTEST_NOTABLE.as_nanos()
+        && 2 * latencies.iter().filter(is_short).count() >= latencies.len()
 }
 
-/// Measures the longest outage of one run or history.
+/// The periods without a success in one run or history.
+#[derive(Clone, Default, Debug)]
+pub struct Outages {
+    /// The longest of the periods that are too short to be notable in any run.
+    longest_brief: Outage,
+    /// All others, the longest first. Those of equal length are in the order of time.
+    long: Vec<Outage>,
+}
+
+impl Outages {
+    /// Returns the longest period, or the first of several. It is empty if there were no requests.
+    pub fn longest(&self) -> Outage {
+        self.long.first().copied().unwrap_or(self.longest_brief)
+    }
+
+    /// Returns those that are [notable](Outage::is_notable), the longest first.
+    #[must_use]
+    pub fn notable(&self, latencies: &[Duration]) -> &[Outage] {
+        &self.long[..self.long.partition_point(|outage| outage.is_notable(latencies))]
+    }
+
+    #[inline]
+    fn add(&mut self, outage: Outage) {
+        if outage.length() > SHORTEST_NOTABLE {
+            self.long.push(outage);
+        } else if outage.length_ns > self.longest_brief.length_ns {
+            self.longest_brief = outage;
+        }
+    }
+}
+
+/// Measures the outages of one run or history.
 #[derive(Clone, Default)]
 pub struct OutageMeter {
     /// The times at which the requests in progress will succeed.
@@ -68,22 +100,26 @@ pub struct OutageMeter {
     /// When the last of the requests so far ends, and whether it fails.
     end: u64,
     is_failing: bool,
-    longest: Outage,
+    found: Outages,
     /// The rests of the load.
     rests: Vec<Range<u64>>,
-    /// See [`side_of_rest`].
+    /// How long an outage must last on each side of a rest to span it.
     side: u64,
-    /// The rests so far that had failures on both sides.
+    /// The gaps of the current outage.
     gaps: Vec<Gap>,
+    /// The earlier periods that have gaps. Only the latencies of the whole run can decide whether those count.
+    undecided: Vec<(Range<u64>, Vec<Gap>)>,
 }
 
-/// A rest between two failures.
+/// Idle time after a failure, which may or may not be part of an outage.
 #[derive(Clone)]
 struct Gap {
-    /// When the rest began.
-    rest_start: u64,
     /// The period in which no request was pending.
     idle: Range<u64>,
+    /// When the load began to rest, if it did.
+    rest_start: Option<u64>,
+    /// How long the next request took, if it succeeded.
+    next_latency: Option<u64>,
 }
 
 impl OutageMeter {
@@ -91,7 +127,8 @@ impl OutageMeter {
     pub(crate) fn of_run(run: &dyn Simulator) -> Self {
         let Some(timing) = run.timing() else { return Self::default() };
         let rests = timing.rests.iter().map(|it| it.start.as_nanos()..it.end.as_nanos());
-        let side = side_of_rest(run.world().clients.timeout).as_nanos();
+        // The other half of the margin allows for the time until a request meets the fault.
+        let side = rest_margin(run.world().clients.timeout).as_nanos() / 2;
         Self { rests: rests.collect(), side, ..Self::default() }
     }
 
@@ -102,11 +139,12 @@ impl OutageMeter {
         let (sent, ended) = (sent.as_nanos(), ended.as_nanos());
         self.apply_successes(sent);
         if sent > self.end {
-            if is_success || !self.is_failing {
+            let latency = is_success.then_some(ended.saturating_sub(sent));
+            if self.is_failing && latency.is_none_or(|it| it > SHORTEST_NOTABLE.as_nanos()) {
+                self.note_gap(self.end..sent, latency);
+            } else {
                 self.close(self.end);
                 self.start = sent;
-            } else {
-                self.note_gap(self.end..sent);
             }
         }
         if ended >= self.end {
@@ -117,11 +155,16 @@ impl OutageMeter {
         }
     }
 
-    /// Returns the longest outage, or the first of several. It is empty if there were no requests.
-    pub fn finish(mut self) -> Outage {
+    /// Returns the outages, given the `latencies` of the requests that succeeded.
+    #[must_use]
+    pub fn finish(mut self, latencies: &[Duration]) -> Outages {
         self.apply_successes(u64::MAX);
         self.close(self.end);
-        self.longest
+        if !self.undecided.is_empty() {
+            self.divide_at_gaps(latencies);
+        }
+        self.found.long.sort_unstable_by_key(|it| (Reverse(it.length_ns), it.start_ns));
+        self.found
     }
 
     #[inline]
@@ -133,35 +176,47 @@ impl OutageMeter {
         }
     }
 
-    /// Remembers an idle period between two failures, if the load rested in it.
-    fn note_gap(&mut self, idle: Range<u64>) {
+    /// Remembers the idle time after a failure, unless it is certain to count.
+    #[cold]
+    fn note_gap(&mut self, idle: Range<u64>, next_latency: Option<u64>) {
         let rest = self.rests.iter().find(|it| it.start < idle.end && idle.start < it.end);
-        self.gaps.extend(rest.map(|rest| Gap { rest_start: rest.start, idle }));
+        if rest.is_some() || next_latency.is_some() {
+            self.gaps.push(Gap { rest_start: rest.map(|it| it.start), idle, next_latency });
+        }
     }
 
     #[inline]
     fn close(&mut self, end: u64) {
-        if end.saturating_sub(self.start) > self.longest.length_ns {
-            self.keep_longest_part(self.start..end);
+        let end = end.max(self.start);
+        if self.gaps.is_empty() {
+            self.found.add(Outage::between(self.start, end));
+        } else {
+            self.undecided.push((self.start..end, std::mem::take(&mut self.gaps)));
         }
     }
 
-    /// Divides a period without a success at each rest that it does not span, and compares the parts with the longest outage.
+    /// Divides the undecided periods at each gap that does not count.
     #[cold]
-    fn keep_longest_part(&mut self, period: Range<u64>) {
-        let divides = |gap: &&Gap| {
-            let before = gap.rest_start.saturating_sub(period.start);
-            let after = period.end.saturating_sub(gap.idle.end);
-            period.contains(&gap.idle.start) && before.min(after) < self.side
-        };
-        let breaks = self.gaps.iter().filter(divides).map(|gap| gap.idle.clone());
-        let mut start_ns = period.start;
-        for idle in breaks.chain(std::iter::once(period.end..period.end)) {
-            let length_ns = idle.start - start_ns;
-            if length_ns > self.longest.length_ns {
-                self.longest = Outage { start_ns, length_ns };
+    fn divide_at_gaps(&mut self, latencies: &[Duration]) {
+        // The rule visits every latency, so a binary search applies it to only a few of the waits.
+        let gaps = self.undecided.iter().flat_map(|(_, gaps)| gaps);
+        let mut waits = Vec::from_iter(gaps.filter_map(|gap| gap.next_latency));
+        waits.sort_unstable();
+        let ordinary = &waits[..waits.partition_point(|wait| !is_slow(*wait, latencies))];
+
+        for (period, gaps) in &self.undecided {
+            let divides = |gap: &&Gap| {
+                let after = period.end.saturating_sub(gap.idle.end);
+                let shorter_side = |rest: u64| rest.saturating_sub(period.start).min(after);
+                gap.next_latency.is_some_and(|wait| ordinary.binary_search(&wait).is_ok())
+                    || gap.rest_start.is_some_and(|rest| shorter_side(rest) < self.side)
+            };
+            let mut start = period.start;
+            for gap in gaps.iter().filter(divides) {
+                self.found.add(Outage::between(start, gap.idle.start.max(start)));
+                start = gap.idle.end;
             }
-            start_ns = idle.end;
+            self.found.add(Outage::between(start, period.end.max(start)));
         }
     }
 }
@@ -179,8 +234,44 @@ mod tests {
         for &(sent, ended, is_success) in requests {
             meter.add(Time::from_nanos(sent), Time::from_nanos(ended), is_success);
         }
-        let outage = meter.finish();
+        let outage = meter.finish(&[]).longest();
         (outage.start_ns, outage.length_ns)
+    }
+
+    /// Returns the start and the length of each notable outage. All times are in milliseconds.
+    fn notable(requests: &[(u64, u64, bool)]) -> Vec<(u64, u64)> {
+        let (mut meter, mut latencies) = (OutageMeter::default(), Vec::new());
+        for &(sent, ended, is_success) in requests {
+            let at = |millis| Time::ZERO + Duration::from_millis(millis);
+            meter.add(at(sent), at(ended), is_success);
+            latencies.extend(is_success.then(|| Duration::from_millis(ended - sent)));
+        }
+        let outages = meter.finish(&latencies);
+        let in_millis = |it: &Outage| (it.start_ns / 1_000_000, it.length_ns / 1_000_000);
+        outages.notable(&latencies).iter().map(in_millis).collect()
+    }
+
+    #[test]
+    fn an_outage_lasts_until_a_slow_success_ends() {
+        let with_next = |latency: u64| {
+            let next = (9_100, 9_100 + latency, true);
+            notable(&[(0, 100, true), (200, 300, true), (3_000, 9_000, false), next])
+        };
+        assert_eq!(with_next(4_000), [(3_000, 10_100)]);
+        assert_eq!(with_next(501), [(3_000, 6_601)]);
+        assert_eq!(with_next(500), [(3_000, 6_000)], "five times the median is an ordinary wait");
+    }
+
+    #[test]
+    fn idle_time_after_a_success_never_counts() {
+        let requests = [
+            (0, 1, true),
+            (2, 3, true),
+            (10, 110, true),
+            (5_000, 5_200, true),
+            (9_000, 9_001, true),
+        ];
+        assert_eq!(notable(&requests), [(5_000, 200), (10, 100)]);
     }
 
     #[test]

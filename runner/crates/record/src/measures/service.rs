@@ -9,7 +9,7 @@ use sim_core::history::Outcome;
 use sim_core::{Duration, RequestId};
 
 use super::histogram::Histogram;
-use super::outage::Outage;
+use super::outage::{Outage, Outages};
 use super::throughput::Throughput;
 use crate::measures::extent::Extent;
 use crate::run::ending::NodeFact;
@@ -130,8 +130,8 @@ impl From<StoredRecovery> for Recovery {
 pub struct RunService {
     /// How its requests ended.
     pub requests: ClassCounts,
-    /// Its longest outage.
-    pub outage: Outage,
+    /// The periods in which none succeeded.
+    pub outages: Outages,
     /// The time until the service resumed. Only the rows of `faults: each` measure this.
     pub recovery: Option<Recovery>,
     /// The requests that ended during the fault. Only the rows of `faults: each` that have a fault count them.
@@ -150,9 +150,18 @@ pub struct RunService {
 
 /// Returns the longest outage of a run, unless it is [ordinary latency](Outage::is_notable).
 pub(crate) fn notable_outage(report: &RunReport) -> Option<Outage> {
+    Some(report.service.outages.longest()).filter(|it| it.is_notable(ordinary_latencies(report)))
+}
+
+/// Returns the outages of a run that are [more than ordinary latency](Outage::is_notable), the longest first.
+#[must_use]
+pub fn notable_outages(report: &RunReport) -> &[Outage] {
+    report.service.outages.notable(ordinary_latencies(report))
+}
+
+fn ordinary_latencies(report: &RunReport) -> &[Duration] {
     let successes = report.service.successes.as_ref().map_or(&report.operations, |own| &own.0);
-    let latencies = report.service.smoke_latencies.as_ref().unwrap_or(&successes.latencies);
-    Some(report.service.outage).filter(|outage| outage.is_notable(latencies))
+    report.service.smoke_latencies.as_ref().unwrap_or(&successes.latencies)
 }
 
 /// The measurements of the successful requests of many runs.
@@ -235,7 +244,7 @@ impl SweepService {
 
     /// Adds a run. Runs must be added in seed order. `replies` returns the measurements of the earlier runs' replies.
     pub(crate) fn add(&mut self, report: &RunReport, replies: impl FnOnce() -> Successes) {
-        let RunService { requests, outage, recovery, successes, .. } = &report.service;
+        let RunService { requests, outages, recovery, successes, .. } = &report.service;
         self.runs += 1;
         self.extent.merge(&report.service.extent);
         self.recovery = self.recovery.max(*recovery);
@@ -246,7 +255,8 @@ impl SweepService {
         add_counts(&mut self.during_fault, report.service.during_fault);
         let notable = notable_outage(report).unwrap_or_default();
         keep_longer(&mut self.notable_outage, Some((notable, report.seed)));
-        let outage = Some((*outage, report.seed)).filter(|_| !outage.length().is_zero());
+        let outage =
+            Some((outages.longest(), report.seed)).filter(|(it, _)| !it.length().is_zero());
         keep_longer(&mut self.outage, outage);
         let sighting =
             |fact: &NodeFact| NodeSighting { runs: 1, seed: report.seed, fact: fact.clone() };

@@ -38,7 +38,7 @@ impl HistoryFacts {
             meter.add(sent, ended, is_success);
             latencies.extend(is_success.then(|| ended.max(sent).since(sent)));
         }
-        let (outage, has_times) = (meter.finish(), history.has_timestamps());
+        let (outage, has_times) = (meter.finish(&latencies).longest(), history.has_timestamps());
         let is_outage_notable = outage.is_notable(&latencies);
         Self { requests, declined, outage, is_outage_notable, has_times }
     }

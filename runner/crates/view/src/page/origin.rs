@@ -8,7 +8,6 @@ use sim_core::check::builtin;
 
 use super::RunMetadata;
 use crate::invocation::CommandPrefix;
-use sim_record::measures::outage::side_of_rest;
 use sim_record::run::files::file_parts::BuildInfo;
 use sim_record::run::scenario::catalogue::{Catalogue, CatalogueEntry};
 use sim_record::run::scenario::prepared::PreparedScenario;
@@ -39,7 +38,6 @@ impl<'a> RunOrigin<'a> {
         let violated = run.outcome.violated().map(|(property, _)| property);
         let goals = scenario.expectations().eventually.into_iter().map(|(goal, _)| goal);
         let mut liveness = goals.chain([builtin::ANSWERED_WITHIN]);
-        let rests = scenario.rests_of(run.outcome.seed).into_iter();
         RunMetadata {
             about: scenario.about(),
             headline: first_sentence(scenario.about()),
@@ -50,15 +48,12 @@ impl<'a> RunOrigin<'a> {
             flaw: catalogue.flaw_of(scenario, &source.text).map(|flaw| (flaw.name, flaw.about)),
             points: expected_points(catalogue, scenario),
             has_clients: run.world.clients.count > 0,
-            rests: rests.map(|rest| rest.start.as_nanos()..rest.end.as_nanos()).collect(),
-            side_of_rest: side_of_rest(run.world.clients.timeout).as_nanos(),
             replay: CommandPrefix::portable().replay(&path, run.outcome.seed, &source.overrides),
             scenario: path,
             build: BuildInfo::this().to_string(),
             excerpt: excerpt.clone(),
             play: None,
             exceptions: exceptions(scenario, run),
-            local_clients: scenario.local_clients(),
         }
     }
 }

@@ -19,8 +19,6 @@ interface Run {
     flaw: [name: string, about: string] | null;
     points: [name: string, about: string][];
     has_clients: boolean;
-    rests: Period[];
-    side_of_rest: number;
   };
   verdict: string;
   property: string;
@@ -28,7 +26,9 @@ interface Run {
   explanation: object | null;
   twins: number[];
   places: { name: string; client: boolean }[];
-  operations: { place: number; from: number; until: number | null; ok: boolean; succeeded: boolean; blamed: boolean; scripted: boolean; asked: string; told: string | null }[];
+  operations: { place: number; from: number; until: number | null; ok: boolean; succeeded: boolean; blamed: boolean; asked: string; told: string | null }[];
+  outages: { start_ns: number; length_ns: number }[];
+  measured_until: number;
   texts: string[];
   is_whole: boolean;
   bands: Band[];

@@ -9,8 +9,8 @@
  * @typedef {Period & { text: string, kind: string, event: number, nodes: number[] }} FaultPeriod
  */
 
-/** Waiting counts as an outage once it lasts this many times the median latency, and at least `SHORTEST_OUTAGE`, as in `outage.rs`. */
-const OUTAGE_FACTOR = 5, SHORTEST_OUTAGE = 50e6;
+/** A fault is near the start of an outage if it is within this many times the median latency, or within `ALWAYS_NEAR`. */
+const NEAR_FACTOR = 5, ALWAYS_NEAR = 50e6;
 /** With fewer requests than this, a gap between replies says nothing, and the overview shows each request instead. */
 const STEADY_LOAD = 25;
 
@@ -27,12 +27,11 @@ class Service {
     }));
     this.answered = this.requests.filter(({ outcome }) => outcome === "answered");
     this.latencies = Float64Array.from(this.answered, ({ start, end }) => end - start).sort();
-    this.patience = Math.max(SHORTEST_OUTAGE, OUTAGE_FACTOR * (this.latency(0.5) ?? 0));
     this.faults = faultPeriods(run);
     /** The requests of the scenario itself, without those of the ending. */
     this.load = this.requests.filter((_, index) => run.operations[index].from < run.ending);
     this.hasSteadyLoad = run.about.has_clients && this.load.length >= STEADY_LOAD;
-    this.outages = this.hasSteadyLoad ? this.findOutages().filter(({ start }) => start < run.loadEnd) : [];
+    this.outages = this.hasSteadyLoad ? this.shownOutages() : [];
     this.byReply = this.groupByReply();
   }
 
@@ -50,78 +49,11 @@ class Service {
     return this.latencies[Math.ceil(this.latencies.length * share) - 1];
   }
 
-  /**
-   * Returns the periods in which clients were waiting for replies. Only these can count as outages. Their `gaps` are the
-   * times between two failures in which no request was pending.
-   */
-  demand() {
-    // Once a later request has been answered, a request that still waits is a straggler, and says nothing about the service.
-    let overtaken = Infinity;
-    // A scripted request may be slow on purpose, such as one that adds a node.
-    const waits = this.requests.filter((_, index) => !this.run.operations[index].scripted).toReversed().map(({ start, end, outcome }) => {
-      const wait = { start, end: Math.min(end, overtaken), hasFailed: outcome !== "answered" && end < overtaken };
-      if (outcome === "answered") overtaken = wait.end;
-      return wait;
-    });
-    /** @type {(Period & { gaps: Period[] })[]} */
-    const periods = [];
-    let reach = -1, hadFailed = false;
-    for (const { start, end, hasFailed } of waits.reverse()) {
-      const last = periods.at(-1);
-      // A service that fails fast keeps no client waiting, but is still out between one failure and the next.
-      const failsAgain = hadFailed && hasFailed && start < this.run.loadEnd;
-      hadFailed = hasFailed;
-      if (last && (start <= reach || failsAgain)) {
-        if (start > last.end) last.gaps.push({ start: last.end, end: start });
-        last.end = Math.max(last.end, end);
-      } else periods.push({ start, end, gaps: [] });
-      // A short pause after a failed request does not end the period.
-      reach = Math.max(reach, hasFailed ? end + this.patience : end);
-    }
-    return periods;
-  }
-
-  /** The periods in which requests were waiting and none was answered, the longest first. */
-  findOutages() {
-    const replies = Float64Array.from(this.answered, ({ end }) => end).sort();
-    /** @type {Period[]} */
-    const outages = [];
-    let next = 0;
-    for (const period of this.demand()) {
-      const gaps = period.gaps.filter((gap) => this.restIn(gap));
-      let start = period.start;
-      for (; next < replies.length && replies[next] <= period.end; next++) {
-        outages.push(...this.outagesIn({ start, end: replies[next] }, gaps));
-        // A straggler's reply may precede the period, and no client was waiting in between.
-        start = Math.max(start, replies[next]);
-      }
-      outages.push(...this.outagesIn({ start, end: period.end }, gaps));
-    }
-    return outages.sort((a, b) => lengthOf(b) - lengthOf(a));
-  }
-
-  /** The first rest of the load that overlaps a period. @param {Period} period */
-  restIn({ start, end }) {
-    return this.run.about.rests.find((rest) => rest.start < end && start < rest.end);
-  }
-
-  /**
-   * Divides a period without a success at each rest that it does not span, as in `outage.rs`, and returns the parts that
-   * are outages.
-   * @param {Period} period
-   * @param {Period[]} gaps The gaps in which the load rested.
-   */
-  outagesIn(period, gaps) {
-    /** @type {Period[]} */
-    const parts = [];
-    let start = period.start;
-    for (const gap of gaps.filter((gap) => period.start <= gap.start && gap.start < period.end)) {
-      const before = (this.restIn(gap) ?? gap).start - period.start, after = period.end - gap.end;
-      if (Math.min(before, after) >= this.run.about.side_of_rest) continue;
-      parts.push({ start, end: gap.start });
-      start = gap.end;
-    }
-    return [...parts, { start, end: period.end }].filter((part) => lengthOf(part) > this.patience);
+  /** The parts of the run's outages that the page shows, the longest first. @returns {Period[]} */
+  shownOutages() {
+    const { outages, from, until } = this.run;
+    const parts = outages.map(({ start_ns, length_ns }) => ({ start: Math.max(start_ns, from), end: Math.min(start_ns + length_ns, until) }));
+    return parts.filter((part) => lengthOf(part) > 0).sort((a, b) => lengthOf(b) - lengthOf(a));
   }
 
   /**
@@ -130,7 +62,8 @@ class Service {
    */
   faultsAround({ start, end }) {
     // The last reply may come just before the fault, or may still be on its way when the fault begins.
-    const isNear = (/** @type {number} */ time) => time > this.run.from && time < end && Math.abs(time - start) <= this.patience;
+    const margin = Math.max(ALWAYS_NEAR, NEAR_FACTOR * (this.latency(0.5) ?? 0));
+    const isNear = (/** @type {number} */ time) => time > this.run.from && time < end && Math.abs(time - start) <= margin;
     const began = this.faults.filter((fault) => isNear(fault.start));
     const inForce = this.faults.filter((fault) => !began.includes(fault) && fault.start <= start && fault.end > start);
     const ended = this.faults.filter((fault) => fault.end > fault.start && fault.end <= start && isNear(fault.end));

@@ -57,10 +57,10 @@ class Summary {
   describe(outage, shorter) {
     const { start, end } = outage;
     const { began, inForce, ended, repaired } = this.service.faultsAround(outage);
-    const isFinal = end >= this.run.until;
+    const isFinal = end >= Math.min(this.run.until, this.run.measured_until);
     // Late in a long run, three digits would not tell the start from the end.
     const time = (/** @type {number} */ nanos) => precise(+nanos.toPrecision(Math.max(3, 2 + Math.floor(Math.log10(end / (end - start))))));
-    const until = !isFinal ? "to " + time(end) : this.run.is_whole ? "until the end of the run" : "until the end of the part shown";
+    const until = !isFinal ? "to " + time(end) : end >= this.run.measured_until ? "until the end of the run" : "until the end of the part shown";
     const when = `for ${rough(end - start)}, from ${start ? time(start) : "the start"} ${until}`;
     /** @type {(string | Node)[]} */
     const why = [];

@@ -76,9 +76,6 @@ pub trait PreparedScenario: Send + Sync {
     /// The rules of a seed's run. Only a compiled scenario has them.
     #[doc(hidden)]
     fn rules_of(&self, seed: u64) -> RunRules;
-    /// The periods in which the load of a seed's run rests.
-    #[doc(hidden)]
-    fn rests_of(&self, seed: u64) -> Vec<Range<Time>>;
     /// Runs a seed without checking it, and observes its nodes during `period`.
     #[doc(hidden)]
     fn rehearse(&self, seed: u64, period: Range<Time>) -> Rehearsal;
@@ -230,9 +227,6 @@ pub trait PreparedScenario: Send + Sync {
     /// Runs the scenario with the given seed, and returns the history of client operations. If `recording` is given,
     /// random decisions are replayed from it.
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation>;
-    /// The IDs of the clients that send the script's requests `through` a node.
-    #[doc(hidden)]
-    fn local_clients(&self) -> Range<u32>;
     /// Runs the scenario with the given seed, and returns the operations from its `script` section. Each operation is
     /// labelled with the node that it was sent to or the client that sent it. If there is no script, returns an empty
     /// list without running the scenario.

@@ -69,7 +69,7 @@ impl QuantitySource {
             }
             Self::LongestOutage => {
                 let has_requests = known.asked.count() + known.service.requests.total() > 0;
-                let outage = has_requests.then(|| known.service.outage.length());
+                let outage = has_requests.then(|| known.service.outages.longest().length());
                 MeasuredValue::Lengths(Vec::from_iter(outage))
             }
             Self::Staleness => MeasuredValue::Lengths(staleness(run)),

@@ -1,7 +1,7 @@
 //! Measures the runs of smoke tests as the requests of a scenario that has no clients.
 
+use sim_core::Time;
 use sim_core::engine::Simulator;
-use sim_core::{Duration, Time};
 use sim_probe::test_load::{SmokeOutcome, SmokeRun};
 
 use super::{fault_period, recovery};
@@ -71,10 +71,11 @@ impl SmokeRequests {
             let has_passed = end.is_some_and(|(_, outcome)| outcome == SmokeOutcome::Passed);
             meter.add(*started, end.map_or(self.now, |(time, _)| time), has_passed);
         }
-        service.outage = meter.finish();
+        let passes = self.ended().filter(|(.., class)| *class == RequestClass::Succeeded);
+        let lengths = Vec::from_iter(passes.map(|(started, ended, _)| ended.since(started)));
+        service.outages = meter.finish(&lengths);
         // A script can take seconds, so its usual length must not hide a failure.
         let has_failed = self.ended().any(|(.., class)| class != RequestClass::Succeeded);
-        let lengths = self.ended().map(|(started, ended, _)| ended.since(started));
-        service.smoke_latencies = Some(lengths.filter(|_| !has_failed).collect::<Vec<Duration>>());
+        service.smoke_latencies = Some(if has_failed { Vec::new() } else { lengths });
     }
 }

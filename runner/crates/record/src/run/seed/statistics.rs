@@ -125,13 +125,14 @@ fn operations(
             service.exceptions.push(operation.id);
         }
     });
-    service.outage = outage.finish();
     if !service.exceptions.is_empty() {
         let mut successes = Meters::new(simulation);
         simulation.operations(&mut |it| successes.add(it, it.is_success(), it.is_success()));
         service.successes = Some(Box::new(successes.finish(simulation)));
     }
     let (operations, throughput) = replies.finish(simulation);
+    let successes = service.successes.as_ref().map_or(&operations, |own| &own.0);
+    service.outages = outage.finish(&successes.latencies);
     (operations, throughput, service)
 }
 

@@ -105,7 +105,7 @@ fn summary(text_trace: &TextTrace<'_>, report: &RunReport) -> String {
         0 => String::new(),
         faults => format!(", {}", many(faults, "fault")),
     };
-    let (requests, wait) = (report.service.requests, report.service.outage.length());
+    let (requests, wait) = (report.service.requests, report.service.outages.longest().length());
     let outage = match notable_outage(report) {
         Some(outage) => {
             let start = durations::rough(outage.start().since(Time::ZERO));

@@ -563,7 +563,7 @@ mod tests {
         report.service.successes = (seed % 90 == 70).then(Box::default);
         let mut outage = crate::measures::outage::OutageMeter::default();
         outage.add(Time::ZERO, Time::from_nanos(draw.below(40)), false);
-        report.service.outage = outage.finish();
+        report.service.outages = outage.finish(&[]);
         report.ending.remarks.extend((seed % 7 == 3).then_some(EndingRemark::Overloaded));
         report
     }

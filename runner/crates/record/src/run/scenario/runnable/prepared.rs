@@ -125,10 +125,6 @@ impl PreparedScenario for RunnableScenario {
         self.scenario.case(seed, &self.facts).rules
     }
 
-    fn rests_of(&self, seed: u64) -> Vec<Range<Time>> {
-        self.scenario.draw(seed).timing.map(|timing| timing.rests.clone()).unwrap_or_default()
-    }
-
     fn rehearse(&self, seed: u64, period: Range<Time>) -> Rehearsal {
         rehearsal::rehearse(self, seed, period)
     }
@@ -392,10 +388,6 @@ impl PreparedScenario for RunnableScenario {
             operations.truncate(report.ending.exported_operations(run));
         }
         operations
-    }
-
-    fn local_clients(&self) -> Range<u32> {
-        self.outline().world.clients.count..self.clients()
     }
 
     fn script_history(&self, seed: u64) -> Vec<(String, Operation)> {
