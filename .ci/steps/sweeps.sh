@@ -66,6 +66,12 @@ step_sweeps() {
     fi
 }
 
+# Unusual cluster sizes, timeouts and long faults, with every protocol.
+step_extremes() {
+    needs_release_build
+    SIM=$sim with_oldest_rust cargo test --workspace --test scenarios extremes:: -- --ignored --nocapture
+}
+
 # Repeats the manual's commands for the tables in results/reference, and compares the tables with the stored ones.
 compare_tables() {
     local arguments code=0

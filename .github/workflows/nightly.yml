@@ -16,6 +16,7 @@ jobs:
       matrix:
         include:
           - { step: sweeps }
+          - { step: extremes }
           - { step: grids, shard: 1/4 }
           - { step: grids, shard: 2/4 }
           - { step: grids, shard: 3/4 }

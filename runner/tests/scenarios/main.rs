@@ -14,6 +14,7 @@ mod current_names;
 mod diagnosis;
 mod empty_keys;
 mod explored;
+mod extremes;
 mod failures;
 mod fingerprints;
 mod flaws;

@@ -59,7 +59,7 @@ fn exception(protocol: &str, step: &str) -> Option<Exception> {
     exceptions().find(|it| (it.0, it.1) == (protocol, step)).map(|it| it.2)
 }
 
-fn sim() -> Command {
+pub(crate) fn sim() -> Command {
     Command::new(env::var_os("SIM").unwrap_or_else(|| env!("CARGO_BIN_EXE_sim").into()))
 }
 
