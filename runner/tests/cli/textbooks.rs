@@ -17,6 +17,24 @@ fn run(sandbox: &Sandbox, protocol: &str, rest: &str, code: i32) -> String {
 }
 
 #[test]
+fn a_word_for_a_timeout_is_refused_unless_it_can_be_the_reply() {
+    let sandbox = Sandbox::new();
+    let script = |value: &str, expect: &str| {
+        format!(
+            "script:\n- {{ at: 1s, through: A, do: 'put x {value}' }}\n\
+             - {{ at: 2s, through: A, do: get x, expect: {expect} }}\n"
+        )
+    };
+    for word in ["timeout", "timed out", "timed_out", "Timeout", "unavailable"] {
+        let output = run(&sandbox, "raft", &script("1", word), 2);
+        assert!(output.contains("write `no_reply`"), "{output}");
+    }
+    run(&sandbox, "raft", &script("timeout", "timeout"), 0);
+    run(&sandbox, "raft", &script("\"timed out\"", "timed out"), 0);
+    run(&sandbox, "raft", &script("1", "value timeout"), 1);
+}
+
+#[test]
 fn a_mistake_with_spaces_is_explained() {
     let sandbox = Sandbox::new();
     let line = |rest| format!("script: [{{ at: 1s, through: A, do: {rest} }}]\n");
@@ -24,7 +42,7 @@ fn a_mistake_with_spaces_is_explained() {
         ("cache", "put user:1 John Doe", 2, "needs quotes"),
         ("cache", "set x 1", 2, "`get x` or `delete x`"),
         ("raft", "get x, expect: no reply", 2, "did you mean `no_reply`?"),
-        ("raft", "get x, expect: timed out", 1, "`timed out` is read as a value"),
+        ("raft", "get x, expect: John Doe", 2, "`John Doe` is read as a value"),
     ] {
         let output = run(&sandbox, protocol, &line(rest), code);
         assert!(output.contains(help), "{output}");

@@ -17,6 +17,21 @@ const OUTCOMES: [(&str, Expectation<ResultId>); 5] = [
     ("not_ok", Expectation::NotOk),
 ];
 
+/// What users write when they mean `no_reply`.
+const NO_REPLY: [&str; 11] = [
+    "timeout",
+    "time out",
+    "timed out",
+    "timedout",
+    "times out",
+    "no answer",
+    "no response",
+    "unanswered",
+    "unavailable",
+    "unknown",
+    "unreachable",
+];
+
 /// Makes the rest of the text a reply, whatever it says.
 const VALUE: &str = "value ";
 
@@ -69,28 +84,32 @@ pub(super) fn expected(
 ) -> Option<Expectation<ResultId>> {
     let text = at.value.as_deref()?;
     let mut replies = facts.usage.requests.iter().flat_map(|request| request.replies);
-    if outcome(text).is_some() && replies.any(|reply| reply_in(reply) == text) {
+    let is_declared = replies.any(|reply| reply_in(reply) == text);
+    if outcome(text).is_some() && is_declared {
         let what = format!(
             "`{text}` has its general meaning here, and does not require the reply `{text}`"
         );
         diagnostics.warn(&at.span, what, write(format!("{VALUE}{text}")));
     }
+    let is_written = requests.iter().any(|request| request.contains(text));
+    let means_no_reply = NO_REPLY.contains(&text.to_lowercase().replace(['_', '-'], " ").as_str());
     let help = match parse_expectation(text, facts, terms) {
-        Ok(reply @ Expectation::Reply(_)) => match misspelt(text, facts, requests) {
-            Some(word) => write(word).in_words(format!("did you mean `{word}`?")),
-            None => {
-                // Any phrase is a possible value, so a mistaken one such as `timed out` is not an error.
-                let phrase = reply_in(text);
-                if let Err(syntax) = terms.result(phrase)
-                    && !requests.iter().any(|request| request.contains(phrase))
-                {
-                    let what = format!("`{phrase}` is read as a value, but no request writes it");
-                    diagnostics.warn(&at.span, what, suggestion(text, &syntax));
-                }
-                return Some(reply);
+        Ok(reply @ Expectation::Reply(_)) => {
+            // A store takes any word or phrase for a value, so its parser cannot notice a mistaken one.
+            let is_free = !is_written && !is_declared && !text.starts_with(VALUE);
+            let what = format!("`{text}` is read as a value, but no request writes it");
+            let or_value = format!("`{VALUE}{text}` to require that reply");
+            if is_free && means_no_reply && terms.result("any_word").is_ok() {
+                return diagnostics.reject(&at.span, what, no_reply().or(or_value));
             }
-        },
+            if is_free && let Err(syntax) = terms.result(text) {
+                return diagnostics.reject(&at.span, what, suggestion(text, &syntax));
+            }
+            let Some(word) = misspelt(text, facts, requests) else { return Some(reply) };
+            write(word).in_words(format!("did you mean `{word}`?"))
+        }
         Ok(expectation) => return Some(expectation),
+        Err(_) if means_no_reply => no_reply(),
         Err(syntax) => suggestion(text, &syntax),
     };
     let what = format!("`{}` is not a valid result for protocol `{}`", reply_in(text), facts.name);
@@ -114,6 +133,10 @@ fn misspelt(text: &str, facts: &ProtocolMetadata, requests: &[&str]) -> Option<&
         return None;
     }
     suggest::closest(text, known).filter(|word| word.len().abs_diff(text.len()) <= 2)
+}
+
+fn no_reply() -> SuggestedFix {
+    write("no_reply").in_words("write `no_reply` for a request that times out")
 }
 
 fn suggestion(text: &str, syntax: &str) -> SuggestedFix {
