@@ -93,13 +93,42 @@ expect: { always: [causal_visibility] }
 ";
 
 #[test]
+fn a_search_duplicates_a_message_if_the_network_does() {
+    let sandbox = Sandbox::new();
+    sandbox.write(
+        "copies.yaml",
+        "\
+protocol: paxos
+nodes: [A, B, C]
+config: { max_round: 1, flaw: duplicate_promises_counted }
+network: { latency: 1ms }
+script: [{ at: 0s, through: A, do: propose 1 }]
+explore: {}
+run: { for: 1s }
+expect: { always: [agreement] }
+",
+    );
+    let explore = |sets: &[&str]| {
+        let out = sandbox.sim(&[&["explore", "copies.yaml"], sets].concat()).assert_code(0).out;
+        let line = |label| out.lines().find(|line| line.starts_with(label)).unwrap().to_owned();
+        (line("states"), line("ignored").contains("network.duplicate"))
+    };
+    let (without, with) = (explore(&[]).0, explore(&["--set=explore.copies=1"]).0);
+    assert_ne!(without, with);
+    let duplicates = "--set=network.duplicate=30%";
+    assert_eq!(explore(&[duplicates]), (with.clone(), false));
+    assert_eq!(explore(&["--set=network.links={ A -> B: { duplicate: 1% } }"]).0, with);
+    assert_eq!(explore(&["--set=network.duplicate=0%"]).0, without);
+    assert_eq!(explore(&[duplicates, "--set=explore.copies=0"]), (without, true));
+}
+
+#[test]
 fn a_search_honours_ordered_links_and_names_the_keys_that_it_ignores() {
     let sandbox = Sandbox::new();
     sandbox.write("tcp.yaml", NEEDS_ORDER);
     let explore = |set| sandbox.sim(&["explore", "tcp.yaml", "--out", "found.yaml", "--set", set]);
-    let out = explore("network.duplicate=5%").assert_code(0).out;
-    assert!(out.contains("ignored     network.duplicate, network.latency and run"), "{out}");
-    assert!(out.contains("`explore.copies`"), "{out}");
+    let out = explore("network.reorder=5%").assert_code(0).out;
+    assert!(out.contains("ignored     network.latency, network.reorder and run"), "{out}");
     explore("network.ordered=false").assert_code(1);
     for loss in ["network.loss=1%", "explore.crashes=1"] {
         explore(loss).assert_code(1);

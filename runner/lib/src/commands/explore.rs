@@ -69,9 +69,6 @@ fn explore_one(
     let (scenario, jobs) = (catalogue.prepare(source)?, threads(args.jobs));
     let mut findings = ExplorationResults::new(&*scenario);
     let mut elapsed = Duration::ZERO;
-    if source.has(&["network", "duplicate"]) && !source.has(&["explore", "copies"]) {
-        findings.warn("`network.duplicate` does not apply to a search, so no message was duplicated (set `explore.copies`)");
-    }
     // A search stops at the first violation that it finds. If the scenario expects that violation, search again to
     // check the remaining properties.
     let (found, order) = loop {

@@ -1,6 +1,7 @@
 //! Compiles a scenario's `explore` section, which sets the limits for an exhaustive search.
 
 use sim_core::explore::StateSpaceBounds;
+use sim_core::world::NetworkSettings;
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use super::topology::Topology;
@@ -15,6 +16,7 @@ pub(super) fn explore(
     topology: &Topology,
     vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
+    network: &NetworkSettings,
 ) -> Option<ExplorationLimits> {
     let spec = section(&document.explore)?;
     reject_timed_sections(diagnostics, document);
@@ -25,7 +27,11 @@ pub(super) fn explore(
         diagnostics.error(&at.span, "`explore` does not support `start: later`", help);
     }
     let crashes = times(diagnostics, &spec.crashes);
-    let copies = times(diagnostics, &spec.copies);
+    let mut links = network.overrides.values().chain([&network.link]);
+    let copies = match &spec.copies {
+        Some(at) => bounded_count(diagnostics, at),
+        None => links.any(|link| !link.duplicate.is_never()).into(),
+    };
     let timers = timers(diagnostics, vocabulary, spec);
     Some(ExplorationLimits {
         budget: StateSpaceBounds { crashes, copies, timers },

@@ -28,8 +28,11 @@ pub fn ignored_by_search(source: &ScenarioSource, order: LinkOrder) -> Vec<Strin
     const USED: [&str; 9] =
         ["about", "protocol", "nodes", "groups", "config", "script", "explore", "expect", "matrix"];
     let Ok(tree) = yaml::parse(&source.text) else { return Vec::new() };
+    let has_copies = tree.get("explore").is_some_and(|explore| explore.get("copies").is_some());
     let is_used = |key: &str| {
-        key == "ordered" || order != LinkOrder::Any && ["loss", "resets"].contains(&key)
+        key == "ordered"
+            || key == "duplicate" && !has_copies
+            || order != LinkOrder::Any && ["loss", "resets"].contains(&key)
     };
     let mut ignored = Vec::new();
     for (key, value) in entries(&tree).filter(|(key, _)| !USED.contains(key)) {
