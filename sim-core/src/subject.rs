@@ -363,8 +363,8 @@ pub trait Subject: 'static {
         false
     }
 
-    /// Validates the configuration: warns about settings that the protocol adjusts or ignores, and rejects clusters
-    /// that it cannot run in. By default, every config is accepted.
+    /// Validates the configuration: rejects the settings and cluster sizes that the protocol cannot use, and warns
+    /// about settings that it ignores. By default, every config is accepted.
     fn review(review: &mut ConfigDiagnostics<'_, ConfigOf<Self>>) {
         let _ = review;
     }

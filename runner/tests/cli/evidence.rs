@@ -84,7 +84,7 @@ fn every_format_compares_violations_with_the_runs_that_checked_the_property() {
     sandbox.write(
         "s.yaml",
         "protocol: raft\nswarm: all\nconfig: { election_timeout: 100s..200s }\n\
-         run: { chaos: 2s, calm: 8s }\nexpect: { always: all, eventually: { reply: 1s } }\n",
+         run: { chaos: 2s }\nexpect: { always: all, eventually: { reply: 1s } }\n",
     );
     let sweep =
         |format| sandbox.sim(&["run", "s.yaml", "--seeds=4", "--format", format]).assert_code(1);

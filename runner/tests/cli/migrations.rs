@@ -21,6 +21,27 @@ fn replay(name: &str, written: u32, schema: u32) -> CommandOutput {
 }
 
 #[test]
+fn a_failure_with_settings_that_its_run_replaced_still_replays() {
+    let sandbox = Sandbox::new();
+    sandbox.write(
+        "s.yaml",
+        "protocol: quorum_store\nnodes: 3\nconfig: { write_quorum: 3 }\nnetwork: { latency: 1ms }\n\
+         script: [{ at: 1s, through: A, do: put x 1, expect: no_reply }]\n\
+         run: { for: 3s, seeds: 1 }\nexpect: { always: all }\n",
+    );
+    sandbox.sim(&["run", "s.yaml"]).assert_code(1);
+    let saved = sandbox.read("results/s/failures/script-0.json");
+    let saved = saved.replace("write_quorum: 3", "write_quorum: 5");
+    sandbox.write("new.json", &saved);
+    sandbox.sim(&["replay", "new.json"]).assert_code(2);
+    let mut old = sandbox.json("new.json");
+    old["schema"] = 8.into();
+    sandbox.write("old.json", &old.to_string());
+    let output = sandbox.sim(&["replay", "old.json"]).assert_code(1).words();
+    assert!(output.contains("VIOLATED: script"), "{output}");
+}
+
+#[test]
 fn echo_still_sends_numbers() {
     let old = replay("echoes_the_last.json", 3, 3).assert_code(1).words();
     assert!(old.contains("in reply to 1000001"), "{old}");

@@ -93,6 +93,15 @@ fn assert_warns(scenario: &str, warnings: &[&str]) {
     assert_eq!(output.words().matches("warning: ").count(), warnings.len(), "{}", output.out);
 }
 
+#[track_caller]
+fn assert_refused(scenario: &str, error: &str) {
+    let sandbox = Sandbox::new();
+    sandbox.write("mine.yaml", scenario);
+    let output = sandbox.sim(&["run", "mine.yaml"]).assert_code(2);
+    let words = output.err.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.contains(error), "{error}: {}", output.err);
+}
+
 #[test]
 fn ineffective_settings_cause_a_warning() {
     let until = |until| {
@@ -102,8 +111,10 @@ fn ineffective_settings_cause_a_warning() {
         RAFT.replace(old, &format!("  - crash: it\n    {when}\n    lasting: 500ms\n"))
     };
     assert_warns(&until("2500ms"), &[]);
-    let short = "mine.yaml:10:14: warning: this fault ends at 2400ms, before `lasting` has elapsed";
-    assert_warns(&until("2400ms"), &[short]);
+    assert_refused(
+        &until("2400ms"),
+        "this fault would end at 2400ms, before `lasting` has elapsed",
+    );
     let allow_overlap = until("2600ms").replace("lasting:", "allow_overlap: true\n    lasting:");
     assert_warns(&allow_overlap, &["`allow_overlap` has no effect together with `when`"]);
 }
@@ -167,7 +178,7 @@ fn a_range_may_contain_spaces() {
 }
 
 #[test]
-fn a_replaced_setting_causes_a_warning() {
+fn a_replaced_setting_is_refused_and_an_ignored_one_causes_a_warning() {
     let scenario = |protocol: &str, nodes: &str, config: &str| {
         format!(
             "protocol: {protocol}\nnodes: {nodes}\nconfig: {config}\nnetwork: {{ latency: 1ms }}\n\
@@ -177,18 +188,46 @@ fn a_replaced_setting_causes_a_warning() {
     };
     let store = |config| scenario("quorum_store", "5", config);
     assert_warns(&store("{ read_quorum: 1, write_quorum: 5 }"), &[]);
-    assert_warns(
-        &store("{ read_quorum: 7 }"),
-        &["`read_quorum: 5` is used instead of the value given"],
-    );
+    assert_refused(&store("{ read_quorum: 7 }"), "`read_quorum: 5` would be used instead");
     let weak = store("{ consistency: weak, write_quorum: 2 }").replace("linearizable", "no_panic");
     assert_warns(&weak, &["`write_quorum` has no effect"]);
     let ring = |config| {
         scenario("hash_ring", "[K, A, { name: B, config: { virtual_nodes: 64 } }]", config)
     };
     assert_warns(&ring("{ virtual_nodes: 64 }"), &[]);
-    assert_warns(
-        &ring("{ virtual_nodes: 8 }"),
-        &["`virtual_nodes: 8` is used instead of the value given"],
+    assert_refused(&ring("{ virtual_nodes: 8 }"), "`virtual_nodes: 8` would be used instead");
+    let upgrade = |nodes| {
+        let faults =
+            format!("faults: [{{ upgrade: [{nodes}], at: 900ms, config: {{ shards: 2 }} }}]");
+        scenario("transfers", "3", "{ shards: 1 }").replace("[linearizable]", "[no_panic]")
+            + &faults
+    };
+    assert_refused(&upgrade("B"), "`shards: 1` would be used instead");
+    assert_warns(&upgrade("A, B, C"), &[]);
+}
+
+#[test]
+fn a_seed_that_draws_an_impossible_setting_shrinks_to_an_ordinary_scenario() {
+    let sandbox = Sandbox::new();
+    sandbox.write(
+        "code.yaml",
+        "protocol: erasure_code\nconfig: { flaw: acknowledges_before_sync }\n\
+         swarm: { extends: all, node_count: [3] }\n",
     );
+    let seed = sandbox.sim(&["replay", "code.yaml", "--seed=2", "--as-scenario"]).out;
+    assert!(seed.contains("parity: 2") || seed.contains("parity: 4"), "{seed}");
+    sandbox.sim(&["shrink", "code.yaml", "--seed=2", "--out=small.yaml"]).assert_code(0);
+    let small = sandbox.read("small.yaml");
+    assert!(!small.contains("parity:") && !small.contains("rules:"), "{small}");
+}
+
+#[test]
+fn a_fault_that_would_reset_the_latency_of_a_link_is_refused() {
+    let fault = |keys| {
+        let fault = format!("  - {{ link: leader -> rest, {keys}, at: 1s, until: 2s }}\n");
+        RAFT.replace("  - crash: A\n    at: 1s\n    until: 2s\n", &fault)
+            .replace("network: {", "network: { links: { A -> B: { latency: 20ms } },")
+    };
+    assert_refused(&fault("loss: 1%"), "would also reset the link's latency");
+    assert_warns(&fault("loss: 1%, latency: 20ms"), &[]);
 }

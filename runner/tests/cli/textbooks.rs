@@ -59,10 +59,12 @@ fn an_error_that_entries_share_is_printed_once() {
 }
 
 #[test]
-fn a_drift_can_be_a_time_per_day_and_its_rounding_is_reported() {
-    let drift = |drift| run(&Sandbox::new(), "raft", &format!("clock: {{ drift: {drift} }}\n"), 0);
-    assert!(drift("5ms/day").contains("`5ms/day` is rounded up to 1ppm"));
-    assert!(!drift("0ppm..864ms/day").contains("rounded"));
+fn a_drift_can_be_a_time_per_day_unless_it_would_be_rounded() {
+    let drift =
+        |drift, code| run(&Sandbox::new(), "raft", &format!("clock: {{ drift: {drift} }}\n"), code);
+    assert!(drift("5ms/day", 2).contains("write `1ppm`"));
+    assert!(drift("0ppm..2s/day", 2).contains("write `0ppm..24ppm`"));
+    assert!(!drift("0ppm..864ms/day", 0).contains("warning"));
 }
 
 #[test]

@@ -104,14 +104,39 @@ fn quorums_that_do_not_overlap_run_as_written() {
 }
 
 #[test]
-fn a_replaced_setting_is_in_the_verdict_and_in_the_json() {
-    let scenario =
-        write_then_read("[A, B, C]", "{ read_quorum: 9 }", "x", "{ always: [linearizable] }");
-    let warning = "`read_quorum: 3` is used instead of the value given (line 3 of the scenario)";
+fn a_grid_with_an_impossible_quorum_is_refused() {
+    let scenario = write_then_read("[A, B, C]", "{}", "x", "{ always: [linearizable] }");
+    let grid = ["--set", "matrix={ config.write_quorum: [2, 3, 5] }"];
+    let output = sim(&scenario, "run", &grid).assert_code(2);
+    assert!(output.err.contains("`write_quorum: 3` would be"), "{}", output.err);
+}
+
+#[test]
+fn a_disk_fault_on_a_protocol_without_a_disk_gives_that_reason() {
+    for faults in [
+        "{ crash: B, at: 1s, until: 3s }, { disk_wipe: B, at: 2s }",
+        "{ disk_corruption: B, place: 0%, at: 2s }",
+        "{ disk_stalls: B, at: 1s, until: 2s }",
+    ] {
+        let scenario = format!(
+            "protocol: swim\nnodes: 3\nnetwork: {{ latency: 1ms }}\nfaults: [{faults}]\n\
+             run: {{ for: 4s, seeds: 1 }}\nexpect: {{ always: all }}\n"
+        );
+        let words = sim(&scenario, "run", &[]).assert_code(3).words();
+        assert!(words.contains("has no effect, because `swim` has no disk"), "{words}");
+        assert!(words.contains("help: remove the disk fault"), "{words}");
+    }
+}
+
+#[test]
+fn an_ignored_setting_is_in_the_verdict_and_in_the_json() {
+    let config = "{ consistency: weak, read_quorum: 2 }";
+    let scenario = write_then_read("[A, B, C]", config, "x", "{ always: [one_value_per_version] }");
+    let warning = "`read_quorum` has no effect (line 3 of the scenario)";
     expect(sim(&scenario, "run", &["--quiet"]), 0, warning);
     expect(sim(&scenario, "explore", &[]), 0, warning);
     let grid = ["--set", "matrix={ network.latency: [1ms, 2ms] }"];
-    expect(sim(&scenario, "run", &grid), 0, "`read_quorum: 3` is used instead");
+    expect(sim(&scenario, "run", &grid), 0, "`read_quorum` has no effect");
     let output = sim(&scenario, "run", &["--format", "json"]).assert_code(0);
     let json: serde_json::Value = serde_json::from_str(&output.out).unwrap();
     assert_eq!(json["warnings"], serde_json::json!([warning]));

@@ -84,11 +84,23 @@ fn the_verdict_names_what_is_left_out_or_replaced() {
         ("raft", "network.processing=30ms", "a round trip"),
         ("percolator", "faults=[{ crash: A, at: 1s }]", "needs every node to return"),
         ("raft", "expect={ always: [linearizable], core: A }", "`core` has no effect"),
-        ("raft", "run.calm=1s", "20s is used"),
         ("cache", "config.consistency=eventual", "linearizable"),
     ] {
         assert!(warnings(protocol, &[given]).contains(named), "{given}");
     }
+}
+
+#[test]
+fn a_written_calm_phase_is_used_or_refused() {
+    let refusal = error(&source("raft", &["run.calm=1s"]));
+    assert!(refusal.contains("write `20s`") && refusal.matches("help:").count() == 1, "{refusal}");
+    for calm in [20, 25, 30, 60] {
+        let world = raft(&[&format!("run.calm={calm}s")]).world;
+        assert_eq!(world.end.since(world.chaos), Duration::from_secs(calm));
+    }
+    // The limits that would suit this phase need a longer one, whereas the usual limits fit.
+    let world = raft(&["clients.until=30s", "run.calm=40s"]).world;
+    assert_eq!(world.end.since(world.chaos), Duration::from_secs(40));
 }
 
 #[test]

@@ -137,14 +137,48 @@ fn the_preset_draws_no_timeout_that_a_written_round_trip_exceeds() {
 }
 
 #[test]
-fn a_cluster_that_lacks_a_role_runs_with_a_warning() {
-    let summary = sweep(&source("cache", &["nodes=1", "swarm.node_count=[1]"]), 9);
-    assert!(!summary.has_failed() && summary.verdict().kind() != VerdictKind::Passed);
-    assert!(summary.warnings().concat().contains("needs at least 2 nodes to make progress"));
+fn a_written_size_at_which_the_protocol_cannot_work_is_refused() {
+    for (protocol, given, expected) in [
+        ("cache", "nodes=1", "needs at least 2 nodes"),
+        ("lock_manager", "swarm.node_count=[2, 5]", "needs at least 3 nodes"),
+        ("kraft", "nodes=4", "needs at least 5 nodes"),
+        ("replicated_log", "config.min_insync_replicas=20", "needs at least 21 nodes"),
+        ("write_ahead_log", "nodes=5", "supports at most 1 node"),
+        ("erasure_code", "swarm.node_count=[300]", "supports at most 256 nodes"),
+        ("quorum_store", "config.write_quorum=9", "`write_quorum: 3` would be"),
+    ] {
+        let error = error(&source(protocol, &[given]));
+        assert!(error.contains(expected), "{error}");
+    }
+}
 
-    let text = "protocol: lock_service\nnodes: 1\nscript: [{ at: 1ms, through: A, do: acquire x }]\n\
-        run: { for: 1s }\nexpect: { always: all }\n";
-    assert!(!sweep(&ScenarioSource::new("alone.yaml", text), 1).has_failed());
+#[test]
+fn the_preset_leaves_out_and_names_only_the_sizes_that_would_be_refused() {
+    for (protocol, given, sizes, named) in [
+        ("quorum_store", "config.write_quorum=5", &[5, 6][..], Some("3 or 4")),
+        ("erasure_code", "swarm.config.parity=[1, 2]", &[4, 6, 8], Some("3")),
+        ("replicated_log", "config.min_insync_replicas=3", &[4, 6], Some("3")),
+        // These are counts that mean "up to", and values that the preset draws itself.
+        ("gossip", "config.fanout=5", &[2, 3, 4, 5, 8], None),
+        ("swim", "config.indirect_probes=5", &[3, 5, 8, 20], None),
+        ("erasure_code", "nodes=2", &[2, 3, 4, 6, 8], None),
+        // A run that draws no value has the default, which the protocol adapts to the cluster.
+        ("cache", "swarm={ extends: all, node_count: [3], config: { replicas: [1] } }", &[3], None),
+    ] {
+        let prepared = Catalogue::standard().prepare(&source(protocol, &[given]));
+        let prepared = prepared.unwrap_or_else(|errors| panic!("{errors}"));
+        assert_eq!(prepared.drawn_sizes().as_deref(), Some(sizes), "{given}");
+        let mut pinned = prepared.pinned().iter();
+        let left_out = pinned.find_map(|it| it.strip_prefix("nodes (never ")?.split(',').next());
+        assert_eq!(left_out, named, "{given}");
+    }
+}
+
+#[test]
+fn the_scenario_of_a_seed_keeps_a_drawn_value_that_the_protocol_lowers() {
+    let texts = written(&source("erasure_code", &["swarm.node_count=[3]"]), 20);
+    let text = texts.iter().find(|text| text.contains("parity: 4")).expect("a seed draws it");
+    assert!(Catalogue::standard().prepare(&ScenarioSource::new("seed.yaml", text)).is_ok());
 }
 
 #[test]

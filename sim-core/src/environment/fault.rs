@@ -511,6 +511,13 @@ impl FaultCategory {
         matches!(self, Self::Crash | Self::Kill)
     }
 
+    /// Whether this is a fault of a disk.
+    #[must_use]
+    pub const fn is_disk_fault(self) -> bool {
+        use FaultCategory::{DiskCorruption, DiskFails, DiskFull, DiskSlow, DiskStalls, DiskWipe};
+        matches!(self, DiskFails | DiskFull | DiskSlow | DiskStalls | DiskCorruption | DiskWipe)
+    }
+
     /// Returns whether faults in this category begin or end an outage of existing cluster members, or `None` if they do
     /// neither. A disk failure does not count as an outage, because the process keeps running unless it writes to the
     /// disk.

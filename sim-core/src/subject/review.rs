@@ -7,7 +7,8 @@ use crate::values::id::NodeId;
 use crate::values::time::Duration;
 
 /// Collects a protocol's warnings and errors about a cluster's configuration. The runner shows each one at the relevant
-/// line of the scenario, and repeats it in the verdict.
+/// line of the scenario, and repeats the warnings in the verdict. `swarm: all` leaves out the cluster sizes that have
+/// an error.
 ///
 /// A diagnostic about a config key is only shown if the scenario sets that key. A protocol therefore does not need to
 /// distinguish default values from values that the user supplied.
@@ -65,7 +66,7 @@ pub struct ConfigDiagnostic {
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ConfigDiagnosticKind {
-    /// The node uses a different value from the configured one.
+    /// The node would use a different value from the configured one. The scenario is rejected.
     Replaced {
         /// The key under `config`.
         key: &'static str,
@@ -84,17 +85,15 @@ pub enum ConfigDiagnosticKind {
     },
     /// The node is not assigned to a region, although other nodes are.
     NoRegion,
-    /// The cluster is too small for the protocol to run. The scenario is rejected.
+    /// The cluster is too small for the protocol to work. The scenario is rejected.
     TooFewNodes {
         /// The minimum number of nodes.
         least: u32,
     },
-    /// The cluster can run, but is too small to make progress. The scenario gets a warning.
-    MissingRole {
-        /// The number of nodes that fills every role.
-        least: u32,
-        /// The operations that have no node to go to. The scenario is rejected if its workload includes one.
-        operations: &'static [&'static str],
+    /// The cluster is too large for the protocol. The scenario is rejected.
+    TooManyNodes {
+        /// The maximum number of nodes.
+        most: u32,
     },
     /// The node cannot start with this setting. The scenario is rejected.
     Unusable {
@@ -205,8 +204,8 @@ impl<'a, C> ConfigDiagnostics<'a, C> {
         self.remarks.push(ConfigDiagnostic { node, finding, reason: reason.into() });
     }
 
-    /// Adds a warning for each node that uses a different value for `key` than was configured. `values` returns the
-    /// configured value and the value actually used, in that order.
+    /// Rejects a value of `key` that a node would replace with another. `values` returns the configured value and the
+    /// value actually used, in that order.
     pub fn replaced<V: PartialEq + Display>(
         &mut self,
         key: &'static str,
@@ -220,7 +219,7 @@ impl<'a, C> ConfigDiagnostics<'a, C> {
         });
     }
 
-    /// Adds a warning for each node whose value for `key` is too high and is clamped to the maximum.
+    /// Rejects a value of `key` above `most`. A count that means "up to", such as a fanout, needs no such limit.
     pub fn at_most<V: Copy + Ord + Display>(
         &mut self,
         key: &'static str,
@@ -231,7 +230,7 @@ impl<'a, C> ConfigDiagnostics<'a, C> {
         self.replaced(key, |config| (value(config), value(config).min(most)), reason);
     }
 
-    /// Adds a warning for each node whose value for `key` is too low and is clamped to the minimum.
+    /// Rejects a value of `key` below `least`.
     pub fn at_least<V: Copy + Ord + Display>(
         &mut self,
         key: &'static str,
@@ -242,8 +241,8 @@ impl<'a, C> ConfigDiagnostics<'a, C> {
         self.replaced(key, |config| (value(config), value(config).max(least)), reason);
     }
 
-    /// Adds a warning for each node whose value for `key` differs from the first node's value. Use this for settings
-    /// that the protocol reads only from the first node.
+    /// Rejects a value of `key` that differs from the first node's. Use this for settings that the protocol reads only
+    /// from the first node.
     pub fn first_node_decides<V: PartialEq + Display>(
         &mut self,
         key: &'static str,
@@ -277,12 +276,15 @@ impl<'a, C> ConfigDiagnostics<'a, C> {
         }
     }
 
-    /// Warns that a cluster with fewer than `least` nodes lacks a role, and so cannot make progress. `swarm: all` does not
-    /// check the liveness of such a cluster by default.
+    /// Rejects a cluster with fewer than `least` nodes, because it lacks a role and so cannot make progress.
     pub fn stalls_below(&mut self, least: u32, reason: &str) {
-        if self.cluster.size() < least {
-            let finding = ConfigDiagnosticKind::MissingRole { least, operations: &[] };
-            self.remark(NodeId(0), finding, reason);
+        self.needs_nodes(least, reason);
+    }
+
+    /// Rejects a cluster with more than `most` nodes.
+    pub fn supports_nodes(&mut self, most: u32, reason: &str) {
+        if self.cluster.size() > most {
+            self.remark(NodeId(0), ConfigDiagnosticKind::TooManyNodes { most }, reason);
         }
     }
 

@@ -9,7 +9,7 @@ use super::flaw::Flaw;
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Config {
-    /// The number of parity shards per object. Defaults to four, and is capped at half the number of disks.
+    /// The number of parity shards per object, which is at most half the number of disks. Defaults to four if possible.
     pub parity: Option<u32>,
     /// How often a node sends its list of objects to a peer, so that the peer can rebuild missing shards.
     pub repair_interval: Duration,

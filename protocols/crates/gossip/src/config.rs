@@ -15,7 +15,7 @@ pub struct Config {
     pub member: bool,
     /// The strategy by which updates spread between nodes.
     pub spread: GossipStrategy,
-    /// The number of peers that a node contacts in each round.
+    /// The maximum number of peers that a node contacts in a round.
     pub fanout: NonZeroU32,
     /// The interval between a node's gossip rounds. With a fixed interval, nodes that start together gossip in lockstep
     /// (the synchronous model). An exponential distribution gives the asynchronous model.

@@ -70,11 +70,6 @@ impl Subject for GossipSubject {
         1
     }
 
-    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        let peers = (review.cluster().size() - 1).max(1);
-        review.at_most("fanout", |config| config.fanout.get(), peers, "there are no more peers");
-    }
-
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model

@@ -16,7 +16,11 @@ pub(super) const USAGE: Usage = Usage::NONE
             "push_pull",
             "The gossip mode: `push_pull`, `push`, `pull` or `rumours`.",
         ),
-        SettingUsage::new("fanout", "3", "The number of peers that a node contacts in each round."),
+        SettingUsage::new(
+            "fanout",
+            "3",
+            "The maximum number of peers that a node contacts in a round.",
+        ),
         SettingUsage::new("round", "100ms", "The interval between rounds."),
         SettingUsage::new("tombstone_ttl", "1h", "How long tombstones are kept."),
         SettingUsage::new("member", "true", "Whether the node is a member at the start.")

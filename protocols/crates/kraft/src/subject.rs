@@ -64,9 +64,12 @@ impl Subject for KraftSubject {
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let cluster = review.cluster();
-        let controllers = cluster.config(NodeId(0)).controllers.get();
-        let reason = "the partition needs a broker, and the first nodes are controllers";
-        review.needs_nodes(controllers.saturating_add(1), reason);
+        let first = cluster.config(NodeId(0));
+        let controllers = first.controllers.get();
+        let in_sync = u32::try_from(first.min_insync_replicas.get()).unwrap_or(u32::MAX);
+        let reason =
+            "the first nodes are `controllers`, and a commit needs `min_insync_replicas` brokers";
+        review.stalls_below(controllers.saturating_add(in_sync), reason);
         let brokers = cluster.len().saturating_sub(controllers as usize);
         if brokers > 0 {
             let reason = "each replica needs a broker of its own";

@@ -1,6 +1,5 @@
 //! Declares the operations, properties and fault model that `lock_service` scenarios can use.
 
-use sim_core::subject::ConfigDiagnosticKind;
 use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers, NoStaleQuorumReplies};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyConsistency;
@@ -66,15 +65,7 @@ impl Subject for LockServiceSubject {
     }
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        if review.cluster().size() < 2 {
-            let operations = &["update", "acquire", "release"];
-            let reason = "the first node is the store, and the others manage locks";
-            review.remark(
-                NodeId(0),
-                ConfigDiagnosticKind::MissingRole { least: 2, operations },
-                reason,
-            );
-        }
+        review.stalls_below(2, "the first node is the store, and the others manage locks");
     }
 
     /// `not held` and `fenced` are not failures: a client without the current token rightly gets them forever.

@@ -79,14 +79,16 @@ impl Subject for RegionsSubject {
         let nodes = || (0..cluster.size()).map(NodeId);
         let regions = RegionMap::new(NodeId(0), cluster).regions();
         let are_named = nodes().any(|node| cluster.region(node).is_some());
-        let reason = match are_named {
-            true => "the regions are those that the nodes specify",
-            false => "there is at least one region, and each region needs a node",
-        };
         let used = |config: &Config| {
             if are_named { regions } else { config.regions.clamp(1, cluster.size()) }
         };
-        review.replaced("regions", |config| (config.regions, used(config)), reason);
+        if are_named {
+            let reason = "the regions are those that the nodes specify";
+            review.ignored("regions", |config| config.regions != regions, reason);
+        } else {
+            let reason = "there is at least one region, and each region needs a node";
+            review.replaced("regions", |config| (config.regions, used(config)), reason);
+        }
         review.at_most("pinned", |config| config.pinned, regions, "there are no more regions");
         review.shared("regions", used);
         review.shared("pinned", |config| config.pinned);

@@ -78,7 +78,10 @@ impl Subject for ReplicatedLogSubject {
     }
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.stalls_below(2, "the first node is the controller, and the others are brokers");
+        let in_sync = u32::try_from(Self::quorum(review.cluster())).unwrap_or(u32::MAX);
+        let reason =
+            "the first node is the controller, and a commit needs `min_insync_replicas` brokers";
+        review.stalls_below(in_sync.saturating_add(1), reason);
     }
 
     fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {

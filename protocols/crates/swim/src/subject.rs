@@ -45,12 +45,6 @@ impl Subject for SwimSubject {
         .recovers_within(Duration::from_secs(6));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        let others = review.cluster().size().saturating_sub(2);
-        let reason = "neither the probing node nor its target can be a helper";
-        review.at_most("indirect_probes", |config| config.indirect_probes, others, reason);
-    }
-
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model.settles_within(60, config.period).settles_within(4, config.suspicion_timeout)

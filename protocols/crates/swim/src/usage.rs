@@ -9,7 +9,7 @@ pub(super) const USAGE: Usage = Usage::NONE
         SettingUsage::new(
             "indirect_probes",
             "3",
-            "The number of members that are asked to ping indirectly.",
+            "The maximum number of members that are asked to ping indirectly.",
         ),
         SettingUsage::new(
             "suspicion_timeout",

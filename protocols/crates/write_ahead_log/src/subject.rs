@@ -37,6 +37,10 @@ impl Subject for WriteAheadLogSubject {
         1
     }
 
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        review.supports_nodes(1, "each node would be an independent store");
+    }
+
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::get(object)
     }

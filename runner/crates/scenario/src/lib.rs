@@ -139,7 +139,7 @@ pub struct CompiledScenario {
     pub spared: Vec<MachineId>,
     /// The properties that are checked because the scenario says `always: all`, without being listed by name.
     pub implied: Vec<&'static str>,
-    /// A warning for each setting that is ignored or replaced with another value.
+    /// A warning for each setting that has no effect, and for each default that is left out.
     pub warnings: Vec<String>,
     /// For a randomised scenario, a description of each condition that is not randomised, such as a fixed cluster size.
     pub unvaried: Vec<String>,

@@ -63,6 +63,8 @@ pub struct ProtocolVocabulary {
     pub messages: &'static [&'static str],
     /// The names of timers; empty if the protocol does not list them.
     pub timers: &'static [&'static str],
+    /// Whether the protocol can write to its disk.
+    pub has_disk: bool,
     /// The names of the client operations, starting with the operations that the default workload uses.
     pub operations: &'static [&'static str],
     /// The number of operations in the default workload.
@@ -143,6 +145,7 @@ impl ProtocolVocabulary {
             roles: facts.roles,
             messages: facts.messages,
             timers: facts.timers,
+            has_disk: facts.has_disk,
             operations: facts.operations,
             usual_operations: facts.usual_operations,
             points: names(facts.points),

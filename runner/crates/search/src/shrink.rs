@@ -430,8 +430,9 @@ impl<'a> Shrinker<'a> {
             StopReason::Interrupted => self.unfinished(found),
         };
         self.progress.over();
-        let draft =
-            ending::for_regression(self, self.as_regression_test(found.draft), &found.outcome);
+        // The drawn value that needed the rules may be gone by now.
+        let draft = without_rules(found.draft, self.oracle.catalogue);
+        let draft = ending::for_regression(self, self.as_regression_test(draft), &found.outcome);
         let found = Counterexample { draft, ..found };
         let control = match self.is_control_unsuitable {
             true => ReferenceRunResult::Unsuitable,

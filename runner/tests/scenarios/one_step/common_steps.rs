@@ -26,7 +26,6 @@ pub(super) fn of(facts: &ProtocolMetadata) -> Vec<String> {
         format!("network.latency={}..{}", time(200), time(400)),
         format!("run.chaos={}", time(2_000)),
         format!("run.chaos={}", time(20_000)),
-        format!("run.calm={}", time(1_000)),
         format!("run.calm={}", scaled(model.recovery_or_default(), 800)),
     ];
     steps.extend([1, 2, 4, 9].map(|size| format!("nodes={size}")));

@@ -82,7 +82,7 @@ impl FromStr for PartsPerMillion {
     fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         const LIMIT: u64 = 1_000_000;
         let right = "write the drift in parts per million (less than 1_000_000), such as `200ppm`, \
-                     or as a time per s, min, h or day, such as `2s/day`";
+                     or as a time per s, min, h or day, such as `1ms/s`";
         if let Some((scaled, period)) = time_per_period(text) {
             // Rounding down could remove the drift altogether.
             let ppm = u32::try_from(scaled.div_ceil(period)).ok();

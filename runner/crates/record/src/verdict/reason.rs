@@ -68,6 +68,8 @@ pub enum VerdictReasonKind {
     MissingEvidence,
     /// A fault or a scheduled decision of the scenario was applied in no run.
     NotApplied,
+    /// The scenario has a disk fault, but its protocol has no disk.
+    NoDisk,
     /// A measured value contradicts its theoretical prediction.
     PredictionContradicted,
     /// A coverage point was missed, or a value is out of range, but with so few seeds that it may be due to chance.
@@ -141,6 +143,7 @@ impl VerdictReasonKind {
             Self::NotApplied => {
                 "change the time or the trigger, so that it occurs before the run ends"
             }
+            Self::NoDisk => "remove the disk fault; a `crash` already erases all of a node's state",
             Self::PredictionContradicted => {
                 "check whether the scenario meets the assumptions of the prediction"
             }

@@ -7,9 +7,9 @@ use sim_core::fault::FaultCategory;
 
 use crate::measures::estimate::Estimate;
 use crate::verdict::VerdictReasonKind::{
-    self, EndedEarly, ExpectedViolation, FaultWithoutRequests, LivenessNotSampled, NoProgress,
-    NoViolation, NotApplied, NothingToCheck, OutOfRange, PointMissed, PredictionContradicted,
-    TooFewSeeds, Undecided, Variations, ViolationMissing,
+    self, EndedEarly, ExpectedViolation, FaultWithoutRequests, LivenessNotSampled, NoDisk,
+    NoProgress, NoViolation, NotApplied, NothingToCheck, OutOfRange, PointMissed,
+    PredictionContradicted, TooFewSeeds, Undecided, Variations, ViolationMissing,
 };
 use crate::verdict::checklist::{CheckStatus, Checklist, ChecklistItem, ExemptionReason};
 use crate::verdict::property_results::{ExpectationKind, ExpectationResult, property_results};
@@ -347,6 +347,36 @@ impl SweepSummary {
         })
     }
 
+    /// Returns a reason for each scheduled kind of fault that affected no run, or a single one if no fault did.
+    fn missing_faults(&self) -> Vec<VerdictReason> {
+        let (planned, words) = (&self.expectations.planned, &self.expectations.words);
+        let lacks_disk = |family: &FaultCategory| family.is_disk_fault() && !words.has_disk;
+        let took_place = |family: &FaultCategory| {
+            !lacks_disk(family)
+                && (self.totals.faults[*family as usize] > 0
+                    || self.uncounted_faults.contains(family.name()))
+        };
+        let reason = |family: FaultCategory| match (lacks_disk(&family), family.name()) {
+            (true, name) => NoDisk.with_text(format!(
+                "the scenario's {name} fault has no effect, because `{}` has no disk",
+                words.protocol
+            )),
+            (false, name) => {
+                NotApplied.with_text(format!("the scenario's {name} fault was never injected"))
+            }
+        };
+        if !planned.is_empty() && !planned.iter().any(took_place) {
+            let diskless = planned.iter().copied().find(lacks_disk);
+            return vec![
+                diskless.map_or_else(|| NotApplied.with_text("no fault was injected"), reason),
+            ];
+        }
+        let is_missing = |family: &FaultCategory| {
+            self.conditions.scheduled.contains(family) && !took_place(family)
+        };
+        FaultCategory::ALL.into_iter().filter(is_missing).map(reason).collect()
+    }
+
     /// Checks whether the runs exercised too little of the protocol to count as a pass, for example because no request
     /// was answered. Returns a message for each such problem.
     fn nothing_exercised(&self) -> Vec<VerdictReason> {
@@ -363,23 +393,7 @@ impl SweepSummary {
         if self.expectations.has_clients && self.latencies.count() == 0 {
             reasons.push(NoProgress.with_text("no request was answered"));
         }
-        let took_place = |family: &&FaultCategory| {
-            self.totals.faults[**family as usize] > 0
-                || self.uncounted_faults.contains(family.name())
-        };
-        let planned = &self.expectations.planned;
-        if !planned.is_empty() && !planned.iter().any(|family| took_place(&family)) {
-            reasons.push(NotApplied.with_text("no fault was injected"));
-        } else {
-            let is_missing = |family: &FaultCategory| {
-                self.conditions.scheduled.contains(family) && !took_place(&family)
-            };
-            let missing = FaultCategory::ALL.into_iter().filter(is_missing);
-            reasons.extend(missing.map(|family| {
-                NotApplied
-                    .with_text(format!("the scenario's {} fault was never injected", family.name()))
-            }));
-        }
+        reasons.extend(self.missing_faults());
         if !self.conditions.is_schedule_optional {
             let actions = self.conditions.required_actions.iter();
             reasons.extend(actions.filter(|name| !self.reached.contains_key(*name)).map(|name| {

@@ -7,7 +7,7 @@ use sim_core::units::PartsPerMillion;
 use sim_yaml::Node;
 
 use crate::error::ScenarioDiagnostic;
-use crate::error::suggestion::{SuggestedFix, cut, limit, set_at};
+use crate::error::suggestion::{SuggestedFix, cut, limit, set_at, write};
 use crate::read::de::{OneOrMore, Spanned};
 use crate::read::schema::OptionalField;
 use crate::read::written_text::WrittenText;
@@ -18,8 +18,10 @@ pub(super) struct Diagnostics<'a> {
     /// The same text, with the values that it leaves empty.
     pub(super) written: &'a WrittenText<'a>,
     pub(super) problems: Vec<ScenarioDiagnostic>,
-    /// Warnings about settings that are accepted but ignored or replaced.
+    /// Warnings about settings that are accepted, but may not do what their author expects.
     pub(super) warnings: Vec<ScenarioDiagnostic>,
+    /// Whether the scenario [stands for a seed of a swarm](super::rules::is_drawn).
+    pub(super) is_drawn: bool,
     /// The time at which random faults stop, if the scenario generates any.
     pub(super) chaos: Option<Time>,
     /// The message names of any protocols that are embedded in the scenario's protocol. They are stored here because
@@ -46,6 +48,7 @@ impl<'a> Diagnostics<'a> {
             written,
             problems: Vec::new(),
             warnings: Vec::new(),
+            is_drawn: false,
             chaos: None,
             embedded_messages: &[],
         }
@@ -72,7 +75,21 @@ impl<'a> Diagnostics<'a> {
         None
     }
 
-    /// Warns that a setting is not applied as written, and suggests a fix.
+    /// Records an error about a value that the run would not use as it is written. A seed may draw such a value, so
+    /// the scenario that stands for it only gets a warning.
+    pub(super) fn refuse_unless_drawn(
+        &mut self,
+        span: &Range<usize>,
+        what: impl Into<String>,
+        suggestion: impl Into<SuggestedFix>,
+    ) {
+        match self.is_drawn {
+            true => self.warn(span, what, suggestion),
+            false => self.error(span, what, suggestion),
+        }
+    }
+
+    /// Warns about a setting that does not apply, or over which another takes precedence, and suggests a fix.
     pub(super) fn warn(
         &mut self,
         span: &Range<usize>,
@@ -155,22 +172,16 @@ impl<'a> Diagnostics<'a> {
         Some(length)
     }
 
-    /// Returns the clock drift or range of drifts in a field, and warns if it had to be rounded.
+    /// Returns the clock drift or range of drifts in a field, and refuses one that would have to be rounded.
     pub(super) fn drift<T: Copy>(&mut self, given: &OptionalField<T>) -> Option<T> {
         let given = given.as_ref()?;
         let drift = given.value?;
         let written = self.text.get(given.span.clone()).unwrap_or_default();
-        let bounds = written.trim_matches(['"', '\'']).split("..").map(str::trim);
-        for bound in bounds {
-            let size = bound.trim_start_matches(['+', '-']);
-            if let Ok(rounded) = size.parse::<PartsPerMillion>()
-                && PartsPerMillion::is_rounded(size)
-            {
-                let sign = &bound[..bound.len() - size.len()];
-                let what = format!("`{bound}` is rounded up to {sign}{rounded}");
-                let help = "a drift is a whole number of parts per million, and 1ppm is 86.4ms/day";
-                self.warn(&given.span, what, help);
-            }
+        let written = written.trim_matches(['"', '\'']);
+        if let Some(rounded) = rounded_drift(written) {
+            let what = format!("`{written}` is not a whole number of parts per million");
+            let help = write(rounded).because("the resolution is 1ppm, which is 86.4ms/day");
+            self.error(&given.span, what, help);
         }
         Some(drift)
     }
@@ -221,6 +232,19 @@ impl<'a> SpannedStr<'a> {
         let span = if self.literal { start..start + text.len() } else { self.span.clone() };
         Self { text, span, literal: self.literal }
     }
+}
+
+/// Rounds a drift or a range of drifts up to whole parts per million. Returns `None` if it needs no rounding.
+pub(crate) fn rounded_drift(written: &str) -> Option<String> {
+    let rounded = |bound: &str| {
+        let size = bound.trim_start_matches(['+', '-']);
+        let ppm: PartsPerMillion =
+            size.parse().ok().filter(|_| PartsPerMillion::is_rounded(size))?;
+        Some(format!("{}{ppm}", &bound[..bound.len() - size.len()]))
+    };
+    let bounds = || written.split("..").map(str::trim);
+    bounds().find_map(rounded)?;
+    Some(Vec::from_iter(bounds().map(|it| rounded(it).unwrap_or_else(|| it.into()))).join(".."))
 }
 
 /// Returns a field's value, if it is present and valid.

@@ -82,8 +82,7 @@ pub(super) fn ending(
         .saturating_add(if awaits_line { length } else { Duration::ZERO });
     let limit = limit.unwrap_or(default_limit).min(MAX_DURATION);
 
-    let is_strict_by_default =
-        preset.is_some_and(|it| !it.lacks_role) || reply.is_some() || expect.judges(STAYS_UP);
+    let is_strict_by_default = preset.is_some() || reply.is_some() || expect.judges(STAYS_UP);
     let served_by = match &spec.served_by {
         Some(at) => Some(served_by(diagnostics, (topology, vocabulary), kind, at)),
         None => (section(&document.swarm).is_some() && kind.is_linux() && workload.has_requests)

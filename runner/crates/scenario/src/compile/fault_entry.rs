@@ -238,9 +238,9 @@ impl FaultEntryCompiler<'_, '_> {
             |end: &Endpoint| matches!(end, Endpoint::Seat(seat) if seat.0 >= topology.count);
         let differs = !(network.overrides.is_empty() && network.regions.latency.is_empty());
         if differs && change.latency.is_none() && from.iter().chain(&to).any(is_open) {
-            let what = "this link uses `network.latency` while the fault lasts";
+            let what = "this fault would also reset the link's latency to `network.latency`";
             let help = "set `latency` here, because the link is only chosen during the run";
-            self.diagnostics.warn(&named.span, what, help);
+            self.diagnostics.refuse_unless_drawn(&named.span, what, help);
         }
         // Add separate faults for regions and links that have their own settings, to preserve the settings that this
         // entry does not change. These faults must come after the fault that covers all links, because the last fault

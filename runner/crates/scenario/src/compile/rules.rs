@@ -40,8 +40,8 @@ pub(super) fn required_faults(
     }
 }
 
-/// Whether the scenario stands for a seed of a swarm. The checks that catch mistakes in written faults and times are then
-/// skipped, because it must accept whatever that seed has drawn.
+/// Whether the scenario stands for a seed of a swarm. The checks that catch mistakes in written values and faults
+/// are then skipped, because it must accept whatever that seed has drawn.
 pub(super) fn is_drawn(document: &ScenarioDocument) -> bool {
     section(&document.rules).is_some_and(|rules| rules.required_faults.is_some())
 }

@@ -41,6 +41,7 @@ use crate::NodeConfigs;
 use crate::compile::diagnostics::given;
 use crate::compile::section;
 use crate::error::ScenarioDiagnostic;
+use crate::error::suggestion::write;
 use crate::read::de;
 use crate::read::schema::{ClientsSpec, NodesSpec, PercentOrWeight, RunSpec, ScenarioDocument};
 use crate::read::written_text::WrittenText;
@@ -72,8 +73,6 @@ pub(crate) struct Preset {
     pub(crate) model: FaultModel,
     /// The model's recovery time, adapted to the scenario's network and clients.
     pub(crate) recovery: Duration,
-    /// Whether the cluster is too small for a correct protocol to make progress.
-    pub(crate) lacks_role: bool,
     /// Whether the nodes are the hosts of a service, which need not run the same code.
     pub(crate) is_service: bool,
     /// Whether the scenario lists all of its properties itself.
@@ -108,7 +107,7 @@ impl Preset {
             &de::read(text, tree, &mut Vec::new()).expect("the tree has been read before");
         let remaining = RefCell::new(std::mem::take(problems));
         let root = &mut Section::new(document, written, span, &remaining);
-        let mut model = ConfiguredModel::new(original, &configs(tree, terms), facts, terms);
+        let mut model = ConfiguredModel::new((tree, original), &configs(tree, terms), facts, terms);
         // A model's time limits allow for its own variations, but a written network or disk may be too slow for some.
         let is_slow =
             |model: &ConfiguredModel| excessive_round_trip(original, &model.faults).is_some();
@@ -116,14 +115,14 @@ impl Preset {
         let times_out = |candidate: &Node| {
             may_time_out
                 && is_slow(&ConfiguredModel::new(
-                    original,
+                    (candidate, original),
                     &configs(candidate, terms),
                     facts,
                     terms,
                 ))
         };
         let pinned_settings = settings::vary(tree, written, &model.faults, span, times_out);
-        let varied = ConfiguredModel::new(original, &configs(tree, terms), facts, terms);
+        let varied = ConfiguredModel::new((tree, original), &configs(tree, terms), facts, terms);
         model.faults = model.faults.times_out_after(varied.faults.shortest_timeout);
         let inputs = Inputs {
             admin: AdminSource::of(written, original, &model, facts.fault_model.deaths),
@@ -136,7 +135,6 @@ impl Preset {
         inputs.require_workload(span)?;
         let model = &inputs.model.faults;
         let properties = DefaultProperties::new(&inputs, &mut root.section(key!(expect)));
-        let lacks_role = inputs.model.lacks_role;
         let timing = Timing::new(original, model, &properties);
 
         inputs.fill_environment(root, &timing);
@@ -167,8 +165,9 @@ impl Preset {
         let default_limits = default_limits::of(written, &inputs, &properties, &timing);
         let mut warnings = properties.warnings;
         warnings.extend(pitfalls::warnings(&inputs, &timing));
-        warnings.extend(fill_run(&mut root.section(key!(run)), &timing));
+        let short_calm = fill_run(&mut root.section(key!(run)), original, &timing);
         *problems = remaining.into_inner();
+        problems.extend(short_calm);
 
         let tree = standalone::with_defaults(tree.clone(), document);
         let model = model.latency_up_to(timing.fault_unit);
@@ -177,7 +176,6 @@ impl Preset {
             tree,
             model,
             recovery,
-            lacks_role,
             is_service: terms.is_service(),
             lists_properties: properties.is_explicit,
             allow_for_load: [properties.liveness, properties.undone_by_requests].concat(),
@@ -298,15 +296,21 @@ fn keeps_written_links(document: &ScenarioDocument) -> bool {
         })
 }
 
-/// Sets the length of each phase. Returns a warning if the written calm phase had to be lengthened.
-fn fill_run(run: &mut Section<'_, RunSpec>, timing: &Timing) -> Option<String> {
+/// Sets the length of each phase. Returns an error if the written calm phase would end before the default time limits.
+fn fill_run(
+    run: &mut Section<'_, RunSpec>,
+    document: &ScenarioDocument,
+    timing: &Timing,
+) -> Option<ScenarioDiagnostic> {
     run.fill(key!(chaos), timing.chaos).fill(key!(calm), timing.calm);
     let calm = run.value(key!(calm)).filter(|calm| !calm.is_zero() && **calm < timing.calm)?;
-    let written = std::mem::replace(calm, timing.calm);
-    Some(format!(
-        "`run.calm: {written}` is too short for the default liveness limits, so {calm} is used; \
-         to keep it, set or remove the limits under `expect.eventually`"
-    ))
+    // Otherwise, each of those limits would be a further error.
+    *calm = timing.calm;
+    let written = section(&document.run)?.calm.as_ref()?;
+    let what = "the calm phase is too short for the default liveness limits";
+    let help =
+        write(timing.calm.to_string()).or("set or remove the limits under `expect.eventually`");
+    Some(ScenarioDiagnostic::at(written.span.clone(), what).help(help))
 }
 
 /// Follows the keys in `path` through nested YAML maps, and returns the value that they lead to.

@@ -65,7 +65,7 @@ pub(super) fn trap(
     let (after, lasting) =
         (bounded_delay(diagnostics, &when.after), bounded_delay(diagnostics, &keys.lasting));
     let after = after.unwrap_or(DelayDistribution::NONE);
-    warn_if_cut_short(diagnostics, when, (from, until), after, (&keys.lasting, lasting));
+    refuse_if_cut_short(diagnostics, when, (from, until), after, lasting);
     // This action is only a placeholder. The caller replaces it with the fault's real action.
     let blow = TriggeredAction::CutStep;
     Some(TriggeredFault {
@@ -368,22 +368,22 @@ fn window(
     Some((from, until))
 }
 
-/// Warns if a triggered fault will always be cut short by `when.until` before its `lasting` duration has elapsed.
-fn warn_if_cut_short(
+/// Refuses a triggered fault that would always be cut short by `when.until` before its `lasting` duration has elapsed.
+fn refuse_if_cut_short(
     diagnostics: &mut Diagnostics<'_>,
     when: &TriggerSpec,
     (from, until): (Time, Time),
     after: DelayDistribution,
-    (field, lasting): (&OptionalField<DelayDistribution>, Option<DelayDistribution>),
+    lasting: Option<DelayDistribution>,
 ) {
-    let (Some(at), Some(lasting), Some(_)) = (field, lasting, &when.until) else { return };
+    let (Some(lasting), Some(at)) = (lasting, &when.until) else { return };
     let ends = from + after.shortest() + lasting.shortest();
     if ends > until {
-        let what = format!("this fault ends at {until:?}, before `lasting` has elapsed");
-        let help = set("until", (ends + Duration::from_millis(1)).since(Time::ZERO).to_string());
-        let help = help
+        let what = format!("this fault would end at {until:?}, before `lasting` has elapsed");
+        let help = remove("until")
+            .or(format!("raise it to more than {ends:?}"))
             .because("`until` also ends the fault; to trigger the fault only once, use `times: 1`");
-        diagnostics.warn(&at.span, what, help);
+        diagnostics.refuse_unless_drawn(&at.span, what, help);
     }
 }
 

@@ -1,4 +1,4 @@
-//! Warnings about settings that are ignored or replaced.
+//! Warnings about settings that have no effect, or over which another takes precedence.
 //!
 //! A file's warnings are printed once when it is read, rather than each time it is compiled. A command may compile the
 //! same scenario repeatedly, and a search compiles thousands of variants of it.

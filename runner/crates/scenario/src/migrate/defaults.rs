@@ -4,7 +4,7 @@ use sim_core::Duration;
 use sim_yaml::{Node, Value};
 
 use super::document::{Document, Edit, Part};
-use crate::compile::empty_keys;
+use crate::compile::{empty_keys, rounded_drift};
 use crate::read::written_text::WrittenText;
 
 /// `schema` is that of the saved failures which the same release wrote.
@@ -40,7 +40,16 @@ pub(super) fn restore(document: &mut Document, schema: u64) {
     }
     if schema < 9 {
         keep_constant_retry(document);
+        round_drifts(document);
     }
+}
+
+/// A drift was rounded up instead of being refused.
+fn round_drifts(document: &mut Document) {
+    document.edit(|part| match part {
+        Part::Value { path: [.., "clock", "drift"], text } => rounded_drift(text).map(Edit::Replace),
+        _ => None,
+    });
 }
 
 /// The default `retry` was 250 ms for any timeout. `swarm: all` chooses its own.
@@ -70,6 +79,14 @@ pub(super) fn resume_in_arrival_order(document: &mut Document) {
     if document.get(&["ties"]).and_then(Node::text) == Some("seeded") && !document.has(&["resume"])
     {
         document.set("resume=arrival");
+    }
+}
+
+/// A plan may have values that its run replaced, such as too large a quorum. They are only accepted in a drawn scenario.
+pub(super) fn accept_as_it_ran(plan: &mut Document) {
+    if !plan.has(&["rules", "required_faults"]) && !plan.has(&["swarm"]) {
+        let faults = plan.get(&["faults"]).map_or(0, |faults| faults.items().len());
+        plan.set(&format!("rules.required_faults={faults}"));
     }
 }
 

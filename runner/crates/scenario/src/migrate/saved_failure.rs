@@ -31,6 +31,7 @@ pub fn saved_failure(mut file: Value, renames_of: RenamesOf<'_>) -> Result<Value
         // The key was added without a new schema. Since then, a plan names the other order.
         if key == "plan" && schema < 9 {
             defaults::resume_in_arrival_order(&mut document);
+            defaults::accept_as_it_ran(&mut document);
         }
         file[key] = finish(document, defaults::kernel(schema), renames_of).lines().collect();
     }

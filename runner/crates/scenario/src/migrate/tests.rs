@@ -42,6 +42,27 @@ fn assert_means(text: &str, expected: &str) {
 }
 
 #[test]
+fn a_stored_drift_is_rounded_as_it_was_in_its_run() {
+    let text = |[all, own]: [&str; 2]| {
+        format!("clock: {{ drift: {all} }}\nnodes: [{{ name: A, clock: {{ drift: {own} }} }}]\n")
+    };
+    assert_means(
+        &stored(&text(["1ms/s..2s/day", "-5ms/day"]), 8),
+        &text(["1ms/s..24ppm", "-1ppm"]),
+    );
+}
+
+#[test]
+fn an_old_plan_is_accepted_like_a_drawn_one() {
+    let plan = |schema: u64| {
+        let file = failure(json!({ "schema": schema, "plan": ["faults: [{ crash: A }]"] }));
+        Vec::from_iter(file["plan"].as_array().unwrap().iter().filter_map(Value::as_str)).join("\n")
+    };
+    assert_means(&plan(8), "faults: [{ crash: A }]\nrules: { required_faults: 1 }");
+    assert_means(&plan(9), "faults: [{ crash: A }]");
+}
+
+#[test]
 fn only_names_are_replaced_and_the_layout_stays() {
     let text = |[property, flaw, point, setting, key]: [&str; 5]| {
         format!(

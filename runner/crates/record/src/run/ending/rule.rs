@@ -2,9 +2,7 @@
 
 use sim_core::check::builtin;
 use sim_core::engine::{PropertyKind, RunPlan};
-use sim_core::subject::{
-    ConfigDiagnosticKind, FaultClass, FaultModel, PermanentCrashTolerance, RequiredNodes,
-};
+use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance, RequiredNodes};
 use sim_core::{Duration, NodeId, Time};
 use sim_scenario::ending::{EndingRules, NeededNodes, ServedBy, Strictness};
 
@@ -172,13 +170,6 @@ impl EndingRule {
         let declared = self.sole_loss.as_ref().filter(|loss| loss.nodes.contains(&node));
         let from = if are_enough { Some(Time::ZERO) } else { declared.map(|loss| loss.from) };
         from.filter(|_| !self.may_be_stuck)
-    }
-
-    /// Whether the cluster is too small for a correct protocol to make progress.
-    pub(crate) fn lacks_role(&self, scenario: &RunnableScenario) -> bool {
-        let cluster = scenario.scenario.configs_of(self.seed).cluster(self.nodes);
-        let remarks = scenario.terms.review(&cluster);
-        remarks.iter().any(|it| matches!(it.finding, ConfigDiagnosticKind::MissingRole { .. }))
     }
 }
 

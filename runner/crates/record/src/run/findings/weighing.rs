@@ -97,8 +97,6 @@ fn does_not_work(stuck: &Stuck, rule: &EndingRule, scenario: &RunnableScenario) 
         "add `ending: { needs: majority }` to `run` if these nodes should be enough, or else `ending: { needs: all }`"
     } else if rule.lists_still_works || rule.strictness == Strictness::Strict {
         return evidence.into();
-    } else if rule.lacks_role(scenario) {
-        "the cluster is too small to have each of the protocol's roles, so add nodes"
     } else if rule.strictness == Strictness::Lenient || scenario.scenario.kind().is_linux() {
         "list `still_works` under `expect.always` to make this a failure, or raise `run.ending.limit`"
     } else {

@@ -3,11 +3,13 @@
 use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
 use sim_core::fault::FaultCategory;
 use sim_core::protocol::Cluster;
-use sim_core::subject::{ConfigDiagnosticKind, FaultClass, FaultModel, PermanentCrashTolerance};
+use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance};
+use sim_yaml::{Node, map};
 
-use crate::NodeConfigs;
+use crate::compile::review::Sources;
 use crate::compile::{MAX_NODES, section};
 use crate::read::schema::{NodesSpec, ScenarioDocument};
+use crate::{ConfigVariations, NodeConfigs};
 
 /// The cluster size to use if neither the scenario nor the protocol specifies one.
 const USUAL_NODES: u32 = 3;
@@ -18,12 +20,12 @@ pub(super) struct ConfiguredModel {
     pub(super) faults: FaultModel,
     /// The default cluster sizes, in ascending order.
     pub(super) sizes: Vec<u32>,
-    /// The smallest of those sizes at which the protocol does not need every node.
+    /// The default sizes that are not among `sizes`, because the scenario would be refused with them.
+    pub(super) refused_sizes: Vec<u32>,
+    /// The smallest of `sizes` at which the protocol does not need every node.
     pub(super) redundant_size: Option<u32>,
     /// The liveness properties whose time limit counts from the last request.
     pub(super) undone_by_requests: Vec<&'static str>,
-    /// Whether the smallest cluster has no node for one of the protocol's roles.
-    pub(super) lacks_role: bool,
     /// Whether the scenario crashes a node forever, although the protocol only guarantees progress if all nodes return.
     pub(super) loses_needed_node: bool,
     /// Whether one of the scenario's own faults takes a node, a link or data away forever.
@@ -33,9 +35,9 @@ pub(super) struct ConfiguredModel {
 }
 
 impl ConfiguredModel {
-    /// `configs` holds the scenario's own configs, followed by those that it varies. It is empty if they are invalid.
+    /// `configs` holds the own configs of `tree`, followed by those that it varies. It is empty if they are invalid.
     pub(super) fn new(
-        document: &ScenarioDocument,
+        (tree, document): (&Node, &ScenarioDocument),
         configs: &[NodeConfigs<ConfigId>],
         facts: &ProtocolMetadata,
         terms: &dyn ValueStore,
@@ -54,11 +56,28 @@ impl ConfiguredModel {
             NodesSpec::Count(count) => Some(*count),
             NodesSpec::List(nodes) => u32::try_from(nodes.len()).ok(),
         });
-        let least = written.filter(is_valid).or_else(|| constant.sizes.first().copied());
-        let least = least.unwrap_or(USUAL_NODES);
+        let written = written.filter(is_valid);
+        let varied = ConfigVariations::of(tree).single_overrides();
+        let draws = Vec::from_iter(std::iter::once(map([])).chain(varied));
+        // The errors of a program, such as a missing file, are not about the size of its cluster.
+        let is_refused = |size: &u32| {
+            !facts.runs_programs
+                && configs.iter().zip(&draws).any(|(configs, drawn)| {
+                    let remarks = terms.review(&configs.cluster(*size));
+                    remarks.iter().any(|remark| Sources { tree, drawn }.is_refusal(remark))
+                })
+        };
+        let usual = sizes_from(constant.sizes.first().copied().unwrap_or(USUAL_NODES), &constant);
+        let least = written.or_else(|| usual.iter().copied().find(|size| !is_refused(size)));
+        let least = least.unwrap_or(usual[0]);
         let smallest = configs.first().map(|configs| configs.cluster(least));
         let own = smallest.as_ref().map_or(constant, model_of);
-        let sizes = sizes_from(least, &own);
+        // The smallest size is only refused if it is written or if all are. It then stays, so that it is reported.
+        let (larger, sizes): (Vec<u32>, Vec<u32>) = sizes_from(least, &own)
+            .into_iter()
+            .partition(|size| *size != least && is_refused(size));
+        let smaller = usual.into_iter().filter(|size| written.is_none() && *size < least);
+        let refused_sizes = smaller.chain(larger).collect();
 
         let counts = section(&document.swarm).and_then(|swarm| section(&swarm.node_count));
         let mut drawn: Vec<u32> = counts.map_or_else(
@@ -94,10 +113,6 @@ impl ConfiguredModel {
             faults =
                 faults.survives(PermanentCrashTolerance::None).without(&[FaultClass::DiskErrors]);
         }
-        let lacks_role = drawn.first().zip(configs.first()).is_some_and(|(&size, configs)| {
-            let remarks = terms.review(&configs.cluster(size));
-            remarks.iter().any(|it| matches!(it.finding, ConfigDiagnosticKind::MissingRole { .. }))
-        });
         let has_spare_node = |size: &u32| {
             let cluster = configs.first().map(|configs| configs.cluster(*size));
             cluster.is_some_and(|cluster| terms.quorum(&cluster) < cluster.len())
@@ -106,7 +121,7 @@ impl ConfiguredModel {
             faults,
             redundant_size: sizes.iter().copied().find(has_spare_node),
             sizes,
-            lacks_role,
+            refused_sizes,
             loses_needed_node,
             loses_node,
             undone_by_requests: names.filter(is_undone).collect(),

@@ -156,9 +156,6 @@ impl DefaultProperties {
 
     /// Leaves out the liveness properties if a correct protocol need not make progress in the scenario's cluster.
     fn fit_to_cluster(&mut self, Inputs { document, model, .. }: &Inputs<'_>) {
-        if model.lacks_role {
-            self.leave_out(|_| true, "the cluster is too small to make progress");
-        }
         if model.loses_needed_node {
             let reason = "a crash under `faults` has no `until`, but the protocol needs every node to return";
             self.leave_out(|_| true, reason);

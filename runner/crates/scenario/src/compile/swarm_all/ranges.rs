@@ -39,7 +39,7 @@ impl<'a> DefaultRanges<'a> {
     ) -> Vec<String> {
         let mut ranges = Self { inputs, timing, pinned: Vec::new() };
         swarm.fill(key!(enable_chance), Probability::from_percent(70));
-        swarm.fill_list(key!(node_count), inputs.model.sizes.iter().copied());
+        ranges.sizes(swarm);
         ranges.network(&mut swarm.section(key!(network)));
         ranges.disk(&mut swarm.section(key!(disk)));
         let clock = &mut swarm.section(key!(clock));
@@ -52,6 +52,17 @@ impl<'a> DefaultRanges<'a> {
         }
         DefaultFaults { inputs, unit: timing.fault_unit, bounds_skew }.fill(swarm);
         ranges.pinned
+    }
+
+    fn sizes(&mut self, swarm: &mut Section<'_, SwarmSpec>) {
+        let model = &self.inputs.model;
+        let is_default = !swarm.has(key!(node_count)) && !swarm.removes(key!(node_count));
+        if is_default && !model.refused_sizes.is_empty() {
+            let sizes = Vec::from_iter(model.refused_sizes.iter().map(ToString::to_string));
+            let sizes = sizes.join(" or ");
+            self.pinned.push(format!("nodes (never {sizes}, since `config` does not allow that)"));
+        }
+        swarm.fill_list(key!(node_count), model.sizes.iter().copied());
     }
 
     /// Gives a key its default range, or records that a value in the top-level section `name` pins it.

@@ -63,6 +63,22 @@ impl Timing {
         model: &FaultModel,
         properties: &DefaultProperties,
     ) -> Self {
+        let written_calm = section(&document.run).and_then(|run| given(&run.calm));
+        let timing = Self::scaled_to(written_calm, document, model, properties);
+        // Limits that grow with the calm phase may outgrow it, although the usual ones would fit.
+        match written_calm.is_some_and(|calm| calm < timing.calm) {
+            true => Self::scaled_to(None, document, model, properties),
+            false => timing,
+        }
+    }
+
+    /// Returns the durations with default limits that suit a calm phase of this `length`, or else of the usual one.
+    fn scaled_to(
+        length: Option<Duration>,
+        document: &ScenarioDocument,
+        model: &FaultModel,
+        properties: &DefaultProperties,
+    ) -> Self {
         let clients = section(&document.clients);
         let (unit, chaos) = (unit(document, model), Self::chaos(document, model));
         // In a closed loop, a request may queue behind those of all other clients.
@@ -84,7 +100,7 @@ impl Timing {
         }
         let usual = percent(recovery, 400);
         // A short calm phase must not shorten the default limits, or it would make a correct protocol fail.
-        let whole = match written_calm {
+        let whole = match length {
             Some(calm) if properties.liveness.is_empty() => calm,
             calm => calm.map_or(usual, |calm| calm.max(usual)),
         };
