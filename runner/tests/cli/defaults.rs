@@ -82,3 +82,17 @@ fn clients_that_give_up_before_a_round_trip_do_not_make_a_system_stuck() {
     let scenario = "protocol: nakamoto\nswarm: all\nclients: { timeout: 100ms }\n";
     run(scenario, &["--seeds=12..13"]).assert_code(3);
 }
+
+#[test]
+fn a_fault_that_outlasts_the_fault_model_is_refused() {
+    let scenario = "\
+protocol: table_commits
+swarm: { extends: all, node_count: ~, faults: ~ }
+faults: [{ clog: C -> rest, at: 1s, until: 61s }]
+run: { chaos: 62s, seeds: 17 }
+";
+    let text = run(scenario, &[]).assert_code(2).words();
+    assert!(text.contains("assumes that faults end within 10s"), "{text}");
+    run(scenario, &["--set=config.retention=5min"]).assert_code(0);
+    run(scenario, &["--set=expect.always=[snapshot_files_exist]"]).assert_code(1);
+}

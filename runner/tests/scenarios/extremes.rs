@@ -21,8 +21,8 @@ struct Case {
     /// The scenario, without its protocol.
     text: String,
     seeds: u32,
-    /// Only a cluster size can be impossible. Any other refusal is a mistake in this test.
-    may_be_refused: bool,
+    /// The text of the only error that may refuse the case. Any other is a mistake in this test.
+    refusal: Option<&'static str>,
 }
 
 fn sizes() -> impl Iterator<Item = Case> {
@@ -32,7 +32,7 @@ fn sizes() -> impl Iterator<Item = Case> {
             name: format!("{size} nodes"),
             text: format!("nodes: {size}\nswarm: {{ extends: all, node_count: [{size}] }}\n{run}"),
             seeds,
-            may_be_refused: true,
+            refusal: Some("node"),
         }
     })
 }
@@ -42,7 +42,7 @@ fn timeouts(facts: &ProtocolMetadata) -> impl Iterator<Item = Case> {
         name: format!("timeout {timeout}"),
         text: format!("swarm: all\nclients: {{ timeout: {timeout} }}\n"),
         seeds: 20,
-        may_be_refused: false,
+        refusal: None,
     })
 }
 
@@ -96,7 +96,7 @@ fn long_faults(facts: &ProtocolMetadata) -> impl Iterator<Item = Case> {
         ),
         name: fault,
         seeds: 20,
-        may_be_refused: false,
+        refusal: Some("assumes that faults end within"),
     })
 }
 
@@ -129,10 +129,11 @@ fn check(protocol: &str, case: &Case) -> Result<Option<String>, String> {
     command.current_dir(&folder).args(["run", "case.yaml", "--jobs=1", "--format=json", "--seeds"]);
     let output = command.arg(case.seeds.to_string()).output().expect("sim runs");
     let errors = String::from_utf8_lossy(&output.stderr);
+    let errors = Vec::from_iter(errors.split_whitespace()).join(" ");
     match output.status.code() {
         Some(0) => Ok(None),
-        Some(2) if case.may_be_refused => {
-            Ok(errors.lines().next().map(|it| format!("refused: {it}")))
+        Some(2) if case.refusal.is_some_and(|it| errors.contains(it)) => {
+            Ok(Some(format!("refused: {errors}")))
         }
         Some(code @ (1 | 3)) => {
             let Report { mut reasons } = serde_json::from_slice(&output.stdout).expect("a report");

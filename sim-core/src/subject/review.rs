@@ -41,7 +41,7 @@ pub struct ConfigDiagnostics<'a, C> {
 ///
 /// let cluster = Cluster::new(vec![()]);
 /// let mut review = ConfigDiagnostics::new(&cluster);
-/// review.needs_nodes(2, "one of them is the coordinator");
+/// review.stalls_below(2, "one of them is the coordinator");
 /// assert_eq!(review.remarks()[0].finding, ConfigDiagnosticKind::TooFewNodes { least: 2 });
 /// ```
 #[non_exhaustive]
@@ -269,16 +269,11 @@ impl<'a, C> ConfigDiagnostics<'a, C> {
         }
     }
 
-    /// Rejects a cluster with fewer than `least` nodes.
-    pub fn needs_nodes(&mut self, least: u32, reason: &str) {
+    /// Rejects a cluster with fewer than `least` nodes, because it lacks a role and so cannot make progress.
+    pub fn stalls_below(&mut self, least: u32, reason: &str) {
         if self.cluster.size() < least {
             self.remark(NodeId(0), ConfigDiagnosticKind::TooFewNodes { least }, reason);
         }
-    }
-
-    /// Rejects a cluster with fewer than `least` nodes, because it lacks a role and so cannot make progress.
-    pub fn stalls_below(&mut self, least: u32, reason: &str) {
-        self.needs_nodes(least, reason);
     }
 
     /// Rejects a cluster with more than `most` nodes.

@@ -61,7 +61,7 @@ impl Subject for SagaSubject {
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(2, "the first node is the agency, and it needs a service to book");
+        review.stalls_below(2, "the first node is the agency, and it needs a service to book");
         review.at_least(
             "attempts",
             |config| config.attempts,

@@ -168,6 +168,9 @@ impl Preset {
         let short_calm = fill_run(&mut root.section(key!(run)), original, &timing);
         *problems = remaining.into_inner();
         problems.extend(short_calm);
+        if !properties.is_explicit {
+            problems.extend(timing::overlong_faults(original, model));
+        }
 
         let tree = standalone::with_defaults(tree.clone(), document);
         let model = model.latency_up_to(timing.fault_unit);

@@ -47,7 +47,9 @@ pub(super) fn restore(document: &mut Document, schema: u64) {
 /// A drift was rounded up instead of being refused.
 fn round_drifts(document: &mut Document) {
     document.edit(|part| match part {
-        Part::Value { path: [.., "clock", "drift"], text } => rounded_drift(text).map(Edit::Replace),
+        Part::Value { path: [.., "clock", "drift"], text } => {
+            rounded_drift(text).map(Edit::Replace)
+        }
         _ => None,
     });
 }

@@ -14,6 +14,9 @@ use sim_core::time::Duration;
 use super::percent;
 use super::properties::DefaultProperties;
 use crate::compile::{given, section};
+use crate::error::ScenarioDiagnostic;
+use crate::read::de::Spanned;
+use crate::read::fault_spec::FaultSpec;
 use crate::read::schema::ScenarioDocument;
 
 /// The largest number of waiting clients for which a fault model's time limits are meant.
@@ -45,8 +48,7 @@ impl Timing {
     /// Returns the length of the chaos phase, which does not depend on the properties.
     pub(super) fn chaos(document: &ScenarioDocument, model: &FaultModel) -> Duration {
         let written = section(&document.run).and_then(|run| given(&run.chaos));
-        let longest = model.longest_chaos.max(percent(model.latency, 10_000));
-        written.unwrap_or_else(|| percent(unit(document, model), 10_000).min(longest))
+        written.unwrap_or_else(|| percent(unit(document, model), 10_000).min(longest_chaos(model)))
     }
 
     /// Returns the default limit of a liveness property.
@@ -151,6 +153,33 @@ impl Timing {
             settled,
         }
     }
+}
+
+/// Returns how long faults may last. The usual chaos phase is always allowed.
+fn longest_chaos(model: &FaultModel) -> Duration {
+    model.longest_chaos.max(percent(model.latency, 10_000))
+}
+
+/// Returns an error for each written fault that lasts longer than the model allows. The protocol does not guarantee its
+/// default properties after such a fault.
+pub(super) fn overlong_faults(
+    document: &ScenarioDocument,
+    model: &FaultModel,
+) -> Vec<ScenarioDiagnostic> {
+    let longest = longest_chaos(model);
+    let error = |fault: &Spanned<FaultSpec>| {
+        let keys = &fault.value.as_ref()?.keys;
+        let scheduled = given(&keys.until).zip(given(&keys.at)).map(|(to, at)| to.max(at) - at);
+        let length = scheduled.or_else(|| Some(given(&keys.lasting)?.shortest()))?;
+        let what = format!(
+            "this fault lasts {length}, but with these settings the protocol assumes that faults \
+             end within {longest}"
+        );
+        let help = "shorten it, raise the time limit under `config` that this depends on, or name \
+                    the properties to check under `expect.always`";
+        (length > longest).then(|| ScenarioDiagnostic::at(fault.span.clone(), what).help(help))
+    };
+    section(&document.faults).into_iter().flatten().filter_map(error).collect()
 }
 
 /// Returns `time` as a percentage of `base`.
