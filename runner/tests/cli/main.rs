@@ -41,6 +41,7 @@ mod native;
 mod outputs;
 mod own;
 mod pages;
+mod paths;
 mod pauses;
 mod plays;
 mod post_mortem;

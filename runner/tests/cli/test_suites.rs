@@ -125,7 +125,7 @@ fn a_test_changes_only_its_own_copy_of_its_files_under_ptrace() {
     run(sandbox, &format!("setup: echo set > .rc, {test}, image: [tests, .rc]"), "2")
         .assert_code(0);
 
-    sandbox.write("own.sh", "#!/bin/sh -e\ntest -z \"$(ls -A)\"\ntouch \"$0.out\"\n");
+    sandbox.write("own.sh", "#!/bin/sh -e\ntest -f tests/data -a ! -e .rc\ntouch \"$0.out\"\n");
     run(sandbox, "test: ./own.sh", "2").assert_code(0);
 }
 
@@ -147,7 +147,7 @@ fn changes_to_those_files_survive_a_restart_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace and python3"]
-fn a_script_argument_brings_the_files_of_its_language_under_ptrace() {
+fn a_script_argument_finds_its_modules_under_ptrace() {
     let sandbox = &Sandbox::new();
     sandbox.write("shop.py", "PRICE = 3\n");
     sandbox.write("check.py", "import shop, sys\nassert shop.PRICE == int(sys.argv[1])\n");
@@ -171,26 +171,25 @@ fn a_test_in_a_build_directory_finds_its_fixtures_as_they_are_under_ptrace() {
                   cd tests; test $(stat -c %a secret fixed | xargs | tr ' ' ,) = 600,444; test ! -w fixed
                   test $(readlink link) = secret -a -L dangling -a ! -L outside -a $(cat outside) = far";
     for (path, text) in
-        [("build/t.sh", script), ("tests/secret", ""), ("tests/fixed", ""), ("far", "far")]
+        [("build/t.sh", script), ("tests/secret", ""), ("tests/fixed", ""), (".far", "far")]
     {
         sandbox.write(path, text);
     }
-    let links = "ln -s secret link && ln -s absent dangling && ln -s ../far outside";
+    let links = "ln -s secret link && ln -s absent dangling && ln -s ../.far outside";
     sandbox
         .shell(&format!("cd tests && chmod 600 secret && chmod 444 fixed && {links}"))
         .assert_code(0);
     run(sandbox, "test: build/t.sh, image: [tests]", "1").assert_code(0);
     let error = run(sandbox, "test: build/t.sh, image: [absent]", "1").assert_code(2).err;
-    assert!(error.contains("a relative path starts in the current folder"), "{error}");
+    assert!(error.contains("this path starts in the working directory"), "{error}");
 }
 
 #[test]
-#[ignore = "needs ptrace"]
-fn a_runner_without_any_file_gets_a_warning_under_ptrace() {
+#[ignore = "needs ptrace and python3"]
+fn a_runner_finds_the_tests_beside_the_scenario_under_ptrace() {
     let sandbox = &Sandbox::new();
-    sandbox.write("cases", "");
-    for (config, has_warning) in [("test: ls", true), ("test: ls, image: [cases]", false)] {
-        let report = run(sandbox, config, "1").assert_code(0).words();
-        assert_eq!(report.contains("`ls` runs in an empty folder"), has_warning, "{report}");
-    }
+    let test = "import unittest\nclass Shop(unittest.TestCase):\n    def test_total(self): assert 1 == 2\n";
+    sandbox.write("test_shop.py", test);
+    let report = run(sandbox, "test: python3 -m unittest", "1").assert_code(1).out;
+    assert!(report.contains("in test_total"), "{report}");
 }

@@ -20,7 +20,8 @@ pub struct ImageError {
 }
 
 impl ImageError {
-    pub(crate) fn new(what: impl Display, fix: impl Display) -> Self {
+    /// Creates an error from what is wrong, and what the user can do.
+    pub fn new(what: impl Display, fix: impl Display) -> Self {
         Self { what: what.to_string(), fix: fix.to_string(), is_missing: false }
     }
 

@@ -61,6 +61,8 @@ pub(crate) fn archive_stem(name: &str) -> Option<&str> {
         .find_map(|extension| name.strip_suffix(extension))
 }
 
-pub(crate) fn is_path(reference: &str) -> bool {
+/// Whether a reference to an image is a path, and not a name.
+#[must_use]
+pub fn is_path(reference: &str) -> bool {
     reference.starts_with(['/', '.']) || archive_stem(reference).is_some()
 }

@@ -5,6 +5,8 @@ use std::fs::{self, File};
 use std::io::Read as _;
 use std::path::{Component, Path, PathBuf};
 
+use sim_os::ReadOnlyImage as _;
+
 use crate::container::{ContainerUser, ProcessSettings};
 use crate::image::{APP, HOME, HostFileSystemView, LookupLog, names_in};
 use crate::loader::{interpreter_line, is_x86_64};
@@ -120,12 +122,9 @@ impl Executable {
             system: system_files(installed),
             folder,
             program,
-            other_programs: Vec::new(),
             included: language.iter().flat_map(|it| it.includes).map(|it| it.to_string()).collect(),
             extensions: language.map_or(&[], |language| language.extensions),
-            keeps_metadata: false,
-            log: LookupLog::default(),
-            container: None,
+            ..HostFileSystemView::default()
         };
         Tracee::try_spawn().map_err(|failure| failure.to_string())?;
         let is_python = image.extensions.contains(&"py");
@@ -168,46 +167,36 @@ impl Executable {
         })
     }
 
-    /// Lets an installed program see the script at a relative path, and the files in the current folder that a script of its
-    /// language would see. Does nothing if that file is not a script.
-    pub fn include_script(&mut self, path: &Path) {
-        let language = language_of(path);
-        let is_script = language.is_some() || path.extension().is_some_and(|it| it == "sh");
-        if !is_script || path.components().any(|it| it == Component::ParentDir) {
-            return;
-        }
-        let includes = language.iter().flat_map(|it| it.includes).map(|it| it.to_string());
-        self.image.folder = ".".into();
-        self.image.included.extend(includes.chain([guest_path(path)]));
-        self.image.extensions = language.map_or(self.image.extensions, |it| it.extensions);
-    }
-
-    /// If the program is below the current folder, and one of `paths` is not beside it, makes `/app` show the current folder.
-    /// The executable of a test is usually in a build directory, and its fixtures are not.
-    pub fn start_paths_in_current_folder(&mut self, paths: &[String]) {
-        let HostFileSystemView { folder, program, included, other_programs, .. } = &mut self.image;
-        let file = folder.join(&*program);
-        let is_below =
-            file.components().all(|it| matches!(it, Component::CurDir | Component::Normal(_)));
-        if program.is_empty()
-            || !is_below
-            || paths.iter().all(|it| file.with_file_name(it).exists())
+    /// Prepares one of the user's programs for a machine on which `/app` shows the folder `project`. If the program is outside that
+    /// folder, its files are added to those of the project.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the project has another file at the program's path. The message has the form `problem; suggested fix`.
+    pub fn join_project(&mut self, project: &Path) -> Result<(), String> {
+        let image = &mut self.image;
+        let real = image.folder.canonicalize().ok().zip(project.canonicalize().ok());
+        if let Some(inner) = real.as_ref().and_then(|(own, project)| own.strip_prefix(project).ok())
         {
-            return;
+            let moved = |path: &mut String| *path = guest_path(&inner.join(&*path));
+            image.included.iter_mut().chain([&mut image.program]).for_each(moved);
+            *self.command.last_mut().expect("the command ends with the program") =
+                format!("/{APP}/{}", image.program);
+        } else {
+            let is_free = |name: &str| project.join(name).symlink_metadata().is_err();
+            if !is_free(&image.program) {
+                return Err(format!(
+                    "the test's folder has another {}; rename one of them",
+                    image.program
+                ));
+            }
+            let names = image.list(APP).into_iter().filter(|name| is_free(name));
+            let names = names.chain([image.program.clone()]);
+            image.mounts = names.map(|name| (name, image.folder.clone())).collect();
+            image.mounts.sort();
         }
-        let path = guest_path(&file);
-        *self.command.last_mut().expect("the command ends with the program") =
-            format!("/{APP}/{path}");
-        included.iter_mut().for_each(|it| *it = guest_path(&folder.join(&*it)));
-        included.push(path.clone());
-        other_programs.push(path);
-        (*folder, *program) = (".".into(), String::new());
-    }
-
-    /// Whether the program sees files of the current folder, such as [a script](Self::include_script) among its arguments.
-    #[must_use]
-    pub const fn sees_current_folder(&self) -> bool {
-        self.image.program.is_empty() && self.image.has_program()
+        image.folder = project.into();
+        Ok(())
     }
 
     /// Names a program in a container, which is only looked up when it starts. It gets no default variables.
@@ -253,23 +242,20 @@ impl Executable {
 
     /// Builds the image of host files that the guest can read. It contains the files that the program needs, plus
     /// `paths`. An absolute path appears at the same location in the guest, and a relative path is resolved from the
-    /// program's folder, or from the current folder for an installed program.
+    /// program's folder, which an installed program does not have.
     ///
     /// # Errors
     ///
     /// Returns an error if a path is invalid. The message has the form `problem; suggested fix`.
     pub fn image(&self, paths: &[String]) -> Result<HostFileSystemView, String> {
         let mut image = HostFileSystemView { log: LookupLog::default(), ..self.image.clone() };
-        let is_installed = image.program.is_empty();
-        let start = if is_installed { "the current folder" } else { "the program's folder" };
-        if is_installed && paths.iter().any(|it| Path::new(it).is_relative()) {
-            image.folder = ".".into();
-        }
         for written in paths {
             let path = &Path::new(&image.program).with_file_name("").join(written);
             let wrong = |why: &str| format!("`{written}`, which `config.image` lists, {why}");
             let target = image.folder.join(path).canonicalize().map_err(|error| {
-                wrong(&format!("cannot be read ({error}); a relative path starts in {start}"))
+                wrong(&format!(
+                    "cannot be read ({error}); a relative path starts in the program's folder"
+                ))
             })?;
             if path.components().any(|component| component == Component::ParentDir) {
                 return Err(wrong("contains `..`; write an absolute path"));
@@ -313,6 +299,11 @@ impl Executable {
         let is_kept = |default: &String| variables.iter().all(|it| name(it) != name(default));
         defaults.into_iter().filter(is_kept).chain(variables.iter().cloned()).collect()
     }
+}
+
+/// Returns what the programs of any language need from their package, including its hidden files.
+pub(crate) fn language_includes() -> impl Iterator<Item = String> {
+    LANGUAGES.iter().flat_map(|it| it.includes).map(|it| it.to_string())
 }
 
 fn language_of(path: &Path) -> Option<&'static LanguageRuntime> {

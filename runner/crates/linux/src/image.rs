@@ -1,6 +1,7 @@
 //! The read-only files that a guest sees: selected host files, and synthetic system files.
 
 mod lookups;
+mod project;
 
 use std::fs::{self, File};
 use std::io;
@@ -17,6 +18,7 @@ use sim_text::inputs;
 pub use self::lookups::HostLookups;
 use self::lookups::Lookup;
 pub(crate) use self::lookups::LookupLog;
+use self::project::ProjectView;
 use crate::abi::SECOND;
 use crate::container::{ContainerRoot, Contents};
 use crate::executable::guest_path;
@@ -48,8 +50,10 @@ pub struct HostFileSystemView {
     pub(crate) included: Vec<String>,
     /// The file extensions that make a file in `folder` visible to the guest even if it is not listed in `included`.
     pub(crate) extensions: &'static [&'static str],
-    /// See [`Self::keep_metadata`].
-    pub(crate) keeps_metadata: bool,
+    /// The entries of `/app` that are not in `folder`, each with the folder in which its path starts on the host.
+    pub(crate) mounts: Vec<(String, PathBuf)>,
+    /// Is set if `folder` is [the project of a test](Self::of_project).
+    pub(crate) project: Option<ProjectView>,
     pub(crate) log: LookupLog,
     /// The files of a container, whose paths have a leading slash. Only programs of the host then see the other files.
     pub(crate) container: Option<Arc<ContainerRoot>>,
@@ -99,12 +103,7 @@ impl HostFileSystemView {
     /// Whether `/app` shows a folder.
     #[must_use]
     pub const fn has_program(&self) -> bool {
-        !self.program.is_empty() || !self.included.is_empty()
-    }
-
-    /// Shows the files in `/app` with their own permissions, and links among them as links, because a test may examine both.
-    pub const fn keep_metadata(&mut self) {
-        self.keeps_metadata = true;
+        self.project.is_some() || !self.program.is_empty() || !self.included.is_empty()
     }
 
     /// Makes the machine a container, in which the programs of this view can still run.
@@ -126,7 +125,7 @@ impl HostFileSystemView {
             return Some(file.clone());
         }
         match below(APP, path) {
-            Some(rest) => Some(self.folder.join(rest)),
+            Some(rest) => Some(self.app_path(rest)),
             None => self.is_system(path).then(|| Path::new("/").join(path)),
         }
     }
@@ -149,6 +148,27 @@ impl HostFileSystemView {
         path == self.program || self.included.iter().any(|root| below(root, path).is_some())
     }
 
+    fn leads_to_included(&self, path: &str) -> bool {
+        self.included.iter().any(|root| below(path, root).is_some())
+    }
+
+    /// Returns the folder of the host in which a path below `/app` starts.
+    fn folder_of(&self, path: &str) -> &Path {
+        let mount = self.mounts.iter().find(|(root, _)| below(root, path).is_some());
+        mount.map_or(&self.folder, |(_, folder)| folder)
+    }
+
+    fn app_path(&self, path: &str) -> PathBuf {
+        self.folder_of(path).join(path)
+    }
+
+    /// Returns the names in a directory below `/app` that lead to other folders of the host.
+    fn mounts_in<'a>(&'a self, path: &'a str) -> impl Iterator<Item = &'a str> {
+        let names =
+            self.mounts.iter().filter_map(move |(root, _)| below(path, root)?.split('/').next());
+        names.filter(|name| !name.is_empty())
+    }
+
     fn is_source(&self, name: &str) -> bool {
         name.rsplit_once('.').is_some_and(|(_, extension)| self.extensions.contains(&extension))
     }
@@ -156,7 +176,13 @@ impl HostFileSystemView {
     /// Looks up an entry in the program's folder, following symbolic links. Timestamps are fixed, because they differ
     /// between checkouts.
     fn app_entry(&self, path: &str) -> Option<ImageEntry> {
-        let host = Some(self.folder.join(path)).filter(|_| self.has_program())?;
+        let host = Some(self.app_path(path)).filter(|_| self.has_program())?;
+        if self.mounts_in(path).next().is_some() {
+            return Some(ImageEntry::Directory { is_writable: false });
+        }
+        if self.project.is_some() && !self.is_listed(path) {
+            return None;
+        }
         if let Some(target) = self.kept_link(path) {
             return Some(ImageEntry::Symlink(target));
         }
@@ -171,7 +197,8 @@ impl HostFileSystemView {
         if metadata.is_dir() {
             return Some(ImageEntry::Directory { is_writable: false });
         }
-        let is_visible = metadata.is_file() && (self.is_included(path) || self.is_source(path));
+        let is_visible = metadata.is_file()
+            && (self.project.is_some() || self.is_included(path) || self.is_source(path));
         is_visible.then(|| ImageEntry::File {
             length: metadata.len(),
             modified: START_DATE,
@@ -185,16 +212,16 @@ impl HostFileSystemView {
 
     /// Returns the target of a link in the program's folder, if the guest can follow it as far as the host could.
     fn kept_link(&self, path: &str) -> Option<String> {
-        if !self.keeps_metadata || !self.is_included(path) {
-            return None;
-        }
-        let host = self.folder.join(path);
+        self.project.as_ref()?;
+        let folder = self.folder_of(path);
+        let host = folder.join(path);
         let target = fs::read_link(&host).ok()?.into_os_string().into_string().ok()?;
         let Ok(real) = host.canonicalize() else { return Some(target) };
-        let inside = real.strip_prefix(self.folder.canonicalize().ok()?).ok()?.to_str()?;
+        let inside = real.strip_prefix(folder.canonicalize().ok()?).ok()?.to_str()?;
         let spelt = guest_path(&Path::new(path).with_file_name(&target));
-        let is_visible = self.is_included(&spelt) && self.is_included(inside);
-        (is_visible && Path::new(&target).is_relative() && self.folder.join(spelt).exists())
+        let is_visible =
+            [&spelt, inside].iter().all(|it| self.is_reachable(it) && self.folder_of(it) == folder);
+        (is_visible && Path::new(&target).is_relative() && folder.join(spelt).exists())
             .then_some(target)
     }
 
@@ -202,9 +229,14 @@ impl HostFileSystemView {
     /// are hidden, so that creating an output directory such as `results` does not change how a run behaves.
     fn is_listed(&self, path: &str) -> bool {
         self.is_included(path)
-            || self.is_source(path)
-            || self.included.iter().any(|root| below(path, root).is_some())
-            || names_in(&self.folder.join(path)).any(|name| self.is_source(&name))
+            || self.leads_to_included(path)
+            || match self.project {
+                Some(_) => self.is_in_project(path),
+                None => {
+                    self.is_source(path)
+                        || names_in(&self.app_path(path)).any(|name| self.is_source(&name))
+                }
+            }
     }
 }
 
@@ -252,7 +284,13 @@ impl ReadOnlyImage for HostFileSystemView {
                 let is_listed = |name: &String| {
                     self.is_listed(format!("{rest}/{name}").trim_start_matches('/'))
                 };
-                names_in(&host).filter(is_listed).collect()
+                let mut names = Vec::from_iter(names_in(&host).filter(is_listed));
+                for name in self.mounts_in(rest) {
+                    if !names.iter().any(|it| it == name) {
+                        names.push(name.into());
+                    }
+                }
+                names
             }
             (Some(host), None) => names_in(&host).collect(),
             (None, _) => {
@@ -282,8 +320,8 @@ impl ReadOnlyImage for HostFileSystemView {
     }
 
     fn permissions(&self, path: &str) -> Option<u32> {
-        let path = below(APP, path).filter(|it| self.keeps_metadata && !self.is_program(it))?;
-        let metadata = fs::metadata(self.folder.join(path)).ok();
+        let path = below(APP, path).filter(|it| self.project.is_some() && !self.is_program(it))?;
+        let metadata = fs::metadata(self.app_path(path)).ok();
         // Whether others may write depends on the umask with which the project was checked out.
         Some(metadata.filter(|_| self.kept_link(path).is_none())?.mode() & 0o755)
     }

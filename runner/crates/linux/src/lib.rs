@@ -82,4 +82,3 @@ pub use self::sdk::{SDK_DIRECTORY, SDK_VARIABLES, STOP_FAULTS};
 pub use self::sockets::attempts::ConnectionAttempts;
 pub use self::start::StartKind;
 pub use self::termination::Termination;
-pub use self::test_files::TestFolder;

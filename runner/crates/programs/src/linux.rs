@@ -28,11 +28,10 @@ pub(crate) struct Executable(sim_linux::Executable);
 
 impl Executable {
     /// Loads a program file, or returns `None` if it is not a Linux program.
-    pub(crate) fn new(path: &str, contents: &[u8]) -> Option<Result<Self, String>> {
-        let file = Path::new(path);
+    pub(crate) fn new(file: &Path, contents: &[u8]) -> Option<Result<Self, String>> {
         sim_linux::Executable::recognises(file, contents).then(|| {
             let executable = sim_linux::Executable::new(file, contents);
-            executable.map(Self).map_err(|why| format!("cannot run {path}: {why}"))
+            executable.map(Self).map_err(|why| format!("cannot run {}: {why}", file.display()))
         })
     }
 

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use serde::de::{Deserialize, Deserializer, Error};
 use sim_core::hash::content;
 use sim_os::Disk;
+use sim_text::start_folders::StartFolders;
 use wasmi::{ExternType, FuncType, Module};
 
 use crate::config::Config;
@@ -53,10 +55,11 @@ pub(crate) struct WasiModule {
     pub(crate) polls: bool,
 }
 
-/// The programs that have been loaded, keyed by path. They are cached because one command may prepare the same scenario
+/// The programs that have been loaded, keyed by their paths as written and as found. They are cached because one command may prepare the same scenario
 /// several times.
-static LOADED: LazyLock<Mutex<BTreeMap<String, Arc<LoadedProgram>>>> =
-    LazyLock::new(Mutex::default);
+static LOADED: LazyLock<Mutex<LoadedPrograms>> = LazyLock::new(Mutex::default);
+
+type LoadedPrograms = BTreeMap<(String, PathBuf), Arc<LoadedProgram>>;
 
 impl Program {
     /// Loads a program from a file. If `named` has the form `file#hash`, the file's contents must match the hash.
@@ -69,29 +72,32 @@ impl Program {
             Some((path, hash)) if is_hash(hash) => (path, Some(hash)),
             _ => (named, None),
         };
-        let bytes = std::fs::read(path).map_err(|error| {
-            format!("cannot read {path}: {error}; name an executable, a script or a WASI module")
+        let file = StartFolders::current().resolve(path, Path::is_file)?;
+        let shown = file.display();
+        let bytes = std::fs::read(&file).map_err(|error| {
+            format!("cannot read {shown}: {error}; name an executable, a script or a WASI module")
         })?;
         // A WASI module is not read again by its runs, but shards must record it too.
-        sim_text::inputs::note(path.as_ref());
+        sim_text::inputs::note(&file);
         let found = format!("{:016x}", content(&bytes));
         if let Some(hash) = hash.filter(|hash| *hash != found) {
             return Err(format!(
-                "{path} is not the program that was used in this run: the hash was {hash}, but \
+                "{shown} is not the program that was used in this run: the hash was {hash}, but \
                  is now {found}; rebuild the original program, or use the current one with \
-                 --program {path}"
+                 --program {shown}"
             ));
         }
         let mut read = LOADED.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(known) = read.get(path).filter(|known| known.hash == found) {
+        let key = (path.to_owned(), file.clone());
+        if let Some(known) = read.get(&key).filter(|known| known.hash == found) {
             return Ok(Self { loaded: known.clone() });
         }
-        let code = match Executable::new(path, &bytes) {
+        let code = match Executable::new(&file, &bytes) {
             Some(executable) => ProgramCode::Linux(executable?),
             None => ProgramCode::Wasi(WasiModule::new(path, &bytes)?),
         };
         let loaded = Arc::new(LoadedProgram { path: path.into(), hash: found, code });
-        read.insert(path.into(), loaded.clone());
+        read.insert(key, loaded.clone());
         Ok(Self { loaded })
     }
 

@@ -22,6 +22,7 @@ pub mod ending;
 mod error;
 pub mod migrate;
 mod node_kind;
+pub mod paths;
 pub mod quantity;
 mod read;
 pub mod regression;
@@ -401,7 +402,7 @@ impl<'s> ParsedScenario<'s> {
     #[must_use]
     pub fn completed_by(&self, complete: fn(&mut Node)) -> Self {
         let mut completed = self.clone();
-        complete(&mut completed.tree);
+        paths::of_tree(&self.tree).scope(|| complete(&mut completed.tree));
         completed
     }
 
@@ -474,7 +475,8 @@ pub fn compile(
     terms: &mut dyn ValueStore,
 ) -> Result<CompiledScenario, ScenarioErrors> {
     let ParsedScenario { source, text, requester, tree } = parsed;
-    let (mut compiled, mut found) = compile::scenario((text, *requester), tree, facts, terms)
+    let (mut compiled, mut found) = paths::of_tree(tree)
+        .scope(|| compile::scenario((text, *requester), tree, facts, terms))
         .map_err(|problems| {
             source.errors(common_mistakes::reword_errors(&source.text, tree, problems))
         })?;

@@ -43,6 +43,11 @@ pub fn declare(name: &Path, digest: &str) {
     DIGESTS.lock().unwrap_or_else(PoisonError::into_inner).insert(name.into(), digest.into());
 }
 
+/// Whether `name` is a [declared](declare) input, and not a path.
+pub fn is_declared(name: &Path) -> bool {
+    DIGESTS.lock().unwrap_or_else(PoisonError::into_inner).contains_key(name)
+}
+
 /// Records that the run on this thread depends on the contents of a file.
 pub fn note(file: &Path) {
     ALL_NOTED.lock().unwrap_or_else(PoisonError::into_inner).insert(file.into());

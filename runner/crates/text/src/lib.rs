@@ -15,6 +15,7 @@ pub mod names;
 pub mod outputs;
 pub mod paths;
 pub mod stamps;
+pub mod start_folders;
 pub mod suggest;
 pub mod table;
 pub mod words;

@@ -43,9 +43,10 @@ fn failure(
     set: &[&str],
 ) -> Result<Option<String>, ScenarioErrors> {
     let set: Vec<String> = set.iter().map(ToString::to_string).collect();
-    for cell in
-        cells(catalogue.overridden(catalogue.migrated(ScenarioSource::read(scenario)?)?, &set)?)?
-    {
+    for cell in cells(
+        catalogue
+            .overridden(catalogue.migrated(ScenarioSource::read(scenario)?)?.located(), &set)?,
+    )? {
         if let Some(report) = failure_of(catalogue, &cell)? {
             return Ok(Some(match &cell.overrides[set.len()..] {
                 [] => report,

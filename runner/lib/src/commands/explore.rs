@@ -241,7 +241,7 @@ impl CounterexampleWriter<'_> {
             &origin,
             &format!("{}{text}", opening.comment(&tidied)),
         )?;
-        let written = self.catalogue.prepare(&ScenarioSource::read(&path)?)?;
+        let written = self.catalogue.prepare(&ScenarioSource::read(&path)?.located())?;
         let width = columns().unwrap_or(WIDTH);
         let options = TextTraceOptions {
             everything: true,

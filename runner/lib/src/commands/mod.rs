@@ -156,7 +156,7 @@ fn apply_overrides(
 ) -> Result<ScenarioSource, ScenarioErrors> {
     let mut source = catalogue.overridden(source, changes.set())?;
     if let Some(program) = changes.program() {
-        source = source.with_overrides(&[format!("config.program={program}")])?;
+        source = source.with_typed_overrides(&[format!("config.program={program}")])?;
     }
     if let Some(run_length) = changes.run_length() {
         let key = if source.has_swarm() { "run.chaos" } else { "run.for" };

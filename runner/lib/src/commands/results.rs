@@ -99,7 +99,7 @@ pub(crate) fn write_scenario(
     if path.starts_with(default_failures_folder(source)) {
         default_folder(source).claim()?;
     }
-    outputs::write(path, origin, text)
+    outputs::write(path, origin, &sim_scenario::paths::to_store(text, path))
 }
 
 /// The origin of summaries, tables and charts. It is that of `--format json`, which may name the summary as its file.
@@ -209,7 +209,7 @@ pub(crate) fn write_matrix_files(
 /// Writes the scenario of a row of `faults: each` beside the folder of that row, and returns its path.
 pub(crate) fn write_row_scenario(row: &ResultsFolder, text: &str) -> anyhow::Result<PathBuf> {
     let path = row_scenario(&row.claim()?);
-    outputs::write(&path, ORIGIN, text)?;
+    outputs::write(&path, ORIGIN, &sim_scenario::paths::to_store(text, &path))?;
     Ok(path)
 }
 

@@ -82,18 +82,14 @@ impl FileSystem {
     }
 
     /// Lets programs change `folder`, which is a top-level directory of the read-only image. Call this after each mount.
+    ///
+    /// The entries appear in the built-in directory `target`, unless that has others with the same names. `folder` becomes a link
+    /// to it, so both paths lead to the same files.
     #[doc(hidden)]
-    pub fn copy_on_write(&mut self, folder: &str) {
+    pub fn merge_folder(&mut self, folder: &str, target: &str) -> Result<()> {
         // What has been looked up so far is read-only, so it must be looked up again.
         self.uninstall(folder);
         self.layer.folder = Some(folder.into());
-    }
-
-    /// Like [`copy_on_write`](Self::copy_on_write), but the entries appear in the built-in directory `target`, unless that has
-    /// others with the same names. `folder` becomes a link to it, so both paths lead to the same files.
-    #[doc(hidden)]
-    pub fn merge_folder(&mut self, folder: &str, target: &str) -> Result<()> {
-        self.copy_on_write(folder);
         let ino = self.resolve(InodeId::ROOT, target, false)?;
         let InodeData::Directory(directory) = &mut self.inode_mut(ino).body else {
             return Err(Errno::NotDir.into());

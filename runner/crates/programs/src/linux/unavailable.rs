@@ -1,5 +1,7 @@
 //! A stub that replaces `linux.rs` on platforms that cannot run Linux programs.
 
+use std::path::Path;
+
 use rand_chacha::ChaCha8Rng;
 use sim_os::Disk;
 
@@ -10,7 +12,8 @@ use crate::running::{RunningProgram, Termination};
 pub(crate) enum Executable {}
 
 impl Executable {
-    pub(crate) fn new(path: &str, contents: &[u8]) -> Option<Result<Self, String>> {
+    pub(crate) fn new(file: &Path, contents: &[u8]) -> Option<Result<Self, String>> {
+        let path = file.display();
         (contents.starts_with(b"\x7fELF") || contents.starts_with(b"#!")).then(|| {
             Err(format!(
                 "{path} is a Linux executable or a script, which `sim` can only run on x86-64 \

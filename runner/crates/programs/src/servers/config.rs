@@ -9,6 +9,7 @@ use serde::de::{Error as _, MapAccess, SeqAccess, Visitor};
 use sim_core::Duration;
 use sim_core::chance::DelayDistribution;
 use sim_text::intern::intern;
+use sim_text::start_folders::StartFolders;
 
 use crate::config::FsyncSemantics;
 use crate::operation::ACTION;
@@ -121,6 +122,9 @@ pub(crate) struct Config {
     pub(super) pause_only: crate::pause_list::PauseList,
     /// The most `write` requests of a run that ask the client for a large value.
     pub(super) large_values: u32,
+    /// Where the relative paths of the other settings start.
+    #[serde(skip, default = "StartFolders::current")]
+    pub(super) folders: StartFolders,
 }
 
 impl Config {

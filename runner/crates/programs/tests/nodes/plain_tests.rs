@@ -10,8 +10,6 @@ const TEST: &str = r#"
 protocol: linux
 config:
   test: sh -c 'eval "$RUN"'
-  # A test without any file would get a warning.
-  files: { unused: '' }
 "#;
 
 const ONE_SEED: &str = "run.seeds=0..1";
@@ -41,11 +39,11 @@ fn a_test_passes_if_it_exits_with_zero() {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_test_finds_the_files_of_its_image_in_its_working_directory() {
+fn a_test_finds_its_project_in_its_working_directory() {
     let script = "grep -q sim-programs Cargo.toml && touch new";
     expect_pass(script, &["config.image=[Cargo.toml]"]);
     expect_pass(script, &["config.image=[Cargo.toml]", "config.setup=cp /app/Cargo.toml ."]);
-    expect_failure(script, &[], &["No such file"]);
+    expect_pass(script, &[]);
 }
 
 #[test]

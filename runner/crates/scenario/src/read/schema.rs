@@ -49,9 +49,24 @@ pub(crate) struct ScenarioDocument {
     pub(crate) expect: OptionalField<ExpectationsSpec>,
     pub(crate) rules: OptionalField<RulesSpec>,
     pub(crate) regression: OptionalField<RegressionSpec>,
+    /// Read by the module `paths`, before the configs that depend on it.
+    #[serde(rename = "paths")]
+    _paths: OptionalField<PathsSpec>,
     /// Parsed separately by `Matrix`, which turns each combination of settings into an ordinary scenario.
     #[serde(rename = "matrix")]
     _matrix: Option<IgnoredAny>,
+}
+
+/// The `paths` section, with which a scenario that `sim` has written finds the files of its origin.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct PathsSpec {
+    #[serde(rename = "start_in")]
+    _start_in: OptionalField<Vec<String>>,
+    #[serde(rename = "typed_in")]
+    _typed_in: OptionalField<MapEntries<String>>,
+    #[serde(rename = "saved_in")]
+    _saved_in: OptionalField<String>,
 }
 
 /// The `rules` section, with which a scenario that `sim` has written keeps the rules of its origin.

@@ -1,5 +1,7 @@
 //! Pins the executable in `config.program` to a hash of its contents.
 
+use std::path::Path;
+
 use sim_core::hash::content;
 
 use crate::read::splice::{self, follow, quoted};
@@ -13,7 +15,8 @@ pub fn pinned(text: &str) -> String {
     let pinned = || {
         let tree = yaml::parse(text).ok()?;
         let file = follow(&tree, &KEYS)?.text()?;
-        let hash = content(&std::fs::read(file).ok()?);
+        let found = crate::paths::of_tree(&tree).resolve(file, Path::is_file).ok()?;
+        let hash = content(&std::fs::read(found).ok()?);
         let named = quoted(&format!("{file}#{hash:016x}"));
         Some(splice::set(text, &tree, &KEYS, &named).ok()?.applied_to(text))
     };

@@ -70,8 +70,8 @@ impl ReferenceImplementation {
                 )
             }
             Self::Overrides(overrides) => {
-                let source =
-                    ScenarioSource::new("control.yaml", draft.text()).with_overrides(overrides);
+                let source = ScenarioSource::new("control.yaml", draft.text())
+                    .with_typed_overrides(overrides);
                 Some(draft.reparsed(&source.ok()?.text))
             }
         }

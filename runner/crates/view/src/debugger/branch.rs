@@ -66,6 +66,7 @@ pub(super) fn write(session: &DebuggerSession<'_>, typed: &str) -> anyhow::Resul
     let source = &session.edited.source;
     outputs::check(path, &[&source.path])?;
     let mut message = format!("saved to {}", paths::shown(path));
-    outputs::create_reporting(path, &source.text, |backup| message += &format!("; {backup}"))?;
+    let text = sim_scenario::paths::to_store(&source.text, path);
+    outputs::create_reporting(path, &text, |backup| message += &format!("; {backup}"))?;
     Ok(message)
 }

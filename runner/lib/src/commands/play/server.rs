@@ -45,7 +45,7 @@ fn save(stage: &TimelineEditor<'_>, query: &str) -> anyhow::Result<String> {
     let changed = stage.change(&PageQuery::read(query))?;
     let file = unused_path(&changed.stem());
     files::ensure_file_writable(&file)?;
-    outputs::create(&file, &changed.played.source.text)?;
+    outputs::create(&file, &sim_scenario::paths::to_store(&changed.played.source.text, &file))?;
     let known = form_urlencoded::parse(query.as_bytes()).filter(|(key, _)| key != "saved");
     let saved = file.to_string_lossy();
     Ok(Serializer::new(String::new()).extend_pairs(known).append_pair("saved", &saved).finish())

@@ -70,8 +70,8 @@ impl<'a> Comparison<'a> {
 
     /// Describes how the replay differs from the saved run. `read` are the files of the host that it has read.
     pub(super) fn notes(&self, read: &BTreeSet<PathBuf>) -> Vec<String> {
-        let SavedFailure { build, image, .. } = self.saved;
-        let changes = image.changes(read);
+        let SavedFailure { build, image, plan, .. } = self.saved;
+        let changes = image.changes(read, sim_scenario::paths::of_text(&plan.text).main());
         let mut notes = Vec::new();
         if let Some(divergence) = self.divergence() {
             let has_hint = changes.is_none() && self.is_lost() && self.run.scenario.runs_natively();

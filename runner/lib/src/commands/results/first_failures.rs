@@ -86,9 +86,10 @@ impl FirstFailures {
         let folder = results.claim()?;
         let mut store = FailureStore::lock(&folder, results)?;
         write_summary(&folder, report)?;
-        let contents = recorded_failure::unrecorded(report, property, failure);
         let name = failure_name(property, failure);
-        let (file, new) = (store.path(&name), serde_json::to_value(&contents)?);
+        let file = store.path(&name);
+        let contents = recorded_failure::unrecorded(report, property, failure, &file);
+        let new = serde_json::to_value(&contents)?;
         // An earlier sweep may have saved the same run, and its recording too.
         let is_same =
             |old: serde_json::Value| ["violation", "text"].iter().all(|it| old[it] == new[it]);

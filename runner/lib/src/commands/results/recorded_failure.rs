@@ -13,11 +13,12 @@ use sim_scenario::migrate::FAILURE_SCHEMA;
 use sim_text::inputs;
 use sim_view::report::SweepReport;
 
-/// Returns a saved failure without a recording, whose replay takes every decision from the seed.
+/// Returns a saved failure for `path` without a recording, whose replay takes every decision from the seed.
 pub(super) fn unrecorded(
     report: &SweepReport<'_>,
     property: &str,
     failure: &Failure,
+    path: &Path,
 ) -> SavedFailureFile {
     SavedFailureFile {
         schema: FAILURE_SCHEMA,
@@ -27,8 +28,8 @@ pub(super) fn unrecorded(
         violation: StoredViolation::new(failure),
         scenario: report.scenario(),
         replay: report.replay_anywhere(failure.seed),
-        text: lines_to_store(report.text),
-        plan: lines_to_store(&report.prepared.as_scenario(report.text, failure.seed, None)),
+        text: lines_to_store(report.text, path),
+        plan: lines_to_store(&report.prepared.as_scenario(report.text, failure.seed, None), path),
         image: FileHashes::default(),
         recording: Recording::empty(),
     }
@@ -44,7 +45,7 @@ pub(super) fn recorded(
     (property, failure): (&str, &Failure),
     path: &Path,
 ) -> (SavedFailureFile, Option<WrongStandalone>) {
-    let (mut file, seed) = (unrecorded(report, property, failure), failure.seed);
+    let (mut file, seed) = (unrecorded(report, property, failure, path), failure.seed);
     let source = stored_scenario(path, &file.plan);
     let recorded =
         Standalone::compile(catalogue, (report.prepared, seed), &source).and_then(|it| {
@@ -64,5 +65,6 @@ pub(super) fn recorded(
             (recording, read, Some(bug))
         }
     };
-    (SavedFailureFile { recording, image: FileHashes::of(&read), ..file }, bug)
+    let image = FileHashes::of(&read, sim_scenario::paths::of_text(&source.text).main());
+    (SavedFailureFile { recording, image, ..file }, bug)
 }

@@ -54,7 +54,7 @@ impl TestSession<'_> {
             let path = self.location.regressions.join(name);
             let file = ScenarioSource::new(&path, &text);
             let run = self.run_to_explain(file, seed, failure, deadline, lines)?;
-            let saved = outputs::create(&path, &text);
+            let saved = outputs::create(&path, &sim_scenario::paths::to_store(&text, &path));
             if let Some(run) = run {
                 lines.extend(self.explain(&run, deadline)?);
             }

@@ -7,6 +7,7 @@
 use std::ops::Range;
 
 use sim_compose::Service;
+use sim_text::start_folders::StartFolders;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
 use super::plan::{TEMPLATES, TESTER, open_image};
@@ -100,7 +101,8 @@ impl Scenario<'_> {
             (None, Some(first)) => ComposeFiles::Listed(first, listed.collect()),
             (file, _) => ComposeFiles::Single(file.unwrap_or_default().into()),
         };
-        let Some(project) = files.inspect(&variables.collect()).project else {
+        let inspection = files.inspect(&StartFolders::current(), &variables.collect());
+        let Some(project) = inspection.ok().and_then(|it| it.project) else {
             return self.fill(&["nodes"], list(vec![scalar("n0")]));
         };
         let plain_test = config.get("test").filter(|it| it.value != Value::Null);
@@ -153,7 +155,7 @@ impl Scenario<'_> {
 
 fn has_templates(service: &Service, folder: Option<&str>) -> bool {
     service.mounts.iter().any(|it| it.target.starts_with("/opt/antithesis/test"))
-        || open_image(&service.image, folder)
+        || open_image(&service.image, folder, &StartFolders::current())
             .is_ok_and(|image| image.entries().contains_key(TEMPLATES))
 }
 

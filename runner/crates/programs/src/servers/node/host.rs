@@ -479,8 +479,10 @@ impl Host {
 
     /// Call this once after each boot. An installation runs `setup` first, which may copy from `/app` or need an empty folder.
     pub(super) fn copy_test_files(&mut self) -> Result<(), ConfigError> {
-        let Some(folder) = self.plan.test_folder else { return Ok(()) };
-        self.guest.copy_files_on_write(folder).map_err(|end| not_simulated(&self.plan, &end))
+        if !self.plan.copies_project {
+            return Ok(());
+        }
+        self.guest.copy_files_on_write().map_err(|end| not_simulated(&self.plan, &end))
     }
 
     fn start_server(&mut self) -> Result<(), ConfigError> {

@@ -419,9 +419,12 @@ fn exited(plan: &LaunchPlan, report: String) -> ConfigError {
         return plan.failed_startup(&report);
     }
     let argument = plan.server.as_ref().and_then(|it| it.arguments.first());
-    let is_script =
-        |path: &Path| path.is_relative() && path.is_file() && Executable::recognises(path, &[]);
-    let fix = match argument.filter(|it| is_script(Path::new(it))) {
+    let is_script = |path: &&String| {
+        Path::new(path).is_relative()
+            && Executable::recognises(Path::new(path), &[])
+            && plan.folders.folder_with(path, Path::is_file) != Ok(None)
+    };
+    let fix = match argument.filter(is_script) {
         Some(script) => {
             &format!("start the command with {script}, which is not on the simulated disk")
         }

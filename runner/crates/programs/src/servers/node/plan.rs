@@ -9,10 +9,12 @@ mod project;
 mod service;
 mod stop_signal;
 mod test_commands;
+mod test_folder;
 mod volumes;
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use minijinja::value::merge_maps;
@@ -22,16 +24,17 @@ use sim_core::files::FileOperation;
 use sim_core::report::{Evidence, ReasonKind};
 use sim_core::subject::Subject as _;
 use sim_core::{Duration, NodeId};
-use sim_linux::{Command, GuestOptions, HostFileSystemView, TestFolder};
+use sim_linux::{Command, GuestOptions, HostFileSystemView};
 use sim_probe::test_kind::TestKind;
 use sim_text::intern::intern;
+use sim_text::start_folders::StartFolders;
 
 use self::actions::Action;
 pub(super) use self::actions::Work;
 use self::cluster::{ClusterFacts, ClusterLayout};
 pub(super) use self::container::open_image;
 use self::patterns::SlashedPattern;
-pub(super) use self::programs::installation_advice;
+pub(super) use self::programs::{directories_of, installation_advice};
 pub(crate) use self::project::review_project;
 pub(in crate::servers) use self::service::stop_grace_period;
 pub(super) use self::service::{HealthCheck, ServicePlan};
@@ -54,7 +57,7 @@ pub(super) const ACTION_LOG: &str = "/dev/sim/actions";
 /// The input of a crash test's check.
 pub(super) const PRINTED_FILE: &str = "/dev/sim/printed";
 
-/// Links a test's files into its working directory. Containers use this instead of a [`TestFolder`].
+/// Links a test's files into its working directory. In a container, they cannot be copied on write.
 const LINK_FILES: &str = r#"for file in /app/*; do [ ! -e "$file" ] || [ -e "/data/${file#/app/}" ] || ln -s "$file" /data; done"#;
 
 /// How long a test command may take by default. Only a late final command is a violation, so its limit is generous.
@@ -102,8 +105,9 @@ pub(super) struct LaunchPlan {
     /// How far `config.start_date` is from the default.
     pub(super) date_offset: Duration,
     pub(super) tests: Vec<Arc<TestCommand>>,
-    /// Is set if the node's files are copied on write.
-    pub(super) test_folder: Option<TestFolder>,
+    /// Whether the working directory has a copy, made on write, of the folder of the node's tests.
+    pub(super) copies_project: bool,
+    pub(super) folders: StartFolders,
     pub(super) test_interval: Option<Duration>,
     pub(super) test_timeout: Duration,
     pub(super) final_test_timeout: Duration,
@@ -127,7 +131,7 @@ pub(super) struct LaunchPlan {
 impl LaunchPlan {
     /// Builds the plan for one node, apart from the facts about its cluster.
     fn new(node: NodeId, layout: &ClusterLayout<'_>) -> Result<Self, ConfigError> {
-        let planner = LaunchPlanBuilder::new(node, layout)?;
+        let mut planner = LaunchPlanBuilder::new(node, layout)?;
         let config = planner.config;
         planner.check_test_settings()?;
         let mut done =
@@ -144,6 +148,7 @@ impl LaunchPlan {
         let mut machine = planner.machine(fixed);
         let container = planner.container(&machine)?;
         let inside = container.as_ref();
+        planner.test_folder = planner.test_folder(inside.is_some())?;
         let server = match (inside, config.command.as_deref()) {
             (Some(container), command) => Some(planner.main_program(container, command)?),
             (None, command) => {
@@ -177,9 +182,9 @@ impl LaunchPlan {
             text.as_ref().map(|it| planner.render(key, it)).transpose()
         };
         let mut setup = render("setup", &config.setup)?;
-        let plain_test = tests.iter().find(|it| it.kind == TestKind::Plain);
-        let test_folder = plain_test.filter(|_| inside.is_none()).map(|it| planner.test_folder(it));
-        if plain_test.is_some() && test_folder.is_none() && !config.image.is_empty() {
+        let copies_project = planner.test_folder.is_some() && inside.is_none();
+        let has_plain_test = tests.iter().any(|it| it.kind == TestKind::Plain);
+        if has_plain_test && inside.is_some() && !config.image.is_empty() {
             setup = Some(format!("{}\n{LINK_FILES}", setup.unwrap_or_default()));
         }
         let (setup, prepare) = (setup.map(script), render("prepare", &config.prepare)?.map(script));
@@ -191,16 +196,11 @@ impl LaunchPlan {
         let upgrades = actions.values().filter_map(|action| action.upgrade.as_ref());
         let commands = client.iter().chain(tools).chain(&server).chain(upgrades).chain(&host_shell);
         let of_host: Vec<_> = commands.filter(|it| !it.executable.is_in_container()).collect();
-        let mut image = if of_host.is_empty() {
-            HostFileSystemView::default()
-        } else {
-            planner.image(&of_host)?
+        let mut image = match &planner.test_folder {
+            _ if of_host.is_empty() => HostFileSystemView::default(),
+            Some(folder) => planner.project_image(folder, &of_host)?,
+            None => planner.image(&of_host)?,
         };
-        let lacks_files = test_folder.is_some() && !image.has_program();
-        let test_folder = test_folder.filter(|_| !lacks_files);
-        if test_folder.is_some() {
-            image.keep_metadata();
-        }
         let service = planner.service(inside)?;
         let mut stop_signal = StopSignal::Term.number();
         let (mut warnings, mut image_name) = (Vec::new(), None);
@@ -221,7 +221,6 @@ impl LaunchPlan {
                 .assumed_driver
                 .then(|| format!("{host} gets no random faults, because it only drives the test")),
         );
-        warnings.extend(planner.warning_about_empty_folder().filter(|_| lacks_files));
         let mut used_variables = planner.templates.used_variables();
         used_variables.extend(layout.project.iter().flat_map(|it| &it.used_variables).cloned());
         Ok(Self {
@@ -246,7 +245,8 @@ impl LaunchPlan {
             package: config.package.clone(),
             date_offset: config.start_date.0,
             tests: tests.into_iter().map(Arc::new).collect(),
-            test_folder,
+            copies_project,
+            folders: config.folders.clone(),
             test_interval: config.test_interval,
             test_timeout: config.test_timeout.unwrap_or(TEST_TIMEOUT),
             final_test_timeout: config.test_timeout.unwrap_or(FINAL_TEST_TIMEOUT),
@@ -328,12 +328,22 @@ impl LaunchPlan {
     }
 }
 
+impl ConfigError {
+    /// Creates an error from a message of the form `problem; fix`.
+    fn from_message(node: NodeId, key: &'static str, text: &str) -> Self {
+        let (what, fix) = text.rsplit_once("; ").unwrap_or((text, "check the path"));
+        Self::new(node, key, what, fix)
+    }
+}
+
 /// Builds a [`LaunchPlan`] from one node's config.
 struct LaunchPlanBuilder<'a> {
     node: NodeId,
     config: &'a Config,
     layout: &'a ClusterLayout<'a>,
     templates: Templates<'a>,
+    /// The folder that `/app` shows, if the node has tests.
+    test_folder: Option<PathBuf>,
 }
 
 impl<'a> LaunchPlanBuilder<'a> {
@@ -344,7 +354,7 @@ impl<'a> LaunchPlanBuilder<'a> {
         let nodes: Vec<Value> = (0..).zip(hosts).map(describe).collect();
         let own = nodes[node.index()].clone();
         let templates = Templates::new(merge_maps([context! { nodes }, own]), &config.vars);
-        let planner = Self { node, config, layout, templates };
+        let planner = Self { node, config, layout, templates, test_folder: None };
 
         if let Some(taken) = VARIABLES.iter().find(|name| config.vars.contains_key(**name)) {
             return Err(planner.error(
@@ -417,10 +427,8 @@ impl<'a> LaunchPlanBuilder<'a> {
         ConfigError::new(self.node, key, what, fix)
     }
 
-    /// Creates an error from a message of the form `problem; fix`.
     fn error_from_message(&self, key: &'static str, text: &str) -> ConfigError {
-        let (what, fix) = text.rsplit_once("; ").unwrap_or((text, "check the path"));
-        self.error(key, what, fix)
+        ConfigError::from_message(self.node, key, text)
     }
 
     fn render(&self, key: &'static str, template: &str) -> Result<String, ConfigError> {

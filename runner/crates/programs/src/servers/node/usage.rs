@@ -6,6 +6,7 @@ use sim_core::{NodeId, hash};
 use sim_probe::test_kind::TestKind;
 
 use super::LaunchPlan;
+use super::plan::directories_of;
 use crate::servers::Config;
 
 pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, plan: &LaunchPlan) {
@@ -68,7 +69,8 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
         review.remark(node, ConfigDiagnosticKind::Suspicious { key, fix }, &what);
     };
     let exists = |pattern: &str| {
-        glob::glob(pattern).is_ok_and(|found| found.flatten().any(|path| path.is_dir()))
+        directories_of(&config.folders, pattern)
+            .is_ok_and(|found| found.iter().any(|it| it.is_dir()))
     };
     if let Some(server) = server
         && let Some(missing) = config.path.iter().find(|pattern| !exists(pattern))

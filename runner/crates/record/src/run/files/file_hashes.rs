@@ -5,22 +5,28 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use sim_text::inputs;
+use sim_text::start_folders::join;
 use sim_text::words::many;
+use sim_text::{inputs, paths};
 
 /// The maximum number of files to list in a message.
 const MAX_LISTED: usize = 5;
 
-/// The hash of each host file that a run read, keyed by the file's path.
+/// The hash of each host file that a run read, keyed by the file's path. A relative one starts in the scenario's folder.
 #[derive(Default, Debug, Serialize, Deserialize)]
 pub struct FileHashes(BTreeMap<String, String>);
 
 impl FileHashes {
-    /// Hashes the files that a run has just read.
-    pub fn of(files: &BTreeSet<PathBuf>) -> Self {
+    /// Hashes the files that a run of a scenario in `folder` has just read.
+    pub fn of(files: &BTreeSet<PathBuf>, folder: &Path) -> Self {
         let entry = |file: &PathBuf| {
             let hash = inputs::hash(file).unwrap_or_else(|_| "unreadable".into());
-            (file.to_string_lossy().into_owned(), hash)
+            let name =
+                match file.is_absolute() || folder == Path::new(".") || inputs::is_declared(file) {
+                    true => file.clone(),
+                    false => paths::relative(&paths::absolute(folder), &paths::absolute(file)),
+                };
+            (name.to_string_lossy().into_owned(), hash)
         };
         Self(files.iter().map(entry).collect())
     }
@@ -32,8 +38,12 @@ impl FileHashes {
 
     /// Returns a description of the files that have changed since the run was saved, or `None` if there are no changes.
     /// `read` is the set of files that were read during the replay.
-    pub fn changes(&self, read: &BTreeSet<PathBuf>) -> Option<String> {
-        let change = |(path, saved): (&String, &String)| match inputs::hash(Path::new(path)) {
+    pub fn changes(&self, read: &BTreeSet<PathBuf>, folder: &Path) -> Option<String> {
+        let file = |path: &String| match inputs::is_declared(Path::new(path)) {
+            true => PathBuf::from(path),
+            false => join(folder, path),
+        };
+        let change = |(path, saved): (&String, &String)| match inputs::hash(&file(path)) {
             Ok(hash) => (hash != *saved).then(|| format!("{path} has changed")),
             Err(_) => Some(format!("{path} is missing")),
         };
@@ -41,9 +51,9 @@ impl FileHashes {
         // Also report files that the replay read but the original run did not. Skip this if any file has changed,
         // because the extra reads would then just be a consequence of that change.
         if changes.is_empty() && !self.is_empty() {
-            let paths = read.iter().map(|file| file.to_string_lossy());
-            let new = paths.filter(|path| !self.0.contains_key(path.as_ref()));
-            changes.extend(new.map(|path| format!("{path} was not read then")));
+            let known = BTreeSet::from_iter(self.0.keys().map(|it| paths::absolute(&file(it))));
+            let new = read.iter().filter(|it| !known.contains(&paths::absolute(it)));
+            changes.extend(new.map(|it| format!("{} was not read then", it.display())));
         }
         if changes.len() > MAX_LISTED {
             let more = changes.split_off(MAX_LISTED).len() as u64;
@@ -68,23 +78,23 @@ mod tests {
         [&a, &b, &c].iter().for_each(|file| fs::write(file, "old").unwrap());
         let ((), read) =
             inputs::collect(|| [&a, &b, &a].iter().for_each(|path| inputs::note(path)));
-        let image = FileHashes::of(&read);
-        assert_eq!(image.changes(&read), None);
+        let image = FileHashes::of(&read, folder.path());
+        assert_eq!(image.changes(&read, folder.path()), None);
         let more = [a.clone(), c.clone()].into();
         assert!(
             image
-                .changes(&more)
+                .changes(&more, folder.path())
                 .unwrap()
                 .ends_with(&format!(": {} was not read then.", c.display()))
         );
         assert_eq!(
-            FileHashes::default().changes(&more),
+            FileHashes::default().changes(&more, folder.path()),
             None,
             "an older saved failure has no image"
         );
         fs::write(&a, "new").unwrap();
         fs::remove_file(&b).unwrap();
         let expected = format!(": {} has changed, {} is missing.", a.display(), b.display());
-        assert!(image.changes(&more).unwrap().ends_with(&expected));
+        assert!(image.changes(&more, folder.path()).unwrap().ends_with(&expected));
     }
 }

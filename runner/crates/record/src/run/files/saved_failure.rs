@@ -97,14 +97,15 @@ fn parse(catalogue: &Catalogue, path: &Path, text: &str) -> anyhow::Result<Saved
     })
 }
 
-/// Returns a scenario as a saved failure stores it, with its program pinned.
-pub fn lines_to_store(text: &str) -> Vec<String> {
-    sim_scenario::pinned(text).lines().map(String::from).collect()
+/// Returns a scenario as the saved failure at `path` stores it, with its program pinned.
+pub fn lines_to_store(text: &str, path: &Path) -> Vec<String> {
+    let text = sim_scenario::paths::to_store(&sim_scenario::pinned(text), path);
+    text.lines().map(String::from).collect()
 }
 
 /// Returns the scenario whose `lines` the saved failure at `path` stores.
 pub fn stored_scenario(path: &Path, lines: &[String]) -> ScenarioSource {
-    ScenarioSource::new(path, format!("{}\n", lines.join("\n")))
+    ScenarioSource::new(path, format!("{}\n", lines.join("\n"))).restored()
 }
 
 #[cfg(test)]

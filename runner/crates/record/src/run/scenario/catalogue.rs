@@ -88,7 +88,7 @@ impl Catalogue {
     /// name.
     #[doc(hidden)]
     pub fn read(&self, path: impl AsRef<Path>) -> Result<ScenarioSource, ScenarioErrors> {
-        self.migrated(ScenarioSource::find(path, self.scenarios())?)
+        Ok(self.migrated(ScenarioSource::find(path, self.scenarios())?)?.located())
     }
 
     /// Brings a scenario that a user has stored into the current form.
@@ -140,10 +140,10 @@ impl Catalogue {
             return Ok(source);
         }
         let Some(entry) = self.protocol_of(&source) else {
-            return source.with_overrides(overrides);
+            return source.with_typed_overrides(overrides);
         };
         let before = source.text.clone();
-        let source = source.with_overrides(overrides)?;
+        let source = source.with_typed_overrides(overrides)?;
         // One of the overrides may have chosen another protocol.
         let facts = &self.protocol_of(&source).unwrap_or(entry).facts;
         overrides

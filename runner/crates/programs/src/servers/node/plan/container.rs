@@ -1,13 +1,14 @@
 //! Combines an image, a service of a compose file and a node's config into a container.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use sim_compose::Service;
 use sim_images::{Image, ImageError};
 use sim_linux::{Command, ContainerRoot, ContainerUser, Executable, GuestOptions};
 use sim_os::{MountMode, Owner};
+use sim_text::start_folders::StartFolders;
 
 use super::{ConfigError, LaunchPlanBuilder};
 use crate::cache;
@@ -21,9 +22,31 @@ const USUAL_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbi
 /// The working directory of the programs from the host.
 const DATA: &str = "/data";
 
-pub(crate) fn open_image(reference: &str, folder: Option<&str>) -> Result<Arc<Image>, ImageError> {
+/// Returns the folder in which image names are looked up. `written` is the value of `config.images`.
+pub(super) fn images_folder(
+    written: Option<&str>,
+    folders: &StartFolders,
+) -> Result<PathBuf, String> {
+    folders.resolve(written.unwrap_or(USUAL_FOLDER), Path::is_dir)
+}
+
+pub(crate) fn open_image(
+    reference: &str,
+    folder: Option<&str>,
+    folders: &StartFolders,
+) -> Result<Arc<Image>, ImageError> {
     let cache = cache::private_directory().map(|it| it.join("images"));
-    Image::open(reference, Path::new(folder.unwrap_or(USUAL_FOLDER)), cache.as_deref())
+    let ambiguous = |text: String| {
+        let (what, fix) = text.rsplit_once("; ").unwrap_or((&text, ""));
+        ImageError::new(what, fix)
+    };
+    if !sim_images::is_path(reference) {
+        let folder = images_folder(folder, folders).map_err(ambiguous)?;
+        return Image::open(reference, &folder, cache.as_deref());
+    }
+    let found = folders.resolve(reference, Path::exists).map_err(ambiguous)?.display().to_string();
+    let path = if sim_images::is_path(&found) { found } else { format!("./{found}") };
+    Image::open(&path, Path::new(USUAL_FOLDER), cache.as_deref())
 }
 
 /// The key of the config that names an image, that name, and the image.
@@ -80,7 +103,7 @@ impl LaunchPlanBuilder<'_> {
             (None, Some(service)) => ("compose", service.image.clone()),
             (None, None) => return Ok(None),
         };
-        let image = open_image(&name, self.config.images.as_deref())
+        let image = open_image(&name, self.config.images.as_deref(), &self.config.folders)
             .map_err(|it| self.error(key, it.what, it.fix))?;
         Ok(Some((key, name, image)))
     }

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt as _;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 use sim_linux::{
     Command, Executable, HostFileSystemView, SDK_DIRECTORY, SDK_VARIABLES, STOP_FAULTS,
 };
+use sim_text::start_folders::{StartFolders, join};
 
 use super::{ConfigError, CrashTest, LaunchPlanBuilder, PRINTED_FILE, SDK_OUTPUT};
 
@@ -18,8 +19,30 @@ pub(crate) fn installation_advice(package: Option<&str>) -> String {
     )
 }
 
+/// Returns the entries that a pattern of `config.path` matches. The error has the form `problem; suggested fix`.
+pub(crate) fn directories_of(
+    folders: &StartFolders,
+    pattern: &str,
+) -> Result<Vec<PathBuf>, String> {
+    glob::Pattern::new(pattern).map_err(|error| {
+        format!(
+            "`{pattern}` is not a valid pattern: {}; write a path, with `*` for any name",
+            error.msg
+        )
+    })?;
+    let matches = |folder: &Path| {
+        let folder = glob::Pattern::escape(&folder.to_string_lossy());
+        glob::glob(&join(Path::new(&folder), pattern).to_string_lossy())
+            .into_iter()
+            .flatten()
+            .flatten()
+    };
+    let start = folders.start_of(pattern, |folder| matches(folder).next())?;
+    Ok(start.into_iter().flat_map(matches).collect())
+}
+
 impl LaunchPlanBuilder<'_> {
-    /// Resolves a server's command line. An installed program takes precedence over a file in the current folder.
+    /// Resolves a server's command line. An installed program takes precedence over one of the user's files.
     pub(super) fn server(
         &self,
         key: &'static str,
@@ -30,14 +53,16 @@ impl LaunchPlanBuilder<'_> {
         // A server's script may be generated, so only that of a program which is the test is known to be missing.
         let may_create_files = self.config.setup.is_some() || self.config.prepare.is_some();
         if !may_create_files
-            && !is_own(&name)
             && (self.config.done.is_some() || self.config.progress.is_some())
+            && self.start_of_own(key, &name)?.is_none()
         {
             self.refuse_script_as_argument(key, &name, &arguments)?;
         }
         let executable = match self.installed(key, &name, path) {
-            Err(_) if Path::new(&name).is_file() => self.own(key, &name),
-            Ok(_) if name.contains('/') && needs_interpreter(&name) => self.own(key, &name),
+            Err(_) if self.resolve(key, &name)?.is_file() => self.own(key, &name),
+            Ok(_) if name.contains('/') && needs_interpreter(&self.resolve(key, &name)?) => {
+                self.own(key, &name)
+            }
             installed => installed,
         };
         self.command(executable?, arguments, true)
@@ -95,46 +120,42 @@ impl LaunchPlanBuilder<'_> {
         Ok((name, arguments))
     }
 
-    /// Resolves the command line of a test. A file in the current folder takes precedence over an installed program.
-    pub(super) fn tool(&self, key: &'static str, template: &str) -> Result<Command, ConfigError> {
+    /// Resolves the command line of a crash test. One of the user's files takes precedence over an installed program.
+    fn tool(&self, key: &'static str, template: &str) -> Result<Command, ConfigError> {
         let (name, arguments) = self.words_without_shell(key, template)?;
-        if is_own(&name) {
+        if self.start_of_own(key, &name)?.is_some() {
             return self.command(self.own(key, &name)?, arguments, false);
         }
         self.refuse_script_as_argument(key, &name, &arguments)?;
         self.command(self.installed(key, &name, &self.config.path)?, arguments, false)
     }
 
-    /// Like [`tool`](Self::tool), but the program finds its scripts and fixtures where it would on the host.
-    pub(super) fn plain_test(
-        &self,
-        key: &'static str,
-        template: &str,
-    ) -> Result<Command, ConfigError> {
-        let (name, arguments) = self.words_without_shell(key, template)?;
-        if is_own(&name) {
-            let mut executable = self.own(key, &name)?;
-            executable.start_paths_in_current_folder(&self.config.image);
-            return self.command(executable, arguments, false);
-        }
-        let mut executable = self.installed(key, &name, &self.config.path)?;
-        for file in arguments.iter().filter(|it| is_own(it) && !self.config.files.contains_key(*it))
-        {
-            executable.include_script(Path::new(file));
-        }
-        self.command(executable, arguments, false)
+    /// Returns a path of the config as seen from the working directory.
+    fn resolve(&self, key: &'static str, path: &str) -> Result<PathBuf, ConfigError> {
+        let file = self.config.folders.resolve(path, Path::is_file);
+        file.map_err(|why| self.error_from_message(key, &why))
     }
 
-    /// Refuses `python3 test.py`, because an installed interpreter does not see the current folder.
+    /// Returns the folder in which `name` starts, if it is the relative path of a file.
+    pub(super) fn start_of_own(
+        &self,
+        key: &'static str,
+        name: &str,
+    ) -> Result<Option<&Path>, ConfigError> {
+        let start = self.config.folders.folder_with(name, Path::is_file);
+        let start = start.map_err(|why| self.error_from_message(key, &why))?;
+        Ok(start.filter(|_| Path::new(name).is_relative()))
+    }
+
+    /// Refuses `python3 test.py`, because an installed interpreter does not see the user's files.
     fn refuse_script_as_argument(
         &self,
         key: &'static str,
         name: &str,
         arguments: &[String],
     ) -> Result<(), ConfigError> {
-        if let Some(script) =
-            arguments.first().filter(|it| is_own(it) && !self.config.files.contains_key(*it))
-            && (Executable::recognises(Path::new(script), &[]) || script.ends_with(".sh"))
+        if let Some(script) = arguments.first().filter(|it| self.is_script_of_host(it))
+            && self.start_of_own(key, script)?.is_some()
         {
             let what = format!("`{name}` would look for {script} on the simulated disk");
             return Err(self.error(
@@ -148,14 +169,18 @@ impl LaunchPlanBuilder<'_> {
 
     /// Returns the host files that all these commands need. There must be at least one command.
     pub(super) fn image(&self, commands: &[&Command]) -> Result<HostFileSystemView, ConfigError> {
-        let image_of = |command: &Command, paths| {
-            command.executable.image(paths).map_err(|why| self.error_from_message("image", &why))
+        let is_own = |it: &&&Command| self.image_of(it, &[]).is_ok_and(|image| image.has_program());
+        let mut image = match commands.iter().find(is_own) {
+            Some(own) => self.image_of(own, &self.config.image)?,
+            None => {
+                let (relative, absolute) = self.listed_paths();
+                let mut image = self.image_of(commands[0], &absolute)?;
+                self.include_listed(&mut image, &relative, &[])?;
+                image
+            }
         };
-        let own =
-            commands.iter().find(|it| image_of(it, &[]).is_ok_and(|image| image.has_program()));
-        let mut image = image_of(own.unwrap_or(&commands[0]), &self.config.image)?;
         for command in commands {
-            let other = image_of(command, &[])?;
+            let other = self.image_of(command, &[])?;
             if !image.add_program(&other) {
                 let key = if self.config.check.is_some() { "check" } else { "command" };
                 return Err(self.error(
@@ -167,6 +192,46 @@ impl LaunchPlanBuilder<'_> {
             image.extend(other);
         }
         Ok(image)
+    }
+
+    pub(super) fn image_of(
+        &self,
+        command: &Command,
+        paths: &[String],
+    ) -> Result<HostFileSystemView, ConfigError> {
+        command.executable.image(paths).map_err(|why| self.error_from_message("image", &why))
+    }
+
+    /// Returns the relative and the absolute paths of `config.image`.
+    pub(super) fn listed_paths(&self) -> (Vec<String>, Vec<String>) {
+        self.config.image.iter().cloned().partition(|it| Path::new(it).is_relative())
+    }
+
+    /// Adds relative paths to `/app`. One that is not in the scenario's usual folders may start in one of `others`.
+    pub(super) fn include_listed(
+        &self,
+        image: &mut HostFileSystemView,
+        paths: &[String],
+        others: &[PathBuf],
+    ) -> Result<(), ConfigError> {
+        let folders = &self.config.folders;
+        for path in paths {
+            let wrong = |why, fix| {
+                self.error("image", format!("`{path}`, which `config.image` lists, {why}"), fix)
+            };
+            if Path::new(path).components().any(|it| it == Component::ParentDir) {
+                return Err(wrong("contains `..`", "write an absolute path".into()));
+            }
+            let start = folders.folder_with(path, Path::exists);
+            let start = start.map_err(|why| self.error_from_message("image", &why))?;
+            let other = || others.iter().map(PathBuf::as_path).find(|it| it.join(path).exists());
+            let start = start.or_else(other);
+            image.include(
+                start.ok_or_else(|| wrong("cannot be read", folders.advice(path)))?,
+                Path::new(path),
+            );
+        }
+        Ok(())
     }
 
     /// Splits a command line that may be empty.
@@ -198,19 +263,23 @@ impl LaunchPlanBuilder<'_> {
         Ok((name, words.collect()))
     }
 
-    fn installed(
+    pub(super) fn installed(
         &self,
         key: &'static str,
         name: &str,
         path: &[String],
     ) -> Result<Executable, ConfigError> {
-        Executable::installed(name, &self.directories(path)?).ok_or_else(|| {
+        // Only a path with a slash is not looked up in `PATH`.
+        let file = if name.contains('/') { self.resolve(key, name)? } else { name.into() };
+        Executable::installed(&file.to_string_lossy(), &self.directories(path)?).ok_or_else(|| {
             let fix = if name.contains('=') {
                 "no shell runs the command, so set variables under `config.env`".into()
             } else if name.starts_with("/data/") {
                 format!("if `setup` creates it, use `sh -c 'exec {name}'`")
-            } else if name.contains('/') && Path::new(name).is_relative() {
-                "the path starts in the folder in which you run `sim`".into()
+            } else if Path::new(name).is_relative()
+                && (name.contains('/') || self.is_script_of_host(name))
+            {
+                self.config.folders.advice(name)
             } else {
                 installation_advice(self.config.package.as_deref())
             };
@@ -219,28 +288,27 @@ impl LaunchPlanBuilder<'_> {
     }
 
     /// Loads one of the user's own programs, which the node sees in `/app`.
-    fn own(&self, key: &'static str, path: &str) -> Result<Executable, ConfigError> {
-        let contents = std::fs::read(path).map_err(|error| {
-            let fix = "the path starts in the folder in which you run `sim`";
-            self.error(key, format!("cannot read {path}: {error}"), fix)
+    pub(super) fn own(&self, key: &'static str, path: &str) -> Result<Executable, ConfigError> {
+        let file = self.resolve(key, path)?;
+        let contents = std::fs::read(&file).map_err(|error| {
+            self.error(
+                key,
+                format!("cannot read {path}: {error}"),
+                self.config.folders.advice(path),
+            )
         })?;
-        Executable::new(Path::new(path), &contents)
-            .map_err(|why| self.error_from_message(key, &format!("cannot run {path}: {why}")))
+        let cannot_run = |why| self.error_from_message(key, &format!("cannot run {path}: {why}"));
+        let mut executable = Executable::new(&file, &contents).map_err(cannot_run)?;
+        if let Some(project) = &self.test_folder {
+            executable.join_project(project).map_err(cannot_run)?;
+        }
+        Ok(executable)
     }
 
     pub(super) fn directories(&self, path: &[String]) -> Result<Vec<PathBuf>, ConfigError> {
-        let mut directories = Vec::new();
-        for pattern in path {
-            let found = glob::glob(pattern).map_err(|error| {
-                self.error(
-                    "path",
-                    format!("`{pattern}` is not a valid pattern: {}", error.msg),
-                    "write a path, with `*` for any name",
-                )
-            })?;
-            directories.extend(found.flatten());
-        }
-        Ok(directories)
+        let found = path.iter().map(|pattern| directories_of(&self.config.folders, pattern));
+        let found: Result<Vec<_>, _> = found.collect();
+        Ok(found.map_err(|why| self.error_from_message("path", &why))?.concat())
     }
 
     pub(super) fn command(
@@ -289,14 +357,9 @@ impl LaunchPlanBuilder<'_> {
     }
 }
 
-/// Whether `name` is a file in or below the current folder.
-fn is_own(name: &str) -> bool {
-    Path::new(name).is_relative() && Path::new(name).is_file()
-}
-
 /// Whether a file is source code of a known language that the kernel could not execute by itself.
-fn needs_interpreter(name: &str) -> bool {
+fn needs_interpreter(name: &Path) -> bool {
     let is_executable = std::fs::metadata(name).is_ok_and(|it| it.mode() & 0o111 != 0);
-    Executable::recognises(Path::new(name), &[])
+    Executable::recognises(name, &[])
         && !(is_executable && std::fs::read(name).is_ok_and(|it| it.starts_with(b"#!")))
 }

@@ -5,32 +5,40 @@ use std::path::{Path, PathBuf};
 
 use sim_compose::{Inspection, Project};
 use sim_core::NodeId;
+use sim_text::start_folders::StartFolders;
 
 use super::ConfigError;
-use super::container::{USUAL_FOLDER, open_image};
+use super::container::{USUAL_FOLDER, images_folder, open_image};
 use crate::servers::Config;
 use crate::servers::config::ComposeFiles;
 
 impl ComposeFiles {
-    /// Returns the main file, and those that override it.
-    fn paths(&self, variables: &BTreeMap<String, String>) -> (&Path, Vec<PathBuf>) {
-        match self {
+    /// Returns the main file, and those that override it. The error has the form `problem; suggested fix`.
+    fn paths(
+        &self,
+        folders: &StartFolders,
+        variables: &BTreeMap<String, String>,
+    ) -> Result<(PathBuf, Vec<PathBuf>), String> {
+        let resolve = |file: &String| folders.resolve(file, Path::is_file);
+        Ok(match self {
             Self::Single(file) => {
-                let file = Path::new(file);
-                (file, Project::implied_overrides(file, variables))
+                let file = resolve(file)?;
+                let overrides = Project::implied_overrides(&file, variables);
+                (file, overrides)
             }
             Self::Listed(file, others) => {
-                (Path::new(file), others.iter().map(PathBuf::from).collect())
+                (resolve(file)?, others.iter().map(resolve).collect::<Result<_, _>>()?)
             }
-        }
+        })
     }
 
     pub(in crate::servers::node) fn inspect(
         &self,
+        folders: &StartFolders,
         variables: &BTreeMap<String, String>,
-    ) -> Inspection {
-        let (file, overrides) = self.paths(variables);
-        Project::inspect(file, &overrides, variables)
+    ) -> Result<Inspection, String> {
+        let (file, overrides) = self.paths(folders, variables)?;
+        Ok(Project::inspect(&file, &overrides, variables))
     }
 }
 
@@ -39,7 +47,9 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<Project>, ConfigError> {
     let config = &configs[0];
     let Some(files) = &config.compose else { return Ok(None) };
     let error = |what, fix| ConfigError::new(NodeId(0), "compose", what, fix);
-    let Inspection { project, refusals, .. } = files.inspect(&config.vars);
+    let ambiguous = |text: String| ConfigError::from_message(NodeId(0), "compose", &text);
+    let (file, overrides) = files.paths(&config.folders, &config.vars).map_err(ambiguous)?;
+    let Inspection { project, refusals, .. } = Project::inspect(&file, &overrides, &config.vars);
     if let Some((first, others)) = refusals.split_first() {
         let others = others.iter().map(|it| format!("\nalso: {}; {}", it.what, it.fix));
         return Err(error(first.what.clone(), first.fix.clone() + &String::from_iter(others)));
@@ -48,7 +58,7 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<Project>, ConfigError> {
     let image_of = |config: &Config| {
         let name = config.service.as_ref().filter(|_| config.root.is_none())?;
         let image = &project.services.iter().find(|it| it.name == *name)?.image;
-        Some((image.as_str(), open_image(image, config.images.as_deref()).err()?))
+        Some((image.as_str(), open_image(image, config.images.as_deref(), &config.folders).err()?))
     };
     let missing =
         BTreeMap::from_iter(configs.iter().filter_map(image_of).filter(|it| it.1.is_missing));
@@ -58,9 +68,8 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<Project>, ConfigError> {
         true => first.what.clone(),
         false => format!("{}; also missing: {}", first.what, others.join(", ")),
     };
-    let (file, overrides) = files.paths(&config.vars);
-    let paths = [vec![file.to_owned()], overrides].concat();
-    let folder = Path::new(config.images.as_deref().unwrap_or(USUAL_FOLDER));
+    let paths = [vec![file], overrides].concat();
+    let folder = &images_folder(config.images.as_deref(), &config.folders).map_err(ambiguous)?;
     let command =
         save_command(&project, (&paths, &config.vars), &missing.into_keys().collect(), folder);
     Err(error(what, format!("run `{command}`")))
@@ -72,25 +81,18 @@ pub(crate) fn review_project(
     files: &[PathBuf],
     shown_files: &[PathBuf],
 ) -> (Vec<String>, Option<String>) {
-    let text = |file: &PathBuf| file.display().to_string();
-    let (compose, mut shown_files) = match files {
-        [] => return (Vec::new(), None),
-        [file] => (ComposeFiles::Single(text(file)), shown_files.to_vec()),
-        [file, others @ ..] => (
-            ComposeFiles::Listed(text(file), others.iter().map(text).collect()),
-            shown_files.to_vec(),
-        ),
-    };
-    let variables = BTreeMap::new();
-    if let ComposeFiles::Single(_) = compose {
-        let (file, added) = compose.paths(&variables);
+    let Some((file, others)) = files.split_first() else { return (Vec::new(), None) };
+    let (variables, mut shown_files) = (BTreeMap::new(), shown_files.to_vec());
+    let mut overrides = others.to_vec();
+    if others.is_empty() {
+        overrides = Project::implied_overrides(file, &variables);
         let folder = file.parent().unwrap_or(file);
-        for file in &added {
+        for file in &overrides {
             shown_files
                 .push(shown_files[0].with_file_name(file.strip_prefix(folder).unwrap_or(file)));
         }
     }
-    let Inspection { project, refusals, .. } = compose.inspect(&variables);
+    let Inspection { project, refusals, .. } = Project::inspect(file, &overrides, &variables);
     let command = project.map(|project| {
         let images =
             project.services.iter().map(|it| it.image.as_str()).filter(|it| !it.is_empty());

@@ -1,10 +1,8 @@
 //! Finds a node's test commands, in its config and in the test templates of its container.
 
-use std::path::Path;
-
 use regex_lite::Regex;
 use sim_core::{Duration, NodeId};
-use sim_linux::{Command, TestFolder};
+use sim_linux::Command;
 use sim_os::LayerKind;
 use sim_probe::test_kind::TestKind;
 
@@ -88,29 +86,51 @@ impl LaunchPlanBuilder<'_> {
         Ok(())
     }
 
+    /// Returns the key, the name and the settings of each test that the config lists for this node.
+    pub(super) fn listed_tests(
+        &self,
+    ) -> Result<Vec<(&'static str, &str, &TestConfig)>, ConfigError> {
+        let mut tests = Vec::new();
+        if let Some(test) = &self.config.test
+            && self.node_of((PLAIN_KEY, PLAIN_KEY), test, |it| it.test.as_ref())? == self.node
+        {
+            tests.push((PLAIN_KEY, PLAIN_KEY, test));
+        }
+        for (name, test) in &self.config.tests {
+            self.listed_kind(name)?;
+            if self.node_of((KEY, name), test, |it| it.tests.get(name))? == self.node {
+                tests.push((KEY, name, test));
+            }
+        }
+        Ok(tests)
+    }
+
+    fn listed_kind(&self, name: &str) -> Result<TestKind, ConfigError> {
+        TestKind::of_listed(name).ok_or_else(|| {
+            let error = self.unknown_kind(KEY, name);
+            let fix = format!("call an ordinary test script `smoke`, or else {}", error.fix);
+            ConfigError { fix, ..error }
+        })
+    }
+
+    /// Adds the name of a test to an error, unless its key identifies it.
+    pub(super) fn in_test(name: &str, error: ConfigError) -> ConfigError {
+        if name == PLAIN_KEY {
+            return error;
+        }
+        ConfigError { what: format!("in `{name}`, {}", error.what), ..error }
+    }
+
     pub(super) fn test_commands(
         &self,
         container: Option<&Container>,
     ) -> Result<Vec<TestCommand>, ConfigError> {
         let mut tests = Vec::new();
-        if let Some(test) = &self.config.test
-            && self.node_of((PLAIN_KEY, PLAIN_KEY), test, |it| it.test.as_ref())? == self.node
-        {
-            let command = self.listed_command(PLAIN_KEY, &test.run, container)?;
-            tests.push(self.test_command(None, PLAIN_KEY, TestKind::Plain, command));
-        }
-        for (name, test) in &self.config.tests {
-            let kind = TestKind::of_listed(name).ok_or_else(|| {
-                let error = self.unknown_kind(KEY, name);
-                let fix = format!("call an ordinary test script `smoke`, or else {}", error.fix);
-                ConfigError { fix, ..error }
-            })?;
-            if self.node_of((KEY, name), test, |it| it.tests.get(name))? == self.node {
-                let command = self.listed_command(KEY, &test.run, container).map_err(|error| {
-                    ConfigError { what: format!("in `{name}`, {}", error.what), ..error }
-                })?;
-                tests.push(self.test_command(None, name, kind, command));
-            }
+        for (key, name, test) in self.listed_tests()? {
+            let kind = if key == PLAIN_KEY { TestKind::Plain } else { self.listed_kind(name)? };
+            let command = self.listed_command(key, &test.run, container);
+            let command = command.map_err(|error| Self::in_test(name, error))?;
+            tests.push(self.test_command(None, name, kind, command));
         }
         if let Some(container) =
             container.filter(|_| self.config.service.is_some() || self.config.has_sdk())
@@ -217,34 +237,11 @@ impl LaunchPlanBuilder<'_> {
                 "write `sh -ec '...'` or a script, or use single quotes",
             ));
         }
-        let is_own = Path::new(&program).is_relative() && Path::new(&program).is_file();
+        let is_own = self.start_of_own(key, &program)?.is_some();
         let inside = container
             .filter(|_| !is_own)
             .and_then(|it| it.command([program].into_iter().chain(arguments)));
-        match inside {
-            Some(command) => Ok(command),
-            None if key == PLAIN_KEY && container.is_none() => self.plain_test(key, line),
-            None => self.tool(key, line),
-        }
-    }
-
-    /// Returns where a plain test finds its writable files.
-    pub(super) fn test_folder(&self, test: &TestCommand) -> TestFolder {
-        let has_listed_files = !self.config.image.is_empty();
-        match has_listed_files || test.command.executable.sees_current_folder() {
-            true => TestFolder::WorkingDirectory,
-            false => TestFolder::App,
-        }
-    }
-
-    /// A runner that finds no tests usually exits with 0.
-    pub(super) fn warning_about_empty_folder(&self) -> Option<String> {
-        let Config { image, files, setup, prepare, command, test, .. } = self.config;
-        let is_empty = image.is_empty() && files.is_empty() && setup.is_none() && prepare.is_none();
-        let test = test
-            .as_ref()
-            .filter(|_| is_empty && command.is_none() && self.layout.configs.len() == 1)?;
-        Some(format!("`{}` runs in an empty folder; list its tests under `config.image`", test.run))
+        inside.map_or_else(|| self.test_of_host(key, line), Ok)
     }
 
     /// A command that is misspelt or not executable would silently check nothing, so both are errors.
