@@ -70,7 +70,7 @@ fn settings_without_an_effect_are_in_the_verdict_under_ptrace() {
         ("command=./program sync", "no template uses the variable `mode`"),
         ("command=./program {{ mode }} > log", "`>` is passed to the server literally"),
         ("command=./program {{ mode }} --dir=$HOME", "`--dir=$HOME` is passed"),
-        ("path=[absent/bin]", "`path` lists absent/bin, but"),
+        ("path=[absent/*/bin]", "`absent/*/bin`, which `config.path` lists"),
         ("roles.follower=never", "the pattern `roles.follower` never"),
         ("points.elected=never", "the pattern `points.elected` matched no"),
     ] {
@@ -82,6 +82,21 @@ fn settings_without_an_effect_are_in_the_verdict_under_ptrace() {
             let output = sandbox.sim(command).assert_code(0).words();
             assert!(output.contains(&format!("warning: {warning}")), "{output}");
         }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn settings_that_cannot_be_used_as_written_are_refused_under_ptrace() {
+    let sandbox = server();
+    for (setting, reason) in [
+        ("path=[absent/bin]", "`absent/bin`, which `config.path` lists"),
+        ("env={ ANTITHESIS_OUTPUT_DIR: /tmp }", "`ANTITHESIS_OUTPUT_DIR` must be"),
+    ] {
+        let set = format!("--set=config.{setting}");
+        let output = sandbox.sim(&["run", "a.yaml", "--set=config.antithesis=true", &set]);
+        let error = output.assert_code(2).err;
+        assert!(error.contains(reason), "{error}");
     }
 }
 

@@ -63,32 +63,30 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
         );
     }
 
+    let exists = |pattern: &str| {
+        directories_of(&config.folders, pattern)
+            .is_ok_and(|found| found.iter().any(|it| it.is_dir()))
+    };
+    for missing in config.path.iter().filter(|pattern| !exists(pattern)) {
+        let what = format!("`{missing}`, which `config.path` lists, is not a directory");
+        let fix = "correct or remove it".to_owned();
+        // A pattern only says where some hosts keep the server. A plain path chooses the version to test.
+        let kind = match server {
+            _ if !missing.contains('*') => ConfigDiagnosticKind::Unusable { key: "path", fix },
+            Some(server) => {
+                let fix = format!("{fix}; the program that runs is {server}");
+                ConfigDiagnosticKind::Suspicious { key: "path", fix }
+            }
+            None => continue,
+        };
+        review.remark(node, kind, &what);
+    }
+
     let cluster = review.cluster();
     let has_sdk = (0..cluster.size()).any(|node| cluster.config(NodeId(node)).listens_to_sdks());
     let mut warn = |key, what: String, fix| {
         review.remark(node, ConfigDiagnosticKind::Suspicious { key, fix }, &what);
     };
-    let exists = |pattern: &str| {
-        directories_of(&config.folders, pattern)
-            .is_ok_and(|found| found.iter().any(|it| it.is_dir()))
-    };
-    if let Some(server) = server
-        && let Some(missing) = config.path.iter().find(|pattern| !exists(pattern))
-    {
-        let what = format!("`path` lists {missing}, but there is no such directory");
-        warn("path", what, format!("correct or remove it; the program that runs is {server}"));
-    }
-    for name in ["ANTITHESIS_OUTPUT_DIR", "ANTITHESIS_SDK_LOCAL_OUTPUT"] {
-        if config.has_sdk() && config.env.contains_key(name) {
-            let what =
-                format!("`{name}` is replaced with the path at which `sim` receives assertions");
-            warn(
-                "env",
-                what,
-                "remove it, and let the program read the path from that variable".into(),
-            );
-        }
-    }
     for (key, patterns) in [
         ("optional_assertions", &config.optional_assertions),
         ("known_failures", &config.known_failures),

@@ -344,8 +344,19 @@ impl LaunchPlanBuilder<'_> {
         // without making a system call, so that thread would never be scheduled.
         written.entry("GOMAXPROCS".into()).or_insert_with(|| "1".into());
         if self.config.listens_to_sdks() {
-            written.insert("ANTITHESIS_SDK_LOCAL_OUTPUT".into(), SDK_OUTPUT.into());
-            written.insert("ANTITHESIS_OUTPUT_DIR".into(), SDK_DIRECTORY.into());
+            for (name, path) in [
+                ("ANTITHESIS_SDK_LOCAL_OUTPUT", SDK_OUTPUT),
+                ("ANTITHESIS_OUTPUT_DIR", SDK_DIRECTORY),
+            ] {
+                if self.config.env.contains_key(name) {
+                    return Err(self.error(
+                        "env",
+                        format!("`{name}` must be the path at which `sim` receives assertions"),
+                        "remove it, and let the program read the path from that variable",
+                    ));
+                }
+                written.insert(name.into(), path.into());
+            }
             written.insert(STOP_FAULTS.0.into(), STOP_FAULTS.1.into());
         } else if self.config.antithesis.is_none() {
             // Without these variables, a program may drop its assertions, and nothing would show that it has any.
