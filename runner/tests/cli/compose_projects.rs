@@ -191,7 +191,7 @@ fn the_clock_starts_on_the_given_date_under_ptrace() {
     let check = script("db", "finally_date", "test $(date +%F) = 2031-05-06");
     expect(sandbox, &[&check, "config.start_date=2031-05-06"], 0, "PASSED");
     expect(sandbox, &[&check], 1, "2026-01-01");
-    for date in ["2025-12-31", "2031-02-30", "2200-01-01", "soon"] {
+    for date in ["2025-12-31", "2031-02-30", "2200-01-01", "2031-W19-2", "soon"] {
         expect(
             sandbox,
             &[&check, &format!("config.start_date={date}")],

@@ -16,28 +16,14 @@ pub(crate) fn suggest<'a>(
     known: impl IntoIterator<Item = &'a str>,
     fallback: &str,
 ) -> String {
-    let limit = (word.len() / 3).clamp(2, 4);
+    let (limit, lowercase) = ((word.len() / 3).clamp(2, 4), word.to_lowercase());
     known
         .into_iter()
         .filter(|name| name.len() <= MAX_NAME_BYTES && name.len().abs_diff(word.len()) <= limit)
-        .map(|name| (edit_distance(word, name), name))
+        .map(|name| (strsim::levenshtein(&lowercase, &name.to_lowercase()), name))
         .filter(|(distance, _)| *distance <= limit && *distance < word.len())
         .min()
         .map_or_else(|| fallback.into(), |(_, name)| format!("did you mean `{name}`?"))
-}
-
-fn edit_distance(from: &str, to: &str) -> usize {
-    let mut row: Vec<usize> = (0..=to.len()).collect();
-    for a in from.bytes() {
-        let mut diagonal = row[0];
-        row[0] += 1;
-        for (index, b) in to.bytes().enumerate() {
-            let replaced = diagonal + usize::from(!a.eq_ignore_ascii_case(&b));
-            diagonal = row[index + 1];
-            row[index + 1] = replaced.min(diagonal + 1).min(row[index] + 1);
-        }
-    }
-    row[to.len()]
 }
 
 /// Comparing two names takes quadratic time.

@@ -6,6 +6,8 @@ use std::io::{self, Read};
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
+use encoding_rs::{Encoding, UTF_16BE, UTF_16LE};
+
 use crate::Diagnostic;
 
 /// A byte offset in a file's decoded text.
@@ -78,8 +80,8 @@ pub(crate) fn read_text(path: &Path, decoding: Decoding) -> io::Result<String> {
         return Err(io::Error::other("it is larger than 1 MiB"));
     }
     let text = match bytes[..] {
-        [0xff, 0xfe, ..] | [_, 0, ..] => decode_utf16(&bytes, u16::from_le_bytes),
-        [0xfe, 0xff, ..] | [0, ..] => decode_utf16(&bytes, u16::from_be_bytes),
+        [0xff, 0xfe, ..] | [_, 0, ..] => decode_utf16(&bytes, UTF_16LE),
+        [0xfe, 0xff, ..] | [0, ..] => decode_utf16(&bytes, UTF_16BE),
         _ if bytes.contains(&0) => None,
         _ if decoding == Decoding::MarkInvalid => Some(mark_invalid(&bytes)),
         _ => String::from_utf8(bytes).ok(),
@@ -113,10 +115,9 @@ fn mark_invalid(bytes: &[u8]) -> String {
     text
 }
 
-fn decode_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<String> {
-    let (pairs, []) = bytes.as_chunks() else { return None };
-    let characters = char::decode_utf16(pairs.iter().copied().map(unit));
-    characters.map(|it| it.ok().filter(|it| *it != INVALID)).collect()
+fn decode_utf16(bytes: &[u8], encoding: &'static Encoding) -> Option<String> {
+    let text = encoding.decode_without_bom_handling_and_without_replacement(bytes)?;
+    (!text.contains(INVALID)).then(|| text.into_owned())
 }
 
 const MAX_FILE_BYTES: usize = 1 << 20;

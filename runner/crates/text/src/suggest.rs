@@ -28,28 +28,12 @@ pub fn closest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
 
 /// Returns the edit distance between two strings, counting insertions, deletions, substitutions and swaps of adjacent
 /// characters.
-pub(crate) fn distance(from: &str, to: &str) -> usize {
-    let (from, to): (Vec<char>, Vec<char>) = (from.chars().collect(), to.chars().collect());
-    if from.len().abs_diff(to.len()) > MAX_LENGTH_DIFFERENCE
-        || from.len().max(to.len()) > MAX_LENGTH
-    {
+fn distance(from: &str, to: &str) -> usize {
+    let [one, other] = [from, to].map(|word| word.chars().count());
+    if one.abs_diff(other) > MAX_LENGTH_DIFFERENCE || one.max(other) > MAX_LENGTH {
         return usize::MAX;
     }
-    let mut before_last: Vec<usize> = Vec::new();
-    let mut last: Vec<usize> = (0..=to.len()).collect();
-    for i in 1..=from.len() {
-        let mut row = vec![i];
-        for j in 1..=to.len() {
-            let replaced = last[j - 1] + usize::from(from[i - 1] != to[j - 1]);
-            let mut minimum = replaced.min(last[j] + 1).min(row[j - 1] + 1);
-            if i > 1 && j > 1 && from[i - 1] == to[j - 2] && from[i - 2] == to[j - 1] {
-                minimum = minimum.min(before_last[j - 2] + 1);
-            }
-            row.push(minimum);
-        }
-        before_last = std::mem::replace(&mut last, row);
-    }
-    last[to.len()]
+    strsim::osa_distance(from, to)
 }
 
 /// Joins names as in "A", "A and B" or "A, B and C". Long lists are truncated.

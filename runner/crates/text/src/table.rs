@@ -2,6 +2,8 @@
 
 use anstyle::Style;
 
+use crate::words::columns;
+
 /// A table cell, with a single text style.
 #[derive(Clone, Default, Debug)]
 pub struct Cell {
@@ -22,7 +24,7 @@ impl Cell {
     }
 
     fn width(&self) -> usize {
-        self.text.chars().count()
+        columns(&self.text)
     }
 }
 
@@ -68,5 +70,11 @@ mod tests {
         let rows =
             [["a", "long", "x"], ["bcd", "", "y"], ["", "z", ""]].map(|row| row.map(Cell::from));
         assert_eq!(aligned(&rows), ["a    long  x", "bcd        y", "     z"]);
+    }
+
+    #[test]
+    fn wide_characters_take_two_columns() {
+        let rows = [["東京", "x"], ["Rom", "y"]].map(|row| row.map(Cell::from));
+        assert_eq!(aligned(&rows), ["東京  x", "Rom   y"]);
     }
 }

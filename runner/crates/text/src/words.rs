@@ -1,9 +1,15 @@
 //! Human-readable formatting of numbers, lists and paragraphs.
 
 use sim_core::chance::Probability;
+use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 /// The width of human-readable output, in columns.
 pub const WIDTH: usize = 80;
+
+/// Returns the number of columns that `text` fills in a terminal. A Chinese character takes two, and an accent none.
+pub fn columns(text: &str) -> usize {
+    text.width()
+}
 
 /// Formats a number with thousands separators: `10,000`.
 pub fn grouped(number: u64) -> String {
@@ -45,7 +51,7 @@ pub fn wrapped(text: &str, width: usize) -> Vec<String> {
         let mut current = indent.clone();
         let mut is_new = true;
         for word in line.split_whitespace() {
-            let room = current.chars().count() + usize::from(!is_new) + word.chars().count();
+            let room = columns(&current) + usize::from(!is_new) + columns(word);
             if !is_new && room > width {
                 lines.push(std::mem::replace(&mut current, indent.clone()));
                 is_new = true;
@@ -66,7 +72,7 @@ pub fn in_rows(names: &[String], width: usize) -> Vec<String> {
     let mut rows: Vec<String> = Vec::new();
     for name in names {
         match rows.last_mut() {
-            Some(row) if row.chars().count() + 2 + name.chars().count() <= width => {
+            Some(row) if columns(row) + 2 + columns(name) <= width => {
                 row.push_str("  ");
                 row.push_str(name);
             }
@@ -78,10 +84,15 @@ pub fn in_rows(names: &[String], width: usize) -> Vec<String> {
 
 /// Truncates `text` to `width` columns, ending it with an ellipsis if anything was removed.
 pub fn clipped(text: &str, width: usize) -> String {
-    if text.chars().count() <= width {
+    if columns(text) <= width {
         return text.into();
     }
-    let kept: String = text.chars().take(width.saturating_sub(1)).collect();
+    let mut used = 0;
+    let fits = |character: &char| {
+        used += character.width().unwrap_or(1);
+        used < width
+    };
+    let kept: String = text.chars().take_while(fits).collect();
     format!("{}…", kept.trim_end())
 }
 
@@ -138,6 +149,17 @@ mod tests {
     fn names_are_packed_into_rows() {
         let names = ["ab", "cd", "ef", "unbreakable"].map(String::from);
         assert_eq!(in_rows(&names, 6), ["ab  cd", "ef", "unbreakable"]);
+    }
+
+    #[test]
+    fn widths_are_measured_in_columns() {
+        assert_eq!(wrapped("東京 大阪 京都", 9), ["東京 大阪", "京都"]);
+        assert_eq!(wrapped("e\u{301}e\u{301} ab", 5), ["e\u{301}e\u{301} ab"]);
+        assert_eq!(in_rows(&["東京", "大阪"].map(String::from), 9), ["東京", "大阪"]);
+        assert_eq!(
+            [6, 7, 8].map(|width| clipped("東京大阪", width)),
+            ["東京…", "東京大…", "東京大阪"]
+        );
     }
 
     #[test]

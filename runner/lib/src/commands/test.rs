@@ -4,7 +4,7 @@ mod alerts;
 mod diagnosis;
 mod error;
 mod location;
-mod lock_file;
+pub(super) mod lock_file;
 mod notes;
 mod orphans;
 mod regressions;
@@ -224,6 +224,8 @@ mod tests {
         assert_eq!(check(&format!("{simulator}{right}")), Ok(()));
         let error = check(&format!("{simulator}{wrong}")).unwrap_err();
         assert!(error.contains("cargo update axum@0.8.1\n"), "{error}");
+        let compact = format!("{simulator}{wrong}").replace(" = ", "=").replace("[\n ", "[");
+        assert_eq!(check(&compact), Err(error), "the layout does not matter");
         assert_eq!(
             check(&wrong),
             Ok(()),

@@ -40,13 +40,20 @@ fn the_lock_file_and_the_patches_of_the_workspace_are_copied() {
 fn a_crate_on_the_real_tokio_stops_the_build() {
     let folder = generated();
     let folder = folder.path().join("shop/simulation");
-    let mut rustc = Command::new("rustc");
-    assert!(
-        rustc.args(["--edition=2024", "build.rs"]).current_dir(&folder).status().unwrap().success()
-    );
+    // The script becomes a package of its own, because the starter's other dependencies take long to build.
+    let manifest = fs::read_to_string(folder.join("Cargo.toml")).unwrap();
+    let (_, rest) = manifest.split_once("[build-dependencies]").unwrap();
+    let (dependencies, _) = rest.split_once("\n\n").unwrap();
+    let package = "workspace = {}\npackage = { name = 'script', edition = '2024', build = false, autobins = false }\n\
+                   bin = [{ name = 'script', path = 'build.rs' }]";
+    fs::write(folder.join("Cargo.toml"), format!("{package}\n[dependencies]{dependencies}"))
+        .unwrap();
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["build", "--quiet", "--offline", "--target-dir=target"]);
+    assert!(cargo.current_dir(&folder).status().unwrap().success());
     let check = |lock: &str| {
         fs::write(folder.join("Cargo.lock"), lock).unwrap();
-        Command::new(folder.join("build")).current_dir(&folder).output().unwrap()
+        Command::new(folder.join("target/debug/script")).current_dir(&folder).output().unwrap()
     };
     assert!(check(LOCK).status.success());
     let output = check(&LOCK.replace("\"tokio 1.999.0\"", "\"tokio 1.54.2\""));

@@ -10,6 +10,7 @@ use sim_core::Duration;
 use sim_core::chance::DelayDistribution;
 use sim_text::intern::intern;
 use sim_text::start_folders::StartFolders;
+use time::format_description::well_known::Iso8601;
 
 use crate::config::FsyncSemantics;
 use crate::operation::ACTION;
@@ -208,11 +209,11 @@ pub(super) struct StartDate(pub(super) Duration);
 
 impl StartDate {
     fn parse(text: &str) -> Option<Self> {
+        // ISO 8601 also has dates by week and by day of the year, such as `2031-W19-2`.
+        let date = time::Date::parse(text, &Iso8601::DATE).ok().filter(|it| it.to_string() == text);
         // A clock counts nanoseconds in 63 bits, which last until 2262.
-        let date = humantime::parse_rfc3339(&format!("{text}T00:00:00Z"))
-            .ok()
-            .filter(|_| text < "2200")?;
-        let since_epoch = date.duration_since(std::time::UNIX_EPOCH).ok()?.as_nanos() as u64;
+        let midnight = date.filter(|it| it.year() < 2200)?.midnight().as_utc();
+        let since_epoch = u64::try_from(midnight.unix_timestamp_nanos()).ok()?;
         Some(Self(Duration::from_nanos(since_epoch.checked_sub(sim_os::START_DATE)?)))
     }
 }

@@ -4,6 +4,7 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Read as _};
 use std::path::{Path, PathBuf};
 
+use encoding_rs::{Encoding, UTF_16BE, UTF_16LE};
 use serde::de::DeserializeOwned;
 
 use crate::BuiltInScenarios;
@@ -222,8 +223,8 @@ const fn is_named_pipe(_: &Path) -> bool {
 
 fn decode(bytes: Vec<u8>) -> Result<String, ScenarioDiagnostic> {
     let text = match bytes[..] {
-        [0xff, 0xfe, ref units @ ..] => from_utf16(units, u16::from_le_bytes)?,
-        [0xfe, 0xff, ref units @ ..] => from_utf16(units, u16::from_be_bytes)?,
+        [0xff, 0xfe, ref units @ ..] => from_utf16(units, UTF_16LE)?,
+        [0xfe, 0xff, ref units @ ..] => from_utf16(units, UTF_16BE)?,
         _ => String::from_utf8(bytes).map_err(|error| {
             let at = error.utf8_error().valid_up_to();
             let line = 1 + error.as_bytes()[..at].iter().filter(|&&byte| byte == b'\n').count();
@@ -243,11 +244,9 @@ fn decode(bytes: Vec<u8>) -> Result<String, ScenarioDiagnostic> {
 }
 
 /// Decodes UTF-16, which Windows PowerShell produces when output is redirected with `>`.
-fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, ScenarioDiagnostic> {
-    let (pairs, rest) = bytes.as_chunks();
-    let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
-    let text = String::from_utf16(&units).ok().filter(|_| rest.is_empty());
-    text.ok_or_else(|| {
+fn from_utf16(bytes: &[u8], encoding: &'static Encoding) -> Result<String, ScenarioDiagnostic> {
+    let text = encoding.decode_without_bom_handling_and_without_replacement(bytes);
+    text.map(String::from).ok_or_else(|| {
         ScenarioDiagnostic::new(
             "this file starts with a UTF-16 byte order mark, but is not valid UTF-16",
         )

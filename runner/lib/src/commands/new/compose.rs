@@ -110,8 +110,7 @@ fn project_text(files: &[PathBuf]) -> anyhow::Result<String> {
         reason = "the date is written down, and no run reads this clock"
     )]
     let tomorrow = SystemTime::now() + Duration::from_secs(24 * 60 * 60);
-    let tomorrow = humantime::format_rfc3339_seconds(tomorrow).to_string();
-    let (date, _) = tomorrow.split_once('T').expect("a timestamp has a date and a time");
+    let date = time::UtcDateTime::from(tomorrow).date();
     Ok(format!(
         "protocol: linux
 config:

@@ -57,7 +57,10 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
     let patches = CargoPatches::read(&read(&manifest)?, &root)
         .with_context(|| format!("cannot copy the patches in {}", shown(&manifest)))?;
     if lock.exists() {
-        outputs::create(&folder.join("Cargo.lock"), &without_tokio(&read(&lock)?))?;
+        let unlocked = without_tokio(&read(&lock)?).with_context(|| {
+            format!("{} is invalid: repair it, or run `cargo generate-lockfile`", shown(&lock))
+        })?;
+        outputs::create(&folder.join("Cargo.lock"), &unlocked)?;
     }
     let mut texts = BTreeMap::from([("build.rs", BUILD_SCRIPT.to_owned())]);
     texts.extend(with_workload(files, args.workload.unwrap_or(Workload::Kv)));

@@ -7,6 +7,7 @@ use std::path::Path;
 use anyhow::Context as _;
 use toml::de::{DeTable, DeValue};
 
+use crate::commands::test::lock_file::identity;
 use sim_text::paths::shown;
 
 /// The template line after which the service's crates.io patches are inserted.
@@ -86,12 +87,20 @@ fn string(text: &str) -> String {
 
 /// Removes tokio 1.x from a lock file, because Cargo would otherwise keep the locked version instead of using the
 /// simulated tokio. Cargo repairs the dangling references on the next build.
-pub(super) fn without_tokio(lock: &str) -> String {
-    const ENTRY: &str = "[[package]]\n";
-    let lock = lock.replace("\r\n", "\n");
-    let kept =
-        lock.split(ENTRY).filter(|entry| !entry.starts_with("name = \"tokio\"\nversion = \"1."));
-    kept.collect::<Vec<_>>().join(ENTRY)
+pub(super) fn without_tokio(lock: &str) -> anyhow::Result<String> {
+    let document = DeTable::parse(lock)?;
+    let packages = document.get_ref().get("package").and_then(|it| it.get_ref().as_array());
+    let (mut kept, mut from) = (String::new(), 0);
+    for package in packages.into_iter().flatten() {
+        if matches!(identity(package.get_ref()), Some(("tokio", it)) if it.starts_with("1.")) {
+            // The span of a table is only its header.
+            let values = package.get_ref().as_table().into_iter().flatten();
+            let end = values.map(|(_, it)| it.span().end).fold(package.span().end, usize::max);
+            kept += &lock[from..package.span().start];
+            from = lock.len() - lock[end..].trim_start().len();
+        }
+    }
+    Ok(kept + &lock[from..])
 }
 
 #[cfg(test)]
@@ -120,6 +129,9 @@ mod tests {
             |name, version| format!("[[package]]\nname = \"{name}\"\nversion = \"{version}\"\n\n");
         let [old, new, other] =
             [entry("tokio", "0.2.0"), entry("tokio", "1.40.0"), entry("tokio-x", "1.0.0")];
-        assert_eq!(without_tokio(&format!("{old}{new}{other}")), old + &other);
+        assert_eq!(without_tokio(&format!("{old}{new}{other}")).unwrap(), old + &other);
+        let (uses, unused) = ("dependencies = [\r\n 'mio',\r\n]\r\n", "[[patch.unused]]\n");
+        assert_eq!(without_tokio(&format!("{new}{uses}{unused}")).unwrap(), unused);
+        assert!(without_tokio("<<<<<<< HEAD").is_err());
     }
 }

@@ -3,10 +3,18 @@
 //! This check is needed because, once the real tokio is in `Cargo.lock`, Cargo prefers it to the patched version
 //! whenever a dependency is added or updated.
 
+use toml::de::{DeTable, DeValue};
+
+/// The version of the simulated tokio.
+const SIMULATED: &str = "1.999.0";
+
 /// Checks the text of a `Cargo.lock`. The error names the command that repairs it.
 pub(crate) fn check(lock: &str) -> Result<(), String> {
-    let crates: Vec<String> = lock.split("[[package]]").filter_map(on_real_tokio).collect();
-    if crates.is_empty() || !lock.contains("version = \"1.999.0\"") {
+    let lock = DeTable::parse(lock).map_err(|error| format!("Cargo.lock is invalid: {error}"))?;
+    let lock = DeValue::Table(lock.into_inner());
+    let crates: Vec<String> = list(&lock, "package").filter_map(on_real_tokio).collect();
+    let is_patched = list(&lock, "package").any(|it| identity(it) == Some(("tokio", SIMULATED)));
+    if crates.is_empty() || !is_patched {
         return Ok(());
     }
     Err(format!(
@@ -19,10 +27,22 @@ pub(crate) fn check(lock: &str) -> Result<(), String> {
 }
 
 /// Returns `NAME@VERSION` for a lock file entry that wrongly depends on the real tokio, and `None` for any other entry.
-fn on_real_tokio(entry: &str) -> Option<String> {
-    let value = |key| entry.lines().find_map(|line| line.strip_prefix(key)?.split('"').nth(1));
-    let (name, version) = (value("name = ")?, value("version = ")?);
-    let mut versions = entry.lines().filter_map(|line| line.trim().strip_prefix("\"tokio 1."));
-    let is_wrong = name != "sim-tokio" && versions.any(|minor| !minor.starts_with("999."));
-    is_wrong.then(|| format!("{name}@{version}"))
+fn on_real_tokio(package: &DeValue<'_>) -> Option<String> {
+    let (name, version) = identity(package)?;
+    // A dependency is written as `NAME VERSION` if the file has several versions of it.
+    let mut versions =
+        list(package, "dependencies").filter_map(|it| it.as_str()?.strip_prefix("tokio "));
+    let is_real = |version: &str| version.starts_with("1.") && !version.starts_with(SIMULATED);
+    (name != "sim-tokio" && versions.any(is_real)).then(|| format!("{name}@{version}"))
+}
+
+/// Returns the name and the version of a lock file entry.
+pub(crate) fn identity<'a>(package: &'a DeValue<'_>) -> Option<(&'a str, &'a str)> {
+    let text = |key| package.get(key)?.get_ref().as_str();
+    text("name").zip(text("version"))
+}
+
+fn list<'a>(table: &'a DeValue<'a>, key: &str) -> impl Iterator<Item = &'a DeValue<'a>> + use<'a> {
+    let items = table.get(key).and_then(|it| it.get_ref().as_array());
+    items.into_iter().flatten().map(|it| it.get_ref())
 }

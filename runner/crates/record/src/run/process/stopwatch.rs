@@ -32,8 +32,13 @@ impl Stopwatch {
     pub fn date(self) -> String {
         let began =
             SystemTime::now().checked_sub(self.0.elapsed()).unwrap_or(SystemTime::UNIX_EPOCH);
-        humantime::format_rfc3339_seconds(began).to_string().trim_end_matches('Z').into()
+        timestamp(began)
     }
+}
+
+fn timestamp(moment: SystemTime) -> String {
+    let utc = time::UtcDateTime::from(moment);
+    format!("{}T{:02}:{:02}:{:02}", utc.date(), utc.hour(), utc.minute(), utc.second())
 }
 
 /// Returns how many times faster than real time the simulation ran.
@@ -67,4 +72,15 @@ pub fn in_seconds(length: Duration) -> String {
 /// Converts a duration to the standard library's type.
 pub const fn real(length: Duration) -> std::time::Duration {
     std::time::Duration::from_nanos(length.as_nanos())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_timestamp_has_whole_seconds_and_leading_zeros() {
+        let moment = SystemTime::UNIX_EPOCH + std::time::Duration::from_millis(1_709_168_523_900);
+        assert_eq!(timestamp(moment), "2024-02-29T01:02:03");
+    }
 }

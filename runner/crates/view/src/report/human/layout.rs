@@ -82,7 +82,7 @@ impl Layout {
 
 /// The width of a line, without its colour codes.
 pub(super) fn columns(line: &str) -> usize {
-    strip_str(line).map(|text| text.chars().count()).sum()
+    strip_str(line).map(sim_text::words::columns).sum()
 }
 
 /// Counts the rows that the lines fill. Commands and paths are left for the terminal to wrap, so that they can be copied.
