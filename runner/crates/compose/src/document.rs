@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use sim_yaml::{Node, Tag, Value};
+use sim_yaml::{Node, Tag, Value, YamlErrorKind};
 
 use crate::Diagnostic;
 use crate::context::Context;
@@ -36,16 +36,14 @@ pub(crate) struct TaggedKeys {
 impl ParsedFile {
     pub(crate) fn new(start: Position) -> Result<Self, Diagnostic> {
         let (mut root, tags) = sim_yaml::read_with_tags(start.file_text()).map_err(|error| {
-            // The YAML reader words its messages for scenarios.
-            let fix = if error.help.contains("only one scenario") {
-                "put each document in its own file, and list the files under `config.compose`"
-            } else if error.help.contains("scenario") {
-                "check the file with `docker compose config`"
-            } else {
-                &error.help
+            let own = match error.kind {
+                YamlErrorKind::SecondDocument => {
+                    "put each document in its own file, and list the files under `config.compose`"
+                }
+                _ => "check the file with `docker compose config`",
             };
-            let what = error.error.replace("scenario", "compose file");
-            start.at(error.span.start).diagnostic(what, fix)
+            let fix = error.kind.help().unwrap_or_else(|| own.into());
+            start.at(error.span.start).diagnostic(error.kind.message("compose file"), fix)
         })?;
         if !matches!(root.value, Value::Map(_) | Value::Null) {
             return Err(not_a_compose_file(&start));

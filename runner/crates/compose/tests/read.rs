@@ -116,6 +116,24 @@ fn refusals_name_the_problem() {
 }
 
 #[test]
+fn syntax_errors_are_worded_for_compose_files_and_quote_keys_as_they_are() {
+    let deep = format!("user: {}", "[".repeat(300));
+    for (text, what, fix) in [
+        (
+            project("labels: {scenario_file: a, scenario_file: b}"),
+            "`scenario_file` is set twice",
+            "unique",
+        ),
+        (project(&deep), "the compose file is nested too deeply", "64 levels"),
+        ("services: {}\n---\nservices: {}".into(), "a second YAML document", "`config.compose`"),
+        ("services: [a}".into(), "not valid YAML: mismatched", "`docker compose config`"),
+    ] {
+        let error = read(text, &[]).unwrap_err();
+        assert!(error.what.contains(what) && error.fix.contains(fix), "{error:?}");
+    }
+}
+
+#[test]
 fn all_refusals_are_listed() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("compose.yaml");

@@ -95,7 +95,7 @@ pub(crate) fn without_lines(text: &str, is_one: impl Fn(&str) -> bool) -> Vec<Te
     edits
 }
 
-pub(crate) fn without_directives(text: &str, _: &Range<usize>) -> Vec<TextEdit> {
+pub(crate) fn without_directives(text: &str) -> Vec<TextEdit> {
     without_lines(text, |line| line.starts_with('%'))
 }
 
@@ -126,7 +126,7 @@ fn closing(open: &[(char, usize)]) -> String {
 }
 
 /// Closes all open brackets at the end of the file.
-pub(crate) fn with_closed_brackets(text: &str, _: &Range<usize>) -> Vec<TextEdit> {
+pub(crate) fn with_closed_brackets(text: &str) -> Vec<TextEdit> {
     let end = text.trim_end().len();
     vec![(end..end, closing(&open_brackets(text)))]
 }

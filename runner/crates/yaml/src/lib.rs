@@ -8,7 +8,7 @@ mod write;
 
 #[doc(hidden)]
 pub use locate::locate;
-pub use read::{Tag, TextEdit, YamlSyntaxError, read, read_with_tags};
+pub use read::{Tag, TextEdit, YamlErrorKind, YamlSyntaxError, read, read_with_tags};
 #[doc(hidden)]
 pub use tree::with_span;
 pub use tree::{Node, Value, boolean};

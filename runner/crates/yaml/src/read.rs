@@ -1,8 +1,9 @@
-//! Parses YAML. Only this file uses the YAML library, which makes the library easy to replace.
+//! Parses YAML. Only this module uses the YAML library, which makes the library easy to replace.
 //!
 //! The library is only used to build a tree with source positions, and the caller interprets that tree. Any error from
-//! the library is therefore a syntax error. `explain` rewords these errors for users.
+//! the library is therefore a syntax error, which `explain` converts to a [`YamlErrorKind`].
 
+mod error_kind;
 mod errors;
 
 use std::fmt;
@@ -14,6 +15,7 @@ use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_saphyr::options::{AliasLimits, NonFiniteFloatPolicy};
 use serde_saphyr::{Location, Spanned, Tagged};
 
+pub use self::error_kind::YamlErrorKind;
 use self::errors::explain;
 use crate::tree::{Node, Value};
 
@@ -23,26 +25,14 @@ use crate::tree::{Node, Value};
 pub struct YamlSyntaxError {
     /// The byte range of the error in the source.
     pub span: Range<usize>,
-    /// The error message.
-    pub error: String,
-    /// A suggested fix.
-    pub help: String,
+    /// What is wrong.
+    pub kind: YamlErrorKind,
     /// The edits that fix the error. Empty if it cannot be fixed automatically.
     pub correction: Vec<TextEdit>,
 }
 
 /// A byte range and its replacement text.
 pub type TextEdit = (Range<usize>, String);
-
-impl YamlSyntaxError {
-    fn new(span: Range<usize>, error: impl Into<String>, help: impl Into<String>) -> Self {
-        Self { span, error: error.into(), help: help.into(), correction: Vec::new() }
-    }
-
-    fn correct(self, correction: Vec<TextEdit>) -> Self {
-        Self { correction, ..self }
-    }
-}
 
 /// A tag that the application defines, such as `!reset`, on a value of a list or a map.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -147,8 +137,8 @@ impl TreeBuilder<'_> {
                 for (key, value) in entries {
                     let key = self.node(key)?;
                     if key.text().is_none() {
-                        let help = "a key must be a plain word, as in `key: value`";
-                        return Err(YamlSyntaxError::new(key.span, "invalid key", help));
+                        let (span, kind) = (key.span, YamlErrorKind::InvalidKey);
+                        return Err(YamlSyntaxError { span, kind, correction: Vec::new() });
                     }
                     placed.push((key, self.child(placed.len(), value)?));
                 }
@@ -299,7 +289,17 @@ mod tests {
         );
         let untagged = read("{a: {b: [1.0, 2]}, c: {b: [1.0, 2]}, d: ~, e: ~}").expect("YAML");
         assert!(tree.says_the_same_as(&untagged), "{tree:?}");
-        assert_eq!(read(text).expect_err("a tag").error, "tags are not supported");
+        assert_eq!(read(text).expect_err("a tag").kind, YamlErrorKind::Tag);
+    }
+
+    #[test]
+    fn the_kind_of_an_error_does_not_depend_on_the_words_in_the_file() {
+        let kind = |text| read(text).expect_err("an error").kind;
+        let key = "unclosed quote at line 3";
+        let twice = format!("{key}: 1\n{key}: 2");
+        assert_eq!(kind(&twice), YamlErrorKind::DuplicateKey(Some(key.into())));
+        assert_eq!(kind("a: 1\n---\nb: 2"), YamlErrorKind::SecondDocument);
+        assert_eq!(kind("a: !unknown%20anchor 1"), YamlErrorKind::Tag);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Parses the text of a scenario.
 
-use sim_yaml::Node;
+use sim_yaml::{Node, YamlErrorKind};
 
 use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::SuggestedFix;
@@ -14,8 +14,19 @@ pub(crate) fn parse(text: &str) -> Result<Node, ScenarioDiagnostic> {
             Ok(tree)
         }
         Err(wrong) => {
-            let suggestion = SuggestedFix::of_text(wrong.help, wrong.correction);
-            Err(ScenarioDiagnostic::at(wrong.span, wrong.error).help(suggestion))
+            let suggestion = SuggestedFix::of_text(help(&wrong.kind), wrong.correction);
+            Err(ScenarioDiagnostic::at(wrong.span, wrong.kind.message("scenario")).help(suggestion))
         }
     }
+}
+
+fn help(kind: &YamlErrorKind) -> String {
+    let own = match kind {
+        YamlErrorKind::SecondDocument => {
+            "a file can hold only one scenario: move this one to its own file, and run both with \
+             `sim run FOLDER`"
+        }
+        _ => "a scenario consists of YAML keys and values, as in `protocol: raft`",
+    };
+    kind.help().unwrap_or_else(|| own.into())
 }
