@@ -121,3 +121,24 @@ fn the_limit_of_the_search_can_be_set() {
     assert!(out.contains("raise `limits.search`"), "{out}");
     sandbox.sim(&["run", "bank.yaml", "--set", "limits.search=0"]).assert_code(2);
 }
+
+#[test]
+fn a_history_that_is_nested_too_deeply_is_refused_in_every_format() {
+    let deep = "[".repeat(200_000) + &"]".repeat(200_000);
+    let exported = r#"{"client":"c","outcome":"ok","invoked_ns":1,"ended_ns":2,"reading":{"function":"write","given":DEEP}}"#;
+    for (text, flags) in [
+        (r#"{"process":0,"type":"invoke","f":"write","value":DEEP}"#, &[][..]),
+        ("{:process 0, :type :invoke, :f :write, :value DEEP}", &[]),
+        ("[{:process 0, :type :invoke, :f :write, :value DEEP}]", &[]),
+        ("0\t:invoke\t:write\tDEEP", &[]),
+        (exported, &[]),
+        (r#"{"node":"n1","event":"leader","term":1,"more":DEEP}"#, &["--trace", "raft"]),
+    ] {
+        let sandbox = Sandbox::new();
+        sandbox.write("history", &(text.replace("DEEP", &deep) + "\n"));
+        let output = sandbox.sim(&[&["check", "history"], flags].concat()).assert_code(2);
+        let parts = ["history:1:", "this value is nested too deeply", "the limit is 100 levels"];
+        assert!(parts.iter().all(|part| output.err.contains(part)), "{text}: {}", output.err);
+        assert!(output.err.len() < 1_000, "{text}: the line is shortened");
+    }
+}

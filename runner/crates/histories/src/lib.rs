@@ -98,7 +98,7 @@ use self::stream::HistoryReader;
 use self::symbols::{Symbol, SymbolTable};
 #[doc(hidden)]
 pub use self::unique_values::UniqueValues;
-pub use self::unsupported::unreadable;
+pub use self::unsupported::{nested_too_deeply, unreadable};
 pub use self::verdict::{
     CheckRequest, Consistency, DependencyEdge, FormattedOperation, ShouldContinue, Verdict,
     ViolationExplanation,

@@ -7,7 +7,7 @@
 //! that fails without an error means that the comparison failed.
 
 use super::calls::CallError;
-use super::notation::{NodeKind, Notation, ParseStatus, SyntaxTree};
+use super::notation::{NodeKind, Notation, ParseStatus, SyntaxTree, too_deep};
 use super::operations::{OperationFields, decode_operation, is_missing_key, is_nemesis};
 use super::pairing::{Event, EventKind, HistoryBuilder, ProcessName};
 use super::stream::HistoryReader;
@@ -105,6 +105,10 @@ fn event(
     let end = form.read(value.as_bytes(), 0, Notation::Edn, false);
     let value_node = match end {
         Ok(ParseStatus::Complete(_)) => Some(0),
+        Ok(ParseStatus::TooDeep(at)) => {
+            let ParseError { what, help, .. } = too_deep(at);
+            return Err((what, help));
+        }
         _ if is_value => {
             return Err((
                 format!("`{value}` is not a valid value"),

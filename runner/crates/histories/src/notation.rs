@@ -6,6 +6,9 @@
 
 use super::ParseError;
 
+/// How deeply collections may be nested. Values are interned and printed recursively.
+const MAX_DEPTH: usize = 100;
+
 /// The type of value that a node in the syntax tree represents.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum NodeKind {
@@ -44,6 +47,15 @@ pub(super) enum ParseStatus {
     Blank,
     /// There is an unmatched closing bracket at this byte offset.
     UnmatchedBracket(usize),
+    /// The collection that starts at this byte offset is nested too deeply.
+    TooDeep(usize),
+}
+
+/// Returns the error for [`ParseStatus::TooDeep`].
+pub(super) fn too_deep(at: usize) -> ParseError {
+    let help =
+        format!("the limit is {MAX_DEPTH} levels: record a string or a hash of the value instead");
+    ParseError::at(at..at + 1, "this value is nested too deeply", help)
 }
 
 /// The syntax of a file.
@@ -87,6 +99,11 @@ impl SyntaxTree {
         self.open.clear();
         let mut begins = at;
         loop {
+            if self.open.len() > MAX_DEPTH
+                && let Some(ParserFrame::Brackets { node, .. }) = self.open.last()
+            {
+                return Ok(ParseStatus::TooDeep(self.nodes[*node].from));
+            }
             at = skip_blanks(text, at, notation);
             if self.nodes.is_empty() && self.open.is_empty() {
                 begins = at;
@@ -376,6 +393,16 @@ mod tests {
             written("] 1", Notation::Edn).expect("the caller handles an unmatched bracket").1,
             ParseStatus::UnmatchedBracket(0)
         );
+    }
+
+    #[test]
+    fn every_kind_of_collection_counts_towards_the_depth() {
+        for (open, close) in [("[", "]"), ("(", ")"), ("#{", "}"), ("{:a ", "}")] {
+            let nested = |levels| open.repeat(levels) + "1" + &close.repeat(levels);
+            let status = |text: &str| written(text, Notation::Edn).expect("valid EDN").1;
+            assert_eq!(status(&nested(100)), ParseStatus::Complete(nested(100).len()));
+            assert_eq!(status(&nested(101)), ParseStatus::TooDeep(100 * open.len()));
+        }
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use std::io::{self, Read};
 use std::ops::Range;
 
-use super::notation::{Notation, ParseStatus, SyntaxTree, skip_blanks};
+use super::notation::{Notation, ParseStatus, SyntaxTree, skip_blanks, too_deep};
 use super::{HistoryError, ParseError};
 
 /// The number of bytes to read at a time.
@@ -83,6 +83,7 @@ impl<'a> HistoryReader<'a> {
                     let what = format!("the list that starts on line {line} is never closed");
                     return Err(self.error(ParseError::at(end..end, what, CUT_OFF)));
                 }
+                ParseStatus::TooDeep(at) => return Err(self.error(too_deep(at))),
                 ParseStatus::UnmatchedBracket(at) if self.list_start_line.is_some() => {
                     self.list_start_line = None;
                     self.at = at + 1;

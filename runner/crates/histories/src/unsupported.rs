@@ -1,6 +1,7 @@
 //! Recognises files that are commonly mistaken for a history, and suggests what to do instead.
 
-use super::HistoryError;
+use super::notation::{Notation, ParseStatus, SyntaxTree, too_deep};
+use super::{HistoryError, ParseError};
 
 /// Returns an error if the start of a file shows that it is compressed, binary, UTF-16 or HTML.
 #[must_use]
@@ -73,6 +74,15 @@ pub(super) fn unrecognised(beginning: &[u8]) -> HistoryError {
 pub(super) fn is_result(beginning: &[u8]) -> bool {
     let has = |word: &[u8]| beginning.windows(word.len()).any(|part| part == word);
     has(b":valid?") && !has(b":invoke")
+}
+
+/// Returns an error if the JSON value on the line with this number is nested more deeply than a history may be.
+#[must_use]
+pub fn nested_too_deeply(number: u64, line: &str) -> Option<HistoryError> {
+    let status = SyntaxTree::default().read(line.as_bytes(), 0, Notation::Json, false);
+    let Ok(ParseStatus::TooDeep(at)) = status else { return None };
+    let ParseError { span, what, help } = too_deep(at);
+    Some(HistoryError::Text { number, text: line.into(), span, what, help })
 }
 
 #[cfg(test)]

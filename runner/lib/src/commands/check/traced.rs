@@ -7,7 +7,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value as Json;
 use sim_core::NodeId;
-use sim_histories::{HistoryError, unreadable};
+use sim_histories::{HistoryError, nested_too_deeply, unreadable};
 
 use super::InputFile;
 use super::etcd::EtcdTrace;
@@ -155,6 +155,9 @@ fn events(texts: &[String]) -> Result<Vec<TraceEvent<'_>>, TraceParseError> {
             let text = text.trim_end();
             if text.is_empty() {
                 continue;
+            }
+            if let Some(error) = nested_too_deeply(line, text) {
+                return Err((file, error));
             }
             let head: EventHeader = object(text, line).map_err(|error| (file, error))?;
             let error = |what| (file, line_error(text, line, what, 0));
