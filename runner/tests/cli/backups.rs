@@ -94,6 +94,8 @@ fn links_and_streams_are_written_through() {
     sandbox.write("log", "first\n");
     sandbox.shell(&format!("ln -sf /dev/stdout link && {export}=link >> log")).assert_code(0);
     assert!(sandbox.read("log").starts_with("first\n") && sandbox.read("log").contains(":invoke"));
+    // Reading through this link would block if the tests' own output is a pipe.
+    fs::remove_file(sandbox.at("link")).expect("the link exists");
     assert_eq!(backups(&sandbox), ["mine"]);
     assert!(!sandbox.at(STAMPS).exists());
 }
