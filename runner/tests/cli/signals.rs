@@ -373,3 +373,78 @@ fn a_search_does_not_wait_forever_for_a_long_run() {
     );
     assert!(sandbox.read("small.yaml").contains("put x 1"), "{output:?}");
 }
+
+/// Interrupts a failing sweep that cannot save its results, because the returned lock on its folder is held.
+fn interrupted_before_saving(sandbox: &Sandbox) -> (Child, fs::File) {
+    let folder = sandbox.at("results/raft/lost_vote");
+    fs::create_dir_all(&folder).expect("the sandbox is writable");
+    let lock = fs::File::open(&folder).expect("the folder exists");
+    lock.lock().expect("the file system has locks");
+    let arguments = ["run", "raft/lost_vote", "--seed=0", "--set=config.flaw=vote_not_durable"];
+    let has_run = |_| folder.join("summary.json").exists();
+    let child = started(sandbox, &arguments, has_run);
+    send("-TERM", &child);
+    (child, lock)
+}
+
+#[test]
+fn a_signal_ends_a_sweep_that_waits_for_another_one_to_save() {
+    let sandbox = Sandbox::new();
+    let (child, _lock) = interrupted_before_saving(&sandbox);
+    let output = wait_for_output(child).assert_code(143);
+    assert!(output.err.contains("INTERRUPTED: no result"), "{output:?}");
+}
+
+#[test]
+fn a_failure_is_saved_without_a_recording_if_a_signal_leaves_no_time() {
+    const FILE: &str = "results/raft/lost_vote/failures/one_vote_per_term-0.json";
+    let attempt = |_| {
+        let sandbox = Sandbox::new();
+        let (child, lock) = interrupted_before_saving(&sandbox);
+        wait(std::time::Duration::from_millis(3_700));
+        drop(lock);
+        let has_reported =
+            wait_for_output(child).out.contains("one_vote_per_term violated on seed 0");
+        (has_reported && sandbox.json(FILE)["recording"]["is_complete"] == false).then_some(sandbox)
+    };
+    // A busy machine can miss the second between the deadline for recording and that for exiting.
+    let sandbox = (0..20).find_map(attempt).expect("the failure was reported, but not recorded");
+    assert!(sandbox.read("results/raft/lost_vote/summary.json").contains("one_vote_per_term"));
+    let replay = sandbox.sim(&["replay", FILE]).assert_code(1);
+    assert!(replay.out.contains("VIOLATED: one_vote_per_term"), "{replay:?}");
+}
+
+#[test]
+fn a_running_table_keeps_the_files_of_its_rows() {
+    let sandbox = Sandbox::new();
+    sandbox.write("table.yaml", "protocol: bracha\nfaults: each\n");
+    let endless = "protocol: raft\nnodes: 3\nrun: { for: 100_000h }\n\
+                   limits: { events: 1_000_000_000_000 }\nexpect: { always: [log_matching] }\n";
+    sandbox.write("endless.yaml", endless);
+    let has_finished_table = |_| {
+        let report = fs::read(sandbox.at("results/table/matrix.json")).unwrap_or_default();
+        serde_json::from_slice::<serde_json::Value>(&report).is_ok_and(|it| it["exit_code"] == 0)
+    };
+    let both = ["run", "table.yaml", "endless.yaml", "--seeds=1", "--jobs=1"];
+    let mut child = started(&sandbox, &both, has_finished_table);
+    let rows = || {
+        let all = files(&sandbox.at("results/table")).into_iter();
+        Vec::from_iter(all.filter(|(path, _)| path.extension().is_some_and(|it| it == "yaml")))
+    };
+    let before = rows();
+    let other = ["run", "table.yaml", "--seeds=1", "--set=network.latency=7ms"];
+    let (meanwhile, after) = (sandbox.sim(&other), rows());
+    let same = sandbox.sim(&["run", "table.yaml", "--seeds=1"]);
+    child.kill().expect("the process is ours");
+    child.wait().expect("the process exits");
+
+    assert!(!before.is_empty() && before == after, "{before:?} {after:?}");
+    assert!(meanwhile.out.contains("results/table@2"), "{meanwhile:?}");
+    assert!(sandbox.read("results/table@2/001-all-no-fault.yaml").contains("7ms"));
+    assert!(same.out.contains("results/table") && !same.out.contains("table@"), "{same:?}");
+    sandbox.sim(&other);
+    assert!(
+        sandbox.read("results/table/001-all-no-fault.yaml").contains("7ms"),
+        "it is free again"
+    );
+}

@@ -4,7 +4,7 @@
 //! beside the files, because most formats are read by other tools and have no room for one. A lost stamp only causes an
 //! unnecessary backup.
 
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
@@ -117,6 +117,24 @@ impl StampFolder {
         let _ = fs::remove_file(&unfinished);
         File::create_new(&unfinished)?.write_all(text.as_bytes())?;
         fs::rename(unfinished, self.path.join(name))
+    }
+
+    /// Stores a [record](Self::write_record), which cannot be held with another text until the returned file is closed.
+    /// Returns `None` if it is already held with another text.
+    pub fn hold_record(&self, name: &str, text: &str) -> io::Result<Option<File>> {
+        let path = self.path.join(name);
+        // NFS only grants an exclusive lock on a file that is open for writing.
+        let open = || File::options().read(true).write(true).open(&path);
+        if !fs::read_to_string(&path).is_ok_and(|old| old == text) {
+            if open().is_ok_and(|old| matches!(old.try_lock(), Err(TryLockError::WouldBlock))) {
+                return Ok(None);
+            }
+            self.write_record(name, text)?;
+        }
+        let record = open()?;
+        // Some file systems have no locks at all, which is no reason to refuse to run.
+        let _ = record.lock_shared();
+        Ok(Some(record))
     }
 
     /// Replaces or removes the stamps of a file in this folder. Errors are ignored, since they cannot cause a loss.

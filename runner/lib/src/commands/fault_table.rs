@@ -2,7 +2,6 @@
 
 use std::cell::RefCell;
 use std::ops::{ControlFlow, Range};
-use std::path::Path;
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -21,6 +20,7 @@ use super::results::{self, ResultsFolder};
 pub(super) struct SavedTable {
     table: FaultTable,
     rows: Vec<Cell>,
+    folder: ResultsFolder,
 }
 
 impl SavedTable {
@@ -28,7 +28,7 @@ impl SavedTable {
     pub(super) fn new(
         catalogue: &Catalogue,
         (source, plan): (&ScenarioSource, &TablePlan),
-        (seeds, out): (Option<Range<u64>>, &Path),
+        (seeds, out): (Option<Range<u64>>, &ResultsFolder),
         (is_quiet, stop): (bool, &'static AtomicBool),
     ) -> anyhow::Result<Self> {
         let status = Rc::new(RefCell::new(StatusLine::new(is_quiet)));
@@ -42,9 +42,8 @@ impl SavedTable {
         };
         let table = plan.expand(catalogue, source, seeds, on_progress);
         status.borrow().over();
-        let out = ResultsFolder::new(out, source);
         let save = |table: FaultTable| {
-            let mut rows = Vec::new();
+            let (out, mut rows) = (out.clone().hold_for_rows(&table.scenarios)?, Vec::new());
             for (place, (cell, text)) in table.matrix.cells.iter().zip(&table.scenarios).enumerate()
             {
                 let folder = out.cell(&grid::folder(&source.name, place, &cell.labels));
@@ -52,9 +51,14 @@ impl SavedTable {
                 let scenario = catalogue.prepare(&row)?;
                 rows.push((row, scenario));
             }
-            anyhow::Ok(Self { table, rows })
+            anyhow::Ok(Self { table, rows, folder: out })
         };
-        table.map_err(Into::into).and_then(save).inspect_err(|_| results::withdraw_pass(&out))
+        table.map_err(Into::into).and_then(save).inspect_err(|_| results::withdraw_pass(out))
+    }
+
+    /// The folder that has the rows. They stay there for as long as this value or a clone of it exists.
+    pub(super) const fn folder(&self) -> &ResultsFolder {
+        &self.folder
     }
 
     pub(super) fn grid(&self) -> Grid<'_> {

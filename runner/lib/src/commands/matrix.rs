@@ -19,7 +19,7 @@ use sim_text::words::many;
 pub(super) use self::results::{GridOptions, GridResults};
 use super::run::{ScenarioJob, plan};
 use crate::commands::args::RunArgs;
-use crate::commands::results::SaveThrottle;
+use crate::commands::results::{ResultsFolder, SaveThrottle};
 
 /// The scenario of a cell.
 pub(super) type Cell = (ScenarioSource, Box<dyn PreparedScenario>);
@@ -75,6 +75,7 @@ pub(super) fn check(args: &RunArgs, what: &str, help: &str) -> anyhow::Result<()
 pub(super) fn run<'a>(
     task: &ScenarioJob<'a>,
     grid: Grid<'a>,
+    out: ResultsFolder,
     clock: Stopwatch,
 ) -> anyhow::Result<()> {
     let ScenarioJob { catalogue, args, planned, reports, invocation, .. } = *task;
@@ -82,7 +83,7 @@ pub(super) fn run<'a>(
     let options = GridOptions {
         catalogue,
         scenario: (&planned.source, &planned.written),
-        out: crate::commands::results::ResultsFolder::new(&args.out, &planned.source),
+        out,
         max_failures: args.max_failures,
         prune: args.prune,
         fail_fast: args.fail_fast,

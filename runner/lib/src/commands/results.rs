@@ -22,8 +22,8 @@ pub(crate) use self::failures::ensure_not_archived;
 pub(crate) use self::first_failures::FirstFailures;
 pub(crate) use self::folder::ResultsFolder;
 use self::folder::sanitise_name;
-use sim_record::run::process::signals;
 use sim_record::run::process::stopwatch::Stopwatch;
+use sim_record::run::process::{signals, watch};
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::verdict::summary::Failure;
 use sim_record::verdict::{VerdictKind, VerdictReasonKind};
@@ -157,7 +157,6 @@ pub(crate) fn write(
     if report.summary.ran == 0 {
         return Ok(None);
     }
-    let _writes = signals::begin_writing_results();
     let folder = results.claim()?;
     let mut failures = FailureStore::lock(&folder, results)?.replacing(provisional);
     let summary = report.summary;
@@ -171,16 +170,19 @@ pub(crate) fn write(
         for failure in to_save(property) {
             // Recording is slow, so failing seeds are rerun here instead of being recorded during the sweep.
             let name = failure_name(property, failure);
-            let (file, bug) = recorded_failure::recorded(
-                catalogue,
-                report,
-                (property, failure),
-                &failures.path(&name),
-            );
+            let path = failures.path(&name);
+            let record =
+                || recorded_failure::recorded(catalogue, report, (property, failure), &path);
+            let recorded = watch::unless_interrupted(record);
+            let _writes = signals::begin_writing_results();
+            let (file, bug) = recorded.unwrap_or_else(|| {
+                (recorded_failure::unrecorded(report, property, failure, &path), None)
+            });
             failures.save(&name, &json(&file)?)?;
             first_bug = first_bug.or(bug);
         }
     }
+    let _writes = signals::begin_writing_results();
     report
         .verdict
         .add_remarks(first_bug.map(|bug| VerdictReasonKind::Warning.with_text(bug.to_string())));

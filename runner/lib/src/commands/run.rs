@@ -63,6 +63,8 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
     reports.announce()?;
     let (stop, budget) = (signals::install_handlers(), TimeBudget::new(args.budget));
     let invocation = CommandPrefix::of_this_process();
+    // The last report can still name the rows of any table.
+    let mut held_folders = Vec::new();
     for (place, planned) in scenarios.iter().enumerate() {
         let rest = scenarios[place..].iter().filter(|planned| planned.has_multiple_seeds(args));
         let budget = budget.share_with_reserve(rest.count());
@@ -77,6 +79,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
             invocation: &invocation,
         };
         let (clock, table) = (Stopwatch::start(), OnceCell::new());
+        let mut out = ResultsFolder::new(&args.out, &planned.source);
         let grid = match (&planned.work, args.shard) {
             (SweepPlan::Sweep(scenario), Some(shard)) => {
                 return shard::of_sweep(&task, shard, scenario.as_ref());
@@ -87,15 +90,17 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
             }
             (SweepPlan::Grid(matrix, cells), _) => Some(Grid { matrix, cells, faults: None }),
             (SweepPlan::EachFault(plan), _) => {
-                let rows = (fault_table::seeds(args, plan), args.out.as_path());
+                let rows = (fault_table::seeds(args, plan), &out);
                 let saved =
                     SavedTable::new(catalogue, (&planned.source, plan), rows, (args.quiet, stop))?;
+                out = saved.folder().clone();
+                held_folders.push(out.clone());
                 Some(table.get_or_init(|| saved).grid())
             }
         };
         match (grid, args.shard) {
             (Some(grid), Some(shard)) => return shard::of_grid(&task, shard, grid),
-            (Some(grid), None) => matrix::run(&task, grid, clock)?,
+            (Some(grid), None) => matrix::run(&task, grid, out, clock)?,
             (None, _) => {}
         }
         if reports.should_stop(args.fail_fast) {

@@ -19,7 +19,7 @@ use crate::commands::results::ResultsFolder;
 /// Merges the shards of each cell, and writes the results to `out`. Until `ends` is dropped, a signal ends the process.
 pub(super) fn merge(
     merge: &Merge<'_>,
-    (cells, out): (BTreeMap<usize, Shards>, ResultsFolder),
+    (cells, mut out): (BTreeMap<usize, Shards>, ResultsFolder),
     ends: impl Sized,
 ) -> anyhow::Result<u8> {
     let Merge { catalogue, args, reports, invocation, source } = *merge;
@@ -30,7 +30,8 @@ pub(super) fn merge(
         SweepPlan::Grid(matrix, cells) => Some(Grid { matrix, cells, faults: None }),
         SweepPlan::EachFault(plan) => {
             let progress = (args.quiet, signals::install_handlers());
-            let saved = SavedTable::new(catalogue, (source, plan), (seeds, &args.out), progress)?;
+            let saved = SavedTable::new(catalogue, (source, plan), (seeds, &out), progress)?;
+            out = saved.folder().clone();
             Some(table.insert(saved).grid())
         }
         SweepPlan::Sweep(_) => None,

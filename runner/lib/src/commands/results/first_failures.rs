@@ -82,9 +82,9 @@ impl FirstFailures {
         property: &str,
         failure: &Failure,
     ) -> anyhow::Result<PathBuf> {
-        let _writes = signals::begin_writing_results();
         let folder = results.claim()?;
         let mut store = FailureStore::lock(&folder, results)?;
+        let _writes = signals::begin_writing_results();
         write_summary(&folder, report)?;
         let name = failure_name(property, failure);
         let file = store.path(&name);

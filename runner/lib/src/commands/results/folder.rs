@@ -2,19 +2,29 @@
 //!
 //! A results folder is named after its scenario, and records which scenario file owns it. Another scenario with that
 //! name gets `NAME@2`, and so on. The name does not depend on settings, because scripts rely on it.
+//!
+//! The commands that a table prints name the files of its rows. A table therefore also moves on to the next folder while
+//! another command is using other rows in the first one.
 
+use std::fs::File;
 use std::path::{Component, Path, PathBuf};
+use std::sync::Arc;
 
 use anyhow::Context as _;
 use serde::{Deserialize, Serialize};
 
 use super::{MATRIX, SUMMARY, read_report};
+use sim_core::hash::content;
 use sim_record::run::files::file_parts::ScenarioIdentity;
 use sim_record::run::files::shards;
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_scenario::ScenarioSource;
 use sim_text::paths;
 use sim_text::stamps::{self, StampFolder};
+use sim_text::words::hex;
+
+/// The name of the record among a folder's stamps that identifies the rows of its table.
+const ROWS: &str = "rows";
 
 /// The place for the results of one scenario, or of one cell of its matrix.
 #[derive(Clone)]
@@ -26,6 +36,10 @@ pub(crate) struct ResultsFolder {
     /// The overrides from the command line, without those of a cell.
     overrides: Vec<String>,
     cell: Option<PathBuf>,
+    /// The folders in which other commands are using other rows.
+    busy: Vec<PathBuf>,
+    /// The folder that has this command's rows, and the lock that keeps other rows out of it.
+    held: Option<(PathBuf, Arc<File>)>,
 }
 
 impl ResultsFolder {
@@ -37,6 +51,8 @@ impl ResultsFolder {
             scenario: Owner { path, file: existing_file(&source.path) },
             overrides: source.overrides.clone(),
             cell: None,
+            busy: Vec::new(),
+            held: None,
         }
     }
 
@@ -78,6 +94,19 @@ impl ResultsFolder {
                 self.scenario.record(&folder, &stamps).with_context(cannot)?;
             }
             return Ok(self.with_cell(folder));
+        }
+    }
+
+    /// Claims a folder for a table whose rows have these texts. No other rows are written there while the result exists.
+    pub(crate) fn hold_for_rows(mut self, rows: &[String]) -> anyhow::Result<Self> {
+        let hash = hex(content(&*rows.join("\0")));
+        loop {
+            let folder = self.claim()?;
+            let lock = StampFolder::lock(&folder).and_then(|it| it.hold_record(ROWS, &hash));
+            match lock.with_context(|| format!("cannot write results to {}", folder.display()))? {
+                Some(lock) => return Ok(Self { held: Some((folder, Arc::new(lock))), ..self }),
+                None => self.busy.push(folder),
+            }
         }
     }
 
@@ -133,8 +162,12 @@ impl ResultsFolder {
     }
 
     fn choose(&self) -> PathBuf {
+        if let Some((folder, _)) = &self.held {
+            return folder.clone();
+        }
         choose_numbered(&self.usual, |folder| {
             match Owner::recorded_in(folder).or_else(|| Owner::reported_in(folder)) {
+                _ if self.busy.iter().any(|busy| busy == folder) => Occupancy::Taken,
                 Some(owner) if self.is_owner(&owner) => Occupancy::Own,
                 Some(owner) if owner.file.as_deref().is_none_or(Path::is_file) => Occupancy::Taken,
                 // If the owner's file is gone, the scenario has probably moved, and should keep its folder.

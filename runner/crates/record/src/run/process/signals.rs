@@ -38,6 +38,10 @@ static IS_WRITING: AtomicBool = AtomicBool::new(false);
 /// How long an interrupted command waits for running seeds before writing its results.
 pub const GRACE: Duration = Duration::from_secs(3);
 
+/// How long after a signal a seed may still run again for the results. It is later than [`GRACE`], so that one slow seed
+/// does not cost the short failures their recordings.
+const RERUN_DEADLINE: Duration = Duration::from_millis(3_500);
+
 /// The time within which the process must exit after a signal. It is shorter than the time that CI runners and
 /// container runtimes wait before killing a process. It may only be exceeded while results are being written.
 const EXIT_DEADLINE: Duration = Duration::from_millis(4_500);
@@ -134,7 +138,8 @@ pub fn exit(code: u8) -> ! {
     std::process::exit(i32::from(code))
 }
 
-/// Marks the command as writing its results, until the guard is dropped. Only a second signal can interrupt this.
+/// Marks the command as writing its results, until the guard is dropped. Only a second signal can interrupt this,
+/// so the caller must neither run a seed nor wait for another command meanwhile.
 pub fn begin_writing_results() -> DeferExitGuard {
     IS_WRITING.store(true, Ordering::Relaxed);
     DeferExitGuard
@@ -150,9 +155,10 @@ impl Drop for DeferExitGuard {
     }
 }
 
-/// Whether the grace period after a signal has expired.
+/// Whether a signal has left no more time to run a seed again.
 pub(crate) fn is_late() -> bool {
-    STOP.load(Ordering::Relaxed) && FIRST.get().is_some_and(|first| first.elapsed() >= GRACE)
+    STOP.load(Ordering::Relaxed)
+        && FIRST.get().is_some_and(|first| first.elapsed() >= RERUN_DEADLINE)
 }
 
 /// The exit code for an interrupted sweep.

@@ -274,13 +274,13 @@ fn with_pace<T>(pace: Option<AdaptiveProgressInterval>, work: impl FnOnce() -> T
 }
 
 /// Runs `work`, which may be abandoned if the process receives a termination signal. If `work` is still running when
-/// the grace period after the signal expires, it is cancelled and this function returns `None`.
+/// the process must write its results in order to exit in time, it is cancelled and this function returns `None`.
 pub fn unless_interrupted<T>(work: impl FnOnce() -> T) -> Option<T> {
     let watch = |_| match signals::is_late() {
         true => ControlFlow::Break(()),
         false => ControlFlow::Continue(()),
     };
-    watched(watch, work)
+    if signals::is_late() { None } else { watched_adaptively(watch, work) }
 }
 
 #[cfg(test)]

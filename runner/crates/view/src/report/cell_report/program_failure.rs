@@ -1,5 +1,6 @@
 //! Says why a row of Linux programs has failed, in the words of its test command and its services.
 
+use sim_record::run::process::watch;
 use sim_record::verdict::VerdictKind;
 use sim_record::verdict::property_results::groups;
 use sim_record::verdict::summary::Failure;
@@ -45,7 +46,7 @@ pub fn program_failure(
             ));
             // The example's own heading counts the simulator's events, which say nothing about a program.
             lines.extend(human::example(failure).into_iter().skip(1));
-            let quote = || LogQuotes::of(report.prepared, failure);
+            let quote = || watch::unless_interrupted(|| LogQuotes::of(report.prepared, failure))?;
             let quotes = deadline.map_or_else(quote, |it| it.run(quote).flatten());
             lines.extend(quotes.iter().flat_map(quoted));
             let command = |name: &&str| format!("    {}", session.command(name, report, *seed));

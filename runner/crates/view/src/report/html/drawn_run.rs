@@ -7,6 +7,7 @@ use serde::Serialize;
 use crate::page::{self, origin::RunOrigin};
 use crate::report::SweepReport;
 use crate::report::scenario_report::ReportOptions;
+use sim_record::run::process::watch;
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::trace::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions};
 use sim_record::verdict::VerdictKind;
@@ -62,7 +63,8 @@ impl DrawnRun {
             return None;
         }
         let draw = |has_timeline, percent| {
-            let draw = || Self::record(report, options.catalogue, failure, has_timeline);
+            let record = || Self::record(report, options.catalogue, failure, has_timeline);
+            let draw = || watch::unless_interrupted(record).flatten();
             options.deadline.map_or_else(|| Some(draw()), |it| it.share(percent).run(draw))
         };
         // The rest of the time is for the operations alone, which are much quicker to record.
