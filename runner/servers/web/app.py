@@ -15,6 +15,7 @@ class Shop(BaseHTTPRequestHandler):
     timeout = 1
 
     def do_POST(self) -> None:
+        print("charging", self.path, flush=True)
         database.execute("INSERT OR IGNORE INTO charges VALUES (?)", [self.path])
         self.respond("paid")
 

@@ -8,8 +8,12 @@ nodes:
 config:
   env: { IDEMPOTENT: "yes" }
   operations: [buy]
-  points: { retried: ~ }
+  points: { charging: charging, retried: ~ }
 clients: { count: 2, timeout: 4s, mix: { buy: 100% } }
+# The shop charges, but answers too late: a customer waits 500 ms, and then retries once. Random faults are rarely that brief
+# and that well timed.
+faults:
+  - { pause: n0, when: { reached: charging, times: 2, every: 2s }, lasting: 700ms }
 swarm:
   extends: all
   startup: 1s
