@@ -3,13 +3,18 @@
 check_crash() {
     released_starter_passes crash
     expect_sim 0 '^PASSED' run swarm.yaml --seeds 20
-    violates assertions swarm.yaml --set config.env.SYNC=no
+    expect_sim 1 '^FAILED: assertions' run swarm.yaml --set config.env.SYNC=no --fail-fast
+    replays assertions
+    expect_sim 0 'no sync of this file' explain swarm.yaml --seed 0 --set config.env.SYNC=no --no-shrink --budget 2s
 }
 
 check_web() {
     released_starter_passes web
     expect_sim 0 '^PASSED' run swarm.yaml --seeds 10
-    violates assertions swarm.yaml --set config.env.IDEMPOTENT=no
+    expect_sim 1 'was charged 2 times' run swarm.yaml --set config.env.IDEMPOTENT=no --fail-fast
+    replays assertions
+    # The starter must not depend on a lucky seed.
+    expect_sim 1 '^FAILED: assertions was violated in [3-5] of 5' run swarm.yaml --set config.env.IDEMPOTENT=no --seeds 100..105
     sed -i -E 's/^( +)assert (.*)/\1__import__("unittest").TestCase().assertTrue(\2)/' client.py
     violates assertions swarm.yaml --set config.env.IDEMPOTENT=no
 }
@@ -17,7 +22,9 @@ check_web() {
 check_sql() {
     released_starter_passes sql
     expect_sim 0 '^PASSED' run swarm.yaml --seeds 2
-    violates balanced swarm.yaml --set 'config.env.ISOLATION=READ COMMITTED'
+    violates serializable swarm.yaml --set 'config.env.ISOLATION=READ COMMITTED'
+    # That failure hides the lost money.
+    violates balanced swarm.yaml --set 'config.env.ISOLATION=READ COMMITTED' --set 'expect={ always: [balanced] }' --seeds 100
     loses_commits
 }
 

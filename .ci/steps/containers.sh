@@ -40,7 +40,8 @@ check_compose() {
     local -x SIM_CACHE_DIR=$scratch/image-cache
     build_starter_images
     expect_sim 0 '^PASSED' "${fixed[@]}" --seeds "$(is_nightly && echo 100 || echo 4)"
-    violates assertions swarm.yaml
+    expect_sim 1 '^FAILED: assertions' run swarm.yaml --fail-fast
+    replays assertions
     if is_nightly; then
         shrinks
         rows_match_their_files "${fixed[@]}"
@@ -56,7 +57,10 @@ check_compose() {
         's|^ThreadingHTTP|import os, time\nif os.path.exists("/used"): time.sleep(999)\nos.mkdir("/used")\n&|'
 
     "$sim" new redis --server redis >/dev/null
-    (cd redis && expect_sim 0 '^PASSED' run swarm.yaml --seeds 1 --set config.root=redis:7 --set config.images=../images)
+    cp -r images redis
+    pushd redis >/dev/null || exit
+    expect_sim 0 '^PASSED' run swarm.yaml --set config.root=redis:7
+    popd >/dev/null || exit
 }
 
 step_containers() {

@@ -81,6 +81,15 @@ step_programs() {
     build_examples
     check_examples "$sim" interpreter
     sabotage_wasi_program
+    is_nightly || return 0
+    pushd "$scratch" >/dev/null || exit
+    if [ -f ids.wasm ]; then
+        expect_sim 1 '^FAILED: unique_ids' run maelstrom/unique-ids --program ids.wasm --set 'config.args=[memory]'
+    fi
+    if [ -f broadcast.wasm ]; then
+        expect_sim 0 '^PASSED' run maelstrom/broadcast --program broadcast.wasm --seeds 2
+    fi
+    popd >/dev/null || exit
 }
 
 # Runs `sim`, and checks its exit code and that its output matches a regular expression.
@@ -159,16 +168,16 @@ step_linux() {
     fi
     ! is_nightly || compare_with_ext4
 
-    local examples=runner/crates/programs/examples ids=$scratch/linux/ids bug failures
+    local examples=runner/crates/programs/examples ids=$scratch/linux/ids
     mkdir -p "$scratch/linux"
     show cc -Wall -Werror -O2 -pthread $examples/linux/ids.c -o "$ids"
     check_linux_program unique-ids "$ids" 5
-    for bug in no-lock no-fsync; do
-        expect_sim 1 '^FAILED: unique_ids was violated' run maelstrom/unique-ids --program "$ids" \
-            --set "config.args=[$bug]" --set clients.count=9 --seeds 8 --out "$out/linux/$bug"
-        failures=("$out/linux/$bug"/maelstrom/unique-ids/failures/*.json)
-        expect_sim 1 unique_ids replay "${failures[0]}"
-    done
+    pushd "$scratch/linux" >/dev/null || exit
+    expect_sim 1 '^FAILED: unique_ids was violated' run maelstrom/unique-ids --program ids --seeds 8 --set clients.count=9 --set 'config.args=[no-lock]'
+    replays unique_ids
+    expect_sim 1 '^FAILED: unique_ids was violated' run maelstrom/unique-ids --program ids --seeds 8 --set clients.count=9 --set 'config.args=[no-fsync]'
+    replays unique_ids
+    popd >/dev/null || exit
     # Only a power cut loses the writes that were not synced.
     local kills='faults=[{ kill: n0, at: 1s, until: 1100ms }, { kill: "n1,n2", at: 2s, until: 2100ms }]'
     expect_sim 0 '^PASSED' run maelstrom/calm/unique-ids --program "$ids" --set 'config.args=[no-fsync]' \

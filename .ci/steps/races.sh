@@ -11,6 +11,7 @@ check_race_program() { # its name
 check_wal_reset() {
     local sweep=(run sqlite.yaml) first
     show cc wal-reset.c -lsqlite3 -o wal-reset
+    expect_sim 1 'lost rows' run sqlite.yaml --fail-fast
     for first in 0 1000 2000; do
         expect_sim 1 'lost rows' "${sweep[@]}" --seeds "$first..$((first + 200))" --fail-fast --out "$first"
         expect_sim 0 '^pauses +[0-9,]+ +[1-3]$' shrink "$first"/sqlite/failures/*.json --budget 10min

@@ -1,4 +1,6 @@
 # Real servers, from the starters of `sim new --server`.
+#
+# A test of the manual requires each command of a guide to appear unchanged after `expect_sim`, here or in another step.
 
 # Creates a virtual environment with the libraries of all clients, and the tools that check them.
 clients=$scratch/clients
@@ -39,12 +41,17 @@ passes_twice() {
     expect_sim 0 "$fingerprint" merge shards/1 shards/2
 }
 
-# The sweep finds a violation, which replays. Sets `failure` to its file.
-violates() { # the property, the scenario, and further flags
-    rm -rf failing
-    expect_sim 1 "^FAILED: $1" run "${@:2}" --set "expect={ always: [$1] }" --seeds 100 --fail-fast --out failing
-    failure=$(find failing -name "$1-*.json" | head -n 1)
+# The last sweep has saved a violation, which replays. Sets `failure` to its file.
+replays() { # the property
+    failure=$(find results -path "*/failures/$1-*.json" | head -n 1)
     expect_sim 1 "VIOLATED: $1" replay "$failure"
+}
+
+# A starter fails as its description says, on its own seeds and with its own expectations.
+violates() { # the property, the scenario, and further flags
+    rm -rf results
+    expect_sim 1 "^FAILED: .*$1" run "${@:2}" --fail-fast
+    replays "$1"
 }
 
 shrinks() { expect_sim 0 '^faults +[0-9]+ +[1-3]$' shrink "$failure" --budget 20min; }
@@ -79,12 +86,16 @@ check_redis() {
     passes_twice
     sabotage_server n0
     released_starter_passes redis
-    violates linearizable swarm.yaml --set config.vars.appendfsync=everysec
+    expect_sim 1 '^FAILED: linearizable' run swarm.yaml --set config.vars.appendfsync=everysec --fail-fast
+    expect_sim 1 'VIOLATED: linearizable' replay results/swarm/failures/linearizable-*.json --kind note --kind client
+    failure=$(find results/swarm/failures -name 'linearizable-*.json' | head -n 1)
     "$sim" replay "$failure" --export jepsen >history.edn || [ $? = 1 ]
     expect_sim 1 linearizable check history.edn
     is_nightly || return 0
     explains_loss appendonly
-    shrinks
+    expect_sim 0 '^faults +[0-9]+ +[1-3]$' shrink results/swarm/failures/linearizable-*.json --budget 10min
+    expect_sim 0 '^PASSED' run swarm.yaml --set faults=each
+    expect_sim 0 '^PASSED' run swarm.yaml --seeds 5
     rows_match_their_files run swarm.yaml
     violates unique_ids failover.yaml
 }
@@ -97,8 +108,10 @@ check_etcd() {
     expect_sim 0 '^PASSED' run members.yaml
     expect_sim 0 '^PASSED' run snapshots.yaml
     violates linearizable swarm.yaml --set config.env.READS=serializable
-    # Otherwise, the first failure is a member that cannot restart.
-    violates linearizable swarm.yaml --set config.vars.no_fsync=true --set run.ending.enabled=false
+    expect_sim 1 '^FAILED' run swarm.yaml --set config.vars.no_fsync=true --fail-fast
+    # That failure is usually a member that cannot restart, so this sweep only looks for a lost write.
+    violates linearizable swarm.yaml --set config.vars.no_fsync=true --set run.ending.enabled=false \
+        --set 'expect={ always: [linearizable] }' --seeds 100
     shrinks
 }
 
