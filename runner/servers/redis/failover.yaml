@@ -25,13 +25,11 @@ config:
   points: { elected: MASTER MODE enabled }
   client: client.py
 clients: { count: 3, think: 20ms..300ms, mix: { generate: 100% } }
-swarm:
-  extends: all
-  # Servers assume that a disk writes each sector atomically.
-  disk: { torn_write: ~ }
-  # A failover takes a few seconds.
-  faults: { partition: { every: 1s..4s, lasting: 3s..8s } }
-run: { chaos: 16s, calm: 8s, seeds: 0..20 }
+# The first primary goes on answering its own clients while the others replace it. A swarm rarely causes a failover, because
+# the Sentinels need a few seconds in which they reach each other and a replica.
+faults:
+  - { isolate: n0, at: 4s, until: 10s }
+run: { for: 18s, seeds: 0..20 }
 expect:
   always: [well_formed, unique_ids]
   # After the last fault, the servers have this long to recover.
