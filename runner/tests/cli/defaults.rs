@@ -91,8 +91,15 @@ swarm: { extends: all, node_count: ~, faults: ~ }
 faults: [{ clog: C -> rest, at: 1s, until: 61s }]
 run: { chaos: 62s, seeds: 17 }
 ";
-    let text = run(scenario, &[]).assert_code(2).words();
-    assert!(text.contains("assumes that faults end within 10s"), "{text}");
+    let error = run(scenario, &[]).assert_code(2).err;
+    assert!(error.contains("this fault lasts 1min") && error.contains("within 10s"), "{error}");
     run(scenario, &["--set=config.retention=5min"]).assert_code(0);
     run(scenario, &["--set=expect.always=[snapshot_files_exist]"]).assert_code(1);
+}
+
+#[test]
+fn independent_logs_are_not_expected_to_be_linearizable() {
+    let output = run("protocol: write_ahead_log\nnodes: 5\nswarm: all\n", &["--seeds=20"]);
+    let text = output.assert_code(0).words();
+    assert!(text.contains("does not check linearizable"), "{text}");
 }

@@ -85,7 +85,8 @@ fn tolerated_faults(facts: &ProtocolMetadata, node: char, has_peers: bool) -> Ve
 /// Gives each fault to the first node and to the last, which often have different roles.
 fn long_faults(facts: &ProtocolMetadata) -> impl Iterator<Item = Case> {
     let sizes = facts.fault_model.sizes;
-    let size = sizes.iter().find(|size| **size >= 3).or(sizes.last()).map_or(3, |size| *size);
+    let size =
+        sizes.iter().find(|size| **size >= 3).or_else(|| sizes.last()).map_or(3, |size| *size);
     let mut nodes = vec!['A', ('A'..='Z').nth(size as usize - 1).expect("the usual size is small")];
     nodes.dedup();
     let faults = nodes.into_iter().flat_map(move |node| tolerated_faults(facts, node, size > 1));

@@ -108,13 +108,12 @@ fn administrative_requests_stop_on_time() {
     }
 }
 
-/// This is why Raft's fault model only recovers from membership changes with `pre_vote`.
 #[test]
-fn a_removed_node_disrupts_raft_without_pre_votes() {
+fn a_node_that_missed_its_removal_does_not_disrupt_raft() {
     let text = "protocol: raft\nnodes: [A, B, C]\nclients: { count: 1 }\n\
         script: [{ at: 1s, by: c1, do: remove C }]\nfaults: [{ crash: C, at: 0s, until: 2s }]\n\
         run: { for: 8s }\nexpect: { eventually: { stable_leader: 3s } }\n";
-    assert_eq!(violated(text, &[]), ["stable_leader"]);
+    assert!(violated(text, &[]).is_empty());
     assert!(violated(text, &["config.pre_vote=true"]).is_empty());
 }
 

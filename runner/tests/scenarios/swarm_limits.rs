@@ -143,7 +143,6 @@ fn a_written_size_at_which_the_protocol_cannot_work_is_refused() {
         ("lock_manager", "swarm.node_count=[2, 5]", "needs at least 3 nodes"),
         ("kraft", "nodes=4", "needs at least 5 nodes"),
         ("replicated_log", "config.min_insync_replicas=20", "needs at least 21 nodes"),
-        ("write_ahead_log", "nodes=5", "supports at most 1 node"),
         ("erasure_code", "swarm.node_count=[300]", "supports at most 256 nodes"),
         ("quorum_store", "config.write_quorum=9", "`write_quorum: 3` would be"),
     ] {

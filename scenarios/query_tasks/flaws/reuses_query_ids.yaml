@@ -13,7 +13,7 @@ protocol: query_tasks
 nodes: [coordinator, exchange, A]
 config: { flaw: reuses_query_ids }
 network: { latency: 1ms }
-clients: { count: 1, timeout: 300ms }
+clients: { count: 1, timeout: 300ms, retry: 250ms }
 script:
   - { at: 0s, by: c1, do: sum 1 }
   - { at: 200ms, by: c1, do: sum 2 }

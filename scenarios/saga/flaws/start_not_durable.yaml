@@ -12,7 +12,7 @@ protocol: saga
 nodes: [Agency, Flight, Hotel]
 config: { flaw: start_not_durable }
 network: { latency: 1ms }
-clients: { count: 1, timeout: 500ms }
+clients: { count: 1, timeout: 500ms, retry: 250ms }
 script:
   - { at: 0s, by: c1, do: book k75 }
 schedule:

@@ -37,8 +37,12 @@ impl Subject for WriteAheadLogSubject {
         1
     }
 
-    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.supports_nodes(1, "each node would be an independent store");
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        match cluster.size() {
+            1 => Self::FAULT_MODEL,
+            // Each node is an independent store, so a read need not find what was written through another.
+            _ => Self::FAULT_MODEL.does_not_guarantee(&["linearizable", "durable"]),
+        }
     }
 
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {

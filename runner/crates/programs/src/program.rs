@@ -38,7 +38,7 @@ struct LoadedProgram {
 
 enum ProgramCode {
     Wasi(WasiModule),
-    Linux(Executable),
+    Linux(Box<Executable>),
 }
 
 /// A WASI module.
@@ -93,7 +93,7 @@ impl Program {
             return Ok(Self { loaded: known.clone() });
         }
         let code = match Executable::new(&file, &bytes) {
-            Some(executable) => ProgramCode::Linux(executable?),
+            Some(executable) => ProgramCode::Linux(Box::new(executable?)),
             None => ProgramCode::Wasi(WasiModule::new(path, &bytes)?),
         };
         let loaded = Arc::new(LoadedProgram { path: path.into(), hash: found, code });

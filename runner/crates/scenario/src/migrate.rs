@@ -28,7 +28,12 @@ pub type RenamesOf<'a> = &'a dyn Fn(&str) -> Renames;
 /// Migrates a scenario or a regression. A text that is not valid YAML is returned unchanged, for the compiler to report.
 #[must_use]
 pub fn scenario(text: &str, renames_of: RenamesOf<'_>) -> String {
-    finish(Document::new(text), None, renames_of)
+    let mut document = Document::new(text);
+    // Today's shrinker writes `retry` wherever the defaults differ.
+    if document.is_shrunk() {
+        defaults::keep_constant_retry(&mut document);
+    }
+    finish(document, None, renames_of)
 }
 
 /// Refuses an override that a user has typed in a form that is only migrated in stored files.

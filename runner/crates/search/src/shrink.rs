@@ -431,7 +431,7 @@ impl<'a> Shrinker<'a> {
         };
         self.progress.over();
         // The drawn value that needed the rules may be gone by now.
-        let draft = without_rules(found.draft, self.oracle.catalogue);
+        let draft = with_explicit_retry(without_rules(found.draft, self.oracle.catalogue));
         let draft = ending::for_regression(self, self.as_regression_test(draft), &found.outcome);
         let found = Counterexample { draft, ..found };
         let control = match self.is_control_unsuitable {
@@ -586,6 +586,18 @@ fn without_rules(draft: CandidateScenario, catalogue: &Catalogue) -> CandidateSc
     match !draft.has("rules") || bare.prepare(catalogue).is_some() {
         true => bare,
         false => draft.with("rules", Some(map([("required_faults", scalar("0"))]))),
+    }
+}
+
+/// Writes out a default `retry` that depends on the timeout, so that a regression keeps its bug if the timeout is edited.
+fn with_explicit_retry(draft: CandidateScenario) -> CandidateScenario {
+    let [timeout, retry] = ["timeout", "retry"].map(|key| draft::path(&["clients", key]));
+    let usual = sim_core::world::ClientSettings::none().retry;
+    let default =
+        draft::length(draft.at(&timeout)).map(|it| sim_scenario::default_retry(usual, it));
+    match default.filter(|it| *it != usual && draft.at(&retry).is_none() && !draft.has("swarm")) {
+        Some(default) => draft.with_text(&retry, default.to_string()),
+        None => draft,
     }
 }
 

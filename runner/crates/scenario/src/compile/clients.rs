@@ -90,7 +90,8 @@ pub(super) fn clients(
 
 /// Shortens the `usual` interval between retries to a quarter of the timeout. Otherwise a request to a node that is down
 /// would time out before it has tried the others, which looks like an outage of the cluster.
-pub(super) fn default_retry(usual: Duration, timeout: Duration) -> Duration {
+#[must_use]
+pub fn default_retry(usual: Duration, timeout: Duration) -> Duration {
     usual.min(Duration::from_nanos(timeout.as_nanos().div_ceil(4)))
 }
 

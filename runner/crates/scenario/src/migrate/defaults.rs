@@ -55,7 +55,7 @@ fn round_drifts(document: &mut Document) {
 }
 
 /// The default `retry` was 250 ms for any timeout. `swarm: all` chooses its own.
-fn keep_constant_retry(document: &mut Document) {
+pub(super) fn keep_constant_retry(document: &mut Document) {
     let timeout = document.get(&["clients", "timeout"]).and_then(|it| it.text()?.parse().ok());
     let is_default_swarm = document.get(&["swarm"]).is_some_and(|it| it.text().is_some())
         || document.has(&["swarm", "extends"]);

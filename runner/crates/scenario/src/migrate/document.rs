@@ -57,6 +57,16 @@ impl Document {
         self.get(&["protocol"])?.text()
     }
 
+    /// Whether the shrinker wrote this scenario. In the first releases, only its opening comment distinguishes it from a
+    /// written one. Longer lines are wrapped, so others can come between these three.
+    pub(super) fn is_shrunk(&self) -> bool {
+        let mut comment = self.text.lines().take_while(|line| line.starts_with('#'));
+        self.has(&["regression"])
+            || comment.any(|line| line.starts_with("# Shrunk ") && line.contains(" from seed "))
+                && comment.any(|line| line.starts_with("#   from "))
+                && comment.next().is_some_and(|line| line.starts_with("#   to   "))
+    }
+
     /// Applies an override of the form `path=value`.
     pub(super) fn set(&mut self, assignment: &str) {
         let expanded = || overrides::apply(&self.expanded()?, assignment).ok();

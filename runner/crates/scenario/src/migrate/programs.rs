@@ -52,15 +52,9 @@ fn setting<'p>(path: &[&'p str]) -> Option<&'p str> {
     }
 }
 
-/// Whether this regression was shrunk before regressions had a section of their own and kernels had revisions. Only its opening
-/// comment distinguishes it from a written scenario. Longer lines are wrapped, so others can come between these three.
+/// Whether this regression was shrunk before regressions had a section of their own and kernels had revisions.
 fn is_first_regression(document: &Document) -> bool {
-    let mut comment = document.text().lines().take_while(|line| line.starts_with('#'));
-    comment.any(|line| line.starts_with("# Shrunk ") && line.contains(" from seed "))
-        && comment.any(|line| line.starts_with("#   from "))
-        && comment.next().is_some_and(|line| line.starts_with("#   to   "))
-        && !document.has(&["regression"])
-        && !document.has(&["expect", "violated"])
+    document.is_shrunk() && !document.has(&["regression"]) && !document.has(&["expect", "violated"])
 }
 
 /// The shrinker removed this property from such a regression, so a correction could crash the server unnoticed.

@@ -257,6 +257,8 @@ fn a_stored_run_keeps_the_retry_that_it_had() {
     assert_means(&stored(short, 8), "clients: { timeout: 200ms, retry: 250ms }");
     assert_means(&stored(short, 9), short);
     assert_means(&scenario(short), short);
+    let header = "# Shrunk from seed 3 of b.yaml:\n#   from 9 faults\n#   to   1 fault\n";
+    assert_means(&scenario(&format!("{header}{short}")), &stored(short, 8));
     for same in ["clients: { timeout: 1s }\n", "clients: { timeout: 200ms, retry: 1s }\n"] {
         assert_eq!(stored(same, 8), same);
     }
