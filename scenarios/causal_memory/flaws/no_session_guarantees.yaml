@@ -17,7 +17,7 @@ protocol: causal_memory
 nodes: [A, B]
 config: { flaw: no_session_guarantees }
 network: { latency: 1ms }
-clients: { count: 1, timeout: 100ms }
+clients: { count: 1, timeout: 100ms, retry: 250ms }
 script:
   - { at: 0s, by: c1, do: put x 1 }
   - { at: 2ms, by: c1, do: put x 2 }

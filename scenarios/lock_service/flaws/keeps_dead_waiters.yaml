@@ -12,7 +12,7 @@ protocol: lock_service
 nodes: [S, A]
 config: { flaw: keeps_dead_waiters }
 network: { latency: 1ms }
-clients: { timeout: 100ms }
+clients: { timeout: 100ms, retry: 250ms }
 script:
   - { at: 1s, through: A, do: acquire x }
   - { at: 1100ms, through: S, do: acquire x }

@@ -3,7 +3,7 @@ protocol: slatedb
 nodes: [writer]
 config: { memtable_bytes: 200 }
 network: { latency: 1ms..5ms }
-clients: { count: 6, think: 30ms, timeout: 300ms, until: 5s, keys: 20, mix: { put: 1, get: 1 } }
+clients: { count: 6, think: 30ms, timeout: 300ms, retry: 250ms, until: 5s, keys: 20, mix: { put: 1, get: 1 } }
 swarm:
   enable_chance: 100%
   faults:

@@ -4,7 +4,7 @@ about: >
 protocol: redb
 nodes: [store]
 disk: { fsync: 1ms..10ms }
-clients: { count: 4, think: 10ms, timeout: 500ms, until: 8s }
+clients: { count: 4, think: 10ms, timeout: 500ms, retry: 250ms, until: 8s }
 swarm:
   enable_chance: 80%
   disk: { lose_unsynced: 0%..100%, torn_write: 0%..100% }

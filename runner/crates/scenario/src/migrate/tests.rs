@@ -254,7 +254,7 @@ fn json_of_any_shape_is_left_for_the_reader() {
 #[test]
 fn a_stored_run_keeps_the_retry_that_it_had() {
     let short = "clients: { timeout: 200ms }\n";
-    assert_means(&stored(short, 8), "clients: { timeout: 200ms, retry: 250ms }");
+    assert_means(&stored(short, 8), "clients: { retry: 250ms, timeout: 200ms }");
     assert_means(&stored(short, 9), short);
     assert_means(&scenario(short), short);
     let header = "# Shrunk from seed 3 of b.yaml:\n#   from 9 faults\n#   to   1 fault\n";
