@@ -24,6 +24,20 @@ expect: { always: all, eventually: { reply: 3s } }
 }
 
 #[test]
+fn a_client_with_a_short_timeout_still_waits_for_a_redirect() {
+    let scenario = "\
+protocol: raft
+nodes: 4
+network: { latency: 5ms..20ms }
+clients: { count: 2, rate: 10/s, timeout: 100ms }
+run: { for: 5s, seeds: 40 }
+expect: { always: all, eventually: { reply: 2s } }
+";
+    run(scenario, &[]).assert_code(0);
+    run(scenario, &["--set=clients.retry=25ms"]).assert_code(1);
+}
+
+#[test]
 fn the_ending_completes_the_sync_of_a_slow_disk() {
     let scenario = "\
 protocol: raft

@@ -49,7 +49,6 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::{EnvironmentSettings, TrafficLimits};
 use sim_yaml::{Node, Value};
 
-pub use self::compile::clients::default_retry;
 pub use self::compile::declared::with_declared_names;
 pub use self::compile::published_state::required_point;
 pub use self::compile::search_keys::ignored_by_search;

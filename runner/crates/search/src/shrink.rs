@@ -64,6 +64,7 @@ use sim_yaml::{Node, list, map, scalar};
 
 use crate::budget::Deadline;
 use crate::progress::Spinner;
+use sim_core::world::ClientSettings;
 use sim_record::run::report::RunReport;
 use sim_record::run::scenario::catalogue::Catalogue;
 
@@ -431,7 +432,8 @@ impl<'a> Shrinker<'a> {
         };
         self.progress.over();
         // The drawn value that needed the rules may be gone by now.
-        let draft = with_explicit_retry(without_rules(found.draft, self.oracle.catalogue));
+        let catalogue = self.oracle.catalogue;
+        let draft = with_explicit_retry(without_rules(found.draft, catalogue), catalogue);
         let draft = ending::for_regression(self, self.as_regression_test(draft), &found.outcome);
         let found = Counterexample { draft, ..found };
         let control = match self.is_control_unsuitable {
@@ -589,14 +591,15 @@ fn without_rules(draft: CandidateScenario, catalogue: &Catalogue) -> CandidateSc
     }
 }
 
-/// Writes out a default `retry` that depends on the timeout, so that a regression keeps its bug if the timeout is edited.
-fn with_explicit_retry(draft: CandidateScenario) -> CandidateScenario {
-    let [timeout, retry] = ["timeout", "retry"].map(|key| draft::path(&["clients", key]));
-    let usual = sim_core::world::ClientSettings::none().retry;
-    let default =
-        draft::length(draft.at(&timeout)).map(|it| sim_scenario::default_retry(usual, it));
-    match default.filter(|it| *it != usual && draft.at(&retry).is_none() && !draft.has("swarm")) {
-        Some(default) => draft.with_text(&retry, default.to_string()),
+/// Writes out a default `retry` that a short timeout has lowered, so that a regression keeps it if the timeout is edited.
+fn with_explicit_retry(draft: CandidateScenario, catalogue: &Catalogue) -> CandidateScenario {
+    let path = draft::path(&["clients", "retry"]);
+    let is_lowered = |retry: &Duration| *retry < ClientSettings::none().retry;
+    let is_default = draft.at(&path).is_none() && !draft.has("swarm");
+    let prepared = is_default.then(|| draft.prepare(catalogue)).flatten();
+    let retry = prepared.filter(|it| !it.runs_programs()).map(|it| it.client_retry());
+    match retry.filter(is_lowered) {
+        Some(retry) => draft.with_text(&path, retry.to_string()),
         None => draft,
     }
 }

@@ -15,6 +15,7 @@ use sim_core::world::{ClientSettings, EnvironmentSettings, RequestPacing, RunLim
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::outcomes;
 use super::swarm::named;
+use super::swarm_all::{percent, slow_case, written_latencies};
 use super::topology::{MAX_CLIENTS, Topology};
 use crate::ScriptedClientRequest;
 use crate::draw::actions::PlannedAction;
@@ -42,7 +43,7 @@ pub(super) fn clients(
     let mut positive = |field, what| diagnostics.positive(field, what, write("250ms"));
     settings.timeout = positive(&spec.timeout, "`timeout`").unwrap_or(settings.timeout);
     settings.retry = positive(&spec.retry, "`retry`")
-        .unwrap_or_else(|| default_retry(settings.retry, settings.timeout));
+        .unwrap_or_else(|| default_retry(settings.retry, settings.timeout, document));
     match &spec.keys {
         Some(at) if at.value == Some(0) => {
             diagnostics.error(&at.span, "`keys` must be at least 1", write("5"));
@@ -90,9 +91,16 @@ pub(super) fn clients(
 
 /// Shortens the `usual` interval between retries to a quarter of the timeout. Otherwise a request to a node that is down
 /// would time out before it has tried the others, which looks like an outage of the cluster.
-#[must_use]
-pub fn default_retry(usual: Duration, timeout: Duration) -> Duration {
-    usual.min(Duration::from_nanos(timeout.as_nanos().div_ceil(4)))
+///
+/// It still outlasts a round trip, because a client that has moved on to another node ignores the first one's redirect.
+pub(super) fn default_retry(
+    usual: Duration,
+    timeout: Duration,
+    document: &ScenarioDocument,
+) -> Duration {
+    let quarter = Duration::from_nanos(timeout.as_nanos().div_ceil(4));
+    let latency = written_latencies(document).map(slow_case).max().unwrap_or(Duration::ZERO);
+    usual.min(quarter.max(percent(latency, 300)))
 }
 
 fn count(

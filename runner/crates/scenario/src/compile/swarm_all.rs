@@ -36,8 +36,10 @@ pub(crate) use self::requester::Requester;
 use self::section::{Section, key};
 pub(crate) use self::settings::configured;
 pub use self::timing::slow_case;
+pub(super) use self::timing::written_latencies;
 use self::timing::{Timing, excessive_round_trip, has_written_delays};
 use crate::NodeConfigs;
+use crate::compile::clients::default_retry;
 use crate::compile::diagnostics::given;
 use crate::compile::section;
 use crate::error::ScenarioDiagnostic;
@@ -232,11 +234,12 @@ impl Inputs<'_> {
         let is_closed = written.is_none_or(|it| it.rate.is_none());
         let retry = percent(timing.unit, 200);
         let timeout = written.and_then(|it| given(&it.timeout)).filter(|it| !it.is_zero());
+        let retry = timeout.map_or(retry, |it| default_retry(retry, it, self.document));
         clients
             .fill(key!(count), 4)
             .fill_if(is_closed, key!(think), uniform(timing.unit, 10, 100))
             .fill(key!(timeout), timing.timeout)
-            .fill(key!(retry), timeout.map_or(retry, |it| super::clients::default_retry(retry, it)))
+            .fill(key!(retry), retry)
             .fill(key!(until), timing.chaos.saturating_add(timing.clients_stop));
         if written.is_some_and(|it| it.mix.is_some()) {
             return;

@@ -76,6 +76,9 @@ pub trait PreparedScenario: Send + Sync {
     /// The rules of a seed's run. Only a compiled scenario has them.
     #[doc(hidden)]
     fn rules_of(&self, seed: u64) -> RunRules;
+    /// How long a client waits before it resends a request, unless a seed draws another time.
+    #[doc(hidden)]
+    fn client_retry(&self) -> Duration;
     /// Runs a seed without checking it, and observes its nodes during `period`.
     #[doc(hidden)]
     fn rehearse(&self, seed: u64, period: Range<Time>) -> Rehearsal;

@@ -244,7 +244,9 @@ fn written_fsync(document: &ScenarioDocument) -> Option<Duration> {
 }
 
 /// Returns the latencies under `network`, including those of single links and of regions.
-fn written_latencies(document: &ScenarioDocument) -> impl Iterator<Item = DelayDistribution> {
+pub(crate) fn written_latencies(
+    document: &ScenarioDocument,
+) -> impl Iterator<Item = DelayDistribution> {
     section(&document.network).into_iter().flat_map(|network| {
         let links = section(&network.links).into_iter().flat_map(|links| &links.0);
         let regions = section(&network.regions).into_iter().flat_map(|regions| &regions.0);

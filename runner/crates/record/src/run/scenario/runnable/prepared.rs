@@ -125,6 +125,10 @@ impl PreparedScenario for RunnableScenario {
         self.scenario.case(seed, &self.facts).rules
     }
 
+    fn client_retry(&self) -> Duration {
+        self.outline().world.clients.retry
+    }
+
     fn rehearse(&self, seed: u64, period: Range<Time>) -> Rehearsal {
         rehearsal::rehearse(self, seed, period)
     }
