@@ -4,6 +4,7 @@
 //! relative to the working directory, and the section is left out if that is the only one. In a file, they are relative to the
 //! folder from which `saved_in` leads to the file.
 
+use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
 
 use sim_text::paths::{absolute, folder_of, relative, shown};
@@ -92,9 +93,10 @@ impl ScenarioSource {
         let (stored, place) = (of_tree(&tree), real(folder_of(&self.path)));
         let saved_in = splice::follow(&tree, &[SECTION, SAVED_IN]).and_then(Node::text);
         let root = saved_in.and_then(|it| root_above(&place, Path::new(it)));
-        let folders = match root.filter(|root| root.join(stored.main()).is_dir()) {
+        let root = root.filter(|root| root.join(stored.main()).is_dir());
+        let folders = match root.or_else(|| root_with_files(&place, &tree, &stored)) {
             Some(root) => stored.map(|it| Some(from_here(&root.join(it)))),
-            // The file has been moved without its project.
+            // The file has been moved out of its project.
             None => {
                 let kept = stored.map(|it| it.is_dir().then(|| it.into()));
                 let mut folders =
@@ -181,6 +183,20 @@ fn root_above<'a>(place: &'a Path, saved_in: &Path) -> Option<&'a Path> {
     place.ancestors().nth(saved_in.iter().count()).filter(|_| is_match)
 }
 
+/// Finds the root of a file that has been moved within its project. That is the nearest folder above it from which most of the
+/// scenario's paths lead to files, unless the working directory has as many.
+fn root_with_files<'a>(place: &'a Path, tree: &Node, stored: &StartFolders) -> Option<&'a Path> {
+    let mut words = Vec::new();
+    collect_words(&[], tree, &mut words);
+    words.retain(|word| Path::new(word).is_relative() && Path::new(word).file_name().is_some());
+    let found_from = |root: &Path| {
+        let folders = || stored.folders().iter().chain(stored.typed.values());
+        words.iter().filter(|word| folders().any(|it| root.join(it).join(word).exists())).count()
+    };
+    let best = place.ancestors().min_by_key(|root| Reverse(found_from(root)))?;
+    (found_from(best) > found_from(Path::new("."))).then_some(best)
+}
+
 fn section(folders: &StartFolders, saved_in: Option<&Path>) -> Node {
     let name = |folder: &Path| Node {
         value: Value::Scalar { text: shown(folder), quoted: true },
@@ -237,6 +253,18 @@ mod tests {
         assert_eq!(root("/shop", "."), project);
         assert_eq!(root("/shop/tests/sim/regressions", "results/a/failures"), None);
         assert_eq!(root("/tmp/copies", "regressions"), None);
+    }
+
+    #[test]
+    fn a_file_that_has_moved_within_its_project_finds_the_root_by_its_paths() {
+        let project = tempfile::tempdir().unwrap();
+        let place = project.path().join("tests/regressions");
+        std::fs::create_dir_all(&place).unwrap();
+        let tree = yaml::parse("config: { test: python3 tests/a.py, image: [.env] }").unwrap();
+        let root = || root_with_files(&place, &tree, &StartFolders::default());
+        assert_eq!(root(), None);
+        std::fs::write(project.path().join("tests/a.py"), "").unwrap();
+        assert_eq!(root(), Some(project.path()));
     }
 
     #[test]
