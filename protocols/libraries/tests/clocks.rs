@@ -21,7 +21,7 @@ impl Protocol for Node {
     type Record = Instant;
 
     fn new(_: NodeId, cluster: &Cluster<()>) -> Self {
-        assert_eq!(Instant::now(), cluster.now().into());
+        assert_eq!(Instant::now(), Instant::from(cluster.now()));
         Self { heard: Instant::now() }
     }
 
