@@ -117,3 +117,15 @@ fn independent_logs_are_not_expected_to_be_linearizable() {
     let text = output.assert_code(0).words();
     assert!(text.contains("does not check linearizable"), "{text}");
 }
+
+#[test]
+fn a_node_has_time_for_the_backlog_of_a_long_fault() {
+    let scenario = "\
+protocol: multi_paxos
+swarm: { extends: all, node_count: ~, faults: ~ }
+faults: [{ disk_stalls: A, at: 1s, until: 61s }]
+run: { chaos: 62s, seeds: 8..9 }
+";
+    run(scenario, &[]).assert_code(0);
+    run(scenario, &["--set=expect.eventually.same_log=18s"]).assert_code(1);
+}

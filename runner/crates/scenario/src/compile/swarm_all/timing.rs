@@ -120,7 +120,11 @@ impl Timing {
         }
         let until = clients.and_then(|it| given(&it.until));
         let last_request = until.map_or(clients_stop, |it| clients_stop.max(it.max(chaos) - chaos));
-        let quiet = percent(whole, 55).max(model.settling);
+        // A node may have to work through everything that it missed during a fault that is longer than any drawn one.
+        let lengths = section(&document.faults).into_iter().flatten().filter_map(written_length);
+        let backlog = lengths.filter(|it| *it > percent(model.latency, 10_000)).max();
+        let quiet =
+            percent(whole, 55).max(model.settling).saturating_add(backlog.unwrap_or_default());
         let settled = last_request.saturating_add(quiet);
 
         let needed = match properties.liveness[..] {
@@ -160,6 +164,13 @@ fn longest_chaos(model: &FaultModel) -> Duration {
     model.longest_chaos.max(percent(model.latency, 10_000))
 }
 
+/// Returns how long a written fault lasts at least, unless it has no end.
+fn written_length(fault: &Spanned<FaultSpec>) -> Option<Duration> {
+    let keys = &fault.value.as_ref()?.keys;
+    let scheduled = given(&keys.until).zip(given(&keys.at)).map(|(to, at)| to.max(at) - at);
+    scheduled.or_else(|| Some(given(&keys.lasting)?.shortest()))
+}
+
 /// Returns an error for each written fault that lasts longer than the model allows. The protocol does not guarantee its
 /// default properties after such a fault.
 pub(super) fn overlong_faults(
@@ -168,9 +179,7 @@ pub(super) fn overlong_faults(
 ) -> Vec<ScenarioDiagnostic> {
     let longest = longest_chaos(model);
     let error = |fault: &Spanned<FaultSpec>| {
-        let keys = &fault.value.as_ref()?.keys;
-        let scheduled = given(&keys.until).zip(given(&keys.at)).map(|(to, at)| to.max(at) - at);
-        let length = scheduled.or_else(|| Some(given(&keys.lasting)?.shortest()))?;
+        let length = written_length(fault)?;
         let what = format!(
             "this fault lasts {length}, but with these settings the protocol assumes that faults \
              end within {longest}"
