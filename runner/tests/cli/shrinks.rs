@@ -366,7 +366,7 @@ nodes:
   - { name: B, config: { flaw: reads_partial_writes } }
   - { name: C, config: { flaw: reads_partial_writes } }
 network: { latency: 1ms..30ms, loss: 20% }
-clients: { count: 3, rate: 100/s, keys: 1, timeout: 200ms, mix: { put: 1, get: 3 } }
+clients: { count: 3, rate: 100/s, keys: 1, timeout: 200ms, retry: 250ms, mix: { put: 1, get: 3 } }
 run: { for: 400ms, seeds: 0..30, ending: { enabled: false } }
 expect: { always: [linearizable] }
 ";
