@@ -13,6 +13,7 @@ pub mod query;
 
 use std::collections::BTreeSet;
 use std::io;
+use std::ops::Range;
 
 use serde::Serialize;
 use sim_core::RequestId;
@@ -51,6 +52,9 @@ pub struct RunMetadata<'a> {
     /// The requests whose reply reports a failure, and those that were declined without a reply.
     #[serde(skip)]
     pub(crate) exceptions: BTreeSet<RequestId>,
+    /// The IDs of the clients that send the script's requests through a node.
+    #[serde(skip)]
+    pub(crate) local_clients: Range<u32>,
 }
 
 /// The state of an interactive timeline.

@@ -54,6 +54,7 @@ impl<'a> RunOrigin<'a> {
             excerpt: excerpt.clone(),
             play: None,
             exceptions: exceptions(scenario, run),
+            local_clients: scenario.local_clients(),
         }
     }
 }

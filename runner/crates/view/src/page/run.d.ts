@@ -26,7 +26,7 @@ interface Run {
   explanation: object | null;
   twins: number[];
   places: { name: string; client: boolean }[];
-  operations: { place: number; from: number; until: number | null; ok: boolean; succeeded: boolean; blamed: boolean; asked: string; told: string | null }[];
+  operations: { place: number; from: number; until: number | null; ok: boolean; succeeded: boolean; blamed: boolean; scripted: boolean; asked: string; told: string | null }[];
   outages: { start_ns: number; length_ns: number }[];
   measured_until: number;
   texts: string[];

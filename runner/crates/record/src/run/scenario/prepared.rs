@@ -230,6 +230,9 @@ pub trait PreparedScenario: Send + Sync {
     /// Runs the scenario with the given seed, and returns the history of client operations. If `recording` is given,
     /// random decisions are replayed from it.
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation>;
+    /// The IDs of the clients that send the script's requests `through` a node.
+    #[doc(hidden)]
+    fn local_clients(&self) -> Range<u32>;
     /// Runs the scenario with the given seed, and returns the operations from its `script` section. Each operation is
     /// labelled with the node that it was sent to or the client that sent it. If there is no script, returns an empty
     /// list without running the scenario.

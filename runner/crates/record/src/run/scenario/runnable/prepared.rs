@@ -394,6 +394,10 @@ impl PreparedScenario for RunnableScenario {
         operations
     }
 
+    fn local_clients(&self) -> Range<u32> {
+        self.outline().world.clients.count..self.clients()
+    }
+
     fn script_history(&self, seed: u64) -> Vec<(String, Operation)> {
         if self.scenario.script.is_empty() && self.scenario.asks.is_empty() {
             return Vec::new();
