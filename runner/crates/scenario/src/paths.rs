@@ -38,7 +38,7 @@ pub(crate) fn of_tree(tree: &Node) -> StartFolders {
     folders
 }
 
-/// Like [`of_tree`], for a scenario's text.
+/// Returns the folders of a scenario's text in memory.
 #[must_use]
 pub fn of_text(text: &str) -> StartFolders {
     yaml::parse(text).map(|tree| of_tree(&tree)).unwrap_or_default()
