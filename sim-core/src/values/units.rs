@@ -101,14 +101,14 @@ pub struct InclusiveRange<T> {
 }
 
 /// The magnitude of a clock drift, in parts per million. It can also be written as a time per `s`, `min`, `h` or `day`,
-/// which is rounded up.
+/// if that is a whole number of parts per million.
 ///
 /// ```
 /// use sim_core::units::PartsPerMillion;
 ///
 /// assert_eq!("200ppm".parse(), Ok(PartsPerMillion(200)));
 /// assert_eq!("1ms/s".parse(), Ok(PartsPerMillion(1_000)));
-/// assert_eq!("5ms/day".parse(), Ok(PartsPerMillion(1)));
+/// assert_eq!("864ms/day".parse(), Ok(PartsPerMillion(10)));
 /// assert!("200".parse::<PartsPerMillion>().is_err(), "a drift needs a unit");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Hash)]
@@ -364,7 +364,7 @@ mod tests {
         for text in ["0/s", "50/m", "/s", "50/", "1.5/s", "50/0s", "50Hz"] {
             assert_ne!(wrong::<Rate>(text), "accepted", "{text}");
         }
-        for text in ["200", "1000000ppm", "2%", "ppm"] {
+        for text in ["200", "1000000ppm", "2%", "ppm", "5ms/day"] {
             assert_ne!(wrong::<PartsPerMillion>(text), "accepted", "{text}");
         }
     }

@@ -32,6 +32,7 @@ pub fn scenario(text: &str, renames_of: RenamesOf<'_>) -> String {
     // Today's shrinker writes `retry` wherever the defaults differ.
     if document.is_shrunk() {
         defaults::keep_constant_retry(&mut document);
+        defaults::round_drifts(&mut document);
     }
     finish(document, None, renames_of)
 }

@@ -56,11 +56,12 @@ fn above(text: &str) -> ParseQuantityError {
 }
 
 impl PartsPerMillion {
-    /// Returns whether parsing `text` rounds it up, because it is not a whole number of parts per million.
-    #[doc(hidden)]
+    /// Rounds up a time per period, such as `5ms/day`. Returns `None` for any other text, and if no rounding is needed.
     #[must_use]
-    pub fn is_rounded(text: &str) -> bool {
-        time_per_period(text).is_some_and(|(scaled, period)| !scaled.is_multiple_of(period))
+    pub fn rounded_up(text: &str) -> Option<Self> {
+        let (scaled, period) = time_per_period(text)?;
+        let ppm = u32::try_from(scaled.div_ceil(period)).ok()?;
+        (!scaled.is_multiple_of(period)).then_some(Self(ppm))
     }
 }
 
@@ -84,11 +85,18 @@ impl FromStr for PartsPerMillion {
         let right = "write the drift in parts per million (less than 1_000_000), such as `200ppm`, \
                      or as a time per s, min, h or day, such as `1ms/s`";
         if let Some((scaled, period)) = time_per_period(text) {
-            // Rounding down could remove the drift altogether.
             let ppm = u32::try_from(scaled.div_ceil(period)).ok();
-            return ppm.filter(|ppm| u64::from(*ppm) < LIMIT).map(Self).ok_or_else(|| {
-                ParseQuantityError::new(format!("`{text}` would stop a clock"), right)
-            });
+            return match ppm.filter(|ppm| u64::from(*ppm) < LIMIT).map(Self) {
+                Some(exact) if scaled.is_multiple_of(period) => Ok(exact),
+                // Rounding down could remove the drift altogether.
+                Some(rounded) => Err(ParseQuantityError::new(
+                    format!("`{text}` is not a whole number of parts per million"),
+                    format!(
+                        "the resolution is 1ppm, which is 86.4ms/day; the next larger drift is {rounded}"
+                    ),
+                )),
+                None => Err(ParseQuantityError::new(format!("`{text}` would stop a clock"), right)),
+            };
         }
         match split(text) {
             (number, "ppm") => match scaled(number, 1) {

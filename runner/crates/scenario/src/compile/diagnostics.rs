@@ -3,11 +3,10 @@
 use std::ops::Range;
 
 use sim_core::time::{Duration, Time};
-use sim_core::units::PartsPerMillion;
 use sim_yaml::Node;
 
 use crate::error::ScenarioDiagnostic;
-use crate::error::suggestion::{SuggestedFix, cut, limit, set_at, write};
+use crate::error::suggestion::{SuggestedFix, cut, limit, set_at};
 use crate::read::de::{OneOrMore, Spanned};
 use crate::read::schema::OptionalField;
 use crate::read::written_text::WrittenText;
@@ -172,20 +171,6 @@ impl<'a> Diagnostics<'a> {
         Some(length)
     }
 
-    /// Returns the clock drift or range of drifts in a field, and refuses one that would have to be rounded.
-    pub(super) fn drift<T: Copy>(&mut self, given: &OptionalField<T>) -> Option<T> {
-        let given = given.as_ref()?;
-        let drift = given.value?;
-        let written = self.text.get(given.span.clone()).unwrap_or_default();
-        let written = written.trim_matches(['"', '\'']);
-        if let Some(rounded) = rounded_drift(written) {
-            let what = format!("`{written}` is not a whole number of parts per million");
-            let help = write(rounded).because("the resolution is 1ppm, which is 86.4ms/day");
-            self.error(&given.span, what, help);
-        }
-        Some(drift)
-    }
-
     /// Suggests extending the run to `until`, rounded up to a whole second.
     pub(super) fn suggest_longer_run(&self, until: Time) -> SuggestedFix {
         let from = self.chaos.unwrap_or(Time::ZERO);
@@ -232,19 +217,6 @@ impl<'a> SpannedStr<'a> {
         let span = if self.literal { start..start + text.len() } else { self.span.clone() };
         Self { text, span, literal: self.literal }
     }
-}
-
-/// Rounds a drift or a range of drifts up to whole parts per million. Returns `None` if it needs no rounding.
-pub(crate) fn rounded_drift(written: &str) -> Option<String> {
-    let rounded = |bound: &str| {
-        let size = bound.trim_start_matches(['+', '-']);
-        let ppm: PartsPerMillion =
-            size.parse().ok().filter(|_| PartsPerMillion::is_rounded(size))?;
-        Some(format!("{}{ppm}", &bound[..bound.len() - size.len()]))
-    };
-    let bounds = || written.split("..").map(str::trim);
-    bounds().find_map(rounded)?;
-    Some(Vec::from_iter(bounds().map(|it| rounded(it).unwrap_or_else(|| it.into()))).join(".."))
 }
 
 /// Returns a field's value, if it is present and valid.

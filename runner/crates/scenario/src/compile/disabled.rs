@@ -16,12 +16,14 @@ pub(super) fn checks(written: &Node, document: &ScenarioDocument) -> Vec<String>
     let rules = section(&document.rules);
     let is_optional = |key| at(written, &["expect", key]).and_then(Node::text) == Some("optional");
     let limits = at(written, &["expect", "eventually"]);
+    let required_faults = rules.and_then(|it| given(&it.required_faults));
+    let faults = section(&document.faults).map_or(0, Vec::len);
     let settings = [
         ("run.ending.enabled: false", ending.is_some_and(|it| given(&it.enabled) == Some(false))),
         ("run.ending.strict: false", ending.is_some_and(|it| given(&it.strict) == Some(false))),
         ("run.ending.ignore", ending.is_some_and(|it| it.ignore.is_some())),
         ("run.ending.only_listed", ending.is_some_and(|it| given(&it.only_listed) == Some(true))),
-        ("rules.required_faults", super::rules::is_drawn(document)),
+        ("rules.required_faults", required_faults.is_some_and(|required| required < faults)),
         ("rules.required_script_lines", rules.is_some_and(|it| it.required_script_lines.is_some())),
         (
             "rules.needs_coverage: false",

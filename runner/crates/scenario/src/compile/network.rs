@@ -203,15 +203,11 @@ pub(super) fn disk(document: &ScenarioDocument, is_of_service: bool) -> DiskSett
     }
 }
 
-pub(super) fn clocks(
-    diagnostics: &mut Diagnostics<'_>,
-    topology: &Topology,
-    document: &ScenarioDocument,
-) -> ClockSettings {
+pub(super) fn clocks(topology: &Topology, document: &ScenarioDocument) -> ClockSettings {
     let mut settings = ClockSettings { fixed: topology.clocks.clone(), ..ClockSettings::default() };
     if let Some(clock) = section(&document.clock) {
         settings.skew = given(&clock.skew).map_or(settings.skew, |skew| (skew.from, skew.to));
-        let drift = diagnostics.drift(&clock.drift);
+        let drift = given(&clock.drift);
         settings.drift_ppm = drift.map_or(settings.drift_ppm, |drift| (drift.from.0, drift.to.0));
     }
     settings

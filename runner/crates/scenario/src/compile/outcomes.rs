@@ -99,11 +99,17 @@ pub(super) fn expected(
             let is_free = !is_written && !is_declared && !text.starts_with(VALUE);
             let what = format!("`{text}` is read as a value, but no request writes it");
             let or_value = format!("`{VALUE}{text}` to require that reply");
-            if is_free && means_no_reply && terms.result("any_word").is_ok() {
-                return diagnostics.reject(&at.span, what, no_reply().or(or_value));
-            }
-            if is_free && let Err(syntax) = terms.result(text) {
-                return diagnostics.reject(&at.span, what, suggestion(text, &syntax));
+            let mistake = match terms.result(text) {
+                _ if !is_free => None,
+                _ if means_no_reply && terms.result("any_word").is_ok() => {
+                    Some(no_reply().or(or_value))
+                }
+                Err(syntax) => Some(suggestion(text, &syntax)),
+                Ok(_) => None,
+            };
+            if let Some(help) = mistake {
+                diagnostics.refuse_unless_drawn(&at.span, what, help);
+                return diagnostics.is_drawn.then_some(reply);
             }
             let Some(word) = misspelt(text, facts, requests) else { return Some(reply) };
             write(word).in_words(format!("did you mean `{word}`?"))

@@ -52,7 +52,7 @@ pub(super) fn swarm(
         fsync: section(&spec.disk).and_then(|disk| span(&disk.fsync)),
         skew: clock.and_then(|clock| span(&clock.skew)),
         drift_ppm: clock
-            .and_then(|clock| diagnostics.drift(&clock.drift))
+            .and_then(|clock| given(&clock.drift))
             .map(|drift| (drift.from.0, drift.to.0)),
         partition: partitions(diagnostics, faults, chaos),
         crash: crashes(diagnostics, faults, chaos),

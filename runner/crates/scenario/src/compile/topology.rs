@@ -194,7 +194,7 @@ impl Topology {
         if let Some(clock) = section(&full.clock) {
             let error = ClockDeviation {
                 offset_nanos: given(&clock.skew).map_or(0, |skew| skew.0),
-                drift_ppm: diagnostics.drift(&clock.drift).map_or(0, |drift| drift.0),
+                drift_ppm: given(&clock.drift).map_or(0, |drift| drift.0),
             };
             self.clocks.insert(MachineId(node.0), error);
         }

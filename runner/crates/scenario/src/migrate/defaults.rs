@@ -1,10 +1,12 @@
 //! Writes out the defaults and meanings that have changed since a saved failure or a shard stored its scenario.
 
 use sim_core::Duration;
+use sim_core::units::PartsPerMillion;
 use sim_yaml::{Node, Value};
 
 use super::document::{Document, Edit, Part};
-use crate::compile::{empty_keys, rounded_drift};
+use super::programs;
+use crate::compile::empty_keys;
 use crate::read::written_text::WrittenText;
 
 /// `schema` is that of the saved failures which the same release wrote.
@@ -45,13 +47,30 @@ pub(super) fn restore(document: &mut Document, schema: u64) {
 }
 
 /// A drift was rounded up instead of being refused.
-fn round_drifts(document: &mut Document) {
+pub(super) fn round_drifts(document: &mut Document) {
+    // The config of a program has no drift, and its text must stay as it is.
+    let has_typed_config = !document.protocol().is_some_and(|it| programs::PROTOCOLS.contains(&it));
     document.edit(|part| match part {
-        Part::Value { path: [.., "clock", "drift"], text } => {
-            rounded_drift(text).map(Edit::Replace)
-        }
+        Part::Value { path: [.., "clock", "drift"], text } => rounded_drift(text),
+        Part::Value { path: [.., "config", _], text } if has_typed_config => rounded_drift(text),
         _ => None,
     });
+}
+
+/// Rounds a drift, or the bounds of a range of drifts.
+fn rounded_drift(written: &str) -> Option<Edit> {
+    let rounded = |bound: &str| {
+        let size = bound.trim_start_matches(['+', '-']);
+        Some(format!(
+            "{}{}",
+            &bound[..bound.len() - size.len()],
+            PartsPerMillion::rounded_up(size)?
+        ))
+    };
+    let bounds = || written.split("..").map(str::trim);
+    bounds().find_map(rounded)?;
+    let bounds = Vec::from_iter(bounds().map(|it| rounded(it).unwrap_or_else(|| it.into())));
+    Some(Edit::Replace(bounds.join("..")))
 }
 
 /// The default `retry` was 250 ms for any timeout. `swarm: all` chooses its own.
@@ -84,11 +103,12 @@ pub(super) fn resume_in_arrival_order(document: &mut Document) {
     }
 }
 
-/// A plan may have values that its run replaced, such as too large a quorum. They are only accepted in a drawn scenario.
-pub(super) fn accept_as_it_ran(plan: &mut Document) {
-    if !plan.has(&["rules", "required_faults"]) && !plan.has(&["swarm"]) {
-        let faults = plan.get(&["faults"]).map_or(0, |faults| faults.items().len());
-        plan.set(&format!("rules.required_faults={faults}"));
+/// A run that has happened may have had values that are now refused, such as too large a quorum or too few nodes. They are
+/// only accepted in a drawn scenario.
+pub(super) fn accept_as_it_ran(document: &mut Document) {
+    if !document.has(&["rules", "required_faults"]) {
+        let faults = document.get(&["faults"]).map_or(0, |faults| faults.items().len());
+        document.set(&format!("rules.required_faults={faults}"));
     }
 }
 

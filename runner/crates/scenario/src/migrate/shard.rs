@@ -56,14 +56,17 @@ fn migrate_scenario(header: &mut Value, schema: u64, renames: Renames) {
     let kernel = defaults::kernel(failure_schema).or_else(|| is_third_kernel.then_some(3));
     let mut document = Document::new(stored);
     defaults::restore(&mut document, failure_schema);
-    let text = finish(document, kernel, &|_| renames);
-    if text != stored {
-        header["sweep"]["text"] = text.into();
-        // The hash of a cell's text no longer applies.
-        if let Some(hash) = header.pointer_mut("/sweep/cell/text") {
-            *hash = Value::Null;
-        }
+    let mut document = Document::new(finish(document, kernel, &|_| renames));
+    // If its meaning had to be written out, the hash of a cell's text no longer applies.
+    if document.text() != stored
+        && let Some(hash) = header.pointer_mut("/sweep/cell/text")
+    {
+        *hash = Value::Null;
     }
+    if schema < 7 {
+        defaults::accept_as_it_ran(&mut document);
+    }
+    header["sweep"]["text"] = document.into_text().into();
     if let Some(Value::Array(overrides)) = header.pointer_mut("/sweep/scenario/overrides") {
         let is_version = |given: &&str| {
             ["config.kernel=", "swarm.version="].iter().any(|key| given.starts_with(key))

@@ -50,6 +50,9 @@ fn a_stored_drift_is_rounded_as_it_was_in_its_run() {
         &stored(&text(["1ms/s..2s/day", "-5ms/day"]), 8),
         &text(["1ms/s..24ppm", "-1ppm"]),
     );
+    let config = |protocol, drift| format!("protocol: {protocol}\nconfig: {{ bound: {drift} }}\n");
+    assert_means(&stored(&config("raft", "5ms/day"), 8), &config("raft", "1ppm"));
+    assert_means(&stored(&config("linux", "5ms/day"), 8), &config("linux", "5ms/day"));
 }
 
 #[test]
@@ -214,6 +217,20 @@ fn ok_of_earlier_schemas_accepts_any_reply() {
         )
     };
     assert_eq!([5, 6].map(|schema| stored(&script("ok"), schema)), ["answered", "ok"].map(script));
+}
+
+#[test]
+fn an_old_shard_is_accepted_as_it_ran() {
+    let text = "swarm: all\nfaults: [{ crash: A }]\n";
+    let migrated = |schema: u64| {
+        let header = shard(&json!({ "schema": schema, "sweep": { "text": text } }).to_string());
+        serde_json::from_str::<Value>(&header).unwrap()["sweep"]["text"]
+            .as_str()
+            .unwrap()
+            .to_owned()
+    };
+    assert_means(&migrated(6), &format!("{text}rules: {{ required_faults: 1 }}"));
+    assert_eq!(migrated(7), text);
 }
 
 #[test]
