@@ -37,9 +37,9 @@ pub use self::value_store::{TypedValueStore, ValueStore};
 #[doc(hidden)]
 pub use crate::contract::supervision::{SleepSites, Supervision};
 pub use crate::observe::tracer::TraceCodec;
-pub use crate::run::sim::CrashLimit;
 #[doc(hidden)]
 pub use crate::run::sim::{Activity, EndingStep};
+pub use crate::run::sim::{AffectedNodeLimit, CrashLimit};
 
 use std::marker::PhantomData;
 

@@ -139,7 +139,7 @@ mod values;
 pub use contract::{choice, client, context, decide, files, process, protocol, signed};
 #[doc(hidden)]
 pub use environment::timing;
-pub use environment::{adversary, fault, schedule, swarm, trap, world};
+pub use environment::{adversary, fault, schedule, trap, world};
 pub use observe::{events, history, trace};
 pub use run::{counters, scheduler, sim};
 pub use values::{chance, hash, id, report, rng, time, units};

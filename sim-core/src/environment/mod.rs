@@ -3,7 +3,6 @@
 pub mod adversary;
 pub mod fault;
 pub mod schedule;
-pub mod swarm;
 #[doc(hidden)]
 pub mod timing;
 pub mod trap;

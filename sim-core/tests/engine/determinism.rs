@@ -7,18 +7,19 @@ use std::rc::Rc;
 use crate::common::*;
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::engine::AffectedNodeLimit;
 use sim_core::fault::FaultKind;
 use sim_core::protocol::{Cluster, SyncOutcome, Tag};
 use sim_core::rng::RootRngKeys;
 use sim_core::sim::SeedChange;
-use sim_core::swarm::{
-    AffectedNodeLimit, ByzantineSettings, DataLossSettings, DiskFaultSettings, LinkStallSettings,
-    MessagePrioritySettings, OutageSettings, OutageTarget, PartitionSettings, PartitionShape,
-    SwarmSettings, TriggeredFaultSettings,
-};
 use sim_core::trap::Trigger;
 use sim_core::world::{EnvironmentSettings, RequestPacing};
 use sim_core::{Context, MachineId, NodeId, Simulation};
+use sim_scenario::swarm::{
+    ByzantineSettings, DataLossSettings, DiskFaultSettings, LinkStallSettings,
+    MessagePrioritySettings, OutageSettings, OutageTarget, PartitionSettings, PartitionShape,
+    SwarmSettings, TriggeredFaultSettings,
+};
 
 /// An input handler that exercises nearly every method of `Context`.
 fn everything(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {

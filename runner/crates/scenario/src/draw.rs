@@ -8,6 +8,7 @@ pub(crate) mod clock_jumps;
 pub(crate) mod config_variations;
 mod exemptions;
 mod kills;
+mod ranges;
 pub(crate) mod run_kinds;
 pub(crate) mod seed_settings;
 pub(crate) mod startup;
@@ -21,7 +22,6 @@ use sim_core::client::ScriptedTask;
 use sim_core::engine::{AdminRequests, ProtocolMetadata, ResultId, TaskId};
 use sim_core::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::rng::RootRngKeys;
-use sim_core::swarm::SwarmSettings;
 use sim_core::time::{Duration, Time};
 use sim_core::timing::TimingPlan;
 use sim_core::world::EnvironmentSettings;
@@ -32,6 +32,7 @@ use self::behaviours::BehaviourCycle;
 use self::clock_jumps::JumpSettings;
 use self::tactics::{SwarmRandomizer, Tactics, generators};
 use crate::CompiledScenario;
+use crate::model::swarm::SwarmSettings;
 
 /// The generators, each with the name that its faults have as their origin.
 ///

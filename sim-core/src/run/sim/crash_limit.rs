@@ -6,16 +6,48 @@ use super::{RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::fault::{Fault, FaultKind, FaultOrigin};
-use crate::environment::swarm::AffectedNodeLimit;
 use crate::run::node::Node;
 use crate::values::id::MachineId;
 use crate::values::report::{Warning, warn};
 
+/// A limit on the number of nodes that are affected at the same time.
+///
+/// ```
+/// use sim_core::engine::AffectedNodeLimit;
+///
+/// assert_eq!(AffectedNodeLimit::Minority.of(4), 1);
+/// assert_eq!(AffectedNodeLimit::Minority.of(5), 2);
+/// ```
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum AffectedNodeLimit {
+    /// At most one node is affected at a time.
+    One,
+    /// Fewer than half of the nodes.
+    Minority,
+    /// There is no limit, so all nodes can be affected at once.
+    Any,
+}
+
+impl AffectedNodeLimit {
+    /// All variants, paired with the names used for them in scenario files.
+    pub const ALL: [(&'static str, Self); 3] =
+        [("one", Self::One), ("minority", Self::Minority), ("any", Self::Any)];
+
+    /// Returns how many nodes of a cluster of this size may be affected.
+    #[must_use]
+    pub const fn of(self, nodes: u32) -> usize {
+        match self {
+            Self::One => 1,
+            Self::Minority => (nodes as usize - 1) / 2,
+            Self::Any => nodes as usize,
+        }
+    }
+}
+
 /// A limit on the number of nodes that are down or still recovering. A crash or kill that would exceed it is skipped.
 ///
 /// ```
-/// use sim_core::engine::CrashLimit;
-/// use sim_core::swarm::AffectedNodeLimit;
+/// use sim_core::engine::{AffectedNodeLimit, CrashLimit};
 ///
 /// let limit = CrashLimit::new(AffectedNodeLimit::Minority, vec!["recovering"]);
 /// assert_eq!(limit.roles, ["recovering"]);

@@ -1,7 +1,6 @@
 //! Compiles the `down` section, which limits how many nodes crashes and actions may take down.
 
-use sim_core::engine::CrashLimit;
-use sim_core::swarm::AffectedNodeLimit;
+use sim_core::engine::{AffectedNodeLimit, CrashLimit};
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::swarm::named;

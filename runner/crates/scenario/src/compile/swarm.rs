@@ -1,11 +1,7 @@
 //! Compiles the `swarm` section, which defines the ranges from which each run's settings are randomly chosen.
 
 use sim_core::chance::Probability;
-use sim_core::swarm::{
-    AffectedNodeLimit, ByzantineSettings, DataLossSettings, DiskFaultSettings, LinkStallSettings,
-    MessagePrioritySettings, OutageSettings, OutageTarget, PartitionSettings, PartitionShape, Span,
-    SwarmSettings,
-};
+use sim_core::engine::AffectedNodeLimit;
 use sim_core::time::{Duration, Time};
 use sim_core::units::InclusiveRange;
 use sim_yaml::Node;
@@ -15,6 +11,11 @@ use crate::compile::swarm_all::{ALL, EXTENDS};
 use crate::draw::clock_jumps::JumpSettings;
 use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::{did_you_mean, remove_at, set, set_at, write};
+use crate::model::swarm::{
+    ByzantineSettings, DataLossSettings, DiskFaultSettings, LinkStallSettings,
+    MessagePrioritySettings, OutageSettings, OutageTarget, PartitionSettings, PartitionShape, Span,
+    SwarmSettings,
+};
 use crate::read::de::{OneOrMore, Spanned};
 use crate::read::schema::{
     DiskParameterRanges, MessagePrioritiesSpec, OptionalField, RandomDataLossSpec,

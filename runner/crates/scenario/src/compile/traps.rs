@@ -4,7 +4,6 @@ use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::FaultKind;
 use sim_core::protocol::MessageKindId;
 use sim_core::schedule::StepKind;
-use sim_core::swarm::TriggeredFaultSettings;
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{MOST_TIMES, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
 
@@ -14,6 +13,7 @@ use super::diagnostics::{
 };
 use super::{schedule, swarm};
 use crate::error::suggestion::{SuggestedFix, did_you_mean, limit, remove, set, write};
+use crate::model::swarm::TriggeredFaultSettings;
 use crate::read::de::Spanned;
 use crate::read::fault_spec::{FaultClause, FaultSpec};
 use crate::read::schema::{

@@ -11,11 +11,11 @@ use sim_core::fault::FaultOrigin;
 use sim_core::hash::content;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::subject::Disruption;
-use sim_core::swarm::{Span, SwarmSettings};
 use sim_core::time::{Duration, Time};
 use sim_core::world::EnvironmentSettings;
 
 use super::{DrawnRun, GeneratedRequest, Inputs};
+use crate::model::swarm::{Span, SwarmSettings};
 
 /// An operator's action in a run. The engine only sees its request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -4,10 +4,10 @@ use sim_core::fault::FaultKind;
 use sim_core::hash::content;
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
-use sim_core::swarm::{Span, SwarmSettings};
 use sim_core::time::{Duration, Time};
 
 use super::{DrawnRun, Inputs};
+use crate::model::swarm::{Span, SwarmSettings};
 
 /// Random jumps of one node's wall clock. Each is undone by a second jump, so that the errors do not add up.
 #[derive(Clone, Debug)]

@@ -25,7 +25,6 @@ use sim_core::hash::content;
 use sim_core::id::MachineId;
 use sim_core::rng::{KeyedRng, RootRngKeys};
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
-use sim_core::swarm::{DiskFaultSettings, OutageSettings, Span, SwarmSettings};
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{REST, Trigger};
 use sim_core::world::{Endpoint, EnvironmentSettings};
@@ -46,6 +45,7 @@ use super::GeneratedRequest;
 use super::run_kinds::{RunKinds, SeedPattern};
 use crate::ScenarioSettings;
 use crate::compile::swarm_all::{at, percent, weight};
+use crate::model::swarm::{DiskFaultSettings, OutageSettings, Span, SwarmSettings};
 
 /// The possible lengths of the random-fault phase in runs that only check safety, as percentages of the configured
 /// length.

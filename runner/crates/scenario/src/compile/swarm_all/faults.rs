@@ -3,7 +3,6 @@
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::Probability;
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
-use sim_core::swarm::{OutageTarget, PartitionShape};
 use sim_core::time::Duration;
 use sim_core::units::InclusiveRange;
 
@@ -11,6 +10,7 @@ use super::section::{Section, key};
 use super::timing::slow_case;
 use super::{ALL, Inputs, percent, range};
 use crate::compile::{given, section};
+use crate::model::swarm::{OutageTarget, PartitionShape};
 use crate::read::schema::{RandomFaultsSpec, RandomOutageSpec, SwarmSpec};
 
 type Faults<'a> = Section<'a, RandomFaultsSpec>;

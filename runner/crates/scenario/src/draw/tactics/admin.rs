@@ -5,10 +5,10 @@ use sim_core::chance::Probability;
 use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
 use sim_core::rng::KeyedRng;
 use sim_core::subject::FaultModel;
-use sim_core::swarm::SwarmSettings;
 
 use super::pick;
 use crate::compile::swarm_all::AdminSource;
+use crate::model::swarm::SwarmSettings;
 use crate::{ConfigVariations, NodeConfigs, ScenarioSettings};
 
 /// The weights from which each operation draws in a run with many such requests. An ordinary operation has 8.

@@ -9,12 +9,12 @@ use std::ops::Range;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::FaultKind;
 use sim_core::rng::KeyedRng;
-use sim_core::swarm::Span;
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{IT, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
 use sim_core::world::EnvironmentSettings;
 
 use super::single_faults;
+use crate::model::swarm::Span;
 
 /// The ranges from which a crash draws the number of its line. Some programs log one new line in a run, and others dozens.
 pub(super) const LINES: [Span<u64>; 4] = [(1, 1), (2, 5), (6, 20), (21, 60)];

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::engine::AffectedNodeLimit;
 use sim_core::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::schedule::StepKind;
-use sim_core::swarm::{AffectedNodeLimit, Span, SwarmSettings};
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{Trigger, TriggeredAction, TriggeredFault};
 use sim_yaml::Node;
@@ -24,6 +24,7 @@ use crate::compile::timing::rest_margin;
 use crate::draw::DrawnRun;
 use crate::draw::actions::PlannedAction;
 use crate::draw::run_kinds::SeedPattern;
+use crate::model::swarm::{Span, SwarmSettings};
 
 /// Ranges of lengths in milliseconds, which are equally likely.
 type Lengths = &'static [Span<u64>];

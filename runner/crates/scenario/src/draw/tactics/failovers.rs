@@ -7,13 +7,13 @@ use sim_core::chance::DelayDistribution;
 use sim_core::engine::ProtocolMetadata;
 use sim_core::fault::FaultKind;
 use sim_core::rng::KeyedRng;
-use sim_core::swarm::SwarmSettings;
 use sim_core::time::Duration;
 use sim_core::trap::{IT, REST, Trigger, TriggeredAction, TriggeredFault, another};
 use sim_core::world::EnvironmentSettings;
 
 use super::{apart, ends, pick};
 use crate::compile::swarm_all::percent;
+use crate::model::swarm::SwarmSettings;
 
 /// Returns the role to disrupt, if the protocol has one.
 pub(super) fn leading_role(facts: &ProtocolMetadata) -> Option<&'static str> {

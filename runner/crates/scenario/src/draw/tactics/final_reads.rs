@@ -11,7 +11,6 @@ use sim_core::engine::{ProtocolMetadata, TaskId, ValueStore};
 use sim_core::fault::FaultKind;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::subject::ArgumentLimits;
-use sim_core::swarm::SwarmSettings;
 use sim_core::time::{Duration, Time};
 use sim_core::world::EnvironmentSettings;
 
@@ -19,6 +18,7 @@ use super::ends;
 use super::substitutes::Substitutes;
 use crate::compile::swarm_all::percent;
 use crate::draw::{DrawnRun, GeneratedRequest};
+use crate::model::swarm::SwarmSettings;
 
 /// With more keys than this, the reads would cost more than the rest of the run.
 const MAX_KEYS: u32 = 100;

@@ -4,7 +4,6 @@
 //! instead, because a server only takes a snapshot or begins a new log after many of them.
 
 use sim_core::chance::DelayDistribution;
-use sim_core::swarm::SwarmSettings;
 use sim_core::time::{Duration, Time};
 use sim_core::timing::{EarlyEnd, LoadLimit};
 use sim_core::world::{ClientSettings, RequestPacing};
@@ -13,6 +12,7 @@ use sim_yaml::Node;
 use crate::compile::swarm_all::at;
 use crate::compile::timing::time_after_load;
 use crate::draw::DrawnRun;
+use crate::model::swarm::SwarmSettings;
 
 /// The think time in runs that are not busy.
 const USUAL_THINK_TIME: DelayDistribution =

@@ -7,13 +7,13 @@ use sim_core::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::subject::{FaultClass, FaultModel};
-use sim_core::swarm::SwarmSettings;
 use sim_core::time::{Duration, Time};
 use sim_yaml::Node;
 
 use super::{ends, pick};
 use crate::compile::swarm_all::{at, percent};
 use crate::draw::DrawnRun;
+use crate::model::swarm::SwarmSettings;
 
 /// The name of the generator, which is the origin of its fault.
 pub(crate) const LONG_RUN: &str = "long run";

@@ -1,16 +1,15 @@
 //! The faults from which a calm run chooses: those of the table of single faults, and a stalled disk.
 
 use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::engine::AffectedNodeLimit;
 use sim_core::fault::{ConnectionBreak, FaultCategory, FaultKind};
 use sim_core::id::MachineId;
-use sim_core::swarm::{
-    AffectedNodeLimit, OutageSettings, OutageTarget, PartitionShape, Span, SwarmSettings,
-};
 use sim_core::time::Duration;
 use sim_core::world::EnvironmentSettings;
 
 use super::ends;
 use crate::compile::swarm_all::{percent, slow_case};
+use crate::model::swarm::{OutageSettings, OutageTarget, PartitionShape, Span, SwarmSettings};
 
 /// A kind of fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -10,7 +10,6 @@ use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
 use sim_core::fault::FaultKind;
 use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::rng::KeyedRng;
-use sim_core::swarm::SwarmSettings;
 use sim_core::time::Time;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_yaml::Node;
@@ -19,6 +18,7 @@ use super::{ends, pick};
 use crate::compile::swarm_all::at;
 use crate::draw::DrawnRun;
 use crate::draw::config_variations::ConfigVariations;
+use crate::model::swarm::SwarmSettings;
 use crate::{NodeConfigs, ScenarioSettings};
 
 /// One seed in this many has a sole loss.

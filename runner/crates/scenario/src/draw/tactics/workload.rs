@@ -2,12 +2,12 @@
 
 use sim_core::engine::ProtocolMetadata;
 use sim_core::rng::KeyedRng;
-use sim_core::swarm::SwarmSettings;
 use sim_core::world::ClientSettings;
 use sim_yaml::Node;
 
 use super::pick;
 use crate::compile::swarm_all::{at, percent};
+use crate::model::swarm::SwarmSettings;
 
 #[derive(Clone, Debug)]
 pub(super) struct WorkloadVariations {

@@ -1,12 +1,15 @@
 //! Generates permanent node failures, so that after the fault injection phase, only the smallest possible majority of
 //! the nodes is still working.
 
+use sim_core::engine::AffectedNodeLimit;
+use sim_core::fault::FaultKind;
+use sim_core::id::{ClientId, MachineId, NodeId, NodeSet};
+use sim_core::rng::KeyedRng;
+use sim_core::world::{Endpoint, EnvironmentSettings};
+
 use super::disks::is_damaged;
-use super::{AffectedNodeLimit, SwarmSettings, drawn_fault, ends, shuffled};
-use crate::environment::fault::FaultKind;
-use crate::environment::world::{Endpoint, EnvironmentSettings};
-use crate::values::id::{ClientId, MachineId, NodeId, NodeSet};
-use crate::values::rng::KeyedRng;
+use super::{drawn_fault, ends, shuffled};
+use crate::model::swarm::SwarmSettings;
 
 impl SwarmSettings {
     /// Selects the smallest possible majority of the nodes to keep working, and makes every other node fail

@@ -1,44 +1,13 @@
 //! Generates message priorities, to find bugs that need a rare delivery order rather than a fault.
 
-use super::{Span, SwarmSettings, between, drawn_fault, ends, pick, shuffled, u32_below};
-use crate::environment::fault::FaultKind;
-use crate::environment::world::{EnvironmentSettings, LinkSettings};
-use crate::values::id::MachineId;
-use crate::values::rng::KeyedRng;
-use crate::values::time::{Duration, Time};
+use sim_core::fault::FaultKind;
+use sim_core::id::MachineId;
+use sim_core::rng::KeyedRng;
+use sim_core::time::{Duration, Time};
+use sim_core::world::{EnvironmentSettings, LinkSettings};
 
-/// Settings for random message priorities, which change a few times during a run. This is modelled on the PCT thread
-/// scheduler (Burckhardt et al. 2010, "A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs").
-///
-/// Priorities are implemented as latencies. The latency of a node's messages doubles with each step down in priority,
-/// within the configured bounds. Each priority change demotes one node, or one of its links, to the lowest priority.
-///
-/// ```
-/// use sim_core::swarm::MessagePrioritySettings;
-/// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultKind, rng::RootRngKeys, swarm::SwarmSettings, world::EnvironmentSettings};
-///
-/// let ms = Duration::from_millis;
-/// let priorities = MessagePrioritySettings { latency: (ms(1), ms(400)), changes: 2 };
-/// # let chaos = Time::ZERO + Duration::from_secs(20);
-/// # let swarm = SwarmSettings { priorities: Some(priorities), chaos, ..SwarmSettings::calm() };
-/// # let world = swarm.draw(&EnvironmentSettings::calm(3, chaos), &RootRngKeys::new(1));
-/// # let latency = |kind: &FaultKind| match kind {
-/// #     FaultKind::Link { link, .. } => link.latency.to_string(),
-/// #     _ => unreachable!("nothing else is configured"),
-/// # };
-/// let latencies: Vec<String> =
-///     world.faults.iter().map(|fault| latency(&fault.kind)).collect();
-/// assert_eq!(latencies, ["25ms", "50ms", "100ms", "200ms", "400ms"]);
-/// ```
-#[derive(Clone, Debug)]
-pub struct MessagePrioritySettings {
-    /// The minimum and maximum latency. Messages with the lowest priority have the maximum latency.
-    pub latency: Span<Duration>,
-    /// The number of priority changes during a run. In the terminology of the PCT paper (Burckhardt et al. 2010), this
-    /// targets bugs of depth `changes + 1`.
-    pub changes: u32,
-}
+use super::{between, drawn_fault, ends, pick, shuffled, u32_below};
+use crate::model::swarm::{MessagePrioritySettings, SwarmSettings};
 
 impl SwarmSettings {
     /// Generates random priorities, and adds them to `world` as faults that change link latencies. All other link
@@ -94,9 +63,24 @@ impl MessagePrioritySettings {
 
 #[cfg(test)]
 mod tests {
+    use sim_core::chance::{DelayDistribution, Probability};
+    use sim_core::rng::RootRngKeys;
+
     use super::*;
-    use crate::values::chance::{DelayDistribution, Probability};
-    use crate::values::rng::RootRngKeys;
+
+    #[test]
+    fn the_latency_doubles_with_each_step_down() {
+        let ms = Duration::from_millis;
+        let priorities = Some(MessagePrioritySettings { latency: (ms(1), ms(400)), changes: 2 });
+        let chaos = Time::ZERO + Duration::from_secs(20);
+        let swarm = SwarmSettings { priorities, chaos, ..SwarmSettings::calm() };
+        let faults = swarm.draw(&EnvironmentSettings::calm(3, chaos), &RootRngKeys::new(1)).faults;
+        let latencies = faults.iter().map(|fault| match &fault.kind {
+            FaultKind::Link { link, .. } => link.latency.to_string(),
+            other => panic!("{other:?}"),
+        });
+        assert_eq!(Vec::from_iter(latencies), ["25ms", "50ms", "100ms", "200ms", "400ms"]);
+    }
 
     #[test]
     fn a_changed_priority_is_the_lowest() {

@@ -1,95 +1,15 @@
 //! Generates disk faults, both temporary ones and permanent data loss.
 
-use super::{
-    AffectedNodeLimit, OutageSettings, Span, SwarmFeature, SwarmSettings, between, chance_between,
-    drawn_fault, u32_below,
-};
-use crate::environment::fault::{DiskFault, FaultKind};
-use crate::environment::world::EnvironmentSettings;
-use crate::values::chance::{DelayDistribution, Probability};
-use crate::values::id::MachineId;
-use crate::values::rng::{KeyedRng, RootRngKeys};
-use crate::values::time::{Duration, Time};
+use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::engine::AffectedNodeLimit;
+use sim_core::fault::{DiskFault, FaultKind};
+use sim_core::id::MachineId;
+use sim_core::rng::{KeyedRng, RootRngKeys};
+use sim_core::time::Time;
+use sim_core::world::EnvironmentSettings;
 
-/// Settings for random disk faults. Each kind is enabled independently.
-///
-/// ```
-/// use sim_core::swarm::{AffectedNodeLimit, DataLossSettings, DiskFaultSettings};
-/// use sim_core::Duration;
-/// # use sim_core::fault::{DiskFault, FaultKind};
-/// # use sim_core::{Time, rng::RootRngKeys, swarm::SwarmSettings, world::EnvironmentSettings};
-///
-/// let every = (Duration::from_secs(1), Duration::from_secs(2));
-/// let disks = DiskFaultSettings { rots: Some(DataLossSettings { every, at_most: AffectedNodeLimit::Minority }), ..DiskFaultSettings::healthy() };
-/// # let chaos = Time::ZERO + Duration::from_secs(20);
-/// # let swarm = SwarmSettings { disks, chaos, ..SwarmSettings::calm() };
-/// # let faults = swarm.draw(&EnvironmentSettings::calm(5, chaos), &RootRngKeys::new(1)).faults;
-/// let mut rotten: Vec<_> = faults.iter().map(|fault| match &fault.kind {
-///     FaultKind::Disk { seats, ails: DiskFault::Rots { .. } } => seats[0],
-///     other => panic!("{other:?}"),
-/// }).collect();
-/// rotten.sort();
-/// rotten.dedup();
-/// assert_eq!(rotten.len(), 2, "only a minority of the five disks");
-/// ```
-#[derive(Clone, Debug)]
-pub struct DiskFaultSettings {
-    /// Settings for periods during which syncs fail.
-    pub fails: Option<OutageSettings>,
-    /// Settings for periods during which a disk is full.
-    pub full: Option<OutageSettings>,
-    /// Settings for periods during which a disk is slow.
-    pub slow: Option<OutageSettings>,
-    /// The fsync latency of a slow disk.
-    pub slow_fsync: Span<Duration>,
-    /// Settings for faults that corrupt a stored record.
-    pub rots: Option<DataLossSettings>,
-    /// Settings for faults that erase an entire disk.
-    pub forgets: Option<DataLossSettings>,
-    /// The probability that the first write lost in a crash is left partially written (torn).
-    pub torn_write: Option<Span<Probability>>,
-    /// The probability that a crash loses all unsynced writes.
-    pub lose_unsynced: Option<Span<Probability>>,
-}
-
-impl DiskFaultSettings {
-    /// Returns settings that generate no disk faults.
-    #[must_use]
-    pub const fn healthy() -> Self {
-        Self {
-            fails: None,
-            full: None,
-            slow: None,
-            slow_fsync: (Duration::ZERO, Duration::ZERO),
-            rots: None,
-            forgets: None,
-            torn_write: None,
-            lose_unsynced: None,
-        }
-    }
-}
-
-/// Settings for disk faults that lose data permanently.
-///
-/// ```
-/// use sim_core::swarm::{AffectedNodeLimit, DataLossSettings};
-/// use sim_core::Duration;
-///
-/// // Lose data every few seconds, but only on a minority of the disks.
-/// let data_loss = DataLossSettings {
-///     every: (Duration::from_secs(1), Duration::from_secs(10)),
-///     at_most: AffectedNodeLimit::Minority,
-/// };
-/// assert!(data_loss.every.0 < data_loss.every.1);
-/// ```
-#[derive(Clone, Debug)]
-pub struct DataLossSettings {
-    /// The interval between data loss faults.
-    pub every: Span<Duration>,
-    /// The maximum number of nodes that may suffer a permanent fault during the run. Data loss counts as permanent,
-    /// because the data is not restored when fault injection stops.
-    pub at_most: AffectedNodeLimit,
-}
+use super::{SwarmFeature, between, chance_between, drawn_fault, u32_below};
+use crate::model::swarm::{DataLossSettings, SwarmSettings};
 
 impl SwarmSettings {
     pub(super) fn draw_disks(&self, world: &mut EnvironmentSettings, keys: &RootRngKeys) {
@@ -172,9 +92,26 @@ pub(super) fn is_damaged(world: &EnvironmentSettings, seat: MachineId) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::OutageTarget;
+    use sim_core::fault::Fault;
+    use sim_core::time::Duration;
+
     use super::*;
-    use crate::environment::fault::Fault;
+    use crate::model::swarm::{DiskFaultSettings, OutageSettings, OutageTarget};
+
+    #[test]
+    fn corruption_spreads_to_a_minority_of_the_disks() {
+        let every = (Duration::from_secs(1), Duration::from_secs(2));
+        let rots = Some(DataLossSettings { every, at_most: AffectedNodeLimit::Minority });
+        let disks = DiskFaultSettings { rots, ..DiskFaultSettings::healthy() };
+        let chaos = Time::ZERO + Duration::from_secs(20);
+        let swarm = SwarmSettings { disks, chaos, ..SwarmSettings::calm() };
+        let plan = swarm.draw(&EnvironmentSettings::calm(5, chaos), &RootRngKeys::new(1));
+        let corrupts = |fault: &Fault| {
+            matches!(fault.kind, FaultKind::Disk { ails: DiskFault::Rots { .. }, .. })
+        };
+        assert!(plan.faults.iter().all(corrupts));
+        assert_eq!((0..5).filter(|&node| is_damaged(&plan, MachineId(node))).count(), 2);
+    }
 
     #[test]
     fn permanent_faults_hit_at_most_a_minority_and_the_remaining_majority_is_intact() {

@@ -1,46 +1,14 @@
-//! Randomly chooses which nodes are Byzantine and how they misbehave, for runs with randomly generated faults (swarm
-//! testing).
+//! Randomly chooses which nodes are Byzantine and how they misbehave.
 
-use super::{Span, SwarmSettings, between, drawn_fault, pick, u32_below};
-use crate::environment::adversary::{ByzantineAttack, ByzantineBehaviour};
-use crate::environment::fault::FaultKind;
-use crate::environment::world::EnvironmentSettings;
-use crate::values::id::{MachineId, NodeId, NodeSet};
-use crate::values::rng::KeyedRng;
-use crate::values::time::{Duration, Time};
+use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
+use sim_core::fault::FaultKind;
+use sim_core::id::{MachineId, NodeId, NodeSet};
+use sim_core::rng::KeyedRng;
+use sim_core::time::{Duration, Time};
+use sim_core::world::EnvironmentSettings;
 
-/// Settings for nodes that are Byzantine for the whole run.
-///
-/// ```
-/// use sim_core::adversary::ByzantineBehaviour;
-/// use sim_core::swarm::ByzantineSettings;
-/// # use sim_core::{Duration, Time, rng::RootRngKeys};
-/// # use sim_core::{swarm::SwarmSettings, world::EnvironmentSettings};
-///
-/// let settings = ByzantineSettings {
-///     at_most: vec![(4, 1), (7, 2)],
-///     at_least: 1,
-///     how: vec![ByzantineBehaviour::Mute, ByzantineBehaviour::Twins],
-///     late: (Duration::ZERO, Duration::ZERO),
-/// };
-/// # let chaos = Time::ZERO + Duration::from_secs(20);
-/// # let swarm = SwarmSettings { corrupt: Some(settings), chaos, ..SwarmSettings::calm() };
-/// # let draw = |seed| swarm.draw(&EnvironmentSettings::calm(7, chaos), &RootRngKeys::new(seed)).faults;
-/// let counts: Vec<usize> = (0..20).map(|seed| draw(seed).len()).collect();
-/// assert!(counts.contains(&1) && counts.contains(&2));
-/// assert!(!counts.contains(&0) && !counts.contains(&3), "at most two of seven nodes");
-/// ```
-#[derive(Clone, Debug)]
-pub struct ByzantineSettings {
-    /// The maximum number of Byzantine nodes, as (cluster size, maximum) pairs.
-    pub at_most: Vec<(u32, u32)>,
-    /// The minimum number of Byzantine nodes, capped by `at_most`.
-    pub at_least: u32,
-    /// The possible behaviours. Each Byzantine node is assigned one uniformly at random.
-    pub how: Vec<ByzantineBehaviour>,
-    /// The range of delays for [`ByzantineBehaviour::Late`].
-    pub late: Span<Duration>,
-}
+use super::{between, drawn_fault, pick, u32_below};
+use crate::model::swarm::SwarmSettings;
 
 impl SwarmSettings {
     /// Makes a random set of nodes Byzantine for the rest of the run. They do not need to recover, because a protocol
@@ -84,5 +52,29 @@ impl SwarmSettings {
             };
             world.faults.push(drawn_fault(at, None, kind));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::rng::RootRngKeys;
+
+    use super::*;
+    use crate::model::swarm::ByzantineSettings;
+
+    #[test]
+    fn the_number_of_byzantine_nodes_stays_within_its_bounds() {
+        let corrupt = Some(ByzantineSettings {
+            at_most: vec![(4, 1), (7, 2)],
+            at_least: 1,
+            how: vec![ByzantineBehaviour::Mute, ByzantineBehaviour::Twins],
+            late: (Duration::ZERO, Duration::ZERO),
+        });
+        let chaos = Time::ZERO + Duration::from_secs(20);
+        let swarm = SwarmSettings { corrupt, chaos, ..SwarmSettings::calm() };
+        let base = EnvironmentSettings::calm(7, chaos);
+        let count = |seed| swarm.draw(&base, &RootRngKeys::new(seed)).faults.len();
+        let counts: Vec<usize> = (0..20).map(count).collect();
+        assert_eq!((counts.iter().min(), counts.iter().max()), (Some(&1), Some(&2)));
     }
 }

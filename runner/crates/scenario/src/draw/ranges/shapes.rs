@@ -1,82 +1,13 @@
 //! Generates network partitions of various shapes.
 
-use super::{Span, SwarmSettings, between, drawn_fault, ends, pick, shuffled};
-use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::world::EnvironmentSettings;
-use crate::values::id::MachineId;
-use crate::values::rng::KeyedRng;
-use crate::values::time::{Duration, Time};
+use sim_core::fault::{Fault, FaultKind};
+use sim_core::id::MachineId;
+use sim_core::rng::KeyedRng;
+use sim_core::time::{Duration, Time};
+use sim_core::world::EnvironmentSettings;
 
-/// Settings for random network partitions.
-///
-/// ```
-/// use sim_core::swarm::{PartitionSettings, PartitionShape};
-/// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultKind, rng::RootRngKeys, swarm::SwarmSettings, world::EnvironmentSettings};
-///
-/// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
-/// let partitions = PartitionSettings {
-///     every: (secs(1), secs(2)),
-///     lasting: (ms(50), secs(1)),
-///     shapes: vec![PartitionShape::Halves, PartitionShape::OneAlone],
-/// };
-/// # let chaos = Time::ZERO + secs(20);
-/// # let swarm = SwarmSettings { partition: Some(partitions), chaos, ..SwarmSettings::calm() };
-/// # let world = swarm.draw(&EnvironmentSettings::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1));
-/// // A partition starts every one to three seconds, for twenty seconds.
-/// assert!((6..=20).contains(&world.faults.len()), "{} partitions", world.faults.len());
-/// assert!(world.faults.iter().all(|fault| matches!(fault.kind, FaultKind::Partition { .. })));
-/// ```
-#[derive(Clone, Debug)]
-pub struct PartitionSettings {
-    /// The time from the end of one partition to the beginning of the next.
-    pub every: Span<Duration>,
-    /// The duration of a partition.
-    pub lasting: Span<Duration>,
-    /// The possible shapes, each equally likely.
-    pub shapes: Vec<PartitionShape>,
-}
-
-/// How a partition divides the nodes.
-///
-/// ```
-/// use sim_core::swarm::PartitionShape;
-///
-/// let named = |text| PartitionShape::ALL.iter().find(|(name, _)| *name == text).map(|(_, shape)| *shape);
-/// assert_eq!(named("one_way"), Some(PartitionShape::OneWay));
-/// assert_eq!(named("thirds"), None);
-/// ```
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum PartitionShape {
-    /// One node is isolated from all others.
-    OneAlone,
-    /// Two halves of equal size, or as equal as possible.
-    Halves,
-    /// One node is cut off in one direction only, so that it either cannot send or cannot receive.
-    OneWay,
-    /// The cluster is split into two halves, except for one bridge node that can communicate with both.
-    Bridge,
-    /// Every node can reach a majority of the nodes, but no two nodes reach the same majority. Requires at least five
-    /// nodes.
-    MajoritiesRing,
-    /// Two or three random groups.
-    Random,
-    /// One node is repeatedly isolated and reconnected.
-    Flapping,
-}
-
-impl PartitionShape {
-    /// All shapes, with their names in scenarios.
-    pub const ALL: [(&'static str, Self); 7] = [
-        ("one_alone", Self::OneAlone),
-        ("halves", Self::Halves),
-        ("one_way", Self::OneWay),
-        ("bridge", Self::Bridge),
-        ("majorities_ring", Self::MajoritiesRing),
-        ("random", Self::Random),
-        ("flapping", Self::Flapping),
-    ];
-}
+use super::{between, drawn_fault, ends, pick, shuffled};
+use crate::model::swarm::{PartitionShape, SwarmSettings};
 
 impl SwarmSettings {
     pub(super) fn draw_partitions(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
@@ -171,9 +102,29 @@ fn majorities_ring(ring: &[MachineId]) -> Vec<FaultKind> {
 
 #[cfg(test)]
 mod tests {
+    use sim_core::id::Endpoint;
+    use sim_core::rng::{RngKey, RootRngKeys};
+
     use super::*;
-    use crate::values::id::Endpoint;
-    use crate::values::rng::RngKey;
+    use crate::model::swarm::PartitionSettings;
+
+    #[test]
+    fn partitions_recur_throughout_the_fault_phase() {
+        let (ms, secs) = (Duration::from_millis, Duration::from_secs);
+        let partition = Some(PartitionSettings {
+            every: (secs(1), secs(2)),
+            lasting: (ms(50), secs(1)),
+            shapes: vec![PartitionShape::Halves, PartitionShape::OneAlone],
+        });
+        let swarm =
+            SwarmSettings { partition, chaos: Time::ZERO + secs(20), ..SwarmSettings::calm() };
+        let faults = swarm
+            .draw(&EnvironmentSettings::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1))
+            .faults;
+        // A partition starts every one to three seconds, for twenty seconds.
+        assert!((6..=20).contains(&faults.len()), "{} partitions", faults.len());
+        assert!(faults.iter().all(|fault| matches!(fault.kind, FaultKind::Partition { .. })));
+    }
 
     #[test]
     fn in_a_ring_of_majorities_each_node_reaches_a_different_one() {

@@ -1,45 +1,14 @@
 //! Generates clogs. A clog is a fault in which network links hold back messages for a while, and then deliver them all
 //! at once.
 
-use super::{Span, SwarmSettings, between, drawn_fault, ends, shuffled};
-use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::world::EnvironmentSettings;
-use crate::values::chance::Probability;
-use crate::values::id::MachineId;
-use crate::values::rng::KeyedRng;
-use crate::values::time::{Duration, Time};
+use sim_core::fault::{Fault, FaultKind};
+use sim_core::id::MachineId;
+use sim_core::rng::KeyedRng;
+use sim_core::time::{Duration, Time};
+use sim_core::world::EnvironmentSettings;
 
-/// Settings for random clogs. A clog holds back all messages to and from half of the nodes, and delivers them when it
-/// ends.
-///
-/// ```
-/// use sim_core::chance::Probability;
-/// use sim_core::swarm::LinkStallSettings;
-/// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultCategory, rng::RootRngKeys, swarm::SwarmSettings, world::EnvironmentSettings};
-///
-/// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
-/// let clogs = LinkStallSettings {
-///     every: (secs(1), secs(2)),
-///     lasting: (ms(50), secs(1)),
-///     swizzle: Probability::from_percent(50),
-/// };
-/// # let chaos = Time::ZERO + secs(20);
-/// # let swarm = SwarmSettings { clog: Some(clogs), chaos, ..SwarmSettings::calm() };
-/// # let world = swarm.draw(&EnvironmentSettings::calm(5, Time::ZERO + secs(30)), &RootRngKeys::new(1));
-/// assert!(world.faults.iter().all(|fault| fault.kind.family() == FaultCategory::Clog));
-/// assert!(world.faults.len() > 6, "a clog starts every one to three seconds");
-/// ```
-#[derive(Clone, Debug)]
-pub struct LinkStallSettings {
-    /// The time from the end of one clog to the beginning of the next.
-    pub every: Span<Duration>,
-    /// The duration of a clog.
-    pub lasting: Span<Duration>,
-    /// The probability that a clog is staggered, so that the nodes are clogged one at a time and then unclogged in a
-    /// different order (Zhou et al. 2021, "FoundationDB", §4).
-    pub swizzle: Probability,
-}
+use super::{between, drawn_fault, ends, shuffled};
+use crate::model::swarm::SwarmSettings;
 
 impl SwarmSettings {
     pub(super) fn draw_clogs(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
@@ -82,4 +51,30 @@ fn clog(seat: MachineId, others: &[MachineId], at: Time, until: Time) -> [Fault;
     let (one, rest) = (ends(&[seat]), ends(others));
     let (out, into) = ((one.clone(), rest.clone()), (rest, one));
     [out, into].map(|(from, to)| drawn_fault(at, Some(until), FaultKind::Clog { from, to }))
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::chance::Probability;
+    use sim_core::fault::FaultCategory;
+    use sim_core::rng::RootRngKeys;
+
+    use super::*;
+    use crate::model::swarm::LinkStallSettings;
+
+    #[test]
+    fn clogs_recur_throughout_the_fault_phase() {
+        let (ms, secs) = (Duration::from_millis, Duration::from_secs);
+        let clog = Some(LinkStallSettings {
+            every: (secs(1), secs(2)),
+            lasting: (ms(50), secs(1)),
+            swizzle: Probability::from_percent(50),
+        });
+        let swarm = SwarmSettings { clog, chaos: Time::ZERO + secs(20), ..SwarmSettings::calm() };
+        let faults = swarm
+            .draw(&EnvironmentSettings::calm(5, Time::ZERO + secs(30)), &RootRngKeys::new(1))
+            .faults;
+        assert!(faults.iter().all(|fault| fault.kind.family() == FaultCategory::Clog));
+        assert!(faults.len() > 6, "a clog starts every one to three seconds");
+    }
 }

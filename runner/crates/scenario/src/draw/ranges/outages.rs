@@ -1,117 +1,14 @@
 //! Generates random node outages: crashes, pauses and stopped clocks.
 
-use super::{Span, SwarmSettings, between, drawn_fault, ends, pick, shuffled, u32_below};
-use crate::environment::fault::FaultKind;
-use crate::environment::world::EnvironmentSettings;
-use crate::values::chance::Probability;
-use crate::values::id::MachineId;
-use crate::values::rng::KeyedRng;
-use crate::values::time::{Duration, Time};
+use sim_core::engine::AffectedNodeLimit;
+use sim_core::fault::FaultKind;
+use sim_core::id::MachineId;
+use sim_core::rng::KeyedRng;
+use sim_core::time::{Duration, Time};
+use sim_core::world::EnvironmentSettings;
 
-/// Settings for random node outages, such as crashes or pauses.
-///
-/// ```
-/// use sim_core::chance::Probability;
-/// use sim_core::swarm::{OutageTarget, AffectedNodeLimit, OutageSettings};
-/// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultKind, rng::RootRngKeys, swarm::SwarmSettings, world::EnvironmentSettings};
-///
-/// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
-/// let crashes = OutageSettings {
-///     every: (secs(1), secs(2)),
-///     lasting: (ms(10), ms(500)),
-///     at_most: AffectedNodeLimit::One,
-///     mid_step: Probability::NEVER,
-///     aims: vec![OutageTarget::Any],
-///     permanent: Probability::NEVER,
-/// };
-/// # let chaos = Time::ZERO + secs(20);
-/// # let swarm = SwarmSettings { crash: Some(crashes), chaos, ..SwarmSettings::calm() };
-/// # let faults = swarm.draw(&EnvironmentSettings::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1)).faults;
-/// // A crashed node restarts before the next one crashes.
-/// assert!((9..=20).contains(&faults.len()), "{} crashes", faults.len());
-/// assert!(faults.windows(2).all(|pair| pair[0].until < Some(pair[1].at)));
-/// ```
-#[derive(Clone, Debug)]
-pub struct OutageSettings {
-    /// The time from the beginning of one outage to the beginning of the next.
-    pub every: Span<Duration>,
-    /// The duration of an outage.
-    pub lasting: Span<Duration>,
-    /// The maximum number of nodes that are affected at the same time.
-    pub at_most: AffectedNodeLimit,
-    /// The probability that a crash happens in the middle of a step.
-    pub mid_step: Probability,
-    /// The strategies for selecting the affected nodes. Each outage uses a strategy chosen uniformly at random from
-    /// this list. If the list is empty, each outage affects a single random node.
-    pub aims: Vec<OutageTarget>,
-    /// The probability that an outage is permanent. At most a minority of the nodes fail permanently.
-    pub permanent: Probability,
-}
-
-/// Selects which nodes an outage affects.
-///
-/// ```
-/// use sim_core::swarm::OutageTarget;
-///
-/// let named = |text| OutageTarget::ALL.iter().find(|(name, _)| *name == text).map(|(_, aim)| *aim);
-/// assert_eq!(named("rolling"), Some(OutageTarget::Rolling));
-/// assert_eq!(named("leader"), None, "only triggered faults can target a role");
-/// ```
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum OutageTarget {
-    /// A single random node.
-    Any,
-    /// A minority of the nodes, all at the same time.
-    Minority,
-    /// All nodes, at once.
-    All,
-    /// All nodes, one after another.
-    Rolling,
-}
-
-impl OutageTarget {
-    /// All variants, with their names in scenarios.
-    pub const ALL: [(&'static str, Self); 4] = [
-        ("any", Self::Any),
-        ("minority", Self::Minority),
-        ("all", Self::All),
-        ("rolling", Self::Rolling),
-    ];
-}
-
-/// A limit on the number of nodes that are affected at the same time.
-///
-/// ```
-/// use sim_core::swarm::AffectedNodeLimit;
-///
-/// let named = |text| AffectedNodeLimit::ALL.iter().find(|(name, _)| *name == text).map(|(_, bound)| *bound);
-/// assert_eq!(named("minority"), Some(AffectedNodeLimit::Minority));
-/// assert_eq!(named("2"), None);
-/// ```
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum AffectedNodeLimit {
-    /// At most one node is affected at a time.
-    One,
-    /// Fewer than half of the nodes.
-    Minority,
-    /// There is no limit, so all nodes can be affected at once.
-    Any,
-}
-
-impl AffectedNodeLimit {
-    /// All variants, paired with the names used for them in scenario files.
-    pub const ALL: [(&'static str, Self); 3] =
-        [("one", Self::One), ("minority", Self::Minority), ("any", Self::Any)];
-
-    pub(crate) const fn of(self, nodes: u32) -> usize {
-        match self {
-            Self::One => 1,
-            Self::Minority => (nodes as usize - 1) / 2,
-            Self::Any => nodes as usize,
-        }
-    }
-}
+use super::{between, drawn_fault, ends, pick, shuffled, u32_below};
+use crate::model::swarm::{OutageSettings, OutageTarget, SwarmSettings};
 
 /// An interval during which one node is affected by a fault.
 struct NodeOutage {
@@ -248,5 +145,32 @@ impl OutageSettings {
                 rolling
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::chance::Probability;
+    use sim_core::rng::RootRngKeys;
+
+    use super::*;
+
+    #[test]
+    fn with_a_limit_of_one_a_node_restarts_before_the_next_crashes() {
+        let (ms, secs) = (Duration::from_millis, Duration::from_secs);
+        let crash = Some(OutageSettings {
+            every: (secs(1), secs(2)),
+            lasting: (ms(10), ms(500)),
+            at_most: AffectedNodeLimit::One,
+            mid_step: Probability::NEVER,
+            aims: vec![OutageTarget::Any],
+            permanent: Probability::NEVER,
+        });
+        let swarm = SwarmSettings { crash, chaos: Time::ZERO + secs(20), ..SwarmSettings::calm() };
+        let faults = swarm
+            .draw(&EnvironmentSettings::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1))
+            .faults;
+        assert!((9..=20).contains(&faults.len()), "{} crashes", faults.len());
+        assert!(faults.windows(2).all(|pair| pair[0].until < Some(pair[1].at)));
     }
 }

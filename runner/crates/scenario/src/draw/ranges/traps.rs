@@ -1,46 +1,17 @@
 //! Generates traps, which are faults triggered by protocol events.
 
-use super::{Span, SwarmSettings, between, pick, u32_below};
-use crate::environment::fault::FaultKind;
-use crate::environment::trap::{
+use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::fault::FaultKind;
+use sim_core::id::MachineId;
+use sim_core::rng::KeyedRng;
+use sim_core::time::{Duration, Time};
+use sim_core::trap::{
     IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
 };
-use crate::environment::world::{Endpoint, EnvironmentSettings};
-use crate::values::chance::{DelayDistribution, Probability};
-use crate::values::id::MachineId;
-use crate::values::rng::KeyedRng;
-use crate::values::time::{Duration, Time};
+use sim_core::world::{Endpoint, EnvironmentSettings};
 
-/// Settings for random traps, which inject a fault when a given protocol event occurs.
-///
-/// A fault at a fixed time rarely hits a narrow window, such as the moment when a leader has replicated an entry to
-/// only one follower. Triggering the fault on the leader's election makes it much more likely to hit that window.
-///
-/// ```
-/// use sim_core::fault::FaultCategory;
-/// use sim_core::swarm::{SwarmSettings, TriggeredFaultSettings};
-/// use sim_core::trap::Trigger;
-/// use sim_core::{Duration, Time, rng::RootRngKeys, world::EnvironmentSettings};
-///
-/// let ms = Duration::from_millis;
-/// let (after, lasting) = ((ms(0), ms(150)), (ms(50), ms(400)));
-/// let traps = TriggeredFaultSettings { at: vec![Trigger::Role("leader")], count: 3, after, lasting };
-/// let swarm = SwarmSettings { traps: Some(traps), chaos: Time::ZERO + ms(20_000), ..SwarmSettings::calm() };
-/// let world = swarm.draw(&EnvironmentSettings::calm(3, Time::ZERO + ms(30_000)), &RootRngKeys::new(1));
-/// assert!((1..=3).contains(&world.traps.len()));
-/// assert!(world.traps.iter().all(|trap| trap.until == swarm.chaos));
-/// ```
-#[derive(Clone, Debug)]
-pub struct TriggeredFaultSettings {
-    /// The triggers to choose from for each trap.
-    pub at: Vec<Trigger>,
-    /// The maximum number of event-triggered faults (traps) to set up in a run.
-    pub count: u32,
-    /// Controls the delay between a trigger and its fault. Each trap picks a maximum delay from this range.
-    pub after: Span<Duration>,
-    /// The duration of a fault.
-    pub lasting: Span<Duration>,
-}
+use super::{between, pick, u32_below};
+use crate::model::swarm::SwarmSettings;
 
 /// The probability that a trap fires when its trigger occurs is chosen from these percentages. If traps always fired,
 /// the protocol might never make enough progress for a fault to expose a bug.
@@ -115,8 +86,24 @@ fn blow(draw: &mut KeyedRng) -> TriggeredAction {
 
 #[cfg(test)]
 mod tests {
+    use sim_core::rng::RootRngKeys;
+
     use super::*;
-    use crate::values::rng::RootRngKeys;
+    use crate::model::swarm::TriggeredFaultSettings;
+
+    #[test]
+    fn triggers_are_armed_until_the_fault_phase_ends() {
+        let ms = Duration::from_millis;
+        let (at, after, lasting) =
+            (vec![Trigger::Role("leader")], (ms(0), ms(150)), (ms(50), ms(400)));
+        let traps = Some(TriggeredFaultSettings { at, count: 3, after, lasting });
+        let swarm =
+            SwarmSettings { traps, chaos: Time::ZERO + ms(20_000), ..SwarmSettings::calm() };
+        let base = EnvironmentSettings::calm(3, Time::ZERO + ms(30_000));
+        let drawn = swarm.draw(&base, &RootRngKeys::new(1)).traps;
+        assert!((1..=3).contains(&drawn.len()));
+        assert!(drawn.iter().all(|trigger| trigger.until == swarm.chaos));
+    }
 
     #[test]
     fn every_fault_is_combined_with_every_trigger() {

@@ -1,5 +1,4 @@
-//! Swarm testing (Groce et al. 2012, "Swarm Testing"). Each run uses its seed to choose which kinds of faults to
-//! enable, and then how severe to make them.
+//! Draws a run's settings and faults from the ranges of a [`SwarmSettings`].
 //!
 //! The fault schedule is generated before the run, from separate random streams. It therefore does not depend on what
 //! happens in the run, and can be printed, saved and shrunk.
@@ -13,120 +12,18 @@ mod priorities;
 mod shapes;
 mod traps;
 
-pub use self::byzantine::ByzantineSettings;
-pub use self::clogs::LinkStallSettings;
-pub use self::disks::{DataLossSettings, DiskFaultSettings};
-pub use self::outages::{AffectedNodeLimit, OutageSettings, OutageTarget};
-pub use self::priorities::MessagePrioritySettings;
-pub use self::shapes::{PartitionSettings, PartitionShape};
-pub use self::traps::TriggeredFaultSettings;
-use crate::environment::fault::{Fault, FaultCategory, FaultKind, FaultOrigin};
-use crate::environment::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
-use crate::values::chance::{DelayDistribution, Probability};
-use crate::values::hash::content;
-use crate::values::id::{ClientId, MachineId};
-use crate::values::rng::{KeyedRng, RngKey, RootRngKeys};
-use crate::values::time::{Duration, Time};
+use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::fault::{Fault, FaultKind, FaultOrigin};
+use sim_core::hash::content;
+use sim_core::id::{ClientId, MachineId};
+use sim_core::rng::{KeyedRng, RngKey, RootRngKeys};
+use sim_core::time::{Duration, Time};
+use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
 
-/// A range from which one value is drawn for each run. Both ends are included.
-pub type Span<T> = (T, T);
+use crate::model::swarm::{Span, SwarmSettings};
 
 /// A function that adds one kind of fault to the environment.
 type FaultGenerator = fn(&SwarmSettings, &mut EnvironmentSettings, &mut KeyedRng);
-
-/// Specifies which kinds of faults may be generated for a run, and the limits on each kind.
-///
-/// ```
-/// use sim_core::chance::Probability;
-/// use sim_core::fault::FaultCategory;
-/// use sim_core::rng::RootRngKeys;
-/// use sim_core::swarm::{OutageTarget, AffectedNodeLimit, OutageSettings, SwarmSettings};
-/// use sim_core::world::EnvironmentSettings;
-/// use sim_core::{Duration, Time};
-///
-/// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
-/// let swarm = SwarmSettings {
-///     enable_chance: Probability::from_percent(50),
-///     loss: Some((Probability::NEVER, Probability::from_percent(10))),
-///     crash: Some(OutageSettings {
-///         every: (ms(500), secs(2)),
-///         lasting: (ms(100), secs(1)),
-///         at_most: AffectedNodeLimit::Minority,
-///         mid_step: Probability::from_percent(50),
-///         aims: vec![OutageTarget::Any, OutageTarget::Rolling],
-///         permanent: Probability::NEVER,
-///     }),
-///     chaos: Time::ZERO + secs(20),
-///     // …
-/// #   ..SwarmSettings::calm()
-/// };
-/// let calm = EnvironmentSettings::calm(3, Time::ZERO + secs(30));
-/// let crashes = |seed: &u64| {
-///     let world = swarm.draw(&calm, &RootRngKeys::new(*seed));
-///     assert!(world.last_fault() <= swarm.chaos);
-///     world.faults.iter().any(|fault| fault.kind.family() == FaultCategory::Crash)
-/// };
-/// let seeds = (0..100).filter(crashes).count();
-/// assert!((25..75).contains(&seeds), "half of the seeds have crashes, not {seeds}%");
-/// ```
-#[derive(Clone, Debug)]
-pub struct SwarmSettings {
-    /// The probability that a given kind of fault is enabled in a run. This is decided independently for each kind.
-    pub enable_chance: Probability,
-    /// The possible cluster sizes. Each run picks a size uniformly at random. If the list is empty, the size from the
-    /// scenario is used.
-    pub node_count: Vec<u32>,
-    /// The range from which a run's maximum latency is chosen. The minimum latency is the lower end of this range.
-    pub latency: Option<Span<Duration>>,
-    /// The probability that a message is lost.
-    pub loss: Option<Span<Probability>>,
-    /// The probability that a message is duplicated.
-    pub duplicate: Option<Span<Probability>>,
-    /// The probability that a message is reordered.
-    pub reorder: Option<Span<Probability>>,
-    /// The latency of an fsync.
-    pub fsync: Option<Span<Duration>>,
-    /// The maximum wall clock skew.
-    pub skew: Option<Span<Duration>>,
-    /// The maximum clock drift, in parts per million.
-    pub drift_ppm: Option<Span<u32>>,
-    /// Network partitions.
-    pub partition: Option<PartitionSettings>,
-    /// Crashes, each followed by a restart.
-    pub crash: Option<OutageSettings>,
-    /// Process pauses.
-    pub pause: Option<OutageSettings>,
-    /// Links that temporarily hold back their messages.
-    pub clog: Option<LinkStallSettings>,
-    /// Faults that stop a node's clock.
-    pub clock_stops: Option<OutageSettings>,
-    /// Disk faults.
-    pub disks: DiskFaultSettings,
-    /// Byzantine nodes.
-    pub corrupt: Option<ByzantineSettings>,
-    /// Random message priorities, which produce unusual delivery orders.
-    pub priorities: Option<MessagePrioritySettings>,
-    /// Faults that are triggered by protocol events.
-    pub traps: Option<TriggeredFaultSettings>,
-    /// How long a closed-loop client waits between a reply and its next request.
-    pub think: Option<Span<Duration>>,
-    /// The possible values for the number of keys. Each run picks a value uniformly at random. If the list is empty,
-    /// the number from the scenario is used.
-    pub keys: Vec<u32>,
-    /// Whether clients use a random subset of their operations. Each is kept with probability `enable_chance`. If the
-    /// subset turns out empty, all operations are used.
-    pub some_operations: bool,
-    /// The protocol's [`buggify`](crate::Context::buggify) sites, which guard rarely taken code paths. Each is enabled
-    /// in a quarter of the runs.
-    pub sites: Vec<&'static str>,
-    /// The fraction of runs in which nodes fail permanently, leaving only a bare majority working after the fault
-    /// phase.
-    pub remains: Probability,
-    /// The fraction of runs in which more nodes may fail than the protocol tolerates. These runs only check safety.
-    pub excess: Probability,
-    /// The time by which all faults have ended.
-    pub chaos: Time,
-}
 
 /// A feature that is switched on or off independently in each run. Do not reorder the variants: a feature's
 /// discriminant determines which random stream it uses.
@@ -166,71 +63,6 @@ enum SwarmFeature {
 }
 
 impl SwarmSettings {
-    /// Returns settings that generate no faults.
-    #[must_use]
-    pub const fn calm() -> Self {
-        Self {
-            enable_chance: Probability::ALWAYS,
-            node_count: Vec::new(),
-            latency: None,
-            loss: None,
-            duplicate: None,
-            reorder: None,
-            fsync: None,
-            skew: None,
-            drift_ppm: None,
-            partition: None,
-            crash: None,
-            pause: None,
-            clog: None,
-            clock_stops: None,
-            disks: DiskFaultSettings::healthy(),
-            corrupt: None,
-            priorities: None,
-            traps: None,
-            think: None,
-            keys: Vec::new(),
-            some_operations: false,
-            sites: Vec::new(),
-            remains: Probability::NEVER,
-            excess: Probability::NEVER,
-            chaos: Time::ZERO,
-        }
-    }
-
-    /// Returns the categories of faults that these settings can generate.
-    ///
-    /// ```
-    /// use sim_core::fault::FaultCategory;
-    /// use sim_core::swarm::{AffectedNodeLimit, DataLossSettings, DiskFaultSettings, SwarmSettings};
-    /// # use sim_core::Duration;
-    ///
-    /// # let every = (Duration::from_secs(1), Duration::from_secs(2));
-    /// let rots = Some(DataLossSettings { every, at_most: AffectedNodeLimit::Minority });
-    /// let swarm = SwarmSettings { disks: DiskFaultSettings { rots, ..DiskFaultSettings::healthy() }, ..SwarmSettings::calm() };
-    /// assert_eq!(swarm.families(), [FaultCategory::DiskCorruption]);
-    /// ```
-    #[must_use]
-    pub fn families(&self) -> Vec<FaultCategory> {
-        let DiskFaultSettings { fails, full, slow, rots, forgets, .. } = &self.disks;
-        let may_come = [
-            (FaultCategory::Partition, self.partition.is_some()),
-            (FaultCategory::Cut, self.partition.is_some()),
-            (FaultCategory::Crash, self.crash.is_some() || self.traps.is_some()),
-            (FaultCategory::Pause, self.pause.is_some()),
-            (FaultCategory::Clog, self.clog.is_some()),
-            (FaultCategory::ClockStops, self.clock_stops.is_some()),
-            (FaultCategory::DiskFails, fails.is_some()),
-            (FaultCategory::DiskFull, full.is_some()),
-            (FaultCategory::DiskSlow, slow.is_some()),
-            (FaultCategory::DiskCorruption, rots.is_some()),
-            (FaultCategory::DiskWipe, forgets.is_some()),
-            (FaultCategory::Buggify, !self.sites.is_empty()),
-            (FaultCategory::Byzantine, self.corrupt.is_some()),
-        ];
-        may_come.into_iter().filter(|(_, may)| *may).map(|(family, _)| family).collect()
-    }
-
     /// Generates the environment for one seed by adding random faults to `base`.
     ///
     /// # Panics
@@ -425,9 +257,15 @@ const fn drawn_fault(at: Time, until: Option<Time>, kind: FaultKind) -> Fault {
 
 #[cfg(test)]
 mod tests {
+    use sim_core::engine::AffectedNodeLimit;
+    use sim_core::fault::FaultCategory;
+    use sim_core::protocol::MessageKindId;
+    use sim_core::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
+
     use super::*;
-    use crate::contract::protocol::MessageKindId;
-    use crate::environment::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
+    use crate::model::swarm::{
+        OutageSettings, OutageTarget, PartitionSettings, PartitionShape, TriggeredFaultSettings,
+    };
 
     fn swarm() -> SwarmSettings {
         let ms = Duration::from_millis;

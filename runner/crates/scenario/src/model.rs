@@ -1,0 +1,3 @@
+//! The types that describe a scenario.
+
+pub mod swarm;
