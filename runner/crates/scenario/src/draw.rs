@@ -4,8 +4,9 @@ pub(crate) mod actions;
 mod adjustments;
 mod all_links;
 pub(crate) mod behaviours;
+mod case;
 pub(crate) mod clock_jumps;
-pub(crate) mod config_variations;
+mod compiled;
 mod exemptions;
 mod kills;
 mod ranges;
@@ -21,17 +22,19 @@ use sim_core::chance::Probability;
 use sim_core::client::ScriptedTask;
 use sim_core::engine::{AdminRequests, ProtocolMetadata, ResultId, TaskId};
 use sim_core::fault::{Fault, FaultKind, FaultOrigin};
-use sim_core::rng::RootRngKeys;
+use sim_core::id::MachineId;
+use sim_core::rng::{KeyedRng, RootRngKeys};
 use sim_core::time::{Duration, Time};
 use sim_core::timing::TimingPlan;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::{Endpoint, EnvironmentSettings};
 
 use self::Generator::{Always, Swarm, SwarmAll};
 use self::actions::{Actions, PlannedAction};
 use self::behaviours::BehaviourCycle;
+pub use self::case::Case;
 use self::clock_jumps::JumpSettings;
+pub use self::compiled::CompiledScenario;
 use self::tactics::{SwarmRandomizer, Tactics, generators};
-use crate::CompiledScenario;
 use crate::model::swarm::SwarmSettings;
 
 /// The generators, each with the name that its faults have as their origin.
@@ -195,4 +198,17 @@ fn draw_from_ranges(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnR
         Some(tactics) => tactics.draw_from_ranges(),
         None => swarm.draw(base, inputs.keys()),
     };
+}
+
+/// Returns an item chosen uniformly at random.
+fn pick<T: Clone>(from: &[T], draw: &mut KeyedRng) -> T {
+    from[index_below(draw, from.len())].clone()
+}
+
+fn index_below(draw: &mut KeyedRng, length: usize) -> usize {
+    usize::try_from(draw.below(length as u64)).expect("the index fits in usize")
+}
+
+fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
+    seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
 }

@@ -21,23 +21,21 @@ use std::ops::Range;
 
 use sim_core::check::builtin;
 use sim_core::time::Duration;
-use sim_text::suggest;
 use sim_text::words::listed;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
 pub use self::rehearsal::{NodePresence, NodeTraits, ObservedNode, Rehearsal};
 pub use self::rows::FaultTable;
 use self::selection::RowSelection;
-pub(crate) use self::selection::{ADD, REMOVE};
 pub use self::template::RowTemplate;
-use crate::compile::swarm_all::{ALL, EXTENDS, Requester, requested as requested_swarm};
 use crate::error::suggestion::{cut, limit, write};
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
+use crate::model::preset::{ALL, EXTENDS, requested as requested_swarm};
+use crate::model::requester::Requester;
+use crate::model::table::{ADD, EACH, REMOVE, requested};
+use crate::read::parsed::ParsedScenario;
+use crate::read::source::ScenarioSource;
 use crate::read::splice::follow;
-use crate::{ParsedScenario, ScenarioSource};
-
-/// The value of `faults` that asks for the table, and the key under `faults` that also sets the length of a fault.
-pub(crate) const EACH: &str = "each";
 
 /// The length with which a scenario that needs the other keys under `faults` leaves the choice to the table.
 const DEFAULT_LENGTH: &str = "default";
@@ -205,31 +203,6 @@ impl<'s> EachFault<'s> {
         let problem = ScenarioDiagnostic::at(self.span.clone(), what).help(help);
         self.written.source.errors(vec![problem])
     }
-}
-
-/// Returns the word `each` in `faults: each` or `faults: { each: 30s }`.
-fn requested(tree: &Node) -> Option<&Node> {
-    let faults = tree.get("faults")?;
-    let word = faults.entry(EACH).map_or(faults, |(key, _)| key);
-    (word.text() == Some(EACH)).then_some(word)
-}
-
-/// Returns the error for a scenario that is about to be compiled as a single one, but is a table or is meant to be one.
-pub(crate) fn refusal(tree: &Node) -> Option<ScenarioDiagnostic> {
-    if let Some(word) = requested(tree) {
-        let what = "`faults: each` stands for many scenarios, and this command needs a single one";
-        let help =
-            "`sim run` saves the scenario of each row in its results folder; use one of those";
-        return Some(ScenarioDiagnostic::at(word.span.clone(), what).help(help));
-    }
-    let faults = tree.get("faults")?;
-    let word = if let [only] = faults.items() { only } else { faults };
-    let text = word.text()?;
-    if !["all", "every"].contains(&text) {
-        suggest::closest(text, [EACH])?;
-    }
-    let what = "`faults` must be a list of faults, or the word `each`";
-    Some(ScenarioDiagnostic::at(faults.span.clone(), what).help(write(EACH)))
 }
 
 fn parse_length(value: &Node) -> Result<Option<Duration>, ScenarioDiagnostic> {

@@ -1,7 +1,5 @@
 //! Scenario errors, each with a source position and a suggested fix.
 
-pub(crate) mod common_mistakes;
-pub(crate) mod corrected;
 mod render;
 pub(crate) mod suggestion;
 

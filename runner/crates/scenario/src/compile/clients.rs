@@ -15,16 +15,17 @@ use sim_core::world::{ClientSettings, EnvironmentSettings, RequestPacing, RunLim
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::outcomes;
 use super::swarm::named;
-use super::swarm_all::{percent, slow_case, written_latencies};
+use super::swarm_all::written_latencies;
 use super::topology::{MAX_CLIENTS, Topology};
-use crate::ScriptedClientRequest;
 use crate::draw::actions::PlannedAction;
 use crate::error::suggestion::{SuggestedFix, limit, remove, set, write};
+use crate::model::durations::{percent, slow_case};
+use crate::model::settings::ScriptedClientRequest;
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::de::{MapEntries, Spanned};
 use crate::read::schema::{
     ClientsSpec, OptionalField, PercentOrWeight, ScenarioDocument, ScriptedRequestSpec,
 };
-use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::NodeNames;
 use sim_text::suggest;
 use sim_yaml::Node;

@@ -7,8 +7,8 @@ use sim_core::check::builtin::ASSERTIONS;
 use sim_core::engine::{ProtocolMetadata, ValueStore};
 use sim_core::subject::CoveragePoint;
 
-use crate::ExpectedProperties;
 use crate::draw::actions::Actions;
+use crate::model::expect::ExpectedProperties;
 
 /// Returns `facts` with the operations and coverage points that the configs in `terms` declare.
 pub fn with_declared_names(

@@ -24,7 +24,7 @@ pub(super) struct Diagnostics<'a> {
     /// The time at which random faults stop, if the scenario generates any.
     pub(super) chaos: Option<Time>,
     /// The message names of any protocols that are embedded in the scenario's protocol. They are stored here because
-    /// adding a field to the public [`ProtocolVocabulary`](crate::vocabulary::ProtocolVocabulary) would be a breaking
+    /// adding a field to the public [`ProtocolVocabulary`](crate::model::vocabulary::ProtocolVocabulary) would be a breaking
     /// change.
     pub(super) embedded_messages: &'a [String],
 }
@@ -253,7 +253,7 @@ mod tests {
     #[test]
     fn tokens_keep_their_source_positions() {
         let text = "partition: 'A, B|C'";
-        let written = WrittenText::new(text, &crate::tree_of(text));
+        let written = WrittenText::new(text, &crate::read::yaml::tree_of(text));
         let diagnostics = Diagnostics::discarded(&written);
         let word = diagnostics.word(&(11..19), "A, B|C");
         let (left, right) = word.split_once("|").expect("two sides");
@@ -271,7 +271,7 @@ mod tests {
     #[test]
     fn tokens_of_an_escaped_value_share_its_span() {
         let text = r#"x: "A\u002cB""#;
-        let written = WrittenText::new(text, &crate::tree_of(text));
+        let written = WrittenText::new(text, &crate::read::yaml::tree_of(text));
         let diagnostics = Diagnostics::discarded(&written);
         let names = diagnostics.word(&(3..13), "A,B").split(",");
         assert_eq!(names.iter().map(|name| name.text).collect::<Vec<_>>(), ["A", "B"]);

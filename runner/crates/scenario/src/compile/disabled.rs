@@ -5,10 +5,10 @@ use sim_yaml::{Node, Value};
 
 use super::diagnostics::{given, section};
 use super::expect::listed_properties;
-use crate::ExpectedProperties;
-use crate::compile::swarm_all::at;
+use crate::model::expect::ExpectedProperties;
+use crate::model::rules::RunRules;
+use crate::model::tree::at;
 use crate::read::schema::ScenarioDocument;
-use crate::rules::RunRules;
 
 /// Returns the settings of the `written` scenario that switch off a check, as the user would look for them.
 pub(super) fn checks(written: &Node, document: &ScenarioDocument) -> Vec<String> {

@@ -4,8 +4,8 @@ use sim_core::engine::{AffectedNodeLimit, CrashLimit};
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::swarm::named;
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::schema::ScenarioDocument;
-use crate::vocabulary::ProtocolVocabulary;
 
 pub(super) fn crash_limit(
     diagnostics: &mut Diagnostics<'_>,

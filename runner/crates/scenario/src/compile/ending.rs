@@ -11,15 +11,16 @@ use super::clients::operation;
 use super::diagnostics::{Diagnostics, MAX_DURATION, given, section};
 use super::expect::listed_properties;
 use super::topology::Topology;
-use crate::compile::swarm_all::Preset;
-use crate::ending::{
+use crate::error::suggestion::{remove, write};
+use crate::model::ending::{
     EndingRules, NeededNodes, STAYS_UP, ServedBy, Strictness, is_ending_property, is_not_durable,
 };
-use crate::error::suggestion::{remove, write};
+use crate::model::expect::ExpectedProperties;
+use crate::model::node_kind::NodeKind;
+use crate::model::preset::Preset;
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::de::{MapEntries, Spanned};
 use crate::read::schema::{EndingSpec, NodeList, ScenarioDocument};
-use crate::vocabulary::ProtocolVocabulary;
-use crate::{ExpectedProperties, NodeKind};
 
 /// The result of compiling `run.ending`.
 pub(super) struct CompiledEnding {

@@ -7,14 +7,14 @@ use sim_core::time::{Duration, Time};
 
 use super::diagnostics::{Diagnostics, section};
 use super::topology::Topology;
-use crate::ending::is_not_durable;
 use crate::error::suggestion::{
     APPENDED, SuggestedFix, choose, cut, did_you_mean, set, set_at, write,
 };
+use crate::model::ending::is_not_durable;
+use crate::model::expect::{CoverageThreshold, ExpectedProperties};
+use crate::model::vocabulary::{ALWAYS_CHECKED, ProtocolVocabulary};
 use crate::read::de::{MapEntries, OneOrMore, Spanned};
 use crate::read::schema::{ExpectationsSpec, OptionalField, PercentOrWeight, ScenarioDocument};
-use crate::vocabulary::{ALWAYS_CHECKED, ProtocolVocabulary};
-use crate::{CoverageThreshold, ExpectedProperties};
 use sim_text::suggest;
 
 /// The fault-free phase at the end of a run. A liveness property can only be checked if its time limit fits in this

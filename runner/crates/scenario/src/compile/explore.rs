@@ -5,11 +5,11 @@ use sim_core::world::NetworkSettings;
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use super::topology::Topology;
-use crate::ExplorationLimits;
 use crate::error::suggestion::{did_you_mean, remove, remove_at, write};
+use crate::model::settings::ExplorationLimits;
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::de::Spanned;
 use crate::read::schema::{ExplorationSpec, OptionalField, ScenarioDocument};
-use crate::vocabulary::ProtocolVocabulary;
 
 pub(super) fn explore(
     diagnostics: &mut Diagnostics<'_>,

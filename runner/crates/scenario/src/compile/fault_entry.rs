@@ -1,5 +1,4 @@
-//! Converts an entry of a scenario's `faults` list into faults for the simulation engine. The methods in this module
-//! are called by the builder functions in `KINDS`, the table of fault types.
+//! Converts an entry of a scenario's `faults` list into faults for the simulation engine.
 
 use std::collections::BTreeMap;
 
@@ -8,18 +7,18 @@ use sim_core::chance::DelayDistribution;
 use sim_core::fault::{ConnectionBreak, DiskFault, FaultCategory, FaultKind};
 use sim_core::id::{ClientId, MachineId, NodeId, NodeSet};
 use sim_core::process::host::PACKET_KINDS;
-use sim_core::trap::{self, TriggeredAction};
+use sim_core::trap::{self, MessageTampering, TriggeredAction};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
 
 use super::diagnostics::{Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, given, section, span};
-use super::kinds::FaultCompileFn;
 use super::network::{changed, link_setting, region, sets_nothing, usual};
 use super::topology::Topology;
 use super::{byzantine, sites, traps};
 use crate::error::suggestion::{SuggestedFix, cut, cut_entry, limit, remove, set, write};
+use crate::model::fault_types::FaultOperandKind;
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::fault_spec::{FaultClause, FaultOperand};
 use crate::read::schema::{FaultOptions, LinkEndpoints, LinkSpec, NodeList, OptionalField};
-use crate::vocabulary::ProtocolVocabulary;
 
 /// A fault entry, together with the parts of the scenario that it can refer to.
 pub(super) struct FaultEntryCompiler<'a, 't> {
@@ -36,21 +35,51 @@ const OPERAND: &str = "a fault builder only reads the operand type that its defi
 impl FaultEntryCompiler<'_, '_> {
     /// Builds the engine faults for an entry that has a fixed start time.
     pub(super) fn faults(&mut self) -> Vec<FaultKind> {
-        match self.named.kind.build {
-            FaultCompileFn::One(build) => build(self).into_iter().collect(),
-            FaultCompileFn::Many(build) => build(self),
-            FaultCompileFn::Tamper(_) => Vec::new(),
-        }
+        let fault = match self.named.kind.family {
+            FaultCategory::Partition => match self.named.kind.operand {
+                FaultOperandKind::Nodes => self.isolation(),
+                _ => self.partition(),
+            },
+            FaultCategory::Cut => self.link().map(|(from, to)| FaultKind::Cut { from, to }),
+            FaultCategory::Clog => self.link().map(|(from, to)| FaultKind::Clog { from, to }),
+            FaultCategory::Link => return self.changed_links(),
+            FaultCategory::BreakConnections => return self.connection_breaks(),
+            FaultCategory::Crash => self.crash(),
+            FaultCategory::Kill => return self.per_node(|seats| FaultKind::Kill { seats }),
+            FaultCategory::Restart => self.seats().map(|seats| FaultKind::Restart { seats }),
+            FaultCategory::Upgrade => return self.upgrades(),
+            FaultCategory::Pause => self.seats().map(|seats| FaultKind::Pause { seats }),
+            FaultCategory::Resume => self.seats().map(|seats| FaultKind::Resume { seats }),
+            FaultCategory::Start => self.seats().map(|seats| FaultKind::Start { seats }),
+            FaultCategory::Leave => self.seats().map(|seats| FaultKind::Leave { seats }),
+            FaultCategory::ClockJump => self.jump(),
+            FaultCategory::ClockStops => self.seats().map(|seats| FaultKind::ClockStops { seats }),
+            FaultCategory::DiskFails => self.disks(|_| Some(DiskFault::Fails)),
+            FaultCategory::DiskFull => self.disks(|_| Some(DiskFault::Full)),
+            FaultCategory::DiskSlow => self.disks(Self::slow_disk),
+            FaultCategory::DiskStalls => {
+                return self.per_node(|seats| FaultKind::DiskStalls { seats });
+            }
+            FaultCategory::DiskCorruption => self.disks(Self::disk_corruption),
+            FaultCategory::DiskWipe => self.disks(|_| Some(DiskFault::Forgets)),
+            FaultCategory::Buggify => return self.sites(),
+            FaultCategory::Byzantine => self.corruption(),
+            FaultCategory::Heal => Some(FaultKind::Heal),
+            // These only exist as actions on the message that triggers them.
+            FaultCategory::Drop | FaultCategory::Delay | FaultCategory::Copy => None,
+        };
+        Vec::from_iter(fault)
     }
 
     /// Builds the actions for a fault entry that is triggered by a protocol event rather than starting at a fixed time.
     pub(super) fn actions(&mut self) -> Vec<TriggeredAction> {
-        match self.named.kind.build {
-            FaultCompileFn::Tamper(build) => {
-                build(self).map(TriggeredAction::Tamper).into_iter().collect()
-            }
-            _ => self.faults().into_iter().map(|fault| self.triggered_action(fault)).collect(),
-        }
+        let tampering = match self.named.kind.family {
+            FaultCategory::Drop => self.is_true().then_some(MessageTampering::Drop),
+            FaultCategory::Delay => self.length().map(MessageTampering::Delay),
+            FaultCategory::Copy => self.length().map(MessageTampering::Copy),
+            _ => return self.faults().into_iter().map(|it| self.triggered_action(it)).collect(),
+        };
+        Vec::from_iter(tampering.map(TriggeredAction::Tamper))
     }
 
     /// Converts a fault into the action to perform when its trigger fires. If the fault is a crash with `mid_step` set,
@@ -71,7 +100,7 @@ impl FaultEntryCompiler<'_, '_> {
     }
 
     /// Records an error at the entry's operand, such as the `A` in `crash: A`.
-    pub(super) fn error(&mut self, what: impl Into<String>, help: impl Into<SuggestedFix>) {
+    fn error(&mut self, what: impl Into<String>, help: impl Into<SuggestedFix>) {
         self.diagnostics.error(&self.named.span, what, help);
     }
 
@@ -85,14 +114,14 @@ impl FaultEntryCompiler<'_, '_> {
         }
     }
 
-    pub(super) fn seats(&mut self) -> Option<Vec<MachineId>> {
+    fn seats(&mut self) -> Option<Vec<MachineId>> {
         let FaultOperand::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
         let nodes = self.resolve(list, Topology::faulty_nodes)?;
         Some(nodes.into_iter().map(|node| MachineId(node.0)).collect())
     }
 
     /// Like [`seats`](Self::seats), but also accepts clients.
-    pub(super) fn endpoints(&mut self) -> Option<Vec<Endpoint>> {
+    fn endpoints(&mut self) -> Option<Vec<Endpoint>> {
         let FaultOperand::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
         self.resolve(list, Topology::nodes_and_clients)
     }
@@ -119,20 +148,57 @@ impl FaultEntryCompiler<'_, '_> {
         Some(resolve(self.topology, self.diagnostics, list)).filter(|all| !all.is_empty())
     }
 
-    pub(super) fn link(&mut self) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
+    /// Builds a partition that puts each selected node or client on its own side, and all remaining nodes on another.
+    fn isolation(&mut self) -> Option<FaultKind> {
+        let (ends, topology) = (self.endpoints()?, self.topology);
+        let is_placeholder = |end: &Endpoint| matches!(end, Endpoint::Seat(seat) if seat.index() >= topology.names.len());
+        let named = ends.iter().filter(|end| !is_placeholder(end)).count();
+        let others = match topology.sizes[..] {
+            _ if ends.contains(&Endpoint::Seat(trap::REST)) => {
+                Err(("`rest` cannot be used with `isolate`", write("it")))
+            }
+            // The placeholder `rest` does not include the node that triggered the fault (`it`), so list both placeholders.
+            _ if named == 0 => Ok(vec![trap::IT, trap::REST]),
+            // Reject a list that mixes node names with roles or placeholders, because a role or placeholder could resolve
+            // to a node that is also listed by name.
+            _ if named < ends.len() => Err((
+                "`isolate` cannot combine node names with a role or a placeholder such as `it`",
+                "write a separate entry for each".into(),
+            )),
+            [size] => Ok((0..size).map(MachineId).collect()),
+            _ => Err((
+                "cannot isolate a node by name when `node_count` randomises the cluster size",
+                "specify a role, or use `isolate: it` together with `when`".into(),
+            )),
+        };
+        let others = others.map_err(|(what, help)| self.error(what, help)).ok()?;
+        let others =
+            others.into_iter().map(Endpoint::Seat).filter(|end| !ends.contains(end)).collect();
+        let sides = ends.iter().map(|end| vec![*end]).chain([others]);
+        let groups: Vec<Vec<Endpoint>> = sides.filter(|side| !side.is_empty()).collect();
+        if groups.len() < 2 {
+            self.error(
+                "cannot isolate this node: the cluster contains no other nodes",
+                cut_entry(),
+            );
+        }
+        Some(FaultKind::Partition { groups })
+    }
+
+    fn link(&mut self) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
         let FaultOperand::Link(arrow) = &self.named.value else { unreachable!("{OPERAND}") };
         let word = self.diagnostics.word(&self.named.span, &section(arrow)?.0);
         self.topology.arrow(self.diagnostics, &word, self.named.kind.family == FaultCategory::Link)
     }
 
     /// Builds one fault for each named `buggify` site, which is a place where the protocol can take an unlikely path.
-    pub(super) fn sites(&mut self) -> Vec<FaultKind> {
+    fn sites(&mut self) -> Vec<FaultKind> {
         let FaultOperand::Sites(names) = &self.named.value else { unreachable!("{OPERAND}") };
         let named = sites::named(self.diagnostics, &self.vocabulary.sites, names, cut_entry());
         named.into_iter().map(|site| FaultKind::Buggify { site }).collect()
     }
 
-    pub(super) fn is_true(&mut self) -> bool {
+    fn is_true(&mut self) -> bool {
         let FaultOperand::Truth(truth) = &self.named.value else { unreachable!("{OPERAND}") };
         if given(truth) == Some(false) {
             self.error(
@@ -143,12 +209,12 @@ impl FaultEntryCompiler<'_, '_> {
         given(truth) == Some(true)
     }
 
-    pub(super) fn length(&mut self) -> Option<DelayDistribution> {
+    fn length(&mut self) -> Option<DelayDistribution> {
         let FaultOperand::Length(length) = &self.named.value else { unreachable!("{OPERAND}") };
         traps::bounded_delay(self.diagnostics, length)
     }
 
-    pub(super) fn partition(&mut self) -> Option<FaultKind> {
+    fn partition(&mut self) -> Option<FaultKind> {
         let FaultOperand::Sides(sides) = &self.named.value else { unreachable!("{OPERAND}") };
         let (diagnostics, topology) = (&mut *self.diagnostics, self.topology);
         let word = diagnostics.word(&self.named.span, &section(sides)?.0);
@@ -217,7 +283,7 @@ impl FaultEntryCompiler<'_, '_> {
 
     /// Builds the faults for an entry that changes network link settings. One fault covers all of the selected links,
     /// and further faults handle the links that override the network's default settings.
-    pub(super) fn changed_links(&mut self) -> Vec<FaultKind> {
+    fn changed_links(&mut self) -> Vec<FaultKind> {
         let Self { topology, network, named, .. } = *self;
         let change = self.link_change();
         if sets_nothing(&change) {
@@ -267,17 +333,14 @@ impl FaultEntryCompiler<'_, '_> {
         std::iter::once(whole).chain(distant).chain(apart).collect()
     }
 
-    pub(super) fn crash(&mut self) -> Option<FaultKind> {
+    fn crash(&mut self) -> Option<FaultKind> {
         let mid_step = given(&self.keys.mid_step).unwrap_or(false);
         Some(FaultKind::Crash { seats: self.seats()?, mid_step })
     }
 
     /// Builds one fault for each node. If the entry has a trigger or a role, it builds a single fault for all of them,
     /// because several faults would be triggered independently.
-    pub(super) fn per_node(
-        &mut self,
-        kind: impl Fn(Vec<MachineId>) -> FaultKind,
-    ) -> Vec<FaultKind> {
+    fn per_node(&mut self, kind: impl Fn(Vec<MachineId>) -> FaultKind) -> Vec<FaultKind> {
         let Some(seats) = self.seats() else { return Vec::new() };
         if self.keys.when.is_some() || seats.iter().copied().any(trap::is_placeholder) {
             return vec![kind(seats)];
@@ -285,7 +348,7 @@ impl FaultEntryCompiler<'_, '_> {
         seats.into_iter().map(|seat| kind(vec![seat])).collect()
     }
 
-    pub(super) fn connection_breaks(&mut self) -> Vec<FaultKind> {
+    fn connection_breaks(&mut self) -> Vec<FaultKind> {
         if self.vocabulary.messages != PACKET_KINDS {
             let what = format!(
                 "`{}` needs TCP, but the nodes of `{}` exchange plain messages",
@@ -301,7 +364,7 @@ impl FaultEntryCompiler<'_, '_> {
     }
 
     /// Builds `upgrade` faults without their configs, which the caller adds.
-    pub(super) fn upgrades(&mut self) -> Vec<FaultKind> {
+    fn upgrades(&mut self) -> Vec<FaultKind> {
         let faults = self.per_node(|seats| FaultKind::Upgrade { seats, configs: BTreeMap::new() });
         self.needs(
             "config",
@@ -311,7 +374,7 @@ impl FaultEntryCompiler<'_, '_> {
         faults
     }
 
-    pub(super) fn jump(&mut self) -> Option<FaultKind> {
+    fn jump(&mut self) -> Option<FaultKind> {
         let seats = self.seats();
         self.needs("by", &self.keys.by, set("by", "+2s").or(set("by", "-500ms")));
         let by = self.keys.by.as_ref()?;
@@ -324,12 +387,12 @@ impl FaultEntryCompiler<'_, '_> {
         Some(FaultKind::ClockJump { seats: seats?, by_nanos })
     }
 
-    pub(super) fn disks(&mut self, ails: fn(&mut Self) -> Option<DiskFault>) -> Option<FaultKind> {
+    fn disks(&mut self, ails: fn(&mut Self) -> Option<DiskFault>) -> Option<FaultKind> {
         let (seats, ails) = (self.seats(), ails(self));
         Some(FaultKind::Disk { seats: seats?, ails: ails? })
     }
 
-    pub(super) fn slow_disk(&mut self) -> Option<DiskFault> {
+    fn slow_disk(&mut self) -> Option<DiskFault> {
         self.needs("fsync", &self.keys.fsync, set("fsync", "50ms..200ms"));
         let at = self.keys.fsync.as_ref()?;
         let fsync = at.value.filter(|fsync| *fsync != DelayDistribution::NONE);
@@ -339,7 +402,7 @@ impl FaultEntryCompiler<'_, '_> {
         fsync.map(|fsync| DiskFault::Slow { fsync })
     }
 
-    pub(super) fn disk_corruption(&mut self) -> Option<DiskFault> {
+    fn disk_corruption(&mut self) -> Option<DiskFault> {
         let help = set("place", "100%").because("100% is the newest record, and 0% is the oldest");
         self.needs("place", &self.keys.place, help);
         given(&self.keys.place).map(|place| DiskFault::Rots { place })
@@ -359,7 +422,7 @@ impl FaultEntryCompiler<'_, '_> {
 
     /// Builds a `byzantine` fault, which specifies which nodes become Byzantine, how they misbehave, and whom they
     /// target.
-    pub(super) fn corruption(&mut self) -> Option<FaultKind> {
+    fn corruption(&mut self) -> Option<FaultKind> {
         let (seats, keys) = (self.seats(), self.keys);
         let how =
             byzantine::how(self.diagnostics, &self.vocabulary.forgeries, &self.named.span, keys);

@@ -14,16 +14,16 @@ use sim_yaml::Node;
 use super::ambiguous::{self, AmbiguousName};
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span, span_of};
 use super::fault_entry::FaultEntryCompiler;
-use super::kinds::{FaultTypeDefinition, KINDS};
 use super::topology::Topology;
 use super::upgrades::{self, PlannedUpgrade};
 use super::{byzantine, timing, traps};
 use crate::draw::behaviours::{BehaviourCycle, WrittenFault};
 use crate::error::suggestion::{cut_entry, remove, set, write};
+use crate::model::fault_types::{FaultTypeDefinition, KINDS};
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::de::Spanned;
 use crate::read::fault_spec::{FaultClause, FaultOperand, FaultSpec};
 use crate::read::schema::{FaultOptions, ScenarioDocument};
-use crate::vocabulary::ProtocolVocabulary;
 use sim_text::suggest;
 
 /// The compiled `faults` section.

@@ -4,9 +4,9 @@ use sim_core::check::builtin::STATE_IS_RESTORED;
 use sim_core::check::durability::Exemption;
 
 use super::diagnostics::{Diagnostics, section};
-use crate::ExpectedProperties;
+use crate::model::expect::ExpectedProperties;
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::schema::ScenarioDocument;
-use crate::vocabulary::ProtocolVocabulary;
 
 /// Returns the exemptions, or `None` if the scenario does not check the property.
 pub(super) fn exemptions(

@@ -4,12 +4,12 @@ use sim_core::engine::ProtocolMetadata;
 
 use super::diagnostics::{Diagnostics, section};
 use super::expect::suggest_workload;
-use crate::ScenarioDiagnostic;
+use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::{cut, did_you_mean};
-use crate::quantity::{ExpectedRange, QuantityKind};
+use crate::model::quantity::{ExpectedRange, QuantityKind};
+use crate::model::vocabulary::{COMMON, FACTS, ProtocolVocabulary};
 use crate::read::de::{OneOrMore, Spanned};
 use crate::read::schema::{OptionalField, ScenarioDocument};
-use crate::vocabulary::{COMMON, FACTS, ProtocolVocabulary};
 
 /// Returns the coverage points and quantities that the scenario measures, with duplicates removed.
 pub(super) fn measure(

@@ -10,8 +10,8 @@ use sim_core::world::{
 use super::diagnostics::{Diagnostics, given, section};
 use super::topology::Topology;
 use crate::error::suggestion::{SuggestedFix, cut, did_you_mean, remove, set, set_at, write};
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::schema::{LinkSpec, NetworkSpec, ScenarioDocument};
-use crate::vocabulary::ProtocolVocabulary;
 
 pub(super) fn network(
     diagnostics: &mut Diagnostics<'_>,

@@ -4,7 +4,7 @@ use sim_yaml::Node;
 
 use super::config::list;
 use super::diagnostics::Diagnostics;
-use crate::ExpectedProperties;
+use crate::model::expect::ExpectedProperties;
 
 /// The protocol whose nodes publish their state.
 const PROTOCOL: &str = "maelstrom";

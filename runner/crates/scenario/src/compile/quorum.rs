@@ -17,7 +17,7 @@ use sim_core::world::{Endpoint, EnvironmentSettings};
 use super::diagnostics::{Diagnostics, section};
 use super::roles::InitialRoles;
 use super::timeline::{FaultEvent, changes};
-use crate::ExpectedProperties;
+use crate::model::expect::ExpectedProperties;
 use crate::read::de::Spanned;
 use crate::read::schema::{ScenarioDocument, ScriptedRequestSpec};
 use sim_text::names::NodeNames;

@@ -1,11 +1,11 @@
 //! Compiles the `regression` section.
 
 use super::diagnostics::{Diagnostics, given, section};
-use super::kinds::FaultTypeDefinition;
 use super::swarm::named;
 use crate::error::suggestion::set;
+use crate::model::fault_types::FaultTypeDefinition;
+use crate::model::regression::{DELAY, RegressionSettings, VariedPart};
 use crate::read::schema::ScenarioDocument;
-use crate::regression::{DELAY, RegressionSettings, VariedPart};
 
 pub(super) fn regression(
     diagnostics: &mut Diagnostics<'_>,

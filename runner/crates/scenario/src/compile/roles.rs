@@ -12,8 +12,8 @@ use sim_yaml::{Node, Value};
 use super::config::{ConfigReader, list};
 use super::diagnostics::Diagnostics;
 use crate::error::suggestion::{did_you_mean, remove};
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::written_text::WrittenText;
-use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::NodeNames;
 use sim_text::words::{grouped, listed};
 

@@ -9,8 +9,8 @@ use sim_core::trap::TriggeredAction;
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::faults::CompiledFaults;
+use crate::model::rules::{EvidenceRules, RequiredFaults};
 use crate::read::schema::{OptionalField, RulesSpec, ScenarioDocument};
-use crate::rules::{EvidenceRules, RequiredFaults};
 
 /// Returns the faults that must occur.
 pub(super) fn required_faults(

@@ -7,6 +7,7 @@ use sim_core::world::RunLimits;
 
 use super::diagnostics::{Diagnostics, given, section};
 use crate::error::suggestion::{did_you_mean, set, set_at, write};
+use crate::model::preset::ALL;
 use crate::read::de::Spanned;
 use crate::read::schema::{OptionalField, RunSpec, ScenarioDocument};
 
@@ -49,7 +50,7 @@ pub(super) fn run(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument
             let written = |at: &Option<Spanned<Duration>>| {
                 // The position of a default is that of the word `all`.
                 let text = &diagnostics.text[at.as_ref()?.span.clone()];
-                (text != crate::compile::swarm_all::ALL).then(|| text.to_owned())
+                (text != ALL).then(|| text.to_owned())
             };
             let chaos = written(&spec.chaos).or_else(|| written(&spec.length));
             let chaos = chaos.unwrap_or_else(|| "60s".into());

@@ -10,13 +10,13 @@ use sim_core::world::Endpoint;
 
 use super::diagnostics::{Diagnostics, SpannedStr, given, section, span};
 use super::topology::Topology;
-use crate::ScheduleItem;
 use crate::error::suggestion::{
     SuggestedFix, cut_entry, did_you_mean, remove, replace, set, write,
 };
+use crate::model::settings::ScheduleItem;
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::de::Spanned;
 use crate::read::schema::{ChoiceValue, CrashPointSpec, DecisionSpec, ScenarioDocument};
-use crate::vocabulary::ProtocolVocabulary;
 
 pub(super) fn schedule(
     diagnostics: &mut Diagnostics<'_>,

@@ -4,8 +4,9 @@ use sim_core::chance::Probability;
 use sim_core::explore::LinkOrder;
 use sim_yaml::Node;
 
+use crate::draw::CompiledScenario;
+use crate::read::source::ScenarioSource;
 use crate::read::yaml;
-use crate::{CompiledScenario, ScenarioSource};
 
 impl CompiledScenario {
     /// The orders in which a search must deliver messages to cover the scenario's network.

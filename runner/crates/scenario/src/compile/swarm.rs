@@ -7,10 +7,10 @@ use sim_core::units::InclusiveRange;
 use sim_yaml::Node;
 
 use super::diagnostics::{Diagnostics, given, section, span_of};
-use crate::compile::swarm_all::{ALL, EXTENDS};
 use crate::draw::clock_jumps::JumpSettings;
 use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::{did_you_mean, remove_at, set, set_at, write};
+use crate::model::preset::{ALL, EXTENDS};
 use crate::model::swarm::{
     ByzantineSettings, DataLossSettings, DiskFaultSettings, LinkStallSettings,
     MessagePrioritySettings, OutageSettings, OutageTarget, PartitionSettings, PartitionShape, Span,

@@ -1,4 +1,4 @@
-//! Implements `swarm: all`, a preset that randomly injects every fault that the protocol's [`FaultModel`] tolerates.
+//! Implements `swarm: all`, a preset that randomly injects every fault that the protocol's fault model tolerates.
 //!
 //! A range under `swarm` takes precedence over a top-level value, which takes precedence over the preset. A written
 //! value replaces only its own default, and `~` removes one.
@@ -12,7 +12,6 @@ mod model;
 mod pitfalls;
 mod properties;
 mod ranges;
-mod requester;
 mod section;
 mod settings;
 mod standalone;
@@ -23,76 +22,30 @@ use std::ops::Range;
 
 use sim_core::chance::DelayDistribution;
 use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
-use sim_core::subject::{FaultClass, FaultModel};
+use sim_core::subject::FaultClass;
 use sim_core::time::Duration;
 use sim_core::units::InclusiveRange;
 use sim_yaml::Node;
 
-pub(crate) use self::admin::AdminSource;
 use self::model::ConfiguredModel;
 use self::properties::DefaultProperties;
 use self::ranges::DefaultRanges;
-pub(crate) use self::requester::Requester;
 use self::section::{Section, key};
 pub(crate) use self::settings::configured;
-pub use self::timing::slow_case;
 pub(super) use self::timing::written_latencies;
 use self::timing::{Timing, excessive_round_trip, has_written_delays};
-use crate::NodeConfigs;
 use crate::compile::clients::default_retry;
 use crate::compile::diagnostics::given;
 use crate::compile::section;
 use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::write;
+use crate::model::durations::percent;
+use crate::model::node_configs::NodeConfigs;
+use crate::model::preset::{AdminSource, Preset, requested, weight};
+use crate::model::requester::Requester;
 use crate::read::de;
 use crate::read::schema::{ClientsSpec, NodesSpec, PercentOrWeight, RunSpec, ScenarioDocument};
 use crate::read::written_text::WrittenText;
-use crate::rules::DefaultLimit;
-
-/// The name of the preset that injects every tolerated fault.
-pub(crate) const ALL: &str = "all";
-/// The key with which a `swarm` section inherits the defaults of the [`ALL`] preset.
-pub(crate) const EXTENDS: &str = "extends";
-
-/// Returns the weight that determines how often the default workload picks an operation. Administrative operations have
-/// a lower weight than ordinary operations.
-pub(crate) const fn weight(facts: &ProtocolMetadata, operation: usize) -> u32 {
-    if operation < facts.usual_operations { 8 } else { 1 }
-}
-
-/// If the scenario has `swarm: all` or `swarm: { extends: all }`, returns the YAML node of the word `all`.
-pub(crate) fn requested(tree: &Node) -> Option<&Node> {
-    let swarm = tree.get("swarm")?;
-    Some(swarm.get(EXTENDS).unwrap_or(swarm)).filter(|word| word.text() == Some(ALL))
-}
-
-/// The result of applying `swarm: all` to a scenario.
-#[derive(Clone, Debug)]
-pub(crate) struct Preset {
-    /// The scenario with the defaults that a standalone copy of a run needs.
-    pub(crate) tree: Node,
-    /// The model of the configured cluster. Its latency is the unit of the faults' times.
-    pub(crate) model: FaultModel,
-    /// The model's recovery time, adapted to the scenario's network and clients.
-    pub(crate) recovery: Duration,
-    /// Whether the nodes are the hosts of a service, which need not run the same code.
-    pub(crate) is_service: bool,
-    /// Whether the scenario lists all of its properties itself.
-    pub(crate) lists_properties: bool,
-    /// The liveness properties whose time limits allow for the requests of the calm phase.
-    pub(crate) allow_for_load: Vec<&'static str>,
-    /// The time limits that neither the scenario nor the fault model has chosen.
-    pub(crate) default_limits: Vec<DefaultLimit>,
-    /// The keys that the preset would vary if the scenario did not set them.
-    pub(crate) pinned: Vec<String>,
-    /// The warnings for the verdict.
-    pub(crate) warnings: Vec<String>,
-    /// Whether clients wait for their replies in runs that check liveness, despite a `rate`.
-    pub(crate) closes_the_loop: bool,
-    /// Whether the settings of regions and links take precedence over those that a seed draws.
-    pub(crate) keeps_written_links: bool,
-    pub(crate) admin: AdminSource,
-}
 
 impl Preset {
     /// Adds the defaults to `document`, and the protocol's variations to `tree`, from which it was read with these
@@ -319,11 +272,6 @@ fn fill_run(
     Some(ScenarioDiagnostic::at(written.span.clone(), what).help(help))
 }
 
-/// Follows the keys in `path` through nested YAML maps, and returns the value that they lead to.
-pub(crate) fn at<'t>(tree: &'t Node, path: &[&str]) -> Option<&'t Node> {
-    path.iter().try_fold(tree, |node, key| node.get(key))
-}
-
 /// Builds a range of durations from two percentages of `unit`. With the default unit, they are milliseconds.
 const fn range(unit: Duration, from: u64, to: u64) -> InclusiveRange<Duration> {
     InclusiveRange { from: percent(unit, from), to: percent(unit, to) }
@@ -331,9 +279,4 @@ const fn range(unit: Duration, from: u64, to: u64) -> InclusiveRange<Duration> {
 
 const fn uniform(unit: Duration, from: u64, to: u64) -> DelayDistribution {
     DelayDistribution::Uniform { from: percent(unit, from), to: percent(unit, to) }
-}
-
-/// Scales a duration by a percentage.
-pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {
-    Duration::from_nanos((length.as_nanos() / 100).saturating_mul(percent))
 }

@@ -18,12 +18,13 @@ use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section,
 use super::topology::Topology;
 use super::traps;
 use crate::error::suggestion::{remove, set, write};
+use crate::model::durations::time_after_load;
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::de::{OneOrMore, Spanned};
 use crate::read::schema::{
     ActionTriggerSpec, FaultOptions, LoadLimitSpec, RestSpec, ScenarioDocument,
     ScriptedRequestSpec, TriggerSpec,
 };
-use crate::vocabulary::ProtocolVocabulary;
 
 /// The packets that a program sees. The kernel sends the others by itself.
 const PAYLOADS: [&str; 2] = ["Data", "Datagram"];
@@ -222,16 +223,4 @@ fn load_limit(
     });
     let back_off = diagnostics.length(back_off).unwrap_or(Duration::ZERO);
     Some(LoadLimit::new(counts.into(), back_off, time_after_load(world)))
-}
-
-/// Returns how long a run continues after its clients have stopped.
-pub(crate) fn time_after_load(world: &EnvironmentSettings) -> Duration {
-    world.end.since(world.clients.until.min(world.end))
-}
-
-/// Returns how long the load of Linux programs continues on each side of a rest. `gap` is the longest time between two
-/// requests of a client, so that a request that times out is followed by another one.
-#[must_use]
-pub fn rest_margin(gap: Duration) -> Duration {
-    gap.saturating_add(gap).max(Duration::from_secs(5))
 }

@@ -12,11 +12,11 @@ use super::diagnostics::{Diagnostics, SpannedStr, given, section, span};
 use crate::error::suggestion::{
     SuggestedFix, choose, cut, did_you_mean, limit, set, set_at, write,
 };
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::de::Spanned;
 use crate::read::schema::{
     CommaSeparatedNames, NodeList, NodeSettings, NodeSpec, NodesSpec, ScenarioDocument,
 };
-use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::NodeNames;
 use sim_text::suggest;
 

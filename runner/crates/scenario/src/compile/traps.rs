@@ -14,12 +14,12 @@ use super::diagnostics::{
 use super::{schedule, swarm};
 use crate::error::suggestion::{SuggestedFix, did_you_mean, limit, remove, set, write};
 use crate::model::swarm::TriggeredFaultSettings;
+use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::de::Spanned;
 use crate::read::fault_spec::{FaultClause, FaultSpec};
 use crate::read::schema::{
     FaultOptions, OptionalField, RandomFaultsSpec, TriggerSpec, TriggeredFaultsSpec,
 };
-use crate::vocabulary::ProtocolVocabulary;
 
 /// Compiles the trigger and timing of a fault that has a `when` key. The caller fills in the action to take.
 pub(super) fn trap(

@@ -6,8 +6,8 @@ use sim_core::fault::{Fault, FaultCategory};
 use sim_text::words::many;
 use sim_yaml::Node;
 
-use crate::ScenarioSettings;
 use crate::draw::GeneratorSettings;
+use crate::model::settings::ScenarioSettings;
 
 /// The maximum number of unused request types to list by name.
 const MAX_LISTED: usize = 15;

@@ -20,6 +20,7 @@ use sim_core::rng::{KeyedRng, RngKey, RootRngKeys};
 use sim_core::time::{Duration, Time};
 use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
 
+use crate::draw::pick;
 use crate::model::swarm::{Span, SwarmSettings};
 
 /// A function that adds one kind of fault to the environment.
@@ -74,7 +75,7 @@ impl SwarmSettings {
         world.chaos = self.chaos;
         if !self.node_count.is_empty() {
             let mut draw = keys.swarm.about(SwarmFeature::NodeCount as u64).draw();
-            world.nodes = *pick(&self.node_count, &mut draw);
+            world.nodes = pick(&self.node_count, &mut draw);
         }
         if let Some(mut draw) = self.keeps(SwarmFeature::Corrupt, keys) {
             self.draw_byzantine(&mut world, &mut draw);
@@ -155,8 +156,7 @@ impl SwarmSettings {
             *think = drawn.into();
         }
         if !self.keys.is_empty() {
-            world.clients.keys =
-                *pick(&self.keys, &mut key.about(SwarmFeature::Keys as u64).draw());
+            world.clients.keys = pick(&self.keys, &mut key.about(SwarmFeature::Keys as u64).draw());
         }
         if self.some_operations {
             let key = key.about(SwarmFeature::Operations as u64);
@@ -225,10 +225,6 @@ fn shuffled(nodes: u32, draw: &mut KeyedRng) -> Vec<MachineId> {
     order
 }
 
-fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
-    seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
-}
-
 fn between(draw: &mut KeyedRng, span: Span<Duration>) -> Duration {
     draw.between(span.0, span.1)
 }
@@ -246,10 +242,6 @@ fn u32_below(draw: &mut KeyedRng, bound: u32) -> u32 {
     u32::try_from(draw.below(u64::from(bound))).expect("the value is less than a u32 bound")
 }
 
-fn pick<'a, T>(from: &'a [T], draw: &mut KeyedRng) -> &'a T {
-    &from[draw.index(from.len())]
-}
-
 /// Creates a fault that was drawn from the ranges of a [`SwarmSettings`].
 const fn drawn_fault(at: Time, until: Option<Time>, kind: FaultKind) -> Fault {
     Fault { at, until, kind, origin: FaultOrigin::Drawn("ranges") }
@@ -263,6 +255,7 @@ mod tests {
     use sim_core::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
 
     use super::*;
+    use crate::draw::ends;
     use crate::model::swarm::{
         OutageSettings, OutageTarget, PartitionSettings, PartitionShape, TriggeredFaultSettings,
     };

@@ -3,16 +3,8 @@
 use sim_yaml::{Node, scalar};
 
 use super::run_kinds::SeedPattern;
-use crate::compile::swarm_all::at;
-use crate::read::splice::has_config_key;
-
-/// A value that overrides the config in some seeds.
-#[derive(Clone, Debug)]
-pub(crate) struct SeedSetting {
-    pub(super) key: Node,
-    pub(super) value: Node,
-    pub(super) applies: fn(u64) -> bool,
-}
+use crate::model::config_variations::SeedSetting;
+use crate::model::tree::{at, has_config_key};
 
 /// Returns the settings for a scenario of programs. `tree` has the defaults that `written` lacks.
 pub(crate) fn of(written: &Node, tree: &Node) -> Vec<SeedSetting> {

@@ -8,9 +8,9 @@
 use sim_core::time::{Duration, Time};
 use sim_yaml::{Node, Value, scalar};
 
-use crate::CompiledScenario;
-use crate::compile::swarm_all::at;
-use crate::ending::ServedBy;
+use crate::draw::CompiledScenario;
+use crate::model::ending::ServedBy;
+use crate::model::tree::at;
 
 /// What a run without faults has shown about a system.
 #[non_exhaustive]

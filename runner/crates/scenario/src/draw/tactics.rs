@@ -27,7 +27,7 @@ use sim_core::rng::{KeyedRng, RootRngKeys};
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{REST, Trigger};
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::EnvironmentSettings;
 use sim_yaml::Node;
 
 pub(crate) use self::admin::AdminTactics;
@@ -43,9 +43,12 @@ use self::substitutes::Substitutes;
 use self::workload::WorkloadVariations;
 use super::GeneratedRequest;
 use super::run_kinds::{RunKinds, SeedPattern};
-use crate::ScenarioSettings;
-use crate::compile::swarm_all::{at, percent, weight};
+use crate::draw::{ends, pick};
+use crate::model::durations::percent;
+use crate::model::preset::weight;
+use crate::model::settings::ScenarioSettings;
 use crate::model::swarm::{DiskFaultSettings, OutageSettings, Span, SwarmSettings};
+use crate::model::tree::at;
 
 /// The possible lengths of the random-fault phase in runs that only check safety, as percentages of the configured
 /// length.
@@ -554,16 +557,7 @@ fn healthy(swarm: &SwarmSettings, draw: &mut KeyedRng) -> SwarmSettings {
     SwarmSettings { latency: None, loss: None, duplicate: None, reorder: None, ..swarm }
 }
 
-fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
-    seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
-}
-
 /// Builds a triggered partition between `seats` and the other nodes.
 fn apart(seats: &[MachineId]) -> FaultKind {
     FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] }
-}
-
-fn pick<T: Clone>(from: &[T], draw: &mut KeyedRng) -> T {
-    let index = usize::try_from(draw.below(from.len() as u64)).expect("the index fits in usize");
-    from[index].clone()
 }

@@ -3,14 +3,9 @@
 use sim_yaml::{Node, Value};
 
 use super::single_fault::SingleFault;
-use crate::ScenarioSource;
 use crate::error::suggestion::cut;
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
-
-/// The key under `faults` for the rows that the table would not have.
-pub(crate) const ADD: &str = "add";
-/// The key under `faults` for the rows to leave out.
-pub(crate) const REMOVE: &str = "remove";
+use crate::read::source::ScenarioSource;
 
 /// An entry such as `pause` or `db power cut`.
 #[derive(Clone)]

@@ -7,7 +7,7 @@ use sim_core::world::RequestPacing;
 use sim_text::durations::{delay, length};
 use sim_text::words::{listed, many};
 
-use crate::CompiledScenario;
+use crate::draw::CompiledScenario;
 
 /// Describes the base of a table, whose clients continue for `load` after the recovery.
 pub(super) fn describe(

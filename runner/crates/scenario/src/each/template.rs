@@ -21,15 +21,16 @@ use sim_yaml::{Node, Value, document, list, map, scalar};
 
 use super::selection::RowSelection;
 use super::{EachFault, setup};
-use crate::compile::swarm_all::{AdminSource, Preset, percent, requested};
-use crate::compile::timing::rest_margin;
-use crate::config_usage::configs;
+use crate::draw::CompiledScenario;
 use crate::error::ScenarioErrors;
+use crate::model::durations::{percent, rest_margin};
+use crate::model::node_kind::NodeKind;
+use crate::model::preset::{AdminSource, Preset, requested};
+use crate::model::rules::RunRules;
+use crate::model::tree::configs;
 use crate::read::splice::follow;
-use crate::rules::RunRules;
 use crate::write::case;
 use crate::write::rules::RulesWriter;
-use crate::{CompiledScenario, NodeKind};
 
 /// The times for test commands, whose timeouts and requests `sim` cannot see. Their run begins when the services are ready.
 const WARM_UP_OF_TESTS: Duration = Duration::from_secs(1);

@@ -6,7 +6,7 @@ use sim_yaml::{Node, Value};
 
 use super::document::{Document, Edit, Part};
 use super::programs;
-use crate::compile::empty_keys;
+use crate::read::empty_keys;
 use crate::read::written_text::WrittenText;
 
 /// `schema` is that of the saved failures which the same release wrote.

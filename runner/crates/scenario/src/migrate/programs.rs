@@ -3,7 +3,7 @@
 use sim_yaml::{Node, Value, in_brackets, list, scalar};
 
 use super::document::{Document, Edit, Part};
-use crate::ending::STAYS_UP;
+use crate::model::ending::STAYS_UP;
 
 /// The protocols that had the setting `kernel`.
 pub(super) const PROTOCOLS: [&str; 2] = ["linux", "maelstrom"];

@@ -11,7 +11,7 @@ use sim_core::engine::ValueStore;
 use sim_text::suggest;
 use sim_yaml::Node;
 
-use crate::config_usage::configs;
+use crate::model::tree::configs;
 use crate::read::shape::{InferredSchema, config_shape};
 use crate::read::yaml;
 

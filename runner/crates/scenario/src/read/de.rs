@@ -20,8 +20,8 @@ use sim_yaml::{Node, Value};
 use self::read_error::ReadError;
 pub(crate) use self::wrappers::{MapEntries, ONE_OR_MORE, OneOrMore, SPANNED, Spanned};
 use crate::error::ScenarioDiagnostic;
-use crate::error::common_mistakes;
 use crate::error::suggestion::{did_you_mean, write};
+use crate::read::common_mistakes;
 use crate::read::written_text::WrittenText;
 use sim_text::suggest;
 

@@ -9,7 +9,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, IntoDeserializer, MapAccess, Visitor};
 use sim_core::chance::DelayDistribution;
 
-use crate::compile::{FaultOperandKind, FaultTypeDefinition, KINDS};
+use crate::model::fault_types::{FaultOperandKind, FaultTypeDefinition, KINDS};
 use crate::read::de::{OneOrMore, Spanned};
 use crate::read::schema::{
     AllKeyword, FaultOptions, LinkEndpoints, NodeList, OptionalField, PartitionGroups,

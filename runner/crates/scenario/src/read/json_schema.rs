@@ -8,11 +8,11 @@ use serde_json::{Map, Value, json};
 use sim_core::check::builtin;
 use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 
-use crate::compile::swarm_all;
-use crate::each::{ADD, EACH, REMOVE};
+use crate::model::table::{ADD, EACH, REMOVE};
+use crate::model::vocabulary::{ALWAYS_CHECKED, COMMON, FACTS, STATE_IS_RESTORED};
+use crate::model::{ending, preset};
 use crate::read::schema::ScenarioDocument;
 use crate::read::shape::{InferredSchema, config_shape, shape_of};
-use crate::vocabulary::{ALWAYS_CHECKED, COMMON, FACTS, STATE_IS_RESTORED};
 
 /// A name and its description.
 type NameAndDescription = [&'static str; 2];
@@ -35,9 +35,9 @@ pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item 
         "items": { "type": "string" },
         "description": "the nodes that are enough to serve requests: `all`, `majority`, a number or a list",
     });
-    let everything = one_of(&[[swarm_all::ALL, "every fault that the protocol tolerates"]]);
+    let everything = one_of(&[[preset::ALL, "every fault that the protocol tolerates"]]);
     let mut swarm = schema["properties"]["swarm"].take();
-    swarm["properties"][swarm_all::EXTENDS] = everything.clone();
+    swarm["properties"][preset::EXTENDS] = everything.clone();
     // Allow null for every key under `swarm`, because a scenario can set a key to null (`~`) to remove a default
     // inherited from `extends: all`.
     schema["properties"]["swarm"] = json!({ "anyOf": [everything, or_null(swarm)] });
@@ -84,8 +84,7 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
     };
     let (invariants, goals) = (properties(false), properties(true));
     let checked = ALWAYS_CHECKED.map(|name| [name, "checked in every run"]);
-    let always =
-        [&invariants[..], &checked, &crate::ending::PROPERTIES, &[STATE_IS_RESTORED]].concat();
+    let always = [&invariants[..], &checked, &ending::PROPERTIES, &[STATE_IS_RESTORED]].concat();
     let eventually = [&goals[..], &[[builtin::REPLY, "every request is answered"]]].concat();
     let points: Vec<NameAndDescription> =
         facts.points.iter().map(|point| [point.name, point.about]).collect();

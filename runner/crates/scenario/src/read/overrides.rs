@@ -3,9 +3,9 @@
 
 use sim_yaml::{Node, Value};
 
-use crate::compile::swarm_all::{ALL, EXTENDS};
-use crate::each::EACH;
 use crate::error::ScenarioDiagnostic;
+use crate::model::preset::{ALL, EXTENDS};
+use crate::model::table::EACH;
 use crate::read::splice::{self, follow, plain, quoted};
 use crate::read::yaml;
 

@@ -7,14 +7,11 @@ use std::path::{Path, PathBuf};
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE};
 use serde::de::DeserializeOwned;
 
-use crate::BuiltInScenarios;
-use crate::compile::warnings;
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
-use crate::read::de;
-use crate::read::overrides;
+use crate::read::built_in::BuiltInScenarios;
 use crate::read::splice::follow;
 use crate::read::written_text::WrittenText;
-use crate::read::yaml;
+use crate::read::{de, overrides, warnings, yaml};
 use sim_text::{paths, suggest};
 
 /// The source text of a scenario, with all overrides applied.
@@ -408,7 +405,8 @@ mod tests {
                 ScenarioSource::find(typed, built_in).unwrap_or_else(|errors| panic!("{errors}"));
             assert_eq!(source.name, "raft/figure_8");
             assert!(source.text.contains("protocol: raft"));
-            let parsed = crate::ParsedScenario::new(&source).expect("the text is valid");
+            let parsed =
+                crate::read::parsed::ParsedScenario::new(&source).expect("the text is valid");
             let without =
                 parsed.protocol(&["bracha"], built_in).expect_err("Raft is not a known protocol");
             assert!(without.to_string().contains("built without"), "{without}");

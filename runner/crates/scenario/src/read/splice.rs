@@ -251,24 +251,6 @@ pub(crate) fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', "''"))
 }
 
-/// Whether `condition` holds for `node`, or for any value below it.
-pub(crate) fn holds_anywhere(node: &Node, condition: &impl Fn(&Node) -> bool) -> bool {
-    let mut children = node.items().iter().chain(node.entries().iter().map(|(_, value)| value));
-    condition(node) || children.any(|child| holds_anywhere(child, condition))
-}
-
-/// Whether some `config` has a value for `key` that meets the condition.
-pub(crate) fn has_config(tree: &Node, key: &str, condition: impl Fn(&Node) -> bool) -> bool {
-    holds_anywhere(tree, &|node| {
-        node.get("config").and_then(|it| it.get(key)).is_some_and(&condition)
-    })
-}
-
-/// Whether the config of the cluster, of a group or of a node has `key`.
-pub(crate) fn has_config_key(tree: &Node, key: &str) -> bool {
-    has_config(tree, key, |it| it.value != Value::Null)
-}
-
 /// Calls `edit` with the `config` of the cluster, and with that of each group, node and upgrade.
 pub(crate) fn edit_configs(node: &mut Node, edit: &impl Fn(&mut Node)) {
     if let Some(config) = node.get_mut("config") {

@@ -30,3 +30,12 @@ fn help(kind: &YamlErrorKind) -> String {
     };
     kind.help().unwrap_or_else(|| own.into())
 }
+
+/// Parses a scenario that is already known to be valid YAML.
+///
+/// # Panics
+///
+/// Panics if the text is not valid YAML.
+pub fn tree_of(text: &str) -> Node {
+    parse(text).expect("the text has been parsed before")
+}

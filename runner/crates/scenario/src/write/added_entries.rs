@@ -3,13 +3,16 @@
 use std::fmt;
 
 use sim_core::{Duration, Time};
-use sim_yaml::{Node, Value, document, in_brackets, list, scalar};
+use sim_yaml::{Node, Value, document, in_brackets, list, map, scalar};
 
-use crate::error::ScenarioDiagnostic;
+use crate::error::{ScenarioDiagnostic, ScenarioErrors};
+use crate::model::ending::disabled_section;
+use crate::read::source::ScenarioSource;
 use crate::read::yaml;
+use crate::read::yaml::tree_of;
+use crate::write::case::key_order;
 use crate::write::faults::allow_overlapping_outages;
 use crate::write::schedule_entry::{ScheduleEntryFields, as_node};
-use crate::{ScenarioErrors, ScenarioSource, key_order, tree_of};
 
 /// A fault, request or decision that the user adds to a scenario interactively.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -101,6 +104,18 @@ impl ScenarioSource {
             lines.iter_mut().for_each(|line| line.set("expect", None));
         }
         Ok(self.written(&tree))
+    }
+
+    /// Returns the scenario with its ending disabled.
+    #[doc(hidden)]
+    pub fn without_ending(&self) -> Self {
+        // Any errors are reported when the scenario is compiled.
+        let Ok(mut tree) = yaml::parse(&self.text) else { return self.clone() };
+        let run = tree.get("run").filter(|run| !run.entries().is_empty());
+        let mut run = run.cloned().unwrap_or_else(|| map([]));
+        run.set("ending", Some(disabled_section()));
+        tree.set("run", Some(run));
+        Self { text: document(tree.entries()), ..self.clone() }
     }
 
     /// Returns the scenario without its liveness properties.

@@ -17,10 +17,8 @@ use super::faults::{FaultWriter, allow_overlapping_outages, outages};
 use super::rules::RulesWriter;
 use super::schedule_entry::ScheduleEntryFields;
 use crate::compile::merged;
-use crate::draw::{GeneratedRequest, may_stop_serving};
+use crate::draw::{Case, CompiledScenario, DrawnRun, GeneratedRequest, may_stop_serving};
 use crate::read::yaml;
-use crate::rules::Case;
-use crate::{CompiledScenario, DrawnRun};
 
 /// Returns the standalone scenario of a seed, with `decisions` added to its schedule. `text` is that of `scenario`.
 ///

@@ -4,7 +4,9 @@ use sim_core::fault::FaultCategory;
 use sim_core::time::{Duration, Time};
 use sim_yaml::{Node, Value, in_brackets, list, scalar};
 
-use crate::{ScenarioErrors, ScenarioSource, tree_of};
+use crate::error::ScenarioErrors;
+use crate::read::source::ScenarioSource;
+use crate::read::yaml::tree_of;
 
 impl ScenarioSource {
     /// Returns the scenario of the run `standalone` with no fault, action or scripted request after `end`.

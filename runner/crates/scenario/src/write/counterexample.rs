@@ -9,8 +9,9 @@ use sim_core::schedule::ScheduledDecision;
 use sim_core::time::Time;
 use sim_yaml::{Node, document, list, map, scalar};
 
+use crate::read::yaml::tree_of;
+use crate::write::case::key_order;
 use crate::write::schedule_entry::{as_node, entry_of, mid_step_crash, step_name};
-use crate::{key_order, tree_of};
 use sim_text::names::NodeNames;
 
 /// Builds a scenario that reproduces the counterexample. It is a modified copy of `text`, the scenario in which the

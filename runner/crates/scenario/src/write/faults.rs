@@ -15,7 +15,7 @@ use sim_yaml::{Node, map, scalar};
 
 use super::case::{delay, shift};
 use super::schedule_entry::step_name;
-use crate::compile::FaultTypeDefinition;
+use crate::model::fault_types::FaultTypeDefinition;
 
 /// Converts the faults of a run into scenario entries. Upgrades are left out, because only the scenario has their configs.
 pub fn fault_entries(

@@ -5,7 +5,7 @@ use std::path::Path;
 use sim_core::hash::content;
 
 use crate::read::splice::{self, follow, quoted};
-use crate::read::yaml;
+use crate::read::{paths, yaml};
 
 const KEYS: [&str; 2] = ["config", "program"];
 
@@ -15,7 +15,7 @@ pub fn pinned(text: &str) -> String {
     let pinned = || {
         let tree = yaml::parse(text).ok()?;
         let file = follow(&tree, &KEYS)?.text()?;
-        let found = crate::paths::of_tree(&tree).resolve(file, Path::is_file).ok()?;
+        let found = paths::of_tree(&tree).resolve(file, Path::is_file).ok()?;
         let hash = content(&std::fs::read(found).ok()?);
         let named = quoted(&format!("{file}#{hash:016x}"));
         Some(splice::set(text, &tree, &KEYS, &named).ok()?.applied_to(text))

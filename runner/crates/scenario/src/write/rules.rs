@@ -4,9 +4,10 @@ use sim_core::{Duration, NodeId, Time};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, list, map, scalar};
 
-use crate::ending::{EndingRules, NeededNodes, Strictness, disabled_section};
-use crate::rules::{EvidenceRules, RequiredFaults, RequiredWork, RunRules};
-use crate::{CompiledScenario, NodeKind};
+use crate::draw::CompiledScenario;
+use crate::model::ending::{EndingRules, NeededNodes, Strictness, disabled_section};
+use crate::model::node_kind::NodeKind;
+use crate::model::rules::{EvidenceRules, RequiredFaults, RequiredWork, RunRules};
 
 /// Writes rules for the nodes of one scenario.
 ///

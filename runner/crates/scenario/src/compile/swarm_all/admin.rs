@@ -4,21 +4,11 @@ use sim_core::check::builtin;
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
 use sim_yaml::Node;
 
-use super::at;
 use super::model::ConfiguredModel;
 use super::properties::written_limits;
+use crate::model::preset::AdminSource;
+use crate::model::tree::at;
 use crate::read::schema::ScenarioDocument;
-
-/// Where the runs that check liveness get their administrative requests from.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum AdminSource {
-    /// The preset neither adds such requests nor stops them.
-    None,
-    /// Some runs add them to the default mix.
-    Drawn,
-    /// The scenario has its own mix, and those in it stop with the faults.
-    WrittenMix,
-}
 
 impl AdminSource {
     /// `deaths` is what the protocol tolerates in any scenario.

@@ -5,10 +5,12 @@ use sim_core::subject::FaultModel;
 use sim_core::time::Duration;
 use sim_yaml::Node;
 
+use super::Inputs;
 use super::properties::DefaultProperties;
 use super::timing::Timing;
-use super::{Inputs, at, percent};
-use crate::rules::{DefaultLimit, LimitSetting};
+use crate::model::durations::percent;
+use crate::model::rules::{DefaultLimit, LimitSetting};
+use crate::model::tree::at;
 
 /// A suggested limit, as a percentage of the default. It allows for two more doublings of an exponential back-off.
 const SUGGESTED_PERCENT: u64 = 400;

@@ -7,9 +7,10 @@ use sim_core::time::Duration;
 use sim_core::units::InclusiveRange;
 
 use super::section::{Section, key};
-use super::timing::slow_case;
-use super::{ALL, Inputs, percent, range};
+use super::{Inputs, range};
 use crate::compile::{given, section};
+use crate::model::durations::{percent, slow_case};
+use crate::model::preset::ALL;
 use crate::model::swarm::{OutageTarget, PartitionShape};
 use crate::read::schema::{RandomFaultsSpec, RandomOutageSpec, SwarmSpec};
 

@@ -8,8 +8,9 @@ use sim_yaml::{Node, map};
 
 use crate::compile::review::Sources;
 use crate::compile::{MAX_NODES, section};
+use crate::model::config_variations::ConfigVariations;
+use crate::model::node_configs::NodeConfigs;
 use crate::read::schema::{NodesSpec, ScenarioDocument};
-use crate::{ConfigVariations, NodeConfigs};
 
 /// The cluster size to use if neither the scenario nor the protocol specifies one.
 const USUAL_NODES: u32 = 3;

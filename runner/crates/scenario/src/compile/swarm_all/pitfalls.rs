@@ -1,8 +1,10 @@
 //! Warns about written values that are used as they are, but keep a swarm from showing what its author expects.
 
-use super::timing::{Timing, slow_case};
-use super::{Inputs, Requester};
+use super::Inputs;
+use super::timing::Timing;
 use crate::compile::{given, section};
+use crate::model::durations::slow_case;
+use crate::model::requester::Requester;
 
 /// Returns the warnings for the verdict.
 pub(super) fn warnings(inputs: &Inputs<'_>, timing: &Timing) -> Vec<String> {

@@ -6,10 +6,13 @@ use sim_core::subject::FaultClass;
 use sim_core::time::Duration;
 use sim_text::suggest;
 
+use super::Inputs;
 use super::section::{Section, key};
 use super::timing::{MAX_LASTING_LOSS, Timing, excessive_round_trip, written_loss};
-use super::{ALL, AdminSource, Inputs, Requester, percent};
 use crate::compile::{given, section};
+use crate::model::durations::percent;
+use crate::model::preset::{ALL, AdminSource};
+use crate::model::requester::Requester;
 use crate::read::schema::{ExpectationsSpec, PercentOrWeight, ScenarioDocument};
 
 /// The properties that are checked without being named in the scenario.

@@ -6,9 +6,10 @@ use sim_core::engine::ProtocolMetadata;
 use sim_core::subject::FaultModel;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
-use super::{EXTENDS, at, requested};
-use crate::ConfigVariations;
 use crate::compile::{MAX_COMBINATIONS, MAX_NODES};
+use crate::model::config_variations::ConfigVariations;
+use crate::model::preset::{EXTENDS, requested};
+use crate::model::tree::at;
 
 /// Returns the scenario with the model's `config` and the long form of `swarm: all`, or `None` if it has no preset.
 /// `model_of` returns the model of the written cluster, given its size.

@@ -11,10 +11,10 @@ use sim_core::check::builtin;
 use sim_core::subject::{FaultModel, PermanentCrashTolerance};
 use sim_core::time::Duration;
 
-use super::percent;
 use super::properties::DefaultProperties;
 use crate::compile::{given, section};
 use crate::error::ScenarioDiagnostic;
+use crate::model::durations::{percent, slow_case};
 use crate::read::de::Spanned;
 use crate::read::fault_spec::FaultSpec;
 use crate::read::schema::ScenarioDocument;
@@ -263,14 +263,4 @@ pub(crate) fn written_latencies(
             .chain(regions.filter_map(|(_, latency)| latency.value))
             .chain(given(&network.latency))
     })
-}
-
-/// Returns a delay that at most 1 % of the draws exceed.
-#[must_use]
-pub fn slow_case(delay: DelayDistribution) -> Duration {
-    match delay {
-        DelayDistribution::Exponential { mean, max } => percent(mean, 500).min(max),
-        DelayDistribution::LogNormal { p99, max, .. } => p99.min(max),
-        _ => delay.longest(),
-    }
 }

@@ -7,7 +7,8 @@ use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
 use sim_core::world::EnvironmentSettings;
 
-use super::{between, drawn_fault, pick, u32_below};
+use super::{between, drawn_fault, u32_below};
+use crate::draw::{index_below, pick};
 use crate::model::swarm::SwarmSettings;
 
 impl SwarmSettings {
@@ -22,8 +23,8 @@ impl SwarmSettings {
         let count = least + u32_below(draw, bound - least + 1);
         let mut honest: Vec<u32> = (0..nodes).collect();
         for _ in 0..count {
-            let node = honest.swap_remove(draw.index(honest.len()));
-            let how = match *pick(&settings.how, draw) {
+            let node = honest.swap_remove(index_below(draw, honest.len()));
+            let how = match pick(&settings.how, draw) {
                 ByzantineBehaviour::Late(_) => {
                     ByzantineBehaviour::Late(between(draw, settings.late))
                 }

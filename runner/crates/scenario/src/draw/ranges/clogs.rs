@@ -7,7 +7,8 @@ use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
 use sim_core::world::EnvironmentSettings;
 
-use super::{between, drawn_fault, ends, shuffled};
+use super::{between, drawn_fault, shuffled};
+use crate::draw::ends;
 use crate::model::swarm::SwarmSettings;
 
 impl SwarmSettings {

@@ -7,7 +7,8 @@ use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
 use sim_core::world::EnvironmentSettings;
 
-use super::{between, drawn_fault, ends, pick, shuffled, u32_below};
+use super::{between, drawn_fault, shuffled, u32_below};
+use crate::draw::{ends, pick};
 use crate::model::swarm::{OutageSettings, OutageTarget, SwarmSettings};
 
 /// An interval during which one node is affected by a fault.
@@ -118,7 +119,7 @@ impl OutageSettings {
         let aim = match &self.aims[..] {
             [] => OutageTarget::Any,
             [one] => *one,
-            several => *pick(several, draw),
+            several => pick(several, draw),
         };
         let at_once = |seats: &[MachineId]| {
             seats.iter().map(|&seat| NodeOutage { seat, at, until }).collect::<Vec<NodeOutage>>()

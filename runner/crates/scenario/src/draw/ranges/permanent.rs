@@ -8,7 +8,8 @@ use sim_core::rng::KeyedRng;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 
 use super::disks::is_damaged;
-use super::{drawn_fault, ends, shuffled};
+use super::{drawn_fault, shuffled};
+use crate::draw::ends;
 use crate::model::swarm::SwarmSettings;
 
 impl SwarmSettings {

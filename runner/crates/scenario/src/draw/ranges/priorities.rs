@@ -6,7 +6,8 @@ use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
 use sim_core::world::{EnvironmentSettings, LinkSettings};
 
-use super::{between, drawn_fault, ends, pick, shuffled, u32_below};
+use super::{between, drawn_fault, shuffled, u32_below};
+use crate::draw::{ends, pick};
 use crate::model::swarm::{MessagePrioritySettings, SwarmSettings};
 
 impl SwarmSettings {
@@ -26,7 +27,7 @@ impl SwarmSettings {
         let mut changes: Vec<Demotion> = (0..priorities.changes)
             .map(|_| {
                 let at = Time::ZERO + between(draw, (Duration::ZERO, chaos));
-                let (from, to) = (*pick(&all, draw), *pick(&all, draw));
+                let (from, to) = (pick(&all, draw), pick(&all, draw));
                 // Choose at random whether this change demotes a single link or all of the node's outgoing links.
                 let is_link = u32_below(draw, 2) == 0 && to != from;
                 (at, from, is_link.then_some(to))

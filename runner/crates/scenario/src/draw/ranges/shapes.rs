@@ -6,7 +6,8 @@ use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
 use sim_core::world::EnvironmentSettings;
 
-use super::{between, drawn_fault, ends, pick, shuffled};
+use super::{between, drawn_fault, shuffled};
+use crate::draw::{ends, index_below, pick};
 use crate::model::swarm::{PartitionShape, SwarmSettings};
 
 impl SwarmSettings {
@@ -22,7 +23,7 @@ impl SwarmSettings {
             if until > self.chaos {
                 return;
             }
-            let shape = *pick(&partitions.shapes, draw);
+            let shape = pick(&partitions.shapes, draw);
             let order = shuffled(world.nodes, draw);
             if let PartitionShape::Flapping = shape {
                 world.faults.extend(flapping(&order, (at, until), draw));
@@ -79,7 +80,7 @@ fn divide(shape: PartitionShape, mut order: Vec<MachineId>, draw: &mut KeyedRng)
             let groups = 2 + usize::from(draw.below(2) == 1);
             let mut divided = vec![Vec::new(); groups];
             for seat in order {
-                divided[draw.index(groups)].push(seat);
+                divided[index_below(draw, groups)].push(seat);
             }
             let divided: Vec<&[MachineId]> =
                 divided.iter().filter(|group| !group.is_empty()).map(Vec::as_slice).collect();

@@ -10,7 +10,8 @@ use sim_core::trap::{
 };
 use sim_core::world::{Endpoint, EnvironmentSettings};
 
-use super::{between, pick, u32_below};
+use super::{between, u32_below};
+use crate::draw::pick;
 use crate::model::swarm::SwarmSettings;
 
 /// The probability that a trap fires when its trigger occurs is chosen from these percentages. If traps always fired,
@@ -21,9 +22,9 @@ impl SwarmSettings {
     pub(super) fn draw_traps(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         let Some(traps) = &self.traps else { return };
         for _ in 0..=u32_below(draw, traps.count) {
-            let when = pick(&traps.at, draw).clone();
+            let when = pick(&traps.at, draw);
             let blow = blow(draw);
-            let chance = Probability::from_percent(*pick(&FIRE_PERCENTS, draw));
+            let chance = Probability::from_percent(pick(&FIRE_PERCENTS, draw));
             let after =
                 DelayDistribution::Uniform { from: Duration::ZERO, to: between(draw, traps.after) };
             let (from, to) = traps.lasting;
@@ -47,7 +48,7 @@ impl SwarmSettings {
         let may_copy = self.duplicate.is_some() || !world.network.link.duplicate.is_never();
         let triggers = self.traps.iter().flat_map(|traps| &traps.at);
         let messages = triggers.filter(|when| matches!(when, Trigger::Message(_)));
-        let chance = Probability::from_percent(*pick(&DUPLICATE_PERCENTS, draw));
+        let chance = Probability::from_percent(pick(&DUPLICATE_PERCENTS, draw));
         if draw.below(2) == 0 || !may_copy {
             return;
         }

@@ -6,10 +6,12 @@ use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
 use sim_core::rng::KeyedRng;
 use sim_core::subject::FaultModel;
 
-use super::pick;
-use crate::compile::swarm_all::AdminSource;
+use crate::draw::pick;
+use crate::model::config_variations::ConfigVariations;
+use crate::model::node_configs::NodeConfigs;
+use crate::model::preset::AdminSource;
+use crate::model::settings::ScenarioSettings;
 use crate::model::swarm::SwarmSettings;
-use crate::{ConfigVariations, NodeConfigs, ScenarioSettings};
 
 /// The weights from which each operation draws in a run with many such requests. An ordinary operation has 8.
 const HIGH_WEIGHTS: [u32; 3] = [2, 8, 16];

@@ -18,13 +18,13 @@ use sim_yaml::Node;
 
 use super::load::{self, BUSY_REQUESTS};
 use super::single_faults::{self, CalmFault};
-use super::{INSTANT, LONG_RUN, Tactics, aimed_crashes, pick};
-use crate::compile::swarm_all::at;
-use crate::compile::timing::rest_margin;
-use crate::draw::DrawnRun;
+use super::{INSTANT, LONG_RUN, Tactics, aimed_crashes};
 use crate::draw::actions::PlannedAction;
 use crate::draw::run_kinds::SeedPattern;
+use crate::draw::{DrawnRun, pick};
+use crate::model::durations::rest_margin;
 use crate::model::swarm::{Span, SwarmSettings};
+use crate::model::tree::at;
 
 /// Ranges of lengths in milliseconds, which are equally likely.
 type Lengths = &'static [Span<u64>];

@@ -11,8 +11,9 @@ use sim_core::time::Duration;
 use sim_core::trap::{IT, REST, Trigger, TriggeredAction, TriggeredFault, another};
 use sim_core::world::EnvironmentSettings;
 
-use super::{apart, ends, pick};
-use crate::compile::swarm_all::percent;
+use super::apart;
+use crate::draw::{ends, pick};
+use crate::model::durations::percent;
 use crate::model::swarm::SwarmSettings;
 
 /// Returns the role to disrupt, if the protocol has one.

@@ -14,10 +14,9 @@ use sim_core::subject::ArgumentLimits;
 use sim_core::time::{Duration, Time};
 use sim_core::world::EnvironmentSettings;
 
-use super::ends;
 use super::substitutes::Substitutes;
-use crate::compile::swarm_all::percent;
-use crate::draw::{DrawnRun, GeneratedRequest};
+use crate::draw::{DrawnRun, GeneratedRequest, ends};
+use crate::model::durations::percent;
 use crate::model::swarm::SwarmSettings;
 
 /// With more keys than this, the reads would cost more than the rest of the run.

@@ -15,11 +15,11 @@ use sim_core::trap::{
 };
 
 use super::{
-    FaultStrategy, INSTANT, LONG_RUN, SwarmRandomizer, Tactics, apart, ends, failovers,
-    liveness_period, load, pick, shifting_partitions, sole_loss,
+    FaultStrategy, INSTANT, LONG_RUN, SwarmRandomizer, Tactics, apart, failovers, liveness_period,
+    load, shifting_partitions, sole_loss,
 };
-use crate::compile::swarm_all::percent;
-use crate::draw::DrawnRun;
+use crate::draw::{DrawnRun, ends, pick};
+use crate::model::durations::percent;
 
 /// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
 pub(crate) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut DrawnRun) {

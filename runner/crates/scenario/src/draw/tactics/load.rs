@@ -9,10 +9,10 @@ use sim_core::timing::{EarlyEnd, LoadLimit};
 use sim_core::world::{ClientSettings, RequestPacing};
 use sim_yaml::Node;
 
-use crate::compile::swarm_all::at;
-use crate::compile::timing::time_after_load;
 use crate::draw::DrawnRun;
+use crate::model::durations::time_after_load;
 use crate::model::swarm::SwarmSettings;
+use crate::model::tree::at;
 
 /// The think time in runs that are not busy.
 const USUAL_THINK_TIME: DelayDistribution =

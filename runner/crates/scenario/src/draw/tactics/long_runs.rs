@@ -10,10 +10,10 @@ use sim_core::subject::{FaultClass, FaultModel};
 use sim_core::time::{Duration, Time};
 use sim_yaml::Node;
 
-use super::{ends, pick};
-use crate::compile::swarm_all::{at, percent};
-use crate::draw::DrawnRun;
+use crate::draw::{DrawnRun, ends, pick};
+use crate::model::durations::percent;
 use crate::model::swarm::SwarmSettings;
+use crate::model::tree::at;
 
 /// The name of the generator, which is the origin of its fault.
 pub(crate) const LONG_RUN: &str = "long run";

@@ -9,9 +9,9 @@ use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
 
-use super::{INSTANT, ends, pick};
-use crate::compile::swarm_all::percent;
-use crate::draw::DrawnRun;
+use super::INSTANT;
+use crate::draw::{DrawnRun, ends, pick};
+use crate::model::durations::percent;
 
 /// Fills the fault phase with partitions, whose durations are multiples of `latency`. If `may_stall` is set, some runs
 /// hold messages back instead of dropping them.

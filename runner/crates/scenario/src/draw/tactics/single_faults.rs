@@ -7,8 +7,8 @@ use sim_core::id::MachineId;
 use sim_core::time::Duration;
 use sim_core::world::EnvironmentSettings;
 
-use super::ends;
-use crate::compile::swarm_all::{percent, slow_case};
+use crate::draw::ends;
+use crate::model::durations::{percent, slow_case};
 use crate::model::swarm::{OutageSettings, OutageTarget, PartitionShape, Span, SwarmSettings};
 
 /// A kind of fault.

@@ -14,12 +14,12 @@ use sim_core::time::Time;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_yaml::Node;
 
-use super::{ends, pick};
-use crate::compile::swarm_all::at;
-use crate::draw::DrawnRun;
-use crate::draw::config_variations::ConfigVariations;
+use crate::draw::{DrawnRun, ends, pick};
+use crate::model::config_variations::ConfigVariations;
+use crate::model::node_configs::NodeConfigs;
+use crate::model::settings::ScenarioSettings;
 use crate::model::swarm::SwarmSettings;
-use crate::{NodeConfigs, ScenarioSettings};
+use crate::model::tree::at;
 
 /// One seed in this many has a sole loss.
 const PERIOD: u64 = 16;

@@ -7,7 +7,8 @@ use sim_core::time::Duration;
 use sim_core::world::EnvironmentSettings;
 use sim_yaml::Node;
 
-use crate::compile::swarm_all::{at, percent};
+use crate::model::durations::percent;
+use crate::model::tree::at;
 
 /// A run that may send more requests than this keeps its operations. Appends make the state grow, so a protocol that
 /// often takes snapshots would need quadratic time for them.

@@ -5,9 +5,10 @@ use sim_core::rng::KeyedRng;
 use sim_core::world::ClientSettings;
 use sim_yaml::Node;
 
-use super::pick;
-use crate::compile::swarm_all::{at, percent};
+use crate::draw::pick;
+use crate::model::durations::percent;
 use crate::model::swarm::SwarmSettings;
+use crate::model::tree::at;
 
 #[derive(Clone, Debug)]
 pub(super) struct WorkloadVariations {

@@ -7,9 +7,10 @@ use std::ops::Range;
 
 use sim_yaml::{Node, Value};
 
-use crate::compile::swarm_all::{self, Requester};
 use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::{cut, set};
+use crate::model::preset;
+use crate::model::requester::Requester;
 use crate::read::splice::follow;
 use crate::read::written_text::WrittenText;
 
@@ -95,7 +96,7 @@ fn removed_by(tree: &Node, path: &[&str]) -> Option<Removed> {
         | ["swarm", "actions", ..]
         | ["expect", "may_lose" | "measured" | "often" | "sometimes"] => None,
         ["script"] if tree.get("clients").is_some() => None,
-        _ => swarm_all::requested(tree).map(|_| Removed::Defaults),
+        _ => preset::requested(tree).map(|_| Removed::Defaults),
     }
 }
 

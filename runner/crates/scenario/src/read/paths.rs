@@ -11,9 +11,10 @@ use sim_text::paths::{absolute, folder_of, relative, shown};
 use sim_text::start_folders::{StartFolders, join};
 use sim_yaml::{Node, Value, in_brackets, list, map, scalar};
 
-use crate::config_usage::configs;
+use crate::error::ScenarioErrors;
+use crate::model::tree::configs;
+use crate::read::source::ScenarioSource;
 use crate::read::{splice, yaml};
-use crate::{ScenarioErrors, ScenarioSource};
 
 const SECTION: &str = "paths";
 const START_IN: &str = "start_in";

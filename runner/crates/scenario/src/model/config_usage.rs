@@ -8,8 +8,9 @@ use sim_core::time::Duration;
 use sim_text::suggest;
 use sim_yaml::Node;
 
-use crate::NodeKind;
 use crate::error::ScenarioDiagnostic;
+use crate::model::node_kind::NodeKind;
+use crate::model::tree::configs;
 
 /// What the nodes of a scenario take from their configs, in all runs and including upgrades.
 #[derive(Clone, Default, Debug)]
@@ -98,17 +99,6 @@ impl ConfigUsage {
         }
         Ok(warnings)
     }
-}
-
-/// Returns every `config` section of a scenario, with its node if it is listed under `nodes`.
-pub(crate) fn configs(tree: &Node) -> impl Iterator<Item = (Option<NodeId>, &Node)> {
-    let list = |key| tree.get(key).into_iter().flat_map(Node::items);
-    let shared = [tree].into_iter().chain(tree.get("swarm")).chain(list("faults"));
-    let own = (0..).map(|index| Some(NodeId(index))).zip(list("nodes"));
-    shared
-        .map(|section| (None, section))
-        .chain(own)
-        .filter_map(|(node, section)| Some((node, section.get("config")?)))
 }
 
 /// Whether an override sets the variable `name` under `key`, either in its path or inside its value.

@@ -6,21 +6,10 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::engine::ProtocolMetadata;
 use sim_core::fault::FaultCategory;
 use sim_core::{Duration, Time};
 
-use crate::ending::EndingRules;
-use crate::{CompiledScenario, DrawnRun, may_stop_serving};
-
-/// One run: what happens in it, and what it has to show.
-#[non_exhaustive]
-pub struct Case {
-    /// The environment and the faults.
-    pub plan: DrawnRun,
-    /// The scenario's rules, as they apply to this plan.
-    pub rules: RunRules,
-}
+use crate::model::ending::EndingRules;
 
 /// What a run has to show, and how it is measured.
 #[non_exhaustive]
@@ -122,51 +111,5 @@ impl RunRules {
             (*faults == other.faults, "required faults"),
         ];
         parts.into_iter().find(|(is_same, _)| !is_same).map(|(_, name)| name)
-    }
-}
-
-impl CompiledScenario {
-    /// Draws the run of a seed.
-    pub fn case(&self, seed: u64, facts: &ProtocolMetadata) -> Case {
-        let plan = self.draw(seed);
-        let rules = RunRules { ending: self.ending_of(&plan, facts), ..self.rules.clone() };
-        Case { plan, rules }
-    }
-
-    /// Returns the ending of a drawn run, which is the only rule that differs between seeds.
-    pub fn ending_of(&self, plan: &DrawnRun, facts: &ProtocolMetadata) -> Option<EndingRules> {
-        let mut ending = self.rules.ending.clone()?;
-        ending.is_only_listed |= may_stop_serving(plan.admin.as_ref(), facts)
-            || plan.world.safety_only && !facts.runs_programs;
-        ending.limit = ending.limit.saturating_add(plan.grace);
-        for nodes in ending.served_by.iter_mut().flat_map(|it| it.values_mut()) {
-            nodes.retain(|node| node.0 < plan.world.nodes);
-        }
-        ending.has_task(self.kind()).then_some(ending)
-    }
-
-    /// Returns the time limits that nobody has chosen. They only serve to explain a violation.
-    pub fn default_limits(&self) -> &[DefaultLimit] {
-        self.preset.as_ref().map_or(&[], |preset| &preset.default_limits)
-    }
-
-    /// Returns the kinds of faults of which a sweep must inject at least one, if there are any.
-    pub fn planned_faults(&self) -> Vec<FaultCategory> {
-        let (outline, required) = (&self.outline, &self.rules.faults);
-        let drawn = outline.swarm.iter().flat_map(|swarm| swarm.families());
-        let drawn = drawn.flat_map(|family| [Some(family), substitute(family)]).flatten();
-        let triggered = outline.world.traps.iter().take(required.triggers);
-        let triggered = triggered.map(|trap| trap.blow.family());
-        required.kinds.iter().copied().chain(drawn).chain(triggered).collect()
-    }
-}
-
-/// Returns the kind of fault that generators may draw in place of one for which a swarm has settings.
-const fn substitute(family: FaultCategory) -> Option<FaultCategory> {
-    match family {
-        FaultCategory::Crash => Some(FaultCategory::Kill),
-        FaultCategory::DiskSlow => Some(FaultCategory::DiskStalls),
-        FaultCategory::Partition => Some(FaultCategory::BreakConnections),
-        _ => None,
     }
 }

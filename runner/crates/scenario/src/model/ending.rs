@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use sim_core::check::builtin;
 use sim_core::{Duration, NodeId};
-use sim_yaml::{Node, document, map, scalar};
+use sim_yaml::{Node, map, scalar};
 
-use crate::read::yaml;
-use crate::{CompiledScenario, NodeKind, ScenarioSource};
+use super::node_kind::NodeKind;
 
 /// The name and description of each property that the ending checks.
 pub const PROPERTIES: [[&str; 2]; 2] = [
@@ -103,28 +102,7 @@ pub enum NeededNodes {
     Nodes(Vec<NodeId>),
 }
 
-impl CompiledScenario {
-    /// Returns what the nodes are.
-    pub const fn kind(&self) -> NodeKind {
-        self.config_usage.kind
-    }
-}
-
 /// Returns the `run.ending` of a scenario whose runs stop at their scheduled end.
 pub fn disabled_section() -> Node {
     map([("enabled", scalar("false"))])
-}
-
-impl ScenarioSource {
-    /// Returns the scenario with its ending disabled.
-    #[doc(hidden)]
-    pub fn without_ending(&self) -> Self {
-        // Any errors are reported when the scenario is compiled.
-        let Ok(mut tree) = yaml::parse(&self.text) else { return self.clone() };
-        let run = tree.get("run").filter(|run| !run.entries().is_empty());
-        let mut run = run.cloned().unwrap_or_else(|| map([]));
-        run.set("ending", Some(disabled_section()));
-        tree.set("run", Some(run));
-        Self { text: document(tree.entries()), ..self.clone() }
-    }
 }

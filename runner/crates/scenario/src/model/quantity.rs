@@ -7,7 +7,7 @@ use sim_core::engine::{MetricMetadata, MetricUnit, ProtocolMetadata};
 use sim_core::time::Duration;
 use sim_core::units::InclusiveRange;
 
-use crate::vocabulary::{
+use crate::model::vocabulary::{
     ANSWERED, LATENCY, LONGEST_OUTAGE, MESSAGES, ROUND_TRIPS, STALENESS, SUCCEEDED, is_fact,
 };
 

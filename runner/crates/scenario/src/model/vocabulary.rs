@@ -4,7 +4,7 @@ use sim_core::check::builtin;
 use sim_core::engine::{PropertyKind, ProtocolMetadata};
 use sim_core::subject::{CoveragePoint, Subject};
 
-use crate::ending;
+use crate::model::ending;
 
 /// The name and description of each quantity that can be measured for any protocol.
 pub const COMMON: [[&str; 2]; 5] = [

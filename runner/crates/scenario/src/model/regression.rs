@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use sim_core::Duration;
 use sim_yaml::{Node, list, map, scalar};
 
-use crate::read::splice::{has_config, has_config_key};
+use crate::model::tree::{has_config, has_config_key};
 
 /// What a variation may change, besides the seed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -5,8 +5,6 @@ use sim_core::hash::content;
 use sim_core::rng::{RngKey, RootRngKeys};
 use sim_yaml::{Node, Value, scalar};
 
-use super::seed_settings::SeedSetting;
-
 /// The protocol settings that vary from seed to seed (`swarm.config`), each with its possible values.
 #[derive(Clone, Default, Debug)]
 pub struct ConfigVariations {
@@ -21,6 +19,14 @@ pub struct ConfigVariations {
 struct RandomizedSetting {
     key: Node,
     values: Vec<Node>,
+}
+
+/// A value that overrides the config in some seeds.
+#[derive(Clone, Debug)]
+pub(crate) struct SeedSetting {
+    pub(crate) key: Node,
+    pub(crate) value: Node,
+    pub(crate) applies: fn(u64) -> bool,
 }
 
 impl ConfigVariations {
@@ -137,7 +143,7 @@ fn map(entries: Vec<(Node, Node)>) -> Node {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tree_of;
+    use crate::read::yaml::tree_of;
 
     fn knobs() -> ConfigVariations {
         let text = "swarm: { config: { batch: 1..64, pace: [5ms..9ms, 1s] } }";

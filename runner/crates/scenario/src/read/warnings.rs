@@ -10,8 +10,8 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_yaml::{Node, Value};
 
-use crate::ScenarioSource;
 use crate::error::ScenarioDiagnostic;
+use crate::read::source::ScenarioSource;
 use crate::read::splice::follow;
 
 /// The files that have been read but not yet compiled.

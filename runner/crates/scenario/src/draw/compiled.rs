@@ -1,0 +1,165 @@
+//! A compiled scenario, which owns the generators that its runs are drawn with.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim_core::check::durability::Exemption;
+use sim_core::client::{Expectation, ScriptedTask};
+use sim_core::engine::{AdminRequests, ConfigId, CrashLimit, ResultId, TaskId};
+use sim_core::fault::FaultCategory;
+use sim_core::id::{MachineId, RequestId};
+use sim_core::time::{Duration, Time};
+use sim_core::world::TrafficLimits;
+
+use super::GeneratorSettings;
+use super::actions::PlannedAction;
+use super::run_kinds::RunKinds;
+use super::startup::PendingStartup;
+use super::tactics::SwarmRandomizer;
+use crate::model::config_usage::ConfigUsage;
+use crate::model::node_configs::NodeConfigs;
+use crate::model::node_kind::NodeKind;
+use crate::model::preset::Preset;
+use crate::model::quantity::ExpectedRange;
+use crate::model::regression::RegressionSettings;
+use crate::model::rules::{DefaultLimit, RunRules};
+use crate::model::settings::{ScenarioSettings, ScriptedClientRequest};
+
+/// A scenario that is ready to run. Protocol-specific values are kept in a [`ValueStore`], and referred to
+/// by ID.
+pub struct CompiledScenario {
+    /// The parts of the scenario that do not depend on the protocol's types.
+    pub outline: ScenarioSettings,
+    /// The ID of each node's protocol configuration.
+    pub configs: NodeConfigs<ConfigId>,
+    /// What the nodes take from their configs.
+    pub config_usage: ConfigUsage,
+    /// The node configs for each combination of the settings that vary by seed. Empty if all seeds use the same
+    /// settings.
+    pub(crate) turned: Vec<NodeConfigs<ConfigId>>,
+    /// The scripted requests submitted directly to nodes, in chronological order.
+    pub script: Vec<ScriptedTask<TaskId, ResultId>>,
+    /// The scripted requests of each workload client, in chronological order. Empty if there are none.
+    pub asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
+    /// What the requests in `asks` must return. The requests of each client are numbered from 1.
+    pub client_expectations: BTreeMap<RequestId, Expectation<ResultId>>,
+    /// The capacity limits of links and nodes.
+    pub traffic: TrafficLimits,
+    /// If set, every request must be answered within this time, even while faults are active.
+    pub answered_within: Option<Duration>,
+    /// If the scenario checks `state_is_restored`, the exemptions from it.
+    pub restore_check: Option<Vec<Exemption>>,
+    /// The number of configurations that a linearizability search may visit per key, if the scenario sets one.
+    pub search_limit: Option<u64>,
+    /// The rules of all runs. [`case`](Self::case) applies them to one seed.
+    pub rules: RunRules,
+    /// The start-up time, if the scenario or its fault model has one.
+    pub(crate) startup: Option<Duration>,
+    /// The settings with which the scenario switches off a check.
+    pub disabled_checks: Vec<String>,
+    /// The variations that run in addition to the seeds, if there are any.
+    pub regression: Option<RegressionSettings>,
+    /// Whether requests are queued while their client is busy. Time in the queue counts towards latency.
+    pub queue: bool,
+    /// How many clients an open loop may add for the requests of programs.
+    pub spare_clients: u32,
+    /// The expected values of measured quantities.
+    pub measured: Vec<ExpectedRange>,
+    /// The nodes that are exempt from random faults.
+    pub spared: Vec<MachineId>,
+    /// The properties that are checked because the scenario says `always: all`, without being listed by name.
+    pub implied: Vec<&'static str>,
+    /// A warning for each setting that has no effect, and for each default that is left out.
+    pub warnings: Vec<String>,
+    /// For a randomised scenario, a description of each condition that is not randomised, such as a fixed cluster size.
+    pub unvaried: Vec<String>,
+    /// Whether the seed orders the inputs that are waiting at the end of a pause.
+    pub seeded_resume: bool,
+    /// Whether retrying clients also try the nodes that redirects keep them from.
+    pub tries_every_node: bool,
+    /// The limit on the number of nodes that crashes may take down.
+    pub crash_limit: Option<CrashLimit>,
+    /// How many Byzantine nodes the protocol tolerates in the scenario's cluster.
+    pub(crate) tolerated_byzantine_nodes: usize,
+    /// The times that each run decides by itself, if there are any.
+    pub timing: Option<std::sync::Arc<sim_core::timing::TimingPlan>>,
+    /// The settings under `clients.admin`.
+    pub(crate) admin: Option<AdminRequests>,
+    /// The actions that the script lists, in chronological order.
+    pub(crate) written_actions: Vec<PlannedAction>,
+    /// The time and the task of each scripted request to which a real server must respond. Operators' actions can correctly
+    /// take longer than a client's timeout, and generated requests may meet any fault.
+    pub required_requests: BTreeSet<(Time, TaskId)>,
+    pub(crate) generators: GeneratorSettings,
+    /// The defaults of `swarm: all`, if the scenario uses it.
+    pub(crate) preset: Option<Preset>,
+    pub(crate) pending_startup: Option<PendingStartup>,
+}
+
+impl CompiledScenario {
+    /// Returns what the nodes are.
+    pub const fn kind(&self) -> NodeKind {
+        self.config_usage.kind
+    }
+
+    /// Whether only some seeds check liveness, as under `swarm: all`.
+    pub const fn samples_liveness(&self) -> bool {
+        self.generators.tactics.is_some()
+    }
+
+    /// Returns which seeds have each kind of run.
+    pub fn run_kinds(&self) -> RunKinds {
+        let tactics = self.generators.tactics.as_ref();
+        tactics.map_or_else(RunKinds::default, |it| it.run_kinds(&self.outline.world))
+    }
+
+    /// Whether `swarm: all` sends administrative requests before it checks liveness, to a cluster that they can change. One
+    /// with fewer than three nodes may have to refuse them all.
+    pub fn tests_administration(&self) -> bool {
+        self.outline.names.iter().count() >= 3
+            && self.generators.tactics.as_ref().is_some_and(SwarmRandomizer::draws_admin_requests)
+    }
+
+    /// Whether some seeds have [generated requests](Self::generated_requests).
+    pub fn generates_requests(&self) -> bool {
+        !self.generators.actions.random.is_empty()
+            || self.generators.tactics.as_ref().is_some_and(SwarmRandomizer::has_final_reads)
+    }
+
+    /// Returns the keys that `swarm: all` would vary if the scenario did not set them.
+    pub fn pinned(&self) -> &[String] {
+        self.preset.as_ref().map_or(&[], |preset| &preset.pinned)
+    }
+
+    /// Returns the node configs to use for the run with the given seed.
+    pub fn configs_of(&self, seed: u64) -> &NodeConfigs<ConfigId> {
+        match &self.turned[..] {
+            [] => &self.configs,
+            turned => &turned[self.outline.knobs.combination(seed)],
+        }
+    }
+
+    /// Returns the time limits that nobody has chosen. They only serve to explain a violation.
+    pub fn default_limits(&self) -> &[DefaultLimit] {
+        self.preset.as_ref().map_or(&[], |preset| &preset.default_limits)
+    }
+
+    /// Returns the kinds of faults of which a sweep must inject at least one, if there are any.
+    pub fn planned_faults(&self) -> Vec<FaultCategory> {
+        let (outline, required) = (&self.outline, &self.rules.faults);
+        let drawn = outline.swarm.iter().flat_map(|swarm| swarm.families());
+        let drawn = drawn.flat_map(|family| [Some(family), substitute(family)]).flatten();
+        let triggered = outline.world.traps.iter().take(required.triggers);
+        let triggered = triggered.map(|trap| trap.blow.family());
+        required.kinds.iter().copied().chain(drawn).chain(triggered).collect()
+    }
+}
+
+/// Returns the kind of fault that generators may draw in place of one for which a swarm has settings.
+const fn substitute(family: FaultCategory) -> Option<FaultCategory> {
+    match family {
+        FaultCategory::Crash => Some(FaultCategory::Kill),
+        FaultCategory::DiskSlow => Some(FaultCategory::DiskStalls),
+        FaultCategory::Partition => Some(FaultCategory::BreakConnections),
+        _ => None,
+    }
+}
