@@ -80,7 +80,7 @@ impl ScenarioDiagnostic {
 }
 
 impl ScenarioErrors {
-    #[doc(hidden)]
+    /// Collects the errors in `text`, which is the contents of the file at `path`.
     pub fn new(path: &str, text: &str, mut problems: Vec<ScenarioDiagnostic>) -> Self {
         problems.sort_by_key(|problem| problem.span.as_ref().map(|span| (span.start, span.end)));
         // Remove duplicate errors. A setting that several nodes share is parsed once per node, so a mistake in it would
@@ -89,7 +89,7 @@ impl ScenarioErrors {
         Self { path: path.into(), text: text.into(), problems, overrides: Vec::new() }
     }
 
-    #[doc(hidden)]
+    /// Creates a single error that has no source text to quote.
     pub fn file(path: &str, problem: ScenarioDiagnostic) -> Self {
         Self::new(path, "", vec![problem])
     }
@@ -100,7 +100,6 @@ impl ScenarioErrors {
 
     /// Validates the diagnostics themselves. Returns a description of the first diagnostic that has an out-of-range
     /// position, an empty message or no suggested fix.
-    #[doc(hidden)]
     pub fn defect(&self) -> Option<String> {
         let is_inside = |span: &Range<usize>| self.text.get(span.clone()).is_some();
         let is_empty = |text: &str| text.trim().is_empty();
@@ -128,7 +127,6 @@ impl ScenarioErrors {
     }
 
     /// The message of the first error, without its position.
-    #[doc(hidden)]
     pub fn first(&self) -> String {
         self.problems.first().map_or_else(String::new, |problem| problem.what.to_string())
     }

@@ -89,7 +89,6 @@ impl ConfigVariations {
     }
 
     /// Formats the config overrides that are chosen for `seed`, for example `max_batch 1, noop false`.
-    #[doc(hidden)]
     pub fn describe(&self, seed: u64) -> String {
         let drawn = self.set(self.combination(seed) % self.combinations());
         let word = |node: &Node| node.text().unwrap_or("…").to_owned();

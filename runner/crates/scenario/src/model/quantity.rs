@@ -26,7 +26,6 @@ pub enum QuantityKind {
 
 impl QuantityKind {
     /// Looks up the kind of a coverage point or quantity by name.
-    #[doc(hidden)]
     pub fn of(name: &str, facts: &ProtocolMetadata) -> Self {
         match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
             (Some(MetricMetadata { is_number: true, .. }), _) => Self::Number,
@@ -79,7 +78,6 @@ impl ExpectedRange {
     }
 
     /// Whether a measured value is above the range.
-    #[doc(hidden)]
     pub fn is_exceeded_by(&self, value: f64) -> bool {
         value > self.ends[1] && !self.includes(value)
     }

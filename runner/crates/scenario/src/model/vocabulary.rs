@@ -92,7 +92,6 @@ pub(crate) const ALWAYS_CHECKED: [&str; 3] =
     [builtin::NO_PANIC, builtin::NO_RUNAWAY, builtin::SCRIPT];
 
 /// The name and description of the built-in invariant that is only checked if a scenario names it.
-#[doc(hidden)]
 pub const STATE_IS_RESTORED: [&str; 2] = [
     builtin::STATE_IS_RESTORED,
     "whenever a state machine sends anything, its records are synced and `restore` would rebuild its state",
@@ -112,7 +111,6 @@ impl ProtocolVocabulary {
     }
 
     /// Whether `name` refers to a property of the ending. A protocol's own property of that name takes precedence.
-    #[doc(hidden)]
     pub fn is_ending_property(&self, name: &str) -> bool {
         ending::is_ending_property(name) && self.is_built_in(name)
     }
@@ -122,7 +120,7 @@ impl ProtocolVocabulary {
         self.always[self.own_invariants().len()..].contains(&name)
     }
 
-    #[doc(hidden)]
+    /// Returns the vocabulary of the protocol that `facts` describes.
     pub fn new(facts: &ProtocolMetadata) -> Self {
         let (mut always, mut eventually) = (Vec::new(), Vec::new());
         for property in &facts.properties {

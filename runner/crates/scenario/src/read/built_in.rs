@@ -25,14 +25,12 @@ impl BuiltInScenarios {
     }
 
     /// Adds the worked examples. `table` has the format of `scenarios/worked_examples.txt`.
-    #[doc(hidden)]
     #[must_use]
     pub const fn with_worked_examples(self, table: &'static str) -> Self {
         Self { worked_examples: table, ..self }
     }
 
     /// The arguments of the command and the question of each worked example.
-    #[doc(hidden)]
     pub fn worked_examples(self) -> impl Iterator<Item = (&'static str, &'static str)> {
         let rows = self.worked_examples.lines().filter(|line| !line.starts_with('#'));
         rows.filter_map(|row| row.split_once(": "))

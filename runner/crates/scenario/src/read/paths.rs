@@ -69,7 +69,6 @@ pub fn to_print(text: &str) -> String {
 impl ScenarioSource {
     /// Lets the paths of a scenario that has just been read from its file start in the folder of that file.
     #[must_use]
-    #[doc(hidden)]
     pub fn located(self) -> Self {
         // Neither a built-in scenario nor standard input has a folder.
         if !self.path.is_file() || self.path.starts_with("/dev") {
@@ -85,7 +84,6 @@ impl ScenarioSource {
 
     /// Undoes [`to_store`].
     #[must_use]
-    #[doc(hidden)]
     pub fn restored(self) -> Self {
         let tree = yaml::parse(&self.text).ok();
         let Some(tree) = tree.filter(|it| it.get(SECTION).is_some_and(is_valid)) else {
@@ -110,7 +108,6 @@ impl ScenarioSource {
     }
 
     /// Like [`with_overrides`](Self::with_overrides), but the paths in the overrides start in the working directory.
-    #[doc(hidden)]
     pub fn with_typed_overrides(self, overrides: &[String]) -> Result<Self, ScenarioErrors> {
         let source = self.with_overrides(overrides)?;
         let tree = yaml::parse(&source.text).ok();

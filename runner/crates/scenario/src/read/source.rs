@@ -47,7 +47,6 @@ impl ScenarioSource {
 
     /// Like [`read`](Self::read), but also finds a built-in scenario, which can be written as either `raft/swarm` or
     /// `scenarios/raft/swarm.yaml`.
-    #[doc(hidden)]
     pub fn find(
         path: impl AsRef<Path>,
         built_in: BuiltInScenarios,
@@ -68,7 +67,6 @@ impl ScenarioSource {
 
     /// Sets the scenario's name to its path relative to `folder`. A scenario that is inside a `scenarios` folder keeps
     /// its existing name.
-    #[doc(hidden)]
     pub fn named_below(self, folder: &Path) -> Self {
         let is_named = paths::absolute(&self.path).iter().any(|part| part == "scenarios");
         match self.path.strip_prefix(folder) {
@@ -80,13 +78,11 @@ impl ScenarioSource {
     }
 
     /// Whether `path` names a file or a built-in scenario.
-    #[doc(hidden)]
     pub fn exists(path: &Path, built_in: BuiltInScenarios) -> bool {
         path.is_file() || built_in.find(path).is_some()
     }
 
     /// Creates a scenario from the raw contents of the file at `path`, which may be encoded as UTF-8 or UTF-16.
-    #[doc(hidden)]
     pub fn from_bytes(path: &Path, bytes: Vec<u8>) -> Result<Self, ScenarioErrors> {
         match decode(bytes) {
             Ok(text) => Ok(Self::new(path, text)),
@@ -116,7 +112,6 @@ impl ScenarioSource {
     }
 
     /// Keeps the scenario's warnings from being printed when it is compiled.
-    #[doc(hidden)]
     pub fn without_warnings(self) -> Self {
         warnings::suppress(&self.path);
         self
@@ -124,7 +119,6 @@ impl ScenarioSource {
 
     /// Deserializes a YAML file that is not a scenario, reporting errors in the same style as for scenarios. `what` is
     /// how the error messages refer to the file.
-    #[doc(hidden)]
     pub fn read_as<T: DeserializeOwned>(&self, what: &str) -> Result<T, ScenarioErrors> {
         let tree = yaml::parse(&self.text).map_err(|problem| self.errors(vec![problem]))?;
         let mut problems = Vec::new();
@@ -135,13 +129,11 @@ impl ScenarioSource {
     }
 
     /// Whether the scenario has a `swarm` section.
-    #[doc(hidden)]
     pub fn has_swarm(&self) -> bool {
         self.has(&["swarm"])
     }
 
     /// Whether the scenario has a value at this key path.
-    #[doc(hidden)]
     pub fn has(&self, keys: &[&str]) -> bool {
         yaml::parse(&self.text).is_ok_and(|tree| follow(&tree, keys).is_some())
     }

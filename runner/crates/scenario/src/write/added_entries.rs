@@ -85,7 +85,6 @@ impl ScenarioSource {
     ///
     /// # Panics
     /// If the text is not a valid scenario.
-    #[doc(hidden)]
     pub fn with_added(&self, added: &[AddedScenarioEntry]) -> Result<Self, ScenarioErrors> {
         let mut tree = tree_of(&self.text);
         for one in added {
@@ -107,7 +106,6 @@ impl ScenarioSource {
     }
 
     /// Returns the scenario with its ending disabled.
-    #[doc(hidden)]
     pub fn without_ending(&self) -> Self {
         // Any errors are reported when the scenario is compiled.
         let Ok(mut tree) = yaml::parse(&self.text) else { return self.clone() };
@@ -119,7 +117,6 @@ impl ScenarioSource {
     }
 
     /// Returns the scenario without its liveness properties.
-    #[doc(hidden)]
     pub fn without_liveness(&self) -> Self {
         let mut tree = tree_of(&self.text);
         if let Some(expect) = tree.get_mut("expect") {

@@ -16,7 +16,6 @@ impl ScenarioSource {
     ///
     /// # Errors
     /// Fails if the text cannot be edited, for example because of an anchor.
-    #[doc(hidden)]
     pub fn without_faults_after(
         &self,
         standalone: &str,
