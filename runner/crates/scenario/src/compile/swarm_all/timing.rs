@@ -48,7 +48,7 @@ impl Timing {
     /// Returns the length of the chaos phase, which does not depend on the properties.
     pub(super) fn chaos(document: &ScenarioDocument, model: &FaultModel) -> Duration {
         let written = section(&document.run).and_then(|run| given(&run.chaos));
-        written.unwrap_or_else(|| percent(unit(document, model), 10_000).min(longest_chaos(model)))
+        written.unwrap_or_else(|| usual_chaos(unit(document, model)).min(longest_chaos(model)))
     }
 
     /// Returns the default limit of a liveness property.
@@ -122,7 +122,7 @@ impl Timing {
         let last_request = until.map_or(clients_stop, |it| clients_stop.max(it.max(chaos) - chaos));
         // A node may have to work through everything that it missed during a fault that is longer than any drawn one.
         let lengths = section(&document.faults).into_iter().flatten().filter_map(written_length);
-        let backlog = lengths.filter(|it| *it > percent(model.latency, 10_000)).max();
+        let backlog = lengths.filter(|it| *it > usual_chaos(model.latency)).max();
         let quiet =
             percent(whole, 55).max(model.settling).saturating_add(backlog.unwrap_or_default());
         let settled = last_request.saturating_add(quiet);
@@ -159,9 +159,14 @@ impl Timing {
     }
 }
 
+/// Returns the usual length of the chaos phase, which is 100 times the `unit` of a run's times.
+const fn usual_chaos(unit: Duration) -> Duration {
+    percent(unit, 10_000)
+}
+
 /// Returns how long faults may last. The usual chaos phase is always allowed.
 fn longest_chaos(model: &FaultModel) -> Duration {
-    model.longest_chaos.max(percent(model.latency, 10_000))
+    model.longest_chaos.max(usual_chaos(model.latency))
 }
 
 /// Returns how long a written fault lasts at least, unless it has no end.
