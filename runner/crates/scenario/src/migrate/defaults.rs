@@ -6,6 +6,7 @@ use sim_yaml::{Node, Value};
 
 use super::document::{Document, Edit, Part};
 use super::programs;
+use crate::model::preset;
 use crate::read::empty_keys;
 use crate::read::written_text::WrittenText;
 
@@ -76,8 +77,7 @@ fn rounded_drift(written: &str) -> Option<Edit> {
 /// The default `retry` was 250 ms for any timeout. `swarm: all` chooses its own.
 pub(super) fn keep_constant_retry(document: &mut Document) {
     let timeout = document.get(&["clients", "timeout"]).and_then(|it| it.text()?.parse().ok());
-    let is_default_swarm = document.get(&["swarm"]).is_some_and(|it| it.text().is_some())
-        || document.has(&["swarm", "extends"]);
+    let is_default_swarm = document.get(&[]).and_then(preset::requested).is_some();
     if timeout.is_some_and(|it: Duration| it < Duration::from_secs(1))
         && !is_default_swarm
         && !document.has(&["clients", "retry"])
