@@ -7,8 +7,6 @@
 
 #[cfg(feature = "serde")]
 mod audit;
-#[cfg(feature = "serde")]
-mod debug_text;
 mod excerpts;
 mod exemption;
 #[cfg(feature = "serde")]

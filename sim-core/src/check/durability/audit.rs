@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
-use super::debug_text::on_one_line;
 use super::fields::{Difference, differences, is_within};
 use super::value_kind::kind_of;
 use super::{Exemption, excerpts};
+use crate::values::debug_tree::DebugTree;
 use crate::values::id::NodeId;
 use crate::values::report::{PropertyResult, ReasonKind};
 
@@ -224,10 +224,12 @@ impl RestoreAudit {
         let [restored, running] = [states.restored, states.running].map(|it| format!("{it:#?}"));
         let bytes = states.initial.len() + restored.len() + running.len();
         self.machines[machine].debt += bytes + states.records * BYTES_PER_RECORD;
+        let [restored, running] = [&restored, &running].map(|it| DebugTree::parse(it));
         // What `restore` does without any records, such as setting a flag, is no sign of durability.
         if states.records > 0 {
             self.has_restored_records = true;
-            let changed = differences(states.initial, &restored);
+            let initial = DebugTree::parse(states.initial);
+            let changed = differences(&initial, &restored);
             self.restored_fields.extend(changed.into_iter().map(|field| field.path));
         }
         let mut lost = differences(&running, &restored);
@@ -241,7 +243,7 @@ impl RestoreAudit {
         }
         let mut lines = Vec::new();
         for Difference { path, values: [running, restored] } in &lost {
-            let (running, restored) = excerpts(&on_one_line(running), &on_one_line(restored));
+            let (running, restored) = excerpts(&running.on_one_line(), &restored.on_one_line());
             lines.push(format!(
                 "{node} would not recover `{path}` after a crash: it has {running}, but would restart with {restored}"
             ));

@@ -1,16 +1,15 @@
 //! Reads the state of a process as a tree of fields, in order to display it or to compare it with another state.
 //!
-//! Each state is parsed from its `{:#?}` output. Whatever the state's type, that output can be read as a tree: a line
-//! that opens a bracket is the parent of the indented lines below it.
+//! Each state is parsed from its `{:#?}` output, as a [`DebugTree`].
 
 mod buffers;
 mod diff;
 mod history;
 mod outline;
 
-use std::borrow::Cow;
 use std::rc::Rc;
 
+use sim_core::debug_tree::DebugTree;
 use sim_text::words::clipped;
 
 pub(crate) use self::buffers::with_short_buffers;
@@ -42,192 +41,33 @@ impl StateTransition {
 /// log only adds one pair.
 pub(crate) fn parts(printed: &str) -> Vec<(String, String)> {
     let mut parts = Vec::new();
-    DebugTreeNode::parse(printed).part("", &mut parts);
+    add_parts("", &DebugTree::parse(printed), &mut parts);
     parts
 }
 
 /// Collapses a pretty-printed value onto one line, in the same way as [`parts`].
 pub(crate) fn on_one_line(printed: &str) -> String {
-    clipped(&DebugTreeNode::parse(printed).with_name(), MAX_VALUE_LENGTH)
+    clipped(&DebugTree::parse(printed).short_with_name(), MAX_VALUE_LENGTH)
 }
 
-/// A node in the tree parsed from `Debug` output.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct DebugTreeNode<'a> {
-    /// The field name or map key, if any.
-    name: Cow<'a, str>,
-    /// The text of the value. For a compound value, this stops after the opening bracket.
-    text: &'a str,
-    inside: Vec<Self>,
-    /// The closing bracket.
-    close: &'a str,
-}
-
-impl<'a> DebugTreeNode<'a> {
-    fn parse(printed: &'a str) -> Self {
-        let lines: Vec<IndentedLine<'a>> = printed.lines().map(IndentedLine::of).collect();
-        let (first, mut taken) = Self::at(&lines, false);
-        if taken >= lines.len() {
-            return first;
-        }
-        // A handwritten `Debug` may print several lines without any brackets around them.
-        let mut inside = vec![first];
-        while taken < lines.len() {
-            let (item, its) = Self::at(&lines[taken..], false);
-            inside.push(item);
-            taken += its;
-        }
-        Self { inside, ..Self::of("", false) }
+/// Adds a (path, value) pair for each field, recursing into fields that are too long.
+fn add_parts(path: &str, value: &DebugTree<'_>, parts: &mut Vec<(String, String)>) {
+    if value.children.is_empty() {
+        return parts.push((path.into(), clipped(&value.short(), MAX_VALUE_LENGTH)));
     }
-
-    /// Parses the value that starts on the first line, and returns it with the number of lines consumed.
-    fn at(lines: &[IndentedLine<'a>], is_in_map: bool) -> (Self, usize) {
-        let Some(first) = lines.first() else { return (Self::of("", false), 1) };
-        let mut item = Self::of(first.text, is_in_map);
-        let mut taken = 1;
-        loop {
-            while let Some(line) = lines.get(taken)
-                && line.indentation > first.indentation
-            {
-                let (inside, its) = Self::at(&lines[taken..], item.text == "{");
-                item.inside.push(inside);
-                taken += its;
-            }
-            let closing = lines.get(taken).filter(|line| {
-                item.text.ends_with(['{', '(', '['])
-                    && line.indentation == first.indentation
-                    && line.text.starts_with(['}', ')', ']'])
-            });
-            let Some(closing) = closing else { return (item, taken) };
-            taken += 1;
-            let closing = closing.text.trim_end_matches(',');
-            // If the item was a multi-line map key, its closing line also starts the entry's value, as in `): Vote {`.
-            let Some((close, value)) = closing.split_once(": ") else {
-                return (Self { close: closing, ..item }, taken);
-            };
-            let name = Self { close, ..item }.short().into();
-            item = Self { name, text: value, inside: Vec::new(), close: "" };
-        }
+    if let Some(short) = value.short_within(SPLIT_ABOVE).filter(|_| !path.is_empty()) {
+        return parts.push((path.into(), clipped(&short, MAX_VALUE_LENGTH)));
     }
-
-    /// Parses a single trimmed line.
-    fn of(line: &'a str, is_in_map: bool) -> Self {
-        let line = line.strip_suffix(',').unwrap_or(line);
-        let named = match is_in_map {
-            true => split_at_key(line),
-            false => line.split_once(": ").filter(|(name, _)| is_name(name)),
-        };
-        let (name, text) = named.unwrap_or(("", line));
-        Self { name: name.into(), text, inside: Vec::new(), close: "" }
-    }
-
-    /// Formats the whole value on one line, for example as `{n0, n2}`, `Progress { next: 4 }` or `none`.
-    fn short(&self) -> String {
-        if self.close.is_empty() && self.inside.is_empty() {
-            return if self.text == "None" { "none".into() } else { self.text.into() };
-        }
-        self.around(self.inside.iter().map(Self::with_name).collect::<Vec<_>>().join(", "))
-    }
-
-    /// Like `short`, but starts with the field name or map key, if there is one.
-    fn with_name(&self) -> String {
-        match &*self.name {
-            "" => self.short(),
-            name => format!("{name}: {}", self.short()),
-        }
-    }
-
-    /// Encloses the text of the children in this value's brackets.
-    fn around(&self, inside: String) -> String {
-        match self.text {
-            "Some(" => inside,
-            text if text.ends_with(" {") => format!("{text} {inside} {}", self.close),
-            text => format!("{text}{inside}{}", self.close),
-        }
-    }
-
-    /// Like `short`, but returns `None` if the result would be longer than `room` characters. The length is checked
-    /// first, to avoid formatting a huge value.
-    fn short_within(&self, room: usize) -> Option<String> {
-        fn is_within(item: &DebugTreeNode<'_>, room: &mut usize) -> bool {
-            // Do not count `Some(`, because the one-line form omits it.
-            let own = if item.text == "Some(" { 0 } else { item.text.chars().count() };
-            match room.checked_sub(own) {
-                Some(rest) => *room = rest,
-                None => return false,
-            }
-            item.inside.iter().all(|item| is_within(item, room))
-        }
-        let is_within = is_within(self, &mut room.clone());
-        is_within.then(|| self.short()).filter(|short| short.chars().count() <= room)
-    }
-
-    /// Returns the content of a wrapper, such as `Some(…)`, a newtype or an enum variant with one field.
-    fn wrapped(&self) -> Option<&Self> {
-        self.inside.first().filter(|_| self.inside.len() == 1 && self.close == ")")
-    }
-
-    /// Whether every child has a name.
-    fn is_named(&self) -> bool {
-        self.inside.iter().all(|item| !item.name.is_empty())
-    }
-
-    /// Adds a (path, value) pair for each field, recursing into fields that are too long.
-    fn part(&self, path: &str, parts: &mut Vec<(String, String)>) {
-        if self.inside.is_empty() {
-            return parts.push((path.into(), clipped(&self.short(), MAX_VALUE_LENGTH)));
-        }
-        if let Some(short) = self.short_within(SPLIT_ABOVE).filter(|_| !path.is_empty()) {
-            return parts.push((path.into(), clipped(&short, MAX_VALUE_LENGTH)));
-        }
-        for (number, item) in self.inside.iter().enumerate() {
-            item.part(&child_path(path, item, number), parts);
-        }
+    for (number, item) in value.children.iter().enumerate() {
+        add_parts(&child_path(path, item, number), item, parts);
     }
 }
 
-fn child_path(path: &str, item: &DebugTreeNode<'_>, number: usize) -> String {
+fn child_path(path: &str, item: &DebugTree<'_>, number: usize) -> String {
     match (path, &*item.name) {
         (_, "") => format!("{path}[{number}]"),
         ("", name) => name.into(),
         (path, name) => format!("{path}.{name}"),
-    }
-}
-
-/// Splits a map entry at the first colon that is outside brackets and quotes.
-fn split_at_key(line: &str) -> Option<(&str, &str)> {
-    let (mut depth, mut is_quoted, mut is_escaped) = (0_usize, false, false);
-    for (at, letter) in line.char_indices() {
-        match letter {
-            _ if is_escaped => is_escaped = false,
-            '\\' => is_escaped = true,
-            '"' => is_quoted = !is_quoted,
-            _ if is_quoted => {}
-            '(' | '[' | '{' => depth += 1,
-            ')' | ']' | '}' => depth = depth.saturating_sub(1),
-            ':' if depth == 0 => return Some((&line[..at], line[at..].strip_prefix(": ")?)),
-            _ => {}
-        }
-    }
-    None
-}
-
-/// Whether the text before a colon is a field name rather than part of a value.
-fn is_name(text: &str) -> bool {
-    !text.is_empty() && !text.contains(['"', '\'', ' ', '(', '{', '['])
-}
-
-/// A line of `Debug` output and its indentation. The indentation is computed up front for speed, because a state can
-/// have thousands of lines and is parsed after every step.
-struct IndentedLine<'a> {
-    indentation: usize,
-    text: &'a str,
-}
-
-impl<'a> IndentedLine<'a> {
-    fn of(line: &'a str) -> Self {
-        let text = line.trim_start();
-        Self { indentation: line.len() - text.len(), text: text.trim_end() }
     }
 }
 

@@ -1,63 +1,14 @@
-//! Reads the structure of values that `Debug` has printed on one line.
+//! Finds the words and fields of values that `Debug` has printed on one line.
+
+use sim_core::debug_tree::DebugTree;
 
 /// Values are not examined below this depth, which keeps the time linear in their length.
 pub(super) const MAX_DEPTH: usize = 8;
 
-/// A text, split at its first pair of brackets.
-pub(super) struct Brackets<'a> {
-    pub(super) before: &'a str,
-    pub(super) open: char,
-    /// The parts between the commas, with their spaces. A comma without a space, as in `A,B`, is part of a value.
-    pub(super) items: Vec<&'a str>,
-    pub(super) close: char,
-    pub(super) after: &'a str,
-}
-
-impl<'a> Brackets<'a> {
-    /// Returns `None` if the text has no brackets outside of quotes, or if the first one is never closed.
-    pub(super) fn first_in(text: &'a str) -> Option<Self> {
-        let (mut depth, mut is_quoted, mut is_escaped) = (0_usize, false, false);
-        let (mut opening, mut items, mut start) = (None, Vec::new(), 0);
-        for (at, letter) in text.char_indices() {
-            match (letter, depth) {
-                _ if is_escaped => is_escaped = false,
-                ('\\', _) => is_escaped = true,
-                ('"', _) => is_quoted = !is_quoted,
-                _ if is_quoted => {}
-                ('(' | '[' | '{', 0) => {
-                    (opening, depth, start) = (Some((&text[..at], letter)), 1, at + 1)
-                }
-                ('(' | '[' | '{', _) => depth += 1,
-                (',', 1) if text[at + 1..].starts_with(' ') => {
-                    items.push(&text[std::mem::replace(&mut start, at + 1)..at])
-                }
-                (')' | ']' | '}', 1) => {
-                    items.push(&text[start..at]);
-                    let (before, open) = opening?;
-                    return Some(Self {
-                        before,
-                        open,
-                        items,
-                        close: letter,
-                        after: &text[at + 1..],
-                    });
-                }
-                (')' | ']' | '}', _) => depth = depth.saturating_sub(1),
-                _ => {}
-            }
-        }
-        None
-    }
-
-    /// Whether the items are the fields of a struct. A map has no space after its brace.
-    pub(super) fn is_struct(&self) -> bool {
-        self.open == '{' && self.items[0].starts_with(' ')
-    }
-}
-
-/// Splits `term: 3` into its name and its value.
-pub(super) fn named(item: &str) -> Option<(&str, &str)> {
-    item.trim().split_once(": ").filter(|(name, _)| first_word(name) == *name)
+/// Whether the children of a [split line](DebugTree::split_line) are the fields of a struct. A map has no space after
+/// its brace.
+pub(super) fn is_struct(value: &DebugTree<'_>) -> bool {
+    value.head.ends_with('{') && value.children[0].source.starts_with(' ')
 }
 
 /// Returns the identifier at the start of a text.
@@ -92,14 +43,16 @@ pub(super) fn field_name(path: &str) -> String {
 pub(super) fn leaves<'a>(path: &str, value: &'a str) -> Vec<(String, &'a str)> {
     let (mut leaves, mut open) = (Vec::new(), vec![(path.to_owned(), value, 0)]);
     while let Some((path, value, depth)) = open.pop() {
-        let parts = Brackets::first_in(value)
-            .filter(|it| depth < MAX_DEPTH && it.is_struct() && it.after.is_empty());
-        let fields = parts.and_then(|it| {
-            Some((it.before, it.items.into_iter().map(named).collect::<Option<Vec<_>>>()?))
+        let fields = DebugTree::split_line(value).filter(|it| {
+            depth < MAX_DEPTH
+                && is_struct(it)
+                && it.has_named_children()
+                && it.after_brackets().is_empty()
         });
-        let (own, fields) = fields.unwrap_or((value, Vec::new()));
-        open.extend(fields.into_iter().map(|(name, it)| (format!("{path}.{name}"), it, depth + 1)));
-        leaves.push((path, own));
+        for field in fields.iter().flat_map(|it| &it.children) {
+            open.push((format!("{path}.{}", field.name), field.head, depth + 1));
+        }
+        leaves.push((path, fields.map_or(value, |it| it.before_brackets())));
     }
     leaves
 }

@@ -6,9 +6,10 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use sim_core::debug_tree::DebugTree;
 use sim_text::words::{clipped, many};
 
-use super::{DebugTreeNode, MAX_VALUE_LENGTH, SPLIT_ABOVE, child_path};
+use super::{MAX_VALUE_LENGTH, SPLIT_ABOVE, child_path};
 
 /// The number of changes within one collection that [`changes`] lists. It only counts the others.
 const MAX_PER_COLLECTION: usize = 64;
@@ -100,12 +101,12 @@ impl Comparison {
     ) -> Vec<StateChange> {
         let mut comparison = Self { whole_within, per_collection, changes: Vec::new() };
         if before != after {
-            comparison.values("", &DebugTreeNode::parse(before), &DebugTreeNode::parse(after));
+            comparison.values("", &DebugTree::parse(before), &DebugTree::parse(after));
         }
         comparison.changes
     }
 
-    fn values(&mut self, path: &str, old: &DebugTreeNode<'_>, new: &DebugTreeNode<'_>) {
+    fn values(&mut self, path: &str, old: &DebugTree<'_>, new: &DebugTree<'_>) {
         if old == new {
             return;
         }
@@ -119,7 +120,7 @@ impl Comparison {
         } else {
             let first = self.changes.len();
             self.items(path, old, new);
-            if old.text.starts_with(['[', '{']) {
+            if old.head.starts_with(['[', '{']) {
                 self.count_from(first.saturating_add(self.per_collection), path);
             }
         }
@@ -137,31 +138,31 @@ impl Comparison {
         }
     }
 
-    fn items(&mut self, path: &str, old: &DebugTreeNode<'_>, new: &DebugTreeNode<'_>) {
-        let has_names = old.is_named() && new.is_named();
-        let is_set = !has_names && old.text.starts_with('{');
+    fn items(&mut self, path: &str, old: &DebugTree<'_>, new: &DebugTree<'_>) {
+        let has_names = old.has_named_children() && new.has_named_children();
+        let is_set = !has_names && old.head.starts_with('{');
         let origins = if has_names {
-            by_key(&old.inside, &new.inside, |item| &item.name)
+            by_key(&old.children, &new.children, |item| &item.name)
         } else if is_set {
-            by_key(&old.inside, &new.inside, |item| item)
-        } else if old.close == ")" && old.inside.len() == new.inside.len() {
-            (0..new.inside.len()).map(Some).collect()
+            by_key(&old.children, &new.children, |item| item)
+        } else if old.tail == ")" && old.children.len() == new.children.len() {
+            (0..new.children.len()).map(Some).collect()
         } else {
-            by_order(&old.inside, &new.inside)
+            by_order(&old.children, &new.children)
         };
-        let path_of = |item: &DebugTreeNode<'_>, index| match is_set && item.name.is_empty() {
+        let path_of = |item: &DebugTree<'_>, index| match is_set && item.name.is_empty() {
             true => format!("{path} member").trim_start().to_owned(),
             false => child_path(path, item, index),
         };
         let kept: BTreeSet<usize> = origins.iter().flatten().copied().collect();
-        for (index, item) in old.inside.iter().enumerate().filter(|(it, _)| !kept.contains(it)) {
+        for (index, item) in old.children.iter().enumerate().filter(|(it, _)| !kept.contains(it)) {
             let edit = Edit::Removed(item.short());
             self.changes.push(StateChange { path: path_of(item, index), edit });
         }
-        for (index, (item, origin)) in new.inside.iter().zip(origins).enumerate() {
+        for (index, (item, origin)) in new.children.iter().zip(origins).enumerate() {
             let path = path_of(item, index);
             match origin {
-                Some(origin) => self.values(&path, &old.inside[origin], item),
+                Some(origin) => self.values(&path, &old.children[origin], item),
                 None => self.changes.push(StateChange { path, edit: Edit::Added(item.short()) }),
             }
         }
@@ -170,10 +171,10 @@ impl Comparison {
 
 /// Whether two values are the same kind of collection, struct or variant. An empty collection is printed on one line,
 /// so its text includes the closing bracket.
-fn have_same_brackets(old: &DebugTreeNode<'_>, new: &DebugTreeNode<'_>) -> bool {
-    match (old.text, new.text) {
+fn have_same_brackets(old: &DebugTree<'_>, new: &DebugTree<'_>) -> bool {
+    match (old.head, new.head) {
         ("[]", "[") | ("[", "[]") | ("{}", "{") | ("{", "{}") => true,
-        (one, other) => one == other && !old.inside.is_empty() && !new.inside.is_empty(),
+        (one, other) => one == other && !old.children.is_empty() && !new.children.is_empty(),
     }
 }
 
@@ -188,7 +189,7 @@ fn by_key<'a, T, K: Ord>(old: &'a [T], new: &'a [T], key: impl Fn(&'a T) -> K) -
 
 /// Pairs the items of two lists. Items keep their indices, as in a table with an entry for each node, unless fewer
 /// changes result from letting them shift, as in a queue.
-fn by_order<'a>(old: &[DebugTreeNode<'a>], new: &[DebugTreeNode<'a>]) -> Origins {
+fn by_order<'a>(old: &[DebugTree<'a>], new: &[DebugTree<'a>]) -> Origins {
     let in_place = (0..new.len())
         .map(|index| old.get(index).filter(|item| item.name == new[index].name).map(|_| index));
     let mut next = 0;
