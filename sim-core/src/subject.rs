@@ -497,7 +497,7 @@ impl<S: Subject + ?Sized> Property<S> {
     /// Declares a property that is checked against the client history at the end of the run.
     ///
     /// ```
-    /// use sim_core::check::HistoryChecker;
+    /// use sim_core::check::{CheckLimits, HistoryChecker};
     /// # use sim_core::report::PropertyResult;
     /// use sim_core::history::History;
     /// use sim_core::subject::{CheckerFactory, Property, Subject};
@@ -507,7 +507,7 @@ impl<S: Subject + ?Sized> Property<S> {
     ///
     /// impl HistoryChecker<u64, u64> for Answered {
     ///     // …
-    /// #     fn judge(&mut self, _: &History<u64, u64>) -> PropertyResult {
+    /// #     fn check(&mut self, _: &History<u64, u64>, _: CheckLimits<'_>) -> PropertyResult {
     /// #         PropertyResult::Held
     /// #     }
     /// }

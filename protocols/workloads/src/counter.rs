@@ -5,7 +5,7 @@ use std::fmt;
 
 use sim_core::check::consistency::CommitStatus;
 use sim_core::check::workload::CounterChecker;
-use sim_core::check::{HistoryChecker, Verified};
+use sim_core::check::{CheckLimits, HistoryChecker, Verified};
 use sim_core::history::{History, Outcome};
 use sim_core::report::{Evidence, FailureKind, PropertyResult};
 use sim_core::subject::{OperationTable, Property, Subject};
@@ -103,7 +103,7 @@ fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
         Request::Add(amount) => *reply == Reply::Added(*amount),
         Request::Read => matches!(reply, Reply::Value(_)),
     };
-    Box::new(ReplyKindChecker { answers, check: Box::new(CounterReadChecker(reads)) })
+    Box::new(ReplyKindChecker { answers, inner: Box::new(CounterReadChecker(reads)) })
 }
 
 /// Checks that the result of each read is no more than the sum of the requested additions. If stale reads are not
@@ -111,7 +111,7 @@ fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
 struct CounterReadChecker(ReadFreshness);
 
 impl HistoryChecker<Request, Reply> for CounterReadChecker {
-    fn judge(&mut self, history: &History<Request, Reply>) -> PropertyResult {
+    fn check(&mut self, history: &History<Request, Reply>, _: CheckLimits<'_>) -> PropertyResult {
         let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
         let (mut counter, mut checked) = (CounterChecker::default(), Vec::new());
         for operation in history.operations() {

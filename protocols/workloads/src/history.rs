@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use sim_core::check::{HistoryChecker, Verified};
+use sim_core::check::{CheckLimits, HistoryChecker, Verified};
 use sim_core::history::{History, Operation, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 
@@ -10,11 +10,11 @@ use sim_core::report::{Evidence, PropertyResult};
 /// checker that it wraps.
 pub(crate) struct ReplyKindChecker<O, R> {
     pub(crate) answers: fn(&O, &R) -> bool,
-    pub(crate) check: Box<dyn HistoryChecker<O, R>>,
+    pub(crate) inner: Box<dyn HistoryChecker<O, R>>,
 }
 
 impl<O: Debug, R: Debug> HistoryChecker<O, R> for ReplyKindChecker<O, R> {
-    fn judge(&mut self, history: &History<O, R>) -> PropertyResult {
+    fn check(&mut self, history: &History<O, R>, limits: CheckLimits<'_>) -> PropertyResult {
         for operation in history.operations() {
             if let Outcome::Ok(reply) = &operation.outcome
                 && !(self.answers)(&operation.asked, reply)
@@ -29,11 +29,11 @@ impl<O: Debug, R: Debug> HistoryChecker<O, R> for ReplyKindChecker<O, R> {
                 .into();
             }
         }
-        self.check.judge(history)
+        self.inner.check(history, limits)
     }
 
     fn verified(&self, history: &History<O, R>) -> Option<Verified> {
-        self.check.verified(history)
+        self.inner.verified(history)
     }
 }
 

@@ -91,12 +91,12 @@ impl StateMachine {
 /// serializability is equivalent to linearizability (Herlihy & Wing, TOPLAS 1990).
 fn checker(required_order: RequiredOrder) -> Box<dyn HistoryChecker<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| request.is_read() == (*reply != Reply::Done);
-    let check = Box::new(ListAppendChecker::new(
+    let inner = Box::new(ListAppendChecker::new(
         ConsistencyModel::Serializable,
         required_order,
         OPERATIONS.reading,
     ));
-    Box::new(ReplyKindChecker { answers, check })
+    Box::new(ReplyKindChecker { answers, inner })
 }
 
 fn reading(request: Request, reply: Option<&Reply>) -> GenericOperation {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use sim_core::check::{HistoryChecker, Verified};
+use sim_core::check::{CheckLimits, HistoryChecker, Verified};
 use sim_core::history::{History, Operation, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 use sim_core::subject::{OperationTable, Property, Subject};
@@ -100,7 +100,7 @@ fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
         Request::Add(element) => *reply == Reply::Added(*element),
         Request::Read => matches!(reply, Reply::Elements(_)),
     };
-    Box::new(ReplyKindChecker { answers, check: Box::new(SetReadChecker(reads)) })
+    Box::new(ReplyKindChecker { answers, inner: Box::new(SetReadChecker(reads)) })
 }
 
 /// Checks that each read returns only elements that a client asked to add. If reads must be fresh, also checks that
@@ -108,7 +108,7 @@ fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
 struct SetReadChecker(ReadFreshness);
 
 impl HistoryChecker<Request, Reply> for SetReadChecker {
-    fn judge(&mut self, history: &History<Request, Reply>) -> PropertyResult {
+    fn check(&mut self, history: &History<Request, Reply>, _: CheckLimits<'_>) -> PropertyResult {
         // Find when each element was first submitted, and sort the additions by when they were acknowledged.
         let mut requested: BTreeMap<u64, u64> = BTreeMap::new();
         let mut acknowledged: Vec<(u64, &Operation<Request, Reply>)> = Vec::new();

@@ -4,6 +4,7 @@ use std::fmt::Debug;
 use std::hash::Hash;
 use std::marker::PhantomData;
 
+use sim_core::check::CheckLimits;
 use sim_core::client::SingleReplyClient;
 use sim_core::context::Effect;
 use sim_core::history::{History, Outcome};
@@ -65,7 +66,7 @@ fn judge<S: Subject>(
     let CheckerFactory::History(checker) = property.check else {
         panic!("not a property of histories")
     };
-    checker().judge(history)
+    checker().check(history, CheckLimits::default())
 }
 
 /// Executes random requests sequentially. Asserts that requests and replies round-trip through their parsers, and that

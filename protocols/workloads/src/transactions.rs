@@ -86,7 +86,7 @@ fn checker(
         let keys: BTreeSet<Key> = reply.0.iter().map(|(key, _)| *key).collect();
         keys.len() == reply.0.len() && keys == request.read().collect()
     };
-    Box::new(ReplyKindChecker { answers, check: consistent(level, required_order) })
+    Box::new(ReplyKindChecker { answers, inner: consistent(level, required_order) })
 }
 
 #[cfg(test)]

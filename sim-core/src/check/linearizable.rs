@@ -484,11 +484,7 @@ pub fn judge<M: Model + 'static>() -> Box<dyn HistoryChecker<M::Operation, M::Re
 const BUDGET: u64 = 200_000;
 
 impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
-    fn judge(&mut self, history: &History<M::Operation, M::Result>) -> PropertyResult {
-        self.judge_within(history, CheckLimits::default())
-    }
-
-    fn judge_within(
+    fn check(
         &mut self,
         history: &History<M::Operation, M::Result>,
         limits: CheckLimits<'_>,

@@ -25,7 +25,11 @@ pub(super) fn checker_for(
 struct ConsistencyChecker(ConsistencyModel);
 
 impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
+    fn check(
+        &mut self,
+        history: &History<Request, OperationResult>,
+        _: CheckLimits<'_>,
+    ) -> PropertyResult {
         let operations = history.operations();
         // Index the operations by client and request number. Request numbers increase, so each insertion is a cheap
         // append.
@@ -157,7 +161,10 @@ mod tests {
                 }
             }
         }
-        (invariant_result, checker_for(ConsistencyModel::Causal).judge(&history))
+        (
+            invariant_result,
+            checker_for(ConsistencyModel::Causal).check(&history, CheckLimits::default()),
+        )
     }
 
     /// Returns three counts: the runs in which the invariant finds a violation, the runs in which the history checker

@@ -223,7 +223,11 @@ impl Invariant<CausalStore> for WriteDurability {
 pub struct SessionGuarantees;
 
 impl HistoryChecker<Request, OperationResult> for SessionGuarantees {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
+    fn check(
+        &mut self,
+        history: &History<Request, OperationResult>,
+        _: CheckLimits<'_>,
+    ) -> PropertyResult {
         for operation in history.operations() {
             let Outcome::Ok(result) = &operation.outcome else { continue };
             let Request { command, seen } = &operation.asked;
@@ -293,7 +297,7 @@ mod tests {
             let result = OperationResult { values: values.to_vec(), seen: seen.clone() };
             history.complete(id.client, Outcome::Ok(result), Time::ZERO);
         }
-        matches!(SessionGuarantees.judge(&history), PropertyResult::Held)
+        matches!(SessionGuarantees.check(&history, CheckLimits::default()), PropertyResult::Held)
     }
 
     #[test]

@@ -281,7 +281,7 @@ impl Invariant<KademliaNode> for ClosestNodePlacement {
 pub(super) struct LookupValidity;
 
 impl HistoryChecker<Request, Reply> for LookupValidity {
-    fn judge(&mut self, history: &History<Request, Reply>) -> PropertyResult {
+    fn check(&mut self, history: &History<Request, Reply>, _: CheckLimits<'_>) -> PropertyResult {
         let mut stored = BTreeMap::new();
         for operation in history.operations() {
             if let Request::Store(document) = operation.asked {
@@ -499,7 +499,7 @@ mod tests {
                 history.invoke(id, *request, Time::ZERO);
                 history.complete(id.client, Outcome::Ok(*reply), Time::ZERO);
             }
-            LookupValidity.judge(&history)
+            LookupValidity.check(&history, CheckLimits::default())
         };
         let [seven, eight] = [7, 8].map(Document);
         let store = (Request::Store(seven), Reply::Stored(seven));

@@ -169,7 +169,7 @@ struct HoldCount {
 }
 
 impl HistoryChecker<Operation, Reply> for HoldCountChecker {
-    fn judge(&mut self, history: &History<Operation, Reply>) -> PropertyResult {
+    fn check(&mut self, history: &History<Operation, Reply>, _: CheckLimits<'_>) -> PropertyResult {
         let mut counts: SortedMap<(ClientId, Key), HoldCount> = SortedMap::new();
         for operation in history.operations() {
             let (key, acquires) = match operation.asked {

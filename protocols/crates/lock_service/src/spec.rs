@@ -147,7 +147,7 @@ impl Invariant<LockServiceNode> for FirstComeFirstServed {
 pub struct NoEarlyTimeouts;
 
 impl HistoryChecker<Operation, Reply> for NoEarlyTimeouts {
-    fn judge(&mut self, history: &History<Operation, Reply>) -> PropertyResult {
+    fn check(&mut self, history: &History<Operation, Reply>, _: CheckLimits<'_>) -> PropertyResult {
         for operation in history.operations() {
             let (Outcome::Ok(Reply::TimedOut), Some(ended)) = (&operation.outcome, operation.ended)
             else {

@@ -242,7 +242,7 @@ impl Invariant<Paxos> for ReplyValidity {
 pub(super) struct Validity;
 
 impl HistoryChecker<Request, Value> for Validity {
-    fn judge(&mut self, history: &History<Request, Value>) -> PropertyResult {
+    fn check(&mut self, history: &History<Request, Value>, _: CheckLimits<'_>) -> PropertyResult {
         let operations = history.operations();
         for operation in operations {
             let (Outcome::Ok(reply), Some(ended)) = (&operation.outcome, operation.ended) else {
@@ -451,7 +451,7 @@ mod tests {
             let mut history = History::default();
             history.invoke(id, Request(Value(7)), Time::ZERO);
             history.complete(id.client, Outcome::Ok(Value(reply)), Time::ZERO);
-            Validity.judge(&history)
+            Validity.check(&history, CheckLimits::default())
         };
         assert_eq!(judge(7), PropertyResult::Held);
         let wrong = Evidence::wrong_reply(

@@ -55,7 +55,11 @@ impl Invariant<Node> for NoMissingOutputs {
 pub(super) struct ExactlyOnceChecker;
 
 impl HistoryChecker<SumQuery, QueryResult> for ExactlyOnceChecker {
-    fn judge(&mut self, history: &History<SumQuery, QueryResult>) -> PropertyResult {
+    fn check(
+        &mut self,
+        history: &History<SumQuery, QueryResult>,
+        _: CheckLimits<'_>,
+    ) -> PropertyResult {
         for operation in history.operations() {
             let Outcome::Ok(QueryResult(actual)) = operation.outcome else { continue };
             let (SumQuery(rows), id) = (operation.asked, operation.id);

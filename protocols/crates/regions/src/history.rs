@@ -1,6 +1,5 @@
 //! Consistency checks on the history of client operations.
 
-use sim_core::check::CheckLimits;
 use sim_core::history::{Operation, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::client::ReadWriteRequest;
@@ -16,12 +15,8 @@ type ClientHistory = History<Request, Reply>;
 pub struct LinearizabilityChecker;
 
 impl HistoryChecker<Request, Reply> for LinearizabilityChecker {
-    fn judge(&mut self, history: &ClientHistory) -> PropertyResult {
-        Kv::linearizable().judge(&by_row(history))
-    }
-
-    fn judge_within(&mut self, history: &ClientHistory, limits: CheckLimits<'_>) -> PropertyResult {
-        Kv::linearizable().judge_within(&by_row(history), limits)
+    fn check(&mut self, history: &ClientHistory, limits: CheckLimits<'_>) -> PropertyResult {
+        Kv::linearizable().check(&by_row(history), limits)
     }
 }
 
@@ -106,7 +101,7 @@ fn read(
 pub struct BoundedStaleness;
 
 impl HistoryChecker<Request, Reply> for BoundedStaleness {
-    fn judge(&mut self, history: &ClientHistory) -> PropertyResult {
+    fn check(&mut self, history: &ClientHistory, _: CheckLimits<'_>) -> PropertyResult {
         let versions = versions(history);
         // For each row, the time of each acknowledgement and the highest version acknowledged by then.
         let mut writes: BTreeMap<Key, Vec<(Time, Version)>> = BTreeMap::new();
@@ -157,7 +152,7 @@ impl HistoryChecker<Request, Reply> for BoundedStaleness {
 pub struct ReadYourWrites;
 
 impl HistoryChecker<Request, Reply> for ReadYourWrites {
-    fn judge(&mut self, history: &ClientHistory) -> PropertyResult {
+    fn check(&mut self, history: &ClientHistory, _: CheckLimits<'_>) -> PropertyResult {
         let versions = versions(history);
         let mut seen: BTreeMap<(ClientId, Key), (Version, bool)> = BTreeMap::new();
         for operation in history.operations() {
@@ -221,10 +216,10 @@ mod tests {
     }
 
     fn judge(
-        mut judge: impl HistoryChecker<Request, Reply>,
+        mut checker: impl HistoryChecker<Request, Reply>,
         operations: &[(ClientOperation, Output, u64)],
     ) -> bool {
-        matches!(judge.judge(&history(operations)), PropertyResult::Held)
+        matches!(checker.check(&history(operations), CheckLimits::default()), PropertyResult::Held)
     }
 
     #[test]

@@ -537,8 +537,14 @@ mod tests {
             }
             history
         };
-        let mut judge = linearizable::<Kv>();
-        assert_eq!(judge.judge(&history(Output::Value(2))), PropertyResult::Held);
-        assert!(matches!(judge.judge(&history(Output::Value(1))), PropertyResult::Violated(_)));
+        let mut checker = linearizable::<Kv>();
+        assert_eq!(
+            checker.check(&history(Output::Value(2)), CheckLimits::default()),
+            PropertyResult::Held
+        );
+        assert!(matches!(
+            checker.check(&history(Output::Value(1)), CheckLimits::default()),
+            PropertyResult::Violated(_)
+        ));
     }
 }

@@ -12,7 +12,7 @@ pub use derive_more::{self, Debug as CustomDebug, Display};
 pub use itertools::Itertools as _;
 pub use serde::Deserialize;
 pub use sim_core::chance::{DelayDistribution, Probability};
-pub use sim_core::check::{HistoryChecker, Invariant, LivenessChecker, Step};
+pub use sim_core::check::{CheckLimits, HistoryChecker, Invariant, LivenessChecker, Step};
 pub use sim_core::client::SingleReplyClient;
 pub use sim_core::context::{Context, Destination, Effect};
 pub use sim_core::explore::Exploration;

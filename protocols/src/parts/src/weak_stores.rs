@@ -1,6 +1,6 @@
 //! Checks linearizability for stores that do not guarantee it, so that a scenario can show the difference.
 
-use sim_core::check::{CheckLimits, Verified};
+use sim_core::check::Verified;
 use sim_core::history::Outcome;
 use sim_core::report::Evidence;
 
@@ -82,13 +82,9 @@ impl<O, R> AsRegisters<O, R> {
 }
 
 impl<O, R> HistoryChecker<O, R> for AsRegisters<O, R> {
-    fn judge(&mut self, history: &History<O, R>) -> PropertyResult {
-        self.judge_within(history, CheckLimits::default())
-    }
-
-    fn judge_within(&mut self, history: &History<O, R>, limits: CheckLimits<'_>) -> PropertyResult {
+    fn check(&mut self, history: &History<O, R>, limits: CheckLimits<'_>) -> PropertyResult {
         match self.translate(history) {
-            Ok(()) => self.inner.judge_within(&self.registers, limits),
+            Ok(()) => self.inner.check(&self.registers, limits),
             Err(evidence) => evidence.into(),
         }
     }
@@ -114,7 +110,8 @@ mod tests {
                 history.invoke(id, parse_command(text).ok(), Time::ZERO);
                 history.complete(id.client, Outcome::Ok(read.clone()), Time::ZERO);
             }
-            let verdict = checker(Clone::clone, Clone::clone).judge(&history);
+            let verdict =
+                checker(Clone::clone, Clone::clone).check(&history, CheckLimits::default());
             assert_eq!(verdict == PropertyResult::Held, holds, "{read:?}");
         }
     }

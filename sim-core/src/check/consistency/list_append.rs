@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use super::counterexample::Counterexample;
 use super::{Access, CommitStatus, ConsistencyModel, RequiredOrder, TransactionHistory, Verdict};
-use crate::check::{HistoryChecker, Verified};
+use crate::check::{CheckLimits, HistoryChecker, Verified};
 use crate::observe::history::{self, GenericOperation, History, Operation, Outcome, Value};
 use crate::values::id::RequestId;
 use crate::values::report::{PropertyResult, ReasonKind};
@@ -25,7 +25,7 @@ pub type OperationConverter<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Gene
 ///
 /// ```
 /// use sim_core::check::consistency::{RequiredOrder, ConsistencyModel, ListAppendChecker};
-/// use sim_core::check::HistoryChecker;
+/// use sim_core::check::{CheckLimits, HistoryChecker};
 /// use sim_core::report::PropertyResult;
 /// use sim_core::history::{Access, History, Outcome, GenericOperation, Value};
 /// use sim_core::id::RequestId;
@@ -54,7 +54,8 @@ pub type OperationConverter<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Gene
 /// for client in [0, 1].map(ClientId) {
 ///     history.complete(client, Outcome::Ok(vec![]), Time::ZERO);
 /// }
-/// let verdict = |level| ListAppendChecker::new(level, RequiredOrder::Time, reading).judge(&history);
+/// let checker = |level| ListAppendChecker::new(level, RequiredOrder::Time, reading);
+/// let verdict = |level| checker(level).check(&history, CheckLimits::default());
 /// assert_eq!(verdict(ConsistencyModel::Snapshot), PropertyResult::Held);
 /// assert!(matches!(verdict(ConsistencyModel::Serializable), PropertyResult::Violated(_)));
 /// ```
@@ -83,7 +84,7 @@ impl<O, R> ListAppendChecker<O, R> {
 const BUDGET: u64 = 50_000_000;
 
 impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O, R> {
-    fn judge(&mut self, history: &History<O, R>) -> PropertyResult {
+    fn check(&mut self, history: &History<O, R>, _: CheckLimits<'_>) -> PropertyResult {
         let operations = history.operations();
         // Convert one operation at a time. Each read returns a whole list, so together they take quadratic space.
         let record = |operation| TransactionRecord::of(operation, self.reading);

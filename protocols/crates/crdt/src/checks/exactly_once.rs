@@ -100,7 +100,7 @@ pub(crate) fn counter_bounds_checker() -> Box<dyn HistoryChecker<Command, Reply>
 struct CounterBoundsChecker;
 
 impl HistoryChecker<Command, Reply> for CounterBoundsChecker {
-    fn judge(&mut self, history: &History<Command, Reply>) -> PropertyResult {
+    fn check(&mut self, history: &History<Command, Reply>, _: CheckLimits<'_>) -> PropertyResult {
         // Collect the reads and sort them by completion time. They must be checked in that order, but the history is
         // ordered by invocation time.
         let operations = history.operations();
@@ -194,7 +194,7 @@ mod tests {
             history.invoke(request(2), Command::Count, at(3));
             history.complete(request(2).client, Outcome::Ok(Reply::Number(read)), at(4));
             history.invoke(request(3), Command::Increment(9), at(5));
-            counter_bounds_checker().judge(&history)
+            counter_bounds_checker().check(&history, CheckLimits::default())
         };
         assert_eq!([0, 5].map(judge), [PropertyResult::Held, PropertyResult::Held]);
         let expected =

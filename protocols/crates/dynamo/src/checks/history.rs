@@ -26,7 +26,11 @@ fn at_quorum(operation: &Operation<Request, OperationResult>) -> Option<(Key, &O
 }
 
 impl HistoryChecker<Request, OperationResult> for NoStaleQuorumReads {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
+    fn check(
+        &mut self,
+        history: &History<Request, OperationResult>,
+        _: CheckLimits<'_>,
+    ) -> PropertyResult {
         let mut ended: Vec<_> = history
             .operations()
             .iter()
@@ -69,7 +73,11 @@ impl HistoryChecker<Request, OperationResult> for NoStaleQuorumReads {
 pub struct NoReadsOfRejectedWrites;
 
 impl HistoryChecker<Request, OperationResult> for NoReadsOfRejectedWrites {
-    fn judge(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
+    fn check(
+        &mut self,
+        history: &History<Request, OperationResult>,
+        _: CheckLimits<'_>,
+    ) -> PropertyResult {
         let (mut refused, mut written) = (BTreeMap::new(), BTreeSet::new());
         for operation in history.operations() {
             let ClientOperation::Command { command: Command::Put { key, value }, .. } =

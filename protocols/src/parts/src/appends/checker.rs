@@ -29,7 +29,7 @@ struct Checker {
 }
 
 impl HistoryChecker<Command, List> for Checker {
-    fn judge(&mut self, history: &History<Command, List>) -> PropertyResult {
+    fn check(&mut self, history: &History<Command, List>, _: CheckLimits<'_>) -> PropertyResult {
         self.verified = Verified::NOTHING;
         let mut lists = BTreeMap::<Key, ListHistory<'_>>::new();
         for operation in history.operations() {

@@ -7,7 +7,7 @@ use super::*;
 use crate::testing::{request, sequential_history};
 
 fn verdict(script: &str) -> String {
-    match linearizable().judge(&sequential_history(&OPERATIONS, script)) {
+    match linearizable().check(&sequential_history(&OPERATIONS, script), CheckLimits::default()) {
         PropertyResult::Held => "held".into(),
         PropertyResult::Violated(evidence) => match evidence.kind {
             FailureKind::Anomaly(name) => name.to_string(),
@@ -44,7 +44,7 @@ fn an_append_does_not_count_as_observing_itself() {
         ("append x 1 => [1]; append x 2 => [1 2]; read x => [1 2]", 2),
     ] {
         let (mut checker, history) = (linearizable(), sequential_history(&OPERATIONS, script));
-        assert_eq!(checker.judge(&history), PropertyResult::Held);
+        assert_eq!(checker.check(&history, CheckLimits::default()), PropertyResult::Held);
         let counts =
             checker.verified(&history).map(|it| (it.acknowledged_writes, it.observed_writes));
         assert_eq!(counts, Some((2, observed)), "{script}");
@@ -111,8 +111,10 @@ fn the_checker_agrees_with_a_search_of_all_orders() {
     let mut held = 0;
     for seed in 0..1_000 {
         let history = random_history(&mut RngKey::new(1).about(seed).draw());
-        let [quick, searched] = [linearizable(), linearizable::judge::<ListModel>()]
-            .map(|mut checker| checker.judge(&history) == PropertyResult::Held);
+        let [quick, searched] =
+            [linearizable(), linearizable::judge::<ListModel>()].map(|mut checker| {
+                checker.check(&history, CheckLimits::default()) == PropertyResult::Held
+            });
         assert_eq!(quick, searched, "{history:#?}");
         held += u32::from(quick);
     }

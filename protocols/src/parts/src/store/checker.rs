@@ -2,7 +2,7 @@
 //! their own checker.
 
 use itertools::Either;
-use sim_core::check::{CheckLimits, Verified};
+use sim_core::check::Verified;
 use sim_core::history::Operation;
 use sim_core::report::{Evidence, PropertyResult};
 
@@ -43,11 +43,7 @@ struct Checker<Q: Routed, R: Routed> {
 }
 
 impl<Q: Routed, R: Routed> HistoryChecker<Q, R> for Checker<Q, R> {
-    fn judge(&mut self, history: &History<Q, R>) -> PropertyResult {
-        self.judge_within(history, CheckLimits::default())
-    }
-
-    fn judge_within(&mut self, history: &History<Q, R>, limits: CheckLimits<'_>) -> PropertyResult {
+    fn check(&mut self, history: &History<Q, R>, limits: CheckLimits<'_>) -> PropertyResult {
         self.verified = Verified::NOTHING;
         let registers = history.project(|it| it.route().left(), |it| it.route().left());
         let lists = history.project(|it| it.route().right(), |it| it.route().right());
@@ -55,7 +51,7 @@ impl<Q: Routed, R: Routed> HistoryChecker<Q, R> for Checker<Q, R> {
             (Ok(registers), Ok(lists)) => (registers, lists),
             (Err(mismatch), _) | (_, Err(mismatch)) => return wrong_kind(mismatch).into(),
         };
-        let results = (self.registers.judge_within(&registers, limits), self.lists.judge(&lists));
+        let results = (self.registers.check(&registers, limits), self.lists.check(&lists, limits));
         self.verified += self.registers.verified(&registers).unwrap_or_default();
         self.verified += self.lists.verified(&lists).unwrap_or_default();
         match results {

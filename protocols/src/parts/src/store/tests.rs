@@ -63,7 +63,10 @@ fn both_parts_of_a_mixed_history_are_checked() {
         let script = format!("append x 2 => [2]; put x 1 => done; {reads}");
         let (mut checker, history) = (Store::checker(), sequential_history(&OPERATIONS, &script));
         let with_admin = sequential_history(&OPERATIONS_WITH_ADMIN, &script);
-        for result in [checker.judge(&history), Store::checker_with_admin().judge(&with_admin)] {
+        for result in [
+            checker.check(&history, CheckLimits::default()),
+            Store::checker_with_admin().check(&with_admin, CheckLimits::default()),
+        ] {
             match (result, holds) {
                 (PropertyResult::Held, true) | (PropertyResult::Violated(_), false) => {}
                 (result, _) => panic!("{script}: {result:?}"),
