@@ -245,9 +245,6 @@ pub trait Subject: 'static {
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY;
     /// The quantities that a sweep can measure, in addition to coverage points and the built-in quantities.
     const QUANTITIES: &'static [MetricDefinition<Self>] = &[];
-    /// The names of the quantities that are plain numbers, such as the hop count of a lookup. Since
-    /// [gauges](MeasurementFn) report durations or percentages, the number 1 is represented as one second or as 100%.
-    const NUMBERS: &'static [&'static str] = &[];
     /// The values that theory predicts for the protocol's coverage points and quantities.
     const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = &[];
     /// The ways in which a Byzantine node can forge messages. A node that equivocates uses the first entry: it sends

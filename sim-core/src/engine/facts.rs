@@ -138,28 +138,25 @@ pub struct MetricMetadata {
     pub name: &'static str,
     /// A one-line description.
     pub about: &'static str,
-    /// Whether the quantity is a ratio or a set of durations.
+    /// How its values are written and shown.
     pub unit: MetricUnit,
-    /// Whether the quantity is a plain number that is only stored as a duration or a ratio. In that case, the number 1
-    /// is stored as one second or as 100%. See [`Subject::NUMBERS`].
-    pub is_number: bool,
 }
 
 /// The unit of a quantity.
 ///
 /// ```
-/// use sim_core::engine::{MetricValue, MetricUnit};
+/// use sim_core::engine::{MetricUnit, ProtocolMetadata};
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let unit = |amount: &MetricValue| match amount {
-///     MetricValue::Share(..) => MetricUnit::Share,
-///     MetricValue::Lengths(_) => MetricUnit::Lengths,
-/// };
-/// assert_eq!(unit(&MetricValue::Share(1, 3)), MetricUnit::Share);
+/// let quantities = ProtocolMetadata::of::<MaxGossipSubject>().quantities;
+/// assert!(quantities.iter().all(|quantity| quantity.unit != MetricUnit::Share));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MetricUnit {
     /// A ratio of two counts, such as the fraction of requests that succeeded.
     Share,
+    /// A plain number, such as the hops of a lookup.
+    Number,
     /// A set of durations.
     Lengths,
 }
@@ -190,11 +187,10 @@ impl ProtocolMetadata {
         for quantity in S::QUANTITIES {
             let unit = match quantity.gauge {
                 MeasurementFn::Share(_) => MetricUnit::Share,
+                MeasurementFn::Mean(_) | MeasurementFn::Numbers(_) => MetricUnit::Number,
                 MeasurementFn::Lengths(_) => MetricUnit::Lengths,
             };
-            let (name, about) = (quantity.name, quantity.about);
-            let is_number = S::NUMBERS.contains(&name);
-            quantities.push(MetricMetadata { name, about, unit, is_number });
+            quantities.push(MetricMetadata { name: quantity.name, about: quantity.about, unit });
         }
         let mut embedded_messages = Vec::new();
         for (outer, names) in S::Protocol::EMBEDDED_MESSAGES {

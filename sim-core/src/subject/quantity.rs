@@ -49,7 +49,8 @@ pub struct MetricDefinition<S: Subject + ?Sized> {
 /// fn figures<S: Subject>(gauge: &MeasurementFn<S>) -> &'static str {
 ///     match gauge {
 ///         MeasurementFn::Share(_) => "a share",
-///         MeasurementFn::Lengths(_) => "a mean and percentiles",
+///         MeasurementFn::Mean(_) => "a mean",
+///         MeasurementFn::Numbers(_) | MeasurementFn::Lengths(_) => "a mean and percentiles",
 ///     }
 /// }
 /// # use sim_core::example::MaxGossipSubject;
@@ -60,6 +61,11 @@ pub enum MeasurementFn<S: Subject + ?Sized> {
     /// Measures a ratio, returned as `(numerator, denominator)`. A sweep sums the numerators and the denominators
     /// separately over all runs.
     Share(fn(&RunOf<S>) -> (u64, u64)),
+    /// Measures the mean of a plain number, such as the messages per write, returned as `(total, count)`. It is summed
+    /// like a share, but is not shown as a percentage.
+    Mean(fn(&RunOf<S>) -> (u64, u64)),
+    /// Measures plain numbers, such as the hops of each lookup. A single run can produce any number of samples.
+    Numbers(fn(&RunOf<S>) -> Vec<u64>),
     /// Measures durations. A single run can produce any number of samples.
     Lengths(fn(&RunOf<S>) -> Vec<Duration>),
 }
@@ -87,7 +93,7 @@ pub struct TheoreticalValue<S: Subject + ?Sized> {
     /// A citation for the work in which the theoretical value is derived.
     pub source: &'static str,
     /// Computes the predicted value. For a coverage point, this is the fraction of runs that reach it. For a quantity,
-    /// it is a ratio or a mean duration in seconds. Returns `None` if the theoretical result does not apply to this
-    /// environment and configuration.
+    /// it is a ratio, a mean number or a mean duration in seconds. Returns `None` if the theoretical result does not
+    /// apply to this environment and configuration.
     pub says: fn(&EnvironmentSettings, &Cluster<ConfigOf<S>>) -> Option<f64>,
 }

@@ -42,8 +42,6 @@ impl LruOrder {
     }
 }
 
-pub(super) const NUMBERS: &[&str] = &["keys"];
-
 pub(super) const QUANTITIES: &[MetricDefinition<CacheSubject>] = &[
     MetricDefinition {
         name: "hit_rate",
@@ -55,9 +53,7 @@ pub(super) const QUANTITIES: &[MetricDefinition<CacheSubject>] = &[
     MetricDefinition {
         name: "keys",
         about: "the number of keys on each cache node at the end of the run",
-        gauge: MeasurementFn::Lengths(|run| {
-            nodes(run).map(|node| Duration::from_secs(copies(node))).collect()
-        }),
+        gauge: MeasurementFn::Numbers(|run| nodes(run).map(copies).collect()),
     },
     MetricDefinition {
         name: "memory",

@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;
 
 use super::flaw::Flaw;
-use super::statistics::{NUMBERS, QUANTITIES};
+use super::statistics::QUANTITIES;
 use super::wire::{Message, Timer};
 use super::{
     CacheClusterNode, CacheConsistency, CacheConvergence, Config, CorrectKeyPlacement,
@@ -34,7 +34,6 @@ impl Subject for CacheSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
-    const NUMBERS: &'static [&'static str] = NUMBERS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         // Stopped clocks are excluded because lease numbers and expiry times depend on the clock advancing.

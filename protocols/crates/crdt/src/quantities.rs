@@ -50,14 +50,12 @@ pub(super) const QUANTITIES: &[MetricDefinition<CrdtSubject>] = &[
     MetricDefinition {
         name: "deltas",
         about: "the number of deltas that replicas still hold for each other at the end of the run",
-        gauge: MeasurementFn::Lengths(|run: &Run| {
+        gauge: MeasurementFn::Numbers(|run: &Run| {
             let kept = run.processes().map(|replica| replica.changes.deltas.len() as u64);
-            vec![Duration::from_secs(kept.sum())]
+            vec![kept.sum()]
         }),
     },
 ];
-
-pub(super) const NUMBERS: &[&str] = &["deltas"];
 
 type Run = RunOf<CrdtSubject>;
 

@@ -10,7 +10,7 @@ use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::checks::counter_bounds_checker;
 use super::flaw::Flaw;
-use super::quantities::{NUMBERS, QUANTITIES, THEORETICAL_VALUES};
+use super::quantities::{QUANTITIES, THEORETICAL_VALUES};
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
     AddWinsSemantics, AtMostOnceUpdates, Config, CounterCorrectness, DataType, LastWriteWins,
@@ -37,7 +37,6 @@ impl Subject for CrdtSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
-    const NUMBERS: &'static [&'static str] = NUMBERS;
     const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = THEORETICAL_VALUES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])

@@ -14,7 +14,7 @@ pub(super) const QUANTITIES: &[MetricDefinition<GossipSubject>] = &[
     MetricDefinition {
         name: "rounds_to_all",
         about: "the number of gossip rounds from a write until the last node has it",
-        gauge: MeasurementFn::Lengths(rounds_to_all),
+        gauge: MeasurementFn::Numbers(rounds_to_all),
     },
     MetricDefinition {
         name: "residue",
@@ -24,16 +24,14 @@ pub(super) const QUANTITIES: &[MetricDefinition<GossipSubject>] = &[
     MetricDefinition {
         name: "traffic",
         about: "the number of messages that carry values, per node and per item written",
-        gauge: MeasurementFn::Share(traffic),
+        gauge: MeasurementFn::Mean(traffic),
     },
     MetricDefinition {
         name: "messages_to_all",
         about: "the number of messages per node until the last node has a write",
-        gauge: MeasurementFn::Share(messages_to_all),
+        gauge: MeasurementFn::Mean(messages_to_all),
     },
 ];
-
-pub(super) const NUMBERS: &[&str] = &["rounds_to_all", "traffic", "messages_to_all"];
 
 type Run = RunOf<GossipSubject>;
 
@@ -76,15 +74,14 @@ fn time_to_all(run: &Run) -> Vec<Duration> {
 
 /// Returns the number of rounds that each write took to reach all nodes. This assumes that the nodes started together,
 /// so that dividing a time by the round length gives the round number.
-fn rounds_to_all(run: &Run) -> Vec<Duration> {
+fn rounds_to_all(run: &Run) -> Vec<u64> {
     let config = run.processes().next().map(|node| node.config);
     let Some(DelayDistribution::Fixed(round)) = config.map(|config| config.round) else {
         return Vec::new();
     };
     let round = round.as_nanos().max(1);
     let begun = |time: Time| time.as_nanos() / round;
-    let whole = |(first, last)| Duration::from_secs(begun(last) - begun(first));
-    complete(run).map(whole).collect()
+    complete(run).map(|(first, last)| begun(last) - begun(first)).collect()
 }
 
 fn residue(run: &Run) -> (u64, u64) {

@@ -13,7 +13,7 @@ use sim_protocol_parts::weak_stores;
 
 use super::flaw::Flaw;
 use super::laws::THEORETICAL_VALUES;
-use super::quantities::{NUMBERS, QUANTITIES};
+use super::quantities::QUANTITIES;
 use super::wire::{Message, Timer};
 use super::{
     AtMostOnceWrites, Config, GossipNode, MonotonicVersions, NoSelfGossip, OneValuePerVersion,
@@ -50,7 +50,6 @@ impl Subject for GossipSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
-    const NUMBERS: &'static [&'static str] = NUMBERS;
     const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = THEORETICAL_VALUES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])

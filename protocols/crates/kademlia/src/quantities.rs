@@ -11,30 +11,28 @@ pub(super) const QUANTITIES: &[MetricDefinition<KademliaSubject>] = &[
     MetricDefinition {
         name: "hops",
         about: "the number of nodes that a lookup queries in turn to reach the closest one",
-        gauge: MeasurementFn::Lengths(hops),
+        gauge: MeasurementFn::Numbers(hops),
     },
     MetricDefinition {
         name: "copies",
         about: "the number of nodes with a replica or a cached copy of \
              a document at the end of the run",
-        gauge: MeasurementFn::Lengths(copies),
+        gauge: MeasurementFn::Numbers(copies),
     },
 ];
 
-pub(super) const NUMBERS: &[&str] = &["hops", "copies"];
-
-fn copies(run: &RunOf<KademliaSubject>) -> Vec<Duration> {
+fn copies(run: &RunOf<KademliaSubject>) -> Vec<u64> {
     let nodes = run.processes();
     let mut copies = BTreeMap::new();
     nodes
         .flat_map(|node| node.copies.keys())
         .for_each(|document| *copies.entry(document).or_default() += 1);
-    copies.into_values().map(Duration::from_secs).collect()
+    copies.into_values().collect()
 }
 
-fn hops(run: &RunOf<KademliaSubject>) -> Vec<Duration> {
+fn hops(run: &RunOf<KademliaSubject>) -> Vec<u64> {
     let hops = run.processes().flat_map(|node| node.hops.iter());
-    hops.map(|hops| Duration::from_secs(u64::from(*hops))).collect()
+    hops.map(|hops| u64::from(*hops)).collect()
 }
 
 pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<KademliaSubject>] =

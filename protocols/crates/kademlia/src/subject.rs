@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::checks::{CorrectLookupReplies, DeadContactReplacement, LookupValidity};
 use super::flaw::Flaw;
-use super::quantities::{NUMBERS, QUANTITIES, THEORETICAL_VALUES};
+use super::quantities::{QUANTITIES, THEORETICAL_VALUES};
 use super::wire::{Message, Timer};
 use super::{
     ClosestNodePlacement, Config, Document, DocumentAvailability, FullReplication, KademliaNode,
@@ -38,7 +38,6 @@ impl Subject for KademliaSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNCHECKED_REQUESTS: &'static [CoveragePoint] = UNCHECKED_REQUESTS;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
-    const NUMBERS: &'static [&'static str] = NUMBERS;
     const THEORETICAL_VALUES: &'static [TheoreticalValue<Self>] = THEORETICAL_VALUES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])

@@ -5,8 +5,6 @@ use sim_protocol_parts::prelude::*;
 use super::caller::{Caller, RetryStatistics};
 use super::{RetriesSubject, RetryProtocolNode};
 
-pub(super) const NUMBERS: &[&str] = &["attempts", "peak"];
-
 pub(super) const QUANTITIES: &[MetricDefinition<RetriesSubject>] = &[
     MetricDefinition {
         name: "pause",
@@ -20,19 +18,19 @@ pub(super) const QUANTITIES: &[MetricDefinition<RetriesSubject>] = &[
     MetricDefinition {
         name: "attempts",
         about: "the number of calls made for a request",
-        gauge: MeasurementFn::Lengths(|run| {
+        gauge: MeasurementFn::Numbers(|run| {
             let attempts = all(run).flat_map(|statistics| &statistics.attempts);
-            attempts.map(|attempts| Duration::from_secs(u64::from(*attempts))).collect()
+            attempts.map(|attempts| u64::from(*attempts)).collect()
         }),
     },
     MetricDefinition {
         name: "peak",
         about: "the number of retries that the service receives in its busiest 100 ms",
-        gauge: MeasurementFn::Lengths(|run| {
+        gauge: MeasurementFn::Numbers(|run| {
             let times = all(run)
                 .flat_map(|statistics| statistics.retries.iter().map(|(time, _)| *time))
                 .collect();
-            vec![Duration::from_secs(busiest(times, Duration::from_millis(100)))]
+            vec![busiest(times, Duration::from_millis(100))]
         }),
     },
 ];

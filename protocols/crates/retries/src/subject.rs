@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
 use super::flaw::Flaw;
-use super::quantities::{NUMBERS, QUANTITIES};
+use super::quantities::QUANTITIES;
 use super::wire::{CallOutcome, Message, Request, Timer};
 use super::{Config, GivesUpAtAttemptLimit, MinimumBackoff, RetryProtocolNode};
 
@@ -28,7 +28,6 @@ impl Subject for RetriesSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
-    const NUMBERS: &'static [&'static str] = NUMBERS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         // The service and one caller are enough.

@@ -37,12 +37,11 @@ impl Subject for TableCommitsSubject {
     const QUANTITIES: &'static [MetricDefinition<Self>] = &[MetricDefinition {
         name: "files",
         about: "the number of files in the store at the end of the run",
-        gauge: MeasurementFn::Lengths(|run| match run.process(MachineId(STORE.0)) {
-            Some(Node::Store(store)) => vec![Duration::from_secs(store.files.len() as u64)],
+        gauge: MeasurementFn::Numbers(|run| match run.process(MachineId(STORE.0)) {
+            Some(Node::Store(store)) => vec![store.files.len() as u64],
             _ => Vec::new(),
         }),
     }];
-    const NUMBERS: &'static [&'static str] = &["files"];
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         // Never stop clocks, because a query engine uses the current time to generate unique file names.
