@@ -7,7 +7,6 @@ use super::{Index, Raft};
 
 impl<M: StateMachine> Raft<M> {
     /// Displays this node. Protocols that embed Raft call this too.
-    #[doc(hidden)]
     pub fn highlight(&self, highlights: &mut dyn StateSummaryWriter) {
         highlights.number("term", self.term.0);
         highlights.field("voted for", &self.vote);

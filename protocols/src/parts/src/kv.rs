@@ -350,7 +350,6 @@ pub fn parse_key(text: &str) -> Result<Key, String> {
 }
 
 /// Parses one of the keys `x`, `y`, `z`, `k3`, `k4` and so on.
-#[doc(hidden)]
 #[must_use]
 pub fn numbered_key(text: &str) -> Option<Key> {
     let number = match text {

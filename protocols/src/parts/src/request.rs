@@ -91,7 +91,6 @@ pub const OPERATIONS: OperationTable<Request<Command>, Request<Command>, Reply<O
     };
 
 /// Lets `done` stand for the reply to an administrative command as well as to a write, because both are printed that way.
-#[doc(hidden)]
 pub const REPLY_KINDS: &[ReplyKind<Reply<Output>>] =
     &[("done", |reply| matches!(reply.output(), None | Some(Output::Done)))];
 

@@ -39,6 +39,7 @@ impl<P: Protocol> TestNode<P> {
         Self { node: P::new(me, &cluster), me, nodes }
     }
 
+    /// Calls any handler with a new context.
     pub fn call_handler(&mut self, run: impl FnOnce(&mut P, &mut Context<P>)) -> Vec<String> {
         let mut cx = Context::bare(self.me, self.nodes);
         run(&mut self.node, &mut cx);
@@ -52,14 +53,17 @@ impl<P: Protocol> TestNode<P> {
         self.boot()
     }
 
+    /// Starts the node.
     pub fn boot(&mut self) -> Vec<String> {
         self.call_handler(|node, cx| node.on_start(cx))
     }
 
+    /// Delivers a message from node `from`.
     pub fn deliver_message(&mut self, from: u32, message: P::Message) -> Vec<String> {
         self.call_handler(|node, cx| node.on_message(cx, NodeId(from), message))
     }
 
+    /// Fires a timer, whether or not it was set.
     pub fn fire_timer(&mut self, timer: P::Timer) -> Vec<String> {
         self.call_handler(|node, cx| node.on_timer(cx, timer))
     }

@@ -55,7 +55,6 @@ pub const OPERATIONS_ON_FRESH_KEYS: OperationTable<Transaction, Transaction, Rea
 
 /// Like [`OPERATIONS_ON_FRESH_KEYS`], for a protocol whose results are sorted by key. A script can expect them in any
 /// order, because its author cannot know how words are ordered as keys.
-#[doc(hidden)]
 pub const OPERATIONS_WITH_SORTED_RESULTS: OperationTable<Transaction, Transaction, ReadResults> =
     OperationTable {
         parse_told: |text| {
