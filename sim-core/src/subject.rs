@@ -252,11 +252,9 @@ pub trait Subject: 'static {
     const FORGERIES: &'static [MessageForgery<Self>] = &[];
     /// Adversarial schedulers, which use knowledge of the protocol to delay its messages.
     const SCHEDULERS: &'static [AdversarialScheduler<Self>] = &[];
-    /// The known bugs that a config can switch on. Usually [`Flaw::TABLE`](Flaws).
+    /// The known bugs that a config can switch on. Usually [`Flaw::TABLE`](Flaws). Those of
+    /// [embedded protocols](Flaw::is_embedded) must come last.
     const FLAWS: &'static [Flaw] = &[];
-    /// The names of the flaws that a node reads from [`Cluster::mutant`] rather than from its config. This is how a
-    /// protocol offers the flaws of a protocol that it embeds.
-    const MUTANTS: &'static [&'static str] = &[];
     /// The former names of properties, flaws, coverage points and settings. They are only used to migrate stored
     /// scenarios and saved failures, so the code must use the current names.
     const RENAMES: Renames = Renames::NONE;
@@ -655,6 +653,7 @@ pub struct AdversarialScheduler<S: Subject + ?Sized> {
 ///     trigger: "overtaken",
 ///     scenario: "highest/late_news",
 ///     swarm: Some("highest/swarm"),
+///     is_embedded: false,
 /// }];
 /// let of = |name: &str| FLAWS.iter().find(|flaw| flaw.name == name);
 /// assert_eq!(of("keeps_the_latest").map(|flaw| flaw.breaks), Some("never_falls"));
@@ -677,4 +676,8 @@ pub struct Flaw {
     pub scenario: &'static str,
     /// A scenario with randomly generated faults that may also expose the flaw, if there is one.
     pub swarm: Option<&'static str>,
+    /// Whether the flaw belongs to a protocol that this one embeds. A node then reads it from [`Cluster::mutant`] rather
+    /// than from its config. Its scenarios are those of the embedded protocol, so `sim list` and `sim zoo` only show it
+    /// there.
+    pub is_embedded: bool,
 }

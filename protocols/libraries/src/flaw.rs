@@ -14,5 +14,5 @@ pub(crate) const fn flaw(
     let [breaks, or_breaks @ ..] = breaks else {
         panic!("a flaw must violate at least one property")
     };
-    Flaw { name, about, breaks, or_breaks, trigger, scenario, swarm: None }
+    Flaw { name, about, breaks, or_breaks, trigger, scenario, swarm: None, is_embedded: false }
 }

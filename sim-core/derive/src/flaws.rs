@@ -101,6 +101,7 @@ fn row(variant: &Variant, mut swarm: Option<String>) -> Result<(String, TokenStr
             trigger: #trigger,
             scenario: #scenario,
             swarm: #swarm,
+            is_embedded: false,
         }
     };
     Ok((name, row))

@@ -60,7 +60,7 @@ pub struct ProtocolMetadata {
     pub is_explorable: bool,
     /// The conditions under which the protocol keeps its guarantees.
     pub fault_model: FaultModel,
-    /// The known bugs that can be switched on.
+    /// The known bugs that can be switched on, without those of [embedded protocols](Flaw::is_embedded).
     pub flaws: &'static [Flaw],
     /// The names to show in place of the identifiers in the other fields.
     pub renames: Renames,
@@ -172,6 +172,10 @@ impl ProtocolMetadata {
     }
 
     /// Collects the metadata that the protocol `S` declares.
+    ///
+    /// # Panics
+    ///
+    /// Panics if one of the protocol's own flaws follows an embedded one.
     #[must_use]
     pub fn of<S: Subject>() -> Self {
         let mut properties = Vec::new();
@@ -215,7 +219,7 @@ impl ProtocolMetadata {
             sites: S::SITES,
             is_explorable: S::EXPLORE.is_some(),
             fault_model: S::FAULT_MODEL,
-            flaws: S::FLAWS,
+            flaws: own_flaws(S::FLAWS),
             renames: S::RENAMES,
             unchecked_requests: S::UNCHECKED_REQUESTS,
             unchecked_replies: if S::CLIENT_DISCARDS_WRONG_REPLIES {
@@ -235,4 +239,9 @@ impl ProtocolMetadata {
             },
         }
     }
+}
+
+fn own_flaws(all: &[Flaw]) -> &[Flaw] {
+    assert!(all.is_sorted_by_key(|flaw| flaw.is_embedded), "list embedded flaws last in `FLAWS`");
+    &all[..all.partition_point(|flaw| !flaw.is_embedded)]
 }

@@ -59,8 +59,7 @@ impl Subject for KraftSubject {
         ])
         .may_not_answer(&["reassign"])
         .recovers_from(&["reassign"]);
-    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = sim_raft::embedded::FLAWS;
+    const FLAWS: &'static [subject::Flaw] = sim_raft::with_raft_flaws!(Flaw::TABLE);
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let cluster = review.cluster();

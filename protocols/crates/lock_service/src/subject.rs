@@ -42,8 +42,7 @@ impl Subject for LockServiceSubject {
         .cluster_sizes(&[2, 4, 5, 6])
         .varies(&[("lease", &["200ms", "1s"])])
         .does_not_guarantee(&["reply"]);
-    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = sim_raft::embedded::FLAWS;
+    const FLAWS: &'static [subject::Flaw] = sim_raft::with_raft_flaws!(Flaw::TABLE);
 
     /// Returns the number of nodes needed to make progress: the storage node plus a majority of the lock managers.
     fn quorum(cluster: &Cluster<Config>) -> usize {

@@ -4,36 +4,61 @@
 //! commands with [`Raft::propose`](crate::Raft::propose). Its [`Subject`] implementation can reuse the invariants,
 //! coverage points and known bugs that apply to a Raft group with fixed membership and pre-votes: see
 //! [`with_raft_invariants!`](crate::with_raft_invariants), [`with_raft_points!`](crate::with_raft_points) and
-//! [`FLAWS`].
+//! [`with_raft_flaws!`](crate::with_raft_flaws).
 
 use sim_protocol_parts::prelude::*;
 
 use crate::flaw::Flaw;
 use crate::subject::POINTS;
 
-/// The names of the known bugs that can be enabled in an embedded Raft. The embedding protocol lists them in
-/// [`Subject::MUTANTS`].
-pub const FLAWS: &[&str] = &[
-    Flaw::VoteNotDurable.name(),
-    Flaw::CommitsOldTerms.name(),
-    Flaw::FollowerCommitsStaleEntries.name(),
-    Flaw::NoUpToDateCheck.name(),
-    Flaw::StaleVoteReply.name(),
-    Flaw::HalfCountsAsMajority.name(),
-    Flaw::UpToDateByLengthOnly.name(),
-    Flaw::DuplicateVotesCounted.name(),
-    Flaw::TruncateAlways.name(),
-    Flaw::NeverTruncate.name(),
-    Flaw::NoPrevLogCheck.name(),
-    Flaw::ReplyWithLogLength.name(),
-    Flaw::FollowerAcksBeforeSync.name(),
-    Flaw::NoCheckQuorum.name(),
-    Flaw::NeedsEveryVote.name(),
-    Flaw::VoteOutlivesTerm.name(),
-    Flaw::StaleAcksCounted.name(),
-    Flaw::AwaitsEveryFollower.name(),
-    Flaw::NeverStepsDown.name(),
+/// The known bugs that can be enabled in an embedded Raft.
+pub const FLAWS: &[Flaw] = &[
+    Flaw::VoteNotDurable,
+    Flaw::CommitsOldTerms,
+    Flaw::FollowerCommitsStaleEntries,
+    Flaw::NoUpToDateCheck,
+    Flaw::StaleVoteReply,
+    Flaw::HalfCountsAsMajority,
+    Flaw::UpToDateByLengthOnly,
+    Flaw::DuplicateVotesCounted,
+    Flaw::TruncateAlways,
+    Flaw::NeverTruncate,
+    Flaw::NoPrevLogCheck,
+    Flaw::ReplyWithLogLength,
+    Flaw::FollowerAcksBeforeSync,
+    Flaw::NoCheckQuorum,
+    Flaw::NeedsEveryVote,
+    Flaw::VoteOutlivesTerm,
+    Flaw::StaleAcksCounted,
+    Flaw::AwaitsEveryFollower,
+    Flaw::NeverStepsDown,
 ];
+
+/// Returns a host's flaws, followed by [`FLAWS`].
+///
+/// # Panics
+///
+/// Panics if `N` is not their total number.
+#[must_use]
+pub const fn flaws_after<const N: usize>(own: &[subject::Flaw]) -> [subject::Flaw; N] {
+    let mut all = [Flaw::TABLE[0]; N];
+    let (first, embedded) = all.split_at_mut(N - FLAWS.len());
+    first.copy_from_slice(own);
+    let mut index = 0;
+    while index < FLAWS.len() {
+        embedded[index] = subject::Flaw { is_embedded: true, ..Flaw::TABLE[FLAWS[index] as usize] };
+        index += 1;
+    }
+    all
+}
+
+/// Expands to a slice that contains the given table of flaws, followed by the flaws of an embedded Raft node.
+#[macro_export]
+macro_rules! with_raft_flaws {
+    ($own:expr) => {
+        &$crate::embedded::flaws_after::<{ $own.len() + $crate::embedded::FLAWS.len() }>($own)
+    };
+}
 
 /// Looks up one of Raft's coverage points by name.
 ///
@@ -97,4 +122,18 @@ macro_rules! with_raft_invariants {
             OneLeaderPerTerm, OneVotePerTerm, LeaderAppendOnly, LogMatching, LeaderCompleteness,
             StateMachineSafety, CommitMonotonicity)
     };
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn embedded_flaws_follow_those_of_the_host() {
+        const OWN: &[subject::Flaw] = Flaw::TABLE.split_at(2).0;
+        const ALL: &[subject::Flaw] = with_raft_flaws!(OWN);
+        let own = OWN.iter().map(|flaw| (flaw.name, false));
+        let expected = own.chain(FLAWS.iter().map(|flaw| (flaw.name(), true)));
+        assert!(ALL.iter().map(|flaw| (flaw.name, flaw.is_embedded)).eq(expected));
+    }
 }

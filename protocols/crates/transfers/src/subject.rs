@@ -42,8 +42,7 @@ impl Subject for TransfersSubject {
         .cluster_sizes(&[1, 3, 4, 5])
         .varies(&[("shards", &["1", "2", "3"]), ("snapshot_after", &["20"])])
         .answers_within(Duration::from_secs(3));
-    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-    const MUTANTS: &'static [&'static str] = sim_raft::embedded::FLAWS;
+    const FLAWS: &'static [subject::Flaw] = sim_raft::with_raft_flaws!(Flaw::TABLE);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
         cluster.len() / 2 + 1

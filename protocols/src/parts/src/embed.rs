@@ -7,7 +7,8 @@
 //! * its invariants, through [`GuestInvariant`];
 //! * its messages, through [`Protocol::EMBEDDED_MESSAGES`] and [`kind`];
 //! * its coverage points, if the host lists them in [`Subject::POINTS`];
-//! * its flaws, if the host lists them in [`Subject::MUTANTS`] and creates the guest with [`cluster`].
+//! * its flaws, if the host lists them in [`Subject::FLAWS`] as [embedded](subject::Flaw::is_embedded), and creates
+//!   the guest with [`cluster`].
 
 use std::marker::PhantomData;
 
