@@ -99,7 +99,7 @@
 //! # Out of scope
 //!
 //! File I/O, threads, wall clocks, logging and the protocols themselves belong in higher-level crates. This crate does
-//! not parse text, except for quantities with [`units`], which are needed in protocol configs.
+//! not parse text, except for quantities with [`units`], which are needed in protocol configs, and `Debug` output.
 
 #![cfg_attr(
     not(feature = "serde"),
@@ -142,7 +142,7 @@ pub use environment::timing;
 pub use environment::{adversary, fault, schedule, trap, world};
 pub use observe::{events, history, trace};
 pub use run::{counters, scheduler, sim};
-pub use values::{chance, hash, id, report, rng, time, units};
+pub use values::{chance, debug_tree, hash, id, report, rng, time, units};
 
 pub use context::Context;
 pub use id::{MachineId, NodeId, RequestId};

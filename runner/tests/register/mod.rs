@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use sim_core::Context;
 use sim_core::chance::DelayDistribution;
-use sim_core::check::{HistoryChecker, Invariant, LivenessChecker, Step};
+use sim_core::check::{CheckLimits, HistoryChecker, Invariant, LivenessChecker, Step};
 use sim_core::client::SingleReplyClient;
 use sim_core::history::History;
 use sim_core::id::NodeId;
@@ -79,7 +79,7 @@ impl LivenessChecker<StubRegisterSubject> for StubChecker {
 }
 
 impl<O, R> HistoryChecker<O, R> for StubChecker {
-    fn judge(&mut self, _: &History<O, R>) -> PropertyResult {
+    fn check(&mut self, _: &History<O, R>, _: CheckLimits<'_>) -> PropertyResult {
         PropertyResult::Held
     }
 }
@@ -139,5 +139,14 @@ impl Subject for StubRegisterSubject {
 
 const fn flaw(name: &'static str, about: &'static str) -> Flaw {
     let (breaks, or_breaks) = ("linearizable", &[] as &[&str]);
-    Flaw { name, about, breaks, or_breaks, trigger: "x", scenario: "x", swarm: None }
+    Flaw {
+        name,
+        about,
+        breaks,
+        or_breaks,
+        trigger: "x",
+        scenario: "x",
+        swarm: None,
+        is_embedded: false,
+    }
 }

@@ -222,6 +222,8 @@ impl OperationView<'_> {
 pub enum MetricValue {
     /// A ratio, as numerator and denominator.
     Share(u64, u64),
+    /// A list of plain numbers, which may be empty.
+    Numbers(Vec<u64>),
     /// A list of measured durations, which may be empty.
     Lengths(Vec<Duration>),
 }
@@ -604,7 +606,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
             Some(place) => self.checkers.swap_remove(place),
             None => new_checker::<S>(property).expect("the protocol has this property"),
         };
-        let judgement = judge.judge_within(self.simulation().history(), limits);
+        let judgement = judge.check(self.simulation().history(), limits);
         self.checkers.push((name, judge));
         judgement
     }
@@ -617,10 +619,11 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
     fn quantity(&self, name: &str) -> Option<MetricValue> {
         let quantity = S::QUANTITIES.iter().find(|quantity| quantity.name == name)?;
         Some(match quantity.gauge {
-            MeasurementFn::Share(share) => {
+            MeasurementFn::Share(share) | MeasurementFn::Mean(share) => {
                 let (part, whole) = share(self.simulation());
                 MetricValue::Share(part, whole)
             }
+            MeasurementFn::Numbers(numbers) => MetricValue::Numbers(numbers(self.simulation())),
             MeasurementFn::Lengths(lengths) => MetricValue::Lengths(lengths(self.simulation())),
         })
     }

@@ -51,10 +51,10 @@ pub trait ValueStore {
         &mut self,
         written: &mut dyn Deserializer<'_>,
     ) -> Result<ConfigId, erased_serde::Error>;
-    /// Looks up a deliberate bug (flaw) by name in [`Subject::MUTANTS`]. That list holds the flaws that the protocol's
-    /// config type cannot represent.
+    /// Looks up an [embedded flaw](crate::subject::Flaw::is_embedded) by name. The protocol's config type cannot
+    /// represent it.
     fn mutant(&self, flaw: &str) -> Option<&'static str>;
-    /// Enables a flaw from [`Subject::MUTANTS`] on all nodes that use `config`.
+    /// Enables an embedded flaw on all nodes that use `config`.
     fn mutate(&mut self, config: ConfigId, mutant: &'static str);
     /// Parses and stores a client task.
     ///
@@ -149,7 +149,7 @@ pub trait ValueStore {
 /// ```
 pub struct TypedValueStore<S: Subject> {
     configs: Vec<ConfigOf<S>>,
-    /// The flaws from [`Subject::MUTANTS`] that are enabled, each with the config that it applies to.
+    /// The embedded flaws that are enabled, each with the config that it applies to.
     mutants: Vec<(ConfigId, &'static str)>,
     tasks: Vec<TaskOf<S>>,
     results: Vec<ResultOf<S>>,
@@ -271,7 +271,7 @@ where
     }
 
     fn mutant(&self, flaw: &str) -> Option<&'static str> {
-        S::MUTANTS.iter().copied().find(|mutant| *mutant == flaw)
+        S::FLAWS.iter().find(|it| it.is_embedded && it.name == flaw).map(|it| it.name)
     }
 
     fn mutate(&mut self, config: ConfigId, mutant: &'static str) {

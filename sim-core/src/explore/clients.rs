@@ -6,7 +6,7 @@
 
 use std::fmt::Debug;
 
-use crate::check::{HistoryChecker, builtin};
+use crate::check::{CheckLimits, HistoryChecker, builtin};
 use crate::contract::client::{ScriptChecker, ScriptPosition};
 use crate::observe::history::{History, Outcome};
 use crate::values::id::{ClientId, RequestId};
@@ -187,7 +187,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
             return Ok(());
         }
         for ((property, checker), undecided) in self.checkers.iter_mut().zip(&mut self.undecided) {
-            match checker.judge(&history) {
+            match checker.check(&history, CheckLimits::default()) {
                 PropertyResult::Held => {}
                 PropertyResult::Violated(evidence) => return Err((property, evidence.text)),
                 PropertyResult::NotChecked(reason) => drop(undecided.get_or_insert(reason.text)),

@@ -11,8 +11,8 @@ mod randomised;
 mod reference;
 mod text;
 
-use sim_core::check::HistoryChecker;
 use sim_core::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
+use sim_core::check::{CheckLimits, HistoryChecker};
 use sim_core::report::PropertyResult;
 
 use reference::*;
@@ -41,5 +41,6 @@ fn check(level: IsolationLevel, transactions: &[Transaction]) -> PropertyResult 
         IsolationLevel::Serializable => (ConsistencyModel::Serializable, RequiredOrder::Nothing),
         IsolationLevel::StrictSerializable => (ConsistencyModel::Serializable, RequiredOrder::Time),
     };
-    ListAppendChecker::new(model, order, reading).judge(&history(transactions))
+    ListAppendChecker::new(model, order, reading)
+        .check(&history(transactions), CheckLimits::default())
 }

@@ -1,5 +1,6 @@
 //! Tests the names that the checker gives to the anomalies that it finds.
 
+use sim_core::check::CheckLimits;
 use sim_core::check::linearizable::{Model, judge};
 use sim_core::history::{History, Outcome};
 use sim_core::id::ClientId;
@@ -51,7 +52,9 @@ fn of_two(operations: [(Operation, i64); 2], are_concurrent: bool) -> String {
             );
         }
     }
-    let PropertyResult::Violated(evidence) = judge::<CounterModel>().judge(&history) else {
+    let PropertyResult::Violated(evidence) =
+        judge::<CounterModel>().check(&history, CheckLimits::default())
+    else {
         panic!("the history should not be linearizable")
     };
     let FailureKind::Anomaly(name) = &evidence.kind else { panic!("{evidence}") };

@@ -1,5 +1,6 @@
 //! Tests the algorithms that the checker uses for a model that describes its operations as register accesses.
 
+use sim_core::check::CheckLimits;
 use sim_core::check::linearizable::{RegisterAccess, judge};
 
 use super::randomised::{HistoryParameters, XorShiftRng, random_with};
@@ -196,7 +197,7 @@ fn a_write_counts_once_if_another_operation_observes_it() {
         ("1..2 c1 put x 1 ok\n3..4 c2 get y nil", 0),
     ] {
         let (mut checker, history) = (judge::<DescribedRegister>(), history(text));
-        checker.judge(&history);
+        checker.check(&history, CheckLimits::default());
         assert_eq!(checker.verified(&history).unwrap().observed_writes, expected, "{text}");
     }
 }
@@ -204,6 +205,6 @@ fn a_write_counts_once_if_another_operation_observes_it() {
 #[test]
 fn the_evidence_of_a_stale_read_includes_the_write_that_it_returned() {
     let history = history("1..2 c1 put x 1 ok\n3..4 c1 put x 2 ok\n5..6 c2 get x 1");
-    let result = judge::<DescribedRegister>().judge(&history);
+    let result = judge::<DescribedRegister>().check(&history, CheckLimits::default());
     assert!(format!("{result:?}").contains("3 operations conflict"), "{result:?}");
 }

@@ -181,11 +181,7 @@ struct FnChecker<F> {
 impl<F: Fn(&History<Operation, OperationResult>, CheckLimits<'_>) -> PropertyResult>
     HistoryChecker<Operation, OperationResult> for FnChecker<F>
 {
-    fn judge(&mut self, history: &History<Operation, OperationResult>) -> PropertyResult {
-        (self.check)(history, CheckLimits::default())
-    }
-
-    fn judge_within(
+    fn check(
         &mut self,
         history: &History<Operation, OperationResult>,
         limits: CheckLimits<'_>,

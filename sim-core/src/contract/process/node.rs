@@ -97,8 +97,7 @@ impl<A: Program> Node<A> {
         &self.shared.config
     }
 
-    /// Returns the name of the deliberate bug that is enabled on this node, if any. The name is one of
-    /// [`Subject::MUTANTS`](crate::subject::Subject::MUTANTS).
+    /// Returns the name of the [embedded flaw](crate::subject::Flaw::is_embedded) that is enabled on this node, if any.
     #[must_use]
     pub fn mutant(&self) -> Option<&'static str> {
         self.shared.mutant

@@ -28,7 +28,7 @@ impl QuantityKind {
     /// Looks up the kind of a coverage point or quantity by name.
     pub fn of(name: &str, facts: &ProtocolMetadata) -> Self {
         match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
-            (Some(MetricMetadata { is_number: true, .. }), _) => Self::Number,
+            (Some(MetricMetadata { unit: MetricUnit::Number, .. }), _) => Self::Number,
             (Some(MetricMetadata { unit: MetricUnit::Share, .. }), _) => Self::Share,
             (Some(MetricMetadata { unit: MetricUnit::Lengths, .. }), _) => Self::Lengths,
             (None, MESSAGES | ROUND_TRIPS) => Self::Number,

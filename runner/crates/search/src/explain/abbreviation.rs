@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::StepText;
-use super::printed::{Brackets, MAX_DEPTH, first_word, named, words};
+use super::printed::{MAX_DEPTH, first_word, is_struct, words};
+use sim_core::debug_tree::DebugTree;
 use sim_record::run::process::watch;
 use sim_record::trace::run_trace::{Effect, RunTrace};
 use sim_record::trace::state::{Edit, StateChange};
@@ -61,26 +62,26 @@ impl<'a> Abbreviator<'a> {
     fn text(&self, mut rest: &str, depth: usize) -> String {
         let mut short = String::new();
         while depth < MAX_DEPTH
-            && let Some(brackets) = Brackets::first_in(rest)
+            && let Some(brackets) = DebugTree::split_line(rest)
         {
-            short.push_str(brackets.before);
-            short.push(brackets.open);
+            short.push_str(brackets.head);
             short.push_str(&self.items(&brackets, depth + 1));
-            short.push(brackets.close);
-            rest = brackets.after;
+            rest = brackets.after_brackets();
+            short.push_str(brackets.tail.strip_suffix(rest).unwrap_or_default());
         }
         short + rest
     }
 
-    fn items(&self, brackets: &Brackets<'_>, depth: usize) -> String {
-        let items = brackets.items.iter();
-        if brackets.is_struct() {
+    fn items(&self, brackets: &DebugTree<'_>, depth: usize) -> String {
+        let items = brackets.children.iter();
+        if is_struct(brackets) {
             return items.filter_map(|it| self.field(it, depth)).collect::<Vec<_>>().join(", ");
         }
-        let name = first_word(brackets.items[0]);
+        let items = items.map(|it| it.source);
+        let name = first_word(brackets.children[0].source);
         let is_uniform =
             items.clone().all(|it| first_word(it.trim()) == name && it.ends_with(" }"));
-        let item = |(index, item): (usize, &&str)| match without_name(item.trim()) {
+        let item = |(index, item): (usize, &str)| match without_name(item.trim()) {
             Some(fields) if is_uniform && index > 0 => format!(" {}", self.text(fields, depth)),
             _ => self.text(item, depth),
         };
@@ -88,10 +89,11 @@ impl<'a> Abbreviator<'a> {
     }
 
     /// Returns `None` if the field is empty.
-    fn field(&self, item: &str, depth: usize) -> Option<String> {
-        let Some((field, value)) = named(item) else {
-            return Some(self.text(item.trim(), depth)).filter(|it| !it.ends_with(':'));
-        };
+    fn field(&self, item: &DebugTree<'_>, depth: usize) -> Option<String> {
+        let (field, value) = (&*item.name, item.head);
+        if field.is_empty() {
+            return Some(self.text(value, depth)).filter(|it| !it.ends_with(':'));
+        }
         if matches!(value, "[]" | "{}" | "()" | "\"\"") {
             return None;
         }
@@ -106,14 +108,14 @@ impl<'a> Abbreviator<'a> {
 
 /// Returns the content of a newtype, or the braces of a struct.
 fn without_name(value: &str) -> Option<&str> {
-    let brackets = Brackets::first_in(value).filter(|it| {
+    let brackets = DebugTree::split_line(value).filter(|it| {
         value.starts_with(char::is_uppercase)
-            && it.before.trim_end() == first_word(value)
-            && it.after.is_empty()
+            && it.before_brackets().trim_end() == first_word(value)
+            && it.after_brackets().is_empty()
     })?;
-    match (brackets.open, &brackets.items[..]) {
-        ('(', [content]) => Some(content),
-        _ => brackets.is_struct().then(|| &value[brackets.before.len()..]),
+    match &brackets.children[..] {
+        [content] if brackets.head.ends_with('(') => Some(content.source),
+        _ => is_struct(&brackets).then(|| &value[brackets.before_brackets().len()..]),
     }
 }
 

@@ -1,6 +1,7 @@
 //! Reads measured quantities from a finished run.
 
 use sim_core::engine::{MetricMetadata, MetricValue, ProtocolMetadata, Simulator};
+use sim_core::time::Duration;
 
 use crate::measures::measure::MeasuredValue;
 use crate::measures::service::RunService;
@@ -75,6 +76,10 @@ impl QuantitySource {
             Self::Staleness => MeasuredValue::Lengths(staleness(run)),
             Self::Own(quantity) => match run.quantity(quantity.name) {
                 Some(MetricValue::Share(part, whole)) => MeasuredValue::Ratio(part, whole),
+                // Shards store every sample in nanoseconds, and histograms only count durations.
+                Some(MetricValue::Numbers(numbers)) => {
+                    MeasuredValue::Lengths(numbers.into_iter().map(Duration::from_secs).collect())
+                }
                 Some(MetricValue::Lengths(lengths)) => MeasuredValue::Lengths(lengths),
                 None => unreachable!("a protocol can measure every quantity that it declares"),
             },

@@ -160,7 +160,7 @@ pub(super) mod tests {
 
     use super::*;
     use crate::run::process::panics;
-    use sim_core::check::HistoryChecker;
+    use sim_core::check::{CheckLimits, HistoryChecker};
     use sim_core::engine::{self, RunnableSubject};
     use sim_core::history::History;
     use sim_core::report::PropertyResult;
@@ -201,7 +201,7 @@ pub(super) mod tests {
     struct PanickingChecker;
 
     impl<O, R> HistoryChecker<O, R> for PanickingChecker {
-        fn judge(&mut self, _: &History<O, R>) -> PropertyResult {
+        fn check(&mut self, _: &History<O, R>, _: CheckLimits<'_>) -> PropertyResult {
             static HAS_PANICKED: AtomicBool = AtomicBool::new(false);
             assert!(HAS_PANICKED.swap(true, Ordering::Relaxed), "I give up");
             PropertyResult::Held

@@ -256,6 +256,7 @@ impl Subject for PaymentServiceSubject {
             trigger: "Data",
             scenario: "payments",
             swarm: None,
+            is_embedded: false,
         },
         subject::Flaw {
             name: "early_ack",
@@ -265,6 +266,7 @@ impl Subject for PaymentServiceSubject {
             trigger: "Data",
             scenario: "payments",
             swarm: None,
+            is_embedded: false,
         },
         subject::Flaw {
             name: "drops_half",
@@ -274,6 +276,7 @@ impl Subject for PaymentServiceSubject {
             trigger: "Data",
             scenario: "payments",
             swarm: None,
+            is_embedded: false,
         },
     ];
 }

@@ -172,6 +172,7 @@ impl Subject for ReplicatedStoreSubject {
             trigger: "Data",
             scenario: "store",
             swarm: None,
+            is_embedded: false,
         },
         subject::Flaw {
             name: "renames_early",
@@ -181,6 +182,7 @@ impl Subject for ReplicatedStoreSubject {
             trigger: "Data",
             scenario: "store",
             swarm: None,
+            is_embedded: false,
         },
         subject::Flaw {
             name: "reads_at_once",
@@ -190,6 +192,7 @@ impl Subject for ReplicatedStoreSubject {
             trigger: "Data",
             scenario: "store",
             swarm: None,
+            is_embedded: false,
         },
     ];
 }
