@@ -105,6 +105,7 @@ use self::tasks::Executor;
 pub use self::tasks::Task;
 pub use self::thread::{give_threads, on_own_thread};
 use crate::contract::context::Context;
+use crate::contract::protocol::machine::MachineHooks;
 use crate::contract::protocol::{
     Cluster, MessageKindId, Protocol, RecoveredRecords, StorageFormat, SyncOutcome,
 };
@@ -277,6 +278,15 @@ impl<A: Program> Process<A> {
         }
         self.shared.leave(cx);
     }
+
+    /// Keeps the fault for the next step, and returns the timer that starts that step. Only a service has connections.
+    fn on_connection_break(&mut self, how: ConnectionBreak) -> Option<Sleep> {
+        Self::IS_SERVICE.then(|| {
+            self.connection_breaks.push(how);
+            self.shared.sleepers.borrow_mut().disarm();
+            Sleep
+        })
+    }
 }
 
 impl<A: Program> Protocol for Process<A> {
@@ -289,7 +299,10 @@ impl<A: Program> Protocol for Process<A> {
 
     const DISK: StorageFormat<A::Record> = A::DISK;
     const IS_SERVICE: bool = A::DISK.files.is_some();
-    const RECOVERS_IN_RESTORE: bool = false;
+    const MACHINE: Option<MachineHooks<Self>> = Some(MachineHooks {
+        on_connection_break: Self::on_connection_break,
+        ..MachineHooks::DEFAULT
+    });
 
     fn new(me: NodeId, cluster: &Cluster<A::Config>) -> Self {
         Self {
@@ -305,18 +318,10 @@ impl<A: Program> Protocol for Process<A> {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        self.shared.mount_point.replace(cx.mount_point());
-        self.shared.supervision.replace(cx.supervision.clone());
+        self.shared.mount_point.replace(cx.machine.mount_point.clone());
+        self.shared.supervision.replace(cx.machine.supervision.clone());
         let node = Node::new(Rc::clone(&self.shared));
         self.step(cx, |shared| drop(shared.commands.spawn(A::run(node))));
-    }
-
-    fn on_connection_break(&mut self, how: ConnectionBreak) -> Option<Sleep> {
-        Self::IS_SERVICE.then(|| {
-            self.connection_breaks.push(how);
-            self.shared.sleepers.borrow_mut().disarm();
-            Sleep
-        })
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: A::Message) {

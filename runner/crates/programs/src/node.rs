@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use serde_json::Value;
 use sim_core::check::fail_node;
 use sim_core::files::{FileOperation, RecoveredFiles};
+use sim_core::protocol::machine::MachineHooks;
 use sim_core::protocol::{RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::report::{FailureKind, Reason, ReasonKind, stop_run};
 use sim_core::subject::Readiness;
@@ -157,6 +158,8 @@ impl Protocol for Node {
     type Reply = Request;
     type Record = FileOperation;
     const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
+    const MACHINE: Option<MachineHooks<Self>> =
+        Some(MachineHooks { on_kill: Self::on_kill, ..MachineHooks::DEFAULT });
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let name = |node: u32| {
@@ -196,10 +199,12 @@ impl Protocol for Node {
             self.process = NodeBackend::Reference(Box::new(reference));
             return;
         };
-        let disk = Disk::with_files(cx.mount_point(), std::mem::take(&mut self.recovered));
+        let disk =
+            Disk::with_files(cx.machine().mount_point.clone(), std::mem::take(&mut self.recovered));
         disk.warn_of_losses();
-        self.link = RunLink::of(&cx.supervision());
-        let is_first = !cx.supervisor_state::<HasStarted>().0.swap(true, Ordering::Relaxed);
+        self.link = RunLink::of(&cx.machine().supervision());
+        let is_first =
+            !cx.machine().supervisor_state::<HasStarted>().0.swap(true, Ordering::Relaxed);
         match program.start(self.name(), &self.config, &disk, cx.entropy(), is_first) {
             Ok(running) => self.process = NodeBackend::Program(running),
             Err(end) => self.end(&end),
@@ -208,13 +213,6 @@ impl Protocol for Node {
         self.handshake = Handshake::new(self.name(), &nodes, self.config.topology);
         let first = self.handshake.next(cx.now());
         self.deliver(cx, first);
-    }
-
-    fn on_kill(&mut self) -> Vec<(NodeId, Message)> {
-        if let NodeBackend::Program(program) = &mut self.process {
-            program.kill();
-        }
-        Vec::new()
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
@@ -269,6 +267,13 @@ impl Protocol for Node {
 }
 
 impl Node {
+    fn on_kill(&mut self) -> Vec<(NodeId, Message)> {
+        if let NodeBackend::Program(program) = &mut self.process {
+            program.kill();
+        }
+        Vec::new()
+    }
+
     pub(crate) fn name(&self) -> &str {
         &self.names[self.me.index()]
     }
@@ -311,7 +316,7 @@ impl Node {
         let mut messages: Vec<(String, String)> = messages.into_iter().collect();
         loop {
             let NodeBackend::Program(guest) = &mut self.process else { return };
-            guest.set_clocks(cx.now(), cx.wall(), cx.wall_deficit());
+            guest.set_clocks(cx.now(), cx.wall(), cx.machine().wall_deficit);
             for (from, body) in messages {
                 guest.push_input(&envelope(&from, &self.names[self.me.index()], &body));
             }

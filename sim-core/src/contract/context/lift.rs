@@ -24,7 +24,7 @@ impl<P: Protocol> Context<P> {
         inner.nodes = self.nodes;
         inner.should_stop_workload = self.should_stop_workload;
         if Q::DISK.files.is_some() {
-            inner.mount_point = self.mount_point();
+            inner.machine.mount_point.clone_from(&self.machine.mount_point);
         }
         inner.lines = self.lines.is_some().then(Vec::new);
         std::mem::swap(&mut inner.choices, &mut self.choices);

@@ -70,7 +70,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         now <= self.state.deadlines.last_fault()
             || lines.any(|(line, it)| now <= it.at && timing.is_none_or(|it| !it.has_sent(line)))
             || self.clients.iter().any(ClientState::is_on_script_line)
-            || self.processes().any(P::is_stopped_by_action)
+            || P::MACHINE.is_some_and(|hooks| self.processes().any(hooks.is_stopped_by_action))
     }
 
     /// Lets the time limits count from the end of the fault that a trigger has just added at `index`, instead of the latest

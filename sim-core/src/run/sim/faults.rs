@@ -272,7 +272,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if node.status.is_alive() {
             node.paused_by.hold(FaultCause::Fault(fault));
             node.status = ProcessStatus::Paused;
-            node.process.iter_mut().for_each(P::on_pause);
+            if let Some(hooks) = P::MACHINE {
+                node.process.iter_mut().for_each(hooks.on_pause);
+            }
         }
         up
     }
@@ -283,7 +285,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         node.paused_by.clear();
         if paused {
             node.status = ProcessStatus::Up;
-            if let Some(timer) = node.process.as_mut().and_then(P::on_resume) {
+            if let Some(hooks) = P::MACHINE
+                && let Some(timer) = node.process.as_mut().and_then(hooks.on_resume)
+            {
                 self.fire_at_once(seat, timer);
             }
             if self.state.seeded_resume {

@@ -11,16 +11,18 @@ impl<P: Protocol> Node<P> {
     /// Whether the operating system of this paused node handles `input` now. Requests and the results of syncs are
     /// meant for its processes, so they wait.
     pub(super) fn kernel_takes(&self, input: &Input<P>) -> bool {
+        let Some(hooks) = P::MACHINE else { return false };
         matches!(input, Input::Message { .. } | Input::Timer { .. })
             && self.suspended.is_none()
-            && self.process.as_ref().is_some_and(P::runs_only_kernel)
+            && self.process.as_ref().is_some_and(hooks.runs_only_kernel)
     }
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn break_connections(&mut self, seat: MachineId, how: ConnectionBreak) {
+        let Some(hooks) = P::MACHINE else { return };
         let process = self.nodes[seat.index()].process.as_mut();
-        if let Some(timer) = process.and_then(|process| process.on_connection_break(how)) {
+        if let Some(timer) = process.and_then(|process| (hooks.on_connection_break)(process, how)) {
             self.state.counters.fault(FaultCategory::BreakConnections);
             self.fire_at_once(seat, timer);
         }

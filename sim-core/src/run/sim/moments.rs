@@ -9,6 +9,7 @@ use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::{Context, Effect};
 use crate::contract::decide::StepCause;
+use crate::contract::protocol::machine::DividedSteps;
 use crate::contract::protocol::{MessageKindId, Protocol};
 use crate::environment::timing::{
     CountedNode, EffectClass, EffectTrigger, TimingLog, TimingPlan, Triggered,
@@ -257,7 +258,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &self.nodes[seat.index()];
         let role = node.process.as_ref().map_or("", P::role);
         let process = Process { seat, incarnation: node.incarnation, role };
-        if P::DIVIDES_STEPS && node.process.as_ref().is_some_and(P::has_begun_request) {
+        if let Some(hooks) = DividedSteps::<P>::HOOKS
+            && node.process.as_ref().is_some_and(hooks.has_begun_request)
+        {
             self.notice_request();
         }
         let (now, timing) = (self.state.now, self.state.timing_mut());
@@ -283,7 +286,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
         }
         // The effects of such a step come from one system call, which has already returned.
-        moment.map(|applied| if P::DIVIDES_STEPS { effects.len() } else { applied })
+        moment
+            .map(|applied| if DividedSteps::<P>::HOOKS.is_some() { effects.len() } else { applied })
     }
 
     /// Starts what is due after the `applied` effects of a step. The step then goes on, unless that ends its process.
@@ -309,7 +313,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             let is_crash = fault.kind.family().is_crash_or_kill();
             is_crash && fault.at <= next && fault.kind.seats().contains(&seat)
         });
-        match crash.filter(|_| !P::DIVIDES_STEPS && self.may_crash(seat)) {
+        match crash.filter(|_| DividedSteps::<P>::HOOKS.is_none() && self.may_crash(seat)) {
             Some((_, fault)) => {
                 // The node now counts as down, so the limit on crashes cannot skip the fault and leave it waiting.
                 self.nodes[seat.index()].down_by.hold(FaultCause::Fault(fault));

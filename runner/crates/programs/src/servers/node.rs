@@ -24,6 +24,7 @@ use sim_core::check::fail_assertion;
 use sim_core::fault::ConnectionBreak;
 use sim_core::files::FileOperation;
 use sim_core::hash;
+use sim_core::protocol::machine::{DividedSteps, MachineHooks};
 use sim_core::protocol::{MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::report::{Evidence, Reason, ReasonKind, Warning, stop_run, warn};
 use sim_core::rng::RngKey;
@@ -163,7 +164,19 @@ impl Protocol for Server {
     type Reply = Request;
     type Record = FileOperation;
     const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
-    const DIVIDES_STEPS: bool = true;
+    const MACHINE: Option<MachineHooks<Self>> = Some(MachineHooks {
+        divided_steps: Some(DividedSteps {
+            has_begun_request: |node| node.has_begun_request,
+            take_new_log_line: |node| node.host().is_some_and(|host| host.take_new_log_line()),
+        }),
+        on_kill: Self::on_kill,
+        reply_when_killed: Packet::refusal_after_kill,
+        on_pause: Self::on_pause,
+        runs_only_kernel: |node| node.host().is_some_and(|host| host.is_frozen()),
+        on_resume: Self::on_resume,
+        on_connection_break: Self::on_connection_break,
+        is_stopped_by_action: |node| node.host().is_some_and(|host| host.is_stopped_by_action()),
+    });
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let installation = ClusterInstallation::of(cluster).unwrap_or_else(|it| it.end_run());
@@ -191,23 +204,24 @@ impl Protocol for Server {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        self.link = RunLink::of(&cx.supervision());
-        self.large_values.join_run(cx.supervision().of_run());
-        let project = cx.supervision().of_run::<ProjectState>();
+        let supervision = cx.machine().supervision();
+        self.link = RunLink::of(&supervision);
+        self.large_values.join_run(supervision.of_run());
+        let project = supervision.of_run::<ProjectState>();
         let installation = self.installation.keeping_addresses(&project.first_addresses());
         self.installation = installation.unwrap_or_else(|it| it.end_run());
         self.plan = self.installation.plan(cx.me());
         let disk = match self.recovered.take() {
-            Some(files) => Disk::with_files(cx.mount_point(), files),
+            Some(files) => Disk::with_files(cx.machine().mount_point.clone(), files),
             None => {
                 let installed = self.installation.disk(cx.me(), &mut self.link.report());
                 let installed = installed.unwrap_or_else(|it| it.end_run());
-                Disk::with_snapshot(cx.mount_point(), &installed)
+                Disk::with_snapshot(cx.machine().mount_point.clone(), &installed)
             }
         };
         disk.warn_of_losses();
-        let outside = (cx.supervisor_state(), self.link.clone());
-        let volumes = cx.supervision().of_run::<OnceCell<Vec<SharedVolume>>>();
+        let outside = (cx.machine().supervisor_state(), self.link.clone());
+        let volumes = supervision.of_run::<OnceCell<Vec<SharedVolume>>>();
         let volumes =
             volumes.get_or_init(|| self.installation.volumes().unwrap_or_else(|it| it.end_run()));
         let host = Host::boot(self.plan.clone(), (&disk, volumes), outside, cx.entropy());
@@ -216,7 +230,7 @@ impl Protocol for Server {
         host.join_project(&project, self.installation.plans());
         self.pause_only.0.iter().for_each(|pauses| host.pause_only(pauses));
         self.plan.warnings.iter().for_each(|text| warn(Warning::new(text, text)));
-        host.set_wall_deficit(cx.wall_deficit());
+        host.set_wall_deficit(cx.machine().wall_deficit);
         host.is_starting_up = self.plan.cluster.has_startup() && !host.resume_tests(cx.now());
         let host = self.host.insert(Rc::new(host.into()));
         self.link.report().boot = Some(Rc::<SharedHost>::downgrade(host));
@@ -229,48 +243,10 @@ impl Protocol for Server {
             None => Ok(TestSchedule::drawn(plans, self.action_key.about(hash::content("tests")))),
         };
         let wall = cx.wall() + installation::time_limit(&self.plan);
-        startup::join(&cx.supervision().of_run(), host, wall, plans, schedule)
+        startup::join(&supervision.of_run(), host, wall, plans, schedule)
             .unwrap_or_else(|it| it.end_run());
         // By then, the last node has started too.
         Wake::reschedule(cx, &mut self.wake_time, Some(cx.now() + Duration::from_micros(1)));
-    }
-
-    fn on_kill(&mut self) -> Vec<(NodeId, Packet)> {
-        self.host.take().map(|host| host.borrow_mut().kill()).unwrap_or_default()
-    }
-
-    fn on_pause(&mut self) {
-        self.host.iter().for_each(|host| host.borrow_mut().freeze());
-    }
-
-    fn runs_only_kernel(&self) -> bool {
-        self.host().is_some_and(|host| host.is_frozen())
-    }
-
-    fn on_resume(&mut self) -> Option<Wake> {
-        let was_frozen = self.host.as_ref()?.borrow_mut().thaw();
-        was_frozen.then(|| self.give_up_timer())
-    }
-
-    fn on_connection_break(&mut self, how: ConnectionBreak) -> Option<Wake> {
-        self.host.as_ref()?.borrow_mut().break_connections(how);
-        Some(self.give_up_timer())
-    }
-
-    fn is_stopped_by_action(&self) -> bool {
-        self.host().is_some_and(|host| host.is_stopped_by_action())
-    }
-
-    fn has_begun_request(&self) -> bool {
-        self.has_begun_request
-    }
-
-    fn take_new_log_line(&mut self) -> bool {
-        self.host().is_some_and(|host| host.take_new_log_line())
-    }
-
-    fn reply_when_killed(packet: &Packet) -> Option<Packet> {
-        packet.refusal_after_kill()
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, packet: Packet) {
@@ -287,7 +263,7 @@ impl Protocol for Server {
         if let Some(name) = body["name"].as_str().filter(|_| body["type"] == ACTION) {
             // Unlike a choice of the context, this stays the same when shrinking removes an earlier action.
             let draw = self.action_key.about(cx.now().as_nanos()).draw();
-            let may_stop_server = cx.may_stop_server();
+            let may_stop_server = cx.machine().may_stop_server;
             let run = ActionRun { id, name: intern(name), role: self.role, may_stop_server, draw };
             self.link.report().has_new_action |= self.plan.allows_control_runs();
             self.step(cx, HostInput::Action(run));
@@ -322,6 +298,24 @@ impl Protocol for Server {
 impl Server {
     fn host(&self) -> Option<Ref<'_, Host>> {
         self.host.as_ref().map(|host| host.borrow())
+    }
+
+    fn on_kill(&mut self) -> Vec<(NodeId, Packet)> {
+        self.host.take().map(|host| host.borrow_mut().kill()).unwrap_or_default()
+    }
+
+    fn on_pause(&mut self) {
+        self.host.iter().for_each(|host| host.borrow_mut().freeze());
+    }
+
+    fn on_resume(&mut self) -> Option<Wake> {
+        let was_frozen = self.host.as_ref()?.borrow_mut().thaw();
+        was_frozen.then(|| self.give_up_timer())
+    }
+
+    fn on_connection_break(&mut self, how: ConnectionBreak) -> Option<Wake> {
+        self.host.as_ref()?.borrow_mut().break_connections(how);
+        Some(self.give_up_timer())
     }
 
     /// Returns the timer for the engine to move. The next step then sets it again.
@@ -359,11 +353,11 @@ impl Server {
         if let HostInput::Request(..) = input {
             host.stalls.on_request();
         }
-        if cx.has_had_fault() {
+        if cx.machine().has_had_fault {
             host.note_disturbance();
         }
-        host.divide_steps(cx.counts_effects());
-        host.set_wall_deficit(cx.wall_deficit());
+        host.divide_steps(cx.machine().counts_effects);
+        host.set_wall_deficit(cx.machine().wall_deficit);
         // Shift the wall clock forward to a time after the installation finished, so that the installed files do not
         // have timestamps in the future.
         let head_start = host.head_start;
