@@ -1,7 +1,7 @@
 //! Executes flushes and syncs, and delivers their results.
 
 use super::sync_delays::HeldSync;
-use super::{Event, Simulation};
+use super::{Event, FingerprintTag, Simulation};
 use crate::contract::client::Client;
 use crate::contract::decide::{DecisionHook, ask};
 use crate::contract::protocol::{Protocol, SyncOutcome, Tag};
@@ -28,12 +28,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if self.nodes[seat.index()].disk.is_clean() {
             return FlushStatus::Over;
         }
-        let latency = self.fsync_latency(seat);
+        let (latency, slowing_fault) = self.fsync_latency(seat);
         let node = &mut self.nodes[seat.index()];
         let upto = node.disk.written();
         if !latency.is_zero() || self.state.sync_delays.stall_of(seat).is_some() {
             let incarnation = node.incarnation;
-            if let Some((fault, _)) = node.disk.slowdown() {
+            if let Some(fault) = slowing_fault {
                 self.slow_down_sync(
                     fault,
                     HeldSync { seat, incarnation, upto, tag: None },
@@ -54,10 +54,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     pub(super) fn begin_sync(&mut self, seat: MachineId, tag: Tag) {
-        let latency = self.fsync_latency(seat);
+        let (latency, slowing_fault) = self.fsync_latency(seat);
         let node = &self.nodes[seat.index()];
         let (incarnation, upto) = (node.incarnation, node.disk.written());
-        if let Some((fault, _)) = node.disk.slowdown() {
+        if let Some(fault) = slowing_fault {
             let sync = HeldSync { seat, incarnation, upto, tag: Some(tag) };
             return self.slow_down_sync(fault, sync, latency);
         }
@@ -65,24 +65,28 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.queue.push_rare(self.state.now.saturating_add(latency), event);
     }
 
-    fn fsync_latency(&mut self, seat: MachineId) -> Duration {
+    /// Draws the latency of the next sync. Also returns the index of the fault that slows the disk down, if there is one.
+    fn fsync_latency(&mut self, seat: MachineId) -> (Duration, Option<u32>) {
         self.state.counters.syncs += 1;
         let node = &mut self.nodes[seat.index()];
         node.syncs += 1;
         let usual = self.state.world.disk.fsync;
-        let drawn = match node.disk.slowdown().map_or(usual, |(_, slow)| slow) {
+        let (slowing_fault, slow) = node.disk.slowdown().unzip();
+        let drawn = match slow.unwrap_or(usual) {
             DelayDistribution::Fixed(length) => length,
             delay => {
                 let about = self.state.keys.disks.about(u64::from(seat.0));
                 delay.draw(&mut about.about(u64::from(node.incarnation)).about(node.syncs).draw())
             }
         };
-        ask(self.state.decider.as_ref(), drawn, |decider, drawn| decider.fsync(seat, drawn))
+        let decide = |decider: &mut dyn DecisionHook, drawn| decider.fsync(seat, drawn);
+        (ask(self.state.decider.as_ref(), drawn, decide), slowing_fault)
     }
 
     /// Completes a flush, and applies the effects that were waiting for it.
     #[inline]
     pub(super) fn durable(&mut self, seat: MachineId, incarnation: u32, upto: u64) {
+        self.absorb(FingerprintTag::Durable, seat.0, upto);
         let node = &mut self.nodes[seat.index()];
         if node.incarnation != incarnation || !node.status.is_alive() {
             return;
@@ -109,6 +113,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[inline(never)]
     pub(super) fn synced(&mut self, seat: MachineId, incarnation: u32, upto: u64, tag: Tag) {
+        self.absorb(FingerprintTag::Synced, seat.0, tag.0);
         let node = &mut self.nodes[seat.index()];
         if node.incarnation != incarnation || !node.status.is_alive() {
             return;

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Event, FingerprintTag, Simulation};
+use super::{Event, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::{Protocol, Tag};
 use crate::environment::fault::FaultCategory;
@@ -78,12 +78,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[cold]
     pub(super) fn complete_held_sync(&mut self, sync: HeldSync) {
         let HeldSync { seat, incarnation, upto, tag } = sync;
-        if let Some(tag) = tag {
-            self.absorb(FingerprintTag::Synced, seat.0, tag.0);
-            self.synced(seat, incarnation, upto, tag);
-        } else {
-            self.absorb(FingerprintTag::Durable, seat.0, upto);
-            self.durable(seat, incarnation, upto);
+        match tag {
+            Some(tag) => self.synced(seat, incarnation, upto, tag),
+            None => self.durable(seat, incarnation, upto),
         }
     }
 }
