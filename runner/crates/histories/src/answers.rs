@@ -62,7 +62,6 @@ pub struct TimedRequest {
 impl RecordedHistory {
     /// Yields the function of each request, with its error, if the file gives one, unless it succeeded. A refused `cas` is
     /// left out, because [`refuses_every_cas`](Self::refuses_every_cas) tells whether it should have succeeded.
-    #[doc(hidden)]
     pub fn answers(&self) -> impl Iterator<Item = (&str, Result<(), Option<String>>)> {
         let counted = self
             .requests()
@@ -74,14 +73,12 @@ impl RecordedHistory {
     }
 
     /// Whether every event has a time in nanoseconds.
-    #[doc(hidden)]
     #[must_use]
     pub const fn has_timestamps(&self) -> bool {
         self.last_time.is_some()
     }
 
     /// Returns the requests in the order in which they were sent.
-    #[doc(hidden)]
     #[must_use]
     pub fn timed_requests(&self) -> Vec<TimedRequest> {
         let last_event = self.calls.iter().map(|call| call.ended.unwrap_or(call.invoked)).max();
@@ -101,7 +98,6 @@ impl RecordedHistory {
 
     /// Whether `cas` never succeeded or stopped succeeding, although several of the refused ones expected the last value
     /// that was written. A check of consistency ignores refused operations, so it would not notice.
-    #[doc(hidden)]
     #[must_use]
     pub fn refuses_every_cas(&self) -> bool {
         let calls_of =
@@ -139,7 +135,6 @@ impl RecordedHistory {
 
     /// Returns a function that has kept being declined since it last succeeded, although the model allowed it: `dequeue` with
     /// an element in the queue, or `acquire` of a free lock.
-    #[doc(hidden)]
     #[must_use]
     pub fn needlessly_declined(&self) -> Option<&'static str> {
         let pairs = [("dequeue", "enqueue", 0), ("acquire", "release", 1)];

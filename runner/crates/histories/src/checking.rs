@@ -177,7 +177,6 @@ impl CheckReport {
 
     /// Returns the first violation, skipping the anomalies of a workload that `is_proven` rejects. Later ones are only
     /// known if [`CheckSettings::lists_anomalies`] is set.
-    #[doc(hidden)]
     pub fn first_violation(
         &self,
         is_proven: &dyn Fn(Anomaly) -> bool,

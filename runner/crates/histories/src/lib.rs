@@ -63,7 +63,6 @@ mod operations;
 mod order;
 mod outages;
 mod pairing;
-#[doc(hidden)]
 pub mod recorder;
 mod sessions;
 mod specification;
@@ -82,7 +81,6 @@ use std::fmt;
 use std::io::{self, Read};
 use std::ops::Range;
 
-#[doc(hidden)]
 pub use self::answers::{RequestResult, TimedRequest};
 pub use self::checking::{
     Assumption, CheckReport, CheckSettings, ConsistencyGuarantee, inapplicable,
@@ -96,7 +94,6 @@ pub use self::outages::Outage;
 pub use self::specification::{ErasedSpecification, Specification, Value};
 use self::stream::HistoryReader;
 use self::symbols::{Symbol, SymbolTable};
-#[doc(hidden)]
 pub use self::unique_values::UniqueValues;
 pub use self::unsupported::{nested_too_deeply, unreadable};
 pub use self::verdict::{

@@ -156,7 +156,6 @@ impl HistoryRecorder {
 
 impl RecordedHistory {
     /// Returns the request at a [position](crate::FormattedOperation::line), unless the history was read from a file.
-    #[doc(hidden)]
     #[must_use]
     pub fn request_at(&self, position: u64) -> Option<RequestId> {
         self.requests.get(usize::try_from(position).ok()?.checked_sub(1)?).copied()

@@ -493,7 +493,6 @@ impl Machine {
     }
 
     /// Whether a file is a pipe or a socket, no write to which takes more than [`SOCKET_CAPACITY`](crate::SOCKET_CAPACITY) bytes.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_bounded_buffer(&self, handle: FileHandle) -> bool {
         use KernelObject::{External, Reader, Socket, Writer};

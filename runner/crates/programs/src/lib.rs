@@ -182,14 +182,12 @@ pub fn server_engine() -> Box<dyn Engine> {
 }
 
 /// Adds to a scenario of the `linux` protocol what its compose file and its test commands imply.
-#[doc(hidden)]
 pub fn complete_server_scenario(tree: &mut sim_yaml::Node) {
     servers::complete(tree);
 }
 
 /// Returns why the compose project that consists of `files` cannot be simulated, and the command that saves its images, if those
 /// are known. The command refers to the files as `shown_files`.
-#[doc(hidden)]
 #[must_use]
 pub fn review_compose_project(
     files: &[std::path::PathBuf],

@@ -9,13 +9,11 @@ use sim_core::trap;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 
 /// Looks up the name of a message type in the protocol's list of messages.
-#[doc(hidden)]
 pub fn message(messages: &[&'static str], kind: MessageKindId) -> &'static str {
     messages.get(usize::from(kind.0)).copied().unwrap_or("message")
 }
 
 /// The name of a timer, without its arguments.
-#[doc(hidden)]
 pub fn timer(timer: &dyn fmt::Debug) -> String {
     let mut name = format!("{timer:?}");
     let end = name.find(['(', '{', ' ']).unwrap_or(name.len());

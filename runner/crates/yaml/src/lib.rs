@@ -6,10 +6,8 @@ mod read;
 mod tree;
 mod write;
 
-#[doc(hidden)]
 pub use locate::locate;
 pub use read::{Tag, TextEdit, YamlErrorKind, YamlSyntaxError, read, read_with_tags};
-#[doc(hidden)]
 pub use tree::with_span;
 pub use tree::{Node, Value, boolean};
 pub use write::{document, in_brackets, list, map, scalar};

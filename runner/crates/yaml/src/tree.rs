@@ -119,7 +119,6 @@ pub fn boolean(word: &str) -> Option<bool> {
 }
 
 /// Recursively sets the source position of a generated value to `span`, so that errors in it point at its cause.
-#[doc(hidden)]
 pub fn with_span(node: Node, span: &Range<usize>) -> Node {
     let value = match node.value {
         Value::List(items) => {

@@ -28,7 +28,6 @@ pub trait ReadOnlyImage: Send + Sync {
     }
 
     /// Returns the permission bits of an entry, unless it has the usual ones for its kind.
-    #[doc(hidden)]
     fn permissions(&self, _path: &str) -> Option<u32> {
         None
     }

@@ -85,7 +85,6 @@ impl FileSystem {
     ///
     /// The entries appear in the built-in directory `target`, unless that has others with the same names. `folder` becomes a link
     /// to it, so both paths lead to the same files.
-    #[doc(hidden)]
     pub fn merge_folder(&mut self, folder: &str, target: &str) -> Result<()> {
         // What has been looked up so far is read-only, so it must be looked up again.
         self.uninstall(folder);

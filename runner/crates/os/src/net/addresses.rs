@@ -52,7 +52,6 @@ impl NetworkStack {
 
     /// Makes `::1` and the addresses in 127.0.0.0/8 distinct, which are otherwise all `127.0.0.1`. Sockets must then find
     /// their peers with [`route_from`](Self::route_from).
-    #[doc(hidden)]
     #[must_use]
     pub fn with_ordinary_loopback(self) -> Self {
         Self { local_routes: Some(LocalRoutes::default()), ..self }
@@ -66,13 +65,11 @@ impl NetworkStack {
 
     /// Replaces the [addresses](Self::with_addresses) and the [records of the name server](Self::with_name_server). Each
     /// known address must keep its index, because that identifies a peer. There can be more addresses than nodes.
-    #[doc(hidden)]
     pub fn update_peers(&mut self, addresses: Vec<Ipv4Addr>, names: Vec<(String, Ipv4Addr)>) {
         (self.addresses, self.names) = (addresses, Some(names));
     }
 
     /// If a datagram asks the name server for an address, returns the name and whether it has one.
-    #[doc(hidden)]
     #[must_use]
     pub fn name_lookup(&self, to: PeerAddress, datagram: &[u8]) -> Option<(String, bool)> {
         name_server::lookup(datagram, self.names.as_ref().filter(|_| to.node == NAME_SERVER)?)
@@ -139,7 +136,6 @@ impl NetworkStack {
 
     /// Like [`route`](Self::route), for a socket that is bound to `from`. Unless that is a wildcard, the two addresses must
     /// have the same version.
-    #[doc(hidden)]
     pub fn route_from(&mut self, from: IpAddr, to: SocketAddr) -> Result<PeerAddress> {
         let (peer, me) = (self.route(to)?, self.interface.me);
         let own = self.address_of(PeerAddress { node: me, ..peer }).ip();

@@ -50,7 +50,6 @@ impl Packet {
     pub const KINDS: &'static [&'static str] = sim_core::process::host::PACKET_KINDS;
 
     /// [`KINDS`](Self::KINDS), under the name that `#[subject(messages = Packet)]` uses.
-    #[doc(hidden)]
     pub const NAMES: &'static [&'static str] = Self::KINDS;
 
     /// Returns the packet's type as an index into [`KINDS`](Self::KINDS).
