@@ -52,7 +52,7 @@ check_sdks() {
     cp .ci/bugs/sdk.rs "$folder/src/main.rs"
     pushd "$folder" >/dev/null || exit
     check_sdk sdk.py
-    if is_due "the SDK for Rust" '^runner/crates/(linux/src/sdk|programs/src/reports)'; then
+    if is_due "the SDK for Rust" '^runner/crates/(linux/src/sdk|programs/src/common/reports)'; then
         cargo add --quiet antithesis_sdk
         show cargo build --quiet --target-dir target
         check_sdk target/debug/sdk

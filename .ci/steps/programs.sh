@@ -37,7 +37,7 @@ build_examples() {
     else
         skip "the example in C: Zig cannot be installed"
     fi
-    is_nightly || has_changed '^runner/crates/programs/(examples/python|src/wasi)' || return 0
+    is_nightly || has_changed '^runner/crates/programs/(examples/python|src/maelstrom/wasi)' || return 0
     if has_python; then
         show python3 $examples/python/pack.py "$SIM_PYTHON/bin/python3.11.wasm" "$SIM_PYTHON/lib/python3.11" \
             $examples/python/broadcast.py -o "$scratch/broadcast.wasm"
@@ -76,7 +76,7 @@ check_examples() { # the `sim` binary, and the runtime
 }
 
 step_programs() {
-    is_due "the WASI programs in Go and C" '^runner/(crates/programs/(examples|src/wasi)|tests/sabotage/store)' || return 0
+    is_due "the WASI programs in Go and C" '^runner/(crates/programs/(examples|src/maelstrom/wasi)|tests/sabotage/store)' || return 0
     needs_release_build
     build_examples
     check_examples "$sim" interpreter

@@ -1,202 +1,124 @@
-//! Programs that are Linux executables or scripts, which [`sim_linux`] runs.
+//! The `linux` protocol. Each node is a machine that runs a real server alongside a client program. The client program
+//! translates requests from Maelstrom's workloads into calls to the server.
+//!
+//! The cluster is installed once, without faults, and every run starts from a copy of the resulting disks. This avoids
+//! repeating slow steps such as `initdb` for each seed. It also means that a server that cannot start is reported as a
+//! scenario error rather than as a failing seed.
 
-use std::path::Path;
+mod checks;
+#[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), allow(dead_code))]
+mod config;
+mod extension;
+#[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "linux/unavailable.rs")]
+mod node;
 
-use rand_chacha::ChaCha8Rng;
-use sim_core::report::{Warning, warn};
-use sim_core::{Duration, Time};
-use sim_linux::{Command, Guest, JobId, Notice, SDK_VARIABLES, StartKind};
-use sim_os::{Disk, Effect, SyncTicket};
-use sim_probe::assertions::AssertionOutcome;
+use sim_core::subject::{
+    ConfigDiagnostics, CoveragePoint, DataAccess, Extension, FaultClass, FaultModel, OperationsOf,
+    Property, Readiness, Renames, RequiredNodes, Subject,
+};
+use sim_core::{Cluster, Duration, NodeId, RequestId};
+use sim_os::net::Packet;
 
-use crate::config::Config;
-use crate::log::LogExcerpt;
-use crate::reports::SdkAssertion;
-use crate::running::{RunningProgram, Termination};
+use self::config::Config;
+pub(crate) use self::node::{Server, complete, review_project};
+use crate::common::pause_list;
+use crate::maelstrom::{published, renames};
+use crate::workloads::answer::OperationResult;
+use crate::workloads::client::{WorkloadClient, WorkloadNode};
+use crate::workloads::operation::Operation;
+use crate::workloads::read_back;
 
-/// Describes a deadlock. The pending request shows that the program has not parked its threads on purpose.
-pub(crate) const DEADLOCKED: &str = "it deadlocked: a request is pending, but every thread waits \
-                                     for a lock or for another thread, without a timeout";
+const READY: &str = "ready";
+const EXITED: &str = "exited";
 
-/// Lists a notice in the verdict.
-pub(crate) fn warn_of(notice: &Notice) {
-    warn(Warning::new(notice.to_string(), notice.to_string()));
+// The coverage points of a crash test.
+const WROTE: &str = "wrote";
+const PRINTED: &str = "printed";
+const FINISHED: &str = "finished";
+const CHECKED: &str = "checked";
+
+impl WorkloadNode for Server {
+    const HAS_ADAPTER: bool = true;
 }
 
-/// A program that is ready to be started.
-pub(crate) struct Executable(sim_linux::Executable);
+/// The `linux` protocol, which tests real servers with Maelstrom's workloads.
+pub(crate) struct RealServerSubject;
 
-impl Executable {
-    /// Loads a program file, or returns `None` if it is not a Linux program.
-    pub(crate) fn new(file: &Path, contents: &[u8]) -> Option<Result<Self, String>> {
-        sim_linux::Executable::recognises(file, contents).then(|| {
-            let executable = sim_linux::Executable::new(file, contents);
-            executable.map(Self).map_err(|why| format!("cannot run {}: {why}", file.display()))
-        })
+impl Subject for RealServerSubject {
+    type Protocol = Server;
+    type Client = WorkloadClient;
+
+    const NAME: &'static str = "linux";
+    const RUNS_PROGRAMS: bool = true;
+    const RENAMES: Renames = Renames::NONE.embedding(&renames::RENAMES);
+    const GUARANTEE: &'static str =
+        "real servers, such as etcd or PostgreSQL, under Maelstrom's workloads";
+    const MESSAGES: &'static [&'static str] = Packet::KINDS;
+    const TIMERS: &'static [&'static str] = &["Wake"];
+    const USAGE: sim_core::subject::Usage = sim_core::subject::Usage::NONE.nodes(
+        "Each node runs your server, so the replies depend on its adapter. Keys are \
+         numbers. `sim new --help` lists the starters, which include scenarios.",
+    );
+    const OPERATIONS: OperationsOf<Self> = extension::OPERATIONS;
+    const EXTENSION: Option<&'static dyn Extension<Config, Operation>> =
+        Some(&extension::ServerExtension);
+    const ROLES: &'static [&'static str] = published::ROLES;
+    const PROPERTIES: &'static [Property<Self>] = checks::PROPERTIES;
+    const POINTS: &'static [CoveragePoint] = &[
+        CoveragePoint { name: READY, about: "a server became ready for requests" },
+        CoveragePoint { name: EXITED, about: "a server ended by itself, and is restarted" },
+        CoveragePoint { name: "elected", about: "a server logged that it became the leader" },
+        CoveragePoint {
+            name: "recovered",
+            about: "a server logged that it recovered from a crash",
+        },
+        CoveragePoint { name: "snapshot", about: "a server logged a snapshot or checkpoint" },
+        CoveragePoint { name: "point_1", about: "a server logged the first custom event" },
+        CoveragePoint { name: "point_2", about: "a server logged the second custom event" },
+        CoveragePoint { name: "point_3", about: "a server logged the third custom event" },
+    ];
+    /// Disk errors and stopped clocks are only injected if a scenario requests them, because few servers claim to
+    /// survive them (for `fsync`, see Rebello et al. 2020, "Can Applications Recover from fsync Failures?").
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .without(&[FaultClass::DiskErrors, FaultClass::StoppedClocks, FaultClass::SilentClients])
+        .cluster_sizes(&[1])
+        .configured(pause_list::SWARM_CONFIG)
+        .without_default_workload()
+        .starts_within(Duration::from_secs(3));
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        let waits = (0..cluster.size()).map(|node| cluster.config(NodeId(node)).longest_wait());
+        let model = Self::FAULT_MODEL.may_be_busy_for(waits.max().unwrap_or_default());
+        let is_project =
+            (0..cluster.size()).any(|node| cluster.config(NodeId(node)).compose.is_some());
+        if is_project { model.needs(RequiredNodes::AtLeast(cluster.size())) } else { model }
     }
 
-    pub(crate) fn check_image(&self, paths: &[String]) -> Result<(), String> {
-        self.0.image(paths).map(drop)
+    fn readiness(node: &Server) -> Readiness {
+        node.readiness()
     }
 
-    pub(crate) fn start(
-        &self,
-        name: &str,
-        config: &Config,
-        disk: &Disk,
-        random: ChaCha8Rng,
-        is_first: bool,
-    ) -> Result<Box<dyn RunningProgram>, Termination> {
-        let machine = sim_linux::GuestOptions {
-            pauses: config.pauses,
-            hosts: vec![name.into()],
-            disk_model: config.fsync.model(),
-            trace_calls: config.strace,
-            sdk_channel_on_demand: Some(0),
-            ..sim_linux::GuestOptions::default()
-        };
-        let image = self.0.image(&config.image).map_err(Termination::Unsupported)?;
-        let mut guest = Guest::on_disk(image, machine, disk, random)?;
-        guest.skip_searches_for_rare_races();
-        config.pause_only.0.iter().for_each(|pauses| guest.pause_only(pauses));
-        let sdk_variables =
-            SDK_VARIABLES.iter().filter(|(name, _)| !config.env.contains_key(*name));
-        let sdk_variables = sdk_variables.map(|(name, value)| format!("{name}={value}"));
-        let command = Command {
-            executable: self.0.clone(),
-            arguments: config.args.clone(),
-            environment: config.environment().chain(sdk_variables).collect(),
-            is_server: false,
-        };
-        // A restart happens at another time in each run, and Python reads the clock early on.
-        let job = if is_first {
-            guest.spawn_repeatably(&command, StartKind::FirstOfNode)?
-        } else {
-            guest.spawn(&command)?
-        };
-        Ok(Box::new(LinuxProcess {
-            guest,
-            job,
-            owes_output: false,
-            log: LogExcerpt::default(),
-            stack: String::new(),
-            effects: Vec::new(),
-        }))
-    }
-}
-
-struct LinuxProcess {
-    guest: Guest,
-    job: JobId,
-    /// Whether the program has received a message since it last sent one.
-    owes_output: bool,
-    log: LogExcerpt,
-    stack: String,
-    /// The effects that `run` has already searched for assertions.
-    effects: Vec<Effect>,
-}
-
-impl std::fmt::Debug for LinuxProcess {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        self.guest.fmt(f)
-    }
-}
-
-impl RunningProgram for LinuxProcess {
-    fn set_clocks(&mut self, monotonic: Time, wall: Time, wall_deficit: Duration) {
-        self.guest.set_wall_deficit(wall_deficit);
-        self.guest.set_clocks(monotonic, wall);
+    fn data_accesses(
+        _: RequestId,
+        operation: &Operation,
+        result: Option<&OperationResult>,
+    ) -> Vec<DataAccess> {
+        read_back::accesses(operation, result)
     }
 
-    fn push_input(&mut self, line: &str) {
-        self.guest.machine().push_input(line);
-        self.owes_output = true;
+    fn read_request(object: &sim_core::history::Value) -> Option<Operation> {
+        read_back::request(object)
     }
 
-    fn complete_sync(&mut self, ticket: SyncTicket, is_durable: bool) {
-        self.guest.machine().complete_sync(ticket, is_durable);
+    fn final_read_request(object: &sim_core::history::Value) -> Option<Operation> {
+        read_back::final_request(object)
     }
 
-    fn run(&mut self) -> Option<Termination> {
-        let end = self.guest.run().map_or_else(Some, |exit| Some(exit?.end));
-        self.guest.take_notices().iter().for_each(warn_of);
-        self.effects.extend(self.guest.machine().take_effects());
-        if let Some(failure) = self.effects.iter().find_map(failed_assertion) {
-            return Some(failure);
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        for node in (0..review.cluster().size()).map(NodeId) {
+            let config = review.cluster().config(node);
+            pause_list::review(review, node, config.pauses, &config.pause_only);
         }
-        if let Some(end) = end {
-            self.stack = self.guest.take_stack();
-            return Some(end.into());
-        }
-        let is_stuck = self.guest.is_deadlocked(self.job)
-            && (self.owes_output || self.guest.has_unread_input(self.job));
-        is_stuck.then(|| {
-            self.stack = self.guest.kill_deadlocked(self.job);
-            Termination::Failed(DEADLOCKED.into())
-        })
-    }
-
-    fn take_effects(&mut self) -> Vec<Effect> {
-        let mut effects = std::mem::take(&mut self.effects);
-        effects.extend(self.guest.machine().take_effects());
-        effects.retain(|effect| !matches!(effect, Effect::Channel(..)));
-        for effect in &effects {
-            match effect {
-                Effect::Log(line) | Effect::ServerLog(line) | Effect::Channel(_, line) => {
-                    self.log.add(line)
-                }
-                // The program sent a message, so any error that it logged earlier was not fatal. Merely taking another
-                // step would not prove this, because a failing program takes several steps to exit.
-                Effect::Output(_) => {
-                    self.log.clear_error();
-                    self.owes_output = false;
-                }
-                Effect::Disk(_) | Effect::Barrier(_) => {}
-            }
-        }
-        effects
-    }
-
-    fn take_declined_calls(&mut self) -> Option<Vec<String>> {
-        Some(self.guest.take_declined_calls().into_iter().map(|(_, call)| call).collect())
-    }
-
-    fn stack(&self) -> &str {
-        &self.stack
-    }
-
-    fn kill(&mut self) {
-        self.guest.kill_all();
-    }
-
-    fn deadline(&self) -> Option<Time> {
-        self.guest.deadline()
-    }
-
-    fn log(&mut self) -> LogExcerpt {
-        self.log.with(&self.guest.machine().incomplete_log_line())
-    }
-}
-
-/// Returns how the program ends if `effect` is a false or unreadable assertion of one of Antithesis's SDKs.
-fn failed_assertion(effect: &Effect) -> Option<Termination> {
-    let Effect::Channel(_, record) = effect else { return None };
-    match SdkAssertion::parse(record).transpose()? {
-        Ok(assertion) => (assertion.outcome() == AssertionOutcome::Violated)
-            .then(|| Termination::Failed(format!("an assertion failed: {}", assertion.message))),
-        Err(error) => {
-            Some(Termination::Unsupported(format!("it wrote an invalid assertion ({error})")))
-        }
-    }
-}
-
-impl From<sim_linux::Termination> for Termination {
-    fn from(end: sim_linux::Termination) -> Self {
-        match end {
-            sim_linux::Termination::Exited(code) => Self::Exited(code.into()),
-            sim_linux::Termination::Failed(limit) => Self::OverCapacity(limit),
-            sim_linux::Termination::Killed(_) => Self::Failed(end.to_string()),
-            sim_linux::Termination::Unsupported(why) => Self::Unsupported(why),
-        }
+        node::review(review);
     }
 }

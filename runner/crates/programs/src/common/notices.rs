@@ -1,0 +1,13 @@
+//! Reports what [`sim_linux`] has noticed about a running program.
+
+use sim_core::report::{Warning, warn};
+use sim_linux::Notice;
+
+/// Describes a deadlock. The pending request shows that the program has not parked its threads on purpose.
+pub(crate) const DEADLOCKED: &str = "it deadlocked: a request is pending, but every thread waits \
+                                     for a lock or for another thread, without a timeout";
+
+/// Lists a notice in the verdict.
+pub(crate) fn warn_of(notice: &Notice) {
+    warn(Warning::new(notice.to_string(), notice.to_string()));
+}
