@@ -148,7 +148,8 @@ impl LaunchPlan {
         let mut machine = planner.machine(fixed);
         let container = planner.container(&machine)?;
         let inside = container.as_ref();
-        planner.test_folder = planner.test_folder(inside.is_some())?;
+        let listed_tests = planner.listed_tests()?;
+        planner.test_folder = planner.test_folder(&listed_tests, inside.is_some())?;
         let server = match (inside, config.command.as_deref()) {
             (Some(container), command) => Some(planner.main_program(container, command)?),
             (None, command) => {
@@ -160,7 +161,7 @@ impl LaunchPlan {
         if let Some(test) = crash_test.as_mut().filter(|_| server.is_none()) {
             test.done = done.take();
         }
-        let mut tests = planner.test_commands(inside)?;
+        let mut tests = planner.test_commands(&listed_tests, inside)?;
         if let Some(test) = tests.iter_mut().find(|it| it.kind == TestKind::Plain)
             && server.is_none()
         {
@@ -198,7 +199,7 @@ impl LaunchPlan {
         let of_host: Vec<_> = commands.filter(|it| !it.executable.is_in_container()).collect();
         let mut image = match &planner.test_folder {
             _ if of_host.is_empty() => HostFileSystemView::default(),
-            Some(folder) => planner.project_image(folder, &of_host)?,
+            Some(folder) => planner.project_image(folder, &listed_tests, &of_host)?,
             None => planner.image(&of_host)?,
         };
         let service = planner.service(inside)?;

@@ -7,6 +7,7 @@ use sim_os::LayerKind;
 use sim_probe::test_kind::TestKind;
 
 use super::container::Container;
+use super::test_folder::TestLine;
 use super::{ConfigError, LaunchPlan, LaunchPlanBuilder};
 use crate::linux::Config;
 use crate::linux::config::TestConfig;
@@ -45,6 +46,29 @@ impl TestCommand {
     }
 }
 
+/// A test that a node's config lists.
+pub(super) struct ListedTest<'a> {
+    key: &'static str,
+    name: &'a str,
+    /// The command line as it is written.
+    text: &'a str,
+    line: Result<TestLine, ConfigError>,
+}
+
+impl ListedTest<'_> {
+    pub(super) fn line(&self) -> Result<&TestLine, ConfigError> {
+        self.line.as_ref().map_err(Clone::clone)
+    }
+
+    /// Adds the name of the test to an error, unless its key identifies it.
+    pub(super) fn in_test(&self, error: ConfigError) -> ConfigError {
+        if self.name == PLAIN_KEY {
+            return error;
+        }
+        ConfigError { what: format!("in `{}`, {}", self.name, error.what), ..error }
+    }
+}
+
 impl LaunchPlan {
     pub(in crate::linux::node) fn has_smoke_test(&self) -> bool {
         self.tests.iter().any(|test| test.kind == TestKind::Smoke)
@@ -59,7 +83,7 @@ impl LaunchPlan {
     }
 }
 
-impl LaunchPlanBuilder<'_> {
+impl<'a> LaunchPlanBuilder<'a> {
     pub(super) fn check_test_settings(&self) -> Result<(), ConfigError> {
         let config = self.config;
         let allowed = Duration::from_millis(1)..=Duration::from_secs(86_400);
@@ -86,20 +110,24 @@ impl LaunchPlanBuilder<'_> {
         Ok(())
     }
 
-    /// Returns the key, the name and the settings of each test that the config lists for this node.
-    pub(super) fn listed_tests(
-        &self,
-    ) -> Result<Vec<(&'static str, &str, &TestConfig)>, ConfigError> {
+    /// Returns the tests that the config lists for this node.
+    pub(super) fn listed_tests(&self) -> Result<Vec<ListedTest<'a>>, ConfigError> {
+        let listed = |key, name, test: &'a TestConfig| ListedTest {
+            key,
+            name,
+            text: &test.run,
+            line: self.test_line(key, &test.run),
+        };
         let mut tests = Vec::new();
         if let Some(test) = &self.config.test
             && self.node_of((PLAIN_KEY, PLAIN_KEY), test, |it| it.test.as_ref())? == self.node
         {
-            tests.push((PLAIN_KEY, PLAIN_KEY, test));
+            tests.push(listed(PLAIN_KEY, PLAIN_KEY, test));
         }
         for (name, test) in &self.config.tests {
             self.listed_kind(name)?;
             if self.node_of((KEY, name), test, |it| it.tests.get(name))? == self.node {
-                tests.push((KEY, name, test));
+                tests.push(listed(KEY, name, test));
             }
         }
         Ok(tests)
@@ -113,23 +141,16 @@ impl LaunchPlanBuilder<'_> {
         })
     }
 
-    /// Adds the name of a test to an error, unless its key identifies it.
-    pub(super) fn in_test(name: &str, error: ConfigError) -> ConfigError {
-        if name == PLAIN_KEY {
-            return error;
-        }
-        ConfigError { what: format!("in `{name}`, {}", error.what), ..error }
-    }
-
     pub(super) fn test_commands(
         &self,
+        listed: &[ListedTest<'_>],
         container: Option<&Container>,
     ) -> Result<Vec<TestCommand>, ConfigError> {
         let mut tests = Vec::new();
-        for (key, name, test) in self.listed_tests()? {
+        for test @ &ListedTest { key, name, .. } in listed {
             let kind = if key == PLAIN_KEY { TestKind::Plain } else { self.listed_kind(name)? };
-            let command = self.listed_command(key, &test.run, container);
-            let command = command.map_err(|error| Self::in_test(name, error))?;
+            let command =
+                self.listed_command(test, container).map_err(|error| test.in_test(error))?;
             tests.push(self.test_command(None, name, kind, command));
         }
         if let Some(container) =
@@ -223,12 +244,11 @@ impl LaunchPlanBuilder<'_> {
     /// Even on a container's node, a relative path to a file of the host means that file.
     fn listed_command(
         &self,
-        key: &'static str,
-        line: &str,
+        test: &ListedTest<'_>,
         container: Option<&Container>,
     ) -> Result<Command, ConfigError> {
-        let (program, arguments) = self.words_without_shell(key, line)?;
-        if let Some(syntax) = shell_syntax(line, &arguments) {
+        let (key, line) = (test.key, test.line()?);
+        if let Some(syntax) = shell_syntax(test.text, &line.arguments) {
             let what =
                 format!("no shell runs this command, so {syntax} would be passed on as it is");
             return Err(self.error(
@@ -237,10 +257,9 @@ impl LaunchPlanBuilder<'_> {
                 "write `sh -ec '...'` or a script, or use single quotes",
             ));
         }
-        let is_own = self.start_of_own(key, &program)?.is_some();
-        let inside = container
-            .filter(|_| !is_own)
-            .and_then(|it| it.command([program].into_iter().chain(arguments)));
+        let words = [&line.program].into_iter().chain(&line.arguments).cloned();
+        let inside =
+            container.filter(|_| line.own_start.is_none()).and_then(|it| it.command(words));
         inside.map_or_else(|| self.test_of_host(key, line), Ok)
     }
 

@@ -4,34 +4,62 @@ use std::path::{Component, Path, PathBuf};
 
 use sim_linux::{Command, Executable, HostFileSystemView};
 
+use super::test_commands::ListedTest;
 use super::{ConfigError, LaunchPlanBuilder};
 
+/// The words of a test's command line, and the files of the host that they name.
+pub(super) struct TestLine {
+    pub(super) program: String,
+    pub(super) arguments: Vec<String>,
+    /// The folder in which the program's path starts, if it is one of the user's files.
+    pub(super) own_start: Option<PathBuf>,
+    /// Only set for an installed program. An error does not matter if the test runs in a container.
+    script: Result<Option<ScriptArgument>, ConfigError>,
+}
+
+impl TestLine {
+    fn script(&self) -> Result<Option<&ScriptArgument>, ConfigError> {
+        self.script.as_ref().map(Option::as_ref).map_err(Clone::clone)
+    }
+}
+
 /// A script among the arguments of a test, as in `python3 check.py`.
-struct ScriptArgument<'a> {
+struct ScriptArgument {
     /// The folder in which its path starts.
-    start: &'a Path,
+    start: PathBuf,
     path: String,
 }
 
 impl LaunchPlanBuilder<'_> {
+    pub(super) fn test_line(&self, key: &'static str, text: &str) -> Result<TestLine, ConfigError> {
+        let (program, arguments) = self.words_without_shell(key, text)?;
+        let own_start = self.start_of_own(key, &program)?.map(PathBuf::from);
+        let script =
+            if own_start.is_some() { Ok(None) } else { self.script_argument(key, &arguments) };
+        Ok(TestLine { program, arguments, own_start, script })
+    }
+
     /// Returns the folder in which the path of the first test starts, or else the scenario's folder. Returns `None` if no test of
     /// this node runs a program of the host.
-    pub(super) fn test_folder(&self, in_container: bool) -> Result<Option<PathBuf>, ConfigError> {
-        let mut has_system_command = false;
-        for (key, name, test) in self.listed_tests()? {
+    pub(super) fn test_folder(
+        &self,
+        tests: &[ListedTest<'_>],
+        in_container: bool,
+    ) -> Result<Option<PathBuf>, ConfigError> {
+        for test in tests {
             let start = || {
-                let (program, arguments) = self.words_without_shell(key, &test.run)?;
-                if let Some(start) = self.start_of_own(key, &program)? {
-                    return Ok(Some(enclosing(start, &program).0));
+                let line = test.line()?;
+                if let Some(start) = &line.own_start {
+                    return Ok(Some(enclosing(start, &line.program).0));
                 }
-                let script = self.script_argument(key, &arguments).filter(|_| !in_container);
-                Ok(script.transpose()?.map(|it| enclosing(it.start, &it.path).0))
+                let script = if in_container { None } else { line.script()? };
+                Ok(script.map(|it| enclosing(&it.start, &it.path).0))
             };
-            if let Some(folder) = start().map_err(|error| Self::in_test(name, error))? {
+            if let Some(folder) = start().map_err(|error| test.in_test(error))? {
                 return Ok(Some(folder));
             }
-            has_system_command = !in_container;
         }
+        let has_system_command = !tests.is_empty() && !in_container;
         Ok(has_system_command.then(|| self.config.folders.main().into()))
     }
 
@@ -39,11 +67,13 @@ impl LaunchPlanBuilder<'_> {
         &self,
         key: &'static str,
         arguments: &[String],
-    ) -> Option<Result<ScriptArgument<'_>, ConfigError>> {
-        arguments.iter().filter(|it| self.is_script_of_host(it)).find_map(|path| {
-            let start = self.start_of_own(key, path).transpose()?;
-            Some(start.map(|start| ScriptArgument { start, path: path.clone() }))
-        })
+    ) -> Result<Option<ScriptArgument>, ConfigError> {
+        for path in arguments.iter().filter(|it| self.is_script_of_host(it)) {
+            if let Some(start) = self.start_of_own(key, path)? {
+                return Ok(Some(ScriptArgument { start: start.into(), path: path.clone() }));
+            }
+        }
+        Ok(None)
     }
 
     /// Whether an argument looks like a script that is not among `config.files`.
@@ -56,27 +86,28 @@ impl LaunchPlanBuilder<'_> {
     pub(super) fn test_of_host(
         &self,
         key: &'static str,
-        line: &str,
+        line: &TestLine,
     ) -> Result<Command, ConfigError> {
-        let (name, mut arguments) = self.words_without_shell(key, line)?;
-        if self.start_of_own(key, &name)?.is_some() {
-            return self.command(self.own(key, &name)?, arguments, false);
+        let (name, mut arguments) = (&line.program, line.arguments.clone());
+        if line.own_start.is_some() {
+            return self.command(self.own(key, name)?, arguments, false);
         }
-        if let Some(script) = self.script_argument(key, &arguments).transpose()? {
-            let (_, inside) = enclosing(script.start, &script.path);
+        if let Some(script) = line.script()? {
+            let (_, inside) = enclosing(&script.start, &script.path);
             // The test starts in the folder to which `..` leads.
             if script.path.starts_with("..") {
                 let same = arguments.iter_mut().filter(|it| **it == script.path);
                 same.for_each(|it| *it = inside.display().to_string());
             }
         }
-        self.command(self.installed(key, &name, &self.config.path)?, arguments, false)
+        self.command(self.installed(key, name, &self.config.path)?, arguments, false)
     }
 
     /// Returns the host files of a node whose tests start in `folder`. There must be at least one command.
     pub(super) fn project_image(
         &self,
         folder: &Path,
+        tests: &[ListedTest<'_>],
         commands: &[&Command],
     ) -> Result<HostFileSystemView, ConfigError> {
         let mut image = HostFileSystemView::of_project(folder.into());
@@ -85,12 +116,12 @@ impl LaunchPlanBuilder<'_> {
             image.add_to_project(self.image_of(command, &absolute)?);
         }
         let mut other_folders = vec![folder.to_owned()];
-        for (key, _, test) in self.listed_tests()? {
-            let (program, arguments) = self.words_without_shell(key, &test.run)?;
-            if let Some(start) = self.start_of_own(key, &program)? {
-                other_folders.extend(start.join(program).parent().map(PathBuf::from));
-            } else if let Some(Ok(script)) = self.script_argument(key, &arguments) {
-                let (start, path) = enclosing(script.start, &script.path);
+        for test in tests {
+            let line = test.line()?;
+            if let Some(start) = &line.own_start {
+                other_folders.extend(start.join(&line.program).parent().map(PathBuf::from));
+            } else if let Ok(Some(script)) = &line.script {
+                let (start, path) = enclosing(&script.start, &script.path);
                 image.include_script(&start, &path);
             }
         }
