@@ -105,8 +105,11 @@ pub use {serde, sim_core, sim_protocol_parts as parts, sim_workloads as workload
 #[doc(hidden)]
 pub mod internal {
     pub use sim_record::run::report::RunReport;
-    pub use sim_record::run::scenario::catalogue::CatalogueEntry;
-    pub use sim_record::run::scenario::prepared::PreparedScenario;
+    pub use sim_record::run::scenario::catalogue::RegisteredProtocol;
+    pub use sim_record::run::scenario::runnable::RunnableScenario;
+    pub use sim_record::run::seed::options::RunOptions;
+    pub use sim_record::trace::run_trace::TraceCaptureOptions;
+    pub use sim_record::verdict::summary::SweepSummary;
     pub use sim_scenario::{BuiltInScenarios, ScenarioErrors, ScenarioSource};
     #[cfg(not(target_family = "wasm"))]
     pub use sim_search::fuzz_checks::survives;

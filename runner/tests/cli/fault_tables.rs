@@ -284,7 +284,7 @@ fn a_row_has_the_verdict_and_the_facts_of_its_file() {
 #[ignore = "runs the table of every protocol: `.ci/run slow`"]
 fn the_rows_of_every_protocol_have_the_verdicts_and_the_facts_of_their_files() {
     let catalogue = sim_runner::Catalogue::standard();
-    let protocols = catalogue.entries().map(|entry| entry.name());
+    let protocols = catalogue.entries().map(|entry| entry.facts.name);
     let refused = Vec::from_iter(protocols.filter(|it| compare_rows_with_their_files(it) == 0));
     assert_eq!(refused, ["swim", "maelstrom", "linux"], "only these need a workload");
 }

@@ -1,6 +1,7 @@
 //! Tests that some seeds of `swarm: all` last for minutes, and that a pass says how far its runs went.
 
 use sim_core::subject::FaultModel;
+use sim_record::verdict::summary::SweepSummary;
 use sim_runner::prelude::*;
 use sim_runner::{Catalogue, TestErrorKind};
 use sim_scenario::ScenarioSource;
@@ -71,7 +72,7 @@ fn nobody_is_evicted(nodes: &RunningNodes<'_, Evicting>) -> Result<(), String> {
 fn prepare(
     catalogue: &Catalogue,
     text: &str,
-) -> Box<dyn sim_record::run::scenario::prepared::PreparedScenario> {
+) -> sim_record::run::scenario::runnable::RunnableScenario {
     catalogue.prepare(&ScenarioSource::new("long.yaml", text)).expect("the scenario is valid")
 }
 
@@ -105,7 +106,7 @@ fn no_outage_of_gossip_outlasts_its_tombstones() {
         let text =
             format!("{{ protocol: gossip, config: {{ tombstone_ttl: {ttl} }}, swarm: all }}");
         let scenario = prepare(&Catalogue::standard(), &text);
-        let mut summary = scenario.summary(650..651, 1);
+        let mut summary = SweepSummary::of(&scenario, 650..651, 1);
         summary.add(&scenario.worker().run(650));
         summary.extent().unwrap().longest_fault()
     };
@@ -118,7 +119,8 @@ fn a_pass_names_the_timers_that_never_fired() {
     let catalogue = Catalogue::empty().with::<Declared>();
     let scenario = prepare(&catalogue, "{ protocol: declared, swarm: all }");
     let unfired = |seeds: std::ops::Range<u64>| {
-        let (mut summary, mut worker) = (scenario.summary(seeds.clone(), 1), scenario.worker());
+        let (mut summary, mut worker) =
+            (SweepSummary::of(&scenario, seeds.clone(), 1), scenario.worker());
         seeds.for_each(|seed| summary.add(&worker.run(seed)));
         summary.extent().unwrap().unfired_timers().collect::<Vec<_>>().join(" ")
     };

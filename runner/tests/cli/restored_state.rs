@@ -1,7 +1,8 @@
 //! Tests `state_is_restored` and its exemptions, and how both durability checks treat a failed sync.
 
 use sim_core::report::{PropertyResult, ReasonKind};
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
 use sim_runner::parts::early::{DurabilityChecker, DurableProtocol, DurableStateCollector};
 use sim_runner::prelude::*;
@@ -127,7 +128,7 @@ fn source(behaviour: &str, expect: &str, more: &str) -> ScenarioSource {
     ScenarioSource::new("ticker.yaml", text)
 }
 
-fn scenario(behaviour: &str, expect: &str, more: &str) -> Box<dyn PreparedScenario> {
+fn scenario(behaviour: &str, expect: &str, more: &str) -> RunnableScenario {
     let prepared = Catalogue::empty().with::<Ticker>().prepare(&source(behaviour, expect, more));
     prepared.unwrap_or_else(|errors| panic!("{errors}"))
 }
@@ -224,7 +225,7 @@ fn an_exemption_is_reported_if_no_run_needs_it() {
         "always: [state_is_restored], may_lose: [field typo, record Count after failed sync]";
     for faults in [["", FAILING_DISK], [FAILING_DISK, ""]] {
         let scenarios = faults.map(|faults| scenario("RollsBack", expect, faults));
-        let mut summary = scenarios[0].summary(0..2, 1);
+        let mut summary = SweepSummary::of(&scenarios[0], 0..2, 1);
         for (seed, scenario) in (0..).zip(&scenarios) {
             summary.add(&scenario.worker().run(seed));
         }

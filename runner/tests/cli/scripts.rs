@@ -109,7 +109,7 @@ fn a_weak_store_is_checked_for_linearizability_only_on_request() {
 #[test]
 fn the_example_of_every_protocol_passes_without_a_warning() {
     let (sandbox, catalogue) = (Sandbox::new(), Catalogue::standard());
-    for name in catalogue.entries().map(|entry| entry.name()) {
+    for name in catalogue.entries().map(|entry| entry.facts.name) {
         let facts = catalogue.usage_of(name).expect("the protocol is in the catalogue").facts;
         // This needs a real server, so `sim new --server` writes its examples.
         if name == "linux" {

@@ -5,6 +5,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
 use sim_scenario::{BuiltInScenarios, Matrix, ScenarioSource};
 use sim_view::report::figures::EstimateReport;
@@ -79,7 +80,7 @@ fn draw(catalogue: &Catalogue, source: &ScenarioSource, table: &Path) -> Vec<Plo
         let scenario = catalogue.prepare(scenario).expect("the cell is valid");
         let field = |name: &str| record[columns.iter().position(|it| it == name)?].parse().ok();
         let quantities = scenario.expectations().measures;
-        let no_runs = scenario.summary(0..1, 0);
+        let no_runs = SweepSummary::of(&scenario, 0..1, 0);
         rows.push(MatrixRow {
             assertions: Vec::new(),
             file: None,

@@ -8,7 +8,7 @@ use crate::read;
 /// Calls `test` with each protocol and its page. The requests and settings of programs have pages of another form.
 fn for_each_protocol(test: impl Fn(&str, ProtocolUsage<'_>, &str)) {
     let catalogue = Catalogue::standard();
-    for name in catalogue.entries().map(|entry| entry.name()) {
+    for name in catalogue.entries().map(|entry| entry.facts.name) {
         let protocol = catalogue.usage_of(name).expect("the protocol is in the catalogue");
         if !protocol.facts.runs_programs {
             test(name, protocol, &read(&format!("docs/reference/protocols/{name}.md")));

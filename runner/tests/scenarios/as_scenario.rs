@@ -2,14 +2,17 @@
 //! scenario reproduces the run.
 
 use sim_record::run::report::RunReport;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::capture::History;
+use sim_record::run::seed::options::RunOptions;
 use sim_record::verdict::VerdictKind;
+use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 
 use crate::{files_below, root};
 
-fn prepare(source: &ScenarioSource) -> Box<dyn PreparedScenario> {
+fn prepare(source: &ScenarioSource) -> RunnableScenario {
     let prepared = Catalogue::standard().prepare(source);
     prepared.unwrap_or_else(|errors| panic!("{errors}\n{}", source.text))
 }
@@ -50,7 +53,7 @@ fn every_scenario_of_the_repository_can_be_written_seed_by_seed() {
     let mut count = 0;
     for path in files_below(&root().join("scenarios"), "yaml") {
         let source = ScenarioSource::read(&path).unwrap_or_else(|errors| panic!("{errors}"));
-        if prepare(&source).protocol() == "raft" {
+        if prepare(&source).facts.name == "raft" {
             (3..5).for_each(|seed| drop(check(&source, seed)));
             count += 1;
         }
@@ -107,7 +110,7 @@ fn the_scenario_of_a_passing_seed_passes_although_a_drawn_trigger_never_fires() 
     let standalone = ScenarioSource::new("alone.yaml", check(&swarm, 8));
     let verdict = |source: &ScenarioSource| {
         let scenario = prepare(source);
-        let mut summary = scenario.summary(8..9, 1);
+        let mut summary = SweepSummary::of(&scenario, 8..9, 1);
         summary.add(&scenario.worker().run(8));
         summary.verdict().kind()
     };
@@ -127,7 +130,9 @@ fn a_run_with_twins_can_be_written_and_replayed() {
         let source = ScenarioSource::new("twins.yaml", format!("protocol: {protocol}\n{swarm}\n"));
         let text = check(&source, seed);
         on_all_links += u32::from(text.contains("twins") && text.contains("link: all"));
-        let (written, recording) = prepare(&source).record(&source.text, seed);
+        let scenario = prepare(&source);
+        let (written, recording) =
+            (scenario.as_scenario(&source.text, seed, None), scenario.record(seed));
         let replayed = prepare(&ScenarioSource::new("x.yaml", written)).retrace(seed, &recording);
         let replayed = replayed.expect("the recording is valid");
         assert_eq!((replayed.departure, replayed.changed), (None, 0), "seed {seed}");
@@ -224,7 +229,10 @@ fn requests_that_cannot_be_parsed_are_written_as_lines_that_generate_them_again(
     let script = |line: &str| format!("script: [{{ at: 0s, through: A, do: '{line}' }}]");
     let line = &requests[0].what;
     assert!(line.starts_with("\"\" [drawn "), "{line}");
-    assert_eq!(prepare(&script(line)).unwrap().history(0, None).len(), 1);
+    assert_eq!(
+        prepare(&script(line)).unwrap().run(0, RunOptions::capturing(History)).captured.len(),
+        1
+    );
     let edited = prepare(&script(&format!("x{line}"))).err().expect("an edited line is rejected");
     assert!(edited.contains("the line was edited"), "{edited}");
 }

@@ -10,7 +10,7 @@ use std::ops::ControlFlow;
 use std::path::Path;
 
 use sim_core::explore::{SearchLimits, SearchResult, SingleThreadedPool, StopReason};
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 
@@ -59,15 +59,15 @@ fn search(name: &str, overrides: &[&str]) -> SearchResult {
     let source = source.and_then(|source| source.with_overrides(&overrides));
     let scenario = source.and_then(|source| Catalogue::standard().prepare(&source));
     let scenario = scenario.unwrap_or_else(|errors| panic!("{errors}"));
-    search_in(&*scenario)
+    search_in(&scenario)
 }
 
 /// Searches exhaustively for a violation, ignoring any properties that the scenario expects to be violated.
-fn search_in(scenario: &dyn PreparedScenario) -> SearchResult {
+fn search_in(scenario: &RunnableScenario) -> SearchResult {
     let mut properties = scenario.explorable();
     properties.retain(|property| !scenario.expectations().violated.contains(property));
     let (exploration, depth) =
-        scenario.exploration_of(&properties).expect("the scenario supports exhaustive search");
+        scenario.exploration(&properties).expect("the scenario supports exhaustive search");
     let limits = SearchLimits { depth, ..SearchLimits::default() };
     let go_on = |_: &_| ControlFlow::Continue(());
     exploration
@@ -115,19 +115,20 @@ fn a_search_never_passes_what_a_run_within_its_bounds_fails() {
         if !fs::read_to_string(&path).unwrap().contains("\nexplore:") {
             continue;
         }
-        let protocol = prepare(&path, &[]).protocol();
-        for flaw in catalogue.entries().find(|it| it.name() == protocol).unwrap().flaws() {
+        let protocol = prepare(&path, &[]).facts.name;
+        for flaw in catalogue.entries().find(|it| it.facts.name == protocol).unwrap().facts.flaws {
             let flaw = format!("config.flaw={}", flaw.name);
             let short =
                 ["run.for=20ms", "network={ latency: 10us..1ms }", "expect={ always: all }"];
             let scenario = prepare(&path, &[&short[..], &[&flaw]].concat());
-            let (depth, mut worker) = (scenario.exploration().unwrap().1, scenario.worker());
+            let (depth, mut worker) =
+                (scenario.exploration(&scenario.explorable()).unwrap().1, scenario.worker());
             let fails = (0..20).map(|seed| worker.run(seed)).any(|run| {
                 let is_within = run.counters.timers == 0 && run.counters.events <= depth.into();
                 is_within && run.violated().is_some()
             });
             if fails {
-                let ending = search_in(&*scenario).ending;
+                let ending = search_in(&scenario).ending;
                 assert!(
                     matches!(ending, StopReason::Violated(_)),
                     "{name} with {flaw}: {ending:?}"

@@ -5,7 +5,8 @@ use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
-use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
@@ -23,7 +24,7 @@ pub(super) fn scenarios() -> BTreeMap<String, PathBuf> {
     found
 }
 
-pub(super) fn prepare(path: &Path, overrides: &[&str]) -> Box<dyn PreparedScenario> {
+pub(super) fn prepare(path: &Path, overrides: &[&str]) -> RunnableScenario {
     let overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
     let source = ScenarioSource::read(path).and_then(|source| source.with_overrides(&overrides));
     let prepared = source.and_then(|source| Catalogue::standard().prepare(&source));
@@ -31,7 +32,7 @@ pub(super) fn prepare(path: &Path, overrides: &[&str]) -> Box<dyn PreparedScenar
 }
 
 pub(super) fn run(
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
     seeds: Range<u64>,
     jobs: usize,
     fail_fast: bool,
@@ -46,19 +47,19 @@ pub(super) fn run(
 fn the_number_of_threads_changes_nothing() {
     let scenarios = scenarios();
     // Skip the `linux` protocol, which needs an installed server. `.ci/run servers` tests it instead.
-    for entry in Catalogue::standard().entries().filter(|it| it.name() != "linux") {
-        let flaw = entry.flaws().first();
-        let flaw = flaw.unwrap_or_else(|| panic!("{} has no flaw to be found", entry.name()));
+    for entry in Catalogue::standard().entries().filter(|it| it.facts.name != "linux") {
+        let flaw = entry.facts.flaws.first();
+        let flaw = flaw.unwrap_or_else(|| panic!("{} has no flaw to be found", entry.facts.name));
         let name = flaw.name;
         let scenario = prepare(&scenarios[flaw.scenario], &[&format!("config.flaw={name}")]);
-        let found = run(&*scenario, 0..2_000, 1, true);
+        let found = run(&scenario, 0..2_000, 1, true);
         // Use a range of seeds around the first failing seed, because some flaws only cause a failure after about a
         // hundred seeds.
         let failures = found.failures.values().flat_map(|failures| &failures.lowest);
         let first =
             failures.map(|failure| failure.seed).min().expect("some seed fails with the flaw");
         let seeds = first.saturating_sub(5)..first + 10;
-        let sweep = |jobs, fail_fast| run(&*scenario, seeds.clone(), jobs, fail_fast);
+        let sweep = |jobs, fail_fast| run(&scenario, seeds.clone(), jobs, fail_fast);
         let (one, three) = (sweep(1, false), sweep(3, false));
         assert!(one.has_failed(), "{name}");
         assert_eq!(format!("{one:?}"), format!("{three:?}"), "{name}");

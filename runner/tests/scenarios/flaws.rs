@@ -11,8 +11,9 @@ use std::sync::Once;
 use std::sync::atomic::AtomicBool;
 
 use sim_core::subject::Flaw;
-use sim_record::run::scenario::catalogue::CatalogueEntry;
-use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::catalogue::RegisteredProtocol;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 use sim_search::sweep::{SummaryDetail, SweepEvent, SweepSettings, sweep};
@@ -24,11 +25,11 @@ use crate::root;
 const SEEDS: Range<u64> = 0..10;
 
 /// Returns the path of the minimal scenario that demonstrates `flaw`.
-fn file(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
-    format!("scenarios/{}/flaws/{}.yaml", entry.name(), flaw.name)
+fn file(entry: &RegisteredProtocol, flaw: &Flaw) -> String {
+    format!("scenarios/{}/flaws/{}.yaml", entry.facts.name, flaw.name)
 }
 
-fn prepare(path: &str, overrides: &[String]) -> Result<Box<dyn PreparedScenario>, String> {
+fn prepare(path: &str, overrides: &[String]) -> Result<RunnableScenario, String> {
     let source = ScenarioSource::read(root().join(path)).map_err(|errors| errors.to_string())?;
     let source = source.with_overrides(overrides).map_err(|errors| errors.to_string())?;
     Catalogue::standard().prepare(&source).map_err(|errors| errors.to_string())
@@ -57,7 +58,7 @@ fn names_its_subject(message: &str, scenario: &str) -> bool {
 
 /// Checks that a flaw's scenario violates the declared property on every seed, and passes when the flaw is disabled.
 /// Also checks that the violation message mentions a node, key or operation.
-fn check(entry: &dyn CatalogueEntry, flaw: &Flaw) -> Result<(), String> {
+fn check(entry: &RegisteredProtocol, flaw: &Flaw) -> Result<(), String> {
     let path = file(entry, flaw);
     let flawed = prepare(&path, &[])?;
     let expected = flawed.expectations();
@@ -99,7 +100,7 @@ fn check(entry: &dyn CatalogueEntry, flaw: &Flaw) -> Result<(), String> {
 
 /// Returns the original scenario from which a flaw's minimal scenario was generated. If there is no minimal scenario
 /// yet, returns the scenario named in the flaw's declaration.
-fn shrunk_from(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
+fn shrunk_from(entry: &RegisteredProtocol, flaw: &Flaw) -> String {
     let text = fs::read_to_string(root().join(file(entry, flaw))).unwrap_or_default();
     let mut words = text.split_whitespace().skip_while(|word| *word != "Shrunk");
     let named = words.find(|word| word.starts_with("scenarios/") && root().join(word).exists());
@@ -107,7 +108,7 @@ fn shrunk_from(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
 }
 
 /// Regenerates a flaw's scenario from the first seed that violates the flaw's property.
-fn bless(entry: &dyn CatalogueEntry, flaw: &Flaw) {
+fn bless(entry: &RegisteredProtocol, flaw: &Flaw) {
     let found_by = shrunk_from(entry, flaw);
     let flawed = format!("config.flaw={}", flaw.name);
     let scenario =
@@ -117,7 +118,7 @@ fn bless(entry: &dyn CatalogueEntry, flaw: &Flaw) {
     let plan =
         SweepSettings { seeds, jobs: 2, fail_fast: false, remembered: 1, notes, stop: &stop };
     let mut seed = None;
-    sweep(&*scenario, &plan, SummaryDetail::Totals, |summary, event| {
+    sweep(&scenario, &plan, SummaryDetail::Totals, |summary, event| {
         let SweepEvent::Counted(outcome) = event else { return ControlFlow::Continue(()) };
         if !summary.failures.contains_key(flaw.breaks) {
             return ControlFlow::Continue(());
@@ -144,7 +145,7 @@ fn blessed() -> Option<String> {
     static DONE: Once = Once::new();
     DONE.call_once(|| {
         for entry in Catalogue::standard().entries() {
-            for flaw in entry.flaws() {
+            for flaw in entry.facts.flaws {
                 let is_named = wanted.as_deref() == Some(flaw.name);
                 let is_wrong = || wanted.as_deref() == Some("1") && check(entry, flaw).is_err();
                 if is_named || is_wrong() {
@@ -176,7 +177,7 @@ fn every_flaw_has_a_small_scenario_that_fails_as_it_says() {
     let _ = blessed();
     let mut wrong = Vec::new();
     for entry in Catalogue::standard().entries() {
-        wrong.extend(entry.flaws().iter().filter_map(|flaw| check(entry, flaw).err()));
+        wrong.extend(entry.facts.flaws.iter().filter_map(|flaw| check(entry, flaw).err()));
     }
     let how = "BLESS=1 cargo test --workspace --test scenarios flaws regenerates them";
     assert!(wrong.is_empty(), "{}\n{how}", wrong.join("\n"));
@@ -193,7 +194,7 @@ fn shrunk_scenarios_have_few_faults_and_requests() {
     let _ = blessed();
     let mut sizes = Vec::new();
     for entry in Catalogue::standard().entries() {
-        for flaw in entry.flaws() {
+        for flaw in entry.facts.flaws {
             let path = file(entry, flaw);
             let text = fs::read_to_string(root().join(&path)).unwrap_or_default();
             let (faults, requests) = (entries(&text, "faults"), entries(&text, "script"));
@@ -220,7 +221,7 @@ fn the_table_of_the_zoo_has_only_flaws_of_the_catalogue() {
     let page = fs::read_to_string(root().join("results/zoo.md")).expect("the file exists");
     let catalogue = Catalogue::standard();
     let known: Vec<&str> =
-        catalogue.entries().flat_map(|entry| entry.flaws().iter().map(|it| it.name)).collect();
+        catalogue.entries().flat_map(|entry| entry.facts.flaws.iter().map(|it| it.name)).collect();
     let rows = page.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
     let rows: Vec<&str> = rows.collect();
     assert!(!rows.is_empty() && rows.iter().all(|name| known.contains(name)), "{rows:?}");

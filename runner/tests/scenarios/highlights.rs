@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use sim_core::id::Endpoint;
 use sim_core::{Duration, Time};
+use sim_record::run::seed::options::RunOptions;
 use sim_record::trace::run_trace::TraceCaptureOptions;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
@@ -20,7 +21,7 @@ fn every_process_has_highlights(protocol: &str, has_highlights: bool) -> bool {
     let mut options = TraceCaptureOptions::default();
     options.has_highlights = has_highlights;
     options.until = Time::ZERO + Duration::from_millis(300);
-    let trace = scenario.excerpt(0, None, &options).expect("a built-in protocol can be traced");
+    let trace = scenario.run(0, RunOptions::capturing(options.clone())).captured;
     let mut highlighted = BTreeMap::new();
     for event in &trace.events {
         let Some(Endpoint::Seat(place)) = event.place else { continue };

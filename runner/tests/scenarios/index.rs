@@ -39,7 +39,7 @@ fn every_command_of_the_index_gives_its_answer() {
         }
         assert_eq!(verb, "run", "`{command_line}`");
         // Choose seeds that the fingerprint test does not already run.
-        let summary = run(&*prepare(path, &overrides), 2..4, 1, false);
+        let summary = run(&prepare(path, &overrides), 2..4, 1, false);
         assert_ne!(
             summary.verdict().kind(),
             VerdictKind::Failed,
@@ -80,7 +80,7 @@ fn every_common_mistake_is_shown_by_its_command() {
     for command in commands {
         let ["replay", name, "--seed", "0"] = command[..] else { panic!("{command:?}") };
         let summary =
-            run(&*prepare(&root().join(format!("scenarios/{name}.yaml")), &[]), 0..1, 1, false);
+            run(&prepare(&root().join(format!("scenarios/{name}.yaml")), &[]), 0..1, 1, false);
         assert_eq!(summary.broken_runs(), 1, "{name}");
     }
 }

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use sim_record::run::seed::options::RunOptions;
 use sim_record::trace::run_trace::TraceCaptureOptions;
 use sim_runner::Catalogue;
 use sim_runner::prelude::*;
@@ -55,7 +56,7 @@ fn record(millis: u32) -> (u64, bool) {
     let scenario = catalogue.prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let mut options = TraceCaptureOptions::default();
     options.has_highlights = true;
-    let trace = scenario.excerpt(0, None, &options).expect("the trace has no size limit");
+    let trace = scenario.run(0, RunOptions::capturing(options.clone())).captured;
     let mut changes = trace.events.iter().flat_map(|event| &event.changed);
     let marker = changes.rfind(|change| &*change.path == "@state recorded");
     (FORMATTED_BYTES.swap(0, Ordering::Relaxed), marker.is_some_and(|change| change.is.is_some()))

@@ -2,11 +2,11 @@
 //! position in the node list, but a scenario can also assign them explicitly. Reports and error messages must mention
 //! these roles.
 
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 
-fn prepare(protocol: &str, nodes: &str, more: &str) -> Result<Box<dyn PreparedScenario>, String> {
+fn prepare(protocol: &str, nodes: &str, more: &str) -> Result<RunnableScenario, String> {
     let text = format!(
         "protocol: {protocol}\nnodes: {nodes}\nnetwork: {{ latency: 1ms }}\nrun: {{ for: 3s }}\n\
          expect: {{ always: all }}\n{more}"

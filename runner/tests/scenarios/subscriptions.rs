@@ -2,7 +2,7 @@
 //!
 //! Collecting coverage attaches a trace, and a traced run shows every step to every checker.
 
-use sim_record::run::scenario::prepared::WorkerOptions;
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 
@@ -29,8 +29,9 @@ fn assert_same_results(catalogue: &Catalogue, name: &str, overrides: &[String]) 
     let source = source.and_then(|source| source.with_overrides(overrides));
     let scenario =
         source.and_then(|source| catalogue.prepare(&source)).expect("the scenario is valid");
-    let mut workers = [false, true]
-        .map(|coverage| scenario.worker_noting(WorkerOptions { coverage, signatures: false }));
+    let mut workers = [false, true].map(|coverage| {
+        scenario.worker().with_options(WorkerOptions { coverage, signatures: false })
+    });
     for seed in scenario.seeds().take(2) {
         let [subscribed, traced] = workers.each_mut().map(|worker| {
             let outcome = worker.run(seed);
@@ -44,8 +45,12 @@ fn assert_same_results(catalogue: &Catalogue, name: &str, overrides: &[String]) 
 fn every_flaw_is_found_at_the_same_event_without_subscriptions() {
     let catalogue = Catalogue::standard();
     for entry in catalogue.entries() {
-        for flaw in entry.flaws() {
-            assert_same_results(&catalogue, &format!("{}/flaws/{}", entry.name(), flaw.name), &[]);
+        for flaw in entry.facts.flaws {
+            assert_same_results(
+                &catalogue,
+                &format!("{}/flaws/{}", entry.facts.name, flaw.name),
+                &[],
+            );
         }
     }
 }
@@ -55,7 +60,7 @@ fn every_flaw_is_found_at_the_same_event_without_subscriptions() {
 fn each_invariant_gives_the_same_results_on_its_own() {
     let catalogue = Catalogue::standard();
     for protocol in SUBSCRIBERS {
-        let entry = catalogue.entries().find(|entry| entry.name() == protocol);
+        let entry = catalogue.entries().find(|entry| entry.facts.name == protocol);
         let entry = entry.expect("the protocol is built in");
         let swarm = ScenarioSource::read(root().join(format!("scenarios/{protocol}/swarm.yaml")));
         let swarm = swarm.and_then(|source| catalogue.prepare(&source));
@@ -63,7 +68,7 @@ fn each_invariant_gives_the_same_results_on_its_own() {
         assert!(!invariants.is_empty(), "{protocol}");
         for invariant in invariants {
             let only = [format!("expect={{ always: [{invariant}] }}")];
-            for flaw in entry.flaws() {
+            for flaw in entry.facts.flaws {
                 let scenario = format!("{protocol}/flaws/{}", flaw.name);
                 assert_same_results(&catalogue, &scenario, &only);
             }

@@ -18,7 +18,7 @@ pub(crate) fn source(protocol: &str, overrides: &[&str]) -> ScenarioSource {
 
 pub(crate) fn sweep(source: &ScenarioSource, seeds: u64) -> SweepSummary {
     let prepared = Catalogue::standard().prepare(source);
-    run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..seeds, 1, true)
+    run(&prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..seeds, 1, true)
 }
 
 /// Returns the text of the concrete scenario that is generated for each seed in `0..seeds`. The scenarios are not run.
@@ -158,7 +158,7 @@ fn services_may_stay_dead_but_the_registry_may_not() {
 fn what_a_swarm_never_varies_is_listed() {
     let unvaried = |overrides: &[&str]| {
         let prepared = Catalogue::standard().prepare(&source("registry", overrides));
-        prepared.unwrap_or_else(|errors| panic!("{errors}")).unvaried().to_vec()
+        prepared.unwrap_or_else(|errors| panic!("{errors}")).compiled().unvaried.to_vec()
     };
     assert!(unvaried(&[])[0].starts_with("faults left out: "), "everything else varies");
     let narrow = [
@@ -257,7 +257,7 @@ mod unshared {
 fn replicas_that_never_converge_are_found_before_the_run_ends() {
     let catalogue = Catalogue::empty().with::<unshared::DivergentCounter>();
     let prepared = catalogue.prepare(&source("unshared", &[]));
-    let summary = run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..16, 1, true);
+    let summary = run(&prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..16, 1, true);
     assert!(summary.failures.contains_key("converges"), "{:?}", summary.verdict());
 }
 

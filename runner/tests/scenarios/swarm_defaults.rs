@@ -30,7 +30,7 @@ fn a_range_beats_a_written_value_which_beats_the_preset() {
 
     let pinned = source("raft", &["network.loss=0%", "clock.drift=0ppm", "config.noop=true"]);
     let prepared = Catalogue::standard().prepare(&pinned).expect("the scenario is valid");
-    assert_eq!(prepared.pinned(), ["network.loss", "clock.drift", "config.noop"]);
+    assert_eq!(prepared.compiled().pinned(), ["network.loss", "clock.drift", "config.noop"]);
     assert!(prepared.drawn(0).is_some_and(|drawn| drawn.contains(" nodes, ")));
 }
 
@@ -182,7 +182,7 @@ fn no_further_node_is_lost_if_the_scenario_loses_one() {
 fn default_variations_make_room_for_written_ones() {
     let source = source("raft", &["swarm.config.heartbeat=[40ms, 50ms]"]);
     let prepared = Catalogue::standard().prepare(&source).expect("the scenario is valid");
-    assert_eq!(prepared.pinned(), ["config.reads (too many combinations)"]);
+    assert_eq!(prepared.compiled().pinned(), ["config.reads (too many combinations)"]);
 }
 
 #[test]

@@ -44,7 +44,7 @@ fn a_ring_change_that_leaves_a_write_behind_is_found_without_a_read() {
     let path = crate::root().join("scenarios/dynamo/bootstrap_from_majority.yaml");
     let fails = |flaw| {
         let overrides = [flaw, "expect={ always: [acknowledged_writes_durable] }"];
-        run(&*prepare(&path, &overrides), 0..3, 1, true).failures
+        run(&prepare(&path, &overrides), 0..3, 1, true).failures
     };
     assert!(
         format!("{:?}", fails("config.flaw=bootstraps_from_one_replica")).contains("took effect")
@@ -76,7 +76,7 @@ fn final_reads_cover_every_key_on_every_node() {
 fn faults_that_are_left_out_are_listed() {
     let listed = |overrides| {
         let prepared = Catalogue::standard().prepare(&source("raft", overrides));
-        prepared.unwrap_or_else(|errors| panic!("{errors}")).unvaried().join(", ")
+        prepared.unwrap_or_else(|errors| panic!("{errors}")).compiled().unvaried.join(", ")
     };
     assert_eq!(
         listed(&[]),

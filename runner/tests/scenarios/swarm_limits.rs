@@ -91,7 +91,7 @@ fn a_recovering_node_counts_as_down() {
     let prepare =
         |source: &ScenarioSource| catalogue.prepare(source).unwrap_or_else(|it| panic!("{it}"));
     let sweep =
-        |source: &ScenarioSource, seeds| -> SweepSummary { run(&*prepare(source), seeds, 1, true) };
+        |source: &ScenarioSource, seeds| -> SweepSummary { run(&prepare(source), seeds, 1, true) };
     let crashes = |summary: SweepSummary| {
         assert!(!summary.has_failed(), "{:?}", summary.failures);
         let count = |family: FaultCategory| summary.totals.faults[family as usize];
@@ -167,7 +167,7 @@ fn the_preset_leaves_out_and_names_only_the_sizes_that_would_be_refused() {
         let prepared = Catalogue::standard().prepare(&source(protocol, &[given]));
         let prepared = prepared.unwrap_or_else(|errors| panic!("{errors}"));
         assert_eq!(prepared.drawn_sizes().as_deref(), Some(sizes), "{given}");
-        let mut pinned = prepared.pinned().iter();
+        let mut pinned = prepared.compiled().pinned().iter();
         let left_out = pinned.find_map(|it| it.strip_prefix("nodes (never ")?.split(',').next());
         assert_eq!(left_out, named, "{given}");
     }

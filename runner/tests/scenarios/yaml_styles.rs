@@ -9,6 +9,7 @@ mod uninstalled;
 use std::fs;
 use std::path::PathBuf;
 
+use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::each::EachFault;
 use sim_scenario::{Matrix, ParsedScenario, messages, tree_of};
@@ -56,11 +57,15 @@ fn compile(catalogue: &Catalogue, text: String) -> Result<Vec<String>, ScenarioE
         let mut run = tree_of(&scenario.as_scenario(&source.text, seeds.start, None));
         sort_keys(&mut run);
         parts.push(in_brackets(&run));
-        parts.push(format!("{seeds:?} {:?} {:?}", scenario.pinned(), scenario.unvaried()));
+        parts.push(format!(
+            "{seeds:?} {:?} {:?}",
+            scenario.compiled().pinned(),
+            scenario.compiled().unvaried
+        ));
         let mut expected = scenario.expectations();
         expected.schedule.iter_mut().chain(&mut expected.traps).for_each(|(line, _)| *line = 0);
         parts.push(format!("{expected:?}"));
-        for warning in scenario.summary(seeds, 0).warnings() {
+        for warning in SweepSummary::of(&scenario, seeds, 0).warnings() {
             parts.push(warning.split(" (line ").next().unwrap_or_default().to_owned());
         }
     }

@@ -9,6 +9,7 @@ pub mod lines;
 pub mod property_results;
 mod reason;
 mod run_kinds;
+pub mod single_run;
 pub mod summary;
 mod sweep_verdict;
 pub mod tally;

@@ -12,7 +12,8 @@ use std::ops::{ControlFlow, Range};
 use std::sync::atomic::Ordering;
 
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_record::verdict::VerdictReasonKind::{
     Budget, Interrupted, NoViolation, Nondeterministic, UncountedViolation,
 };
@@ -39,7 +40,7 @@ pub struct Sweep<'a> {
     /// The text of the scenario, from which its variations are drawn.
     source: &'a ScenarioSource,
     /// The scenario to run.
-    pub scenario: &'a dyn PreparedScenario,
+    pub scenario: &'a RunnableScenario,
     /// The seeds, and how to run them.
     pub settings: SweepSettings<'a>,
     observer: Option<&'a dyn SweepObserver>,
@@ -96,7 +97,7 @@ pub struct DerivedScenario {
     /// The scenario's text. It has the path of the swept scenario, and the overrides that derive it from that one.
     pub source: ScenarioSource,
     /// The compiled scenario.
-    pub scenario: Box<dyn PreparedScenario>,
+    pub scenario: RunnableScenario,
     /// The number of the variation, if it is one.
     pub variation: Option<u32>,
 }
@@ -106,7 +107,7 @@ impl<'a> Sweep<'a> {
     #[must_use]
     pub const fn new(
         catalogue: &'a Catalogue,
-        (source, scenario): (&'a ScenarioSource, &'a dyn PreparedScenario),
+        (source, scenario): (&'a ScenarioSource, &'a RunnableScenario),
         settings: SweepSettings<'a>,
     ) -> Self {
         Self {
@@ -214,7 +215,7 @@ impl<'a> Sweep<'a> {
     ) -> Conclusion {
         let sweep = Sweep {
             source: &derived.source,
-            scenario: &*derived.scenario,
+            scenario: &derived.scenario,
             settings: SweepSettings { seeds, ..self.settings },
             ..*self
         };
@@ -324,9 +325,9 @@ impl Conclusion {
     #[must_use]
     pub fn scenario<'a>(
         &'a self,
-        swept: (&'a ScenarioSource, &'a dyn PreparedScenario),
-    ) -> (&'a ScenarioSource, &'a dyn PreparedScenario) {
-        self.derived.as_ref().map_or(swept, |it| (&it.source, &*it.scenario))
+        swept: (&'a ScenarioSource, &'a RunnableScenario),
+    ) -> (&'a ScenarioSource, &'a RunnableScenario) {
+        self.derived.as_ref().map_or(swept, |it| (&it.source, &it.scenario))
     }
 
     /// The seed whose two runs differ, if there is one.

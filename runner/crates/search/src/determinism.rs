@@ -1,7 +1,7 @@
 //! Runs a scenario twice with the same seed, and finds the first event at which the two runs differ.
 
 use sim_record::run::process::watch;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 
 /// The first difference between two runs of a seed.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -18,7 +18,7 @@ pub struct RunDivergence {
 
 /// Runs the scenario twice with the given seed, and returns the first difference between the runs. Returns `None` if
 /// they are identical or are interrupted by a signal.
-pub fn parting(scenario: &dyn PreparedScenario, seed: u64) -> Option<RunDivergence> {
+pub fn parting(scenario: &RunnableScenario, seed: u64) -> Option<RunDivergence> {
     let twice = || (scenario.fingerprints(seed), scenario.fingerprints(seed));
     let (first, second) = watch::unless_interrupted(twice)?;
     let longest = first.len().max(second.len());

@@ -5,7 +5,7 @@ use std::ops::{ControlFlow, Range};
 use sim_core::Time;
 use sim_record::run::process::watch;
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_scenario::each::{EachFault, FaultTable, RowTemplate};
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 
@@ -16,7 +16,7 @@ const MEASURED_SEEDS: usize = 20;
 pub struct TablePlan {
     template: RowTemplate,
     /// The scenario that measures the start-up, and when that must be over.
-    startup: (Box<dyn PreparedScenario>, Time),
+    startup: (RunnableScenario, Time),
 }
 
 impl TablePlan {
@@ -29,16 +29,16 @@ impl TablePlan {
         source: &ScenarioSource,
     ) -> Result<Option<Self>, ScenarioErrors> {
         let Some(each) = EachFault::of(source)? else { return Ok(None) };
-        let template = catalogue.prepare_parsed(&each.base())?.row_template(&each);
-        let template = template.expect("a catalogue compiles its scenarios")?;
+        let base = catalogue.prepare_parsed(&each.base())?;
+        let template = RowTemplate::new(&each, base.compiled(), &base.facts)?;
         let (text, limit) = template.startup_scenario();
         Ok(Some(Self { startup: (prepare(catalogue, source, text)?, limit), template }))
     }
 
     /// A scenario that has the default seeds of a row.
     #[must_use]
-    pub fn sample(&self) -> &dyn PreparedScenario {
-        &*self.startup.0
+    pub fn sample(&self) -> &RunnableScenario {
+        &self.startup.0
     }
 
     /// Runs the rehearsals, and returns the rows, which have these `seeds` or else their own. `on_progress` is called as they run. If it breaks, the table has only the
@@ -53,7 +53,7 @@ impl TablePlan {
         seeds: Option<Range<u64>>,
         on_progress: impl Fn() -> ControlFlow<()> + Clone + 'static,
     ) -> Result<FaultTable, ScenarioErrors> {
-        let rehearse = |scenario: &dyn PreparedScenario, seed, period| {
+        let rehearse = |scenario: &RunnableScenario, seed, period| {
             let on_progress = on_progress.clone();
             let run = || scenario.rehearse(seed, period);
             watch::watched_adaptively(move |_| on_progress(), run).unwrap_or_default()
@@ -62,22 +62,22 @@ impl TablePlan {
         let (mut template, seeds) =
             (self.template.with_seeds(seeds.clone()), seeds.unwrap_or_else(|| scenario.seeds()));
         let measured = seeds.clone().take(MEASURED_SEEDS).filter(|_| self.template.has_clients());
-        let times = measured.map(|seed| rehearse(&**scenario, seed, Time::ZERO..*limit).serving);
+        let times = measured.map(|seed| rehearse(&*scenario, seed, Time::ZERO..*limit).serving);
         let serving = times.max().unwrap_or(Time::ZERO);
 
         let (text, period) = self.template.first_row(serving);
         let first_row = prepare(catalogue, source, text)?;
-        let mut rehearsal = rehearse(&*first_row, seeds.start, period.clone());
+        let mut rehearsal = rehearse(&first_row, seeds.start, period.clone());
         if let Some(length) = rehearsal.smoke_length {
             template = template.with_smoke_test(length);
             let (text, longer) = template.first_row(serving);
             if longer != period {
-                rehearsal = rehearse(&*prepare(catalogue, source, text)?, seeds.start, longer);
+                rehearsal = rehearse(&prepare(catalogue, source, text)?, seeds.start, longer);
             }
         }
         // If all the work is over by then, the faults have to begin with the first request.
-        if rehearsal.only_has_replies() && !first_row.runs_programs() {
-            let whole = rehearse(&*first_row, seeds.start, Time::ZERO..period.end);
+        if rehearsal.only_has_replies() && !first_row.facts.runs_programs {
+            let whole = rehearse(&first_row, seeds.start, Time::ZERO..period.end);
             if !whole.only_has_replies() {
                 rehearsal = whole.of_single_decision();
             }
@@ -90,6 +90,6 @@ fn prepare(
     catalogue: &Catalogue,
     source: &ScenarioSource,
     text: String,
-) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+) -> Result<RunnableScenario, ScenarioErrors> {
     catalogue.prepare(&ScenarioSource::new(&source.path, text))
 }

@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use sim_core::Time;
 use sim_probe::{Listener, Observation};
-use sim_record::run::scenario::prepared::PreparedScenario;
-use sim_record::run::seed::inspection::Inspection;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::options::RunOptions;
 use sim_record::verdict::summary::Failure;
 
 use crate::rare_words::{FailureWords, is_value};
@@ -47,11 +47,9 @@ pub struct LogQuotes {
 impl LogQuotes {
     /// Repeats the run of a failure. Returns `None` if there is nothing to quote, or if the run does not repeat exactly.
     #[must_use]
-    pub fn of(scenario: &dyn PreparedScenario, failure: &Failure) -> Option<Self> {
+    pub fn of(scenario: &RunnableScenario, failure: &Failure) -> Option<Self> {
         let recorder = Arc::new(LogRecorder::default());
-        let listener = Some(Arc::clone(&recorder) as Arc<dyn Listener>);
-        let report =
-            scenario.inspect(failure.seed, &Inspection { listener, ..Inspection::default() });
+        let report = scenario.run(failure.seed, RunOptions::listening(recorder.clone())).report;
         if report.fingerprint != failure.fingerprint {
             return None;
         }

@@ -271,11 +271,11 @@ impl<'a> Shrinker<'a> {
         let mut original = CandidateScenario::new(&options.text, options.seed);
         let scenario = original.prepare(options.catalogue);
         if let Some(scenario) = &scenario {
-            original = original.with_kind_of(&**scenario);
+            original = original.with_kind_of(&*scenario);
         }
         let earlier_regression = scenario.as_ref().and_then(|it| it.regression().cloned());
-        let original_ending = scenario.as_ref().and_then(|it| it.ending_section());
-        let original = server_ending::with_written_mix(original, scenario.as_deref());
+        let original_ending = scenario.as_ref().and_then(|it| it.compiled().ending_section());
+        let original = server_ending::with_written_mix(original, scenario.as_ref());
         let bare = without_rules(original.with("regression", None), options.catalogue);
         let mut first = ending::for_candidates(&bare, options);
         let ShrinkOptions { property, has_drawn_faults, .. } = *options;
@@ -597,7 +597,8 @@ fn with_explicit_retry(draft: CandidateScenario, catalogue: &Catalogue) -> Candi
     let is_lowered = |retry: &Duration| *retry < ClientSettings::none().retry;
     let is_default = draft.at(&path).is_none() && !draft.has("swarm");
     let prepared = is_default.then(|| draft.prepare(catalogue)).flatten();
-    let retry = prepared.filter(|it| !it.runs_programs()).map(|it| it.client_retry());
+    let retry =
+        prepared.filter(|it| !it.facts.runs_programs).map(|it| it.outline().world.clients.retry);
     match retry.filter(is_lowered) {
         Some(retry) => draft.with_text(&path, retry.to_string()),
         None => draft,

@@ -27,7 +27,9 @@ use sim_histories::Model;
 use self::histories::HistoryExporter;
 pub use self::mermaid::DiagramExtent;
 use sim_record::run::files::recording::Recording;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::capture::JsonLog;
+use sim_record::run::seed::options::RunOptions;
 use sim_record::trace::run_trace::RunTrace;
 
 /// An export format.
@@ -103,7 +105,7 @@ impl PreparedExport<'_> {
 /// Fails if a format cannot express part of the run.
 pub fn exported<'a>(
     notations: impl Iterator<Item = ExportFormat>,
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
     seed: u64,
     recording: Option<&Recording>,
     run: Option<&'a RunTrace>,
@@ -127,9 +129,13 @@ pub fn exported<'a>(
             ExportFormat::Shiviz => PreparedExport::Events(run(), shiviz::write),
             ExportFormat::Events => PreparedExport::Events(run(), events::write),
             ExportFormat::Trace => {
-                let trace = scenario.trace(seed, recording);
+                let trace = scenario.facts.tracer.map(|format| {
+                    scenario
+                        .run(seed, RunOptions::capturing(JsonLog(format)).replaying(recording))
+                        .captured
+                });
                 let none = || {
-                    format!("{} does not define a log format for its nodes", scenario.protocol())
+                    format!("{} does not define a log format for its nodes", scenario.facts.name)
                 };
                 PreparedExport::Text(trace.ok_or_else(none)?)
             }

@@ -27,7 +27,7 @@ use sim_core::Duration;
 
 use crate::invocation::CommandPrefix;
 use sim_record::run::files::file_parts::ScenarioIdentity;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::verdict::Verdict;
 use sim_record::verdict::summary::SweepSummary;
 use sim_scenario::ScenarioSource;
@@ -49,7 +49,7 @@ pub struct SweepReport<'a> {
     /// The description of the scenario.
     pub about: &'a str,
     /// The scenario, ready to run.
-    pub prepared: &'a dyn PreparedScenario,
+    pub prepared: &'a RunnableScenario,
     /// The aggregated results of all runs.
     pub summary: &'a SweepSummary,
     /// The result of running seeds twice, if the user asked for that or two runs differ.
@@ -63,7 +63,7 @@ impl<'a> SweepReport<'a> {
     pub fn new(
         path: &'a str,
         source: &'a ScenarioSource,
-        scenario: &'a dyn PreparedScenario,
+        scenario: &'a RunnableScenario,
         conclusion: &'a Conclusion,
     ) -> Self {
         let (source, scenario) = conclusion.scenario((source, scenario));
@@ -75,7 +75,7 @@ impl<'a> SweepReport<'a> {
     pub fn interim(
         path: &'a str,
         source: &'a ScenarioSource,
-        scenario: &'a dyn PreparedScenario,
+        scenario: &'a RunnableScenario,
         summary: &'a SweepSummary,
     ) -> Self {
         Self {
@@ -83,8 +83,8 @@ impl<'a> SweepReport<'a> {
             name: &source.name,
             text: &source.text,
             overrides: &source.overrides,
-            protocol: scenario.protocol(),
-            about: scenario.about(),
+            protocol: scenario.facts.name,
+            about: &scenario.outline().about,
             prepared: scenario,
             summary,
             determinism: None,

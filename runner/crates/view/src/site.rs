@@ -40,7 +40,7 @@ fn try_page(catalogue: &Catalogue, query: &str) -> anyhow::Result<Vec<u8>> {
     let stage = TimelineEditor {
         catalogue,
         source: &source,
-        scenario: &*scenario,
+        scenario: &scenario,
         seed: scenario.seeds().start,
         path: name.as_deref().map(Path::new),
         saver: SaveMethod::Browser,

@@ -5,7 +5,8 @@ use std::sync::atomic::AtomicBool;
 
 use super::{cells, threads, variations};
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::WorkerOptions;
+use sim_record::run::seed::seed_runner::WorkerOptions;
+use sim_record::trace::text_trace;
 use sim_record::trace::text_trace_options::TextTraceOptions;
 use sim_record::verdict::lines::{ListLength, remark_entries};
 use sim_record::verdict::tally::describe_violations;
@@ -61,7 +62,7 @@ fn failure_of(
     catalogue: &Catalogue,
     source: &ScenarioSource,
 ) -> Result<Option<String>, ScenarioErrors> {
-    let scenario = &*variations::prepare(catalogue, source, true)?;
+    let scenario = &variations::prepare(catalogue, source, true)?;
     let plan = SweepSettings {
         seeds: scenario.seeds(),
         jobs: threads(None),
@@ -94,7 +95,13 @@ fn failure_of(
     } else if let Some(shown) = summary.failures.keys().find_map(|property| summary.shown(property))
     {
         let mut story = Vec::new();
-        let told = scenario.write_trace(shown.seed, None, &TextTraceOptions::default(), &mut story);
+        let told = text_trace::write(
+            &scenario,
+            shown.seed,
+            None,
+            &TextTraceOptions::default(),
+            &mut story,
+        );
         told.expect("writing to memory cannot fail");
         report = format!("{report}\n\n{}", String::from_utf8_lossy(&story));
     }

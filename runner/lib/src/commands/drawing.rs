@@ -7,6 +7,7 @@ use sim_core::{Duration, Time};
 
 use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::trace::run_trace::RunTrace;
+use sim_record::verdict::single_run;
 use sim_search::budget::Deadline;
 use sim_search::explain::Explanation;
 use sim_text::outputs;
@@ -93,7 +94,7 @@ fn with_highlights(origin: &RunOrigin<'_>, run: &RunTrace) -> Option<RunTrace> {
     }
     let mut excerpt = origin.excerpt.clone();
     excerpt.has_highlights = true;
-    let again = origin.scenario.excerpt(run.outcome.seed, None, &excerpt)?;
+    let again = single_run::excerpt(&origin.scenario, run.outcome.seed, None, &excerpt)?;
     let identity = |run: &RunTrace| (run.outcome.fingerprint, run.events.len());
     (identity(&again) == identity(run)).then_some(again)
 }

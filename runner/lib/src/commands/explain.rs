@@ -72,12 +72,12 @@ pub(super) fn explain(
     // the bug disabled, because a different program would diverge from the failing run at the very first step.
     let control = control.scenario(&run.text, run.seed).filter(|_| control.is_same_code());
     let control = control.map(prepare).transpose()?;
-    let essential = failing::essential(deadline, &*scenario);
+    let essential = failing::essential(deadline, &scenario);
     let options = ExplainOptions {
         catalogue,
         text: &run.text,
-        scenario: &*scenario,
-        control: control.as_deref(),
+        scenario: &scenario,
+        control: control.as_ref(),
         seed: run.seed,
         property: run.property,
         outcome: run.outcome.clone(),
@@ -88,7 +88,7 @@ pub(super) fn explain(
         progress: &progress,
     };
     let (source, excerpt) = (&run.source, &TraceCaptureOptions::default());
-    let origin = RunOrigin { catalogue, path, source, scenario: &*scenario, excerpt };
+    let origin = RunOrigin { catalogue, path, source, scenario: &scenario, excerpt };
     // The latest partial explanation, and the result of writing its HTML timeline.
     let known: Mutex<Option<(Explanation, anyhow::Result<Option<String>>)>> = Mutex::default();
     let search = || {
@@ -109,7 +109,7 @@ pub(super) fn explain(
         let about = explanation::ExplanationContext {
             path: &named,
             shrunk_from: shrunk.is_some().then_some(original.seed),
-            promise: origin::property_description(catalogue, &*scenario, run.property),
+            promise: origin::property_description(catalogue, &scenario, run.property),
             flaw: run.flaw,
             replay: &CommandPrefix::of_this_process().replay(
                 &path,

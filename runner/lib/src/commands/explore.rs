@@ -25,7 +25,8 @@ use sim_record::run::process::memory::used;
 use sim_record::run::process::stopwatch::per_second;
 use sim_record::run::process::{panics, signals};
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::trace::text_trace;
 use sim_record::trace::text_trace_options::TextTraceOptions;
 use sim_scenario::ScenarioSource;
 use sim_search::explore::ThreadedExecutor;
@@ -67,13 +68,13 @@ fn explore_one(
     out: &mut BufferedStdout,
 ) -> anyhow::Result<u8> {
     let (scenario, jobs) = (catalogue.prepare(source)?, threads(args.jobs));
-    let mut findings = ExplorationResults::new(&*scenario);
+    let mut findings = ExplorationResults::new(&scenario);
     let mut elapsed = Duration::ZERO;
     // A search stops at the first violation that it finds. If the scenario expects that violation, search again to
     // check the remaining properties.
     let (found, order) = loop {
         let (exploration, depth) =
-            scenario.exploration_of(findings.open()).map_err(|why| anyhow!(why))?;
+            scenario.exploration(findings.open()).map_err(|why| anyhow!(why))?;
         let order = exploration.link_order();
         let limits = SearchLimits { depth, memory: args.memory << 20 };
         let (explored, took) = search(exploration, &limits, jobs, args.quiet)?;
@@ -81,7 +82,7 @@ fn explore_one(
         if let StopReason::Violated(counterexample) = &explored.found.ending {
             let example =
                 CounterexampleWriter { catalogue, args, source, counterexample, order, jobs };
-            if let Some(reason) = example.show(&*scenario, explored.found.depth, out)? {
+            if let Some(reason) = example.show(&scenario, explored.found.depth, out)? {
                 findings.add_undecided(&reason);
                 break (explored.found, order);
             }
@@ -91,7 +92,7 @@ fn explore_one(
         }
     };
     let (verdict, code) = findings.verdict(&found);
-    let notes = no_violation_hints(catalogue, source, &*scenario, &found.ending);
+    let notes = no_violation_hints(catalogue, source, &scenario, &found.ending);
     out.print(settings::describe(source, order))?;
     out.print(statistics(&found, elapsed, jobs).into_iter().chain(notes).chain(verdict))?;
     Ok(code)
@@ -101,7 +102,7 @@ fn explore_one(
 fn no_violation_hints(
     catalogue: &Catalogue,
     source: &ScenarioSource,
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
     ending: &StopReason,
 ) -> Vec<String> {
     if !matches!(ending, StopReason::Complete | StopReason::TooDeep) {
@@ -179,7 +180,7 @@ impl CounterexampleWriter<'_> {
     /// saves nothing.
     fn show(
         &self,
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         steps: u32,
         out: &mut BufferedStdout,
     ) -> anyhow::Result<Option<Reason>> {
@@ -198,7 +199,7 @@ impl CounterexampleWriter<'_> {
                  scenario does not reproduce it. This is a bug in sim:\n{text}"
             );
         }
-        let flaw = self.catalogue.flaw_of(&*retold, &text);
+        let flaw = self.catalogue.flaw_of(&retold, &text);
         // Removing an entry from the schedule could let a message overtake another on an ordered link.
         let finish = if self.order == LinkOrder::Any { shrink::tidy } else { shrink::unchanged };
         let tidied = finish(&ShrinkOptions {
@@ -249,7 +250,7 @@ impl CounterexampleWriter<'_> {
             width,
             ..TextTraceOptions::default()
         };
-        written.write_trace(seed, None, &options, out)?;
+        text_trace::write(&written, seed, None, &options, out)?;
         let replay = CommandPrefix::of_this_process().replay(&shown, seed, &[]);
         writeln!(out, "\nfile        {shown}\nto replay it:\n  {replay}\n")?;
         Ok(None)

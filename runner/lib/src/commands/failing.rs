@@ -12,8 +12,9 @@ use sim_record::run::files::saved_failure::{self, SavedFailure};
 use sim_record::run::process::signals;
 use sim_record::run::report::RunReport;
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::run::scenario::standalone::{Comparison, RunIdentity, Standalone, WrongStandalone};
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_scenario::ScenarioSource;
 use sim_search::budget::Deadline;
 use sim_search::progress::Spinner;
@@ -60,11 +61,8 @@ pub(super) enum NoFailure {
 
 /// Returns the deadline for the runs without which there would be nothing to report. Programs have none, because one
 /// run of a server can take longer than a usual budget.
-pub(super) fn essential<'a>(
-    deadline: Deadline<'a>,
-    scenario: &dyn PreparedScenario,
-) -> Deadline<'a> {
-    if scenario.runs_programs() { deadline.unlimited() } else { deadline.with_overtime() }
+pub(super) fn essential<'a>(deadline: Deadline<'a>, scenario: &RunnableScenario) -> Deadline<'a> {
+    if scenario.facts.runs_programs { deadline.unlimited() } else { deadline.with_overtime() }
 }
 
 /// Reproduces the run identified by a seed or a saved failure.
@@ -78,20 +76,20 @@ pub(super) fn find_run(
     let path = scenario.path();
     if !saved_failure::is_saved_failure(path) {
         let (source, prepared) = prepare(catalogue, scenario)?;
-        let seed = seed_or_only(seed, &*prepared)?;
+        let seed = seed_or_only(seed, &prepared)?;
         let _ends = signals::exit_on_signal(format!("seed {seed}"));
-        let run = || FailingRun::of_seed(catalogue, (source, &*prepared), seed, None);
-        return essential(deadline, &*prepared).run(run).unwrap_or(out_of_time);
+        let run = || FailingRun::of_seed(catalogue, (source, &prepared), seed, None);
+        return essential(deadline, &prepared).run(run).unwrap_or(out_of_time);
     }
     let saved = stored_plan::read(catalogue, path)?;
     let plan = stored_plan::changed(catalogue, &saved, &scenario.changes)?;
     let seed = seed.unwrap_or(saved.seed);
     let _ends = signals::exit_on_signal(format!("seed {seed}"));
     let prepared = catalogue.prepare(&plan)?;
-    let run = essential(deadline, &*prepared).run(|| {
+    let run = essential(deadline, &prepared).run(|| {
         match seed == saved.seed && plan.overrides.is_empty() {
-            true => reproduce_saved(catalogue, &saved, &*prepared),
-            false => FailingRun::of_seed(catalogue, (plan, &*prepared), seed, None),
+            true => reproduce_saved(catalogue, &saved, &prepared),
+            false => FailingRun::of_seed(catalogue, (plan, &prepared), seed, None),
         }
     });
     // A plan lists its faults, so only the scenario of the sweep shows whether they were drawn.
@@ -109,7 +107,7 @@ fn drawn_sizes(catalogue: &Catalogue, source: &ScenarioSource) -> Option<Vec<u32
 fn reproduce_saved(
     catalogue: &Catalogue,
     saved: &SavedFailure,
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
 ) -> anyhow::Result<Result<FailingRun, NoFailure>> {
     let SavedFailure { plan, seed, recording, .. } = saved;
     let same_failure = |run: FailingRun| match run.property == saved.property {
@@ -238,7 +236,7 @@ impl FailingRun {
     /// Fails if `sim` has written the scenario wrongly.
     pub(super) fn of_seed(
         catalogue: &Catalogue,
-        (source, original): (ScenarioSource, &dyn PreparedScenario),
+        (source, original): (ScenarioSource, &RunnableScenario),
         seed: u64,
         known: Option<&RunReport>,
     ) -> anyhow::Result<Result<Self, NoFailure>> {
@@ -273,13 +271,13 @@ impl FailingRun {
         text: String,
     ) -> anyhow::Result<Result<Self, NoFailure>> {
         let scenario = catalogue.prepare(&ScenarioSource::new(source.path.clone(), &text))?;
-        Ok(Self::with_outcome(catalogue, (source, &*scenario), text, run(&*scenario, seed)))
+        Ok(Self::with_outcome(catalogue, (source, &scenario), text, run(&scenario, seed)))
     }
 
     /// Describes a run that is over. `scenario` was compiled from `text`, which was derived from `source`.
     pub(super) fn with_outcome(
         catalogue: &Catalogue,
-        (source, scenario): (ScenarioSource, &dyn PreparedScenario),
+        (source, scenario): (ScenarioSource, &RunnableScenario),
         text: String,
         outcome: RunReport,
     ) -> Result<Self, NoFailure> {
@@ -295,7 +293,7 @@ impl FailingRun {
             has_drawn_faults: source.has_swarm(),
             drawn_sizes: drawn_sizes(catalogue, &source),
             flaw: catalogue.flaw_of(scenario, &text),
-            runs_programs: scenario.runs_programs(),
+            runs_programs: scenario.facts.runs_programs,
             source,
             text,
             outcome,
@@ -304,8 +302,11 @@ impl FailingRun {
 }
 
 /// Runs a seed, and collects what identifies its failure.
-fn run(scenario: &dyn PreparedScenario, seed: u64) -> RunReport {
-    scenario.worker_noting(WorkerOptions { signatures: true, ..WorkerOptions::default() }).run(seed)
+fn run(scenario: &RunnableScenario, seed: u64) -> RunReport {
+    scenario
+        .worker()
+        .with_options(WorkerOptions { signatures: true, ..WorkerOptions::default() })
+        .run(seed)
 }
 
 /// Describes a wrong standalone scenario as the error of a command.

@@ -16,7 +16,7 @@ use sim_core::check::builtin;
 use sim_core::subject::{CoveragePoint, Flaw};
 
 use crate::commands::args::{ListArgs, ListTopic};
-use sim_record::run::scenario::catalogue::{Catalogue, CatalogueEntry};
+use sim_record::run::scenario::catalogue::{Catalogue, RegisteredProtocol};
 use sim_scenario::vocabulary::{COMMON, FACTS};
 use sim_scenario::{ScenarioSource, files_below, protocol_of};
 use sim_text::paths::shown;
@@ -62,8 +62,8 @@ struct ListFormatter<'a> {
 }
 
 impl ListFormatter<'_> {
-    fn entries(&self) -> impl Iterator<Item = &dyn CatalogueEntry> {
-        self.catalogue.entries().filter(|entry| self.of.is_none_or(|of| entry.name() == of))
+    fn entries(&self) -> impl Iterator<Item = &RegisteredProtocol> {
+        self.catalogue.entries().filter(|entry| self.of.is_none_or(|of| entry.facts.name == of))
     }
 
     /// Whether the name that the user asked to filter by is a protocol or a scenario folder.
@@ -73,7 +73,7 @@ impl ListFormatter<'_> {
 
     /// Suggests a list or protocol in place of an unknown name.
     fn suggestion(&self, unknown: &str) -> String {
-        let protocols = self.catalogue.entries().map(|entry| entry.name().into());
+        let protocols = self.catalogue.entries().map(|entry| entry.facts.name.into());
         let names: Vec<String> =
             ListTopic::ALL.map(ListTopic::name).into_iter().chain(protocols).collect();
         match suggest::closest(unknown, names.iter().map(String::as_str)) {
@@ -126,7 +126,7 @@ impl ListFormatter<'_> {
             ListTopic::Scenarios => self.scenario_lines(),
             ListTopic::Protocols => {
                 let rows: Vec<_> =
-                    self.entries().map(|entry| [entry.name(), entry.guarantee()]).collect();
+                    self.entries().map(|entry| [entry.facts.name, entry.facts.guarantee]).collect();
                 if rows.is_empty() { Vec::new() } else { self.table("WHAT IT PROVIDES", &rows, 0) }
             }
             ListTopic::Properties => self.properties(),
@@ -135,7 +135,7 @@ impl ListFormatter<'_> {
                 let rows = |points: &[CoveragePoint]| {
                     points.iter().map(|point| [point.name, point.about]).collect::<Vec<_>>()
                 };
-                vec![(POINTS, rows(entry.points())), (SITES, rows(entry.sites()))]
+                vec![(POINTS, rows(entry.facts.points)), (SITES, rows(entry.facts.sites))]
             }),
             ListTopic::Quantities => {
                 let own = self.protocol_tables(|entry| vec![(QUANTITIES, entry.quantities())]);
@@ -145,11 +145,12 @@ impl ListFormatter<'_> {
                 let late = ByzantineBehaviour::Late(Duration::ZERO);
                 let plain = ByzantineBehaviour::PLAIN.into_iter().chain([late]);
                 let plain = plain.map(|how| [how.name(), how.about()]).collect::<Vec<_>>();
-                let own = self.protocol_tables(|entry| vec![(BEHAVIOURS, entry.forgeries())]);
+                let own =
+                    self.protocol_tables(|entry| vec![(BEHAVIOURS, entry.facts.forgeries.clone())]);
                 [self.common_table(BEHAVIOURS, &plain), own].concat()
             }
             ListTopic::Schedulers => {
-                self.protocol_tables(|entry| vec![(SCHEDULERS, entry.schedulers())])
+                self.protocol_tables(|entry| vec![(SCHEDULERS, entry.facts.schedulers.clone())])
             }
         }
     }
@@ -167,11 +168,11 @@ impl ListFormatter<'_> {
     /// it.
     fn flaws(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        for entry in self.entries().filter(|entry| !entry.flaws().is_empty()) {
-            lines.push(format!("Flaws of {}:", entry.name()));
+        for entry in self.entries().filter(|entry| !entry.facts.flaws.is_empty()) {
+            lines.push(format!("Flaws of {}:", entry.facts.name));
             let own = entry.properties().into_iter().map(|(name, _, about)| [name, about]);
             let properties: Vec<_> = own.chain(ALWAYS).chain(EVENTUALLY).collect();
-            for flaw in entry.flaws() {
+            for flaw in entry.facts.flaws {
                 let Flaw { name, breaks, scenario, .. } = flaw;
                 let required = properties.iter().find(|[name, _]| *name == flaw.breaks);
                 let required = required
@@ -206,7 +207,7 @@ impl ListFormatter<'_> {
                 rows.map(|property| [property.0, property.2]).collect::<Vec<_>>()
             };
             let unchecked =
-                entry.unchecked_replies().iter().map(|request| [request.name, request.about]);
+                entry.facts.unchecked_replies.iter().map(|request| [request.name, request.about]);
             vec![
                 (SAFETY, of_tense("always")),
                 (LIVENESS, of_tense("eventually")),
@@ -219,12 +220,12 @@ impl ListFormatter<'_> {
     /// Calls `blocks` to get the tables for each protocol, and formats every table that is not empty.
     fn protocol_tables(
         &self,
-        blocks: impl Fn(&dyn CatalogueEntry) -> Vec<TitledTable>,
+        blocks: impl Fn(&RegisteredProtocol) -> Vec<TitledTable>,
     ) -> Vec<String> {
         let mut lines = Vec::new();
         for entry in self.entries() {
             for (headings, rows) in blocks(entry).into_iter().filter(|(_, rows)| !rows.is_empty()) {
-                lines.push(format!("{} of {}:", headings.title, entry.name()));
+                lines.push(format!("{} of {}:", headings.title, entry.facts.name));
                 lines.extend(self.table(headings.column, &rows, 2));
             }
         }
@@ -234,7 +235,7 @@ impl ListFormatter<'_> {
     /// Returns two lists: the local scenario files and the built-in scenarios. A built-in scenario is left out if a
     /// local file has the same name, or if its protocol is not included in this build.
     fn scenarios(&self) -> [Vec<PathBuf>; 2] {
-        let known: Vec<&str> = self.catalogue.entries().map(CatalogueEntry::name).collect();
+        let known: Vec<&str> = self.catalogue.entries().map(|entry| entry.facts.name).collect();
         let files = files_below(Path::new(FOLDER)).unwrap_or_default();
         let is_a_file = |name: &str| Path::new(FOLDER).join(format!("{name}.yaml")).exists();
         let can_run = |name: &str, text: &str| match name.split_once('/') {
@@ -365,7 +366,7 @@ fn about(catalogue: &Catalogue, file: &Path) -> (String, Style) {
     let prepared =
         catalogue.read(file).and_then(|source| catalogue.prepare(&source.without_warnings()));
     match prepared {
-        Ok(scenario) => (first_sentence(scenario.about()), Style::new()),
+        Ok(scenario) => (first_sentence(&scenario.outline().about), Style::new()),
         Err(errors) => {
             let errors = errors.to_string();
             let first = errors.lines().next().unwrap_or_default();

@@ -6,7 +6,7 @@ use std::ops::ControlFlow;
 
 use sim_core::Duration;
 use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::verdict::summary::SweepSummary;
 use sim_scenario::each::FaultTable;
 use sim_scenario::{Matrix, ScenarioSource};
@@ -22,7 +22,7 @@ use crate::commands::args::RunArgs;
 use crate::commands::results::{ResultsFolder, SaveThrottle};
 
 /// The scenario of a cell.
-pub(super) type Cell = (ScenarioSource, Box<dyn PreparedScenario>);
+pub(super) type Cell = (ScenarioSource, RunnableScenario);
 
 /// The cells of a scenario.
 #[derive(Clone, Copy)]
@@ -37,7 +37,7 @@ impl<'a> Grid<'a> {
     /// Builds the sweep of each cell.
     pub(super) fn sweeps(self, task: &ScenarioJob<'a>) -> Vec<Sweep<'a>> {
         let sweep = |(place, (source, scenario)): (usize, &'a Cell)| {
-            let mut sweep = plan(task.catalogue, task.args, (source, &**scenario), task.stop);
+            let mut sweep = plan(task.catalogue, task.args, (source, &*scenario), task.stop);
             if self.faults.is_some() {
                 // The command line has already been applied to the rows.
                 sweep.settings.seeds = scenario.seeds();

@@ -20,7 +20,8 @@ use sim_record::run::files::file_parts::ScenarioIdentity;
 use sim_record::run::files::shards::{self, Shard, SweepParameters};
 use sim_record::run::process::signals;
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
@@ -85,8 +86,7 @@ pub(super) fn merge(
         return grid::merge(&merge, (sweeps, folder), ends);
     }
     let Shards { sweep, files } = first.remove();
-    let scenario = super::variations::prepare(catalogue, &source, true)?;
-    let scenario = scenario.as_ref();
+    let scenario = &super::variations::prepare(catalogue, &source, true)?;
     let merged = merge_shards(catalogue, scenario, &sweep, files.values())?;
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
@@ -156,7 +156,7 @@ impl Merge<'_> {
     /// Decides the verdict of a sweep whose shards are complete.
     fn conclude(
         &self,
-        (source, scenario): (&ScenarioSource, &dyn PreparedScenario),
+        (source, scenario): (&ScenarioSource, &RunnableScenario),
         sweep: &SweepParameters,
         MergedShards { mut summary, first, .. }: MergedShards,
         trusts_determinism: bool,
@@ -192,7 +192,7 @@ impl Merge<'_> {
 /// Runs the first seed of shards that another build wrote. Comparing a repetition with the `stored` fingerprint would be
 /// wrong, because two builds may differ, for example by a corrected bug, although each is deterministic.
 fn own_first_fingerprint(
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
     summary: &mut SweepSummary,
     stored: u64,
 ) -> u64 {
@@ -347,11 +347,11 @@ struct MergedShards {
 /// Merges the shard files, which must be sorted by shard number.
 fn merge_shards<'a>(
     catalogue: &Catalogue,
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
     sweep: &SweepParameters,
     files: impl Iterator<Item = &'a PathBuf>,
 ) -> anyhow::Result<MergedShards> {
-    let summary = scenario.summary(sweep.seeds.clone(), sweep.remembered);
+    let summary = SweepSummary::of(&scenario, sweep.seeds.clone(), sweep.remembered);
     let mut merged = MergedShards { summary, first: None, elapsed: Duration::ZERO, jobs: 0 };
     for path in files {
         let (header, runs) = shards::open(catalogue, path)?;

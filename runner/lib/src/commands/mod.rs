@@ -40,7 +40,7 @@ use crate::assets::Assets;
 use crate::commands::args::{Cli, Command, OverrideArgs, ScenarioArgs};
 use sim_record::run::process::memory;
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_scenario::{Matrix, ScenarioErrors, ScenarioSource};
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, print_error};
@@ -109,7 +109,7 @@ const INCONCLUSIVE: u8 = 3;
 fn prepare(
     catalogue: &Catalogue,
     scenario: &ScenarioArgs,
-) -> anyhow::Result<(ScenarioSource, Box<dyn PreparedScenario>)> {
+) -> anyhow::Result<(ScenarioSource, RunnableScenario)> {
     let source = read(catalogue, scenario)?;
     let prepared = catalogue.prepare(&source)?;
     Ok((source, prepared))
@@ -136,7 +136,7 @@ fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> anyhow::Result<Scenar
 
 /// Returns the seed given on the command line. If none was given, falls back to the scenario's seed, provided that the
 /// scenario specifies exactly one.
-fn seed_or_only(seed: Option<u64>, scenario: &dyn PreparedScenario) -> anyhow::Result<u64> {
+fn seed_or_only(seed: Option<u64>, scenario: &RunnableScenario) -> anyhow::Result<u64> {
     let seeds = scenario.seeds();
     let only = (seeds.end - seeds.start == 1).then_some(seeds.start);
     seed.or(only)

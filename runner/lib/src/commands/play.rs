@@ -41,7 +41,7 @@ pub(crate) struct PlayArgs {
 }
 
 pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: ColorMode) -> anyhow::Result<u8> {
-    let first = |scenario: &dyn sim_record::run::scenario::prepared::PreparedScenario| {
+    let first = |scenario: &sim_record::run::scenario::runnable::RunnableScenario| {
         Ok(scenario.seeds().start)
     };
     let run = replay::find_run(catalogue, &args.scenario, args.seed, first)?;
@@ -49,7 +49,7 @@ pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: ColorMode) -> 
     let stage = TimelineEditor {
         catalogue,
         source: &run.source,
-        scenario: &*run.scenario,
+        scenario: &run.scenario,
         seed: run.seed,
         path: Some(args.scenario.path()),
         saver: SaveMethod::Server,

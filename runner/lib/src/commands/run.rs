@@ -18,7 +18,8 @@ use crate::commands::results::{self, FirstFailures, ResultsFolder, SaveThrottle}
 use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::run::process::{panics, signals};
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
@@ -82,10 +83,10 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
         let mut out = ResultsFolder::new(&args.out, &planned.source);
         let grid = match (&planned.work, args.shard) {
             (SweepPlan::Sweep(scenario), Some(shard)) => {
-                return shard::of_sweep(&task, shard, scenario.as_ref());
+                return shard::of_sweep(&task, shard, scenario);
             }
             (SweepPlan::Sweep(scenario), None) => {
-                sweep(&task, scenario.as_ref())?;
+                sweep(&task, scenario)?;
                 None
             }
             (SweepPlan::Grid(matrix, cells), _) => Some(Grid { matrix, cells, faults: None }),
@@ -132,7 +133,7 @@ impl ScenarioJob<'_> {
 }
 
 /// Runs one scenario on all selected seeds, and reports the result.
-fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Result<()> {
+fn sweep(task: &ScenarioJob<'_>, scenario: &RunnableScenario) -> anyhow::Result<()> {
     let ScenarioJob { args, planned: PlannedScenario { source, .. }, reports, budget, .. } = *task;
     install_panic_hint(task.invocation, source);
     let sweep = plan(task.catalogue, args, (source, scenario), task.stop);
@@ -257,7 +258,7 @@ pub(super) fn stopped_by_budget(seeds: &str) -> VerdictReason {
 /// Returns a note if a sweep passed although `--budget` ended it before all of its `--seeds` had run.
 fn fewer_seeds_than_requested(
     args: &RunArgs,
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
     Conclusion { verdict, summary, .. }: &Conclusion,
 ) -> Option<VerdictReason> {
     let range = seeds(args, scenario);
@@ -275,7 +276,7 @@ fn fewer_seeds_than_requested(
 pub(super) fn plan<'a>(
     catalogue: &'a Catalogue,
     args: &RunArgs,
-    (source, scenario): (&'a ScenarioSource, &'a dyn PreparedScenario),
+    (source, scenario): (&'a ScenarioSource, &'a RunnableScenario),
     stop: &'a AtomicBool,
 ) -> Sweep<'a> {
     let settings = SweepSettings {
@@ -301,7 +302,7 @@ const MAX_LISTED_SEEDS: usize = 100;
 
 /// Returns the range of seeds to run, taken from the command line or else from the scenario. If the command line gives
 /// a time budget but no seeds, the range is unbounded.
-pub(super) fn seeds(args: &RunArgs, scenario: &dyn PreparedScenario) -> Range<u64> {
+pub(super) fn seeds(args: &RunArgs, scenario: &RunnableScenario) -> Range<u64> {
     let (own, salted) = (scenario.seeds(), salted(scenario, args.salt.as_deref()));
     match args.seeds() {
         Some(seeds) => seeds.starting_at(salted.start),
@@ -315,7 +316,7 @@ pub(super) fn seeds(args: &RunArgs, scenario: &dyn PreparedScenario) -> Range<u6
 
 /// Returns the scenario's seed range. If `salt` is given, the range is moved to start at a seed derived from the salt.
 /// That seed is always a multiple of one million.
-pub(super) fn salted(scenario: &dyn PreparedScenario, salt: Option<&str>) -> Range<u64> {
+pub(super) fn salted(scenario: &RunnableScenario, salt: Option<&str>) -> Range<u64> {
     let own = scenario.seeds();
     let first = salt.map_or(own.start, |salt| content(salt) % 1_000_000_000 * 1_000_000);
     first..first.saturating_add(own.end - own.start)

@@ -8,7 +8,7 @@ use sim_record::run::files::file_parts::BuildInfo;
 use sim_record::run::files::shards::{GridCell, Shard, ShardWriter, SweepParameters, program};
 use sim_record::run::process::signals;
 use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::verdict::VerdictReasonKind;
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::summary::shard::ShardSummary;
@@ -43,7 +43,7 @@ struct Slice<'a> {
 pub(super) fn of_sweep(
     task: &ScenarioJob<'_>,
     shard: Shard,
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
 ) -> anyhow::Result<u8> {
     let source = &task.planned.source;
     install_panic_hint(task.invocation, source);

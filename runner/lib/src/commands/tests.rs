@@ -184,7 +184,7 @@ fn a_wrong_standalone_scenario_is_a_bug_in_sim_and_the_failure_is_kept() {
 
     let source = ScenarioSource::read(&case.scenario).unwrap();
     let scenario = case.catalogue.prepare(&source).unwrap();
-    let error = FailingRun::of_seed(&case.catalogue, (source, &*scenario), 0, None).err().unwrap();
+    let error = FailingRun::of_seed(&case.catalogue, (source, &scenario), 0, None).err().unwrap();
     assert!(error.to_string().starts_with("this is a bug in sim"), "{error}");
 }
 
@@ -195,5 +195,5 @@ fn a_nondeterministic_failure_is_not_blamed_on_sim() {
     assert!(!case.json("summary.json").to_string().contains("bug in sim"));
     let source = ScenarioSource::read(&case.scenario).unwrap();
     let scenario = case.catalogue.prepare(&source).unwrap();
-    assert!(FailingRun::of_seed(&case.catalogue, (source, &*scenario), 0, None).unwrap().is_ok());
+    assert!(FailingRun::of_seed(&case.catalogue, (source, &scenario), 0, None).unwrap().is_ok());
 }

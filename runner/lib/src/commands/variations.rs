@@ -1,7 +1,7 @@
 //! Applies the `regression` section of a shrunk scenario in the commands.
 
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_search::shrink::{RegressionPlan, RegressionSweep};
 use sim_text::words::many;
@@ -20,7 +20,7 @@ pub(super) fn selected(
     let Some((settings, number)) = scenario.regression().and_then(|it| Some((it, it.only?))) else {
         return Ok(source);
     };
-    RegressionSweep::new(catalogue, (&source, &*scenario), settings)?.single_variation(number)
+    RegressionSweep::new(catalogue, (&source, &scenario), settings)?.single_variation(number)
 }
 
 /// Prepares a scenario for a sweep. `will_run` says whether its variations follow that sweep.
@@ -28,7 +28,7 @@ pub(super) fn prepare(
     catalogue: &Catalogue,
     source: &ScenarioSource,
     will_run: bool,
-) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+) -> Result<RunnableScenario, ScenarioErrors> {
     let mut scenario = catalogue.prepare(source)?;
     if will_run {
         scenario.rely_on_variations();

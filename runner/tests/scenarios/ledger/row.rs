@@ -7,7 +7,7 @@ use std::{env, fs};
 
 use serde_json::Value;
 use sim_core::hash::content;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::verdict::VerdictKind;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
@@ -34,7 +34,7 @@ impl Row {
     pub(super) fn all() -> BTreeMap<String, Self> {
         let mut texts: Vec<_> =
             scenarios().into_iter().map(|(name, path)| (name, read(&path))).collect();
-        for protocol in Catalogue::standard().entries().map(|entry| entry.name()) {
+        for protocol in Catalogue::standard().entries().map(|entry| entry.facts.name) {
             // Two lines are not enough for these, which need a program or a workload.
             if !["linux", "maelstrom"].contains(&protocol) {
                 let text = format!("protocol: {protocol}\nswarm: all\n");
@@ -66,7 +66,7 @@ impl Row {
             let summaries = self.sweep(seeds, self.without_grid());
             return summaries[0]["fingerprint"].as_str().expect("a fingerprint").into();
         }
-        let summary = run(&*self.prepare(), 0..seeds, 1, false);
+        let summary = run(&self.prepare(), 0..seeds, 1, false);
         assert_ne!(
             summary.verdict().kind(),
             VerdictKind::Failed,
@@ -106,7 +106,7 @@ impl Row {
         if self.has("matrix:") { &["--set", "matrix=~"] } else { &[] }
     }
 
-    pub(super) fn prepare(&self) -> Box<dyn PreparedScenario> {
+    pub(super) fn prepare(&self) -> RunnableScenario {
         let prepared = Catalogue::standard().prepare(&ScenarioSource::new(FILE, &self.text));
         prepared.unwrap_or_else(|errors| panic!("{}: {errors}", self.name))
     }

@@ -5,7 +5,7 @@
 use std::env;
 
 use sim_core::report::PropertyResult;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 
@@ -30,7 +30,7 @@ pub(super) fn differences(row: &Row) -> Vec<String> {
             let is_named = |limits: &[(&str, _)]| limits.iter().any(|(name, _)| *name == property);
             is_named(&swarm.expectations().eventually) && !is_named(&expected.eventually)
         };
-        let describe = |scenario: &dyn PreparedScenario| {
+        let describe = |scenario: &RunnableScenario| {
             let report = scenario.worker().run(seed);
             let results =
                 report.results.into_iter().filter_map(|(property, result)| match result {
@@ -44,7 +44,7 @@ pub(super) fn differences(row: &Row) -> Vec<String> {
             let results = Vec::from_iter(results);
             (scenario.rules_of(seed), report.fingerprint, results)
         };
-        let (original, written) = (describe(&*swarm), describe(&*standalone));
+        let (original, written) = (describe(&swarm), describe(&standalone));
         (original != written).then(|| format!("seed {seed}:\n  {original:?}\n  {written:?}"))
     };
     (0..seeds).filter_map(difference).collect()

@@ -1,17 +1,20 @@
 //! Runs one seed, checks its properties and measures it.
 
+pub mod capture;
 pub(crate) mod chained;
 mod checker;
 pub(crate) mod checks;
+mod choices;
 mod fault_period;
 pub mod history;
-pub mod inspection;
 pub(crate) mod meter;
 pub mod offenders;
+pub mod options;
 mod recovery;
+mod replay;
 pub(crate) mod reply_deadline;
 pub(crate) mod restore_check;
-pub(crate) mod seed_runner;
+pub mod seed_runner;
 pub mod signature;
 mod smoke_requests;
 pub(crate) mod statistics;

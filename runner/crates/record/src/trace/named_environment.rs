@@ -12,7 +12,7 @@ use sim_scenario::PlannedAction;
 use sim_text::names::NodeNames;
 
 /// A run's environment, together with its node names.
-pub(crate) struct EnvironmentWithNames {
+pub struct EnvironmentWithNames {
     pub(crate) names: NodeNames,
     pub(crate) world: EnvironmentSettings,
     /// The operators' actions.

@@ -88,6 +88,14 @@ pub struct TraceCaptureOptions {
     pub most_events: usize,
 }
 
+impl TraceCaptureOptions {
+    /// Returns options that record the whole run, but omit the states of processes, which is much faster.
+    #[must_use]
+    pub fn without_states() -> Self {
+        Self { has_states: false, ..Self::default() }
+    }
+}
+
 impl Default for TraceCaptureOptions {
     /// Returns options that record the whole run, including the states of processes.
     fn default() -> Self {

@@ -19,15 +19,74 @@ use std::ops::Range;
 
 use sim_core::id::{ClientId, RequestId};
 
+use crate::run::files::recording::Recording;
 use crate::run::report::RunReport;
+use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::seed::options::{Run, RunOptions};
 use crate::trace::line::LineStyle;
 use crate::trace::named_environment::EnvironmentWithNames;
 use crate::trace::text_trace_options::{StateFilter, TextTraceOptions};
 use crate::trace::trace_buffer::TraceBuffer;
+use crate::verdict::single_run;
 
 pub(crate) use header::{TraceHeader, build_header};
 use layout::{ColumnLayout, TracePrinter};
 use summary::Summary;
+
+/// Checks that the nodes, clients and event kinds in `options` exist.
+///
+/// # Errors
+/// Fails if a name is unknown. The error lists the valid names.
+pub fn check_options(
+    scenario: &RunnableScenario,
+    options: &TextTraceOptions,
+) -> Result<(), String> {
+    // The ending adds clients as it needs them.
+    let clients =
+        if scenario.rules().ending.is_some() { u32::MAX } else { scenario.most_clients() };
+    options.check(scenario.names(), clients, scenario.facts.messages)
+}
+
+/// Runs a seed, and writes its text trace. If `recording` is given, random decisions are replayed from it.
+///
+/// # Errors
+/// Fails if the trace cannot be written.
+pub fn write(
+    scenario: &RunnableScenario,
+    seed: u64,
+    recording: Option<&Recording>,
+    options: &TextTraceOptions,
+    out: &mut dyn io::Write,
+) -> io::Result<RunReport> {
+    let Run { report, captured: (trace_buffer, environment) } =
+        scenario.run(seed, RunOptions::capturing(options).replaying(recording));
+    let offending = report.offending_requests().iter().copied().collect();
+    let outcome = single_run::on_its_own(scenario, report);
+    let (outline, constants) = (scenario.outline(), scenario.outline().knobs.describe(seed));
+    let often = outline.expect.often.iter().map(|(point, _)| point);
+    let expected_points = outline.expect.sometimes.iter().chain(often).map(|name| {
+        let declared = scenario.facts.points.iter().find(|point| point.name == *name);
+        (*name, declared.map_or("", |point| point.about))
+    });
+    let text_trace = TextTrace {
+        trace_buffer: &trace_buffer,
+        environment: &environment,
+        options,
+        opening: build_header(
+            seed,
+            &environment,
+            &outline.world,
+            (&constants, scenario.facts.operations),
+        ),
+        messages: scenario.facts.messages,
+        expected_violations: &outline.expect.violated,
+        expected_points: expected_points.collect(),
+        scripted: scenario.scripted_clients(),
+        offending,
+    };
+    text_trace.render(&outcome, out)?;
+    Ok(outcome)
+}
 
 /// Everything needed to render the text trace of a run.
 pub(crate) struct TextTrace<'a> {

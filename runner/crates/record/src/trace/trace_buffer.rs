@@ -25,7 +25,7 @@ pub(crate) use block::EventLines;
 
 /// The lines of the text trace for one run. A buffer created with `Default` is disabled and records nothing.
 #[derive(Default)]
-pub(crate) struct TraceBuffer {
+pub struct TraceBuffer {
     pub(crate) blocks: VecDeque<EventLines>,
     /// The number of old lines that were dropped to keep the buffer within `MAX_LINES`.
     pub(crate) forgotten: usize,

@@ -33,6 +33,7 @@ use crate::measures::throughput::Throughput;
 use crate::run::outcome::AvailabilitySamples;
 use crate::run::report::RunReport;
 use crate::run::scenario::fault_windows::FaultWindow;
+use crate::run::scenario::runnable::RunnableScenario;
 use crate::run::seed::signature::FailureGroupKey;
 use crate::verdict::VerdictReasonKind;
 use crate::verdict::ending::EndingTally;
@@ -323,6 +324,12 @@ pub struct UndecidedSeeds {
 }
 
 impl SweepSummary {
+    /// Creates an empty summary for a sweep of `scenario` over `seeds`. See [`new`](Self::new).
+    pub fn of(scenario: &RunnableScenario, seeds: Range<u64>, remembered: usize) -> Self {
+        let summary = Self::new(scenario.expectations(), seeds, remembered);
+        summary.expecting(scenario.compiled().measured.clone()).under(scenario.conditions())
+    }
+
     /// Creates an empty summary that keeps up to `remembered` individual failures per property.
     #[must_use]
     pub fn new(expectations: Expectations, seeds: Range<u64>, remembered: usize) -> Self {

@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 
-use sim_record::run::scenario::prepared::WorkerOptions;
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_record::verdict::summary::{Failure, SweepSummary};
 
 use super::Sweep;

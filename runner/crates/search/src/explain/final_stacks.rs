@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use sim_probe::{Listener, Observation};
-use sim_record::run::seed::inspection::Inspection;
+use sim_record::run::seed::options::RunOptions;
 
 use super::ExplainOptions;
 
@@ -12,8 +12,7 @@ use super::ExplainOptions;
 pub(super) fn final_stacks(options: &ExplainOptions<'_>) -> BTreeMap<String, String> {
     let recorder = Arc::new(StackRecorder::default());
     if options.scenario.runs_natively() {
-        let inspection = Inspection { listener: Some(recorder.clone()), ..Inspection::default() };
-        options.scenario.inspect(options.seed, &inspection);
+        options.scenario.run(options.seed, RunOptions::listening(recorder.clone()));
     }
     std::mem::take(&mut *recorder.0.lock().unwrap_or_else(PoisonError::into_inner))
 }

@@ -8,7 +8,7 @@ use sim_core::Time;
 use sim_core::report::PropertyResult;
 use sim_probe::{DiskLoss, FileLoss, Listener, LostWrite, Observation};
 use sim_record::run::report::RunReport;
-use sim_record::run::seed::inspection::Inspection;
+use sim_record::run::seed::options::RunOptions;
 use sim_record::trace::run_trace::{Effect, Event, EventKind, Operation, RunTrace};
 
 use super::ExplainOptions;
@@ -149,10 +149,7 @@ impl LostData {
             return None;
         }
         let recorder = Arc::new(LossRecorder::default());
-        scenario.inspect(
-            seed,
-            &Inspection { listener: Some(recorder.clone()), ..Inspection::default() },
-        );
+        scenario.run(seed, RunOptions::listening(recorder.clone()));
 
         let offending = run.operations.iter().filter(|it| it.is_blamed);
         let requests: Vec<_> = offending.map(|it| OffendingRequest::of(run, it)).collect();
@@ -166,7 +163,7 @@ impl LostData {
             return None;
         }
         let rerun =
-            scenario.inspect(seed, &Inspection { keeps_writes: true, ..Inspection::default() });
+            scenario.run(seed, RunOptions { keeps_writes: true, ..RunOptions::default() }).report;
         let without_losses = RerunResult::of(&rerun, property);
         let failed_node = run.violation.and_then(|id| run.event(id).place).map(|it| run.name(it));
         Some(Self {

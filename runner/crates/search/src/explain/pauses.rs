@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use serde::Serialize;
 use sim_probe::{Listener, Observation, SystemCall, ThreadImage};
-use sim_record::run::seed::inspection::Inspection;
+use sim_record::run::seed::options::RunOptions;
 use sim_scenario::ScenarioSource;
 
 pub use self::lines::ThreadLines;
@@ -108,9 +108,8 @@ impl Pauses {
         let record = |earlier| {
             let recorder =
                 Arc::new(PauseRecorder(Recorded { earlier, ..Recorded::default() }.into()));
-            let inspection =
-                Inspection { listener: Some(recorder.clone()), ..Inspection::default() };
-            let fingerprint = scenario.inspect(seed, &inspection).fingerprint;
+            let options = RunOptions::listening(recorder.clone());
+            let fingerprint = scenario.run(seed, options).report.fingerprint;
             let mut recorded = recorder.0.lock().unwrap_or_else(PoisonError::into_inner);
             (std::mem::take(&mut *recorded), fingerprint)
         };

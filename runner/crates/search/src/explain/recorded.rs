@@ -8,8 +8,10 @@ use super::workers::VariationRunner;
 use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::run::process::watch::{self, RunProgress};
 use sim_record::run::report::RunReport;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::run::scenario::variation::RunVariation;
+use sim_record::run::seed::capture::{DetailedTrace, Details};
+use sim_record::run::seed::options::RunOptions;
 use sim_record::trace::run_trace::{EffectSourceLocations, RunTrace};
 use sim_record::trace::state::StateHistory;
 
@@ -35,17 +37,13 @@ pub(super) struct RecordedRun {
 
 impl RecordedRun {
     pub(super) fn new(
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         seed: u64,
         variation: &RunVariation,
         has_states: bool,
     ) -> Self {
-        let (run, lines, states) = if has_states {
-            scenario.trace_with_states(seed, variation)
-        } else {
-            let (run, lines) = scenario.chronicle_with_lines(seed, variation, false);
-            (run, lines, StateHistory::default())
-        };
+        let options = RunOptions::capturing(Details { has_states }).varying(variation);
+        let DetailedTrace { trace: run, lines, states } = scenario.run(seed, options).captured;
         let has_packets = run.kinds == sim_core::process::host::PACKET_KINDS;
         let is_linux = has_packets && scenario.runs_natively();
         Self { run, lines, states, has_states, is_linux, has_packets }

@@ -30,7 +30,7 @@ pub(super) fn step(options: &ExplainOptions<'_>, failing: &RecordedRun) -> Optio
     let scenario = options.catalogue.prepare(&ScenarioSource::new("restart.yaml", text)).ok()?;
     let until = Some(violation.time.saturating_add(RECOVERY));
     let variation = RunVariation { until, ..RunVariation::default() };
-    let trial = RecordedRun::new(&*scenario, options.seed, &variation, true);
+    let trial = RecordedRun::new(&scenario, options.seed, &variation, true);
 
     // The restart says nothing about the failing run unless both runs reach the same state.
     let last_step = violation.cause.or(violation.before)?;

@@ -8,12 +8,13 @@ use super::ExplainOptions;
 use crate::budget::Deadline;
 use crate::progress::Spinner;
 use crate::threads::in_parallel;
-use sim_record::run::scenario::prepared::{PreparedScenario, SimulationWorker};
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::run::scenario::variation::RunVariation;
+use sim_record::run::seed::seed_runner::SeedRunner;
 
 /// Reruns the failing seed with small changes, such as a different message delay.
 pub(super) struct VariationRunner<'a> {
-    pub(super) scenario: &'a dyn PreparedScenario,
+    pub(super) scenario: &'a RunnableScenario,
     pub(super) seed: u64,
     /// The name of the property that the original run violates.
     property: &'static str,
@@ -64,7 +65,7 @@ impl<'a> VariationRunner<'a> {
 
     /// Runs one variation. Returns `None` if the time has run out or the user has interrupted the analysis.
     pub(super) fn attempt(&self, variation: &RunVariation) -> Option<RerunOutcome> {
-        self.deadline.run(|| self.run(&mut *self.scenario.worker(), variation))
+        self.deadline.run(|| self.run(&mut self.scenario.worker(), variation))
     }
 
     /// Runs the variations in parallel, and returns their results in list order. Stops after the first result for which
@@ -77,13 +78,13 @@ impl<'a> VariationRunner<'a> {
     ) -> Vec<RerunOutcome> {
         let worker = || {
             let mut worker = self.scenario.worker();
-            move |number: usize| self.deadline.run(|| self.run(&mut *worker, &variations[number]))
+            move |number: usize| self.deadline.run(|| self.run(&mut worker, &variations[number]))
         };
         let results = in_parallel(self.jobs, variations.len(), worker, |result| is_enough(*result));
         results.into_iter().map_while(|result| result).collect()
     }
 
-    fn run(&self, worker: &mut dyn SimulationWorker, variation: &RunVariation) -> RerunOutcome {
+    fn run(&self, worker: &mut SeedRunner<'_>, variation: &RunVariation) -> RerunOutcome {
         let outcome = worker.run_variation(self.seed, variation);
         let runs = self.runs.fetch_add(1, Ordering::Relaxed) + 1;
         self.progress.tried(runs, self.deadline.elapsed());

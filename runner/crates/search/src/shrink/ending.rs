@@ -21,7 +21,8 @@ pub(super) fn for_candidates(
 ) -> CandidateScenario {
     if options.outcome.ending.has_failed {
         let scenario = original.prepare(options.catalogue);
-        return original.with_ending(scenario.and_then(|scenario| scenario.ending_section()));
+        return original
+            .with_ending(scenario.and_then(|scenario| scenario.compiled().ending_section()));
     }
     let disabled = original.with_ending(Some(disabled_section()));
     match has_client_requests(original) {
@@ -50,7 +51,8 @@ pub(super) fn for_regression(
         return server_ending::extend(search, draft, failure);
     }
     let plain = draft.with_ending(None);
-    let has_no_ending = oracle.load(&plain).is_some_and(|it| it.ending_section().is_none());
+    let has_no_ending =
+        oracle.load(&plain).is_some_and(|it| it.compiled().ending_section().is_none());
     let control_passes = || {
         let result = oracle.try_control(&plain, CONTROL_SEEDS, &search.deadline);
         matches!(result, ReferenceRunResult::Passed(1..))

@@ -84,7 +84,7 @@ fn shortest_failure(
     let (property, mut states) = (search.oracle.property, 0);
     let scenario = search.oracle.load(model).filter(|_| !search.is_over())?;
     let property = scenario.explorable().into_iter().find(|name| *name == property)?;
-    let (exploration, depth) = scenario.exploration_of(&[property]).ok()?;
+    let (exploration, depth) = scenario.exploration(&[property]).ok()?;
     // On an ordered link, removing a decision later could let one message overtake another.
     if exploration.link_order() != LinkOrder::Any {
         return None;

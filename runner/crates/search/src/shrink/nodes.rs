@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use sim_core::Duration;
 use sim_core::id::Endpoint;
+use sim_record::run::seed::options::RunOptions;
+use sim_record::trace::run_trace::TraceCaptureOptions;
 use sim_yaml::{Node, Value, map, scalar};
 
 use sim_scenario::{FaultOperandKind, FaultTypeDefinition};
@@ -79,8 +81,9 @@ pub(super) fn drop_nodes(search: &mut Shrinker<'_>, removal: NodeRemovalMode) ->
 fn has_special_request(search: &Shrinker<'_>) -> bool {
     let Some(scenario) = search.oracle.load(&search.best) else { return false };
     let mut requests = search.best.list("script").iter().filter_map(|line| line.get("do")?.text());
-    requests
-        .any(|request| scenario.is_special_operation(request.split(' ').next().unwrap_or_default()))
+    requests.any(|request| {
+        scenario.facts.is_special_operation(request.split(' ').next().unwrap_or_default())
+    })
 }
 
 /// The role in which each node starts.
@@ -92,7 +95,9 @@ fn first_roles(
         .with("clients", None)
         .with("expect", Some(map([("always", scalar("all"))])));
     let Some(scenario) = oracle.load(&start) else { return BTreeMap::new() };
-    let run = scenario.chronicle_without_states(draft.seed, None);
+    let run = scenario
+        .run(draft.seed, RunOptions::capturing(TraceCaptureOptions::without_states()))
+        .captured;
     let names = draft.nodes();
     let started = run.events.iter().filter_map(|event| match event.place {
         Some(Endpoint::Seat(seat)) => Some((names.get(seat.index())?.clone(), event.role)),

@@ -10,7 +10,9 @@ use sim_yaml::{list, map, scalar};
 use crate::budget::Deadline;
 use sim_record::run::report::RunReport;
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::seed_runner::{SeedRunner, WorkerOptions};
+use sim_record::verdict::single_run;
 
 use super::control::{ReferenceImplementation, ReferenceRunResult};
 use super::draft::CandidateScenario;
@@ -85,7 +87,7 @@ struct ControlScenario {
     tries: u64,
     /// The compiled form of `draft`. It is compiled on first use, because it is only needed if the candidate fails, and
     /// most candidates do not.
-    scenario: OnceCell<Option<Box<dyn PreparedScenario>>>,
+    scenario: OnceCell<Option<RunnableScenario>>,
 }
 
 impl ControlScenario {
@@ -105,11 +107,11 @@ impl CandidateTester<'_> {
     pub(super) fn attempt(&self, draft: &CandidateScenario, seeds: SeedPolicy) -> TrialResult {
         let mut trial = TrialResult { runs: 1, failed: None };
         let Some(scenario) = self.load(draft) else { return trial };
-        if self.must_recover() && !scenario.quorum_remains() {
+        if self.must_recover() && !scenario.outline().quorum_remains {
             return trial;
         }
         let comparisons = self.comparisons(draft);
-        let mut worker = self.worker(&*scenario);
+        let mut worker = self.worker(&scenario);
         let mut fails = |seed: u64, trial: &mut TrialResult| {
             let outcome = worker.run(seed);
             if !self.has_failed(&outcome) {
@@ -156,7 +158,7 @@ impl CandidateTester<'_> {
     /// Returns the seeds on which a candidate fails like the original. This does not check that the candidate is fair.
     pub(super) fn reproducing_seeds(&self, draft: &CandidateScenario, seeds: Vec<u64>) -> Vec<u64> {
         let Some(scenario) = self.load(draft) else { return Vec::new() };
-        let mut worker = self.worker(&*scenario);
+        let mut worker = self.worker(&scenario);
         let seeds = seeds.into_iter().take_while(|_| !self.deadline.is_over());
         seeds.filter(|seed| self.has_failed(&worker.run(*seed))).collect()
     }
@@ -182,7 +184,8 @@ impl CandidateTester<'_> {
     /// Returns 0 for any other kind of failure, or if the failure is not caused by the faults.
     pub(super) fn fault_free_attempts(&self, draft: &CandidateScenario) -> u64 {
         let control = self.fault_free(draft);
-        let recovers = || self.load(draft).is_some_and(|scenario| scenario.quorum_remains());
+        let recovers =
+            || self.load(draft).is_some_and(|scenario| scenario.outline().quorum_remains);
         let is_missed = self.is_scripted() || (self.checks_recovery(draft) && recovers());
         if self.control.is_same_code() || !is_missed {
             return 0;
@@ -234,7 +237,7 @@ impl CandidateTester<'_> {
     /// Whether a failing scenario passes when its faults are removed.
     pub(super) fn needs_faults(&self, draft: &CandidateScenario) -> bool {
         let control = self.fault_free(draft);
-        let run = |scenario: Box<dyn PreparedScenario>| scenario.worker().run(control.seed);
+        let run = |scenario: RunnableScenario| scenario.worker().run(control.seed);
         self.load(&control).is_some_and(|scenario| self.passes_as_control(&control, &run(scenario)))
     }
 
@@ -288,7 +291,7 @@ impl CandidateTester<'_> {
             // The run with the scenario's own seed must also be conclusive, because the verdict of the saved scenario
             // rests on it.
             if seed == draft.seed
-                && let Some(why) = scenario.doubts(&outcome).into_iter().next()
+                && let Some(why) = single_run::doubts(&scenario, &outcome).into_iter().next()
             {
                 return ReferenceRunResult::Inconclusive(why);
             }
@@ -298,7 +301,7 @@ impl CandidateTester<'_> {
     }
 
     /// Compiles a candidate. Returns `None` if the loader rejects it.
-    pub(super) fn load(&self, draft: &CandidateScenario) -> Option<Box<dyn PreparedScenario>> {
+    pub(super) fn load(&self, draft: &CandidateScenario) -> Option<RunnableScenario> {
         let bounded = self.bounds(draft).then(|| self.bounded(draft));
         bounded.as_ref().unwrap_or(draft).prepare(self.catalogue)
     }
@@ -319,10 +322,11 @@ impl CandidateTester<'_> {
     }
 
     /// Creates a worker that records the data needed to compare a failure with the original.
-    fn worker<'s>(&self, scenario: &'s dyn PreparedScenario) -> Box<dyn SimulationWorker + 's> {
+    fn worker<'s>(&self, scenario: &'s RunnableScenario) -> SeedRunner<'s> {
         let signatures = self.signature.strictness == MatchStrictness::Moment;
-        let mut worker =
-            scenario.worker_noting(WorkerOptions { signatures, ..WorkerOptions::default() });
+        let mut worker = scenario
+            .worker()
+            .with_options(WorkerOptions { signatures, ..WorkerOptions::default() });
         worker.seek_only_violations();
         worker
     }
@@ -347,7 +351,7 @@ impl CandidateTester<'_> {
         let noting =
             Self { signature: FailureFingerprint::of(outcome, MatchStrictness::Moment), ..self };
         let Some(scenario) = self.load(draft) else { return strict };
-        let outcome = noting.worker(&*scenario).run(draft.seed);
+        let outcome = noting.worker(&scenario).run(draft.seed);
         Self { signature: FailureFingerprint::of(&outcome, MatchStrictness::Moment), ..self }
     }
 

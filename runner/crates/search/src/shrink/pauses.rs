@@ -10,8 +10,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use sim_core::{Duration, Time};
 use sim_probe::{CodeSite, Listener, Observation, Pause};
-use sim_record::run::scenario::prepared::PreparedScenario;
-use sim_record::run::seed::inspection::Inspection;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::options::RunOptions;
 use sim_scenario::schedule_entry::as_node;
 use sim_yaml::{Node, list, map, scalar};
 
@@ -218,19 +218,19 @@ fn try_other_seeds(
 /// [Records](record) the current scenario, unless the search is over.
 fn record_current(search: &Shrinker<'_>) -> Option<Recorded> {
     let scenario = search.oracle.load(&search.best).filter(|_| !search.is_over())?;
-    Some(record(&*scenario, search.best.seed))
+    Some(record(&scenario, search.best.seed))
 }
 
 /// Whether a scenario lists pauses, and its threads still take all of them.
-pub(super) fn still_fit(draft: &CandidateScenario, scenario: &dyn PreparedScenario) -> bool {
+pub(super) fn still_fit(draft: &CandidateScenario, scenario: &RunnableScenario) -> bool {
     count(draft) > 0 && record(scenario, draft.seed).pauses.len() as u64 == count(draft)
 }
 
 /// Runs a seed, and returns where its threads were suspended.
-fn record(scenario: &dyn PreparedScenario, seed: u64) -> Recorded {
+fn record(scenario: &RunnableScenario, seed: u64) -> Recorded {
     let recorder = Arc::new(PauseRecorder::default());
-    let inspection = Inspection { listener: Some(recorder.clone()), ..Inspection::default() };
-    scenario.inspect(seed, &inspection);
+    let options = RunOptions::listening(recorder.clone());
+    scenario.run(seed, options);
     std::mem::take(&mut *recorder.0.lock().unwrap_or_else(PoisonError::into_inner))
 }
 

@@ -8,6 +8,8 @@ use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
 use sim_record::run::scenario::explicit_choices::InterruptedStep;
+use sim_record::run::seed::options::RunOptions;
+use sim_record::trace::run_trace::TraceCaptureOptions;
 use sim_record::trace::run_trace::{EventKind, RunTrace};
 use sim_scenario::schedule_entry::{ScheduleEntryFields, as_node, mid_step_crash};
 use sim_text::names;
@@ -89,11 +91,12 @@ pub(super) fn pin_decisions(search: &mut Shrinker<'_>) -> bool {
 /// constant, and schedule entries are added to restore the values from the original run.
 fn pinned(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<CandidateScenario> {
     let Some(scenario) = search.oracle.load(draft) else { return Vec::new() };
-    let (_, recording) = scenario.record(&draft.text(), draft.seed);
+    let recording = scenario.record(draft.seed);
     // The duration of the timer that led to the violation may be the bug. If the schedule contained that duration, the
     // corrected code would fail too. Without a control, the shrinker would not notice.
-    let trace =
-        search.oracle.preconditions.are_enforced.then(|| scenario.chronicle(draft.seed, None));
+    let trace = search.oracle.preconditions.are_enforced.then(|| {
+        scenario.run(draft.seed, RunOptions::capturing(TraceCaptureOptions::default())).captured
+    });
     let suspect = trace.as_ref().and_then(violating_timer);
     let fixed_to = |which: usize| {
         let fixed = without_randomness(draft, which, &search.oracle.preconditions);

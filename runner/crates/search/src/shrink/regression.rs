@@ -15,7 +15,8 @@ use sim_core::fault::FaultCategory;
 use sim_core::report::{PropertyResult, Reason, ReasonKind};
 use sim_record::run::report::RunReport;
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::verdict::single_run;
 use sim_scenario::regression::RegressionSettings;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 
@@ -52,7 +53,7 @@ pub struct Variation {
     /// Its text, under the path of the regression.
     pub source: ScenarioSource,
     /// The compiled scenario.
-    pub scenario: Box<dyn PreparedScenario>,
+    pub scenario: RunnableScenario,
 }
 
 /// The result of a [`RegressionSweep`].
@@ -89,12 +90,13 @@ impl<'a> RegressionSweep<'a> {
     /// Fails if `regression.unpinned` makes the scenario invalid.
     pub fn new(
         catalogue: &'a Catalogue,
-        (source, scenario): (&'a ScenarioSource, &dyn PreparedScenario),
+        (source, scenario): (&'a ScenarioSource, &RunnableScenario),
         settings: &RegressionSettings,
     ) -> Result<Self, ScenarioErrors> {
         let draft =
             CandidateScenario::new(&source.text, scenario.seeds().end - 1).with_kind_of(scenario);
-        let variations = Variations::new(&draft, settings, scenario.ending_section().is_some())?;
+        let variations =
+            Variations::new(&draft, settings, scenario.compiled().ending_section().is_some())?;
         let name = format!("{} with regression.unpinned", source.path.display());
         catalogue.prepare(&ScenarioSource::new(name, variations.unpinned.text()))?;
         let numbers = settings.only.map_or(0..settings.variations, |it| it..it.saturating_add(1));
@@ -115,7 +117,7 @@ impl<'a> RegressionSweep<'a> {
             numbers,
             needs_evidence,
             seeks_evidence: false,
-            is_race: scenario.is_shrunk_race(),
+            is_race: scenario.rules().evidence.needs_variations,
             shortfall,
             assertion,
             required_faults,
@@ -219,7 +221,7 @@ impl<'a> RegressionSweep<'a> {
     fn too_few_for_race(&self) -> Result<Option<String>, ScenarioErrors> {
         let Some((exact, needed)) = &self.shortfall else { return Ok(None) };
         let scenario = self.catalogue.prepare(self.source)?;
-        Ok((!pauses::still_fit(exact, &*scenario)).then(|| {
+        Ok((!pauses::still_fit(exact, &scenario)).then(|| {
             format!(
                 "the exact case has no pauses that fit this build, and the race is too rare to be ruled out by {} \
                  variations; set `regression.variations` to at least {needed}",
@@ -234,7 +236,7 @@ impl<'a> RegressionSweep<'a> {
         let draft = unpinned.with("faults", None).with("schedule", None);
         draft.prepare(self.catalogue).is_some_and(|scenario| {
             let report = scenario.worker().run(draft.seed);
-            report.has_passed() && scenario.doubts(&report).is_empty()
+            report.has_passed() && single_run::doubts(&scenario, &report).is_empty()
         })
     }
 
@@ -286,7 +288,8 @@ impl<'a> RegressionSweep<'a> {
         };
         let mut faults = self.required_faults.clone();
         faults.retain(|kind| report.counters.faults[*kind as usize] > 0);
-        let is_conclusive = self.seeks_evidence && scenario.doubts(&report).is_empty();
+        let is_conclusive =
+            self.seeks_evidence && single_run::doubts(&scenario, &report).is_empty();
         Ok((outcome, Reached { assertion: self.reaches_assertion(&report), faults, is_conclusive }))
     }
 }

@@ -104,7 +104,7 @@ pub(super) fn plan(
         return Some(plan);
     }
     let scenario = search.oracle.load(draft)?;
-    let most = if scenario.runs_programs() { MAX_PROGRAM_VARIATIONS } else { MAX_VARIATIONS };
+    let most = if scenario.facts.runs_programs { MAX_PROGRAM_VARIATIONS } else { MAX_VARIATIONS };
     let most = most.min(options.runs);
     // A regression that is shrunk again knows more about the run in which its failure was first found.
     let mut settings = search.earlier_regression.clone().unwrap_or_else(|| {
@@ -126,7 +126,8 @@ pub(super) fn plan(
             settings.unpinned.clear();
         }
         let variations =
-            Variations::new(draft, &settings, scenario.ending_section().is_some()).ok()?;
+            Variations::new(draft, &settings, scenario.compiled().ending_section().is_some())
+                .ok()?;
         if search.oracle.load(&variations.unpinned).is_some() {
             let sample = Sample::of(search, &variations, SAMPLE.min(most));
             let needed = sample.needed_variations(found).min(most);
@@ -313,7 +314,8 @@ impl Sample {
         most: u64,
     ) -> Self {
         let (mut sample, mut tried) = (Self::default(), 0);
-        let has_ending = search.oracle.load(draft).is_some_and(|it| it.ending_section().is_some());
+        let has_ending =
+            search.oracle.load(draft).is_some_and(|it| it.compiled().ending_section().is_some());
         let Ok(variations) = Variations::new(draft, settings, has_ending) else { return sample };
         let most = most.min(LARGEST_RACE_SAMPLE);
         while sample.failing < RACE_FAILURES && tried < most {

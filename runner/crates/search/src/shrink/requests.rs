@@ -8,6 +8,8 @@ use sim_core::Time;
 use sim_yaml::{Node, scalar};
 
 use sim_record::run::scenario::explicit_choices::GeneratedOperation;
+use sim_record::run::seed::options::RunOptions;
+use sim_record::trace::run_trace::TraceCaptureOptions;
 use sim_record::trace::run_trace::{DeliveryStatus, RunTrace};
 use sim_scenario::schedule_entry::as_node;
 
@@ -124,7 +126,9 @@ pub(super) fn pin_to_serving_nodes(search: &mut Shrinker<'_>) {
         return;
     }
     let Some(scenario) = search.oracle.load(&search.best) else { return };
-    let run = scenario.chronicle_without_states(search.best.seed, None);
+    let run = scenario
+        .run(search.best.seed, RunOptions::capturing(TraceCaptureOptions::without_states()))
+        .captured;
     let script = search.best.list("script");
     let direct = |number: usize| {
         let line = Some(&script[number]).filter(|line| line.get(PAUSE).is_none())?;

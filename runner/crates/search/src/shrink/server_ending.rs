@@ -4,7 +4,7 @@
 
 use sim_core::{Duration, Time};
 use sim_record::run::report::RunReport;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_yaml::{Node, map, scalar};
 
 use super::draft::{CandidateScenario, length, path};
@@ -17,7 +17,7 @@ use super::{recovery, servers};
 /// Writes out the default mix of a random workload, so that the ending still draws from it once that workload is a script.
 pub(super) fn with_written_mix(
     draft: CandidateScenario,
-    scenario: Option<&dyn PreparedScenario>,
+    scenario: Option<&RunnableScenario>,
 ) -> CandidateScenario {
     let uses_default =
         draft.kind.programs().has_client && has_random_workload(&draft) && !has_mix(&draft);

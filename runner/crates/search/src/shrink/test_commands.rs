@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use sim_core::Time;
 use sim_probe::test_kind::TestKind;
 use sim_probe::{Listener, Observation};
-use sim_record::run::seed::inspection::Inspection;
+use sim_record::run::seed::options::RunOptions;
 use sim_yaml::{Node, list, map, scalar};
 
 use super::batches::BatchSearch;
@@ -32,10 +32,7 @@ pub(super) fn write_out(batches: &mut BatchSearch<'_, '_>) {
         return;
     };
     let recorder = Arc::new(CommandRecorder::default());
-    scenario.inspect(
-        search.best.seed,
-        &Inspection { listener: Some(recorder.clone()), ..Inspection::default() },
-    );
+    scenario.run(search.best.seed, RunOptions::listening(recorder.clone()));
     if let Some(entries) = recorder.commands().entries()
         && batches.accepts(with_only(&batches.search.best, entries))
     {

@@ -15,7 +15,8 @@ use sim_core::Duration;
 use sim_record::run::process::signals;
 use sim_record::run::process::stopwatch::{Stopwatch, real};
 use sim_record::run::process::watch;
-use sim_record::run::scenario::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::seed_runner::{SeedRunner, WorkerOptions};
 use sim_record::verdict::summary::SweepSummary;
 use sim_text::host;
 
@@ -78,7 +79,7 @@ struct Shared<'w> {
 }
 
 struct SharedCell<'w> {
-    scenario: &'w dyn PreparedScenario,
+    scenario: &'w RunnableScenario,
     notes: WorkerOptions,
     /// The first seed that is no longer wanted.
     end: AtomicU64,
@@ -248,7 +249,7 @@ impl GridWorkers<'_> {
 
     fn summary(&self, cell: usize) -> SweepSummary {
         let Sweep { scenario, settings, .. } = &self.sweeps[cell];
-        let mut summary = scenario.summary(settings.seeds.clone(), settings.remembered);
+        let mut summary = SweepSummary::of(&scenario, settings.seeds.clone(), settings.remembered);
         self.first_runs(cell).for_each(|run| summary.add(&run.report));
         summary
     }
@@ -259,7 +260,7 @@ impl<'w> Shared<'w> {
     fn serve(&self, status: &ThreadStatus, results: &Sender<(Unit, Option<FinishedRun>)>) {
         let stops_others = SetOnDrop(&self.is_over);
         status.output.listen();
-        let mut current: Option<(usize, Box<dyn SimulationWorker + 'w>)> = None;
+        let mut current: Option<(usize, SeedRunner<'w>)> = None;
         let next = || self.units.lock().unwrap_or_else(PoisonError::into_inner).recv();
         while let Ok(unit) = next() {
             let SharedCell { scenario, notes, end } = &self.cells[unit.cell];
@@ -267,9 +268,9 @@ impl<'w> Shared<'w> {
             let is_wanted = !is_stopped && unit.seed < end.load(Ordering::Relaxed);
             let run = is_wanted.then(|| {
                 current.take_if(|(cell, _)| *cell != unit.cell);
-                let (_, worker) =
-                    current.get_or_insert_with(|| (unit.cell, scenario.worker_noting(*notes)));
-                self.run(&mut **worker, unit, status)
+                let (_, worker) = current
+                    .get_or_insert_with(|| (unit.cell, scenario.worker().with_options(*notes)));
+                self.run(worker, unit, status)
             });
             // The receiver is gone once the grid is over.
             let _ = results.send((unit, run.flatten()));
@@ -280,7 +281,7 @@ impl<'w> Shared<'w> {
     /// Returns `None` if the run has been aborted.
     fn run(
         &self,
-        worker: &mut dyn SimulationWorker,
+        worker: &mut SeedRunner<'_>,
         unit: Unit,
         status: &ThreadStatus,
     ) -> Option<FinishedRun> {

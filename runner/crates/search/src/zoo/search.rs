@@ -7,7 +7,7 @@ use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
 
 use sim_record::run::report::RunReport;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 
 /// The result of one search.
 #[derive(Clone, Debug)]
@@ -40,8 +40,8 @@ pub struct DetectedViolation {
 /// Runs the `flawed` scenario with consecutive seeds until a run fails. If a `correct` scenario is given, it is also
 /// run with each of those seeds.
 pub(super) fn search(
-    flawed: &dyn PreparedScenario,
-    correct: Option<&dyn PreparedScenario>,
+    flawed: &RunnableScenario,
+    correct: Option<&RunnableScenario>,
     flaw: &Flaw,
     seeds: Range<u64>,
     stop: &AtomicBool,
@@ -63,7 +63,7 @@ pub(super) fn search(
         triggered: 0,
         innocent_failed: None,
     };
-    let (mut flawed, mut correct) = (flawed.worker(), correct.map(PreparedScenario::worker));
+    let (mut flawed, mut correct) = (flawed.worker(), correct.map(RunnableScenario::worker));
     for seed in seeds {
         if stop.load(Ordering::Relaxed) {
             return None;

@@ -9,6 +9,7 @@ use sim_core::world::Endpoint;
 use sim_record::run::scenario::editable::{EditableRun, EditedScenario};
 use sim_record::run::scenario::variation::{RandomDecision, RunVariation};
 use sim_record::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
+use sim_record::verdict::single_run;
 use sim_scenario::AddedScenarioEntry;
 
 /// A debugger session.
@@ -64,7 +65,7 @@ impl<'a> DebuggerSession<'a> {
     /// Opens a run at its violation, or at its first event if it has none.
     pub(super) fn new(original: EditableRun<'a>) -> anyhow::Result<Self> {
         let edited = original.with(&[])?;
-        let run = edited.chronicle(original.seed);
+        let run = single_run::trace(&edited.scenario, original.seed, None);
         Ok(Self {
             original,
             changes: Vec::new(),
@@ -274,7 +275,7 @@ impl<'a> DebuggerSession<'a> {
     /// Reruns the scenario with these changes, keeping the current position.
     fn run_with(&mut self, changes: Vec<AddedScenarioEntry>) -> Result<(), String> {
         self.edited = self.original.with(&changes).map_err(|errors| errors.first())?;
-        self.run = self.edited.chronicle(self.original.seed);
+        self.run = single_run::trace(&self.edited.scenario, self.original.seed, None);
         self.changes = changes;
         self.selected = self.selected.min(self.run.places.len().saturating_sub(1));
         self.go(self.at);

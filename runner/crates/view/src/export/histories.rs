@@ -11,8 +11,10 @@ use super::read_back::{self, VerdictComparison};
 use super::{ExportFormat, elle, jepsen, lines, maelstrom};
 use sim_record::run::files::recording::Recording;
 use sim_record::run::report::RunReport;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::capture;
 use sim_record::run::seed::history::{Operation, OperationStatus};
+use sim_record::run::seed::options::RunOptions;
 use sim_text::words::{clipped, many};
 
 /// The advice to show when a history cannot be exported in the requested format.
@@ -34,7 +36,7 @@ pub(super) struct HistoryExporter<'a> {
 impl<'a> HistoryExporter<'a> {
     /// Collects the history by running `seed`, or by replaying `recording` if one is given.
     pub(super) fn record(
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         seed: u64,
         recording: Option<&Recording>,
         models: &'a [Model],
@@ -48,8 +50,10 @@ impl<'a> HistoryExporter<'a> {
         };
         let expectations = scenario.expectations();
         Ok(Self {
-            operations: scenario.history(seed, recording),
-            is_maelstrom: maelstrom::PROTOCOLS.contains(&scenario.protocol()),
+            operations: scenario
+                .run(seed, RunOptions::capturing(capture::History).replaying(recording))
+                .captured,
+            is_maelstrom: maelstrom::PROTOCOLS.contains(&scenario.facts.name),
             report,
             properties: [expectations.always, expectations.violated].concat(),
             models,

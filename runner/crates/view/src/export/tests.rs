@@ -9,6 +9,7 @@ use serde_json::Value as Json;
 use super::{DiagramExtent, events, mermaid, perfetto, shiviz};
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::trace::run_trace::{DeliveryStatus, EventId, EventKind, RunTrace};
+use sim_record::verdict::single_run;
 use sim_scenario::ScenarioSource;
 
 fn run(scenario: &str, seed: u64) -> RunTrace {
@@ -21,7 +22,7 @@ fn run(scenario: &str, seed: u64) -> RunTrace {
     let prepared = Catalogue::from_iter(sim_protocols::engines())
         .prepare(&source)
         .unwrap_or_else(|error| panic!("{error}"));
-    prepared.chronicle(seed, None)
+    single_run::trace(&prepared, seed, None)
 }
 
 /// Returns sample runs that together cover clients, crashes, stalled links, and duplicated and lost messages. Two of

@@ -10,8 +10,9 @@ use super::{InteractiveTimelineState, ScenarioDownload};
 use crate::invocation::CommandPrefix;
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::run::scenario::editable::{EditableRun, EditedScenario, FAULT_DURATION};
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::trace::run_trace::TraceCaptureOptions;
+use sim_record::verdict::single_run;
 use sim_scenario::{AddedScenarioEntry, ScenarioSource};
 use sim_text::words::grouped;
 
@@ -25,7 +26,7 @@ pub struct TimelineEditor<'a> {
     /// The scenario's text and overrides.
     pub source: &'a ScenarioSource,
     /// The unchanged scenario, ready to run.
-    pub scenario: &'a dyn PreparedScenario,
+    pub scenario: &'a RunnableScenario,
     /// The seed to use if the URL does not specify one.
     pub seed: u64,
     /// The scenario's path or name as the user typed it, or `None` if it was given as inline text.
@@ -63,7 +64,7 @@ impl TimelineEditor<'_> {
         let mut excerpt = TraceCaptureOptions::default();
         excerpt.most_events = MAX_EVENTS;
         excerpt.has_highlights = true;
-        let Some(run) = played.scenario.excerpt(seed, None, &excerpt) else {
+        let Some(run) = single_run::excerpt(&played.scenario, seed, None, &excerpt) else {
             bail!(
                 "this run has more than {} events, too many for the HTML timeline: shorten it, for example with --for 5s",
                 grouped(MAX_EVENTS as u64)
@@ -73,7 +74,7 @@ impl TimelineEditor<'_> {
             catalogue: self.catalogue,
             path: self.path.unwrap_or(&self.source.path),
             source: &played.source,
-            scenario: &*played.scenario,
+            scenario: &played.scenario,
             excerpt: &excerpt,
         };
         let mut about = origin.about(&run);
@@ -92,7 +93,7 @@ impl TimelineEditor<'_> {
             refused,
             has_lost_goals: played.has_lost_goals,
             event: address.event,
-            operations: entry.map_or_else(Vec::new, |entry| entry.operations().to_vec()),
+            operations: entry.map_or_else(Vec::new, |entry| entry.facts.operations.to_vec()),
             sweep: address
                 .saved
                 .as_ref()

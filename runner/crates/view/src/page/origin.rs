@@ -9,8 +9,8 @@ use sim_core::check::builtin;
 use super::RunMetadata;
 use crate::invocation::CommandPrefix;
 use sim_record::run::files::file_parts::BuildInfo;
-use sim_record::run::scenario::catalogue::{Catalogue, CatalogueEntry};
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::catalogue::Catalogue;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
 use sim_scenario::ScenarioSource;
 use sim_text::paths;
@@ -25,7 +25,7 @@ pub struct RunOrigin<'a> {
     /// The scenario's text and overrides.
     pub source: &'a ScenarioSource,
     /// The scenario, ready to run.
-    pub scenario: &'a dyn PreparedScenario,
+    pub scenario: &'a RunnableScenario,
     /// The part of the run that the timeline includes.
     pub excerpt: &'a TraceCaptureOptions,
 }
@@ -39,9 +39,9 @@ impl<'a> RunOrigin<'a> {
         let goals = scenario.expectations().eventually.into_iter().map(|(goal, _)| goal);
         let mut liveness = goals.chain([builtin::ANSWERED_WITHIN]);
         RunMetadata {
-            about: scenario.about(),
-            headline: first_sentence(scenario.about()),
-            protocol: scenario.protocol(),
+            about: &scenario.outline().about,
+            headline: first_sentence(&scenario.outline().about),
+            protocol: scenario.facts.name,
             promise: violated
                 .and_then(|property| property_description(catalogue, scenario, property)),
             is_liveness: liveness.any(|property| Some(property) == violated),
@@ -62,12 +62,12 @@ impl<'a> RunOrigin<'a> {
 /// Returns the name and the description of each coverage point that the scenario expects.
 fn expected_points(
     catalogue: &Catalogue,
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
 ) -> Vec<(&'static str, &'static str)> {
     let expectations = scenario.expectations();
     let often = expectations.often.iter().map(|(name, _)| *name);
     let names: BTreeSet<_> = often.chain(expectations.sometimes).collect();
-    let declared = catalogue.entry_of(scenario).map(CatalogueEntry::points).unwrap_or_default();
+    let declared = catalogue.entry_of(scenario).map(|entry| entry.facts.points).unwrap_or_default();
     let describe = |name: &'static str| {
         let point = declared.iter().find(|point| point.name == name);
         (name, point.map_or("", |point| point.about))
@@ -78,7 +78,7 @@ fn expected_points(
 /// Looks up the description of one of the protocol's properties.
 pub fn property_description(
     catalogue: &Catalogue,
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
     property: &str,
 ) -> Option<&'static str> {
     let entry = catalogue.entry_of(scenario)?;
@@ -92,8 +92,8 @@ pub fn property_description(
 
 /// Returns the requests for which having a reply and succeeding differ. The timeline of a program goes by its replies,
 /// because none of them is a failure.
-fn exceptions(scenario: &dyn PreparedScenario, run: &RunTrace) -> BTreeSet<RequestId> {
-    if scenario.runs_programs() {
+fn exceptions(scenario: &RunnableScenario, run: &RunTrace) -> BTreeSet<RequestId> {
+    if scenario.facts.runs_programs {
         return BTreeSet::new();
     }
     run.outcome.service.exceptions.iter().copied().collect()

@@ -1,14 +1,14 @@
 //! Says that a missed time limit was only a default, and how to allow more time.
 
 use sim_core::Duration;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_scenario::rules::LimitSetting;
 use sim_text::words::{WIDTH, wrapped};
 
 /// Returns one sentence and the declaration to paste, if `property` has a default limit in this scenario.
 #[must_use]
-pub fn advice(scenario: &dyn PreparedScenario, property: &str) -> Vec<String> {
-    let mut limits = scenario.default_limits().iter();
+pub fn advice(scenario: &RunnableScenario, property: &str) -> Vec<String> {
+    let mut limits = scenario.compiled().default_limits().iter();
     let Some(limit) = limits.find(|it| it.property == property) else {
         return Vec::new();
     };

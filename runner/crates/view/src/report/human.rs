@@ -124,7 +124,7 @@ fn header(report: &SweepReport<'_>, session: &ExecutionDetails<'_>, layout: Layo
     for one in report.overrides {
         lines.push(format!("  with {one}"));
     }
-    for program in report.prepared.config_usage().native_programs {
+    for program in &report.prepared.compiled().config_usage.native_programs {
         lines.push(format!("  runs {}", visible(&program)));
     }
     if let Some(roles) = report.prepared.roles().filter(|_| layout.has_context) {

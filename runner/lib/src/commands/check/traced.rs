@@ -25,7 +25,8 @@ pub(super) fn check(
     protocol: &str,
     sources: Vec<InputFile>,
 ) -> Result<CheckedTrace, TraceParseError> {
-    let tracers = || catalogue.entries().filter_map(|entry| Some((entry.name(), entry.tracer()?)));
+    let tracers =
+        || catalogue.entries().filter_map(|entry| Some((entry.facts.name, entry.facts.tracer?())));
     let Some((protocol, mut tracer)) = tracers().find(|(name, _)| *name == protocol) else {
         let names: Vec<&str> = tracers().map(|(name, _)| name).collect();
         let what = format!("--trace does not support {protocol}");

@@ -9,7 +9,8 @@ use anyhow::Context as _;
 use super::course::Exercise;
 use super::grader::{self, Grader, SolutionFailure};
 use crate::commands::failing::FailingRun;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::verdict::single_run;
 use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{self, ReferenceImplementation, SharedBestResult, ShrinkOptions};
@@ -43,7 +44,7 @@ pub(super) fn check(
     let (_, source) = sources.next().context("the exercise has no such scenario")?;
     let source = source.with_overrides(&grader::overrides(wrong))?;
     let scenario = grader.catalogue.prepare(&source)?;
-    let run = FailingRun::of_seed(grader.catalogue, (source, &*scenario), seed, None)?
+    let run = FailingRun::of_seed(grader.catalogue, (source, &scenario), seed, None)?
         .ok()
         .context("the seed no longer fails")?;
     let (stop, progress) = (AtomicBool::new(false), Spinner::new(true, "shrinking"));
@@ -61,7 +62,7 @@ pub(super) fn check(
     });
     let text = shrunk.text("A shrunk failure.", false);
     let scenario = grader.prepare(ScenarioSource::new("shrunk.yaml", text.clone()), reference)?;
-    let unfair = objection(&*scenario, shrunk.seed())
+    let unfair = objection(&scenario, shrunk.seed())
         .map(|(seed, why)| format!("{text}seed {seed} of the reference solution: {why}"));
     Ok(Some(ShrinkCheckResult { size: shrunk.after().one_line_summary(), unfair }))
 }
@@ -70,7 +71,7 @@ pub(super) fn check(
 ///
 /// The seeds provide their evidence together, because the only correct reply to a request that exposes a bug can be to
 /// refuse it. That is the case for a read at a leader that is cut off.
-fn objection(scenario: &dyn PreparedScenario, shrunk_seed: u64) -> Option<(u64, String)> {
+fn objection(scenario: &RunnableScenario, shrunk_seed: u64) -> Option<(u64, String)> {
     let mut worker = scenario.worker();
     let (mut has_passed, mut lack_of_evidence) = (false, None);
     for seed in (0..SEEDS).chain([shrunk_seed]) {
@@ -81,7 +82,7 @@ fn objection(scenario: &dyn PreparedScenario, shrunk_seed: u64) -> Option<(u64, 
                 return Some((seed, reason.text.clone()));
             }
             (_, Some((_, reason))) => lack_of_evidence = Some((seed, reason.text.clone())),
-            _ => match scenario.doubts(&report).pop() {
+            _ => match single_run::doubts(&scenario, &report).pop() {
                 None => has_passed = true,
                 Some(doubt) if seed == shrunk_seed => return Some((seed, doubt)),
                 Some(_) => {}

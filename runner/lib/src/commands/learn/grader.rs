@@ -11,7 +11,8 @@ use super::language::PythonRuntime;
 use crate::commands::run::salted;
 use crate::commands::variations;
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::Failure;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
@@ -77,7 +78,7 @@ impl Grader<'_> {
         &self,
         source: ScenarioSource,
         program: &Path,
-    ) -> anyhow::Result<Box<dyn PreparedScenario>> {
+    ) -> anyhow::Result<RunnableScenario> {
         Ok(self.catalogue.prepare(&source.with_overrides(&overrides(program))?)?)
     }
 
@@ -91,12 +92,12 @@ impl Grader<'_> {
     ) -> anyhow::Result<ScenarioVerdict> {
         let source = source.with_overrides(&overrides(program))?;
         let scenario = variations::prepare(self.catalogue, &source, true)?;
-        let seeds = salted(&*scenario, self.salt);
+        let seeds = salted(&scenario, self.salt);
         let mut sample = self.max_seeds;
         let Conclusion { verdict, summary, .. } = loop {
             let end = seeds.end.min(seeds.start.saturating_add(sample));
             let conclusion =
-                self.conclude((&source, &*scenario), seeds.start..end, &mut should_continue)?;
+                self.conclude((&source, &scenario), seeds.start..end, &mut should_continue)?;
             // In a few seeds of a swarm, even a correct solution may have no chance to answer.
             if conclusion.verdict.kind() != VerdictKind::Inconclusive || end == seeds.end {
                 break conclusion;
@@ -127,7 +128,7 @@ impl Grader<'_> {
 
     fn conclude(
         &self,
-        scenario: (&ScenarioSource, &dyn PreparedScenario),
+        scenario: (&ScenarioSource, &RunnableScenario),
         seeds: Range<u64>,
         mut should_continue: impl FnMut(u64) -> bool,
     ) -> Result<Conclusion, ScenarioErrors> {

@@ -4,7 +4,7 @@
 use super::course::{Exercise, WrongSolution};
 use super::grader::SolutionFailure;
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_view::page::origin;
 
 /// The titles of the hints, from least to most revealing.
@@ -19,14 +19,19 @@ pub(super) const HINTS: [&str; 4] = [
 pub(super) fn promise(
     catalogue: &Catalogue,
     exercise: &Exercise,
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
     failure: &SolutionFailure,
 ) -> String {
     let own = exercise.manifest.promises.get(&failure.breaks).map(String::as_str);
     let promise =
         own.or_else(|| origin::property_description(catalogue, scenario, &failure.breaks));
     let promise = promise.map(|promise| format!("{}: {}\n\n", failure.breaks, promise.trim()));
-    format!("{}{}: {}", promise.unwrap_or_default(), failure.scenario, scenario.about().trim())
+    format!(
+        "{}{}: {}",
+        promise.unwrap_or_default(),
+        failure.scenario,
+        scenario.outline().about.as_str().trim()
+    )
 }
 
 /// Lists the known mistakes that are most likely to have caused `failure`. Mistakes are ranked by whether they fail the

@@ -297,7 +297,7 @@ impl<'a> ExerciseSession<'a> {
                 self.print_wrapped(&hints::promise(
                     self.grader.catalogue,
                     self.exercise,
-                    &*scenario,
+                    &scenario,
                     failure,
                 ))?;
             }

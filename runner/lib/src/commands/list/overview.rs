@@ -9,7 +9,7 @@ use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, in_rows};
 
 pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
-    let protocols: Vec<String> = lists.entries().map(|entry| entry.name().into()).collect();
+    let protocols: Vec<String> = lists.entries().map(|entry| entry.facts.name.into()).collect();
     let scenarios = scenarios(lists, &protocols);
     // Use the first protocol's name as the example argument of the suggested commands.
     let one = protocols.first().map_or("NAME", String::as_str);

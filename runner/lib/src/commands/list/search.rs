@@ -34,7 +34,9 @@ pub(super) fn lines(lists: &ListFormatter<'_>, phrase: &str) -> Vec<String> {
         // Compiling every scenario would be slow, so only those that contain the phrase are compiled.
         let is_described = catalogue.read(file).is_ok_and(|source| {
             matches(&source.text)
-                && catalogue.prepare(&source.without_warnings()).is_ok_and(|it| matches(it.about()))
+                && catalogue
+                    .prepare(&source.without_warnings())
+                    .is_ok_and(|it| matches(it.outline().about.as_str()))
         });
         if is_described || matches(name) {
             scenarios.extend(entry(format!("sim run {}", shown(file)), &about(catalogue, file).0));

@@ -109,7 +109,7 @@ impl<'a> GridResults<'a> {
         let ((source, scenario), name) = (&self.grid.cells[place], &self.folders[place]);
         let path = paths::shown(&source.path);
         let report =
-            SweepReport { name, ..SweepReport::interim(&path, source, &**scenario, summary) };
+            SweepReport { name, ..SweepReport::interim(&path, source, &*scenario, summary) };
         save(&self.options.out.cell(name), &report)
     }
 
@@ -125,7 +125,7 @@ impl<'a> GridResults<'a> {
         let (path, label, faults) =
             (paths::shown(&source.path), self.grid.label(place), self.grid.faults);
         let mut report =
-            SweepReport { name, ..SweepReport::new(&path, source, &**scenario, conclusion) };
+            SweepReport { name, ..SweepReport::new(&path, source, &*scenario, conclusion) };
         let results = results::write(
             catalogue,
             &self.options.out.cell(name),
@@ -242,7 +242,7 @@ impl<'a> GridResults<'a> {
         let failures = cell_report::joined(&self.cell_reports, is_verbose);
         let seeds = rows.iter().map(|row| row.seeds).sum();
         let results = human::results_folder(&folder);
-        let about = cells.first().map_or("", |(_, scenario)| scenario.about());
+        let about = cells.first().map_or("", |(_, scenario)| scenario.outline().about.as_str());
         let (table, details) = match faults {
             Some(table) => (
                 fault_table::terminal_report(&path, table, rows, elapsed),

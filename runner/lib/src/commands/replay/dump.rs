@@ -11,7 +11,7 @@ use anyhow::{Context as _, bail};
 use sim_core::Time;
 use sim_probe::{Listener, Observation, ProcessImage};
 use sim_record::run::report::RunReport;
-use sim_record::run::seed::inspection::Inspection;
+use sim_record::run::seed::options::RunOptions;
 use sim_text::words::{WIDTH, many, wrapped};
 use sim_text::{files, paths};
 use sim_view::invocation::quoted;
@@ -29,13 +29,13 @@ pub(super) fn write(
     folder: &Path,
 ) -> anyhow::Result<(Vec<String>, RunReport)> {
     let dump = Arc::new(Dump::new(folder, &args.nodes)?);
-    let inspection = Inspection {
+    let options = RunOptions {
         listener: Some(dump.clone()),
         recording: run.recording(),
         until: args.until.map(at),
-        keeps_writes: false,
+        ..RunOptions::default()
     };
-    let report = run.scenario.inspect(run.seed, &inspection);
+    let report = run.scenario.run(run.seed, options).report;
     let mut lines = dump.finish()?;
     if lines.is_empty() {
         bail!(
@@ -43,7 +43,7 @@ pub(super) fn write(
              use --state to see the states of other nodes"
         );
     }
-    let is_end = inspection.until.is_none_or(|until| report.ended < until);
+    let is_end = args.until.map(at).is_none_or(|until| report.ended < until);
     let remark = if is_end { ", where the run ends" } else { "" };
     lines.insert(0, format!("seed {} at {}{remark}", run.seed, report.ended));
     Ok((lines, report))

@@ -11,6 +11,7 @@ use super::{ReplayTarget, at};
 use crate::commands::args::ReplayArgs;
 use sim_record::run::process::watch::{self, RunProgress};
 use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
+use sim_record::verdict::single_run;
 use sim_search::progress::StatusLine;
 use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
@@ -46,7 +47,7 @@ pub(super) fn record(
             ControlFlow::Continue(())
         }
     };
-    let record = || run.scenario.excerpt(run.seed, run.recording(), excerpt);
+    let record = || single_run::excerpt(&run.scenario, run.seed, run.recording(), excerpt);
     let recorded = watch::watched(watch, record).flatten();
     line.borrow().over();
     let Some(recorded) = recorded else {

@@ -27,7 +27,7 @@ pub(super) fn all(
     let events = events.transpose()?;
     // Generate all the exports before writing any, so that nothing is written if one of the formats cannot represent
     // the run.
-    let (scenario, models) = (&*run.scenario, catalogue.models());
+    let (scenario, models) = (&run.scenario, catalogue.models());
     let extent = if args.from.is_some() { DiagramExtent::Whole } else { DiagramExtent::End };
     let all =
         exported(notations(), scenario, run.seed, run.recording(), events.as_ref(), extent, models);

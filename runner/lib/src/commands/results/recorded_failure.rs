@@ -8,6 +8,8 @@ use sim_record::run::files::recording::Recording;
 use sim_record::run::files::saved_failure::{SavedFailureFile, lines_to_store, stored_scenario};
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::run::scenario::standalone::{RunIdentity, Standalone, WrongStandalone};
+use sim_record::run::seed::capture::Replayable;
+use sim_record::run::seed::options::{Run, RunOptions};
 use sim_record::verdict::summary::Failure;
 use sim_scenario::migrate::FAILURE_SCHEMA;
 use sim_text::inputs;
@@ -49,8 +51,8 @@ pub(super) fn recorded(
     let source = stored_scenario(path, &file.plan);
     let recorded =
         Standalone::compile(catalogue, (report.prepared, seed), &source).and_then(|it| {
-            let ((recording, run), read) =
-                inputs::collect(|| it.scenario().record_with_report(seed));
+            let (Run { report: run, captured: recording }, read) =
+                inputs::collect(|| it.scenario().run(seed, RunOptions::capturing(Replayable)));
             let original = RunIdentity::new(failure.fingerprint, Some(&failure.violation));
             // The sweep's own check reports nondeterminism.
             it.compare(original, RunIdentity::of(&run))?;
@@ -60,8 +62,7 @@ pub(super) fn recorded(
         Ok((recording, read)) => (recording, read, None),
         Err(bug) => {
             file.plan.clone_from(&file.text);
-            let ((_, recording), read) =
-                inputs::collect(|| report.prepared.record(report.text, seed));
+            let (recording, read) = inputs::collect(|| report.prepared.record(seed));
             (recording, read, Some(bug))
         }
     };

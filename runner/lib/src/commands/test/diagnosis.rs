@@ -8,7 +8,7 @@ use sim_core::Duration;
 use sim_core::hash::content;
 use sim_core::report::FailureKind;
 use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_scenario::ScenarioSource;
 use sim_search::budget::Deadline;
 use sim_search::explain::{self, ExplainOptions};
@@ -42,7 +42,7 @@ impl TestSession<'_> {
     pub(super) fn diagnose_new(
         &self,
         source: &ScenarioSource,
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         failure: FailingSeed,
     ) -> TestError {
         let (mut regression, deadline) = (None, self.report_deadline(failure.seed));
@@ -72,7 +72,7 @@ impl TestSession<'_> {
     pub(super) fn diagnose_saved(
         &self,
         source: &ScenarioSource,
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         failure: FailingSeed,
     ) -> TestError {
         let deadline = self.report_deadline(failure.seed);
@@ -113,7 +113,7 @@ impl TestSession<'_> {
     fn regression_text(
         &self,
         source: &ScenarioSource,
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         seed: u64,
         deadline: Deadline<'_>,
         lines: &mut Vec<String>,
@@ -202,7 +202,7 @@ impl TestSession<'_> {
         let options = ExplainOptions {
             catalogue,
             text: &run.text,
-            scenario: &*scenario,
+            scenario: &scenario,
             control: None,
             seed: run.seed,
             property: run.property,
@@ -217,7 +217,7 @@ impl TestSession<'_> {
         let trace = explain::explain(&options, |explanation, _| latest = Some(explanation.clone()));
         let outputs = self.write_run_files(
             &run.source,
-            &*scenario,
+            &scenario,
             trace.as_ref(),
             latest.as_ref(),
             deadline.with_overtime(),
@@ -225,7 +225,7 @@ impl TestSession<'_> {
         let about = ExplanationContext {
             path: "the regression",
             shrunk_from: None,
-            promise: origin::property_description(catalogue, &*scenario, run.property),
+            promise: origin::property_description(catalogue, &scenario, run.property),
             flaw: run.flaw,
             replay: &self.location.command,
             drawn: None,

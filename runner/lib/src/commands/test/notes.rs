@@ -2,7 +2,7 @@
 
 use sim_core::check::builtin::REPLY;
 use sim_record::run::process::std_clocks;
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::verdict::lines::ListLength;
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{Verdict, VerdictKind};
@@ -35,12 +35,12 @@ impl Notes {
     /// Describes the facts, the remarks and the gaps of a sweep that passed. Any other sweep has its remarks in its report.
     pub(super) fn of_sweep(
         test: &str,
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         summary: &SweepSummary,
         verdict: &Verdict,
     ) -> Self {
         let mut notes = verdict.list(ListLength::Complete);
-        let unvaried = scenario.unvaried();
+        let unvaried = scenario.compiled().unvaried.as_slice();
         // Only a swarm has that list. Other scenarios test one situation, and are not meant to reach every point.
         notes.extend(match unvaried {
             [] => unlisted_liveness(summary),

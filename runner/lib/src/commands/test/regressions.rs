@@ -4,7 +4,7 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_scenario::{ScenarioSource, files_below};
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::{DerivedScenario, Sweep, VariationPolicy};
@@ -56,16 +56,16 @@ impl TestSession<'_> {
         let variations = VariationPolicy::WrittenOrSeeds(SEEDS_OF_OLDER_FILES);
         let run = |sweep: &Sweep<'_>| sweep.run_and_conclude(TimeBudget::new(None));
         let (mut error, failure) =
-            match self.sweep((&source, &*scenario), scenario.seeds(), variations, run)? {
+            match self.sweep((&source, &scenario), scenario.seeds(), variations, run)? {
                 TestResult::Violated(failure) => {
-                    (self.diagnose_regression(&source, &*scenario, failure), failure)
+                    (self.diagnose_regression(&source, &scenario, failure), failure)
                 }
                 TestResult::VariationViolated(variation, failure) => {
                     (self.diagnose_variation(&variation, failure), failure)
                 }
                 TestResult::Finished { verdict, .. } => return require_pass(&source, &verdict),
             };
-        error.add_paragraph(&limit_advice(&*scenario, own, failure.property));
+        error.add_paragraph(&limit_advice(&scenario, own, failure.property));
         Err(error)
     }
 
@@ -74,7 +74,7 @@ impl TestSession<'_> {
         variation: &DerivedScenario,
         failure: FailingSeed,
     ) -> TestError {
-        let mut error = self.diagnose_saved(&variation.source, &*variation.scenario, failure);
+        let mut error = self.diagnose_saved(&variation.source, &variation.scenario, failure);
         error.report += "\n\nThe saved run itself no longer fails. This run is a variation of it.";
         error
     }
@@ -83,7 +83,7 @@ impl TestSession<'_> {
     fn diagnose_regression(
         &self,
         source: &ScenarioSource,
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         failure: FailingSeed,
     ) -> TestError {
         let is_unfinished = scenario.regression().is_some_and(|it| it.stopped_early);
@@ -112,15 +112,15 @@ impl TestSession<'_> {
 /// A regression keeps the limit with which it was found. It counts from the last fault, which may precede the end of a
 /// swarm's chaos phase, so a limit that is longer than the test's own is no sign of a change.
 fn limit_advice(
-    regression: &dyn PreparedScenario,
+    regression: &RunnableScenario,
     own: &[Configuration],
     property: &str,
 ) -> Vec<String> {
-    let limit = |scenario: &dyn PreparedScenario| {
+    let limit = |scenario: &RunnableScenario| {
         let mut limits = scenario.expectations().eventually.into_iter();
         limits.find(|(name, _)| *name == property).map(|(_, limit)| limit)
     };
-    let declared = own.iter().filter_map(|(_, scenario)| limit(&**scenario)).min();
+    let declared = own.iter().filter_map(|(_, scenario)| limit(&*scenario)).min();
     match limit(regression).zip(declared) {
         Some((saved, declared)) if saved < declared => {
             let sentence = format!(
@@ -129,7 +129,7 @@ fn limit_advice(
             );
             wrapped(&sentence, WIDTH)
         }
-        _ => own.first().map(|(_, it)| default_limit::advice(&**it, property)).unwrap_or_default(),
+        _ => own.first().map(|(_, it)| default_limit::advice(&*it, property)).unwrap_or_default(),
     }
 }
 

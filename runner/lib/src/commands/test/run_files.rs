@@ -3,9 +3,11 @@
 use std::io;
 use std::path::Path;
 
-use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::runnable::RunnableScenario;
 use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
+use sim_record::trace::text_trace;
 use sim_record::trace::text_trace_options::{StateFilter, TextTraceOptions};
+use sim_record::verdict::single_run;
 use sim_scenario::ScenarioSource;
 use sim_search::budget::Deadline;
 use sim_search::explain::Explanation;
@@ -21,15 +23,26 @@ impl TestSession<'_> {
     pub(super) fn show_passing(
         &self,
         source: &ScenarioSource,
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         seed: u64,
     ) -> Vec<String> {
         let deadline = self.report_deadline(seed).with_overtime();
         let mut lines = Vec::new();
-        let run = deadline.share(30).run(|| scenario.chronicle(seed, None)).or_else(|| {
-            lines.push(no_time_for("the nodes' states"));
-            deadline.share(30).run(|| scenario.chronicle_without_states(seed, None))
-        });
+        let run =
+            deadline.share(30).run(|| single_run::trace(&scenario, seed, None)).or_else(|| {
+                lines.push(no_time_for("the nodes' states"));
+                deadline
+                    .share(30)
+                    .run(|| {
+                        single_run::excerpt(
+                            scenario,
+                            seed,
+                            None,
+                            &TraceCaptureOptions::without_states(),
+                        )
+                    })
+                    .flatten()
+            });
         lines.extend(self.write_run_files(source, scenario, run.as_ref(), None, deadline));
         lines
     }
@@ -38,7 +51,7 @@ impl TestSession<'_> {
     pub(super) fn write_run_files(
         &self,
         source: &ScenarioSource,
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         run: Option<&RunTrace>,
         explanation: Option<&Explanation>,
         deadline: Deadline<'_>,
@@ -72,14 +85,16 @@ impl TestSession<'_> {
 
 fn write_trace(
     path: &Path,
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
     run: &RunTrace,
     deadline: Deadline<'_>,
 ) -> io::Result<Vec<String>> {
     let render = |states, deadline: Deadline<'_>| {
         let options = TextTraceOptions { everything: true, states, ..Default::default() };
         let mut out = BufferWithDeadline { bytes: Vec::new(), deadline };
-        deadline.run(|| scenario.write_trace(run.outcome.seed, None, &options, &mut out))?.ok()?;
+        deadline
+            .run(|| text_trace::write(&scenario, run.outcome.seed, None, &options, &mut out))?
+            .ok()?;
         Some(out.bytes)
     };
     let (mut lines, mut text) = (vec![indented(path)], None);

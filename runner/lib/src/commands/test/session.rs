@@ -5,7 +5,8 @@ use std::path::Path;
 use std::sync::atomic::AtomicBool;
 use std::{env, fs};
 
-use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_record::verdict::lines::ListLength;
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::{ScenarioErrors, ScenarioSource};
@@ -61,13 +62,9 @@ impl TestSession<'_> {
         }
         let budget = TimeBudget::new(self.variables.budget);
         for (index, (source, scenario)) in scenarios.iter().enumerate() {
-            match self.sweep_own_seeds(
-                source,
-                &**scenario,
-                budget.share(scenarios.len() - index),
-            )? {
+            match self.sweep_own_seeds(source, &*scenario, budget.share(scenarios.len() - index))? {
                 TestResult::Violated(failure) => {
-                    return Err(self.diagnose_new(source, &**scenario, failure));
+                    return Err(self.diagnose_new(source, &*scenario, failure));
                 }
                 TestResult::VariationViolated(variation, failure) => {
                     return Err(self.diagnose_variation(&variation, failure));
@@ -78,7 +75,7 @@ impl TestSession<'_> {
                     }
                     notes.print();
                     if let Some(seed) = self.variables.seed {
-                        notes::print(&self.show_passing(source, &**scenario, seed));
+                        notes::print(&self.show_passing(source, &*scenario, seed));
                         if index == 0 && !regressions.is_empty() {
                             notes::print(&["warning: SIM_SEED skips the saved regressions".into()]);
                         }
@@ -99,7 +96,7 @@ impl TestSession<'_> {
     pub(super) fn first_violation(&self) -> Result<Option<&'static str>, TestError> {
         self.alerts.expect_violation();
         for (source, scenario) in self.scenarios()? {
-            match self.sweep_own_seeds(&source, &*scenario, TimeBudget::new(None))? {
+            match self.sweep_own_seeds(&source, &scenario, TimeBudget::new(None))? {
                 TestResult::Violated(failure) | TestResult::VariationViolated(_, failure) => {
                     return Ok(Some(failure.property));
                 }
@@ -134,7 +131,7 @@ impl TestSession<'_> {
     fn sweep_own_seeds(
         &self,
         source: &ScenarioSource,
-        scenario: &dyn PreparedScenario,
+        scenario: &RunnableScenario,
         budget: TimeBudget,
     ) -> Result<TestResult, TestError> {
         let own = scenario.seeds();
@@ -176,7 +173,7 @@ impl TestSession<'_> {
     /// Prepares a sweep of `seeds`, and lets `run` conclude it.
     pub(super) fn sweep(
         &self,
-        (source, scenario): (&ScenarioSource, &dyn PreparedScenario),
+        (source, scenario): (&ScenarioSource, &RunnableScenario),
         seeds: Range<u64>,
         variations: VariationPolicy,
         run: impl FnOnce(&Sweep<'_>) -> Result<Conclusion, ScenarioErrors>,
@@ -219,7 +216,7 @@ impl TestSession<'_> {
     }
 }
 
-pub(super) type Configuration = (ScenarioSource, Box<dyn PreparedScenario>);
+pub(super) type Configuration = (ScenarioSource, RunnableScenario);
 
 /// Checks the lock file of the workspace whose tests Cargo is running.
 fn check_lock_file() -> Result<(), TestError> {

@@ -7,7 +7,6 @@ use super::hidden::unobserved;
 use crate::run::findings::{Excuse, ExcuseKind};
 use crate::run::programs::Machines;
 use crate::run::report::RunReport;
-use crate::run::scenario::prepared::SimulationWorker as _;
 use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 use crate::run::seed::seed_runner::SeedRunner;
 

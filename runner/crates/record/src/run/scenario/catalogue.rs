@@ -4,11 +4,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use serde_json::Value;
-use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSubject, TraceCodec};
-use sim_core::subject::{CoveragePoint, Flaw, Renames};
+use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSubject};
+use sim_core::subject::{Flaw, Renames};
 use sim_histories::{Model, Specification};
 
-use crate::run::scenario::prepared::PreparedScenario;
 use crate::run::scenario::runnable::RunnableScenario;
 use crate::run::scenario::startup;
 use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, ScenarioSource, migrate};
@@ -124,7 +123,7 @@ impl Catalogue {
     }
 
     fn protocol_of(&self, source: &ScenarioSource) -> Option<&RegisteredProtocol> {
-        let known: Vec<&str> = self.entries().map(CatalogueEntry::name).collect();
+        let known: Vec<&str> = self.entries().map(|entry| entry.facts.name).collect();
         let protocol = sim_scenario::protocol_of(source, &known).ok()?;
         self.entries.iter().find(|entry| entry.facts.name == protocol)
     }
@@ -160,33 +159,33 @@ impl Catalogue {
     }
 
     /// Iterates over the protocols in the order in which they were added.
-    pub fn entries(&self) -> impl Iterator<Item = &dyn CatalogueEntry> {
-        self.entries.iter().map(|entry| entry as &dyn CatalogueEntry)
+    pub fn entries(&self) -> impl Iterator<Item = &RegisteredProtocol> {
+        self.entries.iter()
     }
 
     /// Looks up the protocol that a scenario uses.
     #[doc(hidden)]
-    pub fn entry_of(&self, scenario: &dyn PreparedScenario) -> Option<&dyn CatalogueEntry> {
-        self.entries().find(|entry| entry.name() == scenario.protocol())
+    pub fn entry_of(&self, scenario: &RunnableScenario) -> Option<&RegisteredProtocol> {
+        self.entries().find(|entry| entry.facts.name == scenario.facts.name)
     }
 
     /// Returns the flaw that the scenario enables, if any. A flaw is a known bug that can be switched on. `text` is the
     /// scenario's source text.
     #[doc(hidden)]
-    pub fn flaw_of(&self, scenario: &dyn PreparedScenario, text: &str) -> Option<&'static Flaw> {
+    pub fn flaw_of(&self, scenario: &RunnableScenario, text: &str) -> Option<&'static Flaw> {
         let tree = sim_scenario::tree_of(text);
         let named = tree.get("config")?.get("flaw")?.text()?;
-        self.entry_of(scenario)?.flaws().iter().find(|flaw| flaw.name == named)
+        self.entry_of(scenario)?.facts.flaws.iter().find(|flaw| flaw.name == named)
     }
 
     /// Builds the JSON schema for scenario files that use any of the registered protocols.
     #[doc(hidden)]
     pub fn json_schema(&self) -> Value {
-        let protocols = self.entries().map(|entry| [entry.name(), entry.guarantee()]);
+        let protocols = self.entries().map(|entry| [entry.facts.name, entry.facts.guarantee]);
         let protocols: Vec<[&str; 2]> = protocols.collect();
         sim_scenario::json_schema::of_scenarios(
             &protocols,
-            self.entries().map(CatalogueEntry::json_schema),
+            self.entries().map(RegisteredProtocol::json_schema),
         )
     }
 
@@ -195,10 +194,7 @@ impl Catalogue {
     /// # Errors
     ///
     /// Returns all errors in the scenario, each with its source position.
-    pub fn prepare(
-        &self,
-        source: &ScenarioSource,
-    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+    pub fn prepare(&self, source: &ScenarioSource) -> Result<RunnableScenario, ScenarioErrors> {
         self.prepare_parsed(&ParsedScenario::new(source)?)
     }
 
@@ -207,11 +203,11 @@ impl Catalogue {
     pub fn prepare_parsed(
         &self,
         parsed: &ParsedScenario<'_>,
-    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+    ) -> Result<RunnableScenario, ScenarioErrors> {
         let known: Vec<&str> = self.entries.iter().map(|entry| entry.facts.name).collect();
         let protocol = parsed.protocol(&known, self.scenarios())?;
         let entry = self.entries.iter().find(|entry| entry.facts.name == protocol);
-        Ok(Box::new(entry.expect("the scenario names a known protocol").compile(parsed)?))
+        entry.expect("the scenario names a known protocol").compile(parsed)
     }
 }
 
@@ -221,63 +217,40 @@ impl FromIterator<Box<dyn Engine>> for Catalogue {
     }
 }
 
-/// A protocol in the catalogue, which can describe its features and compile scenarios.
-pub trait CatalogueEntry: Send + Sync {
-    /// The name that scenarios use for the protocol.
-    fn name(&self) -> &'static str;
-    /// A one-line summary of the protocol's guarantee.
-    fn guarantee(&self) -> &'static str;
-    /// The name, kind (`always` or `eventually`) and description of each property.
-    fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)>;
-    /// The protocol's coverage points.
-    fn points(&self) -> &'static [CoveragePoint];
-    /// The name and description of each measurable quantity.
-    fn quantities(&self) -> Vec<[&'static str; 2]>;
-    /// The protocol's `buggify` sites: places in its code where the simulator can force a legal but unlikely path.
-    fn sites(&self) -> &'static [CoveragePoint];
-    /// The name and description of each way in which a Byzantine node can forge a message.
-    fn forgeries(&self) -> Vec<[&'static str; 2]>;
-    /// The name and description of each adversarial scheduler.
-    fn schedulers(&self) -> Vec<[&'static str; 2]>;
-    /// The known bugs that a scenario can switch on with `config.flaw`.
-    fn flaws(&self) -> &'static [Flaw];
-    /// Returns the request types whose replies cannot be checked by any property, each with an explanation of why not.
-    fn unchecked_requests(&self) -> &'static [CoveragePoint] {
-        &[]
-    }
-    /// Returns those of the [`unchecked_requests`](Self::unchecked_requests) whose replies the client does not check either.
-    fn unchecked_replies(&self) -> &'static [CoveragePoint] {
-        self.unchecked_requests()
-    }
-    /// The names of the client operations.
-    fn operations(&self) -> &'static [&'static str];
-    /// A checker for traces from other implementations, if the protocol has one.
-    fn tracer(&self) -> Option<Box<dyn TraceCodec>> {
-        None
-    }
-    /// The JSON schema for the protocol-specific parts of a scenario, such as `config` and property names.
-    fn json_schema(&self) -> Value {
-        Value::Bool(true)
-    }
-    /// Reads a scenario, and prepares it to run.
-    ///
-    /// # Errors
-    ///
-    /// Returns all errors in the scenario, each with its source position.
-    fn prepare(&self, source: &ScenarioSource)
-    -> Result<Box<dyn PreparedScenario>, ScenarioErrors>;
-}
-
 /// A protocol's simulation engine, together with its metadata.
 #[derive(Clone)]
-pub(crate) struct RegisteredProtocol {
+pub struct RegisteredProtocol {
     engine: Arc<dyn Engine>,
-    facts: ProtocolMetadata,
+    /// What the protocol declares.
+    pub facts: ProtocolMetadata,
     seeds_hash_maps: bool,
     completion: Option<fn(&mut sim_yaml::Node)>,
 }
 
 impl RegisteredProtocol {
+    /// The name, kind (`always` or `eventually`) and description of each property.
+    pub fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)> {
+        let tense = |tense| match tense {
+            PropertyKind::EachStep | PropertyKind::History => "always",
+            PropertyKind::Eventually => "eventually",
+        };
+        self.facts
+            .properties
+            .iter()
+            .map(|property| (property.name, tense(property.tense), property.about))
+            .collect()
+    }
+
+    /// The name and description of each measurable quantity.
+    pub fn quantities(&self) -> Vec<[&'static str; 2]> {
+        self.facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]).collect()
+    }
+
+    /// The JSON schema for the protocol-specific parts of a scenario, such as `config` and property names.
+    pub fn json_schema(&self) -> Value {
+        sim_scenario::json_schema::of_protocol(&self.facts, &mut *self.engine.terms())
+    }
+
     pub(crate) fn compile(
         &self,
         parsed: &ParsedScenario<'_>,
@@ -294,78 +267,5 @@ impl RegisteredProtocol {
             runnable.scenario.allow_for_startup(measured);
         }
         Ok(runnable)
-    }
-}
-
-impl CatalogueEntry for RegisteredProtocol {
-    fn name(&self) -> &'static str {
-        self.facts.name
-    }
-
-    fn guarantee(&self) -> &'static str {
-        self.facts.guarantee
-    }
-
-    fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)> {
-        let tense = |tense| match tense {
-            PropertyKind::EachStep | PropertyKind::History => "always",
-            PropertyKind::Eventually => "eventually",
-        };
-        self.facts
-            .properties
-            .iter()
-            .map(|property| (property.name, tense(property.tense), property.about))
-            .collect()
-    }
-
-    fn points(&self) -> &'static [CoveragePoint] {
-        self.facts.points
-    }
-
-    fn quantities(&self) -> Vec<[&'static str; 2]> {
-        self.facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]).collect()
-    }
-
-    fn sites(&self) -> &'static [CoveragePoint] {
-        self.facts.sites
-    }
-
-    fn forgeries(&self) -> Vec<[&'static str; 2]> {
-        self.facts.forgeries.clone()
-    }
-
-    fn schedulers(&self) -> Vec<[&'static str; 2]> {
-        self.facts.schedulers.clone()
-    }
-
-    fn flaws(&self) -> &'static [Flaw] {
-        self.facts.flaws
-    }
-
-    fn unchecked_requests(&self) -> &'static [CoveragePoint] {
-        self.facts.unchecked_requests
-    }
-
-    fn unchecked_replies(&self) -> &'static [CoveragePoint] {
-        self.facts.unchecked_replies
-    }
-
-    fn operations(&self) -> &'static [&'static str] {
-        self.facts.operations
-    }
-
-    fn tracer(&self) -> Option<Box<dyn TraceCodec>> {
-        Some(self.facts.tracer?())
-    }
-
-    fn json_schema(&self) -> Value {
-        sim_scenario::json_schema::of_protocol(&self.facts, &mut *self.engine.terms())
-    }
-
-    fn prepare(
-        &self,
-        source: &ScenarioSource,
-    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
-        Ok(Box::new(self.compile(&ParsedScenario::new(source)?)?))
     }
 }

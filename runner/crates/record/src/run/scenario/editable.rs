@@ -5,8 +5,7 @@ use sim_core::check::builtin;
 use sim_yaml::{Node, in_brackets, scalar};
 
 use crate::run::scenario::catalogue::Catalogue;
-use crate::run::scenario::prepared::PreparedScenario;
-use crate::trace::run_trace::RunTrace;
+use crate::run::scenario::runnable::RunnableScenario;
 use sim_scenario::{AddedScenarioEntry, FaultTypeDefinition, ScenarioErrors, ScenarioSource};
 
 /// How long a fault lasts unless the user makes it permanent.
@@ -28,7 +27,7 @@ pub struct EditedScenario {
     /// The scenario's text, with the changes applied.
     pub source: ScenarioSource,
     /// The changed scenario, ready to run.
-    pub scenario: Box<dyn PreparedScenario>,
+    pub scenario: RunnableScenario,
     /// Whether the liveness properties had to be dropped because the changes leave no quorum.
     pub has_lost_goals: bool,
 }
@@ -37,7 +36,7 @@ impl<'a> EditableRun<'a> {
     /// Prepares the run of a scenario with the given seed for interactive editing.
     pub fn new(
         catalogue: &'a Catalogue,
-        (source, scenario): (&ScenarioSource, &dyn PreparedScenario),
+        (source, scenario): (&ScenarioSource, &RunnableScenario),
         seed: u64,
     ) -> Self {
         let text = scenario.as_editable_scenario(&source.text, seed);
@@ -166,13 +165,6 @@ fn ending(change: &AddedScenarioEntry) -> Option<AddedScenarioEntry> {
     Some(AddedScenarioEntry { to: change.to, entry: in_brackets(&entry) })
 }
 
-impl EditedScenario {
-    /// Runs the modified scenario and records a structured trace for display.
-    pub fn chronicle(&self, seed: u64) -> RunTrace {
-        self.scenario.chronicle(seed, None)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use std::path::Path;
@@ -185,7 +177,7 @@ mod tests {
         let source = ScenarioSource::read(folder.join(name).with_extension("yaml")).unwrap();
         let catalogue = Catalogue::from_iter(sim_protocols::engines());
         let scenario = catalogue.prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
-        test(&EditableRun::new(&catalogue, (&source, &*scenario), 0));
+        test(&EditableRun::new(&catalogue, (&source, &scenario), 0));
     }
 
     /// Runs with `faults` added. Returns the violated property, whether liveness was checked, and the faults that were

@@ -1,12 +1,42 @@
 //! Prepares the exhaustive search of a small scenario.
 
+use sim_core::check::builtin;
+use sim_core::engine::PropertyKind;
 use sim_core::engine::{ProtocolMetadata, ValueStore};
 use sim_core::explore::Exploration;
 
 use sim_scenario::CompiledScenario;
 
+use super::runnable::RunnableScenario;
+
+impl RunnableScenario {
+    /// The properties of the scenario that an exhaustive search can check.
+    pub fn explorable(&self) -> Vec<&'static str> {
+        let mut properties: Vec<&str> = self
+            .checked_properties(PropertyKind::EachStep)
+            .chain(self.checked_properties(PropertyKind::History))
+            .collect();
+        // Leave out the early-warning invariants. They need to see the input of each step, and the exhaustive search
+        // does not provide that.
+        properties.retain(|name| !builtin::EARLY_WARNINGS.contains(name));
+        let inapplicable = self.inapplicable();
+        properties.retain(|property| !inapplicable.contains(property));
+        properties.extend((self.scripted() > 0).then_some(builtin::SCRIPT));
+        properties
+    }
+
+    /// Sets up an exhaustive search that checks the given [explorable](Self::explorable) properties. Returns the search
+    /// and the maximum depth to explore.
+    ///
+    /// # Errors
+    /// Fails if the scenario does not support exhaustive search.
+    pub fn exploration(&self, properties: &[&'static str]) -> Result<(Exploration, u32), String> {
+        exploration(&self.scenario, &self.facts, &*self.terms, properties)
+    }
+}
+
 /// Sets up an exhaustive search for violations of `properties`. Returns the search and the maximum depth to explore.
-pub(crate) fn exploration(
+fn exploration(
     scenario: &CompiledScenario,
     facts: &ProtocolMetadata,
     terms: &dyn ValueStore,

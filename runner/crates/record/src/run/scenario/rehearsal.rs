@@ -14,56 +14,60 @@ use super::startup;
 use crate::run::ending::EndingRule;
 use crate::run::programs::Machines;
 
-/// Runs a seed until the end of `period`. No property is checked, because the first row of the table does that.
-pub(super) fn rehearse(runs: &RunnableScenario, seed: u64, period: Range<Time>) -> Rehearsal {
-    let survey = |setup: &mut RunSetup| {
-        setup.cutoff = period.end;
-        let mut timing = sim_scenario::empty_timing(&runs.facts);
-        timing.survey_from = Some(period.start);
-        setup.plan.timing = Some(Arc::new(timing));
-        EndingRule::of(runs, setup, Time::MAX)
-    };
-    runs.run_unchecked(seed, survey, |run, ending| {
-        let is_linux = runs.scenario.kind().is_linux();
-        let machines = run.continuation().filter(|_| is_linux).map(|run| Machines::of(run));
-        let (machines, run) = (machines.unwrap_or_default(), &*run);
-        let log = run.timing().expect("the run has a survey");
-        let slowest = slowest_request(run, period.start);
-        let observed = |node: NodeId| {
-            let machine = MachineId(node.0);
-            let effects = log.effects.iter().filter(|(_, own, _)| *own == machine);
-            let effects = Vec::from_iter(effects.map(|(time, _, class)| (*time, *class)));
-            let role = log.roles.get(node.index()).copied().unwrap_or_else(|| run.role(machine));
-            let message = effects.iter().find(|(_, class)| *class == EffectClass::Message);
-            let traits = machines.report(node).map(|report| report.traits).unwrap_or_default();
-            ObservedNode {
-                first_message: message.map(|(time, ..)| *time),
-                traits: NodeTraits {
-                    is_smoke_tester: traits.has_smoke_test && traits.only_tests,
-                    has_drivers: traits.has_drivers,
-                    has_dependants: traits.has_dependants,
-                    spare_address: traits.spare_address,
-                },
-                effects: effects.iter().map(|(_, class)| *class).collect(),
-                of_first_request: count_of_first_request(&effects, log, slowest),
-                role: role.unwrap_or_default(),
-                presence: match machines.report(node).map(|report| report.server.state) {
-                    _ if run.status(machine) != ProcessStatus::Up => NodePresence::Nothing,
-                    Some(ServerState::Completed) => NodePresence::Nothing,
-                    Some(ServerState::Absent) | None => NodePresence::Process,
-                    Some(_) => NodePresence::Server,
-                },
-                may_be_lost_from: ending.as_ref().and_then(|rule| rule.earliest_loss(node)),
-            }
+impl RunnableScenario {
+    /// Runs a seed until the end of `period`, and observes its nodes during it.
+    /// No property is checked, because the first row of the table does that.
+    pub fn rehearse(&self, seed: u64, period: Range<Time>) -> Rehearsal {
+        let survey = |setup: &mut RunSetup| {
+            setup.cutoff = period.end;
+            let mut timing = sim_scenario::empty_timing(&self.facts);
+            timing.survey_from = Some(period.start);
+            setup.plan.timing = Some(Arc::new(timing));
+            EndingRule::of(self, setup, Time::MAX)
         };
-        Rehearsal {
-            period: period.clone(),
-            has_stopped: run.violation().is_some(),
-            smoke_length: machines.load().and_then(|load| load.smoke_length),
-            serving: startup::serving(run).unwrap_or(Time::ZERO),
-            nodes: (0..run.world().nodes).map(NodeId).map(observed).collect(),
-        }
-    })
+        self.run_unchecked(seed, survey, |run, ending| {
+            let is_linux = self.scenario.kind().is_linux();
+            let machines = run.continuation().filter(|_| is_linux).map(|run| Machines::of(run));
+            let (machines, run) = (machines.unwrap_or_default(), &*run);
+            let log = run.timing().expect("the run has a survey");
+            let slowest = slowest_request(run, period.start);
+            let observed = |node: NodeId| {
+                let machine = MachineId(node.0);
+                let effects = log.effects.iter().filter(|(_, own, _)| *own == machine);
+                let effects = Vec::from_iter(effects.map(|(time, _, class)| (*time, *class)));
+                let role =
+                    log.roles.get(node.index()).copied().unwrap_or_else(|| run.role(machine));
+                let message = effects.iter().find(|(_, class)| *class == EffectClass::Message);
+                let traits = machines.report(node).map(|report| report.traits).unwrap_or_default();
+                ObservedNode {
+                    first_message: message.map(|(time, ..)| *time),
+                    traits: NodeTraits {
+                        is_smoke_tester: traits.has_smoke_test && traits.only_tests,
+                        has_drivers: traits.has_drivers,
+                        has_dependants: traits.has_dependants,
+                        spare_address: traits.spare_address,
+                    },
+                    effects: effects.iter().map(|(_, class)| *class).collect(),
+                    of_first_request: count_of_first_request(&effects, log, slowest),
+                    role: role.unwrap_or_default(),
+                    presence: match machines.report(node).map(|report| report.server.state) {
+                        _ if run.status(machine) != ProcessStatus::Up => NodePresence::Nothing,
+                        Some(ServerState::Completed) => NodePresence::Nothing,
+                        Some(ServerState::Absent) | None => NodePresence::Process,
+                        Some(_) => NodePresence::Server,
+                    },
+                    may_be_lost_from: ending.as_ref().and_then(|rule| rule.earliest_loss(node)),
+                }
+            };
+            Rehearsal {
+                period: period.clone(),
+                has_stopped: run.violation().is_some(),
+                smoke_length: machines.load().and_then(|load| load.smoke_length),
+                serving: startup::serving(run).unwrap_or(Time::ZERO),
+                nodes: (0..run.world().nodes).map(NodeId).map(observed).collect(),
+            }
+        })
+    }
 }
 
 /// Returns the longest time that a client's request took from `from` on.

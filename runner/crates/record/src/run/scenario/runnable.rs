@@ -1,9 +1,10 @@
 //! Connects a compiled scenario to the engine.
 
+mod description;
 mod evidence_rule;
 mod outline;
-mod prepared;
 mod start;
+mod writing;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,11 +34,14 @@ use sim_scenario::vocabulary::{LONGEST_OUTAGE, is_fact};
 use sim_scenario::{CompiledScenario, DrawnRun, ScenarioSettings};
 use sim_text::names::NodeNames;
 
-/// A compiled scenario, together with the protocol-specific values that it refers to.
-pub(crate) struct RunnableScenario {
+/// A compiled scenario with its engine, which holds the protocol-specific values that the scenario refers to.
+///
+/// [`run`](Self::run) runs one seed, and a [`worker`](Self::worker) runs many.
+pub struct RunnableScenario {
     pub(crate) scenario: CompiledScenario,
     pub(crate) terms: Box<dyn ValueStore + Send + Sync>,
-    pub(crate) facts: ProtocolMetadata,
+    /// What the protocol declares, with the names that the scenario adds.
+    pub facts: ProtocolMetadata,
     pub(crate) seeds_hash_maps: bool,
     /// Whether the command will also run variations of this scenario.
     pub(crate) relies_on_variations: bool,
@@ -57,17 +61,23 @@ impl RunnableScenario {
         Self { scenario, terms, facts, seeds_hash_maps: false, relies_on_variations: false, listed }
     }
 
-    pub(crate) const fn outline(&self) -> &ScenarioSettings {
+    /// The scenario's data.
+    pub const fn compiled(&self) -> &CompiledScenario {
+        &self.scenario
+    }
+
+    /// The settings that do not depend on the protocol.
+    pub const fn outline(&self) -> &ScenarioSettings {
         &self.scenario.outline
     }
 
-    /// The rules that all seeds share. Only the ending differs between them, and [`RunSetup`] has that of one seed.
-    pub(crate) const fn rules(&self) -> &RunRules {
+    /// The rules that all seeds share. Only the ending differs between them: see [`rules_of`](Self::rules_of).
+    pub const fn rules(&self) -> &RunRules {
         &self.scenario.rules
     }
 
     /// The names of the nodes.
-    pub(crate) const fn names(&self) -> &NodeNames {
+    pub const fn names(&self) -> &NodeNames {
         &self.outline().names
     }
 
@@ -178,7 +188,7 @@ impl RunnableScenario {
     ///
     /// A scenario with a `schedule` describes one specific interleaving, so tasks are only delayed where the schedule
     /// says so. This lets the shrinker remove a delay by deleting its schedule entry.
-    fn draws_task_delays(&self) -> bool {
+    pub(crate) fn draws_task_delays(&self) -> bool {
         self.terms.is_service() && self.outline().schedule.is_empty()
     }
 
@@ -312,7 +322,7 @@ impl RunnableScenario {
     }
 
     /// The nodes that have a co-located client for scripted requests.
-    fn nodes_with_local_client(&self) -> BTreeSet<NodeId> {
+    pub(crate) fn nodes_with_local_client(&self) -> BTreeSet<NodeId> {
         if self.scenario.generates_requests() {
             return (0..).map(NodeId).take(self.names().iter().count()).collect();
         }

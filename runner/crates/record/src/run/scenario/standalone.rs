@@ -12,7 +12,7 @@ use sim_text::words::{grouped, hex};
 
 use crate::run::report::RunReport;
 use crate::run::scenario::catalogue::Catalogue;
-use crate::run::scenario::prepared::PreparedScenario;
+use crate::run::scenario::runnable::RunnableScenario;
 
 /// How often both scenarios must repeat their own runs before a difference between them counts as a bug in `sim`.
 const REPETITIONS: usize = 3;
@@ -99,9 +99,9 @@ pub enum Comparison {
 
 /// A standalone scenario that has the rules of its original.
 pub struct Standalone<'a> {
-    original: &'a dyn PreparedScenario,
+    original: &'a RunnableScenario,
     seed: u64,
-    scenario: Box<dyn PreparedScenario>,
+    scenario: RunnableScenario,
 }
 
 impl<'a> Standalone<'a> {
@@ -111,7 +111,7 @@ impl<'a> Standalone<'a> {
     /// Fails if it is invalid, or has other rules.
     pub fn compile(
         catalogue: &Catalogue,
-        (original, seed): (&'a dyn PreparedScenario, u64),
+        (original, seed): (&'a RunnableScenario, u64),
         source: &ScenarioSource,
     ) -> Result<Self, WrongStandalone> {
         let wrong = |difference| WrongStandalone { seed, difference };
@@ -124,8 +124,8 @@ impl<'a> Standalone<'a> {
 
     /// The compiled scenario.
     #[must_use]
-    pub fn scenario(&self) -> &dyn PreparedScenario {
-        &*self.scenario
+    pub fn scenario(&self) -> &RunnableScenario {
+        &self.scenario
     }
 
     /// Compares a run of this scenario with the `original` one. If they differ, it repeats both in order to find the cause.
@@ -140,7 +140,7 @@ impl<'a> Standalone<'a> {
         if original == standalone {
             return Ok(Comparison::Same);
         }
-        let repeats = |scenario: &dyn PreparedScenario, run: RunIdentity| {
+        let repeats = |scenario: &RunnableScenario, run: RunIdentity| {
             (0..REPETITIONS).all(|_| RunIdentity::of(&scenario.worker().run(self.seed)) == run)
         };
         if !(repeats(self.original, original) && repeats(self.scenario(), standalone)) {
@@ -170,9 +170,9 @@ mod tests {
         let overrides = Vec::from_iter(overrides.iter().map(ToString::to_string));
         let written = ScenarioSource::new("y.yaml", original.as_scenario(&source.text, SEED, None));
         let written = written.with_overrides(&overrides).unwrap();
-        let run = |scenario: &dyn PreparedScenario| RunIdentity::of(&scenario.worker().run(SEED));
-        Standalone::compile(&catalogue, (&*original, SEED), &written)
-            .and_then(|it| it.compare(run(&*original), run(it.scenario())))
+        let run = |scenario: &RunnableScenario| RunIdentity::of(&scenario.worker().run(SEED));
+        Standalone::compile(&catalogue, (&original, SEED), &written)
+            .and_then(|it| it.compare(run(&original), run(it.scenario())))
             .map_err(|wrong| wrong.to_string())
     }
 

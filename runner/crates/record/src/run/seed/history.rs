@@ -1,5 +1,8 @@
 //! The type-erased history of a run's client operations and their results.
 
+use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::seed::capture::History;
+use crate::run::seed::options::RunOptions;
 use sim_core::engine::Simulator;
 use sim_core::history::{GenericOperation, HistoryTimestamp, Outcome as OperationOutcome};
 use sim_core::id::{ClientId, RequestId};
@@ -76,4 +79,29 @@ pub(crate) fn operations_of(run: &dyn Simulator, names: &NodeNames) -> Vec<Opera
         });
     });
     told
+}
+
+impl RunnableScenario {
+    /// Runs the scenario with the given seed, and returns the operations from its `script` section. Each operation is
+    /// labelled with the node that it was sent to or the client that sent it. If there is no script, returns an empty
+    /// list without running the scenario.
+    pub fn script_history(&self, seed: u64) -> Vec<(String, Operation)> {
+        if self.scenario.script.is_empty() && self.scenario.asks.is_empty() {
+            return Vec::new();
+        }
+        let (mut history, scripted) =
+            (self.run(seed, RunOptions::capturing(History)).captured, self.scripted_clients());
+        history.retain(|operation| scripted.contains(&operation.client().0));
+        // Each node that receives scripted requests has its own local client. Local clients get their IDs in node
+        // order, starting after the workload's clients.
+        let beside: Vec<_> = self.nodes_with_local_client().into_iter().collect();
+        let sender = |operation: &Operation| {
+            let place = operation.client().0.checked_sub(self.outline().world.clients.count);
+            match place.and_then(|place| beside.get(place as usize)) {
+                Some(node) => self.names().node(*node),
+                None => self.names().client(operation.client()),
+            }
+        };
+        history.into_iter().map(|operation| (sender(&operation), operation)).collect()
+    }
 }

@@ -4,13 +4,10 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use sim_core::engine::Simulator;
-use sim_core::events::Observer;
 use sim_core::id::MachineId;
 
 use crate::measures::coverage::CoverageRecorder;
-use crate::run::process::watch;
 use crate::run::report::RunReport;
-use crate::run::scenario::prepared::{SimulationWorker, WorkerOptions};
 use crate::run::scenario::runnable::{RunSetup, RunnableScenario};
 use crate::run::scenario::variation::RunVariation;
 use crate::run::seed::checker::{BegunRun, RunChecker};
@@ -18,7 +15,7 @@ use crate::run::seed::signature::{CausalStepRecorder, FailureGroupKey};
 use crate::verdict::summary::over_time::RunTimeSeries;
 
 /// Runs a scenario with one seed at a time, reusing the same buffers for every run.
-pub(crate) struct SeedRunner<'a> {
+pub struct SeedRunner<'a> {
     runs: &'a RunnableScenario,
     simulation: Box<dyn Simulator + 'a>,
     checker: RunChecker<'a>,
@@ -26,8 +23,37 @@ pub(crate) struct SeedRunner<'a> {
     notes: WorkerOptions,
 }
 
-impl SimulationWorker for SeedRunner<'_> {
-    fn run(&mut self, seed: u64) -> RunReport {
+/// Optional data for a worker to collect about each run.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct WorkerOptions {
+    /// Whether to compute a signature for each failure, which is used to group similar failures. This requires running
+    /// each failing seed a second time.
+    pub signatures: bool,
+    /// Whether to record coverage, which slows down every run.
+    pub coverage: bool,
+}
+
+impl RunnableScenario {
+    /// Creates a worker that runs seeds one after another.
+    pub fn worker(&self) -> SeedRunner<'_> {
+        SeedRunner::new(self)
+    }
+}
+
+impl<'a> SeedRunner<'a> {
+    pub(crate) fn new(runs: &'a RunnableScenario) -> Self {
+        let (simulation, checker) = (runs.simulator(), RunChecker::new(runs));
+        Self { runs, simulation, checker, notes: WorkerOptions::default() }
+    }
+
+    /// Selects the optional data, such as coverage, to collect about each run.
+    #[must_use]
+    pub fn with_options(self, notes: WorkerOptions) -> Self {
+        Self { notes, ..self }
+    }
+
+    /// Runs the scenario with this seed, and checks its properties.
+    pub fn run(&mut self, seed: u64) -> RunReport {
         let (runs, notes) = (self.runs, self.notes);
         let (mut report, (coverage, causes)) = self.run_with(seed, |setup| {
             let coverage =
@@ -44,15 +70,19 @@ impl SimulationWorker for SeedRunner<'_> {
         report
     }
 
-    fn seek_only_violations(&mut self) {
+    /// Lets later runs skip the expensive checks that can only turn a pass into an inconclusive result.
+    pub fn seek_only_violations(&mut self) {
         self.checker.has_control_runs = false;
     }
 
-    fn over_time(&self) -> RunTimeSeries {
+    /// Returns a time series of the requests and faults in the most recent run.
+    pub fn over_time(&self) -> RunTimeSeries {
         RunTimeSeries::of(&*self.simulation, self.checker.ended)
     }
 
-    fn run_variation(&mut self, seed: u64, variation: &RunVariation) -> RunReport {
+    /// Runs the scenario with the given seed and the changes in `variation`, such as overridden decisions or an earlier
+    /// end time.
+    pub fn run_variation(&mut self, seed: u64, variation: &RunVariation) -> RunReport {
         // A control run would repeat the seed without the variation.
         let usual = std::mem::replace(&mut self.checker.has_control_runs, false);
         let runs = self.runs;
@@ -61,21 +91,11 @@ impl SimulationWorker for SeedRunner<'_> {
         report
     }
 
-    fn run_swapped(&mut self, seed: u64) -> (RunReport, Option<String>) {
+    /// Runs the scenario with the given seed, but injects one wrong reply by substituting an earlier reply to the same
+    /// type of request. Returns the report and, if a reply was replaced, the type of its request.
+    pub fn run_swapped(&mut self, seed: u64) -> (RunReport, Option<String>) {
         let (report, ()) = self.run_with(seed, |setup| setup.plan.swaps_a_reply = true);
         (report, self.simulation.swapped().map(str::to_owned))
-    }
-}
-
-impl<'a> SeedRunner<'a> {
-    pub(crate) fn new(runs: &'a RunnableScenario) -> Self {
-        let (simulation, checker) = (runs.simulator(), RunChecker::new(runs));
-        Self { runs, simulation, checker, notes: WorkerOptions::default() }
-    }
-
-    /// Selects the optional data, such as coverage, to collect about each run.
-    pub(crate) fn with_options(self, notes: WorkerOptions) -> Self {
-        Self { notes, ..self }
     }
 
     /// Returns the simulation of the last run.
@@ -111,22 +131,6 @@ impl<'a> SeedRunner<'a> {
         runs.start(simulation, seed, adjust, |simulation, (begun, attached)| {
             (checker.finish_unless(simulation, begun, &|| is_enough(&attached)), attached)
         })
-    }
-
-    /// Runs and checks a seed with the observer that `adjust` returns, and hands that observer back.
-    pub(crate) fn run_observed<O: Observer + 'static>(
-        mut self,
-        seed: u64,
-        mut adjust: impl FnMut(&mut RunSetup) -> O,
-    ) -> (RunReport, O) {
-        let observe = |setup: &mut RunSetup| {
-            let observer = adjust(setup);
-            setup.observe(observer)
-        };
-        let (report, observer) = watch::event_by_event(|| self.run_with(seed, observe));
-        // The simulation holds the only other reference to the observer.
-        drop(self);
-        (report, Rc::into_inner(observer).expect("no other reference remains").into_inner())
     }
 
     /// Computes the key that is used to group the most recent run's failure with similar failures. This repeats the run,

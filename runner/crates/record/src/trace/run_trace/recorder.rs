@@ -162,8 +162,8 @@ impl TraceRecorder {
     }
 
     /// Returns the recorded lines of the text trace, and the settings and node names that are needed to format them.
-    pub(crate) fn trace_buffer(&self) -> (&TraceBuffer, &EnvironmentWithNames) {
-        (&self.trace_buffer, &self.environment)
+    pub(crate) fn into_lines(self) -> (TraceBuffer, EnvironmentWithNames) {
+        (self.trace_buffer, self.environment)
     }
 
     /// Rewords the line at which the engine stopped the run, if the reason has turned out not to be a violation.
@@ -180,7 +180,7 @@ impl TraceRecorder {
     }
 
     /// Finishes the structured trace, and returns it with the source locations of its effects.
-    pub(crate) fn chronicle(mut self, report: RunReport) -> (RunTrace, EffectSourceLocations) {
+    pub(crate) fn finish(mut self, report: RunReport) -> (RunTrace, EffectSourceLocations) {
         let blamed = report.offending_requests();
         let mut operations =
             std::mem::replace(&mut self.operations, CountingList::new(false)).into_vec();
@@ -199,7 +199,7 @@ impl TraceRecorder {
         }
         let seats = (0..self.environment.world.seats()).map(|seat| Endpoint::Seat(MachineId(seat)));
         let clients = (0..).map(ClientId).zip(&self.clients).map(|(id, _)| Endpoint::Client(id));
-        let chronicle = RunTrace {
+        let trace = RunTrace {
             places: seats.chain(clients).collect(),
             names: self.environment.names,
             world: self.environment.world,
@@ -210,7 +210,7 @@ impl TraceRecorder {
             violation: self.violation,
             outcome: report,
         };
-        (chronicle, self.lines.finish())
+        (trace, self.lines.finish())
     }
 
     /// Whether an event should be recorded.

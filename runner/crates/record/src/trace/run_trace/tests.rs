@@ -4,7 +4,9 @@ use std::path::{Path, PathBuf};
 
 use super::*;
 use crate::run::scenario::catalogue::Catalogue;
-use crate::run::scenario::prepared::PreparedScenario;
+use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::seed::options::RunOptions;
+use crate::trace::run_trace::TraceCaptureOptions;
 use sim_scenario::ScenarioSource;
 
 fn source(scenario: &str) -> ScenarioSource {
@@ -13,21 +15,23 @@ fn source(scenario: &str) -> ScenarioSource {
 }
 
 /// Compiles a scenario without its ending, which the counters do not cover.
-fn prepared(source: &ScenarioSource) -> Box<dyn PreparedScenario> {
+fn prepared(source: &ScenarioSource) -> RunnableScenario {
     Catalogue::from_iter(sim_protocols::engines())
         .prepare(&source.without_ending())
         .unwrap_or_else(|wrong| panic!("{wrong}"))
 }
 
 /// Returns a short scenario that randomly injects every kind of fault.
-fn short_swarm() -> Box<dyn PreparedScenario> {
+fn short_swarm() -> RunnableScenario {
     let source = source("../runner/tests/every_fault.yaml");
     let short = ["run.chaos=3s", "run.calm=1s", "expect.eventually=~"].map(String::from);
     prepared(&source.with_overrides(&short).expect("the override is valid"))
 }
 
 fn chronicle(scenario: &str, seed: u64) -> RunTrace {
-    prepared(&source(scenario)).chronicle(seed, None)
+    prepared(&source(scenario))
+        .run(seed, RunOptions::capturing(TraceCaptureOptions::default()))
+        .captured
 }
 
 /// Returns traces that together cover message loss, duplicates, held messages, slow disks, mid-step crashes and pauses.
@@ -39,7 +43,13 @@ fn faulty_runs() -> Vec<RunTrace> {
     let flaws = files.iter().map(|file| chronicle(file.to_str().expect("a name"), 0));
     let swarm = short_swarm();
     let slow_disk = chronicle("raft/slow_disk.yaml", 0);
-    flaws.chain([swarm.chronicle(1, None), swarm.chronicle(7, None), slow_disk]).collect()
+    flaws
+        .chain([
+            swarm.run(1, RunOptions::capturing(TraceCaptureOptions::default())).captured,
+            swarm.run(7, RunOptions::capturing(TraceCaptureOptions::default())).captured,
+            slow_disk,
+        ])
+        .collect()
 }
 
 #[test]
@@ -123,7 +133,9 @@ fn a_message_in_a_clog_outlasts_a_crash_of_its_receiver() {
         { protocol: raft, nodes: [A, B], network: { latency: 1ms }, run: { for: 3s, seeds: 0..1 }, \
         faults: [{ clog: A -> B, at: 0s, until: 2s }, { cut: B -> A, at: 1s, until: 1200ms }, \
         { crash: B, at: 1500ms, until: 1600ms }], expect: { always: all } }";
-    let chronicle = prepared(&ScenarioSource::new("clog.yaml", scenario)).chronicle(0, None);
+    let chronicle = prepared(&ScenarioSource::new("clog.yaml", scenario))
+        .run(0, RunOptions::capturing(TraceCaptureOptions::default()))
+        .captured;
     assert!(chronicle.violation.is_none(), "{:?}", chronicle.outcome.violated());
     let first = chronicle.messages.iter().find(|message| chronicle.name(message.from) == "A");
     let DeliveryStatus::Received(at) = first.expect("a vote").end else { panic!("{first:?}") };
@@ -202,7 +214,7 @@ fn recording_does_not_change_the_run() {
     for seed in 0..3 {
         let prepared = short_swarm();
         let run = prepared.worker().run(seed);
-        let told = prepared.chronicle(seed, None).outcome;
+        let told = prepared.run(seed, RunOptions::capturing(TraceCaptureOptions::default())).report;
         assert_eq!((told.fingerprint, told.ended), (run.fingerprint, run.ended));
     }
 }
@@ -218,11 +230,11 @@ fn an_excerpt_matches_the_full_trace() {
             let within = ids.filter(|id| (from..=until).contains(&run.event(*id).time));
             within.map(|id| format!("{} {}", run.whose(id), run.headline(id))).collect()
         };
-        let whole = swarm.chronicle(seed, None);
-        let part = swarm.excerpt(seed, None, &excerpt).expect("the excerpt has no size limit");
+        let whole = swarm.run(seed, RunOptions::capturing(TraceCaptureOptions::default())).captured;
+        let part = swarm.run(seed, RunOptions::capturing(excerpt.clone())).captured;
         assert!(part.events.len() * 2 < whole.events.len());
         assert_eq!(told(&part), told(&whole));
     }
     let short = TraceCaptureOptions { most_events: 100, ..TraceCaptureOptions::default() };
-    assert!(swarm.excerpt(7, None, &short).is_none(), "the run has more events");
+    assert!(swarm.try_run(7, RunOptions::capturing(short)).is_none(), "the run has more events");
 }

@@ -7,8 +7,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use serde::Serialize;
 use sim_probe::{Listener, Observation, SourceLine};
-use sim_record::run::scenario::prepared::PreparedScenario;
-use sim_record::run::seed::inspection::Inspection;
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::options::RunOptions;
 
 use super::PausedThread;
 
@@ -33,16 +33,16 @@ pub struct ThreadLines {
 /// Runs the seed again, and adds the lines to its pauses. `fingerprint` is that of the run in which they were found.
 pub(super) fn add(
     pauses: &mut [PausedThread],
-    scenario: &dyn PreparedScenario,
+    scenario: &RunnableScenario,
     seed: u64,
     fingerprint: u64,
 ) {
     let Some(share) = MAX_PER_RUN.checked_div(pauses.len() as u64) else { return };
     let windows = pauses.iter().map(|it| Window::new(it.number, share)).collect();
     let recorder = Arc::new(LineRecorder(Recorded { count: 0, windows }.into()));
-    let inspection = Inspection { listener: Some(recorder.clone()), ..Inspection::default() };
+    let options = RunOptions::listening(recorder.clone());
     // The lines of a different run would be misleading.
-    if scenario.inspect(seed, &inspection).fingerprint != fingerprint {
+    if scenario.run(seed, options).report.fingerprint != fingerprint {
         return;
     }
     for (pause, window) in pauses.iter_mut().zip(&mut recorder.recorded().windows) {

@@ -11,6 +11,7 @@ use sim_record::run::process::watch;
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::trace::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions};
 use sim_record::verdict::VerdictKind;
+use sim_record::verdict::single_run;
 use sim_record::verdict::summary::Failure;
 use sim_scenario::ScenarioSource;
 
@@ -82,7 +83,7 @@ impl DrawnRun {
         excerpt.most_events = MAX_EVENTS;
         excerpt.has_states = has_timeline;
         excerpt.has_highlights = has_timeline;
-        let run = report.prepared.excerpt(failure.seed, None, &excerpt)?;
+        let run = single_run::excerpt(&report.prepared, failure.seed, None, &excerpt)?;
         if run.outcome.fingerprint != failure.fingerprint {
             return None;
         }

@@ -8,6 +8,12 @@ use super::RunnableScenario;
 use crate::verdict::evidence::{EvidenceRule, MessageRule};
 
 impl RunnableScenario {
+    /// Lets the variations of a crash test or a race provide its evidence. The caller must run them before it reports
+    /// a pass.
+    pub fn rely_on_variations(&mut self) {
+        self.relies_on_variations = self.regression().is_some_and(|it| it.variations > 0);
+    }
+
     /// Whether the scenario can pass although its requests and messages show nothing.
     pub(crate) fn is_exempt_from_evidence(&self) -> bool {
         self.rules().evidence.work != RequiredWork::Everything

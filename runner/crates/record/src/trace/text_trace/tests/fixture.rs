@@ -220,8 +220,9 @@ pub(super) fn render(
         report.results.push((property, Evidence::new(FailureKind::WrongReply, message).into()));
     }
     let mut output = Vec::new();
-    let recorder = recorder.borrow();
-    let (trace_buffer, environment) = recorder.trace_buffer();
+    drop(simulation);
+    let recorder = Rc::into_inner(recorder).expect("the simulation is gone").into_inner();
+    let (trace_buffer, environment) = &recorder.into_lines();
     let (options, opening) = (&options, build_header(7, environment, base, ("", &[])));
     let text_trace = TextTrace {
         trace_buffer,
