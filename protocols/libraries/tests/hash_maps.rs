@@ -5,7 +5,7 @@
 use std::collections::HashSet;
 use std::sync::Mutex;
 
-use sim_runner::internal::ScenarioSource;
+use sim_runner::internal::{RunOptions, ScenarioSource, TraceCaptureOptions};
 use sim_runner::prelude::*;
 use sim_runner::{Catalogue, TestErrorKind};
 
@@ -58,6 +58,6 @@ fn the_seed_decides_the_order_only_if_the_test_asks_for_it() {
     assert_eq!(ORDERS.lock().unwrap().len(), 20, "one order for each seed and node");
 
     // A trace decodes the messages, which creates further hash sets.
-    let traced = scenario.chronicle(1, None).outcome;
+    let traced = scenario.run(1, RunOptions::capturing(TraceCaptureOptions::default())).report;
     assert_eq!(traced.fingerprint, scenario.worker().run(1).fingerprint);
 }

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::StorageFormat;
-use sim_runner::internal::ScenarioSource;
+use sim_runner::internal::{ScenarioSource, SweepSummary};
 use sim_runner::prelude::*;
 use sim_runner::{Catalogue, TestErrorKind};
 use sim_tokio::Packet;
@@ -133,7 +133,8 @@ fn a_pass_names_the_sleeps_that_never_ended() {
     let source = ScenarioSource::new("journal.yaml", "{ protocol: journal, swarm: all }");
     let scenario = Catalogue::empty().with::<Journal>().prepare(&source).unwrap();
     let unfired = |seeds: std::ops::Range<u64>| {
-        let (mut summary, mut worker) = (scenario.summary(seeds.clone(), 1), scenario.worker());
+        let (mut summary, mut worker) =
+            (SweepSummary::of(&scenario, seeds.clone(), 1), scenario.worker());
         seeds.for_each(|seed| summary.add(&worker.run(seed)));
         Vec::from_iter(summary.extent().unwrap().unfired_timers().map(String::from))
     };

@@ -5,7 +5,8 @@ use std::sync::atomic::AtomicBool;
 
 use sim_record::run::report::RunReport;
 use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_record::run::seed::seed_runner::WorkerOptions;
 use sim_record::verdict::{Verdict, VerdictKind, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
@@ -101,9 +102,9 @@ impl Case<'_> {
         let source = ScenarioSource::new("sabotage.yaml", &text);
         let source = source.with_overrides(&scenario.overrides).map_err(refused)?;
         let prepared = catalogue.prepare(&source).map_err(refused)?;
-        let (mut verdict, mut runs) = sweep(catalogue, (&source, &*prepared), self.seeds());
+        let (mut verdict, mut runs) = sweep(catalogue, (&source, &prepared), self.seeds());
         if verdict.reasons().iter().any(|it| it.kind == VerdictReasonKind::LivenessNotSampled) {
-            (verdict, runs) = sweep(catalogue, (&source, &*prepared), 129);
+            (verdict, runs) = sweep(catalogue, (&source, &prepared), 129);
         }
 
         // A swarm's safety runs need no ending. They are shorter than seed 0, which always checks liveness.
@@ -130,7 +131,7 @@ impl Case<'_> {
 
 fn sweep(
     catalogue: &Catalogue,
-    scenario: (&ScenarioSource, &dyn PreparedScenario),
+    scenario: (&ScenarioSource, &RunnableScenario),
     seeds: u64,
 ) -> (Verdict, Vec<RunReport>) {
     let settings = SweepSettings {

@@ -4,6 +4,7 @@
 
 use std::process::Command;
 
+use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::ScenarioSource;
 
@@ -45,7 +46,7 @@ fn a_count_lasts_as_long_as_the_place_where_it_is_kept() {
         let prepared = catalogue
             .prepare(&ScenarioSource::new("test.yaml", text))
             .expect("the scenario is valid");
-        let mut summary = prepared.summary(prepared.seeds(), 1);
+        let mut summary = SweepSummary::of(&prepared, prepared.seeds(), 1);
         summary.add(&prepared.worker().run(0));
         let found = crate::violation(&summary);
         assert!(

@@ -2,6 +2,7 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::ScenarioSource;
 
@@ -19,7 +20,7 @@ fn a_call_that_is_not_simulated_makes_the_sweep_inconclusive() {
     let catalogue = Catalogue::empty().with_engine(sim_programs::engine());
     let prepared =
         catalogue.prepare(&ScenarioSource::new("test.yaml", text)).expect("the scenario is valid");
-    let mut summary = prepared.summary(prepared.seeds(), 1);
+    let mut summary = SweepSummary::of(&prepared, prepared.seeds(), 1);
     summary.add(&prepared.worker().run(0));
     let verdict = crate::described_verdict(&summary);
     assert!(verdict.starts_with("inconclusive"), "{verdict}");
@@ -34,6 +35,6 @@ fn a_runtime_for_a_linux_program_is_reported() {
     let catalogue = Catalogue::empty().with_engine(sim_programs::engine());
     let prepared =
         catalogue.prepare(&ScenarioSource::new("test.yaml", text)).expect("the scenario is valid");
-    let warnings = prepared.summary(0..1, 1).warnings().join("\n");
+    let warnings = SweepSummary::of(&prepared, 0..1, 1).warnings().join("\n");
     assert!(warnings.contains("`runtime` has no effect"), "{warnings}");
 }

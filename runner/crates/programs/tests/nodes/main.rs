@@ -60,7 +60,8 @@ fn catalogue() -> Catalogue {
 
 fn sweep_source(source: &ScenarioSource) -> Result<SweepSummary, String> {
     let prepared = catalogue().prepare(source).map_err(|it| it.to_string())?;
-    let (mut summary, mut worker) = (prepared.summary(prepared.seeds(), 1), prepared.worker());
+    let (mut summary, mut worker) =
+        (SweepSummary::of(&prepared, prepared.seeds(), 1), prepared.worker());
     prepared.seeds().for_each(|seed| summary.add(&worker.run(seed)));
     Ok(summary)
 }

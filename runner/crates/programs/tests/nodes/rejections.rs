@@ -2,6 +2,7 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use sim_record::verdict::single_run;
 use sim_scenario::ScenarioSource;
 
 use crate::completion::{PROGRAM, expect, source};
@@ -57,7 +58,7 @@ fn a_node_must_serve_what_the_scenario_lists_for_it() {
 fn the_standalone_scenario_of_a_seed_has_the_same_ending() {
     let doubts = |source: &ScenarioSource| {
         let scenario = catalogue().prepare(source).unwrap();
-        scenario.doubts(&scenario.worker().run(0))
+        single_run::doubts(&scenario, &scenario.worker().run(0))
     };
     // Every success follows this fault, so `served_by` decides whether the two nodes are peers.
     let fault = "faults=[{ pause: n1, at: 0s, until: 10ms }]";

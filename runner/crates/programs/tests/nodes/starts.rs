@@ -11,6 +11,7 @@ use std::{env, fs, thread};
 
 use sim_core::Time;
 use sim_probe::{Listener, Observation, Probe};
+use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::ScenarioSource;
 
@@ -47,7 +48,8 @@ fn trace(head: &str, seed: u64) -> Vec<String> {
         .with_engine(sim_programs::engine())
         .with_engine(sim_programs::server_engine());
     let prepared = catalogue.prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
-    let (lines, mut summary) = (Arc::new(Lines::default()), prepared.summary(seed..seed + 1, 1));
+    let (lines, mut summary) =
+        (Arc::new(Lines::default()), SweepSummary::of(&prepared, seed..seed + 1, 1));
     sim_probe::scope(|| {
         Probe::for_machines(&(lines.clone() as _), ["all"].into_iter())[0].enter(Time::ZERO);
         summary.add(&prepared.worker().run(seed));

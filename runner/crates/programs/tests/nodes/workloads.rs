@@ -61,7 +61,8 @@ fn scenarios() -> PathBuf {
 fn run(source: &ScenarioSource) -> SweepSummary {
     let catalogue = Catalogue::empty().with_engine(sim_programs::engine());
     let prepared = catalogue.prepare(source).unwrap_or_else(|errors| panic!("{errors}"));
-    let (mut summary, mut worker) = (prepared.summary(prepared.seeds(), 1), prepared.worker());
+    let (mut summary, mut worker) =
+        (SweepSummary::of(&prepared, prepared.seeds(), 1), prepared.worker());
     prepared.seeds().for_each(|seed| summary.add(&worker.run(seed)));
     summary
 }
