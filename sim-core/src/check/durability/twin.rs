@@ -8,6 +8,7 @@ use super::mirror::DiskMirror;
 use crate::check::{Invariant, Step, UpcomingStep};
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;
+use crate::contract::protocol::machine::is_plain_state_machine;
 use crate::observe::trace::HandlerInput;
 
 /// The invariant `state_is_restored`.
@@ -20,7 +21,7 @@ impl<P: Protocol> TwinChecker<P> {
     /// Whether the protocol has records, and turns them into its state in `restore`. An `Option` only has no size if
     /// its content is uninhabited.
     pub(crate) const APPLIES: bool =
-        P::RECOVERS_IN_RESTORE && P::DISK.files.is_none() && size_of::<Option<P::Record>>() > 0;
+        is_plain_state_machine::<P>() && size_of::<Option<P::Record>>() > 0;
 
     pub(crate) const fn new(audit: Rc<RefCell<RestoreAudit>>) -> Self {
         Self { audit, disks: Vec::new() }

@@ -75,7 +75,8 @@ impl CrashLimit {
         !node.down_by.is_empty()
             || node.process.as_ref().is_none_or(|process| {
                 self.roles.contains(&process.role())
-                    || (self.includes_actions && process.is_stopped_by_action())
+                    || (self.includes_actions
+                        && P::MACHINE.is_some_and(|hooks| (hooks.is_stopped_by_action)(process)))
             })
     }
 }
