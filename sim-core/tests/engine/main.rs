@@ -9,7 +9,6 @@ mod client;
 mod clock;
 mod common;
 mod contract;
-mod determinism;
 mod disk;
 mod examples;
 mod explore;

@@ -24,8 +24,8 @@ use crate::model::regression::RegressionSettings;
 use crate::model::rules::{DefaultLimit, RunRules};
 use crate::model::settings::{ScenarioSettings, ScriptedClientRequest};
 
-/// A scenario that is ready to run. Protocol-specific values are kept in a [`ValueStore`], and referred to
-/// by ID.
+/// A scenario that is ready to run. Protocol-specific values are kept in a [`ValueStore`](sim_core::engine::ValueStore),
+/// and referred to by ID.
 pub struct CompiledScenario {
     /// The parts of the scenario that do not depend on the protocol's types.
     pub outline: ScenarioSettings,

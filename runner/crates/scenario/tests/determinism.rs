@@ -1,5 +1,14 @@
 //! Tests determinism in many randomly generated environments. A run must depend only on the build, the environment and
 //! the seed, and must not affect later runs that reuse the same `Simulation`.
+//!
+//! These tests of the engine are in this crate because they draw their environments from a swarm.
+
+// This attribute tells Clippy that the helper functions are test code too, so that they may use `unwrap`.
+#![cfg(test)]
+
+#[allow(dead_code, reason = "the engine's own tests use the other helpers")]
+#[path = "../../../../sim-core/tests/engine/common.rs"]
+mod common;
 
 use std::cell::Cell;
 use std::rc::Rc;
