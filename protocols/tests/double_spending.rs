@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use sim_core::chance::Probability;
 use sim_core::client::{ScriptedTask, SingleReplyClient};
 use sim_core::protocol::{Cluster, Protocol};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{Duration, MachineId, NodeId, Simulation, SimulationSetup, Time};
 use sim_protocols::nakamoto::laws::{self, AttackModel};
 use sim_protocols::nakamoto::{
@@ -26,7 +26,7 @@ fn run(seed: u64, percent: u32, config: &Config) -> Run {
     let end = Time::ZERO + Duration::from_secs(5_000 * 3_600);
     let mut setup = SimulationSetup::new(
         seed,
-        EnvironmentSettings::calm(2, end),
+        Plan::calm(2, end),
         Cluster::new(vec![of(percent), honest]),
     );
     if config.strategy == MiningStrategy::DoubleSpend {

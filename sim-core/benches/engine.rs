@@ -15,7 +15,7 @@ use sim_core::hash::{Fingerprint, content};
 use sim_core::process::{Node as Handle, Process, Program};
 use sim_core::protocol::{Cluster, Never};
 use sim_core::rng::RngKey;
-use sim_core::world::{EnvironmentSettings, LinkSettings};
+use sim_core::world::{Plan, LinkSettings};
 use sim_core::{Context, Duration, NodeId, Protocol, Simulation, SimulationSetup, Time};
 
 const ROUNDS: usize = 7;
@@ -174,7 +174,7 @@ fn run(nodes: u32, workload: Workload, link: LinkSettings) -> f64 {
 }
 
 fn run_as<P: Protocol>(nodes: u32, config: P::Config, link: LinkSettings) -> f64 {
-    let mut world = EnvironmentSettings::calm(nodes, Time::MAX);
+    let mut world = Plan::calm(nodes, Time::MAX);
     world.network.link = link;
     world.limits.events_at_one_instant = u32::MAX;
     let cluster = Cluster::new(vec![config; nodes as usize]);

@@ -7,7 +7,7 @@
 //! - An [`Engine`] lists the names that a scenario can use ([`ProtocolMetadata`]).
 //! - A [`ValueStore`] parses and stores the scenario's protocol-specific values (configs, tasks and results). Other
 //!   code refers to them by [ID](ConfigId).
-//! - A [`Simulator`] runs a [`RunPlan`], and can be reused for further runs. Unless tracing is enabled, it makes only a
+//! - A [`Simulator`] runs a [`RunInputs`], and can be reused for further runs. Unless tracing is enabled, it makes only a
 //!   few virtual calls per run, regardless of the number of events.
 //! - A [`TraceCodec`] checks the event logs of another implementation of the protocol.
 
@@ -15,18 +15,16 @@ mod admin;
 mod drawn;
 mod facts;
 mod missing_methods;
-mod plan;
+mod inputs;
 mod simulator;
 mod tracer;
 mod value_store;
 
-#[doc(hidden)]
-pub use self::admin::AdminRequests;
 pub use self::facts::{
     MetricMetadata, MetricUnit, PropertyKind, PropertyMetadata, ProtocolMetadata,
 };
-pub use self::plan::{
-    ConfigId, RequiredProperty, ResultId, RunPlan, ScriptLineCallback, TaskCallback, TaskId,
+pub use self::inputs::{
+    ConfigId, RequiredProperty, ResultId, RunInputs, ScriptLineCallback, TaskCallback,
     TaskSource,
 };
 #[doc(hidden)]
@@ -39,7 +37,7 @@ pub use crate::contract::supervision::{SleepSites, Supervision};
 pub use crate::observe::tracer::TraceCodec;
 #[doc(hidden)]
 pub use crate::run::sim::{Activity, EndingStep};
-pub use crate::run::sim::{AffectedNodeLimit, CrashLimit};
+pub use crate::values::id::TaskId;
 
 use std::marker::PhantomData;
 

@@ -8,7 +8,7 @@ pub use self::highest::{MaxGossipNode, Tell};
 pub use self::highest_number::MaxGossipSubject;
 pub use self::max_register::MaxRegister;
 use crate::client::{ScriptedTask, SingleReplyClient};
-use crate::world::EnvironmentSettings;
+use crate::world::Plan;
 use crate::{Cluster, Duration, NodeId, SimulationSetup, Time};
 
 /// Sets up a 100 ms run with three nodes, no faults and a message latency of 1 ms. A client sends each of `numbers` as
@@ -16,7 +16,7 @@ use crate::{Cluster, Duration, NodeId, SimulationSetup, Time};
 #[must_use]
 pub fn asking(numbers: &[u64]) -> SimulationSetup<MaxGossipNode, SingleReplyClient<MaxGossipNode>> {
     let ms = Duration::from_millis;
-    let mut world = EnvironmentSettings::calm(3, Time::ZERO + ms(100));
+    let mut world = Plan::calm(3, Time::ZERO + ms(100));
     world.network.link.latency = ms(1).into();
     let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![ms(10); 3]));
     for (turn, &task) in (0..).zip(numbers) {

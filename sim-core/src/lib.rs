@@ -22,12 +22,12 @@
 //! ```
 //! use sim_core::client::{Expectation, SingleReplyClient, ScriptedTask};
 //! use sim_core::fault::{Fault, FaultKind};
-//! use sim_core::world::EnvironmentSettings;
+//! use sim_core::world::Plan;
 //! use sim_core::{Cluster, Duration, NodeId, MachineId, SimulationSetup, Simulation, Time};
 //! # use sim_core::example::MaxGossipNode;
 //!
 //! let at = |millis| Time::ZERO + Duration::from_millis(millis);
-//! let mut world = EnvironmentSettings::calm(3, at(100));
+//! let mut world = Plan::calm(3, at(100));
 //! world.network.link.latency = Duration::from_millis(1).into();
 //! let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
 //! world.faults.push(Fault::new(at(2), Some(at(50)), kind));
@@ -81,7 +81,7 @@
 //! 7. Events are totally ordered by (time, arrival), and no collection with an unspecified order is ever iterated.
 //!    Simultaneous events run in arrival order, unless the scenario asks for a random order derived from the seed. That
 //!    order is drawn sequentially as events arrive, so it is exempt from rule 6. Likewise, the inputs that were queued
-//!    during a pause are handled in arrival order, unless [the seed orders them](Simulation::resume_in_seeded_order).
+//!    during a pause are handled in arrival order, unless [the seed orders them](world::Plan::seeded_resume).
 //! 8. Simulated quantities are integers: nanoseconds, parts per million. Distributions give the
 //!    same draws on every platform. Overflow checks are on in every profile.
 //! 9. The network may delay, drop, duplicate and reorder messages, and may read a message's *kind*, but never alters a

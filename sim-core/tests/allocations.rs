@@ -12,7 +12,7 @@ use sim_core::client::SingleReplyClient;
 use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::id::RequestId;
 use sim_core::protocol::{Cluster, SyncOutcome, Tag};
-use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
+use sim_core::world::{Endpoint, Plan, LinkSettings, RequestPacing};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time};
 
 /// Counts the allocations of the current thread only, because tests run in parallel.
@@ -122,7 +122,7 @@ const GAP: DelayDistribution =
     DelayDistribution::Uniform { from: Duration::from_millis(2), to: Duration::from_millis(4) };
 
 fn setup(nodes: u32, load: Workload) -> SimulationSetup<Node, SingleReplyClient<Node>> {
-    let mut world = EnvironmentSettings::calm(nodes, Time::ZERO + Duration::from_secs(2));
+    let mut world = Plan::calm(nodes, Time::ZERO + Duration::from_secs(2));
     world.network.link = LinkSettings {
         latency: DelayDistribution::Uniform {
             from: Duration::from_micros(100),

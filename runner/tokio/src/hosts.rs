@@ -45,7 +45,7 @@ use sim_core::process::host::HostEnvironment;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{Never, StorageFormat};
 use sim_core::report::collect_warnings;
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 use sim_core::{Cluster, MachineId, Simulation, SimulationSetup, Time};
 
 use crate::net::Packet;
@@ -213,7 +213,7 @@ impl Sim {
     /// Panics if a host panics, or a fault names an unknown host.
     pub fn run(&mut self) -> Result {
         let nodes = u32::try_from(self.hosts.len())?;
-        let mut world = EnvironmentSettings::calm(nodes, at(self.settings.length));
+        let mut world = Plan::calm(nodes, at(self.settings.length));
         let link = &mut world.network.link;
         link.latency = drawn_from(&self.settings.latency);
         link.loss = self.settings.loss;

@@ -11,7 +11,7 @@
 //! use sim_core::files::FileOperation;
 //! use sim_core::process::{Node, Process, Program};
 //! use sim_core::protocol::{StorageFormat, Never};
-//! use sim_core::{Cluster, NodeId, MachineId, SimulationSetup, Simulation, Time, world::EnvironmentSettings};
+//! use sim_core::{Cluster, NodeId, MachineId, SimulationSetup, Simulation, Time, world::Plan};
 //! use sim_tokio::Packet;
 //! use sim_tokio as tokio; // in a service of your own `[patch.crates-io]` does this
 //! use tokio::io::{AsyncReadExt, AsyncWriteExt, copy, split};
@@ -55,7 +55,7 @@
 //!     }
 //! }
 //!
-//! let calm = EnvironmentSettings::calm(2, Time::from_nanos(1_000_000_000));
+//! let calm = Plan::calm(2, Time::from_nanos(1_000_000_000));
 //! let mut run = Simulation::<Process<Echo>>::new(SimulationSetup::new(1, calm, Cluster::new(vec![(); 2])));
 //! run.run();
 //! assert_eq!(*run.process(MachineId(1)).expect("the node is running").state(), "hello");

@@ -14,7 +14,7 @@ use sim_core::fault::{Fault, FaultKind};
 use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{Never, StorageFormat};
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 use sim_core::{Cluster, Duration, MachineId, Simulation, SimulationSetup, Time};
 use sim_tokio as tokio;
 use sim_tokio::Packet;
@@ -69,15 +69,15 @@ fn at(length: u64) -> Time {
 }
 
 /// Returns an environment with two nodes and up to 5 ms of network latency. The run ends after `end` milliseconds.
-fn world(end: u64) -> EnvironmentSettings {
-    let mut world = EnvironmentSettings::calm(2, at(end));
+fn world(end: u64) -> Plan {
+    let mut world = Plan::calm(2, at(end));
     world.network.link.latency = (ms(1)..=ms(5)).into();
     world
 }
 
 fn simulate(
     seed: u64,
-    world: EnvironmentSettings,
+    world: Plan,
     server: fn(Node<TestProgram>) -> BoxedFuture,
     client: fn(Node<TestProgram>) -> BoxedFuture,
 ) -> Run {

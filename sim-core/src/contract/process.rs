@@ -37,10 +37,10 @@
 //! }
 //! #
 //! # use sim_core::chance::Probability;
-//! # use sim_core::{Cluster, MachineId, SimulationSetup, Simulation, Time, world::EnvironmentSettings};
+//! # use sim_core::{Cluster, MachineId, SimulationSetup, Simulation, Time, world::Plan};
 //!
 //! // Half of the messages are lost.
-//! let mut world = EnvironmentSettings::calm(2, Time::ZERO + Duration::from_secs(10));
+//! let mut world = Plan::calm(2, Time::ZERO + Duration::from_secs(10));
 //! world.network.link.latency = Duration::from_millis(10).into();
 //! world.network.link.loss = Probability::from_percent(50);
 //! let mut run = Simulation::<Process<Echo>>::new(SimulationSetup::new(1, world, Cluster::new(vec![(); 2])));

@@ -11,7 +11,7 @@ pub use self::continuation::{Continuation, NodeView, ProbeRequest};
 use super::admin::AdminWorkload;
 use super::drawn::RequestGeneratorArgs;
 use super::missing_methods::MissingMethods;
-use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
+use super::inputs::{RunInputs, ScriptLineCallback, TaskCallback, TaskSource};
 use super::value_store::TypedValueStore;
 use crate::check::durability::{RestoreAudit, TwinChecker};
 use crate::check::{CheckLimits, Verified, Violation, builtin};
@@ -19,7 +19,7 @@ use crate::contract::client::{ErrorReply, ScriptPosition};
 use crate::contract::protocol::Protocol;
 use crate::contract::supervision::SleepSites;
 use crate::environment::timing::TimingLog;
-use crate::environment::world::EnvironmentSettings;
+use crate::environment::world::Plan;
 use crate::observe::events::{Observer, ObserverAdapter};
 use crate::observe::history::{DataFlow, GenericOperation, HistoryTimestamp, Outcome};
 use crate::run::counters::RunCounters;
@@ -28,7 +28,7 @@ use crate::run::sim::{Simulation, SimulationSetup, Workload};
 use crate::subject::{
     ArgumentLimits, CheckerFactory, HistoryCheckerOf, MeasurementFn, RequestSlot, Subject, TaskOf,
 };
-use crate::values::id::{MachineId, NodeId, RequestId};
+use crate::values::id::{TaskId, MachineId, NodeId, RequestId};
 use crate::values::report::PropertyResult;
 use crate::values::rng::{KeyedRng, RngKey};
 use crate::values::time::{Duration, Time};
@@ -37,24 +37,24 @@ use crate::values::time::{Duration, Time};
 /// between them.
 ///
 /// ```
-/// use sim_core::engine::{self, RunPlan};
-/// use sim_core::{Cluster, Duration, MachineId, Time, world::EnvironmentSettings};
+/// use sim_core::engine::{self, RunInputs};
+/// use sim_core::{Cluster, Duration, MachineId, Time, world::Plan};
 /// # use sim_core::example::MaxGossipSubject;
 ///
 /// let mut terms = engine::of::<MaxGossipSubject>().terms();
 /// # let text = serde::de::value::StrDeserializer::<serde::de::value::Error>::new("10ms");
 /// # let config = terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(text)).unwrap();
 /// let cluster = Cluster::new(vec![config; 3]);
-/// let world = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(1));
+/// let world = Plan::calm(3, Time::ZERO + Duration::from_secs(1));
 /// let mut run = terms.simulator();
-/// run.begin(RunPlan::new(1, world, cluster));
+/// run.begin(RunInputs::new(1, world, cluster));
 /// run.run();
 /// assert_eq!((run.now(), run.role(MachineId(2))), (run.world().end, Some("node")));
 /// ```
 pub trait Simulator {
     /// Whether the protocol is a service. See [`Protocol::IS_SERVICE`].
     fn is_service(&self) -> bool;
-    /// If the run's plan [asks for it](RunPlan::seeds_hash_maps), returns the seed for the keys of hash maps. The caller
+    /// If the run's plan [asks for it](Plan::seeds_hash_maps), returns the seed for the keys of hash maps. The caller
     /// must apply it, because the keys belong to the thread.
     fn hash_seed(&self) -> Option<u64>;
     /// Returns a cell that holds, for the rest of this run, the monotonic clock and the wall clock of the node whose
@@ -62,7 +62,7 @@ pub trait Simulator {
     #[doc(hidden)]
     fn share_clocks(&mut self) -> Option<Rc<Cell<(Time, Time)>>>;
     /// Starts a new run, discarding the previous one.
-    fn begin(&mut self, plan: RunPlan);
+    fn begin(&mut self, inputs: RunInputs);
     /// Attaches an observer to the current run.
     fn follow(&mut self, observer: Box<dyn Observer>);
     /// Runs to the end, or to the first violation.
@@ -76,7 +76,7 @@ pub trait Simulator {
     fn continuation(&mut self) -> Option<&mut dyn Continuation>;
 
     /// Returns the environment of the run.
-    fn world(&self) -> &EnvironmentSettings;
+    fn world(&self) -> &Plan;
     /// Returns the current simulated time. This is the time of the most recent event, or the run's end time if that has
     /// been reached.
     fn now(&self) -> Time;
@@ -119,7 +119,7 @@ pub trait Simulator {
     fn last_fault(&self) -> Time;
     /// Whether a fault was still active when the run reached its end.
     fn has_lasting_fault(&self) -> bool;
-    /// What became of the run's [`timing`](RunPlan::timing), if it has any.
+    /// What became of the run's [`timing`](Plan::timing), if it has any.
     #[doc(hidden)]
     fn timing(&self) -> Option<&TimingLog>;
 
@@ -130,7 +130,7 @@ pub trait Simulator {
     /// Returns the arrival time of each request that has not been sent yet because its client is busy with an earlier
     /// request.
     fn waiting(&self) -> Vec<Time>;
-    /// If [`RunPlan::swaps_a_reply`] is set and a reply was replaced, returns the kind of request that it answered.
+    /// If [`Plan::swaps_a_reply`] is set and a reply was replaced, returns the kind of request that it answered.
     fn swapped(&self) -> Option<&str>;
     /// Returns the operation at index `place` in a protocol-independent form, for generic checkers and tools.
     fn reading(&self, place: usize) -> Option<GenericOperation>;
@@ -150,8 +150,8 @@ pub trait Simulator {
 /// A type-erased view of one client operation in the history.
 ///
 /// ```
-/// use sim_core::engine::{self, RunPlan, Simulator};
-/// use sim_core::{Cluster, Time, world::EnvironmentSettings};
+/// use sim_core::engine::{self, RunInputs, Simulator};
+/// use sim_core::{Cluster, Time, world::Plan};
 /// # use sim_core::example::MaxGossipSubject;
 ///
 /// let mut terms = engine::of::<MaxGossipSubject>().terms();
@@ -159,7 +159,7 @@ pub trait Simulator {
 /// # let config = terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(text)).unwrap();
 /// let cluster = Cluster::new(vec![config; 3]);
 /// let mut run = terms.simulator();
-/// run.begin(RunPlan::new(1, EnvironmentSettings::calm(3, Time::ZERO), cluster));
+/// run.begin(RunInputs::new(1, Plan::calm(3, Time::ZERO), cluster));
 /// run.run();
 /// run.operations(&mut |operation| panic!("unexpected operation {:?}", operation.asked));
 /// ```
@@ -190,7 +190,7 @@ pub struct OperationView<'a> {
     pub reports_failure: bool,
     /// Whether the script expects an outcome for the operation.
     pub has_expectation: bool,
-    /// The index in [`RunPlan::script`](super::RunPlan::script) of the line that the operation came from, if any.
+    /// The index in [`RunInputs::script`](super::RunInputs::script) of the line that the operation came from, if any.
     pub script_line: Option<usize>,
 }
 
@@ -286,18 +286,21 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
 
     fn setup(
         &self,
-        plan: RunPlan,
+        inputs: RunInputs,
         admin: Option<AdminWorkload>,
     ) -> SimulationSetup<S::Protocol, S::Client> {
-        let safety_only = plan.world.safety_only;
-        let cluster = self.terms.cluster(&plan.cluster);
-        let workload = self.workload(plan.load, plan.on_task, plan.on_draw, &plan.world, admin);
-        let mut setup = SimulationSetup::new(plan.seed, plan.world, cluster);
+        let safety_only = inputs.world.safety_only;
+        let cluster = self.terms.cluster(&inputs.cluster);
+        let admin_tasks = admin.as_ref().map(|admin| Rc::clone(&admin.tasks));
+        let workload = self.workload(inputs.load, inputs.on_task, inputs.on_draw, &inputs.world, admin);
+        let mut setup = SimulationSetup::new(inputs.seed, inputs.world, cluster);
         setup.workload = workload;
-        for config in &plan.upgrades {
+        setup.admin_tasks = admin_tasks;
+        setup.is_failure = S::is_failure;
+        for config in &inputs.upgrades {
             setup.upgrades.push(self.terms.config_of(*config).clone());
         }
-        for line in &plan.script {
+        for line in &inputs.script {
             setup.script.push(self.terms.scripted(line));
         }
         for forgery in S::FORGERIES {
@@ -306,7 +309,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         for scheduler in S::SCHEDULERS {
             setup.schedulers.push((scheduler.name, scheduler.puts_off));
         }
-        for demand in &plan.demands {
+        for demand in &inputs.demands {
             let named = |property: &&crate::subject::Property<S>| property.name == demand.property;
             let property = S::PROPERTIES.iter().find(named);
             match (property.map(|property| &property.check), demand.within) {
@@ -322,9 +325,10 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         if const { S::DERIVED_KIND.is_some() || S::HAS_DERIVED_ROLES } {
             setup.invariants.push((builtin::NO_PANIC, Box::new(MissingMethods::<S>::new())));
         }
-        setup.reply_within = plan.reply_within.filter(|_| !safety_only);
-        setup.decider = plan.decider;
-        setup.reseeds = plan.reseeds;
+        if safety_only {
+            setup.world.reply_within = None;
+        }
+        setup.decider = inputs.decider;
         setup
     }
 
@@ -332,7 +336,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
     fn extended_workload(
         &self,
         on_draw: Option<ScriptLineCallback>,
-        world: &EnvironmentSettings,
+        world: &Plan,
         admin: Option<AdminWorkload>,
     ) -> Option<Rc<Workload<TaskOf<S>>>> {
         let (extension, declared) = (S::EXTENSION?, self.terms.declared.clone());
@@ -357,7 +361,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         load: TaskSource,
         on_task: Option<TaskCallback>,
         on_draw: Option<ScriptLineCallback>,
-        world: &EnvironmentSettings,
+        world: &Plan,
         admin: Option<AdminWorkload>,
     ) -> Option<Rc<Workload<TaskOf<S>>>> {
         self.drawn.borrow_mut().clear();
@@ -419,18 +423,12 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         self.simulation.as_mut().filter(|_| !has_own_clocks).map(Simulation::share_clocks)
     }
 
-    fn begin(&mut self, mut plan: RunPlan) {
-        self.hash_seed = plan.seeds_hash_maps.then_some(plan.seed);
-        let (seeded_resume, tries_every_node) = (plan.seeded_resume, plan.tries_every_node);
-        let (crash_limit, spare_clients) = (plan.crash_limit.take(), plan.spare_clients);
-        let (timing, seed) = (plan.timing.take(), plan.seed);
-        let traffic = std::mem::take(&mut plan.traffic);
-        let (begins_when_free, swaps_a_reply) = (plan.begins_when_free, plan.swaps_a_reply);
-        let client_expectations = std::mem::take(&mut plan.client_expectations);
-        let admin = AdminWorkload::take_from(&mut plan);
-        let admin_tasks = admin.as_ref().map(|admin| Rc::clone(&admin.tasks));
-        let restore_check = plan.restore_check.take();
-        let mut setup = self.setup(plan, admin);
+    fn begin(&mut self, mut inputs: RunInputs) {
+        self.hash_seed = inputs.world.seeds_hash_maps.then_some(inputs.seed);
+        let client_expectations = std::mem::take(&mut inputs.client_expectations);
+        let admin = AdminWorkload::take_from(&mut inputs);
+        let restore_check = inputs.restore_check.take();
+        let mut setup = self.setup(inputs, admin);
         self.restore_audit = None;
         // The constant condition spares other protocols the checker's code.
         if const { TwinChecker::<S::Protocol>::APPLIES && !S::RUNS_PROGRAMS }
@@ -448,34 +446,12 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
             empty => empty.insert(Simulation::new(setup)),
         };
         let checker = &mut simulation.script_checker;
-        checker.is_failure = S::is_failure;
         checker.is_of_kind = TypedValueStore::<S>::is_of_kind;
         for (id, expected) in client_expectations {
             checker.expected.insert(ScriptPosition::Listed(id), self.terms.expectation(expected));
         }
         if const { !S::SOMETIMES.is_empty() } {
             simulation.watch_points(S::SOMETIMES);
-        }
-        simulation.limit(traffic);
-        simulation.set_tries_every_node(tries_every_node);
-        simulation.allow_spare_clients(spare_clients);
-        if let Some(tasks) = admin_tasks {
-            simulation.set_admin_tasks(tasks);
-        }
-        if let Some(limit) = crash_limit {
-            simulation.limit_crashes(limit);
-        }
-        if let Some(timing) = timing {
-            simulation.follow_timing(timing, seed, S::is_failure);
-        }
-        if seeded_resume {
-            simulation.resume_in_seeded_order();
-        }
-        if begins_when_free {
-            simulation.begin_when_free();
-        }
-        if swaps_a_reply {
-            simulation.swap_a_reply();
         }
     }
 
@@ -492,7 +468,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         self.simulation.as_mut().expect("`begin` must be called first").run_some(events)
     }
 
-    fn world(&self) -> &EnvironmentSettings {
+    fn world(&self) -> &Plan {
         self.simulation().world()
     }
 

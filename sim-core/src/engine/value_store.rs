@@ -4,18 +4,18 @@ use erased_serde::Deserializer;
 use serde::de::DeserializeOwned;
 
 use super::drawn::{RequestGeneratorArgs, distinct_requests};
-use super::plan::{ConfigId, ResultId, TaskId};
+use super::inputs::{ConfigId, ResultId, };
 use super::simulator::{Simulator, TypedSimulator};
 use crate::check::builtin;
 use crate::contract::client::{Expectation, ScriptedTask};
 use crate::contract::protocol::{Cluster, Protocol};
-use crate::environment::world::EnvironmentSettings;
+use crate::environment::world::Plan;
 use crate::explore::{Exploration, ExplorationModel, StateSpaceBounds};
 use crate::subject::{
     ArgumentLimits, CheckerFactory, ConfigDiagnostic, ConfigDiagnostics, ConfigOf, Declarations,
     FaultModel, NodeByName, ResultOf, Subject, TaskOf,
 };
-use crate::values::id::NodeId;
+use crate::values::id::{NodeId, TaskId};
 use crate::values::rng::RngKey;
 
 /// Parses and stores a scenario's protocol-specific values (configs, tasks and results), so that type-erased code can
@@ -120,7 +120,7 @@ pub trait ValueStore {
     fn law(
         &self,
         of: &str,
-        world: &EnvironmentSettings,
+        world: &Plan,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)>;
     /// Prepares an exhaustive search that checks the named properties, which can be invariants, history properties or
@@ -132,7 +132,7 @@ pub trait ValueStore {
         properties: &[&'static str],
         budget: &StateSpaceBounds,
     ) -> Option<Exploration>;
-    /// Creates a simulator that uses this store to look up the config, task and result IDs in each `RunPlan`.
+    /// Creates a simulator that uses this store to look up the config, task and result IDs in each `RunInputs`.
     fn simulator(&self) -> Box<dyn Simulator + '_>;
 }
 
@@ -339,7 +339,7 @@ where
     fn law(
         &self,
         of: &str,
-        world: &EnvironmentSettings,
+        world: &Plan,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)> {
         // If several predictions have this name, use only the last. Do not fall back to an earlier prediction if the

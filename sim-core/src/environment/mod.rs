@@ -11,3 +11,4 @@ pub mod world;
 pub(crate) mod clock;
 pub(crate) mod disk;
 pub(crate) mod network;
+pub(crate) mod node_limits;

@@ -1,11 +1,15 @@
-//! The environment of a run as plain data: everything except the protocol and the seed.
+//! The plan of a run as plain data: everything except the protocol and the seed.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use crate::environment::clock::Clock;
 use crate::environment::fault::{Fault, FaultKind};
+use crate::environment::timing::TimingPlan;
 use crate::environment::trap::TriggeredFault;
-use crate::values::id::{MachineId, NodeId};
+use crate::values::id::{MachineId, NodeId, TaskId};
 use crate::values::rng::RootRngKeys;
-use crate::values::time::Time;
+use crate::values::time::{Duration, Time};
 
 // Each settings type is defined next to the component that it configures.
 pub use crate::contract::client::{ClientSettings, RequestPacing};
@@ -14,23 +18,24 @@ pub use crate::environment::disk::DiskSettings;
 pub use crate::environment::network::{
     LinkSettings, NetworkSettings, RegionTopology, TrafficLimits,
 };
+pub use crate::environment::node_limits::{AffectedNodeLimit, CrashLimit};
 pub use crate::values::id::Endpoint;
 
-/// The environment of a run: everything except the protocol and the seed. When faults are generated at random (swarm
-/// testing), each seed gets its own `EnvironmentSettings`.
+/// Everything that determines a run, except the protocol and the seed. The engine reads its settings from here. When faults
+/// are generated at random (swarm testing), each seed gets its own plan.
 ///
 /// ```
-/// use sim_core::world::EnvironmentSettings;
+/// use sim_core::world::Plan;
 /// use sim_core::{Duration, NodeId, MachineId, Time};
 ///
-/// let mut world = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(10));
+/// let mut world = Plan::calm(3, Time::ZERO + Duration::from_secs(10));
 /// world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(10)).into();
 /// world.twins = vec![NodeId(1)];
 /// assert_eq!(world.seats(), 4);
 /// assert_eq!(world.identity(MachineId(3)), NodeId(1), "the seats of twins come last");
 /// ```
 #[derive(Clone, Debug)]
-pub struct EnvironmentSettings {
+pub struct Plan {
     /// The number of nodes, including those that are down. Node `n` runs on machine `n`.
     pub nodes: u32,
     /// The nodes that have a Byzantine twin, which is a second process with the same node ID. Each twin runs on an
@@ -68,9 +73,40 @@ pub struct EnvironmentSettings {
     pub seeded_ties: bool,
     /// Limits that stop a runaway simulation.
     pub limits: RunLimits,
+    /// The capacity limits of links and nodes.
+    pub traffic: TrafficLimits,
+    /// Whether the seed decides in which order a process polls its timers, its disk and each of its connections after a
+    /// pause. The inputs from each of these stay in order. Otherwise, all inputs are handled in order of arrival.
+    ///
+    /// A real process cannot tell what became ready first, so it may serve a request before it notices that the timer
+    /// of its lease is overdue.
+    pub seeded_resume: bool,
+    /// Whether the seed also decides the order of hash maps, which the engine's caller has to arrange.
+    pub seeds_hash_maps: bool,
+    /// The times at which the run switches to a different seed.
+    pub reseeds: Vec<SeedChange>,
+    /// A limit on the number of nodes that crashes may take down.
+    pub crash_limit: Option<CrashLimit>,
+    /// The times that the run decides by itself, and its rests.
+    pub timing: Option<Arc<TimingPlan>>,
+    /// If set, each request must be answered within this time. It is measured from the request or from the last fault,
+    /// whichever is later.
+    pub reply_within: Option<Duration>,
+    /// The requests that stop early, and that are exempt from `reply_within`.
+    pub admin: Option<AdminRequests>,
+    /// Whether the latency of a request that arrives while its client is busy counts from when the client becomes free,
+    /// rather than from its arrival.
+    pub begins_when_free: bool,
+    /// How many clients an open loop may add, if only some of their tasks can overlap.
+    pub spare_clients: u32,
+    /// Whether retrying clients also try the nodes that redirects keep them from.
+    pub tries_every_node: bool,
+    /// Whether to replace one reply with a different one that was given earlier to the same kind of request. The node is
+    /// not marked as faulty, so if no property is violated, replies of that kind are not being checked.
+    pub swaps_a_reply: bool,
 }
 
-impl EnvironmentSettings {
+impl Plan {
     /// Creates an environment with no faults, latency or clients.
     #[must_use]
     pub fn calm(nodes: u32, end: Time) -> Self {
@@ -91,6 +127,18 @@ impl EnvironmentSettings {
             until: Vec::new(),
             seeded_ties: false,
             limits: RunLimits::default(),
+            traffic: TrafficLimits::default(),
+            seeded_resume: false,
+            seeds_hash_maps: false,
+            reseeds: Vec::new(),
+            crash_limit: None,
+            timing: None,
+            reply_within: None,
+            admin: None,
+            begins_when_free: false,
+            spare_clients: 0,
+            tries_every_node: true,
+            swaps_a_reply: false,
         }
     }
 
@@ -120,9 +168,9 @@ impl EnvironmentSettings {
     /// Returns the machines on which a node runs: its primary machine, followed by those of its Byzantine twins.
     ///
     /// ```
-    /// use sim_core::{NodeId, MachineId, Time, world::EnvironmentSettings};
+    /// use sim_core::{NodeId, MachineId, Time, world::Plan};
     ///
-    /// let mut world = EnvironmentSettings::calm(3, Time::ZERO);
+    /// let mut world = Plan::calm(3, Time::ZERO);
     /// world.twins = vec![NodeId(1)];
     /// assert_eq!(world.seats_of(NodeId(1)).collect::<Vec<_>>(), [MachineId(1), MachineId(3)]);
     /// ```
@@ -137,9 +185,9 @@ impl EnvironmentSettings {
     /// ```
     /// use sim_core::adversary::{ByzantineBehaviour, ByzantineAttack};
     /// use sim_core::fault::{Fault, FaultKind};
-    /// use sim_core::{NodeId, MachineId, Time, world::EnvironmentSettings};
+    /// use sim_core::{NodeId, MachineId, Time, world::Plan};
     ///
-    /// let mut world = EnvironmentSettings::calm(3, Time::ZERO);
+    /// let mut world = Plan::calm(3, Time::ZERO);
     /// let lie = ByzantineAttack { how: ByzantineBehaviour::Twins, towards: None };
     /// let kind = FaultKind::Byzantine { seats: vec![MachineId(1)], lie };
     /// world.faults.push(Fault::new(Time::ZERO, None, kind));
@@ -177,9 +225,9 @@ impl EnvironmentSettings {
     ///
     /// ```
     /// use sim_core::rng::RootRngKeys;
-    /// use sim_core::{Duration, MachineId, Time, world::EnvironmentSettings};
+    /// use sim_core::{Duration, MachineId, Time, world::Plan};
     ///
-    /// let mut world = EnvironmentSettings::calm(3, Time::MAX);
+    /// let mut world = Plan::calm(3, Time::MAX);
     /// world.clocks.skew = (Duration::ZERO, Duration::from_secs(1));
     /// let keys = RootRngKeys::new(1);
     /// let (one, other) = (world.clock(MachineId(0), &keys), world.clock(MachineId(1), &keys));
@@ -199,10 +247,10 @@ impl EnvironmentSettings {
     ///
     /// ```
     /// use sim_core::fault::{Fault, FaultKind};
-    /// # use sim_core::{Duration, Time, world::EnvironmentSettings};
+    /// # use sim_core::{Duration, Time, world::Plan};
     ///
     /// let at = |secs| Time::ZERO + Duration::from_secs(secs);
-    /// let mut world = EnvironmentSettings::calm(3, at(10));
+    /// let mut world = Plan::calm(3, at(10));
     /// world.faults.push(Fault::new(at(2), Some(at(5)), FaultKind::Heal));
     /// world.faults.push(Fault::new(at(20), None, FaultKind::Heal));
     /// assert_eq!(world.last_fault(), at(5), "the other one comes after the end");
@@ -249,5 +297,60 @@ pub struct RunLimits {
 impl Default for RunLimits {
     fn default() -> Self {
         Self { events: 50_000_000, events_at_one_instant: 2_000_000 }
+    }
+}
+
+/// Switches to another seed at a given time.
+///
+/// Reseeding does not affect decisions that have already been made. These include the fault schedule, clock errors, the
+/// delivery of messages in flight, pending timers, and a client's choices for an operation in progress.
+///
+/// Each random number is derived from the seed and from what the number is used for (rule 6 in the crate docs), so
+/// switching to the seed that is already in use has no effect.
+///
+/// ```
+/// use sim_core::world::SeedChange;
+/// use sim_core::{Duration, Simulation, Time};
+/// # let run = |reseeds: &[SeedChange]| {
+/// #     let mut setup = sim_core::example::asking(&[7]);
+/// #     setup.world.network.link.latency = sim_core::chance::DelayDistribution::Uniform {
+/// #         from: Duration::from_millis(1),
+/// #         to: Duration::from_millis(9),
+/// #     };
+/// #     setup.world.reseeds = reseeds.to_vec();
+/// #     let mut run = Simulation::new(setup);
+/// #     run.run();
+/// #     run.fingerprint()
+/// # };
+///
+/// let at = Time::ZERO + Duration::from_millis(50);
+/// let as_it_was = run(&[]);
+/// assert_eq!(run(&[SeedChange { at, seed: 1 }]), as_it_was, "1 is the seed of the run");
+/// assert_ne!(run(&[SeedChange { at, seed: 2 }]), as_it_was);
+/// ```
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct SeedChange {
+    /// The first instant at which the new seed applies.
+    pub at: Time,
+    /// The new seed. If several reseeds are scheduled for the same instant, the last one wins.
+    pub seed: u64,
+}
+
+/// The requests of a run that are exempt from the reply deadline, and the time at which clients stop generating them.
+#[derive(Clone, Debug)]
+pub struct AdminRequests {
+    /// Indexes into the protocol's operations.
+    pub operations: Vec<usize>,
+    /// The time from which clients generate none of these operations.
+    pub until: Time,
+    /// The scripted tasks that are among these operations.
+    pub scripted: BTreeSet<TaskId>,
+}
+
+impl AdminRequests {
+    /// Creates the settings for a run without scripted administrative requests.
+    #[must_use]
+    pub const fn new(operations: Vec<usize>, until: Time) -> Self {
+        Self { operations, until, scripted: BTreeSet::new() }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{ConfigOf, Subject};
 use crate::contract::protocol::Cluster;
-use crate::environment::world::EnvironmentSettings;
+use crate::environment::world::Plan;
 use crate::run::sim::Simulation;
 use crate::values::time::Duration;
 
@@ -75,7 +75,7 @@ pub enum MeasurementFn<S: Subject + ?Sized> {
 ///
 /// ```
 /// use sim_core::subject::TheoreticalValue;
-/// use sim_core::{Cluster, Duration, Time, world::EnvironmentSettings};
+/// use sim_core::{Cluster, Duration, Time, world::Plan};
 /// # use sim_core::example::MaxGossipSubject;
 ///
 /// const ALL_HEAR: TheoreticalValue<MaxGossipSubject> = TheoreticalValue {
@@ -84,7 +84,7 @@ pub enum MeasurementFn<S: Subject + ?Sized> {
 ///     says: |world, _| (world.network.link.loss.ppm() == 0).then_some(1.0),
 /// };
 ///
-/// let (world, cluster) = (EnvironmentSettings::calm(3, Time::MAX), Cluster::new(vec![Duration::ZERO; 3]));
+/// let (world, cluster) = (Plan::calm(3, Time::MAX), Cluster::new(vec![Duration::ZERO; 3]));
 /// assert_eq!((ALL_HEAR.says)(&world, &cluster), Some(1.0));
 /// ```
 pub struct TheoreticalValue<S: Subject + ?Sized> {
@@ -95,5 +95,5 @@ pub struct TheoreticalValue<S: Subject + ?Sized> {
     /// Computes the predicted value. For a coverage point, this is the fraction of runs that reach it. For a quantity,
     /// it is a ratio, a mean number or a mean duration in seconds. Returns `None` if the theoretical result does not
     /// apply to this environment and configuration.
-    pub says: fn(&EnvironmentSettings, &Cluster<ConfigOf<S>>) -> Option<f64>,
+    pub says: fn(&Plan, &Cluster<ConfigOf<S>>) -> Option<f64>,
 }

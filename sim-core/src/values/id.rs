@@ -59,9 +59,9 @@ impl fmt::Display for NodeId {
 /// see node IDs.
 ///
 /// ```
-/// use sim_core::{NodeId, MachineId, Time, world::EnvironmentSettings};
+/// use sim_core::{NodeId, MachineId, Time, world::Plan};
 ///
-/// let mut world = EnvironmentSettings::calm(3, Time::MAX);
+/// let mut world = Plan::calm(3, Time::MAX);
 /// world.twins = vec![NodeId(0)];
 /// let seats = (0..world.seats()).map(MachineId);
 /// let twins: Vec<MachineId> = seats.filter(|&seat| world.identity(seat) == NodeId(0)).collect();
@@ -452,6 +452,10 @@ pub enum Endpoint {
     /// A client outside the cluster.
     Client(ClientId),
 }
+
+/// Identifies a client task among the values that a scenario has written.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct TaskId(pub(crate) usize);
 
 #[cfg(test)]
 mod tests {

@@ -4,7 +4,7 @@ use crate::common::*;
 use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::check::Invariant;
 use sim_core::fault::{FaultCategory, FaultKind};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{Context, MachineId, NodeId, Simulation};
 
 /// A handler that persists a record and broadcasts a number every 10 ms. The number combines the node's ID with a
@@ -31,7 +31,7 @@ fn corrupt(how: ByzantineBehaviour, towards: Option<&[u32]>) -> FaultKind {
 }
 
 /// Returns an environment in which n1 is Byzantine from 25 ms to 65 ms.
-fn byzantine_world(how: ByzantineBehaviour, towards: Option<&[u32]>) -> EnvironmentSettings {
+fn byzantine_world(how: ByzantineBehaviour, towards: Option<&[u32]>) -> Plan {
     with_fault(world(3, ms(1), 100), 25, 65, corrupt(how, towards))
 }
 

@@ -10,7 +10,7 @@ use sim_core::client::{Expectation, ScriptedTask, SingleReplyClient};
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::history::{Operation, Outcome};
 use sim_core::id::{ClientId, RequestId};
-use sim_core::world::{Endpoint, EnvironmentSettings, RequestPacing};
+use sim_core::world::{Endpoint, Plan, RequestPacing};
 use sim_core::{Context, Duration, NodeId, Simulation, SimulationSetup, Time};
 
 /// A handler that replies to each request with the request's value plus one.
@@ -40,7 +40,7 @@ fn silent(_: &mut TestNode, _: &mut Context<TestNode>, _: Input) {}
 
 /// Returns a test setup with `count` clients, whose requests are timed according to `pace`.
 fn with_clients(
-    mut world: EnvironmentSettings,
+    mut world: Plan,
     count: u32,
     pace: RequestPacing,
     handler: Handler,
@@ -53,7 +53,7 @@ fn with_clients(
 }
 
 fn scripted(
-    world: &EnvironmentSettings,
+    world: &Plan,
     handler: Handler,
     script: Vec<ScriptedTask<u64, u64>>,
 ) -> (TestSimulation, EventLog) {
@@ -314,7 +314,7 @@ fn outage(permanent: bool, within: u64) -> TestSimulation {
         with_fault(world, 100, 500, down)
     };
     let mut setup = with_clients(world, 2, CLOSED, answers);
-    setup.reply_within = Some(ms(within));
+    setup.world.reply_within = Some(ms(within));
     simulate(setup).0
 }
 
@@ -342,7 +342,7 @@ fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
     let mut setup =
         with_clients(with_permanent(world(3, ms(1), 1_900), 100, down), 2, CLOSED, answers);
     setup.world.clients.timeout = ms(1_500);
-    setup.reply_within = Some(ms(1_000));
+    setup.world.reply_within = Some(ms(1_000));
     let violation = simulate(setup).0.violation().cloned().unwrap();
     assert_eq!((violation.property, violation.time), (builtin::REPLY, at(1_900)), "{violation:?}");
     assert!(
@@ -359,7 +359,7 @@ fn an_answer_before_the_last_fault_does_not_count() {
         FaultKind::Crash { seats: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
     let mut setup = test_setup(1, &with_permanent(world(3, ms(1), 4_000), 100, down), answers);
     setup.script = vec![request(1, 0, 7)];
-    setup.reply_within = Some(ms(1_000));
+    setup.world.reply_within = Some(ms(1_000));
     let run = simulate(setup).0;
     assert!(operations(&run)[0].ended.is_some(), "it is answered");
     assert_eq!((run.violation(), run.judged_goals().count()), (None, 0));
@@ -369,7 +369,7 @@ fn an_answer_before_the_last_fault_does_not_count() {
 fn a_request_still_open_at_the_end_is_a_violation() {
     let mut setup = with_clients(world(3, ms(1), 4_000), 1, CLOSED, silent);
     setup.world.clients.timeout = Duration::from_secs(100);
-    setup.reply_within = Some(ms(1_000));
+    setup.world.reply_within = Some(ms(1_000));
     let (run, _) = simulate(setup);
     let violation = run.violation().unwrap();
     assert_eq!((violation.property, violation.time), (builtin::REPLY, at(4_000)));
@@ -385,7 +385,7 @@ fn an_answer_after_it_was_due_is_a_violation() {
         let mut setup = with_clients(world(3, ms(700), 8_000), 1, CLOSED, answers);
         setup.world.clients.timeout = Duration::from_secs(100);
         setup.world.clients.retry = Duration::from_secs(100);
-        setup.reply_within = Some(ms(within));
+        setup.world.reply_within = Some(ms(within));
         simulate(setup).0.violation().cloned()
     };
     assert_eq!(late(1_500), None, "a round trip takes 1,400 ms");
@@ -405,7 +405,7 @@ fn replies_are_not_checked_if_the_run_ends_before_they_are_due() {
 fn a_request_that_is_expected_to_fail_needs_no_answer() {
     let mut setup = test_setup(1, &world(3, ms(1), 4_000), silent);
     setup.script = vec![ScriptedTask { expect: Some(Expectation::NotOk), ..request(1_500, 0, 7) }];
-    setup.reply_within = Some(ms(1_000));
+    setup.world.reply_within = Some(ms(1_000));
     assert_eq!(simulate(setup).0.violation(), None);
 }
 

@@ -2,7 +2,7 @@
 
 use crate::common::*;
 use sim_core::fault::FaultKind;
-use sim_core::world::{ClockDeviation, EnvironmentSettings};
+use sim_core::world::{ClockDeviation, Plan};
 use sim_core::{Context, Duration, MachineId, Simulation};
 
 /// A handler that records the node's monotonic and wall clocks every 100 ms.
@@ -13,7 +13,7 @@ fn records_clocks(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn with_clock(drift_ppm: i32, offset_nanos: i64) -> EnvironmentSettings {
+fn with_clock(drift_ppm: i32, offset_nanos: i64) -> Plan {
     let mut world = world(1, ms(1), 1_050);
     world.clocks.fixed.insert(MachineId(0), ClockDeviation { offset_nanos, drift_ppm });
     world
@@ -21,7 +21,7 @@ fn with_clock(drift_ppm: i32, offset_nanos: i64) -> EnvironmentSettings {
 
 /// Runs the simulation and returns a tuple for each time that the node read its clocks: the true simulated time, the
 /// value of `now` and the value of `wall`. All three are in microseconds.
-fn readings(world: &EnvironmentSettings) -> Vec<(u64, u64, u64)> {
+fn readings(world: &Plan) -> Vec<(u64, u64, u64)> {
     let (run, log) = simulate(test_setup(1, world, records_clocks));
     let times = std::iter::once(0).chain(log.when_nanos("s0 timer 1"));
     let shown = run.process(MachineId(0)).unwrap().memory.chunks(2);

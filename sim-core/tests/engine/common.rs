@@ -10,7 +10,7 @@ use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::id::RequestId;
 use sim_core::protocol::{Cluster, RecoveredEntry, RecoveredRecords, SyncOutcome};
 use sim_core::trace::{HandlerInput, TraceEvent, TraceObserver};
-use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings};
+use sim_core::world::{Endpoint, Plan, LinkSettings};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time};
 
 /// The input of a step.
@@ -84,12 +84,12 @@ pub(crate) type TestSetup = SimulationSetup<TestNode, SingleReplyClient<TestNode
 
 /// Returns a setup in which every node runs `handler`. The handler can use `TestNode::me` to find out which node it is
 /// running on.
-pub(crate) fn test_setup(seed: u64, world: &EnvironmentSettings, handler: Handler) -> TestSetup {
+pub(crate) fn test_setup(seed: u64, world: &Plan, handler: Handler) -> TestSetup {
     SimulationSetup::new(seed, world.clone(), Cluster::new(vec![handler; world.nodes as usize]))
 }
 
 /// Runs a simulation to completion and returns its log.
-pub(crate) fn log_of(seed: u64, world: &EnvironmentSettings, handler: Handler) -> EventLog {
+pub(crate) fn log_of(seed: u64, world: &Plan, handler: Handler) -> EventLog {
     simulate(test_setup(seed, world, handler)).1
 }
 
@@ -261,34 +261,34 @@ pub(crate) const fn at(millis: u64) -> Time {
 }
 
 /// Returns an environment with no faults and a fixed network latency. The run ends after `until` milliseconds.
-pub(crate) fn world(nodes: u32, latency: Duration, until: u64) -> EnvironmentSettings {
-    let mut world = EnvironmentSettings::calm(nodes, at(until));
+pub(crate) fn world(nodes: u32, latency: Duration, until: u64) -> Plan {
+    let mut world = Plan::calm(nodes, at(until));
     world.network.link.latency = latency.into();
     world
 }
 
-pub(crate) fn with_link(mut world: EnvironmentSettings, link: LinkSettings) -> EnvironmentSettings {
+pub(crate) fn with_link(mut world: Plan, link: LinkSettings) -> Plan {
     world.network.link = link;
     world
 }
 
 /// Adds a temporary fault. The times are in milliseconds.
 pub(crate) fn with_fault(
-    mut world: EnvironmentSettings,
+    mut world: Plan,
     from: u64,
     until: u64,
     kind: FaultKind,
-) -> EnvironmentSettings {
+) -> Plan {
     world.faults.push(Fault::new(at(from), Some(at(until)), kind));
     world
 }
 
 /// Adds a permanent fault that starts at `from` milliseconds.
 pub(crate) fn with_permanent(
-    mut world: EnvironmentSettings,
+    mut world: Plan,
     from: u64,
     kind: FaultKind,
-) -> EnvironmentSettings {
+) -> Plan {
     world.faults.push(Fault::new(at(from), None, kind));
     world
 }

@@ -4,10 +4,10 @@ use crate::common::*;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::protocol::{RecoveredEntry, Tag};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{Context, MachineId, NodeId};
 
-fn disk(fsync: impl Into<DelayDistribution>) -> EnvironmentSettings {
+fn disk(fsync: impl Into<DelayDistribution>) -> Plan {
     let mut world = world(1, ms(1), 1_000);
     world.disk.fsync = fsync.into();
     world

@@ -18,7 +18,7 @@ use sim_core::explore::{
 };
 use sim_core::protocol::{Never, RecoveredRecords, Tag};
 use sim_core::schedule::DecisionSchedule;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{
     Cluster, Context, Duration, NodeId, Protocol, RequestId, Simulation, SimulationSetup, Time,
 };
@@ -266,7 +266,7 @@ fn assert_replays(
 ) {
     let Counterexample { decisions, crashes, asked, end, message, .. } = example;
     let property = example.property;
-    let mut world = EnvironmentSettings::calm(cluster.size(), *end);
+    let mut world = Plan::calm(cluster.size(), *end);
     world.network.link.latency = Counterexample::BEAT.into();
     world.faults.clone_from(crashes);
     let mut setup = SimulationSetup::<Node, SingleReplyClient<Node>>::new(1, world, cluster);

@@ -3,7 +3,7 @@
 use crate::common::*;
 use sim_core::check::builtin;
 use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{Context, MachineId, NodeId, ProcessStatus};
 
 /// Broadcasts a heartbeat every ten milliseconds, and counts them in memory.
@@ -17,7 +17,7 @@ fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn two(until: u64) -> EnvironmentSettings {
+fn two(until: u64) -> Plan {
     world(2, ms(1), until)
 }
 
@@ -198,7 +198,7 @@ fn upgraded_heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Inp
 }
 
 /// Simulates two nodes that start with the `heartbeats` handler and can be upgraded to `upgraded_heartbeats`.
-fn upgraded(world: &EnvironmentSettings) -> (TestSimulation, EventLog) {
+fn upgraded(world: &Plan) -> (TestSimulation, EventLog) {
     let mut setup = test_setup(1, world, heartbeats);
     setup.upgrades = vec![upgraded_heartbeats];
     simulate(setup)

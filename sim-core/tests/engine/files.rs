@@ -12,7 +12,7 @@ use sim_core::explore::{
 use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::files::{FileOperation, RecoveredFiles, SECTOR};
 use sim_core::protocol::{Never, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{
     Cluster, Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time,
 };
@@ -76,7 +76,7 @@ fn ms(millis: u64) -> Time {
 
 /// Returns the file's contents after a crash at `at` milliseconds. A sync takes 5 ms.
 fn found(seed: u64, syncs: &'static [&'static str], at: u64, faults: &[Fault]) -> Option<Vec<u8>> {
-    let mut world = EnvironmentSettings::calm(1, ms(100));
+    let mut world = Plan::calm(1, ms(100));
     world.disk.fsync = Duration::from_millis(5).into();
     world.disk.lose_unsynced = Probability::from_percent(50);
     world.disk.torn_write = Probability::from_percent(20);
@@ -172,7 +172,7 @@ fn an_exploration_tries_every_disk_content_after_a_crash() {
     };
     assert_eq!(example.message, "the second sector alone");
 
-    let mut world = EnvironmentSettings::calm(1, example.end);
+    let mut world = Plan::calm(1, example.end);
     world.network.link.latency = Duration::from_millis(1).into();
     world.faults = example.crashes;
     let schedule = sim_core::schedule::DecisionSchedule::new(&example.decisions);

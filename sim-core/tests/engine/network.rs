@@ -6,7 +6,7 @@ use crate::common::*;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::FaultKind;
 use sim_core::id::ClientId;
-use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings};
+use sim_core::world::{Endpoint, Plan, LinkSettings};
 use sim_core::{Context, Duration, MachineId, NodeId};
 
 /// A handler that increments a counter and broadcasts its value every millisecond.
@@ -54,7 +54,7 @@ fn latencies(latency: DelayDistribution) -> Vec<u64> {
 }
 
 /// Returns the (sender, receiver) pairs for which a message arrives between `from` and `to` milliseconds.
-fn links(world: &EnvironmentSettings, from: u64, to: u64) -> BTreeSet<(u32, u32)> {
+fn links(world: &Plan, from: u64, to: u64) -> BTreeSet<(u32, u32)> {
     let log = log_of(1, world, heartbeats);
     let mut seen = BTreeSet::new();
     for (time, line) in log.lines() {

@@ -7,7 +7,7 @@ use sim_core::check::builtin;
 use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse, SingleReplyClient};
 use sim_core::history::Outcome;
 use sim_core::id::RequestId;
-use sim_core::world::{EnvironmentSettings, RequestPacing};
+use sim_core::world::{Plan, RequestPacing};
 use sim_core::{Context, NodeId, Simulation, SimulationSetup, Time};
 
 /// A handler that replies to a request for `n` with `n + 1`.
@@ -53,7 +53,7 @@ impl Client<TestNode> for SequentialClient {
 /// Sets up one node and one client, with a latency of 50 ms between them. The client gets a new request every 10 ms on
 /// average.
 fn busy<C: Client<TestNode, Task = u64>>() -> SimulationSetup<TestNode, C> {
-    let mut far: EnvironmentSettings = world(1, ms(50), 10_000);
+    let mut far: Plan = world(1, ms(50), 10_000);
     far.clients.count = 1;
     far.clients.pace = RequestPacing::Open { every: ms(10) };
     far.clients.timeout = ms(5_000);
@@ -91,7 +91,7 @@ fn an_extra_client_sends_the_request_as_soon_as_it_arrives() {
 #[test]
 fn a_request_that_waits_for_its_client_counts_from_its_arrival() {
     let mut setup = busy::<SequentialClient>();
-    setup.reply_within = Some(ms(1_000));
+    setup.world.reply_within = Some(ms(1_000));
     let run = ran(setup);
     let violation = run.violation().expect("one request in 100 ms is answered, and ten arrive");
     assert_eq!(violation.property, builtin::REPLY);
@@ -110,8 +110,9 @@ fn a_request_that_waits_for_its_client_counts_from_its_arrival() {
 
 #[test]
 fn a_recorded_run_begins_each_request_when_its_client_is_free() {
-    let mut run = Simulation::new(busy::<SingleReplyClient<TestNode>>());
-    run.begin_when_free();
+    let mut setup = busy::<SingleReplyClient<TestNode>>();
+    setup.world.begins_when_free = true;
+    let mut run = Simulation::new(setup);
     run.run();
     let operations = run.history().operations();
     assert!((98..=100).contains(&operations.len()), "one after another");

@@ -16,7 +16,7 @@ use sim_core::check::builtin;
 use sim_core::client::{ScriptedTask, SingleReplyClient};
 use sim_core::fault::DiskFault;
 use sim_core::process::{Either, Node, Process, Program, SyncError, channel, race};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{Cluster, MachineId, NodeId, Simulation, SimulationSetup};
 
 type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
@@ -51,7 +51,7 @@ type Run = Simulation<Process<TestProgram>, SingleReplyClient<Process<TestProgra
 
 fn setup(
     seed: u64,
-    world: EnvironmentSettings,
+    world: Plan,
     act: fn(Node<TestProgram>) -> BoxedFuture,
 ) -> SimulationSetup<Process<TestProgram>, SingleReplyClient<Process<TestProgram>>> {
     let cluster = Cluster::new(vec![ProgramFn(act); world.nodes as usize]);
@@ -71,7 +71,7 @@ fn finished(
 /// Runs a program and asserts that there is no violation.
 fn play(
     seed: u64,
-    world: EnvironmentSettings,
+    world: Plan,
     act: fn(Node<TestProgram>) -> BoxedFuture,
 ) -> (Run, EventLog) {
     let (run, log) = finished(setup(seed, world, act));

@@ -10,7 +10,7 @@ use sim_core::fault::FaultKind;
 use sim_core::id::ClientId;
 use sim_core::protocol::MessageKindId;
 use sim_core::schedule::{DecisionSchedule, ScheduledDecision, ScheduledDelivery, StepKind};
-use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
+use sim_core::world::{Endpoint, Plan, LinkSettings, RequestPacing};
 use sim_core::{Context, DeliveryOutcome, Duration, MachineId, NodeId};
 
 /// n0 sends a random number to n1 about every ten milliseconds; n1 persists it and sends it back.
@@ -31,13 +31,13 @@ fn beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn two() -> EnvironmentSettings {
+fn two() -> Plan {
     let latency = DelayDistribution::Uniform { from: ms(1), to: ms(2) };
     with_link(world(2, ms(1), 100), LinkSettings { latency, ..LinkSettings::default() })
 }
 
 fn scheduled(
-    world: &EnvironmentSettings,
+    world: &Plan,
     decisions: &[ScheduledDecision],
 ) -> (TestSimulation, EventLog, Vec<bool>) {
     let schedule = Rc::new(RefCell::new(DecisionSchedule::new(decisions)));

@@ -8,7 +8,7 @@ use sim_core::client::{ScriptedTask, SingleReplyClient};
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::protocol::Never;
 use sim_core::trace::{TraceEvent, TraceObserver};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{
     Cluster, Context, Duration, MachineId, NodeId, Protocol, RequestId, Simulation,
     SimulationSetup, Time,
@@ -82,7 +82,7 @@ impl TraceObserver<Ticker, SingleReplyClient<Ticker>> for SilentTrace {
 
 /// Returns what the last of `checkers` observes in a run with a request at 15 ns and a restart at 60 ns.
 fn observed(subscription: Subscription, checkers: usize, traced: bool) -> Vec<u64> {
-    let mut world = EnvironmentSettings::calm(1, Time::from_nanos(75));
+    let mut world = Plan::calm(1, Time::from_nanos(75));
     let kind = FaultKind::Restart { seats: vec![MachineId(0)] };
     world.faults.push(Fault::new(Time::from_nanos(60), None, kind));
     let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![()]));

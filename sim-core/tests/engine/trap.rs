@@ -11,7 +11,7 @@ use sim_core::protocol::MessageKindId;
 use sim_core::rng::RngKey;
 use sim_core::schedule::StepKind;
 use sim_core::trap::{IT, MessageTampering, RECEIVER, Trigger, TriggeredAction, TriggeredFault};
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 use sim_core::{Context, MachineId, NodeId, ProcessStatus, Time};
 
 /// n0 sends a message every ten milliseconds; n1 persists it, and then answers.
@@ -31,7 +31,7 @@ fn sends(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn two() -> EnvironmentSettings {
+fn two() -> Plan {
     let mut world = world(2, ms(1), 100);
     world.disk.fsync = ms(2).into();
     world

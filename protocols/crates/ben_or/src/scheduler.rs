@@ -57,7 +57,7 @@ fn keep_undecided(due: &DueMessage<'_, BenOrNode>) -> bool {
 mod tests {
     use sim_core::client::{ScriptedTask, SingleReplyClient};
     use sim_core::protocol::Cluster;
-    use sim_core::world::EnvironmentSettings;
+    use sim_core::world::Plan;
     use sim_core::{Duration, MachineId, Simulation, SimulationSetup, Time};
 
     use super::super::wire::Request;
@@ -69,7 +69,7 @@ mod tests {
     fn decides(nodes: u32, termination: TerminationStrategy, seed: u64) -> bool {
         let ms = Duration::from_millis;
         let config = Config { termination, timeout: ms(5), ..Config::default() };
-        let world = EnvironmentSettings::calm(nodes, Time::ZERO + ms(500));
+        let world = Plan::calm(nodes, Time::ZERO + ms(500));
         let cluster = Cluster::new(vec![config; nodes as usize]);
         let mut setup =
             SimulationSetup::<BenOrNode, SingleReplyClient<BenOrNode>>::new(seed, world, cluster);

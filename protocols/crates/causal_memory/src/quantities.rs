@@ -85,7 +85,7 @@ mod tests {
     use sim_core::id::NodeId;
     use sim_core::protocol::Cluster;
     use sim_core::time::Duration;
-    use sim_core::world::{ClockDeviation, EnvironmentSettings};
+    use sim_core::world::{ClockDeviation, Plan};
     use sim_core::{Simulation, SimulationSetup};
 
     use super::super::Config;
@@ -96,7 +96,7 @@ mod tests {
     /// milliseconds. Returns the `lost` and `lost_to_earlier` metrics.
     fn lost(resolve: ConflictResolution, ahead: i64) -> [(u64, u64); 2] {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
-        let mut world = EnvironmentSettings::calm(2, at(200));
+        let mut world = Plan::calm(2, at(200));
         world.network.link.latency = Duration::from_millis(10).into();
         let fast = ClockDeviation { offset_nanos: ahead * 1_000_000, drift_ppm: 0 };
         world.clocks.fixed.insert(MachineId(0), fast);

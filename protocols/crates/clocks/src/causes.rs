@@ -112,7 +112,7 @@ mod tests {
     use sim_core::protocol::{Cluster, Protocol, RecoveredRecords};
     use sim_core::rng::RngKey;
     use sim_core::time::{Duration, Time};
-    use sim_core::world::EnvironmentSettings;
+    use sim_core::world::Plan;
     use sim_core::{Simulation, SimulationSetup};
     use sim_protocol_parts::client::StickyClient;
     use sim_protocol_parts::testing::{request, step};
@@ -126,7 +126,7 @@ mod tests {
 
     /// Runs three nodes with skewed clocks, one of which crashes, and returns all their events.
     fn journals(seed: u64) -> Vec<Rc<Event>> {
-        let mut world = EnvironmentSettings::calm(3, at(200));
+        let mut world = Plan::calm(3, at(200));
         world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(20)).into();
         world.clocks.skew = (Duration::ZERO, Duration::from_millis(50));
         let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: true };

@@ -2,7 +2,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -46,7 +46,7 @@ pub fn effect_before_cause(skew: f64, [from, to]: [f64; 2]) -> f64 {
 
 /// Returns whether a scenario meets the assumptions of `effect_before_cause`. In particular, skew must be the only
 /// clock error, nodes must accept every message, and disks must add no delay.
-fn assumptions_hold(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> bool {
+fn assumptions_hold(world: &Plan, cluster: &Cluster<Config>) -> bool {
     let (clocks, network) = (&world.clocks, &world.network);
     let (least, skew) = clocks.skew;
     let accepts_all = |node| {

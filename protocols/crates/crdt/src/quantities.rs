@@ -2,7 +2,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -85,7 +85,7 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<CrdtSubject>] =
 ///
 /// When `k` of the `n` replicas have the update, it takes `(n - 1) / (λ k (n - k))` on average to reach one more
 /// replica. Summing over `k` gives `2 (n - 1) H(n - 1) / (λ n)`, where `H` is the harmonic number.
-fn epidemic(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
+fn epidemic(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
     let link = &world.network.link;
     let is_ideal =
         link.latency == DelayDistribution::NONE && link.loss.is_never() && world.faults.is_empty();
@@ -112,8 +112,8 @@ mod tests {
         let cluster = |nodes, anti_entropy| {
             Cluster::new(vec![Config { anti_entropy, ..Config::default() }; nodes])
         };
-        let mut world = EnvironmentSettings::calm(3, Time::MAX);
-        let millis = |world: &EnvironmentSettings, cluster: &Cluster<Config>| {
+        let mut world = Plan::calm(3, Time::MAX);
+        let millis = |world: &Plan, cluster: &Cluster<Config>| {
             epidemic(world, cluster).map(|seconds| (seconds * 1e3).round())
         };
         // On average, the update reaches a second replica after 100 ms, because it is new to whichever peer is

@@ -4,7 +4,7 @@
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
 use sim_core::history::Outcome;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::HashRing;
@@ -187,7 +187,7 @@ fn random(cluster: &Cluster<Config>) -> Option<impl Iterator<Item = &Config>> {
 
 /// Returns the cluster size if all nodes have equal weight and only one node can join or leave the ring. The size
 /// includes that node. Returns `None` for any other scenario.
-fn size_for_single_change(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
+fn size_for_single_change(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
     let are_equal = random(cluster)?.map(Config::virtual_nodes_by_weight).all_equal();
     let outside = random(cluster)?.filter(|config| !config.member).count();
     (are_equal && outside <= 1 && world.faults.is_empty()).then(|| f64::from(cluster.size()))

@@ -3,7 +3,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -180,7 +180,7 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<GossipSubject>] = &[
 ];
 
 /// Predicts the fraction of nodes that never receive an update, provided that updates spread only as rumours.
-fn predicted_residue(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
+fn predicted_residue(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
     let config = ideal_config(world, cluster)?;
     let has_formula = match config.stop_rule {
         StoppingRule::Coin | StoppingRule::BlindCoin | StoppingRule::BlindCounter => {
@@ -202,7 +202,7 @@ fn predicted_residue(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> 
 /// Returns the configuration that all nodes share, if the run meets the assumptions of the formulas: there are no
 /// faults, and the latency is negligible compared with the length of a gossip round.
 fn ideal_config<'a>(
-    world: &EnvironmentSettings,
+    world: &Plan,
     cluster: &'a Cluster<Config>,
 ) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));

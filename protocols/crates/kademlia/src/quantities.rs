@@ -2,7 +2,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_protocol_parts::prelude::*;
 
 use super::{Config, Document, KademliaId, KademliaSubject};
@@ -39,7 +39,7 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<KademliaSubject>] =
     &[TheoreticalValue { of: "hops", source: "Cai and Devroye 2013", says: predicted_hops }];
 
 /// Predicts the number of hops, provided that lookups send one request at a time and buckets hold random contacts.
-fn predicted_hops(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
+fn predicted_hops(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
     let config = cluster.config(NodeId(0));
     let is_fault_free = world.faults.is_empty() && world.traps.is_empty() && world.late.is_empty();
     let matches_model =

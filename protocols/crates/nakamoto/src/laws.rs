@@ -6,7 +6,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -155,7 +155,7 @@ fn share(node: &Config) -> f64 {
 
 /// Returns whether the run matches the basic model: the hash power adds up to 100%, all nodes are connected, and there
 /// are no faults.
-fn matches_model(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> bool {
+fn matches_model(world: &Plan, cluster: &Cluster<Config>) -> bool {
     let all: u32 = nodes(cluster).map(|node| node.hash_power.ppm()).sum();
     let usual = |node: &Config| {
         let plain = node.flaw.is_none() && node.retarget.is_none() && node.peers.is_none();
@@ -173,7 +173,7 @@ fn matches_model(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> bool
 /// Returns the cluster's dishonest node. Returns `None` unless there is exactly one such node, it uses the strategy
 /// `how`, and the block interval is at least 1,000 times the network latency.
 fn dishonest<'a>(
-    world: &EnvironmentSettings,
+    world: &Plan,
     cluster: &'a Cluster<Config>,
     how: MiningStrategy,
 ) -> Option<(&'a Config, NodeId)> {
@@ -190,7 +190,7 @@ fn dishonest<'a>(
 /// block. Each miner builds on whichever block it receives first, so the miner that found the honest block always
 /// builds on that block.
 fn tie_share(
-    world: &EnvironmentSettings,
+    world: &Plan,
     cluster: &Cluster<Config>,
     selfish: NodeId,
 ) -> Option<f64> {

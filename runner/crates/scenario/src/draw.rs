@@ -4,12 +4,12 @@ pub(crate) mod actions;
 mod adjustments;
 mod all_links;
 pub(crate) mod behaviours;
-mod case;
 pub(crate) mod clock_jumps;
 mod compiled;
 mod exemptions;
 mod kills;
 mod ranges;
+mod rules;
 pub(crate) mod run_kinds;
 pub(crate) mod seed_settings;
 pub(crate) mod startup;
@@ -20,18 +20,17 @@ use std::sync::{Arc, LazyLock};
 
 use sim_core::chance::Probability;
 use sim_core::client::ScriptedTask;
-use sim_core::engine::{AdminRequests, ProtocolMetadata, ResultId, TaskId};
+use sim_core::engine::{ProtocolMetadata, ResultId, TaskId};
 use sim_core::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::id::MachineId;
 use sim_core::rng::{KeyedRng, RootRngKeys};
 use sim_core::time::{Duration, Time};
 use sim_core::timing::TimingPlan;
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 
 use self::Generator::{Always, Swarm, SwarmAll};
 use self::actions::{Actions, PlannedAction};
 use self::behaviours::BehaviourCycle;
-pub use self::case::Case;
 use self::clock_jumps::JumpSettings;
 pub use self::compiled::CompiledScenario;
 use self::tactics::{SwarmRandomizer, Tactics, generators};
@@ -76,9 +75,9 @@ static WITHOUT_SWARM: LazyLock<Vec<(&str, Generator)>> =
 /// A step that adds to a run or adjusts it. The variant says which scenarios have the step.
 #[derive(Clone, Copy)]
 enum Generator {
-    Always(fn(&Inputs<'_>, &mut DrawnRun)),
-    Swarm(fn(&Inputs<'_>, &SwarmSettings, &mut DrawnRun)),
-    SwarmAll(fn(&Tactics<'_>, &mut DrawnRun)),
+    Always(fn(&Inputs<'_>, &mut Case)),
+    Swarm(fn(&Inputs<'_>, &SwarmSettings, &mut Case)),
+    SwarmAll(fn(&Tactics<'_>, &mut Case)),
 }
 
 /// The settings of the generators, apart from the ranges in [`SwarmSettings`].
@@ -112,18 +111,14 @@ impl Inputs<'_> {
 /// A generated line of the script, and the text of its request.
 pub(crate) type GeneratedRequest<'a> = (ScriptedTask<TaskId, ResultId>, &'a str);
 
-/// What a seed has drawn.
-pub struct DrawnRun {
-    /// The environment, with the written and drawn faults.
-    pub world: EnvironmentSettings,
+/// What a seed has drawn: the plan of its run, and how the rules of the scenario apply to it.
+pub struct Case {
+    /// The settings, with the written and drawn faults.
+    pub world: Plan,
     /// The written and drawn actions of operators.
     pub actions: Vec<PlannedAction>,
-    /// The requests that stop early and need not be answered.
-    pub admin: Option<AdminRequests>,
     /// Whether the run has an ending, but no liveness properties.
     pub skips_liveness: bool,
-    /// The times that only the run can decide, and its rests.
-    pub timing: Option<Arc<TimingPlan>>,
     /// The time by which the liveness limits and the limit of the ending grow. A retry that backs off can be as far away as
     /// the faults were long.
     pub grace: Duration,
@@ -131,13 +126,13 @@ pub struct DrawnRun {
     pub(crate) origin: FaultOrigin,
 }
 
-impl DrawnRun {
+impl Case {
     fn drawn_actions(&self) -> impl Iterator<Item = &PlannedAction> {
         self.actions.iter().filter(|action| action.origin.is_drawn())
     }
 
     fn timing_mut(&mut self) -> &mut TimingPlan {
-        Arc::make_mut(self.timing.get_or_insert_default())
+        Arc::make_mut(self.world.timing.get_or_insert_default())
     }
 
     /// Appends a fault of the current generator.
@@ -147,26 +142,24 @@ impl DrawnRun {
 }
 
 /// Whether a run's administrative requests may leave no node to serve clients. It then has neither `reply` nor an ending.
-pub fn may_stop_serving(admin: Option<&AdminRequests>, facts: &ProtocolMetadata) -> bool {
-    let mut operations = admin.into_iter().flat_map(|admin| &admin.operations);
+pub fn may_stop_serving(world: &Plan, facts: &ProtocolMetadata) -> bool {
+    let mut operations = world.admin.iter().flat_map(|admin| &admin.operations);
     operations.any(|&index| facts.fault_model.terminal.contains(&facts.operations[index]))
 }
 
 impl CompiledScenario {
     /// Draws the environment and the faults of a seed.
-    pub fn draw(&self, seed: u64) -> DrawnRun {
+    pub fn draw(&self, seed: u64) -> Case {
         let (base, swarm) = (&self.outline.world, self.outline.swarm.as_ref());
         let randomizer = self.generators.tactics.as_ref();
         let tactics = randomizer.zip(swarm).map(|(it, swarm)| it.tactics(swarm, base, seed));
         let inputs = Inputs { scenario: self, seed, keys: OnceCell::new(), tactics };
         let mut world = base.clone();
         world.seat_twins();
-        let mut run = DrawnRun {
+        let mut run = Case {
             world,
             actions: self.written_actions.clone(),
-            admin: self.admin.clone(),
             skips_liveness: false,
-            timing: self.timing.clone(),
             grace: Duration::ZERO,
             origin: FaultOrigin::Written,
         };
@@ -183,7 +176,7 @@ impl CompiledScenario {
     }
 
     /// Returns the requests that `run`, which was drawn from `seed`, adds to the script.
-    pub fn generated_requests(&self, run: &DrawnRun, seed: u64) -> Vec<GeneratedRequest<'_>> {
+    pub fn generated_requests(&self, run: &Case, seed: u64) -> Vec<GeneratedRequest<'_>> {
         let GeneratorSettings { tactics, actions, .. } = &self.generators;
         let reads = tactics.iter().flat_map(|it| it.script(&self.outline.world, &run.world, seed));
         run.drawn_actions().map(|action| actions.request(action)).chain(reads).collect()
@@ -192,7 +185,7 @@ impl CompiledScenario {
 
 /// Draws the cluster, its settings and the faults for which [`SwarmSettings`] has ranges. This replaces the environment,
 /// so it comes first.
-fn draw_from_ranges(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun) {
+fn draw_from_ranges(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut Case) {
     let base = &inputs.scenario.outline.world;
     run.world = match &inputs.tactics {
         Some(tactics) => tactics.draw_from_ranges(),

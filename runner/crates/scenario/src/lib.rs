@@ -37,7 +37,7 @@ pub use self::draw::actions::PlannedAction;
 pub use self::draw::run_kinds::{RunKinds, SeedPattern};
 pub use self::draw::startup::MeasuredStartup;
 pub use self::draw::tactics::LongOutage;
-pub use self::draw::{Case, CompiledScenario, DrawnRun, may_stop_serving};
+pub use self::draw::{Case, CompiledScenario, may_stop_serving};
 pub use self::error::suggestion::SuggestedFix;
 pub use self::error::{ScenarioDiagnostic, ScenarioErrors};
 pub use self::model::config_usage::ConfigUsage;

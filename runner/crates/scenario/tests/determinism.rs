@@ -16,13 +16,11 @@ use std::rc::Rc;
 use crate::common::*;
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::engine::AffectedNodeLimit;
 use sim_core::fault::FaultKind;
 use sim_core::protocol::{Cluster, SyncOutcome, Tag};
 use sim_core::rng::RootRngKeys;
-use sim_core::sim::SeedChange;
 use sim_core::trap::Trigger;
-use sim_core::world::{EnvironmentSettings, RequestPacing};
+use sim_core::world::{SeedChange, AffectedNodeLimit, Plan, RequestPacing};
 use sim_core::{Context, MachineId, NodeId, Simulation};
 use sim_scenario::swarm::{
     ByzantineSettings, DataLossSettings, DiskFaultSettings, LinkStallSettings,
@@ -80,7 +78,7 @@ thread_local! {
 }
 
 /// Generates a random environment from a seed.
-fn drawn(seed: u64) -> EnvironmentSettings {
+fn drawn(seed: u64) -> Plan {
     let span = |from, to| Some((ms(from), ms(to)));
     let ppm = |most| Some((Probability::NEVER, Probability::from_percent(most)));
     let outages = |at_most| OutageSettings {
@@ -246,7 +244,9 @@ fn a_reused_simulation_runs_like_a_new_one() {
 
 /// Runs a simulation that starts with `seed` and switches to a new seed at each of the times in `reseeds`.
 fn reseeded(seed: u64, reseeds: &[SeedChange]) -> (TestSimulation, EventLog) {
-    simulate(TestSetup { reseeds: reseeds.to_vec(), ..drawn_setup(seed) })
+    let mut setup = drawn_setup(seed);
+    setup.world.reseeds = reseeds.to_vec();
+    simulate(setup)
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::ops::Range;
 use sim_core::id::{ClientId, MachineId, NodeId, TextWithNodeIds};
 use sim_core::protocol::MessageKindId;
 use sim_core::trap;
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 
 /// Looks up the name of a message type in the protocol's list of messages.
 pub fn message(messages: &[&'static str], kind: MessageKindId) -> &'static str {
@@ -85,7 +85,7 @@ impl NodeNames {
     /// Returns the name of a process, which is normally the name of its node. If a Byzantine node runs as two
     /// processes, the second process has `'` appended, as in `A'`.
     #[must_use]
-    pub fn seat(&self, seat: MachineId, world: &EnvironmentSettings) -> String {
+    pub fn seat(&self, seat: MachineId, world: &Plan) -> String {
         if let Some((_, name)) = PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == seat) {
             return (*name).into();
         }
@@ -101,7 +101,7 @@ impl NodeNames {
 
     /// The name of a network endpoint, which is either a node or a client.
     #[must_use]
-    pub fn endpoint(&self, end: Endpoint, world: &EnvironmentSettings) -> String {
+    pub fn endpoint(&self, end: Endpoint, world: &Plan) -> String {
         match end {
             Endpoint::Seat(seat) => self.seat(seat, world),
             Endpoint::Client(client) => self.client(client),
@@ -233,9 +233,9 @@ mod tests {
 
     #[test]
     fn a_twin_has_a_prime() {
-        let world = EnvironmentSettings {
+        let world = Plan {
             twins: vec![NodeId(1)],
-            ..EnvironmentSettings::calm(3, Time::ZERO)
+            ..Plan::calm(3, Time::ZERO)
         };
         assert_eq!(NodeNames::letters(3).seat(MachineId(3), &world), "B'");
         assert_eq!(NodeNames::letters(3).client(ClientId(0)), "c1");

@@ -10,7 +10,7 @@ use sim_core::engine::{
 use sim_core::explore::{Exploration, StateSpaceBounds};
 use sim_core::protocol::Cluster;
 use sim_core::subject::{Declarations, FaultModel, NodeByName};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 /// Forwards everything that the compiler needs, except for the review of a cluster, which installs and starts its servers.
 pub(super) struct Uninstalled<T>(pub(super) T);
@@ -77,7 +77,7 @@ impl ValueStore for Uninstalled<Box<dyn ValueStore + Send + Sync>> {
     fn law(
         &self,
         of: &str,
-        world: &EnvironmentSettings,
+        world: &Plan,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)> {
         self.0.law(of, world, cluster)

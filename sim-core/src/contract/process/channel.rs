@@ -14,7 +14,7 @@ use super::mailbox::Mailbox;
 /// use sim_core::process::channel;
 /// # use sim_core::process::{Node, Process, Program};
 /// # use sim_core::protocol::Never;
-/// # use sim_core::{Cluster, MachineId, SimulationSetup, Simulation, Time, world::EnvironmentSettings};
+/// # use sim_core::{Cluster, MachineId, SimulationSetup, Simulation, Time, world::Plan};
 /// # struct Adder;
 /// # impl Program for Adder {
 /// #     type Config = ();
@@ -37,7 +37,7 @@ use super::mailbox::Mailbox;
 /// }
 /// # }
 /// # let mut run: Simulation<Process<Adder>> =
-/// #     Simulation::new(SimulationSetup::new(1, EnvironmentSettings::calm(1, Time::ZERO), Cluster::new(vec![()])));
+/// #     Simulation::new(SimulationSetup::new(1, Plan::calm(1, Time::ZERO), Cluster::new(vec![()])));
 /// # run.run();
 /// # assert_eq!(*run.process(MachineId(0)).expect("the node is up").state(), 6);
 /// ```

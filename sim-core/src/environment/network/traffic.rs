@@ -12,16 +12,11 @@ use crate::values::units::Bandwidth;
 /// at once, and a node processes a message instantly.
 ///
 /// ```
-/// use sim_core::units::Bandwidth;
-/// use sim_core::world::TrafficLimits;
-/// use sim_core::{Duration, Simulation, Time};
-/// # use sim_core::MachineId;
+/// use sim_core::{Duration, MachineId, Simulation, Time};
+/// # let mut setup = sim_core::example::asking(&[7]);
 ///
-/// let mut traffic = TrafficLimits::default();
-/// traffic.processing = Duration::from_millis(3).into();
-/// # let setup = sim_core::example::asking(&[7]);
+/// setup.world.traffic.processing = Duration::from_millis(3).into();
 /// let mut run = Simulation::new(setup);
-/// run.limit(traffic);
 /// while run.process(MachineId(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
 /// // `n0` broadcasts after 10 ms. The message takes 1 ms to arrive, and 3 ms to process.
 /// assert_eq!(run.now(), Time::ZERO + Duration::from_millis(10 + 1 + 3));

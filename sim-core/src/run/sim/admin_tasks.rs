@@ -1,16 +1,12 @@
 //! Records which tasks are administrative, and therefore exempt from the reply deadline.
 
 use std::cell::{Cell, RefCell};
-use std::rc::Rc;
 
-use super::Simulation;
-use crate::contract::client::Client;
-use crate::contract::protocol::Protocol;
 use crate::values::time::Time;
 
 /// The state that a simulation shares with its workload. Only the simulation knows the time, and only the workload knows
 /// the kind of a task.
-pub(crate) struct AdminTasks {
+pub struct AdminTasks {
     /// The time from which the workload generates no administrative task.
     until: Time,
     is_over: Cell<bool>,
@@ -44,11 +40,5 @@ impl AdminTasks {
         let is_set = |flags: &[bool], index: u32| flags.get(index as usize) == Some(&true);
         line.is_some_and(|line| is_set(&self.lines, line))
             || generated.is_some_and(|task| is_set(&self.generated.borrow(), task))
-    }
-}
-
-impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    pub(crate) fn set_admin_tasks(&mut self, tasks: Rc<AdminTasks>) {
-        self.state.admin_tasks = Some(tasks);
     }
 }

@@ -9,7 +9,7 @@ use crate::environment::adversary::{
     Adversary, ByzantineAttack, ByzantineBehaviour, GenericAdversary,
 };
 use crate::environment::fault::FaultCategory;
-use crate::environment::world::EnvironmentSettings;
+use crate::environment::world::Plan;
 use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
 use crate::run::node::{ActiveAdversary, Input, ProcessStatus};
@@ -177,13 +177,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 }
 
-fn twin(world: &EnvironmentSettings, node: NodeId) -> Option<MachineId> {
+fn twin(world: &Plan, node: NodeId) -> Option<MachineId> {
     world.seats_of(node).nth(1)
 }
 
 /// Returns the source and destination endpoints of the links from a Byzantine node to the targets of its attack.
 fn links(
-    world: &EnvironmentSettings,
+    world: &Plan,
     node: NodeId,
     attack: &ByzantineAttack,
 ) -> (Vec<Endpoint>, Vec<Endpoint>) {

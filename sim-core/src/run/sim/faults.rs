@@ -290,7 +290,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             {
                 self.fire_at_once(seat, timer);
             }
-            if self.state.seeded_resume {
+            if self.state.world.seeded_resume {
                 self.shuffle_sources(seat);
             }
             self.resume_step(seat);

@@ -176,13 +176,9 @@ impl RunState {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Applies a plan to the current run, which must not have begun. `is_failure` says whether a result reports a failure.
-    pub(crate) fn follow_timing(
-        &mut self,
-        plan: Arc<TimingPlan>,
-        seed: u64,
-        is_failure: fn(&C::Told) -> bool,
-    ) {
+    /// Prepares the triggers and the early end of a run that has not begun.
+    #[cold]
+    pub(super) fn follow_timing(&mut self, plan: Arc<TimingPlan>, seed: u64) {
         let mut counts = Vec::new();
         for trigger in &plan.triggers {
             let turn = seed % trigger.numbers.len() as u64;
@@ -201,7 +197,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 rests: plan.rests.clone(),
                 ..TimingLog::default()
             },
-            recovery: RecoveryWatch::new(is_failure),
+            recovery: RecoveryWatch::new(self.script_checker.is_failure),
             load: LoadCount::default(),
             early_lines: Vec::new(),
             // The seed itself would tie each number to one of the nodes.

@@ -5,7 +5,7 @@ use super::{Event, FingerprintTag, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::network::EndpointIndex;
-use crate::environment::world::EnvironmentSettings;
+use crate::environment::world::Plan;
 use crate::observe::trace::{NonDeliveryReason, TraceEvent};
 use crate::run::node::Input;
 use crate::run::scheduler::{DelayPredicate, DueMessage};
@@ -15,7 +15,7 @@ use crate::values::time::{Duration, Time};
 /// Looks up the adversarial scheduler named in the network settings. Returns its predicate for selecting messages, and
 /// how long it delays them.
 pub(super) fn scheduler_of<P: Protocol>(
-    world: &EnvironmentSettings,
+    world: &Plan,
     known: &[(&'static str, DelayPredicate<P>)],
 ) -> Option<(DelayPredicate<P>, Duration)> {
     let (wanted, late) = world.network.scheduler?;

@@ -17,15 +17,6 @@ enum Source {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Lets the seed decide in which order a process polls its timers, its disk and each of its connections after a
-    /// pause. The inputs from each of these stay in order. By default, all inputs are handled in order of arrival.
-    ///
-    /// A real process cannot tell what became ready first, so it may serve a request before it notices that the timer
-    /// of its lease is overdue.
-    pub const fn resume_in_seeded_order(&mut self) {
-        self.state.seeded_resume = true;
-    }
-
     /// Groups the queued inputs of a process by their source, and puts the sources in a random order.
     #[cold]
     pub(super) fn shuffle_sources(&mut self, seat: MachineId) {

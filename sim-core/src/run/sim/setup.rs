@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use super::SeedChange;
+use super::AdminTasks;
 use crate::check::{Invariant, LivenessChecker};
 use crate::contract::client::{Client, ScriptedTask};
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::adversary::ForgeFn;
-use crate::environment::world::EnvironmentSettings;
+use crate::environment::world::Plan;
 use crate::run::scheduler::DelayPredicate;
 use crate::values::id::RequestId;
 use crate::values::rng::KeyedRng;
@@ -36,15 +36,15 @@ use crate::values::time::Duration;
 /// ```
 pub type Workload<T> = dyn Fn(RequestId, &mut KeyedRng) -> T;
 
-/// Everything that determines a run.
+/// Everything that determines a run: a seed, a plan, and the values and callbacks that depend on the protocol.
 ///
 /// ```
 /// use sim_core::client::{Expectation, SingleReplyClient, ScriptedTask};
-/// use sim_core::{Cluster, Duration, NodeId, SimulationSetup, Simulation, Time, world::EnvironmentSettings};
+/// use sim_core::{Cluster, Duration, NodeId, SimulationSetup, Simulation, Time, world::Plan};
 /// # use sim_core::example::MaxGossipNode;
 ///
 /// let ms = Duration::from_millis;
-/// let world = EnvironmentSettings::calm(3, Time::ZERO + ms(100));
+/// let world = Plan::calm(3, Time::ZERO + ms(100));
 /// let cluster = Cluster::new(vec![ms(10); 3]);
 /// let mut setup = SimulationSetup::<MaxGossipNode, SingleReplyClient<MaxGossipNode>>::new(1, world, cluster);
 /// setup.world.disk.fsync = ms(2).into();
@@ -62,8 +62,8 @@ pub type Workload<T> = dyn Fn(RequestId, &mut KeyedRng) -> T;
 pub struct SimulationSetup<P: Protocol, C: Client<P>> {
     /// The source of all randomness.
     pub seed: u64,
-    /// The environment: network, disks, clocks, clients and faults.
-    pub world: EnvironmentSettings,
+    /// The settings and the faults.
+    pub world: Plan,
     /// The config of each node.
     pub cluster: Cluster<P::Config>,
     /// The configs that nodes can be upgraded to. Upgrade faults refer to them by index.
@@ -72,18 +72,17 @@ pub struct SimulationSetup<P: Protocol, C: Client<P>> {
     pub workload: Option<Rc<Workload<C::Task>>>,
     /// Client operations that are submitted at fixed times.
     pub script: Vec<ScriptedTask<C::Task, C::Told>>,
+    /// Which tasks of `workload` and `script` are administrative, if any can be.
+    pub admin_tasks: Option<Rc<AdminTasks>>,
+    /// Whether a result reports a failure.
+    pub is_failure: fn(&C::Told) -> bool,
     /// The properties that must hold after every step, by name.
     pub invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
     /// The liveness properties. Each entry holds the property's name, how soon after the last fault it must hold, and
     /// its checker.
     pub goals: Vec<(&'static str, Duration, Box<dyn LivenessChecker<P>>)>,
-    /// The time limit for replying to a request. It is measured from the request or from the last fault, whichever is
-    /// later.
-    pub reply_within: Option<Duration>,
     /// An optional hook that can record or override the run's random decisions.
     pub decider: Option<SharedDecider>,
-    /// The times at which the run switches to a different seed.
-    pub reseeds: Vec<SeedChange>,
     /// The functions that forge this protocol's messages, by name.
     pub forgeries: Vec<(&'static str, ForgeFn<P>)>,
     /// The adversarial schedulers that this protocol provides, each with its name. The network settings specify which
@@ -93,7 +92,7 @@ pub struct SimulationSetup<P: Protocol, C: Client<P>> {
 
 impl<P: Protocol, C: Client<P>> SimulationSetup<P, C> {
     /// Creates a setup without clients, in which only the built-in properties are checked.
-    pub fn new(seed: u64, world: EnvironmentSettings, cluster: Cluster<P::Config>) -> Self {
+    pub fn new(seed: u64, world: Plan, cluster: Cluster<P::Config>) -> Self {
         Self {
             seed,
             world,
@@ -101,11 +100,11 @@ impl<P: Protocol, C: Client<P>> SimulationSetup<P, C> {
             upgrades: Vec::new(),
             workload: None,
             script: Vec::new(),
+            admin_tasks: None,
+            is_failure: |_| false,
             invariants: Vec::new(),
             goals: Vec::new(),
-            reply_within: None,
             decider: None,
-            reseeds: Vec::new(),
             forgeries: Vec::new(),
             schedulers: Vec::new(),
         }

@@ -18,13 +18,13 @@ use super::shared_clocks::SharedClocks;
 use super::swap::ReplySwapper;
 use super::sync_delays::SyncDelays;
 use super::traps::{ArmedTraps, TriggeredFaultStates};
-use super::{AdminTasks, CrashLimit};
+use super::AdminTasks;
 use crate::contract::decide::SharedDecider;
 use crate::contract::supervision::Supervision;
 use crate::environment::clock::Clock;
 use crate::environment::fault::{AvailabilityChange, Fault, FaultKind};
 use crate::environment::network::{LinkCounters, Network};
-use crate::environment::world::EnvironmentSettings;
+use crate::environment::world::Plan;
 use crate::observe::violation::Violation;
 use crate::run::counters::RunCounters;
 use crate::run::panics::panic_message;
@@ -32,12 +32,12 @@ use crate::values::hash::Fingerprint;
 use crate::values::id::MachineId;
 use crate::values::report::{Evidence, FailureKind, PropertyResult, RunStop};
 use crate::values::rng::RootRngKeys;
-use crate::values::time::{Duration, Time};
+use crate::values::time::Time;
 
 /// The protocol-independent state of a run, including the current time, the network and the statistics.
 pub(super) struct RunState {
     pub(super) keys: RootRngKeys,
-    pub(super) world: EnvironmentSettings,
+    pub(super) world: Plan,
     /// The indices of the faults whose remaining events have no effect, because the limit on crashes has skipped them, or
     /// the ending has cancelled or ended them.
     pub(super) cancelled_faults: BTreeSet<u32>,
@@ -50,7 +50,6 @@ pub(super) struct RunState {
     pub(super) late: Vec<(usize, Time)>,
     pub(super) requests: RequestLog,
     pub(super) ending: EndingState,
-    pub(super) begins_when_free: bool,
     /// How many more clients an open loop may add for [independent tasks](crate::Client::is_independent).
     pub(super) spare_clients: u32,
     pub(super) sync_delays: SyncDelays,
@@ -79,12 +78,7 @@ pub(super) struct RunState {
     pub(super) adversaries: usize,
     pub(super) traps: TriggeredFaultStates,
     pub(super) armed: ArmedTraps,
-    /// Whether the seed orders the inputs that are waiting at the end of a pause.
-    pub(super) seeded_resume: bool,
-    /// Whether retrying clients also try the nodes that redirects keep them from.
-    pub(super) tries_every_node: bool,
     pub(super) timing: Option<Box<TimingState>>,
-    pub(super) crash_limit: Option<Box<CrashLimit>>,
     pub(super) admin_tasks: Option<Rc<AdminTasks>>,
     pub(super) supervisions: Supervisions,
     pub(super) clocks: SharedClocks,
@@ -126,16 +120,18 @@ impl RunState {
     /// nodes.
     pub(super) fn new(
         seed: u64,
-        mut world: EnvironmentSettings,
+        mut world: Plan,
         configs: u32,
-        reply_within: Option<Duration>,
+        admin_tasks: Option<Rc<AdminTasks>>,
         decider: Option<SharedDecider>,
     ) -> Self {
         assert_eq!(configs, world.nodes, "the cluster must have one config for each node");
         world.seat_twins();
         let keys = RootRngKeys::new(seed);
         let traps = TriggeredFaultStates::new(&world);
-        let network = Network::new(keys.network, world.seats(), &world.network);
+        let mut network = Network::new(keys.network, world.seats(), &world.network);
+        network.limit(&world.traffic);
+        let swap = world.swaps_a_reply.then(|| Box::new(ReplySwapper::new(&keys, &world)));
         Self {
             keys,
             cancelled_faults: BTreeSet::new(),
@@ -146,10 +142,9 @@ impl RunState {
             late: Vec::new(),
             requests: RequestLog::default(),
             ending: EndingState::new(world.nodes),
-            begins_when_free: false,
-            spare_clients: 0,
+            spare_clients: world.spare_clients,
             sync_delays: SyncDelays::default(),
-            deadlines: Deadlines::new(&world, reply_within),
+            deadlines: Deadlines::new(&world),
             last_fault: Time::ZERO,
             counters: RunCounters::default(),
             firsts: Vec::new(),
@@ -161,16 +156,13 @@ impl RunState {
             inputs_observed: false,
             adversaries: 0,
             armed: ArmedTraps::default(),
-            seeded_resume: false,
-            tries_every_node: true,
             timing: None,
-            crash_limit: None,
-            admin_tasks: None,
+            admin_tasks,
             supervisions: Supervisions::default(),
             clocks: SharedClocks::default(),
             observed: false,
             cluster_observed: false,
-            swap: None,
+            swap,
             unplanned_crashes: 0,
             running: None,
             poisoned: false,
@@ -229,10 +221,6 @@ impl RunState {
         Clock::off_by(self.world.clock(seat, &self.keys))
     }
 
-    pub(super) fn swap_a_reply(&mut self) {
-        self.swap = Some(Box::new(ReplySwapper::new(&self.keys, &self.world)));
-    }
-
     /// Returns the arrival time of an operation that had to wait before it was invoked, or `None` if the operation did
     /// not wait.
     pub(super) fn arrived_early(&self, operation: usize) -> Option<Time> {
@@ -283,7 +271,7 @@ fn hits_process_at_start(fault: &Fault) -> bool {
 
 /// Returns whether a machine starts at time zero. Two kinds of machines are started by a fault instead: nodes that join
 /// late, and the duplicates of a node ("twins") that a Byzantine fault creates.
-fn starts_at_once(world: &EnvironmentSettings, seat: MachineId) -> bool {
+fn starts_at_once(world: &Plan, seat: MachineId) -> bool {
     let node = world.identity(seat);
     let own = MachineId(node.0);
     let creates = |kind: &FaultKind| seat != own && kind.doubles().contains(&own);

@@ -6,7 +6,7 @@ use std::fmt::Debug;
 
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;
-use crate::environment::world::EnvironmentSettings;
+use crate::environment::world::Plan;
 use crate::values::hash::content;
 use crate::values::id::{ClientId, RequestId};
 use crate::values::rng::{KeyedRng, RootRngKeys};
@@ -38,7 +38,7 @@ struct RecordedReplies {
 const MEMORY: usize = 64;
 
 impl ReplySwapper {
-    pub(super) fn new(keys: &RootRngKeys, world: &EnvironmentSettings) -> Self {
+    pub(super) fn new(keys: &RootRngKeys, world: &Plan) -> Self {
         let mut draw = keys.swarm.about(content("a reply is swapped")).draw();
         let served = world.clients.until.min(world.end).since(Time::ZERO);
         let after = Time::ZERO + draw.between(Duration::ZERO, served);

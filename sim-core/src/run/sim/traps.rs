@@ -16,7 +16,7 @@ use crate::environment::schedule::StepKind;
 use crate::environment::trap::{
     MessageTampering, Trigger, TriggeredAction, TriggeredFault, TriggeredFaultTargets,
 };
-use crate::environment::world::EnvironmentSettings;
+use crate::environment::world::Plan;
 use crate::observe::trace::TraceEvent;
 use crate::run::node::Node;
 use crate::values::fate::DeliveryOutcome;
@@ -69,7 +69,7 @@ impl TriggerEvent<'_> {
 }
 
 impl TriggeredFaultStates {
-    pub(super) fn new(world: &EnvironmentSettings) -> Self {
+    pub(super) fn new(world: &Plan) -> Self {
         let seats = if world.traps.is_empty() { 0 } else { world.seats() as usize };
         Self {
             states: vec![TriggeredFaultState::default(); world.traps.len()],

@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use sim_core::check::{Step, builtin};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{Context, MachineId, NodeId, Simulation, Time};
 
 use crate::common::*;
@@ -21,7 +21,7 @@ struct ObservedStep {
 }
 
 /// Runs a simulation and returns every step that was passed to the invariants.
-fn observed_steps(seed: u64, world: &EnvironmentSettings, handler: Handler) -> Vec<ObservedStep> {
+fn observed_steps(seed: u64, world: &Plan, handler: Handler) -> Vec<ObservedStep> {
     let seen = Rc::new(RefCell::new(Vec::new()));
     let notes = Rc::clone(&seen);
     let watch = InvariantFn(move |step: &Step<'_, TestNode>| {
@@ -51,7 +51,7 @@ fn votes(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn slow_disk() -> EnvironmentSettings {
+fn slow_disk() -> Plan {
     let mut world = world(2, ms(1), 100);
     world.disk.fsync = ms(50).into();
     world

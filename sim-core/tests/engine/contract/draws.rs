@@ -13,7 +13,7 @@ use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::id::{ClientId, RequestId};
 use sim_core::protocol::Tag;
 use sim_core::rng::RngKey;
-use sim_core::world::{EnvironmentSettings, LinkSettings, RequestPacing};
+use sim_core::world::{Plan, LinkSettings, RequestPacing};
 use sim_core::{Context, MachineId, NodeId, Simulation};
 
 use crate::common::*;
@@ -62,7 +62,7 @@ fn random_sender_with_second_timer(me: &mut TestNode, cx: &mut Context<TestNode>
     }
 }
 
-fn unreliable_world() -> EnvironmentSettings {
+fn unreliable_world() -> Plan {
     let mut world = world(3, ms(0), 100);
     world.network.link = LinkSettings {
         latency: DelayDistribution::Uniform { from: ms(1), to: ms(20) },
@@ -153,7 +153,7 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
 
 #[test]
 fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
-    let crashes = |seed, world: &EnvironmentSettings| {
+    let crashes = |seed, world: &Plan| {
         log_of(seed, world, random_sender).timed("s2! crashes after")
     };
     for seed in 0..50 {

@@ -80,10 +80,9 @@ fn rule_7_the_seed_may_order_timers_and_connections_after_a_pause() {
     let pause = sim_core::fault::FaultKind::Pause { seats: vec![MachineId(0)] };
     let world = with_fault(world(3, ms(5), 10), 1, 8, pause);
     let order = |seed, seeded| {
-        let mut run = sim_core::Simulation::new(test_setup(seed, &world, handler));
-        if seeded {
-            run.resume_in_seeded_order();
-        }
+        let mut setup = test_setup(seed, &world, handler);
+        setup.world.seeded_resume = seeded;
+        let mut run = sim_core::Simulation::new(setup);
         run.run();
         run.process(MachineId(0)).unwrap().memory.clone()
     };

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::protocol::{RecoveredEntry, SyncOutcome, Tag};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{Context, MachineId, NodeId, ProcessStatus, Time};
 
 use crate::common::*;
@@ -124,7 +124,7 @@ fn persists(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn slow_disk() -> EnvironmentSettings {
+fn slow_disk() -> Plan {
     let mut world = world(2, ms(1), 100);
     world.disk.fsync = ms(50).into();
     world

@@ -11,7 +11,7 @@ use sim_core::client::NoClient;
 use sim_core::context::Effect;
 use sim_core::protocol::{Cluster, Never};
 use sim_core::signed::Signed;
-use sim_core::world::{EnvironmentSettings, LinkSettings};
+use sim_core::world::{Plan, LinkSettings};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup};
 
 use crate::common::{EventLog, ms, seats, with_fault, world};
@@ -54,7 +54,7 @@ impl Protocol for Broadcaster {
 }
 
 fn run_broadcasters(
-    world: &EnvironmentSettings,
+    world: &Plan,
     forges: bool,
 ) -> (Simulation<Broadcaster>, EventLog) {
     let cluster = Cluster::new(vec![(); 4]);
@@ -70,7 +70,7 @@ fn run_broadcasters(
     (simulation, log)
 }
 
-fn unreliable_world() -> EnvironmentSettings {
+fn unreliable_world() -> Plan {
     let mut world = world(4, Duration::ZERO, 200);
     world.network.link = LinkSettings {
         latency: DelayDistribution::Uniform { from: ms(1), to: ms(20) },

@@ -82,7 +82,7 @@ fn request(
 }
 
 fn ledger(
-    mut world: sim_core::world::EnvironmentSettings,
+    mut world: sim_core::world::Plan,
     script: Vec<ScriptedTask<u64, usize>>,
 ) -> (Simulation<Ledger, SingleReplyClient<Ledger>>, EventLog) {
     world.disk.fsync = ms(10).into();

@@ -5,7 +5,7 @@
 use sim_core::chance::DelayDistribution;
 use sim_core::client::NoClient;
 use sim_core::protocol::{Cluster, Never};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time};
 
 #[derive(Debug)]
@@ -62,7 +62,7 @@ impl Miner {
 fn height(seed: u64, means: &[u64], seconds: u64) -> u64 {
     let end = Time::ZERO + Duration::from_secs(seconds);
     let configs = means.iter().map(|&mean| Duration::from_secs(mean)).collect();
-    let world = EnvironmentSettings::calm(u32::try_from(means.len()).unwrap(), end);
+    let world = Plan::calm(u32::try_from(means.len()).unwrap(), end);
     let mut run = Simulation::<Miner, NoClient>::new(SimulationSetup::new(
         seed,
         world,

@@ -4,7 +4,7 @@
 use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::client::NoClient;
 use sim_core::protocol::{SyncOutcome, Tag};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_core::{Simulation, SimulationSetup};
 
 use super::*;
@@ -125,7 +125,7 @@ impl TimerRequirements for PollingNode {
 }
 
 fn violation(bug: Bug) -> Option<String> {
-    let mut world = EnvironmentSettings::calm(2, Time::ZERO + Duration::from_millis(100));
+    let mut world = Plan::calm(2, Time::ZERO + Duration::from_millis(100));
     world.network.link.latency = Duration::from_millis(7).into();
     let mut setup =
         SimulationSetup::<PollingNode, NoClient>::new(1, world, Cluster::new(vec![bug; 2]));

@@ -5,7 +5,7 @@ use std::fmt;
 
 use sim_core::events::ProcessView;
 use sim_core::id::{ClientId, NodeId, NodeSet};
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 use sim_core::{MachineId, Time};
 
 use sim_scenario::PlannedAction;
@@ -14,7 +14,7 @@ use sim_text::names::NodeNames;
 /// A run's environment, together with its node names.
 pub struct EnvironmentWithNames {
     pub(crate) names: NodeNames,
-    pub(crate) world: EnvironmentSettings,
+    pub(crate) world: Plan,
     /// The operators' actions.
     pub(crate) actions: Vec<PlannedAction>,
     /// Whether long values are printed in full rather than abbreviated.
@@ -22,7 +22,7 @@ pub struct EnvironmentWithNames {
 }
 
 impl EnvironmentWithNames {
-    pub(crate) fn new(names: NodeNames, world: EnvironmentSettings) -> Self {
+    pub(crate) fn new(names: NodeNames, world: Plan) -> Self {
         Self { names, world, actions: Vec::new(), in_full: false }
     }
 
@@ -32,13 +32,13 @@ impl EnvironmentWithNames {
 
     /// Combines the environment generated for a seed with the scenario's node names. If there are more nodes than
     /// names, the missing names are generated.
-    pub(crate) fn drawn(names: &NodeNames, world: EnvironmentSettings) -> Self {
+    pub(crate) fn drawn(names: &NodeNames, world: Plan) -> Self {
         Self::new(names.clone().continued(world.nodes), world)
     }
 
     /// Creates an environment without names, in which nodes print as their IDs.
     pub(crate) fn anonymous() -> Self {
-        Self::new(NodeNames::new(Vec::new()), EnvironmentSettings::calm(u32::MAX, Time::ZERO))
+        Self::new(NodeNames::new(Vec::new()), Plan::calm(u32::MAX, Time::ZERO))
     }
 
     /// Disables the abbreviation of long values.

@@ -28,7 +28,7 @@ mod tests;
 use std::rc::Rc;
 
 use sim_core::fault::Fault;
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 use sim_core::{Duration, RequestId, Time};
 
 use sim_text::names::NodeNames;
@@ -51,7 +51,7 @@ pub struct RunTrace {
     /// The names of the nodes.
     pub names: NodeNames,
     /// The environment and fault schedule of the run.
-    pub world: EnvironmentSettings,
+    pub world: Plan,
     /// The names of the protocol's message types.
     pub kinds: &'static [&'static str],
     /// All endpoints: first the processes, then the clients.

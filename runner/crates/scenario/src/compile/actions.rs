@@ -2,7 +2,7 @@
 
 use sim_core::engine::ValueStore;
 use sim_core::time::{Duration, Time};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::swarm::interval;
@@ -17,7 +17,7 @@ const TARGETS: [(&str, Target); 3] =
 pub(super) fn actions(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &EnvironmentSettings,
+    world: &Plan,
     startup: Duration,
     terms: &mut dyn ValueStore,
 ) -> Actions {

@@ -1,6 +1,6 @@
 //! Compiles `clients.admin`, which names the operations that stop early and need not be answered.
 
-use sim_core::engine::AdminRequests;
+use sim_core::world::AdminRequests;
 use sim_core::time::Time;
 
 use super::clients::operation;

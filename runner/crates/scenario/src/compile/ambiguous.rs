@@ -3,11 +3,11 @@
 
 use std::ops::Range;
 
-use sim_core::engine::{ConfigId, RunPlan, ValueStore};
+use sim_core::engine::{ConfigId, RunInputs, ValueStore};
 use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
 use sim_core::time::Time;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 use super::diagnostics::Diagnostics;
 use super::topology::Topology;
@@ -107,9 +107,9 @@ pub(super) fn warn(
 fn alone_in(role: &str, terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Option<NodeId> {
     let nodes = cluster.size();
     let mut start = terms.simulator();
-    start.begin(RunPlan::new(
+    start.begin(RunInputs::new(
         0,
-        EnvironmentSettings::calm(nodes, Time::from_nanos(1)),
+        Plan::calm(nodes, Time::from_nanos(1)),
         cluster.clone(),
     ));
     start.run();

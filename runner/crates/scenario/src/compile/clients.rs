@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use sim_core::client::{Expectation, ScriptedTask};
-use sim_core::engine::{AdminRequests, ProtocolMetadata, ResultId, TaskId, ValueStore};
+use sim_core::engine::{ ProtocolMetadata, ResultId, TaskId, ValueStore};
 use sim_core::fault::FaultOrigin;
 use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
 use sim_core::time::{Duration, Time};
 use sim_core::units::Rate;
-use sim_core::world::{ClientSettings, EnvironmentSettings, RequestPacing, RunLimits};
+use sim_core::world::{AdminRequests, ClientSettings, Plan, RequestPacing, RunLimits};
 
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::outcomes;
@@ -225,7 +225,7 @@ fn pace(
 pub(super) fn check_rate(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &EnvironmentSettings,
+    world: &Plan,
 ) {
     let ClientSettings { count, pace: RequestPacing::Open { every }, from, until, .. } =
         world.clients

@@ -12,7 +12,7 @@ use sim_core::fault::{AvailabilityChange, Fault, FaultCategory, FaultTargets};
 use sim_core::id::{MachineId, NodeId};
 use sim_core::time::Time;
 use sim_core::trap::TriggeredFault;
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 
 use super::diagnostics::{Diagnostics, section};
 use super::roles::InitialRoles;
@@ -30,7 +30,7 @@ pub(super) fn quorum(
     facts: &ProtocolMetadata,
     document: &ScenarioDocument,
     names: &NodeNames,
-    world: &EnvironmentSettings,
+    world: &Plan,
     expect: &ExpectedProperties,
     (needed, roles): (usize, &dyn Fn() -> InitialRoles),
 ) {
@@ -83,7 +83,7 @@ pub(super) fn quorum(
 
 /// Whether `needed` nodes are up and connected at some time after the last planned fault. They may be if a trigger can
 /// bring a node back.
-pub(super) fn remains(world: &EnvironmentSettings, needed: usize) -> bool {
+pub(super) fn remains(world: &Plan, needed: usize) -> bool {
     let repairs =
         |trap: &TriggeredFault| trap.blow.family().outage() == Some(AvailabilityChange::Ends);
     world.traps.iter().any(repairs)
@@ -95,7 +95,7 @@ pub(super) fn remains(world: &EnvironmentSettings, needed: usize) -> bool {
 fn may_change_members(
     facts: &ProtocolMetadata,
     document: &ScenarioDocument,
-    world: &EnvironmentSettings,
+    world: &Plan,
 ) -> bool {
     let is_order =
         |text: &str| facts.is_special_operation(text.split(' ').next().unwrap_or_default());
@@ -127,7 +127,7 @@ fn wants_an_answer(line: &Spanned<ScriptedRequestSpec>) -> Option<(Range<usize>,
 
 /// Determines whether the planned faults leave `needed` nodes up and connected.
 struct QuorumChecker<'a> {
-    world: &'a EnvironmentSettings,
+    world: &'a Plan,
     needed: usize,
 }
 

@@ -2,11 +2,11 @@
 //! example, the first node in `cache` is the database. If a scenario specifies a `role` for a node, the node is moved
 //! to a position that has that role.
 
-use sim_core::engine::{ConfigId, RunPlan, ValueStore};
+use sim_core::engine::{ConfigId, RunInputs, ValueStore};
 use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
 use sim_core::time::{Duration, Time};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_yaml::{Node, Value};
 
 use super::config::{ConfigReader, list};
@@ -43,10 +43,10 @@ impl InitialRoles {
         terms: &dyn ValueStore,
         cluster: &Cluster<ConfigId>,
     ) -> Self {
-        let mut world = EnvironmentSettings::calm(cluster.size(), time);
+        let mut world = Plan::calm(cluster.size(), time);
         world.network.link.latency = latency.into();
         let mut start = terms.simulator();
-        start.begin(RunPlan::new(0, world, cluster.clone()));
+        start.begin(RunInputs::new(0, world, cluster.clone()));
         start.run();
         Self((0..cluster.size()).map(|node| start.role(MachineId(node))).collect())
     }

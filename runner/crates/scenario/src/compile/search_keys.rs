@@ -13,9 +13,9 @@ impl CompiledScenario {
     pub fn link_order(&self) -> LinkOrder {
         let network = &self.outline.world.network;
         let mut links = network.overrides.values().chain([&network.link]);
-        if !self.traffic.ordered {
+        if !self.outline.world.traffic.ordered {
             LinkOrder::Any
-        } else if self.traffic.resets.is_some() || links.any(|it| it.loss != Probability::NEVER) {
+        } else if self.outline.world.traffic.resets.is_some() || links.any(|it| it.loss != Probability::NEVER) {
             LinkOrder::LossyFifo
         } else {
             LinkOrder::Fifo

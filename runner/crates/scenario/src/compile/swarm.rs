@@ -1,7 +1,7 @@
 //! Compiles the `swarm` section, which defines the ranges from which each run's settings are randomly chosen.
 
 use sim_core::chance::Probability;
-use sim_core::engine::AffectedNodeLimit;
+use sim_core::world::AffectedNodeLimit;
 use sim_core::time::{Duration, Time};
 use sim_core::units::InclusiveRange;
 use sim_yaml::Node;

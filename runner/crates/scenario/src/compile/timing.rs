@@ -11,7 +11,7 @@ use sim_core::protocol::MessageKindId;
 use sim_core::time::{Duration, Time};
 use sim_core::timing::{CountedNode, EarlyEnd, EffectTrigger, LoadLimit, TimingPlan, Triggered};
 use sim_core::trap::TriggeredFault;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 use super::clients::action_name;
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
@@ -46,7 +46,7 @@ pub(super) fn timing(
     diagnostics: &mut Diagnostics<'_>,
     (topology, facts, terms): (&Topology, &ProtocolMetadata, &dyn ValueStore),
     document: &ScenarioDocument,
-    world: &EnvironmentSettings,
+    world: &Plan,
     mut triggers: Vec<EffectTrigger>,
 ) -> Option<Arc<TimingPlan>> {
     let lines = section(&document.script).into_iter().flatten().filter_map(|it| it.value.as_ref());
@@ -189,7 +189,7 @@ fn rest(diagnostics: &mut Diagnostics<'_>, entry: &Spanned<RestSpec>) -> Option<
 fn early_end(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &EnvironmentSettings,
+    world: &Plan,
 ) -> Option<EarlyEnd> {
     let field = &section(&document.run)?.after_recovery;
     if let Some(span) = span(field).filter(|_| document.swarm.is_some()) {
@@ -203,7 +203,7 @@ fn early_end(
 fn load_limit(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &EnvironmentSettings,
+    world: &Plan,
 ) -> Option<LoadLimit> {
     let at = section(&document.run)?.load_limit.as_ref()?;
     let LoadLimitSpec { successes, attempts, back_off } = at.value.as_ref()?;

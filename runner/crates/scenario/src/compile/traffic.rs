@@ -2,7 +2,7 @@
 
 use sim_core::chance::Probability;
 use sim_core::fault::FaultKind;
-use sim_core::world::{EnvironmentSettings, TrafficLimits};
+use sim_core::world::{Plan, TrafficLimits};
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use crate::error::suggestion::{remove, set, write};
@@ -11,7 +11,7 @@ use crate::read::schema::ScenarioDocument;
 pub(super) fn traffic(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &EnvironmentSettings,
+    world: &Plan,
 ) -> TrafficLimits {
     let mut traffic = TrafficLimits::default();
     let Some(spec) = section(&document.network) else { return traffic };
@@ -41,7 +41,7 @@ pub(super) fn traffic(
 }
 
 /// Whether any link can drop messages at random.
-fn may_lose(document: &ScenarioDocument, world: &EnvironmentSettings) -> bool {
+fn may_lose(document: &ScenarioDocument, world: &Plan) -> bool {
     let network = &world.network;
     let loses = |loss: Probability| loss > Probability::NEVER;
     let by_fault = world.faults.iter().any(|fault| match &fault.kind {

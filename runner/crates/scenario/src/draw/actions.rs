@@ -12,9 +12,9 @@ use sim_core::hash::content;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::subject::Disruption;
 use sim_core::time::{Duration, Time};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
-use super::{DrawnRun, GeneratedRequest, Inputs};
+use super::{Case, GeneratedRequest, Inputs};
 use crate::model::swarm::{Span, SwarmSettings};
 
 /// An operator's action in a run. The engine only sees its request.
@@ -61,11 +61,11 @@ pub(crate) enum Target {
 }
 
 /// Returns when an action is over, and its request has been answered or has timed out.
-pub(crate) fn end_of(at: Time, disruption: Disruption, world: &EnvironmentSettings) -> Time {
+pub(crate) fn end_of(at: Time, disruption: Disruption, world: &Plan) -> Time {
     at.saturating_add(disruption.lasting.max(world.clients.timeout))
 }
 
-pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun) {
+pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut Case) {
     let (scenario, world) = (inputs.scenario, &run.world);
     let actions = &scenario.generators.actions;
     let chaos = world.chaos.min(scenario.outline.world.chaos);
@@ -98,7 +98,7 @@ pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun
 }
 
 /// Extends the fault phase to the end of the last action. After permanent damage, a run need not make progress at all.
-pub(super) fn allow_for_recovery(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+pub(super) fn allow_for_recovery(inputs: &Inputs<'_>, run: &mut Case) {
     let (end, is_permanent) = inputs.scenario.generators.actions.disruption(run);
     run.world.chaos = run.world.chaos.max(end);
     run.world.safety_only |= is_permanent;
@@ -115,7 +115,7 @@ impl Actions {
     }
 
     /// Returns when the last action of a run is over, and whether any does permanent damage.
-    pub(crate) fn disruption(&self, run: &DrawnRun) -> (Time, bool) {
+    pub(crate) fn disruption(&self, run: &Case) -> (Time, bool) {
         let (mut end, mut is_permanent) = (Time::ZERO, false);
         for action in &run.actions {
             let disruption = self.declared[action.name];

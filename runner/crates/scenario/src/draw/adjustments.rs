@@ -6,11 +6,11 @@ use sim_core::id::MachineId;
 use sim_core::time::Duration;
 use sim_core::world::{ClockDeviation, Endpoint, LinkSettings, RequestPacing};
 
-use super::{DrawnRun, Inputs};
+use super::{Case, Inputs};
 
 /// In a run that checks liveness, makes each client wait for its reply, and then pause for as long as the written rate
 /// implies. An open loop could overload a correct cluster, which would then miss any deadline.
-pub(super) fn close_the_loop(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+pub(super) fn close_the_loop(inputs: &Inputs<'_>, run: &mut Case) {
     if !inputs.scenario.preset.as_ref().is_some_and(|preset| preset.closes_the_loop) {
         return;
     }
@@ -23,13 +23,13 @@ pub(super) fn close_the_loop(inputs: &Inputs<'_>, run: &mut DrawnRun) {
 }
 
 /// Exempts twins from drawn skew and drift. A scenario cannot name a twin, so that of the run could not state its clock.
-pub(super) fn keep_twins_on_time(_: &Inputs<'_>, run: &mut DrawnRun) {
+pub(super) fn keep_twins_on_time(_: &Inputs<'_>, run: &mut Case) {
     let twins = (run.world.nodes..run.world.seats()).map(MachineId);
     run.world.clocks.fixed.extend(twins.map(|twin| (twin, ClockDeviation::default())));
 }
 
 /// Restores `network.regions` and `network.links` after the fault that applies the drawn network settings to all links.
-pub(super) fn keep_written_links(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+pub(super) fn keep_written_links(inputs: &Inputs<'_>, run: &mut Case) {
     if !inputs.scenario.preset.as_ref().is_some_and(|preset| preset.keeps_written_links) {
         return;
     }

@@ -8,9 +8,9 @@ use sim_core::id::{ClientId, MachineId};
 use sim_core::trap::TriggeredAction;
 use sim_core::world::Endpoint;
 
-use super::{DrawnRun, Inputs};
+use super::{Case, Inputs};
 
-pub(super) fn extend(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+pub(super) fn extend(inputs: &Inputs<'_>, run: &mut Case) {
     let written = &inputs.scenario.generators.all_links;
     if written.is_empty() {
         return;

@@ -3,9 +3,9 @@
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::trap::TriggeredAction;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
-use super::{DrawnRun, Inputs};
+use super::{Case, Inputs};
 
 /// A written fault, which has the first of its behaviours.
 #[derive(Clone)]
@@ -31,7 +31,7 @@ impl BehaviourCycle {
 }
 
 impl WrittenFault {
-    fn find_in<'a>(&self, world: &'a mut EnvironmentSettings) -> Option<&'a mut FaultKind> {
+    fn find_in<'a>(&self, world: &'a mut Plan) -> Option<&'a mut FaultKind> {
         match self {
             Self::Timed(written) => {
                 Some(&mut world.faults.iter_mut().find(|fault| *fault == written)?.kind)
@@ -44,7 +44,7 @@ impl WrittenFault {
     }
 }
 
-pub(super) fn take_turns(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+pub(super) fn take_turns(inputs: &Inputs<'_>, run: &mut Case) {
     for BehaviourCycle { written, behaviours } in &inputs.scenario.generators.behaviours {
         if let Some(FaultKind::Byzantine { lie, .. }) = written.find_in(&mut run.world) {
             lie.how = behaviours[(inputs.seed % behaviours.len() as u64) as usize];

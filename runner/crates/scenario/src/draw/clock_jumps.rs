@@ -6,7 +6,7 @@ use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
 
-use super::{DrawnRun, Inputs};
+use super::{Case, Inputs};
 use crate::model::swarm::{Span, SwarmSettings};
 
 /// Random jumps of one node's wall clock. Each is undone by a second jump, so that the errors do not add up.
@@ -20,7 +20,7 @@ pub(crate) struct JumpSettings {
     pub(crate) by: Span<Duration>,
 }
 
-pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun) {
+pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut Case) {
     let Some(jumps) = &inputs.scenario.generators.clock_jumps else { return };
     let mut draw = inputs.keys().nemesis.about(content("jump")).draw();
     if draw.chance(swarm.enable_chance) {
@@ -30,7 +30,7 @@ pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun
 }
 
 impl JumpSettings {
-    fn add(&self, run: &mut DrawnRun, draw: &mut KeyedRng) {
+    fn add(&self, run: &mut Case, draw: &mut KeyedRng) {
         let mut corrected = Time::ZERO;
         loop {
             let [gap, lasting, size] =

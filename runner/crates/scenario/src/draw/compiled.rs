@@ -4,11 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::check::durability::Exemption;
 use sim_core::client::{Expectation, ScriptedTask};
-use sim_core::engine::{AdminRequests, ConfigId, CrashLimit, ResultId, TaskId};
+use sim_core::engine::{ConfigId, ResultId, TaskId};
 use sim_core::fault::FaultCategory;
 use sim_core::id::{MachineId, RequestId};
 use sim_core::time::{Duration, Time};
-use sim_core::world::TrafficLimits;
 
 use super::GeneratorSettings;
 use super::actions::PlannedAction;
@@ -42,15 +41,13 @@ pub struct CompiledScenario {
     pub asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
     /// What the requests in `asks` must return. The requests of each client are numbered from 1.
     pub client_expectations: BTreeMap<RequestId, Expectation<ResultId>>,
-    /// The capacity limits of links and nodes.
-    pub traffic: TrafficLimits,
     /// If set, every request must be answered within this time, even while faults are active.
     pub answered_within: Option<Duration>,
     /// If the scenario checks `state_is_restored`, the exemptions from it.
     pub restore_check: Option<Vec<Exemption>>,
     /// The number of configurations that a linearizability search may visit per key, if the scenario sets one.
     pub search_limit: Option<u64>,
-    /// The rules of all runs. [`case`](Self::case) applies them to one seed.
+    /// The rules of all runs. [`rules_of`](Self::rules_of) applies them to one seed.
     pub rules: RunRules,
     /// The start-up time, if the scenario or its fault model has one.
     pub(crate) startup: Option<Duration>,
@@ -58,10 +55,6 @@ pub struct CompiledScenario {
     pub disabled_checks: Vec<String>,
     /// The variations that run in addition to the seeds, if there are any.
     pub regression: Option<RegressionSettings>,
-    /// Whether requests are queued while their client is busy. Time in the queue counts towards latency.
-    pub queue: bool,
-    /// How many clients an open loop may add for the requests of programs.
-    pub spare_clients: u32,
     /// The expected values of measured quantities.
     pub measured: Vec<ExpectedRange>,
     /// The nodes that are exempt from random faults.
@@ -72,18 +65,8 @@ pub struct CompiledScenario {
     pub warnings: Vec<String>,
     /// For a randomised scenario, a description of each condition that is not randomised, such as a fixed cluster size.
     pub unvaried: Vec<String>,
-    /// Whether the seed orders the inputs that are waiting at the end of a pause.
-    pub seeded_resume: bool,
-    /// Whether retrying clients also try the nodes that redirects keep them from.
-    pub tries_every_node: bool,
-    /// The limit on the number of nodes that crashes may take down.
-    pub crash_limit: Option<CrashLimit>,
     /// How many Byzantine nodes the protocol tolerates in the scenario's cluster.
     pub(crate) tolerated_byzantine_nodes: usize,
-    /// The times that each run decides by itself, if there are any.
-    pub timing: Option<std::sync::Arc<sim_core::timing::TimingPlan>>,
-    /// The settings under `clients.admin`.
-    pub(crate) admin: Option<AdminRequests>,
     /// The actions that the script lists, in chronological order.
     pub(crate) written_actions: Vec<PlannedAction>,
     /// The time and the task of each scripted request to which a real server must respond. Operators' actions can correctly

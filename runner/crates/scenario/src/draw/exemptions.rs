@@ -3,18 +3,18 @@
 
 use sim_core::fault::{FaultKind, FaultTargets};
 use sim_core::id::{MachineId, NodeId};
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 
-use super::{DrawnRun, Inputs};
+use super::{Case, Inputs};
 
-pub(super) fn apply(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+pub(super) fn apply(inputs: &Inputs<'_>, run: &mut Case) {
     if !inputs.scenario.spared.is_empty() {
         spare(&mut run.world, &inputs.scenario.spared);
     }
 }
 
 /// Removes the `spared` nodes from all generated faults, and drops any fault that has no targets left.
-fn spare(world: &mut EnvironmentSettings, spared: &[MachineId]) {
+fn spare(world: &mut Plan, spared: &[MachineId]) {
     let spared: Vec<MachineId> = spared.iter().copied().filter(|it| it.0 < world.nodes).collect();
     let mut disables_minority = false;
     world.faults.retain_mut(|fault| {
@@ -92,7 +92,7 @@ mod tests {
             [[0, 1], [2, 3]].map(|side| side.map(|seat| Endpoint::Seat(MachineId(seat))).to_vec());
         let partition = |groups| drawn(FaultKind::Partition { groups });
         let written = Fault { origin: FaultOrigin::Written, ..crash(&[3]) };
-        let mut world = EnvironmentSettings::calm(4, Time::ZERO);
+        let mut world = Plan::calm(4, Time::ZERO);
         world.faults.extend([crash(&[3]), crash(&[0, 3]), written.clone()]);
         world.faults.extend([partition(halves.to_vec()), kill(3), kill(1)]);
         spare(&mut world, &[MachineId(3)]);

@@ -3,10 +3,10 @@
 use sim_core::fault::FaultKind;
 use sim_core::hash::content;
 
-use super::{DrawnRun, Inputs};
+use super::{Case, Inputs};
 
 /// Turns a share of the drawn, temporary crashes of single nodes into kills.
-pub(super) fn replace_crashes(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+pub(super) fn replace_crashes(inputs: &Inputs<'_>, run: &mut Case) {
     if run.world.drawn_faults().next().is_none() {
         return;
     }

@@ -18,13 +18,13 @@ use sim_core::hash::content;
 use sim_core::id::{ClientId, MachineId};
 use sim_core::rng::{KeyedRng, RngKey, RootRngKeys};
 use sim_core::time::{Duration, Time};
-use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
+use sim_core::world::{Endpoint, Plan, LinkSettings, RequestPacing};
 
 use crate::draw::pick;
 use crate::model::swarm::{Span, SwarmSettings};
 
 /// A function that adds one kind of fault to the environment.
-type FaultGenerator = fn(&SwarmSettings, &mut EnvironmentSettings, &mut KeyedRng);
+type FaultGenerator = fn(&SwarmSettings, &mut Plan, &mut KeyedRng);
 
 /// A feature that is switched on or off independently in each run. Do not reorder the variants: a feature's
 /// discriminant determines which random stream it uses.
@@ -70,7 +70,7 @@ impl SwarmSettings {
     ///
     /// Panics if a range's lower bound exceeds its upper bound, or if the list of partition shapes is empty.
     #[must_use]
-    pub fn draw(&self, base: &EnvironmentSettings, keys: &RootRngKeys) -> EnvironmentSettings {
+    pub fn draw(&self, base: &Plan, keys: &RootRngKeys) -> Plan {
         let mut world = base.clone();
         world.chaos = self.chaos;
         if !self.node_count.is_empty() {
@@ -115,7 +115,7 @@ impl SwarmSettings {
     }
 
     /// Chooses the severity of network, disk and clock faults, and returns the resulting link settings.
-    fn draw_severities(&self, world: &mut EnvironmentSettings, key: RngKey) -> LinkSettings {
+    fn draw_severities(&self, world: &mut Plan, key: RngKey) -> LinkSettings {
         let mut link = world.network.link;
         if let Some(longest) =
             self.severity(SwarmFeature::Latency, self.latency, key, KeyedRng::between)
@@ -149,7 +149,7 @@ impl SwarmSettings {
         link
     }
 
-    fn draw_workload(&self, world: &mut EnvironmentSettings, key: RngKey) {
+    fn draw_workload(&self, world: &mut Plan, key: RngKey) {
         if let Some(drawn) = self.severity(SwarmFeature::Think, self.think, key, KeyedRng::between)
             && let RequestPacing::Closed { think } = &mut world.clients.pace
         {
@@ -171,7 +171,7 @@ impl SwarmSettings {
     }
 
     /// Enables each `buggify` site with probability 1/4, for the whole fault phase.
-    fn draw_sites(&self, world: &mut EnvironmentSettings, key: RngKey) {
+    fn draw_sites(&self, world: &mut Plan, key: RngKey) {
         for &site in &self.sites {
             if key.about(content(site)).draw().below(4) == 0 {
                 let kind = FaultKind::Buggify { site };
@@ -182,7 +182,7 @@ impl SwarmSettings {
 
     /// Adds a fault that applies the degraded link settings. Using a fault ensures that the links return to normal when
     /// the fault phase ends.
-    fn draw_network(&self, world: &mut EnvironmentSettings, link: LinkSettings) {
+    fn draw_network(&self, world: &mut Plan, link: LinkSettings) {
         let seats = (0..world.seats()).map(|seat| Endpoint::Seat(MachineId(seat)));
         let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
         let all: Vec<Endpoint> = seats.chain(clients).collect();
@@ -249,8 +249,8 @@ const fn drawn_fault(at: Time, until: Option<Time>, kind: FaultKind) -> Fault {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::engine::AffectedNodeLimit;
-    use sim_core::fault::FaultCategory;
+    use sim_core::world::AffectedNodeLimit;
+        use sim_core::fault::FaultCategory;
     use sim_core::protocol::MessageKindId;
     use sim_core::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
 
@@ -288,7 +288,7 @@ mod tests {
 
     #[test]
     fn fault_kinds_are_enabled_independently() {
-        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
+        let base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
         let (mut both, mut crashes, mut none) = (0, 0, 0);
         for seed in 0..1_000 {
             let world = swarm().draw(&base, &RootRngKeys::new(seed));
@@ -307,7 +307,7 @@ mod tests {
 
     #[test]
     fn faults_end_in_time_and_respect_the_node_limit() {
-        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
+        let base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
         for seed in 0..200 {
             let world = swarm().draw(&base, &RootRngKeys::new(seed));
             let mut out: Vec<(Time, Time)> = Vec::new();
@@ -325,8 +325,8 @@ mod tests {
 
     #[test]
     fn disabling_one_family_does_not_affect_the_others() {
-        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
-        let crashes_of = |world: &EnvironmentSettings| -> Vec<Fault> {
+        let base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
+        let crashes_of = |world: &Plan| -> Vec<Fault> {
             let crash = |fault: &&Fault| matches!(fault.kind, FaultKind::Crash { .. });
             world.faults.iter().filter(crash).cloned().collect()
         };
@@ -335,7 +335,7 @@ mod tests {
             let without = SwarmSettings { partition: None, loss: None, ..swarm() };
             let (all, fewer) = (swarm().draw(&base, &keys), without.draw(&base, &keys));
             assert_eq!(crashes_of(&all), crashes_of(&fewer), "seed {seed}");
-            let latency = |world: &EnvironmentSettings| {
+            let latency = |world: &Plan| {
                 world.faults.iter().find_map(|fault| match &fault.kind {
                     FaultKind::Link { link, .. } => Some(link.latency),
                     _ => None,
@@ -347,7 +347,7 @@ mod tests {
 
     #[test]
     fn late_duplicates_and_isolated_resumes_are_generated() {
-        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
+        let base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
         let pause = swarm().crash;
         let at = vec![Trigger::Message(MessageKindId(0)), Trigger::Role("leader")];
         let span = (Duration::ZERO, Duration::from_secs(1));
@@ -379,7 +379,7 @@ mod tests {
 
     #[test]
     fn clients_use_a_non_empty_subset_of_their_operations() {
-        let mut base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
+        let mut base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
         base.clients.mix = vec![40, 0, 60];
         let some = SwarmSettings { some_operations: true, ..swarm() };
         let mixes = (0..1_000).map(|seed| some.draw(&base, &RootRngKeys::new(seed)).clients.mix);
@@ -396,7 +396,7 @@ mod tests {
 
     #[test]
     fn nodes_outside_the_surviving_majority_fail_permanently() {
-        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
+        let base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
         let remaining = SwarmSettings { remains: Probability::from_percent(30), ..swarm() };
         let mut seeds = 0;
         for seed in 0..1_000 {
@@ -420,7 +420,7 @@ mod tests {
 
     #[test]
     fn crashes_can_coincide_but_at_most_a_minority_is_permanent() {
-        let base = EnvironmentSettings::calm(5, Time::ZERO + Duration::from_secs(30));
+        let base = Plan::calm(5, Time::ZERO + Duration::from_secs(30));
         let crash = swarm().crash.map(|crash| OutageSettings {
             at_most: AffectedNodeLimit::Any,
             aims: OutageTarget::ALL.map(|(_, aim)| aim).to_vec(),
@@ -444,7 +444,7 @@ mod tests {
 
     #[test]
     fn excess_runs_exceed_the_node_limit_and_check_only_safety() {
-        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
+        let base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
         let beyond = SwarmSettings { excess: Probability::ALWAYS, node_count: vec![3], ..swarm() };
         let mut most = 0;
         for seed in 0..200 {

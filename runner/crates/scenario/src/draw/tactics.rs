@@ -27,7 +27,7 @@ use sim_core::rng::{KeyedRng, RootRngKeys};
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{REST, Trigger};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_yaml::Node;
 
 pub(crate) use self::admin::AdminTactics;
@@ -116,7 +116,7 @@ pub(crate) struct Tactics<'a> {
     /// The scenario's ranges, adapted to this run.
     swarm: SwarmSettings,
     /// The written environment, adapted to this run.
-    base: EnvironmentSettings,
+    base: Plan,
     /// The end of a run that is not shortened.
     latest_end: Time,
     /// The end of its chaos phase.
@@ -251,7 +251,7 @@ impl SwarmRandomizer {
         self.startup = length;
     }
 
-    pub(crate) fn run_kinds(&self, base: &EnvironmentSettings) -> RunKinds {
+    pub(crate) fn run_kinds(&self, base: &Plan) -> RunKinds {
         let has_busy_runs = self.may_be_busy && self.measured_start.is_some();
         let calm_runs = self.calm_runs.as_ref();
         let has_long_faults = calm_runs.is_some_and(CalmRuns::may_be_long);
@@ -291,8 +291,8 @@ impl SwarmRandomizer {
     /// Returns the scripted requests for the environment `world`, which this seed has drawn from `base`.
     pub(crate) fn script(
         &self,
-        base: &EnvironmentSettings,
-        world: &EnvironmentSettings,
+        base: &Plan,
+        world: &Plan,
         seed: u64,
     ) -> Vec<GeneratedRequest<'_>> {
         self.run_kind(base, seed).final_reads.map_or_else(Vec::new, |reads| reads.script(world))
@@ -301,7 +301,7 @@ impl SwarmRandomizer {
     /// Chooses the kind of run. Where the scenario allows them, a quarter of the safety runs have [`failovers`], and a
     /// third have [`shifting_partitions`]. Three quarters of these focused runs end with [`final_reads`], as do a
     /// quarter of the other safety runs.
-    fn run_kind(&self, base: &EnvironmentSettings, seed: u64) -> RunKind<'_> {
+    fn run_kind(&self, base: &Plan, seed: u64) -> RunKind<'_> {
         let mut draw = RootRngKeys::new(seed).swarm.about(content("kind")).draw();
         let sole_loss = self.sole_losses.as_ref().and_then(|losses| losses.of(seed));
         let RunKinds { liveness, calm, busy, aimed, .. } = self.run_kinds(base);
@@ -340,7 +340,7 @@ impl SwarmRandomizer {
     pub(super) fn tactics(
         &self,
         swarm: &SwarmSettings,
-        base: &EnvironmentSettings,
+        base: &Plan,
         seed: u64,
     ) -> Tactics<'_> {
         let keys = RootRngKeys::new(seed);
@@ -424,7 +424,7 @@ impl SwarmRandomizer {
         &self,
         seed: u64,
         safety_only: bool,
-        base: &mut EnvironmentSettings,
+        base: &mut Plan,
         draw: &mut KeyedRng,
     ) -> Vec<usize> {
         let Some(admin) = &self.admin else { return Vec::new() };
@@ -442,7 +442,7 @@ impl SwarmRandomizer {
         &self,
         faults: FaultStrategy,
         swarm: &mut SwarmSettings,
-        base: &mut EnvironmentSettings,
+        base: &mut Plan,
         draw: &mut KeyedRng,
     ) {
         swarm.remains = Probability::NEVER;
@@ -467,7 +467,7 @@ impl SwarmRandomizer {
 
 impl Tactics<'_> {
     /// Draws from this seed's ranges.
-    pub(super) fn draw_from_ranges(&self) -> EnvironmentSettings {
+    pub(super) fn draw_from_ranges(&self) -> Plan {
         let healthy = (self.kind.faults != FaultStrategy::Mixed)
             .then(|| healthy(&self.swarm, &mut self.stream("network")));
         let mut world = healthy.as_ref().unwrap_or(&self.swarm).draw(&self.base, &self.keys);
@@ -491,7 +491,7 @@ const INSTANT: Duration = Duration::from_nanos(1);
 /// Checking liveness needs a long fault-free phase, which is expensive to simulate and finds few safety bugs. `n`
 /// therefore ranges from 8 to 32, and is larger the longer that phase is. The seeds are evenly spaced rather than
 /// chosen at random, so that a short sweep cannot miss the liveness checks by chance.
-fn liveness_period(world: &EnvironmentSettings) -> u64 {
+fn liveness_period(world: &Plan) -> u64 {
     let times_the_chaos = world.end.as_nanos() / world.chaos.as_nanos().max(1);
     times_the_chaos.saturating_mul(2).clamp(8, 32)
 }

@@ -389,7 +389,7 @@ impl System {
             kind: scenario.kind(),
             has_disk: facts.has_disk,
             grace_periods: scenario.config_usage.grace_periods.clone(),
-            has_crash_limit: scenario.crash_limit.is_some(),
+            has_crash_limit: scenario.outline.world.crash_limit.is_some(),
             spared: spared.chain(scenario.config_usage.test_nodes.iter().copied()).collect(),
             special: (0..world.nodes).map(NodeId).filter(is_special).collect(),
             roles: roles.filter(|role| has_roles && !is_shadowed(role)).collect(),
@@ -436,7 +436,7 @@ fn shared_tree(
         tree.set("nodes", Some(scalar(world.nodes.to_string())));
     }
     set(&mut tree, &["disk", "fsync"], case::delay(world.disk.fsync));
-    if scenario.seeded_resume {
+    if scenario.outline.world.seeded_resume {
         tree.set("resume", Some(scalar("seeded")));
     }
 

@@ -2,7 +2,7 @@
 
 use sim_core::chance::DelayDistribution;
 use sim_core::time::Duration;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 /// Scales a duration by a percentage.
 pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {
@@ -20,7 +20,7 @@ pub fn slow_case(delay: DelayDistribution) -> Duration {
 }
 
 /// Returns how long a run continues after its clients have stopped.
-pub(crate) fn time_after_load(world: &EnvironmentSettings) -> Duration {
+pub(crate) fn time_after_load(world: &Plan) -> Duration {
     world.end.since(world.clients.until.min(world.end))
 }
 

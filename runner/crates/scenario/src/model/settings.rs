@@ -5,7 +5,7 @@ use std::ops::Range;
 use sim_core::explore::StateSpaceBounds;
 use sim_core::schedule::ScheduledDecision;
 use sim_core::time::Time;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_text::names::NodeNames;
 
 use super::config_variations::ConfigVariations;
@@ -20,7 +20,7 @@ pub struct ScenarioSettings {
     /// The node names. If the cluster size varies by seed, there are enough names for the largest size.
     pub names: NodeNames,
     /// The base environment, before any randomly generated faults or settings are added.
-    pub world: EnvironmentSettings,
+    pub world: Plan,
     /// The ranges from which each run's random faults and settings are chosen, if the scenario has a `swarm` section.
     pub swarm: Option<SwarmSettings>,
     /// The config values that vary by seed.

@@ -3,7 +3,7 @@
 
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::Probability;
-use sim_core::engine::AffectedNodeLimit;
+use sim_core::world::AffectedNodeLimit;
 use sim_core::fault::FaultCategory;
 use sim_core::time::{Duration, Time};
 use sim_core::trap::Trigger;

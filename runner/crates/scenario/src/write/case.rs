@@ -3,13 +3,13 @@
 
 use sim_core::chance::DelayDistribution;
 use sim_core::check::builtin;
-use sim_core::engine::{AdminRequests, ProtocolMetadata};
+use sim_core::engine::{ ProtocolMetadata};
 use sim_core::id::{MachineId, NodeId};
 use sim_core::rng::RootRngKeys;
 use sim_core::time::{Duration, Time};
 use sim_core::timing::TimingPlan;
 use sim_core::trap::TriggeredFault;
-use sim_core::world::{ClientSettings, DiskSettings, EnvironmentSettings, RequestPacing};
+use sim_core::world::{AdminRequests, ClientSettings, DiskSettings, Plan, RequestPacing};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, Value, document, list, map, scalar};
 
@@ -17,7 +17,7 @@ use super::faults::{FaultWriter, allow_overlapping_outages, outages};
 use super::rules::RulesWriter;
 use super::schedule_entry::ScheduleEntryFields;
 use crate::compile::merged;
-use crate::draw::{Case, CompiledScenario, DrawnRun, GeneratedRequest, may_stop_serving};
+use crate::draw::{CompiledScenario, Case, GeneratedRequest, may_stop_serving};
 use crate::read::yaml;
 
 /// Returns the standalone scenario of a seed, with `decisions` added to its schedule. `text` is that of `scenario`.
@@ -32,10 +32,11 @@ pub fn standalone_scenario(
     seed: u64,
     decisions: &[ScheduleEntryFields],
 ) -> String {
-    let Case { plan: drawn, rules } = &scenario.case(seed, facts);
+    let drawn = &scenario.draw(seed);
+    let rules = &scenario.rules_of(drawn, facts);
     // The drawn actions are among the generated requests.
-    let DrawnRun { world, actions: _, admin, skips_liveness, timing, grace, origin: _ } = drawn;
-    let EnvironmentSettings {
+    let Case { world, actions: _, skips_liveness, grace, origin: _ } = drawn;
+    let Plan {
         // `ScenarioBuilder::nodes` writes these.
         nodes: _,
         clocks: _,
@@ -49,6 +50,16 @@ pub fn standalone_scenario(
         until: _,
         seeded_ties: _,
         limits: _,
+        traffic: _,
+        crash_limit: _,
+        begins_when_free: _,
+        spare_clients: _,
+        tries_every_node: _,
+        // These are set when a run starts, from its rules or by a command.
+        reply_within: _,
+        seeds_hash_maps: _,
+        reseeds: _,
+        swaps_a_reply: _,
         // `ScenarioBuilder::deadlines` makes up for the missing phase.
         chaos: _,
         disk,
@@ -57,6 +68,9 @@ pub fn standalone_scenario(
         core,
         safety_only,
         end,
+        seeded_resume,
+        timing,
+        admin,
     } = world;
 
     let (names, base) = (&scenario.outline.names, &scenario.outline.world);
@@ -76,7 +90,7 @@ pub fn standalone_scenario(
         builder.limit_triggers();
         builder.faults(&traps[base.traps.len()..], facts);
         builder.workload(&base.clients, clients, facts.operations);
-        if let (Some(admin), None) = (admin, &scenario.admin) {
+        if let (Some(admin), None) = (admin, &base.admin) {
             builder.admin(admin, facts);
         }
         builder.script(&scenario.generated_requests(drawn, seed));
@@ -86,7 +100,7 @@ pub fn standalone_scenario(
     for key in ["clock", "explore", "matrix", "measure"] {
         builder.set(key, None);
     }
-    if scenario.seeded_resume {
+    if *seeded_resume {
         builder.set("resume", Some(scalar("seeded")));
     }
     builder.schedule(decisions);
@@ -139,7 +153,7 @@ const ORDER: [&str; 22] = [
 struct ScenarioBuilder<'a> {
     tree: Node,
     names: &'a NodeNames,
-    world: &'a EnvironmentSettings,
+    world: &'a Plan,
 }
 
 impl ScenarioBuilder<'_> {
@@ -339,7 +353,7 @@ impl ScenarioBuilder<'_> {
             clients.set("admin", Some(section));
         }
         let limits = self.tree.get_mut("expect").and_then(|expect| expect.get_mut("eventually"));
-        if let Some(limits) = limits.filter(|_| may_stop_serving(Some(admin), facts)) {
+        if let Some(limits) = limits.filter(|_| may_stop_serving(self.world, facts)) {
             limits.set(builtin::REPLY, None);
         }
     }

@@ -9,7 +9,7 @@ use sim_core::fault::{
 use sim_core::id::MachineId;
 use sim_core::time::Time;
 use sim_core::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
-use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings};
+use sim_core::world::{Endpoint, Plan, LinkSettings};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, map, scalar};
 
@@ -20,7 +20,7 @@ use crate::model::fault_types::FaultTypeDefinition;
 /// Converts the faults of a run into scenario entries. Upgrades are left out, because only the scenario has their configs.
 pub fn fault_entries(
     names: &NodeNames,
-    world: &EnvironmentSettings,
+    world: &Plan,
     faults: &[Fault],
 ) -> Vec<Node> {
     let writer = FaultWriter { names, world };
@@ -50,7 +50,7 @@ pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
 /// Writes the faults of one run.
 pub(super) struct FaultWriter<'a> {
     pub(super) names: &'a NodeNames,
-    pub(super) world: &'a EnvironmentSettings,
+    pub(super) world: &'a Plan,
 }
 
 /// A key and value in a YAML map.
@@ -248,7 +248,7 @@ mod tests {
             broken(ConnectionBreak::Reset),
             broken(ConnectionBreak::Silent),
         ];
-        let world = EnvironmentSettings::calm(2, Time::MAX);
+        let world = Plan::calm(2, Time::MAX);
         let entries = fault_entries(&NodeNames::letters(2), &world, &faults);
         assert_eq!(
             Vec::from_iter(entries.iter().map(sim_yaml::in_brackets)),

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::rng::RngKey;
-use sim_core::sim::SeedChange;
+use sim_core::world::SeedChange;
 use sim_core::{Duration, Time};
 
 use super::workers::{RerunOutcome, VariationRunner};

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::protocol::Never;
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 use sim_core::{
     Cluster, Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time,
 };
@@ -52,7 +52,7 @@ impl Protocol for Node {
 }
 
 fn simulate(seed: u64) {
-    let mut world = EnvironmentSettings::calm(NODES as u32, Time::from_nanos(LENGTH));
+    let mut world = Plan::calm(NODES as u32, Time::from_nanos(LENGTH));
     world.network.link.latency =
         (Duration::from_nanos(MIN_LATENCY)..=Duration::from_nanos(MAX_LATENCY)).into();
     let endpoint = |node: usize| Endpoint::Seat(MachineId(node as u32));

@@ -35,22 +35,22 @@ fn is_line_of(line: &ScriptedTask<TaskId, ResultId>, action: &PlannedAction) -> 
 
 /// Leaves a run only the given faults, and no scripted action.
 pub(super) fn replace_faults(
-    RunSetup { plan, actions, schedule, .. }: &mut RunSetup,
+    RunSetup { inputs, actions, schedule, .. }: &mut RunSetup,
     faults: Vec<Fault>,
 ) {
     *schedule = None;
     let actions = std::mem::take(actions);
     if !actions.is_empty() {
-        plan.script.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
+        inputs.script.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
     }
-    plan.world.faults = faults;
-    plan.world.traps.clear();
+    inputs.world.faults = faults;
+    inputs.world.traps.clear();
     // The load stays the same.
-    if let Some(timing) = plan.timing.as_mut().map(Arc::make_mut) {
+    if let Some(timing) = inputs.world.timing.as_mut().map(Arc::make_mut) {
         timing.triggers.clear();
         timing.early_end = None;
     }
-    plan.restore_check = None;
+    inputs.restore_check = None;
 }
 
 /// Whether the system keeps serving its workload if it only has the given faults, and no scripted action.

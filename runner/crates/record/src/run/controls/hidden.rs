@@ -23,10 +23,10 @@ impl RunnableScenario {
     ) -> T {
         let adjust = |setup: &mut RunSetup| {
             adjust(setup);
-            setup.plan.demands.clear();
-            setup.plan.reply_within = None;
-            setup.plan.script.iter_mut().for_each(|line| line.expect = None);
-            setup.plan.client_expectations.clear();
+            setup.inputs.demands.clear();
+            setup.inputs.world.reply_within = None;
+            setup.inputs.script.iter_mut().for_each(|line| line.expect = None);
+            setup.inputs.client_expectations.clear();
         };
         let drive = |simulation: &mut dyn Simulator, ()| {
             let session = watch::session(simulation, |simulation| {
@@ -69,7 +69,7 @@ pub(super) fn repeat<T>(
     end: Time,
     work: impl Fn(&mut Ending<'_>) -> Result<T, Stopped>,
 ) -> Result<T, Option<Violation>> {
-    let shorten = |setup: &mut RunSetup| setup.plan.world.end = end;
+    let shorten = |setup: &mut RunSetup| setup.inputs.world.end = end;
     scenario.hidden_session(rule.seed, shorten, |run, machines| {
         watch::resume(run);
         if run.violation().is_none() {

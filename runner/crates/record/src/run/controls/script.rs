@@ -124,12 +124,12 @@ fn written_requests(
             requests.insert(position, Written { at, task, node });
         }
     };
-    let plan = scenario.plan(rule.seed, scenario.scenario.draw(rule.seed));
-    for (index, line) in plan.script.iter().enumerate() {
+    let inputs = scenario.inputs(rule.seed, scenario.scenario.draw(rule.seed));
+    for (index, line) in inputs.script.iter().enumerate() {
         add(ScriptPosition::Line(index), line.at, line.task, line.through);
     }
     for (client, lines) in (0..).map(ClientId).zip(asks) {
-        let node = home_node(client, plan.world.nodes);
+        let node = home_node(client, inputs.world.nodes);
         for (number, line) in (1..).zip(lines) {
             add(ScriptPosition::Listed(RequestId { client, number }), line.at, line.task, node);
         }

@@ -1,7 +1,7 @@
 //! Applies the rules of an ending to the cluster, the workload and the fault model of one run.
 
 use sim_core::check::builtin;
-use sim_core::engine::{PropertyKind, RunPlan};
+use sim_core::engine::{PropertyKind, RunInputs};
 use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance, RequiredNodes};
 use sim_core::{Duration, NodeId, Time};
 use sim_scenario::ending::{EndingRules, NeededNodes, ServedBy, Strictness};
@@ -97,62 +97,62 @@ impl EndingRule {
         setup: &RunSetup,
         cutoff: Time,
     ) -> Option<Box<Self>> {
-        let (plan, rules) = (&setup.plan, setup.ending.as_ref()?);
-        let may_end_early = plan
-            .timing
+        let (inputs, rules) = (&setup.inputs, setup.ending.as_ref()?);
+        let may_end_early = inputs
+            .world.timing
             .as_ref()
             .is_some_and(|it| it.early_end.is_some() || it.load_limit.is_some());
-        if cutoff <= plan.world.end && !may_end_early {
+        if cutoff <= inputs.world.end && !may_end_early {
             return None;
         }
         let facts = &scenario.facts;
         let EndingRules { limit, lists_durable, lists_still_works, .. } = *rules;
-        let model = scenario.terms.fault_model(&plan.cluster).unwrap_or(facts.fault_model);
+        let model = scenario.terms.fault_model(&inputs.cluster).unwrap_or(facts.fault_model);
         let slowest = model.slowest_timer.saturating_add(model.slowest_timer).max(model.settling);
         let checks_history = scenario.checked_properties(PropertyKind::History).next().is_some();
         let may_lose_data = rules.allows_data_loss
             || model.unguaranteed.contains(&builtin::DURABLE)
             || facts.properties.iter().any(|own| own.name == builtin::DURABLE);
-        let generates = plan.world.clients.count > 0 && rules.generates_requests;
+        let generates = inputs.world.clients.count > 0 && rules.generates_requests;
         // After a membership change, a majority of the nodes need not be a majority of the members.
         let (needs, origin) = match rules.needs.as_ref() {
             Some(written) => (Some(written), NeedsOrigin::Scenario),
-            None if rules.scripts_membership_change || mix_changes_members(scenario, plan) => {
+            None if rules.scripts_membership_change || mix_changes_members(scenario, inputs) => {
                 (Some(&NeededNodes::All), NeedsOrigin::MembershipChange)
             }
             None => (None, NeedsOrigin::FaultModel),
         };
-        let delay = workable_delay(plan, &model);
+        let delay = workable_delay(inputs, &model);
         let is_wanted = !rules.is_only_listed || rules.is_listed();
         let keeps_data = is_wanted && generates && !may_lose_data;
         let reads_back = lists_durable || keeps_data && checks_history;
         Some(Box::new(Self {
-            seed: plan.seed,
-            end: plan.world.end,
+            seed: inputs.seed,
+            end: inputs.world.end,
             has_actions: !setup.actions.is_empty(),
             cutoff,
             limit,
             extra_time: if slowest > limit { slowest } else { Duration::ZERO },
             delay,
-            fallback_delay: (facts.runs_programs && has_long_delays(plan))
+            fallback_delay: (facts.runs_programs && has_long_delays(inputs))
                 .then_some(FALLBACK_DELAY),
-            timeout: plan.world.clients.timeout.max(model.timeout_or_default()),
-            kinds: if generates { required_kinds(scenario, plan, &model) } else { Vec::new() },
+            timeout: inputs.world.clients.timeout.max(model.timeout_or_default()),
+            kinds: if generates { required_kinds(scenario, inputs, &model) } else { Vec::new() },
             ignored: rules.ignore.clone(),
-            needs: Needs::of(needs, origin, &model, plan.world.nodes),
+            needs: Needs::of(needs, origin, &model, inputs.world.nodes),
             // With such delays, the system may have been changing roles all along.
             sole_loss: (needs.is_none() && delay.is_none())
-                .then(|| SoleLoss::of(scenario, plan, &model))
+                .then(|| SoleLoss::of(scenario, inputs, &model))
                 .flatten(),
-            nodes: plan.world.nodes,
-            quorum: if rules.needs.is_some() { 0 } else { scenario.terms.quorum(&plan.cluster) },
+            nodes: inputs.world.nodes,
+            quorum: if rules.needs.is_some() { 0 } else { scenario.terms.quorum(&inputs.cluster) },
             tolerates_restarts: model.tolerates(FaultClass::Restarts),
             runs_programs: facts.runs_programs,
             checks_history,
             reads_back,
             // A program need not implement reads unless its history is checked.
             reads_each_node: keeps_data && (reads_back || !facts.runs_programs),
-            orders_by_real_time: lists_durable || plan.world.nodes == 1,
+            orders_by_real_time: lists_durable || inputs.world.nodes == 1,
             lists_durable,
             lists_still_works,
             may_be_stuck: rules.is_only_listed && !lists_still_works,
@@ -174,8 +174,8 @@ impl EndingRule {
 }
 
 impl SoleLoss {
-    fn of(scenario: &RunnableScenario, plan: &RunPlan, model: &FaultModel) -> Option<Self> {
-        let nodes = (0..plan.world.nodes).map(NodeId).filter(|node| model.can_lose(*node));
+    fn of(scenario: &RunnableScenario, inputs: &RunInputs, model: &FaultModel) -> Option<Self> {
+        let nodes = (0..inputs.world.nodes).map(NodeId).filter(|node| model.can_lose(*node));
         let nodes = Some(Vec::from_iter(nodes)).filter(|nodes| !nodes.is_empty())?;
         let operations = scenario.facts.operations.iter().enumerate();
         let exempt = operations.filter(|(_, name)| model.needing_every_node.contains(name));
@@ -184,8 +184,8 @@ impl SoleLoss {
     }
 }
 
-fn mix_changes_members(scenario: &RunnableScenario, plan: &RunPlan) -> bool {
-    let (facts, clients) = (&scenario.facts, &plan.world.clients);
+fn mix_changes_members(scenario: &RunnableScenario, inputs: &RunInputs) -> bool {
+    let (facts, clients) = (&scenario.facts, &inputs.world.clients);
     let mut mix = facts.operations.iter().zip(&clients.mix);
     clients.count > 0
         && mix.any(|(name, weight)| *weight > 0 && facts.fault_model.changes_members(name))
@@ -193,23 +193,23 @@ fn mix_changes_members(scenario: &RunnableScenario, plan: &RunPlan) -> bool {
 
 /// If a round trip with a sync at each end can exceed the protocol's shortest timeout, returns a delay that is well below
 /// it. A correct system need not make progress otherwise, so the ending could not tell it from a stuck one.
-fn workable_delay(plan: &RunPlan, model: &FaultModel) -> Option<Duration> {
+fn workable_delay(inputs: &RunInputs, model: &FaultModel) -> Option<Duration> {
     let one_way =
-        plan.world.network.link.latency.longest().saturating_add(plan.world.disk.fsync.longest());
+        inputs.world.network.link.latency.longest().saturating_add(inputs.world.disk.fsync.longest());
     (one_way.saturating_add(one_way) > model.shortest_timeout)
         .then(|| Duration::from_nanos(model.shortest_timeout.as_nanos() / 16))
 }
 
-fn has_long_delays(plan: &RunPlan) -> bool {
-    plan.world.network.link.latency.longest().max(plan.world.disk.fsync.longest()) > ORDINARY_DELAY
+fn has_long_delays(inputs: &RunInputs) -> bool {
+    inputs.world.network.link.latency.longest().max(inputs.world.disk.fsync.longest()) > ORDINARY_DELAY
 }
 
 /// Returns the kinds of requests in a run's workload, except those that are administrative or may go unanswered.
-fn required_kinds(scenario: &RunnableScenario, plan: &RunPlan, model: &FaultModel) -> Vec<usize> {
+fn required_kinds(scenario: &RunnableScenario, inputs: &RunInputs, model: &FaultModel) -> Vec<usize> {
     let facts = &scenario.facts;
     // Without a default workload, the operations that are not in it are ordinary ones.
     let ordinary = if model.needs_workload { usize::MAX } else { facts.usual_operations };
-    let mix = facts.operations.iter().zip(&plan.world.clients.mix).enumerate();
+    let mix = facts.operations.iter().zip(&inputs.world.clients.mix).enumerate();
     let mix = mix.filter(|(kind, (name, _))| *kind < ordinary || model.is_substitute(name));
     let required = mix.filter(|(_, (name, weight))| {
         **weight > 0 && !model.unanswered.contains(name) && !model.unsupported.contains(name)

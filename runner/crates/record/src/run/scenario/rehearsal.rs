@@ -22,7 +22,7 @@ impl RunnableScenario {
             setup.cutoff = period.end;
             let mut timing = sim_scenario::empty_timing(&self.facts);
             timing.survey_from = Some(period.start);
-            setup.plan.timing = Some(Arc::new(timing));
+            setup.inputs.world.timing = Some(Arc::new(timing));
             EndingRule::of(self, setup, Time::MAX)
         };
         self.run_unchecked(seed, survey, |run, ending| {

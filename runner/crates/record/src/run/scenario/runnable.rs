@@ -14,7 +14,7 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::check::builtin;
 use sim_core::engine::{
-    PropertyKind, ProtocolMetadata, RequiredProperty, RunPlan, Simulator, TaskId, TaskSource,
+    PropertyKind, ProtocolMetadata, RequiredProperty, RunInputs, Simulator, TaskId, TaskSource,
     ValueStore,
 };
 use sim_core::id::NodeId;
@@ -31,7 +31,7 @@ use crate::trace::named_environment::EnvironmentWithNames;
 use crate::verdict::summary::VerdictContext;
 use sim_scenario::rules::{RequiredWork, RunRules};
 use sim_scenario::vocabulary::{LONGEST_OUTAGE, is_fact};
-use sim_scenario::{CompiledScenario, DrawnRun, ScenarioSettings};
+use sim_scenario::{CompiledScenario, Case, ScenarioSettings};
 use sim_text::names::NodeNames;
 
 /// A compiled scenario with its engine, which holds the protocol-specific values that the scenario refers to.
@@ -127,8 +127,8 @@ impl RunnableScenario {
         lasting.clone()
     }
 
-    /// Builds the `RunPlan` for what a seed has drawn, which contains everything that the engine needs to execute the run.
-    pub(crate) fn plan(&self, seed: u64, drawn: DrawnRun) -> RunPlan {
+    /// Returns everything that the engine needs to run what a seed has drawn.
+    pub(crate) fn inputs(&self, seed: u64, drawn: Case) -> RunInputs {
         let expect = &self.outline().expect;
         let generated = self.scenario.generated_requests(&drawn, seed);
         let grace = drawn.grace;
@@ -136,17 +136,15 @@ impl RunnableScenario {
         let world = drawn.world;
         let configs = self.scenario.configs_of(seed);
         let cluster = configs.cluster(world.nodes).with_regions(&world.network.regions.of);
-        let mut plan = RunPlan::new(seed, world, cluster);
-        plan.upgrades = configs.upgrades().to_vec();
-        plan.script.clone_from(&self.scenario.script);
-        plan.script.extend(generated.into_iter().map(|(line, _)| line));
-        plan.script.sort_by_key(|line| line.at);
-        plan.client_expectations.clone_from(&self.scenario.client_expectations);
-        plan.seeded_resume = self.scenario.seeded_resume;
-        plan.seeds_hash_maps = self.seeds_hash_maps;
-        plan.crash_limit.clone_from(&self.scenario.crash_limit);
+        let mut inputs = RunInputs::new(seed, world, cluster);
+        inputs.upgrades = configs.upgrades().to_vec();
+        inputs.script.clone_from(&self.scenario.script);
+        inputs.script.extend(generated.into_iter().map(|(line, _)| line));
+        inputs.script.sort_by_key(|line| line.at);
+        inputs.client_expectations.clone_from(&self.scenario.client_expectations);
+        inputs.world.seeds_hash_maps = self.seeds_hash_maps;
         if !self.listed.is_empty() {
-            plan.load = TaskSource::Listed(self.listed.clone().into());
+            inputs.load = TaskSource::Listed(self.listed.clone().into());
         }
         for property in &self.facts.properties {
             let within = limit(property.name);
@@ -156,20 +154,14 @@ impl RunnableScenario {
                 PropertyKind::History => false,
             };
             if is_demanded {
-                plan.demands.push(RequiredProperty { property: property.name, within });
+                inputs.demands.push(RequiredProperty { property: property.name, within });
             }
         }
-        plan.admin = drawn.admin;
-        plan.timing = drawn.timing;
-        plan.spare_clients = self.scenario.spare_clients;
         let must_serve = !drawn.skips_liveness
-            && !sim_scenario::may_stop_serving(plan.admin.as_ref(), &self.facts);
-        plan.reply_within = limit(builtin::REPLY).filter(|_| must_serve);
-        plan.restore_check.clone_from(&self.scenario.restore_check);
-        plan.traffic.clone_from(&self.scenario.traffic);
-        plan.tries_every_node = self.scenario.tries_every_node;
-        plan.begins_when_free = self.scenario.queue;
-        plan
+            && !sim_scenario::may_stop_serving(&inputs.world, &self.facts);
+        inputs.world.reply_within = limit(builtin::REPLY).filter(|_| must_serve);
+        inputs.restore_check.clone_from(&self.scenario.restore_check);
+        inputs
     }
 
     /// Returns the decisions that the scenario specifies rather than leaving to chance. These are the entries in its
@@ -192,19 +184,19 @@ impl RunnableScenario {
         self.terms.is_service() && self.outline().schedule.is_empty()
     }
 
-    pub(crate) fn event_log_recorder(&self, plan: &RunPlan) -> EventLogRecorder {
-        EventLogRecorder::new(&self.names_in_recording(plan), self.facts.messages)
+    pub(crate) fn event_log_recorder(&self, inputs: &RunInputs) -> EventLogRecorder {
+        EventLogRecorder::new(&self.names_in_recording(inputs), self.facts.messages)
     }
 
     /// Creates an empty log of random decisions.
-    pub(crate) fn tape(&self, plan: &RunPlan) -> DecisionLog {
-        DecisionLog::blank(&self.names_in_recording(plan), self.facts.messages)
+    pub(crate) fn tape(&self, inputs: &RunInputs) -> DecisionLog {
+        DecisionLog::blank(&self.names_in_recording(inputs), self.facts.messages)
     }
 
     /// A recording calls a twin by its number. It must not get the name of a node that only other seeds have, because the
     /// run's own scenario lacks that name.
-    fn names_in_recording(&self, plan: &RunPlan) -> NodeNames {
-        let names = self.names().iter().take(plan.world.nodes as usize);
+    fn names_in_recording(&self, inputs: &RunInputs) -> NodeNames {
+        let names = self.names().iter().take(inputs.world.nodes as usize);
         NodeNames::new(names.map(String::from).collect())
     }
 
@@ -318,7 +310,7 @@ impl RunnableScenario {
     /// client whenever all existing clients are busy.
     pub(crate) fn most_clients(&self) -> u32 {
         let is_open = matches!(self.outline().world.clients.pace, RequestPacing::Open { .. });
-        if is_open && !self.scenario.queue { u32::MAX } else { self.clients() }
+        if is_open && !self.scenario.outline.world.begins_when_free { u32::MAX } else { self.clients() }
     }
 
     /// The nodes that have a co-located client for scripted requests.

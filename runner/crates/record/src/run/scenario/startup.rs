@@ -25,8 +25,8 @@ const INTERVAL: Duration = Duration::from_millis(100);
 /// The start-up is over when each node with a client has served each kind of request. A replica may never accept a write, so the others
 /// only get `patience` to follow the first.
 pub(super) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<MeasuredStartup> {
-    let adjust = |RunSetup { plan, actions, schedule, .. }: &mut RunSetup| {
-        let world = &mut plan.world;
+    let adjust = |RunSetup { inputs, actions, schedule, .. }: &mut RunSetup| {
+        let world = &mut inputs.world;
         if let Some((_, slowest)) = runs.outline().swarm.as_ref().and_then(|swarm| swarm.fsync) {
             world.disk.fsync = DelayDistribution::Fixed(slowest);
         }
@@ -36,8 +36,8 @@ pub(super) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<Mea
         world.traps.clear();
         world.until.clear();
         actions.clear();
-        plan.timing = None;
-        plan.script.clear();
+        inputs.world.timing = None;
+        inputs.script.clear();
         *schedule = None;
     };
     runs.hidden_session(SEED, adjust, |run, _| {

@@ -8,7 +8,7 @@ use sim_core::decide::{DecisionHook, PacketHeader};
 use sim_core::events::{Event, Observer};
 use sim_core::id::MachineId;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
-use sim_core::sim::SeedChange;
+use sim_core::world::SeedChange;
 use sim_core::{DeliveryOutcome, Duration, Time};
 
 /// Changes to apply when a seed is run again, in order to see how the outcome differs.

@@ -50,12 +50,12 @@ pub(super) struct BegunRun {
 
 impl BegunRun {
     pub(super) fn of(runs: &RunnableScenario, setup: &RunSetup) -> Self {
-        let RunSetup { plan, schedule, cutoff, .. } = setup;
+        let RunSetup { inputs, schedule, cutoff, .. } = setup;
         Self {
-            seed: plan.seed,
+            seed: inputs.seed,
             schedule: schedule.clone(),
             ending: EndingRule::of(runs, setup, *cutoff),
-            long_outage: LongOutage::of(&plan.world.faults),
+            long_outage: LongOutage::of(&inputs.world.faults),
         }
     }
 }

@@ -37,13 +37,13 @@ impl RunnableScenario {
             let (shown, generated) = (Rc::new(RefCell::new(Vec::new())), Rc::default());
             let (given, names, texts) =
                 (Rc::clone(&recorder), self.names().clone(), Rc::clone(&shown));
-            setup.plan.on_task = Some(Rc::new(move |id, task| {
+            setup.inputs.on_task = Some(Rc::new(move |id, task| {
                 let line = names.format(format_args!("{task:?}"));
                 texts.borrow_mut().push(format!("{task:?}"));
                 given.borrow_mut().record_operation(id, line);
             }));
             let lines: Rc<RefCell<Vec<String>>> = Rc::clone(&generated);
-            setup.plan.on_draw = Some(Rc::new(move |line| lines.borrow_mut().push(line)));
+            setup.inputs.on_draw = Some(Rc::new(move |line| lines.borrow_mut().push(line)));
             (recorder, shown, generated)
         };
         let (mut choices, shown, generated) =

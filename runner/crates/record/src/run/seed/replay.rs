@@ -21,9 +21,9 @@ pub(super) struct Recorders {
 
 impl Recorders {
     pub(super) fn attach(scenario: &RunnableScenario, setup: &mut RunSetup) -> Self {
-        let decisions = Rc::new(RefCell::new(scenario.tape(&setup.plan)));
+        let decisions = Rc::new(RefCell::new(scenario.tape(&setup.inputs)));
         setup.decider = chained(setup.decider.take(), Some(Rc::clone(&decisions) as SharedDecider));
-        let events = scenario.event_log_recorder(&setup.plan).with(Rc::clone(&decisions));
+        let events = scenario.event_log_recorder(&setup.inputs).with(Rc::clone(&decisions));
         Self { decisions, events: setup.observe(events) }
     }
 
@@ -56,9 +56,9 @@ impl RunnableScenario {
     pub fn retrace(&self, seed: u64, recording: &Recording) -> Result<ReplayResult, String> {
         let adjust = |setup: &mut RunSetup| {
             let tape =
-                Rc::new(RefCell::new(self.tape(&setup.plan).replaying(&recording.decisions)));
+                Rc::new(RefCell::new(self.tape(&setup.inputs).replaying(&recording.decisions)));
             setup.decider = Some(Rc::clone(&tape) as SharedDecider);
-            (tape, setup.observe(self.event_log_recorder(&setup.plan)))
+            (tape, setup.observe(self.event_log_recorder(&setup.inputs)))
         };
         let (outcome, (tape, recorder)) =
             watch::event_by_event(|| SeedRunner::new(self).run_with(seed, adjust));

@@ -94,7 +94,7 @@ impl<'a> SeedRunner<'a> {
     /// Runs the scenario with the given seed, but injects one wrong reply by substituting an earlier reply to the same
     /// type of request. Returns the report and, if a reply was replaced, the type of its request.
     pub fn run_swapped(&mut self, seed: u64) -> (RunReport, Option<String>) {
-        let (report, ()) = self.run_with(seed, |setup| setup.plan.swaps_a_reply = true);
+        let (report, ()) = self.run_with(seed, |setup| setup.inputs.world.swaps_a_reply = true);
         (report, self.simulation.swapped().map(str::to_owned))
     }
 

@@ -2,7 +2,7 @@
 
 use sim_core::chance::Probability;
 use sim_core::trap::{Trigger, TriggeredAction};
-use sim_core::world::{EnvironmentSettings, RequestPacing};
+use sim_core::world::{Plan, RequestPacing};
 use sim_core::{Duration, MachineId, Time};
 
 use crate::trace::descriptions;
@@ -56,7 +56,7 @@ impl TraceHeader {
 pub(crate) fn build_header(
     seed: u64,
     environment: &EnvironmentWithNames,
-    base: &EnvironmentSettings,
+    base: &Plan,
     (constants, operations): (&str, &[&str]),
 ) -> TraceHeader {
     let world = &environment.world;
@@ -75,8 +75,8 @@ pub(crate) fn build_header(
     opening
 }
 
-fn differs(world: &EnvironmentSettings, base: &EnvironmentSettings) -> bool {
-    let clocks = |world: &EnvironmentSettings| (world.clocks.skew, world.clocks.drift_ppm);
+fn differs(world: &Plan, base: &Plan) -> bool {
+    let clocks = |world: &Plan| (world.clocks.skew, world.clocks.drift_ppm);
     world.nodes != base.nodes
         || world.network.link != base.network.link
         || world.disk != base.disk
@@ -139,7 +139,7 @@ fn faults(environment: &EnvironmentWithNames) -> Vec<(Time, String)> {
     all.into_iter().map(line).collect()
 }
 
-fn clients(world: &EnvironmentSettings, asked: Option<&str>) -> Option<String> {
+fn clients(world: &Plan, asked: Option<&str>) -> Option<String> {
     let RequestPacing::Closed { think } = world.clients.pace else { return None };
     let keys = world.clients.keys;
     (world.clients.count > 0).then(|| {
@@ -186,7 +186,7 @@ fn describe_liveness_scope(environment: &EnvironmentWithNames) -> Option<String>
     })
 }
 
-fn disks(world: &EnvironmentSettings) -> String {
+fn disks(world: &Plan) -> String {
     let disk = &world.disk;
     let torn =
         (!disk.torn_write.is_never()).then(|| format!(", torn writes {}", share(disk.torn_write)));
@@ -196,7 +196,7 @@ fn disks(world: &EnvironmentSettings) -> String {
     format!("fsync {fsync}{}{}", kept.unwrap_or_default(), torn.unwrap_or_default())
 }
 
-fn clocks(world: &EnvironmentSettings) -> Option<String> {
+fn clocks(world: &Plan) -> Option<String> {
     let (_, skew) = world.clocks.skew;
     let (_, drift) = world.clocks.drift_ppm;
     let skew = (skew != Duration::ZERO).then(|| format!("skew up to {}", durations::length(skew)));

@@ -10,16 +10,16 @@ fn everything() -> TextTraceOptions {
 }
 
 /// An environment with a temporary partition, followed by a crash and restart of node B.
-fn with_faults() -> EnvironmentSettings {
+fn with_faults() -> Plan {
     let groups = vec![seats(&[0, 1]), seats(&[2])];
     let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: false };
     let faults =
         vec![fault(20, Some(60), FaultKind::Partition { groups }), fault(71, Some(90), crash)];
-    EnvironmentSettings { faults, ..world() }
+    Plan { faults, ..world() }
 }
 
 /// Returns an environment that drops messages from A to B and duplicates messages from A to C.
-fn lossy() -> EnvironmentSettings {
+fn lossy() -> Plan {
     let link = |loss, duplicate| LinkSettings {
         latency: DelayDistribution::Fixed(Duration::from_micros(1_500)),
         loss: Probability::from_percent(loss),
@@ -30,7 +30,7 @@ fn lossy() -> EnvironmentSettings {
         let kind = FaultKind::Link { from: seats(&[0]), to: seats(&[to]), link };
         fault(1, Some(50), kind)
     };
-    EnvironmentSettings { faults: vec![fault(1, link(100, 0)), fault(2, link(0, 100))], ..world() }
+    Plan { faults: vec![fault(1, link(100, 0)), fault(2, link(0, 100))], ..world() }
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn undelivered_messages_are_shown_at_their_delivery_time() {
     let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[2]) };
     let faults = vec![fault(4, Some(20), clog), fault(7, Some(20), cut)];
     let output = run(
-        EnvironmentSettings { faults, ..world() },
+        Plan { faults, ..world() },
         vec![scripted_request(5, 0, Request::Put(1))],
         everything(),
     );
@@ -71,7 +71,7 @@ fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
     let faults = vec![fault(2, Some(20), crash), fault(30, Some(40), refuses)];
     let script =
         vec![scripted_request(5, 0, Request::Put(1)), scripted_request(31, 0, Request::Put(2))];
-    let output = run(EnvironmentSettings { faults, ..world() }, script, everything());
+    let output = run(Plan { faults, ..world() }, script, everything());
     let lines = [
         "───── 2.000ms  crash B during its next step ───",
         "                      crash     after ",
@@ -90,7 +90,7 @@ fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
 #[test]
 fn an_operation_without_a_reply_may_still_take_effect() {
     let faults = vec![fault(1, None, FaultKind::Leave { seats: vec![MachineId(0)] })];
-    let mut world = EnvironmentSettings { faults, ..world() };
+    let mut world = Plan { faults, ..world() };
     world.clients.timeout = Duration::from_millis(40);
     world.clients.retry = Duration::from_millis(15);
     let output = run(world, vec![scripted_request(5, 0, Request::Get)], everything());
@@ -171,7 +171,7 @@ fn a_long_failing_run_shows_its_requests_and_faults() {
 fn early_lost_writes_are_shown() {
     let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: false };
     let mut world =
-        EnvironmentSettings { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
+        Plan { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
     world.disk.fsync = DelayDistribution::Fixed(Duration::from_millis(2));
     let mut script: Vec<_> =
         (0..11).map(|n| scripted_request(2 + 8 * n, 0, Request::Put(n))).collect();
@@ -254,7 +254,7 @@ fn columns_never_move() {
                 ];
                 let options = TextTraceOptions { width, states: StateFilter::All, ..everything() };
                 let output =
-                    run_as(&names, EnvironmentSettings { end, ..with_faults() }, script, options);
+                    run_as(&names, Plan { end, ..with_faults() }, script, options);
                 let columns = columns(&output);
                 let text_trace = output.split("\n\n").nth(2).expect("the trace has a body");
                 for line in text_trace.lines().filter(|line| !line.starts_with("──")) {

@@ -5,7 +5,7 @@ use sim_core::fault::FaultKind;
 use sim_core::id::{MachineId, NodeId, NodeSet};
 use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 use super::{between, drawn_fault, u32_below};
 use crate::draw::{index_below, pick};
@@ -14,7 +14,7 @@ use crate::model::swarm::SwarmSettings;
 impl SwarmSettings {
     /// Makes a random set of nodes Byzantine for the rest of the run. They do not need to recover, because a protocol
     /// that tolerates Byzantine nodes must make progress without their help.
-    pub(super) fn draw_byzantine(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
+    pub(super) fn draw_byzantine(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(settings) = &self.corrupt else { return };
         let nodes = world.nodes;
         let bound =
@@ -73,7 +73,7 @@ mod tests {
         });
         let chaos = Time::ZERO + Duration::from_secs(20);
         let swarm = SwarmSettings { corrupt, chaos, ..SwarmSettings::calm() };
-        let base = EnvironmentSettings::calm(7, chaos);
+        let base = Plan::calm(7, chaos);
         let count = |seed| swarm.draw(&base, &RootRngKeys::new(seed)).faults.len();
         let counts: Vec<usize> = (0..20).map(count).collect();
         assert_eq!((counts.iter().min(), counts.iter().max()), (Some(&1), Some(&2)));

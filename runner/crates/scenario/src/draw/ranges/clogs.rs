@@ -5,14 +5,14 @@ use sim_core::fault::{Fault, FaultKind};
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 use super::{between, drawn_fault, shuffled};
 use crate::draw::ends;
 use crate::model::swarm::SwarmSettings;
 
 impl SwarmSettings {
-    pub(super) fn draw_clogs(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
+    pub(super) fn draw_clogs(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(clogs) = &self.clog else { return };
         if world.nodes < 2 {
             return;
@@ -73,7 +73,7 @@ mod tests {
         });
         let swarm = SwarmSettings { clog, chaos: Time::ZERO + secs(20), ..SwarmSettings::calm() };
         let faults = swarm
-            .draw(&EnvironmentSettings::calm(5, Time::ZERO + secs(30)), &RootRngKeys::new(1))
+            .draw(&Plan::calm(5, Time::ZERO + secs(30)), &RootRngKeys::new(1))
             .faults;
         assert!(faults.iter().all(|fault| fault.kind.family() == FaultCategory::Clog));
         assert!(faults.len() > 6, "a clog starts every one to three seconds");

@@ -1,18 +1,17 @@
 //! Generates disk faults, both temporary ones and permanent data loss.
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::engine::AffectedNodeLimit;
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::id::MachineId;
 use sim_core::rng::{KeyedRng, RootRngKeys};
 use sim_core::time::Time;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::{AffectedNodeLimit, Plan};
 
 use super::{SwarmFeature, between, chance_between, drawn_fault, u32_below};
 use crate::model::swarm::{DataLossSettings, SwarmSettings};
 
 impl SwarmSettings {
-    pub(super) fn draw_disks(&self, world: &mut EnvironmentSettings, keys: &RootRngKeys) {
+    pub(super) fn draw_disks(&self, world: &mut Plan, keys: &RootRngKeys) {
         let disks = &self.disks;
         let passing = [
             (SwarmFeature::DiskFails, &disks.fails, DiskFault::Fails),
@@ -51,7 +50,7 @@ impl SwarmSettings {
 
     fn draw_data_loss(
         &self,
-        world: &mut EnvironmentSettings,
+        world: &mut Plan,
         (feature, data_loss): (SwarmFeature, &DataLossSettings),
         draw: &mut KeyedRng,
     ) {
@@ -80,7 +79,7 @@ impl SwarmSettings {
 }
 
 /// Whether a node is permanently down or has lost data.
-pub(super) fn is_damaged(world: &EnvironmentSettings, seat: MachineId) -> bool {
+pub(super) fn is_damaged(world: &Plan, seat: MachineId) -> bool {
     world.faults.iter().any(|fault| match &fault.kind {
         FaultKind::Crash { seats, .. } | FaultKind::Pause { seats } => {
             fault.until.is_none() && seats.contains(&seat)
@@ -105,7 +104,7 @@ mod tests {
         let disks = DiskFaultSettings { rots, ..DiskFaultSettings::healthy() };
         let chaos = Time::ZERO + Duration::from_secs(20);
         let swarm = SwarmSettings { disks, chaos, ..SwarmSettings::calm() };
-        let plan = swarm.draw(&EnvironmentSettings::calm(5, chaos), &RootRngKeys::new(1));
+        let plan = swarm.draw(&Plan::calm(5, chaos), &RootRngKeys::new(1));
         let corrupts = |fault: &Fault| {
             matches!(fault.kind, FaultKind::Disk { ails: DiskFault::Rots { .. }, .. })
         };
@@ -132,7 +131,7 @@ mod tests {
             chaos: Time::ZERO + Duration::from_secs(10),
             ..SwarmSettings::calm()
         };
-        let base = EnvironmentSettings::calm(5, Time::ZERO + Duration::from_secs(20));
+        let base = Plan::calm(5, Time::ZERO + Duration::from_secs(20));
         let (mut rotten, mut alone) = (0, 0);
         for seed in 0..200 {
             let world = swarm.draw(&base, &RootRngKeys::new(seed));

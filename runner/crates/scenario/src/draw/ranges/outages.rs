@@ -1,11 +1,10 @@
 //! Generates random node outages: crashes, pauses and stopped clocks.
 
-use sim_core::engine::AffectedNodeLimit;
 use sim_core::fault::FaultKind;
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::{AffectedNodeLimit, Plan};
 
 use super::{between, drawn_fault, shuffled, u32_below};
 use crate::draw::{ends, pick};
@@ -19,7 +18,7 @@ struct NodeOutage {
 }
 
 impl SwarmSettings {
-    pub(super) fn draw_crashes(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
+    pub(super) fn draw_crashes(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(crashes) = &self.crash else { return };
         self.draw_outages(world, crashes, draw, |seat, draw| {
             let mid_step = draw.chance(crashes.mid_step);
@@ -27,7 +26,7 @@ impl SwarmSettings {
         });
     }
 
-    pub(super) fn draw_pauses(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
+    pub(super) fn draw_pauses(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(pauses) = &self.pause else { return };
         self.draw_outages(world, pauses, draw, |seat, _| FaultKind::Pause { seats: vec![seat] });
     }
@@ -37,7 +36,7 @@ impl SwarmSettings {
     /// had just arrived.
     pub(super) fn draw_isolated_resumes(
         &self,
-        world: &mut EnvironmentSettings,
+        world: &mut Plan,
         draw: &mut KeyedRng,
     ) {
         let Some(partitions) = self.partition.as_ref().filter(|_| world.nodes > 1) else { return };
@@ -59,7 +58,7 @@ impl SwarmSettings {
         world.faults.extend(cuts);
     }
 
-    pub(super) fn draw_clock_stops(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
+    pub(super) fn draw_clock_stops(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(stops) = &self.clock_stops else { return };
         self.draw_outages(world, stops, draw, |seat, _| FaultKind::ClockStops {
             seats: vec![seat],
@@ -68,7 +67,7 @@ impl SwarmSettings {
 
     pub(super) fn draw_outages(
         &self,
-        world: &mut EnvironmentSettings,
+        world: &mut Plan,
         outages: &OutageSettings,
         draw: &mut KeyedRng,
         kind: impl Fn(MachineId, &mut KeyedRng) -> FaultKind,
@@ -169,7 +168,7 @@ mod tests {
         });
         let swarm = SwarmSettings { crash, chaos: Time::ZERO + secs(20), ..SwarmSettings::calm() };
         let faults = swarm
-            .draw(&EnvironmentSettings::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1))
+            .draw(&Plan::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1))
             .faults;
         assert!((9..=20).contains(&faults.len()), "{} crashes", faults.len());
         assert!(faults.windows(2).all(|pair| pair[0].until < Some(pair[1].at)));

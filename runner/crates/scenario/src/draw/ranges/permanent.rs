@@ -1,11 +1,10 @@
 //! Generates permanent node failures, so that after the fault injection phase, only the smallest possible majority of
 //! the nodes is still working.
 
-use sim_core::engine::AffectedNodeLimit;
 use sim_core::fault::FaultKind;
 use sim_core::id::{ClientId, MachineId, NodeId, NodeSet};
 use sim_core::rng::KeyedRng;
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{AffectedNodeLimit, Endpoint, Plan};
 
 use super::disks::is_damaged;
 use super::{drawn_fault, shuffled};
@@ -17,7 +16,7 @@ impl SwarmSettings {
     /// permanently. A node that already has a permanent fault is only selected if there are too few healthy nodes.
     pub(super) fn draw_permanent_failures(
         &self,
-        world: &mut EnvironmentSettings,
+        world: &mut Plan,
         draw: &mut KeyedRng,
     ) {
         let (damaged, mut order): (Vec<MachineId>, Vec<MachineId>) =

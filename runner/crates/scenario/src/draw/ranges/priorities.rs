@@ -4,7 +4,7 @@ use sim_core::fault::FaultKind;
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
-use sim_core::world::{EnvironmentSettings, LinkSettings};
+use sim_core::world::{Plan, LinkSettings};
 
 use super::{between, drawn_fault, shuffled, u32_below};
 use crate::draw::{ends, pick};
@@ -15,7 +15,7 @@ impl SwarmSettings {
     /// settings are copied from `link`.
     pub(super) fn draw_priorities(
         &self,
-        world: &mut EnvironmentSettings,
+        world: &mut Plan,
         link: LinkSettings,
         draw: &mut KeyedRng,
     ) {
@@ -75,7 +75,7 @@ mod tests {
         let priorities = Some(MessagePrioritySettings { latency: (ms(1), ms(400)), changes: 2 });
         let chaos = Time::ZERO + Duration::from_secs(20);
         let swarm = SwarmSettings { priorities, chaos, ..SwarmSettings::calm() };
-        let faults = swarm.draw(&EnvironmentSettings::calm(3, chaos), &RootRngKeys::new(1)).faults;
+        let faults = swarm.draw(&Plan::calm(3, chaos), &RootRngKeys::new(1)).faults;
         let latencies = faults.iter().map(|fault| match &fault.kind {
             FaultKind::Link { link, .. } => link.latency.to_string(),
             other => panic!("{other:?}"),
@@ -90,7 +90,7 @@ mod tests {
         let loss = Some((Probability::from_percent(5), Probability::from_percent(5)));
         let priorities = Some(MessagePrioritySettings { latency: (ms(1), ms(400)), changes: 3 });
         let swarm = SwarmSettings { priorities, loss, chaos, ..SwarmSettings::calm() };
-        let base = EnvironmentSettings::calm(5, chaos);
+        let base = Plan::calm(5, chaos);
         let (mut links, mut nodes) = (0, 0);
         for seed in 0..100 {
             let world = swarm.draw(&base, &RootRngKeys::new(seed));

@@ -4,14 +4,14 @@ use sim_core::fault::{Fault, FaultKind};
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 use super::{between, drawn_fault, shuffled};
 use crate::draw::{ends, index_below, pick};
 use crate::model::swarm::{PartitionShape, SwarmSettings};
 
 impl SwarmSettings {
-    pub(super) fn draw_partitions(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
+    pub(super) fn draw_partitions(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(partitions) = &self.partition else { return };
         if world.nodes < 2 {
             return;
@@ -120,7 +120,7 @@ mod tests {
         let swarm =
             SwarmSettings { partition, chaos: Time::ZERO + secs(20), ..SwarmSettings::calm() };
         let faults = swarm
-            .draw(&EnvironmentSettings::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1))
+            .draw(&Plan::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1))
             .faults;
         // A partition starts every one to three seconds, for twenty seconds.
         assert!((6..=20).contains(&faults.len()), "{} partitions", faults.len());

@@ -8,7 +8,7 @@ use sim_core::time::{Duration, Time};
 use sim_core::trap::{
     IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
 };
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 
 use super::{between, u32_below};
 use crate::draw::pick;
@@ -19,7 +19,7 @@ use crate::model::swarm::SwarmSettings;
 const FIRE_PERCENTS: [u32; 3] = [100, 50, 10];
 
 impl SwarmSettings {
-    pub(super) fn draw_traps(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
+    pub(super) fn draw_traps(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(traps) = &self.traps else { return };
         for _ in 0..=u32_below(draw, traps.count) {
             let when = pick(&traps.at, draw);
@@ -44,7 +44,7 @@ impl SwarmSettings {
     /// Adds traps that deliver a duplicate of a message much later, for example after a restart or two elections. These
     /// traps are added to half of the runs that have message triggers, and only if the scenario allows the network to
     /// duplicate messages.
-    pub(super) fn draw_late_copies(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
+    pub(super) fn draw_late_copies(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let may_copy = self.duplicate.is_some() || !world.network.link.duplicate.is_never();
         let triggers = self.traps.iter().flat_map(|traps| &traps.at);
         let messages = triggers.filter(|when| matches!(when, Trigger::Message(_)));
@@ -100,7 +100,7 @@ mod tests {
         let traps = Some(TriggeredFaultSettings { at, count: 3, after, lasting });
         let swarm =
             SwarmSettings { traps, chaos: Time::ZERO + ms(20_000), ..SwarmSettings::calm() };
-        let base = EnvironmentSettings::calm(3, Time::ZERO + ms(30_000));
+        let base = Plan::calm(3, Time::ZERO + ms(30_000));
         let drawn = swarm.draw(&base, &RootRngKeys::new(1)).traps;
         assert!((1..=3).contains(&drawn.len()));
         assert!(drawn.iter().all(|trigger| trigger.until == swarm.chaos));
@@ -114,7 +114,7 @@ mod tests {
         let traps = Some(TriggeredFaultSettings { at: at.clone(), count: 3, after, lasting });
         let swarm =
             SwarmSettings { traps, chaos: Time::ZERO + ms(20_000), ..SwarmSettings::calm() };
-        let base = EnvironmentSettings::calm(3, Time::ZERO + ms(30_000));
+        let base = Plan::calm(3, Time::ZERO + ms(30_000));
         let drawn = (0..300).flat_map(|seed| swarm.draw(&base, &RootRngKeys::new(seed)).traps);
         let drawn: Vec<TriggeredFault> = drawn.collect();
         // Each of the 300 runs has one to three traps, so expect 600 in total, with a standard deviation of 14.

@@ -11,7 +11,7 @@ use sim_core::fault::FaultKind;
 use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
 use sim_core::trap::{IT, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 use super::single_faults;
 use crate::model::swarm::Span;
@@ -23,7 +23,7 @@ pub(super) const LINES: [Span<u64>; 4] = [(1, 1), (2, 5), (6, 20), (21, 60)];
 pub(super) fn trap(
     ((shortest, longest), kill_share): (Span<Duration>, Probability),
     (first, last): Span<u64>,
-    (period, world): (Range<Time>, &EnvironmentSettings),
+    (period, world): (Range<Time>, &Plan),
     draw: &mut KeyedRng,
 ) -> Option<TriggeredFault> {
     let kind = match draw.chance(kill_share) {

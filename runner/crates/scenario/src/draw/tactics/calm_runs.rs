@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::engine::AffectedNodeLimit;
+use sim_core::world::AffectedNodeLimit;
 use sim_core::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
@@ -21,7 +21,7 @@ use super::single_faults::{self, CalmFault};
 use super::{INSTANT, LONG_RUN, Tactics, aimed_crashes};
 use crate::draw::actions::PlannedAction;
 use crate::draw::run_kinds::SeedPattern;
-use crate::draw::{DrawnRun, pick};
+use crate::draw::{Case, pick};
 use crate::model::durations::rest_margin;
 use crate::model::swarm::{Span, SwarmSettings};
 use crate::model::tree::at;
@@ -139,7 +139,7 @@ impl CalmRuns {
         &self,
         tactics: &Tactics<'_>,
         start: Time,
-        run: &mut DrawnRun,
+        run: &mut Case,
         draw: &mut KeyedRng,
     ) {
         let others = take_storm(run, start);
@@ -166,7 +166,7 @@ impl CalmRuns {
 
 impl Drawing<'_> {
     /// Adds faults that wait for a number of requests, because only the run can tell how long its load lasts.
-    fn fill_busy_run(&mut self, run: &mut DrawnRun) {
+    fn fill_busy_run(&mut self, run: &mut Case) {
         let start = self.room.start;
         let latest = self.room.end.min(self.tactics.latest_chaos.max(start + LONGEST_LOAD));
         load::count_requests(run, start, latest);
@@ -191,7 +191,7 @@ impl Drawing<'_> {
 
     /// Aims a crash at each range of new lines, during the whole chaos phase. Many rare steps are responses to a fault, so
     /// there is also a short one, unless the scenario has its own.
-    fn fill_aimed_run(&mut self, run: &mut DrawnRun) {
+    fn fill_aimed_run(&mut self, run: &mut Case) {
         if run.world.faults.is_empty()
             && run.actions.is_empty()
             && run.world.traps.is_empty()
@@ -206,7 +206,7 @@ impl Drawing<'_> {
         self.make_room(run);
     }
 
-    fn fill_run(&mut self, run: &mut DrawnRun, others: &[Vec<Disturbance>]) {
+    fn fill_run(&mut self, run: &mut Case, others: &[Vec<Disturbance>]) {
         let (start, chaos, at) = (self.room.start, run.world.chaos, self.moment(run));
         let is_long = SeedPattern::LONG_FAULT.has(self.tactics.seed);
         let lengths = if is_long { LONG } else { USUAL };
@@ -246,13 +246,13 @@ impl Drawing<'_> {
     }
 
     /// Draws a time in the chaos phase.
-    fn moment(&mut self, run: &DrawnRun) -> Time {
+    fn moment(&mut self, run: &Case) -> Time {
         let phase = run.world.chaos.since(self.room.start);
         self.room.start + rounded_down(self.draw.between(Duration::ZERO, phase))
     }
 
     /// Adds one of these faults. The kind is chosen first, so that a rare one is as likely as a frequent one.
-    fn keep_one(&mut self, run: &mut DrawnRun, kinds: &[Vec<Disturbance>]) {
+    fn keep_one(&mut self, run: &mut Case, kinds: &[Vec<Disturbance>]) {
         if kinds.is_empty() {
             return;
         }
@@ -304,7 +304,7 @@ impl Drawing<'_> {
     }
 
     /// Adds a fault at a fixed time, and returns its period.
-    fn add(&self, run: &mut DrawnRun, fault: Choice, at: Time) -> Range<Time> {
+    fn add(&self, run: &mut Case, fault: Choice, at: Time) -> Range<Time> {
         let period = self.fit(at, fault.length);
         let length = period.end.since(period.start);
         let is_long = length >= Duration::from_millis(LONG[0].0);
@@ -320,7 +320,7 @@ impl Drawing<'_> {
     }
 
     /// Adds a fault just before the end of `period`, or during the recovery from it.
-    fn add_near(&mut self, run: &mut DrawnRun, fault: Choice, period: Range<Time>) {
+    fn add_near(&mut self, run: &mut Case, fault: Choice, period: Range<Time>) {
         let distance = rounded_down(self.draw.between(Duration::ZERO, WAIT));
         if self.may_overlap() && self.draw.below(2) == 0 {
             self.add(run, fault, period.end - distance.min(period.end.since(period.start)));
@@ -334,7 +334,7 @@ impl Drawing<'_> {
     }
 
     /// Adds a fault that begins while a node handles the `nth` request of `period`.
-    fn after_request(&self, run: &mut DrawnRun, fault: &Choice, nth: u64, period: Range<Time>) {
+    fn after_request(&self, run: &mut Case, fault: &Choice, nth: u64, period: Range<Time>) {
         let kind = fault.what.clone();
         let (when, action) = (Trigger::Step(StepKind::Request), TriggeredAction::Fault(kind));
         run.world.traps.push(TriggeredFault {
@@ -347,12 +347,12 @@ impl Drawing<'_> {
         run.grace = run.grace.saturating_add(fault.length.min(period.end.since(period.start)));
     }
 
-    fn aim_crash(&mut self, run: &mut DrawnRun, period: Range<Time>) {
+    fn aim_crash(&mut self, run: &mut Case, period: Range<Time>) {
         let lines = pick(&aimed_crashes::LINES, self.draw);
         self.aim_crash_at(lines, run, period);
     }
 
-    fn aim_crash_at(&mut self, lines: Span<u64>, run: &mut DrawnRun, period: Range<Time>) {
+    fn aim_crash_at(&mut self, lines: Span<u64>, run: &mut Case, period: Range<Time>) {
         let Some(outage) = self.runs.aimed_outage else { return };
         let settings = (outage, self.runs.kill_share);
         let trap = aimed_crashes::trap(settings, lines, (period, &run.world), self.draw);
@@ -360,7 +360,7 @@ impl Drawing<'_> {
     }
 
     /// Lengthens the chaos phase to the end of the last fault, and gives the recovery its additional time.
-    fn make_room(&self, run: &mut DrawnRun) {
+    fn make_room(&self, run: &mut Case) {
         let faults = run.world.drawn_faults().map(|fault| fault.until.unwrap_or(fault.at));
         let actions = run.drawn_actions().map(|action| action.at);
         let traps = run.world.traps[self.tactics.base.traps.len()..].iter().map(|trap| trap.until);
@@ -385,7 +385,7 @@ impl Drawing<'_> {
 /// Removes the faults and actions of a storm from `run`. Returns those that a calm run does not draw itself, such as clock
 /// jumps, grouped by kind. Those that were postponed until `start` are left out, because they would all begin at that same
 /// instant.
-fn take_storm(run: &mut DrawnRun, start: Time) -> Vec<Vec<Disturbance>> {
+fn take_storm(run: &mut Case, start: Time) -> Vec<Vec<Disturbance>> {
     let mut by_kind = BTreeMap::<&str, Vec<Disturbance>>::new();
     for fault in run.world.faults.extract_if(.., |it| it.origin.is_drawn()) {
         if fault.at > start && !single_faults::is_replaced(&fault.kind) {

@@ -9,7 +9,7 @@ use sim_core::fault::FaultKind;
 use sim_core::rng::KeyedRng;
 use sim_core::time::Duration;
 use sim_core::trap::{IT, REST, Trigger, TriggeredAction, TriggeredFault, another};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 use super::apart;
 use crate::draw::{ends, pick};
@@ -25,7 +25,7 @@ pub(super) fn leading_role(facts: &ProtocolMetadata) -> Option<&'static str> {
 pub(super) fn trap(
     role: &'static str,
     swarm: &SwarmSettings,
-    world: &EnvironmentSettings,
+    world: &Plan,
     latency: Duration,
     draw: &mut KeyedRng,
 ) -> TriggeredFault {

@@ -12,10 +12,10 @@ use sim_core::fault::FaultKind;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::subject::ArgumentLimits;
 use sim_core::time::{Duration, Time};
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 
 use super::substitutes::Substitutes;
-use crate::draw::{DrawnRun, GeneratedRequest, ends};
+use crate::draw::{Case, GeneratedRequest, ends};
 use crate::model::durations::percent;
 use crate::model::swarm::SwarmSettings;
 
@@ -46,7 +46,7 @@ impl FinalReads {
     pub(super) fn new(
         facts: &ProtocolMetadata,
         swarm: &SwarmSettings,
-        base: &EnvironmentSettings,
+        base: &Plan,
         substitutes: &Substitutes,
         terms: &mut dyn ValueStore,
     ) -> Option<Self> {
@@ -71,7 +71,7 @@ impl FinalReads {
     }
 
     /// Stops the workload at the end of a run, and extends the run by as many turns as end by `limit`.
-    pub(super) fn extend(&self, run: &mut DrawnRun, limit: Time, may_isolate: bool) {
+    pub(super) fn extend(&self, run: &mut Case, limit: Time, may_isolate: bool) {
         run.world.clients.until = run.world.end;
         for Turn { node, begins, reads_at, ends: end } in self.turns(&run.world, limit) {
             let (alone, rest): (Vec<_>, Vec<_>) =
@@ -85,7 +85,7 @@ impl FinalReads {
     }
 
     /// Returns the reads of a run that has been [extended](Self::extend).
-    pub(super) fn script(&self, world: &EnvironmentSettings) -> Vec<GeneratedRequest<'_>> {
+    pub(super) fn script(&self, world: &Plan) -> Vec<GeneratedRequest<'_>> {
         let mut script = Vec::new();
         for turn in self.turns(world, world.end) {
             let (at, through) = (turn.reads_at, NodeId(turn.node));
@@ -96,12 +96,12 @@ impl FinalReads {
         script
     }
 
-    fn requests_in(&self, world: &EnvironmentSettings) -> &[(TaskId, String)] {
+    fn requests_in(&self, world: &Plan) -> &[(TaskId, String)] {
         let substitute = self.substitute.filter(|read| world.clients.mix[*read] > 0);
         &self.requests[&(substitute.unwrap_or(self.operation), world.clients.keys)]
     }
 
-    fn turns(&self, world: &EnvironmentSettings, limit: Time) -> Vec<Turn> {
+    fn turns(&self, world: &Plan, limit: Time) -> Vec<Turn> {
         // The isolation outlasts a typical election timeout. The rest allows for another election, and for a few
         // messages on a healthy network for each read.
         let isolation = percent(self.latency, 600);

@@ -1,7 +1,7 @@
 //! The generators that only `swarm: all` has. Each changes a run according to the [`Tactics`] of its seed.
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::engine::AdminRequests;
+use sim_core::world::AdminRequests;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::hash::content;
 use sim_core::id::MachineId;
@@ -18,11 +18,11 @@ use super::{
     FaultStrategy, INSTANT, LONG_RUN, SwarmRandomizer, Tactics, apart, failovers, liveness_period,
     load, shifting_partitions, sole_loss,
 };
-use crate::draw::{DrawnRun, ends, pick};
+use crate::draw::{Case, ends, pick};
 use crate::model::durations::percent;
 
 /// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
-pub(crate) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut Case) {
     if tactics.kind.faults != FaultStrategy::Mixed || tactics.swarm.traps.is_none() {
         return;
     }
@@ -44,7 +44,7 @@ pub(crate) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 }
 
 /// In half of the runs, picks up to three message types to delay, drop or duplicate frequently.
-pub(crate) fn tamper(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn tamper(tactics: &Tactics<'_>, run: &mut Case) {
     if tactics.kind.faults != FaultStrategy::Mixed {
         return;
     }
@@ -77,7 +77,7 @@ pub(crate) fn tamper(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 
 /// In a quarter of the runs, permanently crashes one of the nodes that have no special role. Does nothing unless
 /// the protocol's fault model specifies that it tolerates the loss of one such node.
-pub(crate) fn crash_permanently(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn crash_permanently(tactics: &Tactics<'_>, run: &mut Case) {
     if tactics.kind.faults != FaultStrategy::Mixed || tactics.keeps_every_node {
         return;
     }
@@ -95,14 +95,14 @@ pub(crate) fn crash_permanently(tactics: &Tactics<'_>, run: &mut DrawnRun) {
     run.world.faults.insert(place, Fault { at, until: None, kind, origin: run.origin });
 }
 
-pub(crate) fn add_failovers(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn add_failovers(tactics: &Tactics<'_>, run: &mut Case) {
     if let FaultStrategy::Failovers(role) = tactics.kind.faults {
         let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("failover"));
         run.world.traps.push(failovers::trap(role, &tactics.swarm, &run.world, latency, draw));
     }
 }
 
-pub(crate) fn shift_partitions(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn shift_partitions(tactics: &Tactics<'_>, run: &mut Case) {
     if tactics.kind.faults == FaultStrategy::ShiftingPartitions {
         let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("partitions"));
         shifting_partitions::add(run, latency, tactics.swarm.clog.is_some(), draw);
@@ -113,7 +113,7 @@ pub(crate) fn shift_partitions(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 /// then recover without being prompted by further requests.
 ///
 /// Such a run may not check `reply`. There are never three of them in a row, so that a short sweep still checks it.
-pub(crate) fn silence_clients(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn silence_clients(tactics: &Tactics<'_>, run: &mut Case) {
     let (randomizer, seed, world) = (tactics.randomizer, tactics.seed, &mut run.world);
     let period = if randomizer.checks_safety { liveness_period(&tactics.base) } else { 1 };
     let chosen = |runs_ago: u64| {
@@ -132,9 +132,9 @@ pub(crate) fn silence_clients(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 }
 
 /// Stops the administrative requests of a run that checks liveness when its faults end, and exempts them from `reply`.
-pub(crate) fn stop_admin_requests(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn stop_admin_requests(tactics: &Tactics<'_>, run: &mut Case) {
     if !tactics.admin_operations.is_empty() {
-        run.admin = Some(AdminRequests::new(tactics.admin_operations.clone(), run.world.chaos));
+        run.world.admin = Some(AdminRequests::new(tactics.admin_operations.clone(), run.world.chaos));
     }
 }
 
@@ -143,7 +143,7 @@ pub(crate) fn stop_admin_requests(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 /// data.
 ///
 /// A triggered fault waits for a whole startup time before it strikes again.
-pub(crate) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut Case) {
     let (randomizer, world) = (tactics.randomizer, &mut run.world);
     if randomizer.startup.is_zero() && randomizer.measured_start.is_none() {
         return;
@@ -169,20 +169,20 @@ pub(crate) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
     }
 }
 
-pub(crate) fn lose_one_node(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn lose_one_node(tactics: &Tactics<'_>, run: &mut Case) {
     if let Some(clusters) = tactics.kind.sole_loss {
         sole_loss::replace_faults(run, clusters, &mut tactics.stream("sole loss"));
     }
 }
 
-pub(crate) fn lengthen(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn lengthen(tactics: &Tactics<'_>, run: &mut Case) {
     if let Some((runs, phase)) = tactics.randomizer.long_runs.as_ref().zip(tactics.kind.long_phase)
     {
         runs.extend((phase, &tactics.swarm), run, &mut tactics.stream(LONG_RUN));
     }
 }
 
-pub(crate) fn calm_down(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn calm_down(tactics: &Tactics<'_>, run: &mut Case) {
     let randomizer = tactics.randomizer;
     if let Some(runs) = randomizer.calm_runs.as_ref().filter(|_| tactics.kind.is_calm) {
         let start = randomizer.first_fault(tactics.swarm.chaos);
@@ -192,14 +192,14 @@ pub(crate) fn calm_down(tactics: &Tactics<'_>, run: &mut DrawnRun) {
 }
 
 /// Only a run that checks liveness has a use for a long time without faults, and a Linux program makes that time expensive.
-pub(crate) fn end_after_recovery(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn end_after_recovery(tactics: &Tactics<'_>, run: &mut Case) {
     let Tactics { randomizer, kind, swarm, .. } = tactics;
     if randomizer.may_be_busy && kind.safety_only && !kind.is_busy {
         load::end_after_recovery(run, randomizer.first_fault(swarm.chaos));
     }
 }
 
-pub(crate) fn add_final_reads(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+pub(crate) fn add_final_reads(tactics: &Tactics<'_>, run: &mut Case) {
     if let Some(reads) = tactics.kind.final_reads {
         reads.extend(run, tactics.latest_end, tactics.swarm.partition.is_some());
     }

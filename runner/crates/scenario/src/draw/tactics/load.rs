@@ -9,7 +9,7 @@ use sim_core::timing::{EarlyEnd, LoadLimit};
 use sim_core::world::{ClientSettings, RequestPacing};
 use sim_yaml::Node;
 
-use crate::draw::DrawnRun;
+use crate::draw::Case;
 use crate::model::durations::time_after_load;
 use crate::model::swarm::SwarmSettings;
 use crate::model::tree::at;
@@ -83,7 +83,7 @@ impl Load {
 }
 
 /// Lets the clients of a busy run work from `start` until they have sent enough requests, or until `latest`.
-pub(super) fn count_requests(run: &mut DrawnRun, start: Time, latest: Time) {
+pub(super) fn count_requests(run: &mut Case, start: Time, latest: Time) {
     let world = &mut run.world;
     let tail = world.end.since(world.chaos).min(IDLE_TAIL);
     (world.clients.from, world.clients.until) = (start, latest);
@@ -93,7 +93,7 @@ pub(super) fn count_requests(run: &mut DrawnRun, start: Time, latest: Time) {
 }
 
 /// Ends a run soon after the service has recovered from its last fault, as in a table. The faults begin at `start`.
-pub(super) fn end_after_recovery(run: &mut DrawnRun, start: Time) {
+pub(super) fn end_after_recovery(run: &mut Case, start: Time) {
     if run.world.faults.is_empty() && run.actions.is_empty() && run.world.traps.is_empty() {
         return;
     }

@@ -10,7 +10,7 @@ use sim_core::subject::{FaultClass, FaultModel};
 use sim_core::time::{Duration, Time};
 use sim_yaml::Node;
 
-use crate::draw::{DrawnRun, ends, pick};
+use crate::draw::{Case, ends, pick};
 use crate::model::durations::percent;
 use crate::model::swarm::SwarmSettings;
 use crate::model::tree::at;
@@ -76,7 +76,7 @@ impl LongRuns {
     pub(super) fn extend(
         &self,
         (phase, swarm): (LongPhase, &SwarmSettings),
-        run: &mut DrawnRun,
+        run: &mut Case,
         draw: &mut KeyedRng,
     ) {
         let longest = self.longest_outage.filter(|_| phase == LongPhase::Outage);

@@ -10,12 +10,12 @@ use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
 
 use super::INSTANT;
-use crate::draw::{DrawnRun, ends, pick};
+use crate::draw::{Case, ends, pick};
 use crate::model::durations::percent;
 
 /// Fills the fault phase with partitions, whose durations are multiples of `latency`. If `may_stall` is set, some runs
 /// hold messages back instead of dropping them.
-pub(super) fn add(run: &mut DrawnRun, latency: Duration, may_stall: bool, draw: &mut KeyedRng) {
+pub(super) fn add(run: &mut Case, latency: Duration, may_stall: bool, draw: &mut KeyedRng) {
     if run.world.nodes < 2 {
         return;
     }

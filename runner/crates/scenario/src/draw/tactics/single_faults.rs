@@ -1,11 +1,10 @@
 //! The faults from which a calm run chooses: those of the table of single faults, and a stalled disk.
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::engine::AffectedNodeLimit;
 use sim_core::fault::{ConnectionBreak, FaultCategory, FaultKind};
 use sim_core::id::MachineId;
 use sim_core::time::Duration;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::{AffectedNodeLimit, Plan};
 
 use crate::draw::ends;
 use crate::model::durations::{percent, slow_case};
@@ -116,7 +115,7 @@ pub(super) const fn is_replaced(kind: &FaultKind) -> bool {
 }
 
 /// Returns a delay that spreads a fault over the syncs that follow its trigger.
-pub(super) fn a_few_syncs(world: &EnvironmentSettings) -> DelayDistribution {
+pub(super) fn a_few_syncs(world: &Plan) -> DelayDistribution {
     let longest = percent(slow_case(world.disk.fsync), 300).max(Duration::from_millis(1));
     DelayDistribution::Uniform { from: Duration::ZERO, to: longest }
 }

@@ -11,10 +11,10 @@ use sim_core::fault::FaultKind;
 use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::rng::KeyedRng;
 use sim_core::time::Time;
-use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::world::{Endpoint, Plan};
 use sim_yaml::Node;
 
-use crate::draw::{DrawnRun, ends, pick};
+use crate::draw::{Case, ends, pick};
 use crate::model::config_variations::ConfigVariations;
 use crate::model::node_configs::NodeConfigs;
 use crate::model::settings::ScenarioSettings;
@@ -102,7 +102,7 @@ impl SoleLosses {
         &self,
         clusters: &[Losses],
         swarm: &mut SwarmSettings,
-        base: &mut EnvironmentSettings,
+        base: &mut Plan,
     ) {
         if !swarm.node_count.is_empty() {
             swarm.node_count = clusters.iter().map(|(size, _)| *size).collect();
@@ -113,7 +113,7 @@ impl SoleLosses {
 }
 
 /// Replaces the faults of a run with the loss of one node at the end of the chaos phase.
-pub(super) fn replace_faults(run: &mut DrawnRun, clusters: &[Losses], draw: &mut KeyedRng) {
+pub(super) fn replace_faults(run: &mut Case, clusters: &[Losses], draw: &mut KeyedRng) {
     let world = &mut run.world;
     let (_, expendable) = (clusters.iter().find(|(size, _)| *size == world.nodes))
         .expect("the size was drawn from these clusters");

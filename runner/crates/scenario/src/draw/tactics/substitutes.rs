@@ -4,7 +4,7 @@ use sim_core::client::RequestPacing;
 use sim_core::engine::ProtocolMetadata;
 use sim_core::rng::KeyedRng;
 use sim_core::time::Duration;
-use sim_core::world::EnvironmentSettings;
+use sim_core::world::Plan;
 use sim_yaml::Node;
 
 use crate::model::durations::percent;
@@ -42,7 +42,7 @@ impl Substitutes {
 
     /// In half of the runs, gives the weight of each operation to its substitute. This preserves the shares of reads,
     /// writes and administrative requests that the seed has drawn.
-    pub(super) fn apply(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
+    pub(super) fn apply(&self, world: &mut Plan, draw: &mut KeyedRng) {
         if draw.below(2) == 0 || !(1..=MAX_REQUESTS).contains(&self.estimated_requests(world)) {
             return;
         }
@@ -52,7 +52,7 @@ impl Substitutes {
         }
     }
 
-    fn estimated_requests(&self, world: &EnvironmentSettings) -> u64 {
+    fn estimated_requests(&self, world: &Plan) -> u64 {
         let interval = match &world.clients.pace {
             RequestPacing::Open { every } => *every,
             RequestPacing::Closed { think } => think.shortest().saturating_add(self.round_trip),

@@ -71,7 +71,7 @@ impl RunnableScenario {
 
     /// The rules of a seed's run.
     pub fn rules_of(&self, seed: u64) -> RunRules {
-        self.scenario.case(seed, &self.facts).rules
+        self.scenario.rules_of(&self.scenario.draw(seed), &self.facts)
     }
 
     /// The fault model of the written cluster.

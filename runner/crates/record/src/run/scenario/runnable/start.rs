@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use sim_core::Time;
 use sim_core::decide::SharedDecider;
-use sim_core::engine::{RunPlan, Simulator};
+use sim_core::engine::{RunInputs, Simulator};
 use sim_core::events::Observer;
 use sim_core::schedule::DecisionSchedule;
 use sim_scenario::PlannedAction;
@@ -20,8 +20,8 @@ use crate::run::seed::chained::chained;
 
 /// A run that is about to begin.
 pub(crate) struct RunSetup {
-    pub(crate) plan: RunPlan,
-    /// The operators' actions among the requests of `plan`.
+    pub(crate) inputs: RunInputs,
+    /// The operators' actions among the requests of `inputs`.
     pub(crate) actions: Vec<PlannedAction>,
     /// The rules of this seed's ending, if it has one.
     pub(crate) ending: Option<EndingRules>,
@@ -51,14 +51,14 @@ impl RunSetup {
 
     /// Takes the random decisions from `recording`, if there is one.
     pub(crate) fn replay(&mut self, scenario: &RunnableScenario, recording: Option<&Recording>) {
-        let tape = recording.map(|it| scenario.tape(&self.plan).replaying(&it.decisions));
+        let tape = recording.map(|it| scenario.tape(&self.inputs).replaying(&it.decisions));
         self.decider = tape.map(|tape| Rc::new(RefCell::new(tape)) as SharedDecider);
     }
 
     /// Applies the changes in `variation`.
     pub(crate) fn vary(&mut self, scenario: &RunnableScenario, variation: &RunVariation) {
         self.schedule = scenario.schedule_with(&variation.chosen);
-        self.plan.reseeds.clone_from(&variation.reseeds);
+        self.inputs.world.reseeds.clone_from(&variation.reseeds);
         self.cutoff = variation.until.unwrap_or(Time::MAX);
     }
 }
@@ -82,7 +82,7 @@ impl RunnableScenario {
             let mut setup = RunSetup {
                 ending: self.scenario.ending_of(&drawn, &self.facts),
                 actions: drawn.actions.clone(),
-                plan: self.plan(seed, drawn),
+                inputs: self.inputs(seed, drawn),
                 schedule: self.schedule_with(&[]),
                 decider: None,
                 observer: None,
@@ -90,10 +90,10 @@ impl RunnableScenario {
             };
             let attached = adjust(&mut setup);
             let schedule = setup.schedule.map(|schedule| schedule as SharedDecider);
-            setup.plan.decider = chained(schedule, setup.decider);
-            setup.plan.world.end = setup.plan.world.end.min(setup.cutoff);
-            let timing = setup.plan.timing.clone().filter(|_| self.facts.runs_programs);
-            simulation.begin(setup.plan);
+            setup.inputs.decider = chained(schedule, setup.decider);
+            setup.inputs.world.end = setup.inputs.world.end.min(setup.cutoff);
+            let timing = setup.inputs.world.timing.clone().filter(|_| self.facts.runs_programs);
+            simulation.begin(setup.inputs);
             if let Some(timing) = timing
                 && let Some(run) = simulation.continuation()
                 && let Some(mut load) = Machines::of(run).load()

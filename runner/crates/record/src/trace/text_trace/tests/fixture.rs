@@ -12,7 +12,7 @@ pub(super) use sim_core::fault::{DiskFault, Fault, FaultKind};
 pub(super) use sim_core::id::NodeId;
 pub(super) use sim_core::protocol::{Cluster, MessageKindId, Protocol, RecoveredRecords};
 use sim_core::report::{Evidence, FailureKind};
-pub(super) use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings};
+pub(super) use sim_core::world::{Endpoint, Plan, LinkSettings};
 pub(super) use sim_core::{
     Context, Duration, MachineId, RequestId, Simulation, SimulationSetup, Time,
 };
@@ -148,8 +148,8 @@ pub(super) fn ms(millis: u64) -> Time {
 }
 
 /// Returns an environment with three nodes and fixed latencies, in which a run lasts 100 ms.
-pub(super) fn world() -> EnvironmentSettings {
-    let mut world = EnvironmentSettings::calm(3, ms(100));
+pub(super) fn world() -> Plan {
+    let mut world = Plan::calm(3, ms(100));
     world.network.link.latency = DelayDistribution::Fixed(Duration::from_millis(2));
     world.disk.fsync = DelayDistribution::Fixed(Duration::from_millis(1));
     world
@@ -169,7 +169,7 @@ pub(super) fn scripted_request(at: u64, through: u32, task: Request) -> Scripted
 
 /// Runs the script and returns the text trace.
 pub(super) fn run(
-    world: EnvironmentSettings,
+    world: Plan,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
 ) -> String {
@@ -178,7 +178,7 @@ pub(super) fn run(
 
 pub(super) fn run_as(
     names: &NodeNames,
-    world: EnvironmentSettings,
+    world: Plan,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
 ) -> String {
@@ -189,8 +189,8 @@ pub(super) fn run_as(
 /// found by a history checker.
 pub(super) fn render(
     names: &NodeNames,
-    world: EnvironmentSettings,
-    base: &EnvironmentSettings,
+    world: Plan,
+    base: &Plan,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
     judge: Option<&str>,
@@ -241,7 +241,7 @@ pub(super) fn render(
 
 /// Runs the script and returns one line per event.
 pub(super) fn headlines(
-    world: EnvironmentSettings,
+    world: Plan,
     script: Vec<ScriptedTask<Request, u64>>,
 ) -> Vec<String> {
     #[derive(Default)]

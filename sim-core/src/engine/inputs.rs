@@ -1,19 +1,15 @@
-//! A type-erased description of a run, which refers to protocol-specific values by ID.
+//! The inputs of a run without the types of its protocol: a plan, callbacks, and the IDs of typed values.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug};
 use std::rc::Rc;
-use std::sync::Arc;
 
-use super::admin::AdminRequests;
 use crate::check::durability::Exemption;
 use crate::contract::client::{Expectation, ScriptedTask};
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
-use crate::environment::timing::TimingPlan;
-use crate::environment::world::{EnvironmentSettings, TrafficLimits};
-use crate::run::sim::{CrashLimit, SeedChange};
-use crate::values::id::RequestId;
+use crate::environment::world::Plan;
+use crate::values::id::{RequestId, TaskId};
 use crate::values::time::Duration;
 
 /// Identifies a config in a [`ValueStore`](super::ValueStore).
@@ -29,18 +25,6 @@ use crate::values::time::Duration;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ConfigId(pub(super) usize);
 
-/// Identifies a client task in a [`ValueStore`](super::ValueStore).
-///
-/// ```
-/// use sim_core::engine;
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let mut terms = engine::of::<MaxGossipSubject>().terms();
-/// assert_ne!(terms.task("offer 7", &|_| None), terms.task("offer 8", &|_| None));
-/// ```
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct TaskId(pub(super) usize);
-
 /// Identifies an expected result in a [`ValueStore`](super::ValueStore).
 ///
 /// ```
@@ -53,11 +37,11 @@ pub struct TaskId(pub(super) usize);
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ResultId(pub(super) usize);
 
-/// Describes one run. Protocol-specific values are given as IDs into a [`ValueStore`](super::ValueStore).
+/// A [`SimulationSetup`](crate::SimulationSetup) whose typed values are IDs into a [`ValueStore`](super::ValueStore).
 ///
 /// ```
-/// use sim_core::engine::{self, RunPlan};
-/// use sim_core::{Cluster, Duration, Time, world::EnvironmentSettings};
+/// use sim_core::engine::{self, RunInputs};
+/// use sim_core::{Cluster, Duration, Time, world::Plan};
 /// # use sim_core::example::MaxGossipSubject;
 ///
 /// let mut terms = engine::of::<MaxGossipSubject>().terms();
@@ -65,18 +49,16 @@ pub struct ResultId(pub(super) usize);
 /// # let config = terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(text)).unwrap();
 /// let cluster = Cluster::new(vec![config; 3]);
 /// let mut run = terms.simulator();
-/// run.begin(RunPlan::new(1, EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(1)), cluster));
+/// run.begin(RunInputs::new(1, Plan::calm(3, Time::ZERO + Duration::from_secs(1)), cluster));
 /// run.run();
 /// assert_eq!(run.violation(), None);
 /// ```
 #[non_exhaustive]
-pub struct RunPlan {
+pub struct RunInputs {
     /// The seed from which all randomness is derived.
     pub seed: u64,
-    /// The environment, including the fault schedule.
-    pub world: EnvironmentSettings,
-    /// The capacity limits of links and nodes.
-    pub traffic: TrafficLimits,
+    /// The settings and the faults.
+    pub world: Plan,
     /// The config of each node.
     pub cluster: Cluster<ConfigId>,
     /// The configs that nodes can be upgraded to. Upgrade faults refer to them by index.
@@ -87,15 +69,6 @@ pub struct RunPlan {
     pub on_task: Option<TaskCallback>,
     /// Called with each randomly generated task, before [`on_task`](Self::on_task).
     pub on_draw: Option<ScriptLineCallback>,
-    /// If `true`, a request that arrives while its client is busy has its latency measured from when the client becomes
-    /// free, rather than from its arrival. See [`begin_when_free`](crate::Simulation::begin_when_free).
-    pub begins_when_free: bool,
-    /// How many clients an open loop may add, if only some of their tasks can overlap.
-    #[doc(hidden)]
-    pub spare_clients: u32,
-    /// Whether to deliberately give a client one wrong reply, to test that the checkers detect it. See
-    /// [`swap_a_reply`](crate::Simulation::swap_a_reply).
-    pub swaps_a_reply: bool,
     /// Scripted client tasks that run at fixed times, with their expected results.
     pub script: Vec<ScriptedTask<TaskId, ResultId>>,
     /// The expected results of the tasks of workload clients. The tasks of each client are numbered from 1.
@@ -106,28 +79,8 @@ pub struct RunPlan {
     /// If set, `state_is_restored` is checked with these exemptions.
     #[doc(hidden)]
     pub restore_check: Option<Vec<Exemption>>,
-    /// If set, each request must be answered within this time. The time is measured from the request or from the last
-    /// fault, whichever is later.
-    pub reply_within: Option<Duration>,
     /// A hook that can override random decisions.
     pub decider: Option<SharedDecider>,
-    /// The points at which the run switches to a different seed.
-    pub reseeds: Vec<SeedChange>,
-    /// Whether the seed orders the inputs that are waiting at the end of a pause. See
-    /// [`resume_in_seeded_order`](crate::Simulation::resume_in_seeded_order).
-    pub seeded_resume: bool,
-    /// Whether retrying clients also try the nodes that redirects keep them from.
-    pub tries_every_node: bool,
-    /// Whether the seed also decides the order of hash maps. See [`Simulator::hash_seed`](super::Simulator::hash_seed).
-    pub seeds_hash_maps: bool,
-    /// A limit on the number of nodes that crashes may take down.
-    pub crash_limit: Option<CrashLimit>,
-    /// The requests that stop early, and that are exempt from `reply_within`.
-    #[doc(hidden)]
-    pub admin: Option<AdminRequests>,
-    /// The times that the run decides by itself.
-    #[doc(hidden)]
-    pub timing: Option<Arc<TimingPlan>>,
 }
 
 /// Where the workload clients get their tasks from.
@@ -197,42 +150,30 @@ pub struct RequiredProperty {
     pub within: Option<Duration>,
 }
 
-impl RunPlan {
-    /// Creates a plan that checks only the built-in properties.
+impl RunInputs {
+    /// Creates a run that checks only the built-in properties.
     #[must_use]
-    pub fn new(seed: u64, world: EnvironmentSettings, cluster: Cluster<ConfigId>) -> Self {
+    pub fn new(seed: u64, world: Plan, cluster: Cluster<ConfigId>) -> Self {
         Self {
             seed,
             world,
-            traffic: TrafficLimits::default(),
             cluster,
             upgrades: Vec::new(),
             load: TaskSource::Drawn,
             on_task: None,
             on_draw: None,
-            begins_when_free: false,
-            spare_clients: 0,
-            swaps_a_reply: false,
             script: Vec::new(),
             client_expectations: BTreeMap::new(),
             demands: Vec::new(),
             restore_check: None,
-            reply_within: None,
             decider: None,
-            reseeds: Vec::new(),
-            seeded_resume: false,
-            tries_every_node: true,
-            seeds_hash_maps: false,
-            crash_limit: None,
-            admin: None,
-            timing: None,
         }
     }
 }
 
-impl Debug for RunPlan {
+impl Debug for RunInputs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Plan")
+        f.debug_struct("RunInputs")
             .field("seed", &self.seed)
             .field("world", &self.world)
             .field("load", &self.load)

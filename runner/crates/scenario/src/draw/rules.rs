@@ -1,0 +1,26 @@
+//! Applies the rules of a scenario to what a seed has drawn.
+
+use sim_core::engine::ProtocolMetadata;
+
+use super::{CompiledScenario, Case, may_stop_serving};
+use crate::model::ending::EndingRules;
+use crate::model::rules::RunRules;
+
+impl CompiledScenario {
+    /// Returns the rules of one run.
+    pub fn rules_of(&self, case: &Case, facts: &ProtocolMetadata) -> RunRules {
+        RunRules { ending: self.ending_of(case, facts), ..self.rules.clone() }
+    }
+
+    /// Returns the ending of a drawn run, which is the only rule that differs between seeds.
+    pub fn ending_of(&self, case: &Case, facts: &ProtocolMetadata) -> Option<EndingRules> {
+        let mut ending = self.rules.ending.clone()?;
+        ending.is_only_listed |= may_stop_serving(&case.world, facts)
+            || case.world.safety_only && !facts.runs_programs;
+        ending.limit = ending.limit.saturating_add(case.grace);
+        for nodes in ending.served_by.iter_mut().flat_map(|it| it.values_mut()) {
+            nodes.retain(|node| node.0 < case.world.nodes);
+        }
+        ending.has_task(self.kind()).then_some(ending)
+    }
+}
