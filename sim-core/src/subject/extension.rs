@@ -74,6 +74,9 @@ pub struct Declarations {
     pub has_assertions: bool,
     /// A coverage point without which a run has not checked its assertions.
     pub assertion_point: Option<&'static str>,
+    /// Whether any node can answer the requests of a workload, if that depends on the configs. If none can, `always: all`
+    /// leaves out the properties of the history.
+    pub serves_workloads: Option<bool>,
 }
 
 impl Declarations {

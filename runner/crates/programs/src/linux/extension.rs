@@ -50,6 +50,7 @@ impl Extension<Config, Operation> for ServerExtension {
             declared.points.extend([WROTE, PRINTED, FINISHED, CHECKED]);
             declared.assertion_point = Some(CHECKED);
         }
+        *declared.serves_workloads.get_or_insert(false) |= config.client.is_some();
         declared.has_assertions |= config.check.is_some()
             || config.listens_to_sdks()
             || config.has_tests()

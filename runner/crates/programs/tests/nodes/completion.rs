@@ -54,6 +54,16 @@ pub(crate) fn expect(scenario: &str, script: &str, overrides: &[&str], verdict: 
 
 #[test]
 #[ignore = "needs ptrace"]
+fn without_a_client_all_leaves_out_the_properties_of_workloads() {
+    for always in ["expect.always=all", "expect.always=[all, not echoes]"] {
+        let summary = sweep_source(&source(PROGRAM, "echo right; sleep 1000", &[always]));
+        let summary = summary.expect("the scenario is valid");
+        assert_eq!(summary.expectations.always, ["stays_up", "assertions"]);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn the_ending_waits_for_a_program_to_finish() {
     for (rest, verdict, text) in [
         ("sleep 1000", "passed", ""),

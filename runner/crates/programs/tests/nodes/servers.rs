@@ -66,6 +66,12 @@ fn passes(overrides: &[&str]) -> SweepSummary {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
+fn with_a_client_on_any_node_all_includes_the_properties_of_workloads() {
+    assert!(sweep(&["expect.always=all"]).expectations.always.contains(&"unique_ids"));
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
 fn only_a_power_cut_loses_the_unsynced_pages_of_a_mapping() {
     let (crash, lazy) =
         ("faults=[{ crash: leader, at: 2s, until: 2100ms }]", "config.vars.mode=lazy");

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use sim_core::check::builtin::ASSERTIONS;
-use sim_core::engine::{ProtocolMetadata, ValueStore};
+use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 use sim_core::subject::CoveragePoint;
 
 use crate::draw::actions::Actions;
@@ -32,6 +32,19 @@ pub fn with_declared_names(
     (facts.operations, facts.points) =
         *known.entry(names).or_insert_with(|| (operations.leak(), points.leak()));
     facts
+}
+
+/// Returns the protocol's properties that `always: all` leaves out in this scenario. They can still be listed by name.
+pub(crate) fn opt_in_properties(
+    metadata: &ProtocolMetadata,
+    values: &dyn ValueStore,
+) -> Vec<&'static str> {
+    let mut names = metadata.opt_in_properties.to_vec();
+    if values.declarations().is_some_and(|it| it.serves_workloads == Some(false)) {
+        let of_history = metadata.properties.iter().filter(|it| it.tense == PropertyKind::History);
+        names.extend(of_history.map(|it| it.name));
+    }
+    names
 }
 
 /// Adds the expectations without which a sweep could pass although its assertions or actions never ran.
