@@ -139,7 +139,7 @@ protocols() {
     local name
     {
         echo raft
-        ! has_changed '^(sim-core/(checkers/|derive/)?|protocols/|runner/crates/(scenario|record)/)src/' ||
+        ! has_changed '^(sim-core/(checkers/|derive/)?|protocols/|runner/crates/(scenario|run)/)src/' ||
             printf '%s\n' protocols/crates/* | sed -n 's|.*/||; p; n; n; n'
         ! has_changed '^runner/crates/programs/' || echo maelstrom
         for name in $(changed_files | sed -n 's|^scenarios/\([^/]*\)/.*\.yaml$|\1|p' | sort -u); do

@@ -173,7 +173,7 @@ tokio_ecosystem() {
 step_libraries() {
     cd protocols/libraries || exit
     local levels=()
-    set_opt_level dev 0 "${command_layers[@]}" sim-scenario sim-record
+    set_opt_level dev 0 "${command_layers[@]}" sim-scenario sim-run
     set_opt_level release 0 "${command_layers[@]}"
     test_with_fingerprints test "${levels[@]}"
     test_with_fingerprints release "${levels[@]}"

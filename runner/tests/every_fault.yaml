@@ -1,4 +1,4 @@
-# Runs with many kinds of faults, for the unit tests of sim-record and sim-view, which rely on particular seeds.
+# Runs with many kinds of faults, for the unit tests of sim-run and sim-view, which rely on particular seeds.
 protocol: raft
 nodes: [A, B, C]
 config:

@@ -77,7 +77,7 @@
 #![forbid(unsafe_code)]
 
 pub use sim_histories::{Specification, Value};
-pub use sim_record::run::scenario::catalogue::Catalogue;
+pub use sim_run::catalogue::Catalogue;
 
 // The WebAssembly build runs in a browser, so it omits the command-line modules.
 #[cfg(not(target_family = "wasm"))]
@@ -104,15 +104,15 @@ pub use {serde, sim_core, sim_protocol_parts as parts, sim_workloads as workload
 /// What the other packages of this repository need from the runner's layers. It can change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use sim_record::run::report::RunReport;
-    pub use sim_record::run::scenario::catalogue::RegisteredProtocol;
-    pub use sim_record::run::scenario::runnable::RunnableScenario;
-    pub use sim_record::run::seed::options::RunOptions;
-    pub use sim_record::trace::run_trace::TraceCaptureOptions;
-    pub use sim_record::verdict::summary::SweepSummary;
+    pub use sim_run::catalogue::RegisteredProtocol;
+    pub use sim_run::report::RunReport;
+    pub use sim_run::scenario::RunnableScenario;
+    pub use sim_run::seed::options::RunOptions;
+    pub use sim_run::trace::run_trace::TraceCaptureOptions;
     pub use sim_scenario::{BuiltInScenarios, ScenarioErrors, ScenarioSource};
     #[cfg(not(target_family = "wasm"))]
     pub use sim_search::fuzz_checks::survives;
+    pub use sim_search::verdict::summary::SweepSummary;
     pub use sim_view::site;
 
     #[cfg(not(target_family = "wasm"))]

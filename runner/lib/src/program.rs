@@ -7,7 +7,7 @@ use std::panic::catch_unwind;
 use std::process::ExitCode;
 
 use clap::Parser as _;
-use sim_record::run::process::{panics, signals};
+use sim_run::process::{panics, signals};
 use sim_view::terminal::{ColorMode, DOUBTFUL, print_error};
 
 use crate::assets::Assets;

@@ -1,10 +1,10 @@
 //! Tests that some seeds of `swarm: all` last for minutes, and that a pass says how far its runs went.
 
 use sim_core::subject::FaultModel;
-use sim_record::verdict::summary::SweepSummary;
 use sim_runner::prelude::*;
 use sim_runner::{Catalogue, TestErrorKind};
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::summary::SweepSummary;
 
 use super::sandbox::Sandbox;
 
@@ -69,10 +69,7 @@ fn nobody_is_evicted(nodes: &RunningNodes<'_, Evicting>) -> Result<(), String> {
     }
 }
 
-fn prepare(
-    catalogue: &Catalogue,
-    text: &str,
-) -> sim_record::run::scenario::runnable::RunnableScenario {
+fn prepare(catalogue: &Catalogue, text: &str) -> sim_run::scenario::RunnableScenario {
     catalogue.prepare(&ScenarioSource::new("long.yaml", text)).expect("the scenario is valid")
 }
 

@@ -1,12 +1,12 @@
 //! Tests `state_is_restored` and its exemptions, and how both durability checks treat a failed sync.
 
 use sim_core::report::{PropertyResult, ReasonKind};
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::scenario::RunnableScenario;
 use sim_runner::Catalogue;
 use sim_runner::parts::early::{DurabilityChecker, DurableProtocol, DurableStateCollector};
 use sim_runner::prelude::*;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::summary::SweepSummary;
 
 const RESTORED: &str = "state_is_restored";
 const DURABLE: &str = "state_is_durable";

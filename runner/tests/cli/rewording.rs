@@ -1,7 +1,7 @@
 //! Tests that no decision depends on the wording of a message.
 //!
 //! Each command runs twice, the second time with the text of every result replaced by "x". Only the binary that
-//! `cargo test` builds can do that, through the feature `test-messages` of `sim-record`.
+//! `cargo test` builds can do that, through the feature `test-messages` of `sim-run`.
 
 use std::path::Path;
 

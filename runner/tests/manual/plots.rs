@@ -5,9 +5,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
 use sim_scenario::{BuiltInScenarios, Matrix, ScenarioSource};
+use sim_search::verdict::summary::SweepSummary;
 use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::MatrixRow;
 use sim_view::report::plot::{Plot, plots};

@@ -1,6 +1,6 @@
 //! Tests that what each protocol declares for `sim list` agrees with its parsers, its defaults and its page.
 
-use sim_record::run::scenario::usage::ProtocolUsage;
+use sim_run::scenario::usage::ProtocolUsage;
 use sim_runner::Catalogue;
 
 use crate::read;

@@ -1,14 +1,14 @@
 //! Tests that a run can be exported as a scenario that lists its faults and settings explicitly, and that the exported
 //! scenario reproduces the run.
 
-use sim_record::run::report::RunReport;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::capture::History;
-use sim_record::run::seed::options::RunOptions;
-use sim_record::verdict::VerdictKind;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::report::RunReport;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::capture::History;
+use sim_run::seed::options::RunOptions;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::VerdictKind;
+use sim_search::verdict::summary::SweepSummary;
 
 use crate::{files_below, root};
 

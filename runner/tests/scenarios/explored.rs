@@ -10,7 +10,7 @@ use std::ops::ControlFlow;
 use std::path::Path;
 
 use sim_core::explore::{SearchLimits, SearchResult, SingleThreadedPool, StopReason};
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::scenario::RunnableScenario;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 

@@ -12,7 +12,7 @@ use serde::Deserialize;
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::engine::ProtocolMetadata;
 use sim_core::subject::FaultClass;
-use sim_record::verdict::VerdictReasonKind;
+use sim_search::verdict::VerdictReasonKind;
 
 use crate::one_step::sim;
 

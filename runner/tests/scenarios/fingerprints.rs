@@ -5,12 +5,12 @@ use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::seed_runner::WorkerOptions;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::WorkerOptions;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 use sim_search::sweep::{SummaryDetail, SweepSettings, sweep};
+use sim_search::verdict::summary::SweepSummary;
 
 use crate::{files_below, root};
 

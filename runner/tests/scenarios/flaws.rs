@@ -11,9 +11,9 @@ use std::sync::Once;
 use std::sync::atomic::AtomicBool;
 
 use sim_core::subject::Flaw;
-use sim_record::run::scenario::catalogue::RegisteredProtocol;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::seed_runner::WorkerOptions;
+use sim_run::catalogue::RegisteredProtocol;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::WorkerOptions;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 use sim_search::sweep::{SummaryDetail, SweepEvent, SweepSettings, sweep};

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use sim_core::id::Endpoint;
 use sim_core::{Duration, Time};
-use sim_record::run::seed::options::RunOptions;
-use sim_record::trace::run_trace::TraceCaptureOptions;
+use sim_run::seed::options::RunOptions;
+use sim_run::trace::run_trace::TraceCaptureOptions;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 

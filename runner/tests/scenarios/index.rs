@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use sim_record::verdict::VerdictKind;
+use sim_search::verdict::VerdictKind;
 
 use crate::fingerprints::{prepare, run};
 use crate::root;

@@ -82,5 +82,5 @@ fn migrated_plan(plan: &str, schema: u64) -> sim_scenario::ScenarioSource {
         .expect("the schema is known");
     let lines: Vec<String> =
         serde_json::from_value(file["plan"].clone()).expect("a plan is a list of lines");
-    sim_record::run::files::saved_failure::stored_scenario("plan.json".as_ref(), &lines)
+    sim_run::files::saved_failure::stored_scenario("plan.json".as_ref(), &lines)
 }

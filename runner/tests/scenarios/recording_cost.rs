@@ -3,8 +3,8 @@
 use std::fmt;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use sim_record::run::seed::options::RunOptions;
-use sim_record::trace::run_trace::TraceCaptureOptions;
+use sim_run::seed::options::RunOptions;
+use sim_run::trace::run_trace::TraceCaptureOptions;
 use sim_runner::Catalogue;
 use sim_runner::prelude::*;
 use sim_scenario::ScenarioSource;

@@ -2,7 +2,7 @@
 //! position in the node list, but a scenario can also assign them explicitly. Reports and error messages must mention
 //! these roles.
 
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::scenario::RunnableScenario;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 

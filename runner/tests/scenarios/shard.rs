@@ -2,7 +2,7 @@
 
 use std::env;
 
-use sim_record::run::files::shards::Shard;
+use sim_search::shards::Shard;
 
 /// Returns the shard that `SHARD` names. If the variable is unset or empty, the shard contains every test case.
 pub(crate) fn selected() -> Shard {

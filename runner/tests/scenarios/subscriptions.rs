@@ -2,7 +2,7 @@
 //!
 //! Collecting coverage attaches a trace, and a traced run shows every step to every checker.
 
-use sim_record::run::seed::seed_runner::WorkerOptions;
+use sim_run::seed::seed_runner::WorkerOptions;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 

@@ -1,7 +1,7 @@
 //! Tests liveness after administrative requests, under `swarm: all` and with `clients.admin`.
 
-use sim_record::verdict::VerdictKind;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::VerdictKind;
 
 use crate::as_scenario::check;
 use crate::swarm_all::{count, error, source, sweep, written};

@@ -2,10 +2,10 @@
 //! can restrict those faults.
 
 use sim_core::fault::FaultCategory;
-use sim_record::verdict::VerdictKind;
-use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::VerdictKind;
+use sim_search::verdict::summary::SweepSummary;
 
 use crate::as_scenario::check;
 use crate::fingerprints::run;

@@ -1,10 +1,10 @@
 //! Tests `swarm: all` at the limits of a fault model: slow environments, small clusters and recovering nodes.
 
 use sim_core::fault::FaultCategory;
-use sim_record::verdict::VerdictKind;
-use sim_record::verdict::summary::SweepSummary;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::VerdictKind;
+use sim_search::verdict::summary::SweepSummary;
 
 use crate::fingerprints::run;
 use crate::swarm_all::{count, error, source, sweep, written};

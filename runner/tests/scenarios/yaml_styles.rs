@@ -9,11 +9,10 @@ mod uninstalled;
 use std::fs;
 use std::path::PathBuf;
 
-use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::each::EachFault;
-use sim_scenario::{Matrix, ParsedScenario, messages, tree_of};
-use sim_scenario::{ScenarioErrors, ScenarioSource};
+use sim_scenario::{Matrix, ParsedScenario, ScenarioErrors, ScenarioSource, messages, tree_of};
+use sim_search::verdict::summary::SweepSummary;
 use sim_yaml::{Node, Value, in_brackets};
 
 use self::properties::PaymentsSubject;

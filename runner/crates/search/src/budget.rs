@@ -4,9 +4,8 @@ use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use sim_core::Duration;
-
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::process::watch;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_run::process::watch;
 
 /// An optional wall-clock time limit for one or more sweeps.
 #[derive(Clone, Copy)]

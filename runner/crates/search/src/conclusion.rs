@@ -11,15 +11,16 @@ mod variations;
 use std::ops::{ControlFlow, Range};
 use std::sync::atomic::Ordering;
 
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::seed_runner::WorkerOptions;
-use sim_record::verdict::VerdictReasonKind::{
+use sim_run::catalogue::Catalogue;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::WorkerOptions;
+use sim_scenario::{ScenarioErrors, ScenarioSource};
+
+use crate::verdict::VerdictReasonKind::{
     Budget, Interrupted, NoViolation, Nondeterministic, UncountedViolation,
 };
-use sim_record::verdict::summary::SweepSummary;
-use sim_record::verdict::{Verdict, VerdictReason};
-use sim_scenario::{ScenarioErrors, ScenarioSource};
+use crate::verdict::summary::SweepSummary;
+use crate::verdict::{Verdict, VerdictReason};
 
 pub use self::open_ended::SweepLength;
 use self::repetition::Repetition;

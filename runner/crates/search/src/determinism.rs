@@ -1,7 +1,7 @@
 //! Runs a scenario twice with the same seed, and finds the first event at which the two runs differ.
 
-use sim_record::run::process::watch;
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::process::watch;
+use sim_run::scenario::RunnableScenario;
 
 /// The first difference between two runs of a seed.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -3,9 +3,9 @@
 use std::ops::{ControlFlow, Range};
 
 use sim_core::Time;
-use sim_record::run::process::watch;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::catalogue::Catalogue;
+use sim_run::process::watch;
+use sim_run::scenario::RunnableScenario;
 use sim_scenario::each::{EachFault, FaultTable, RowTemplate};
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 
@@ -62,7 +62,7 @@ impl TablePlan {
         let (mut template, seeds) =
             (self.template.with_seeds(seeds.clone()), seeds.unwrap_or_else(|| scenario.seeds()));
         let measured = seeds.clone().take(MEASURED_SEEDS).filter(|_| self.template.has_clients());
-        let times = measured.map(|seed| rehearse(&*scenario, seed, Time::ZERO..*limit).serving);
+        let times = measured.map(|seed| rehearse(scenario, seed, Time::ZERO..*limit).serving);
         let serving = times.max().unwrap_or(Time::ZERO);
 
         let (text, period) = self.template.first_row(serving);

@@ -4,8 +4,7 @@
 use std::path::Path;
 
 use sim_core::check::builtin;
-
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 
 /// How the loader handled an input.

@@ -6,13 +6,13 @@ use std::io::{self, IsTerminal, Write};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use sim_core::Duration;
+use sim_run::process::stopwatch::{Stopwatch, in_seconds, pace, speed_up};
+use sim_text::durations::spent;
+use sim_text::words::{grouped, many};
 
 use crate::budget::TimeBudget;
 use crate::sweep::{SeedProgress, SweepEvent, describe_slow_seeds};
-use sim_record::run::process::stopwatch::{Stopwatch, in_seconds, pace, speed_up};
-use sim_record::verdict::summary::SweepSummary;
-use sim_text::durations::spent;
-use sim_text::words::{grouped, many};
+use crate::verdict::summary::SweepSummary;
 
 /// A status line for a long task. It is redrawn in place on a terminal, and otherwise printed every ten seconds.
 pub struct StatusLine {

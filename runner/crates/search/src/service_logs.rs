@@ -6,11 +6,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use sim_core::Time;
 use sim_probe::{Listener, Observation};
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::options::RunOptions;
-use sim_record::verdict::summary::Failure;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::options::RunOptions;
 
 use crate::rare_words::{FailureWords, is_value};
+use crate::verdict::summary::Failure;
 
 /// The number of lines that are chosen.
 const MAX_LINES: usize = 4;

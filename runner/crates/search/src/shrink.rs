@@ -58,15 +58,12 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::Duration;
 use sim_core::check::builtin;
+use sim_core::world::ClientSettings;
+use sim_run::catalogue::Catalogue;
+use sim_run::report::RunReport;
 use sim_scenario::NodeKind;
 use sim_scenario::ending::STAYS_UP;
 use sim_yaml::{Node, list, map, scalar};
-
-use crate::budget::Deadline;
-use crate::progress::Spinner;
-use sim_core::world::ClientSettings;
-use sim_record::run::report::RunReport;
-use sim_record::run::scenario::catalogue::Catalogue;
 
 use self::batches::BatchSearch;
 use self::budget::ShrinkBudget;
@@ -77,6 +74,8 @@ use self::outages::OutageLimits;
 use self::preconditions::ShrinkConstraints;
 use self::search::Shrinker;
 use self::signature::{FailureFingerprint, MatchStrictness};
+use crate::budget::Deadline;
+use crate::progress::Spinner;
 
 pub use self::control::{ReferenceImplementation, ReferenceRunResult};
 pub use self::header::{FailureOrigin, ScenarioHeader};
@@ -271,7 +270,7 @@ impl<'a> Shrinker<'a> {
         let mut original = CandidateScenario::new(&options.text, options.seed);
         let scenario = original.prepare(options.catalogue);
         if let Some(scenario) = &scenario {
-            original = original.with_kind_of(&*scenario);
+            original = original.with_kind_of(scenario);
         }
         let earlier_regression = scenario.as_ref().and_then(|it| it.regression().cloned());
         let original_ending = scenario.as_ref().and_then(|it| it.compiled().ending_section());

@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_record::run::report::RunReport;
-use sim_record::verdict::VerdictReasonKind;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::report::RunReport;
 use sim_text::words::listed;
+
+use crate::verdict::summary::SweepSummary;
+use crate::verdict::{VerdictReasonKind, ending};
 
 /// The seeds that a sweep started running but did not include in its summary.
 #[derive(Clone, Default, Debug)]
@@ -30,7 +31,8 @@ impl UnfinishedSeeds {
             let lowest = self.violated.entry(property).or_insert(seed);
             *lowest = seed.min(*lowest);
         } else {
-            let failures = report.system_failures().map(|(_, reason)| (seed, reason.kind.into()));
+            let failures =
+                ending::system_failures(report).map(|(_, reason)| (seed, reason.kind.into()));
             self.system_failure = failures.chain(self.system_failure).min();
         }
     }

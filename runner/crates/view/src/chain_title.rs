@@ -1,6 +1,6 @@
 //! The heading of a causal chain, which the explanation and the timeline share.
 
-use sim_record::trace::run_trace::ChainTarget;
+use sim_run::trace::run_trace::ChainTarget;
 
 pub(crate) fn chain_title(target: &ChainTarget) -> String {
     match target {

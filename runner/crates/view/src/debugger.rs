@@ -15,8 +15,7 @@ use std::time::Duration as RealTime;
 
 use anyhow::bail;
 use ratatui::crossterm::event::{self, Event};
-
-use sim_record::run::scenario::editable::EditableRun;
+use sim_run::editable::EditableRun;
 
 use self::keys::LoopAction;
 use self::model::DebuggerSession;

@@ -12,16 +12,16 @@ mod steps;
 use anstyle::Style;
 use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
-
-use self::layout::{Detail, hanging, wrapped};
-use crate::chain_title::chain_title;
-use crate::terminal::{BAD, DOUBTFUL};
-use sim_record::trace::run_trace::RunTrace;
+use sim_run::trace::run_trace::RunTrace;
 use sim_search::explain::{
     CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureRateCurve, StepText,
 };
 use sim_text::durations::rough;
 use sim_text::words::WIDTH;
+
+use self::layout::{Detail, hanging, wrapped};
+use crate::chain_title::chain_title;
+use crate::terminal::{BAD, DOUBTFUL};
 
 const HEADING: Style = Style::new().bold();
 

@@ -26,11 +26,11 @@ use sim_histories::Model;
 
 use self::histories::HistoryExporter;
 pub use self::mermaid::DiagramExtent;
-use sim_record::run::files::recording::Recording;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::capture::JsonLog;
-use sim_record::run::seed::options::RunOptions;
-use sim_record::trace::run_trace::RunTrace;
+use sim_run::recording::Recording;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::capture::JsonLog;
+use sim_run::seed::options::RunOptions;
+use sim_run::trace::run_trace::RunTrace;
 
 /// An export format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]

@@ -22,6 +22,7 @@ pub mod report;
 pub mod site;
 #[cfg(not(target_family = "wasm"))]
 pub mod terminal;
+pub mod text_trace;
 #[cfg(not(target_family = "wasm"))]
 mod verified;
 #[cfg(not(target_family = "wasm"))]

@@ -17,9 +17,9 @@ use std::ops::Range;
 
 use serde::Serialize;
 use sim_core::RequestId;
+use sim_run::trace::run_trace::{RunTrace, TraceCaptureOptions};
 
 use crate::document::HtmlDocument;
-use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
 
 /// The metadata shown alongside a run.
 #[derive(Serialize)]

@@ -24,15 +24,15 @@ mod untested;
 use std::path::{Path, PathBuf};
 
 use sim_core::Duration;
-
-use crate::invocation::CommandPrefix;
-use sim_record::run::files::file_parts::ScenarioIdentity;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::verdict::Verdict;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::files::file_parts::ScenarioIdentity;
+use sim_run::scenario::RunnableScenario;
 use sim_scenario::ScenarioSource;
 use sim_search::conclusion::{Conclusion, DeterminismResult, interim_verdict};
+use sim_search::verdict::Verdict;
+use sim_search::verdict::summary::SweepSummary;
 use sim_text::paths;
+
+use crate::invocation::CommandPrefix;
 
 /// The results of running one scenario on a range of seeds.
 pub struct SweepReport<'a> {

@@ -4,11 +4,11 @@
 use std::path::Path;
 
 use anyhow::bail;
+use sim_run::catalogue::Catalogue;
+use sim_scenario::ScenarioSource;
 
 use super::page::editor::{SaveMethod, TimelineEditor};
 use super::page::query::PageQuery;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_scenario::ScenarioSource;
 
 /// Renders the timeline of the run that a URL query string describes. The query gives the seed and any changes that the
 /// user made to the run. It must also contain either `scenario` (the name of a built-in scenario) or `yaml` (a

@@ -3,18 +3,19 @@
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
-use super::{cells, threads, variations};
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::seed::seed_runner::WorkerOptions;
-use sim_record::trace::text_trace;
-use sim_record::trace::text_trace_options::TextTraceOptions;
-use sim_record::verdict::lines::{ListLength, remark_entries};
-use sim_record::verdict::tally::describe_violations;
-use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
+use sim_run::catalogue::Catalogue;
+use sim_run::seed::seed_runner::WorkerOptions;
+use sim_run::trace::text_trace_options::TextTraceOptions;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::{Conclusion, Sweep};
 use sim_search::sweep::SweepSettings;
+use sim_search::verdict::lines::{ListLength, remark_entries};
+use sim_search::verdict::tally::describe_violations;
+use sim_search::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
+use sim_view::text_trace;
+
+use super::{cells, threads, variations};
 
 /// Asserts that a scenario passes on all of its seeds, and in every configuration if it has a `matrix`. This is meant
 /// to be called from a `#[test]`. `set` overrides values in the scenario, as `--set` does.

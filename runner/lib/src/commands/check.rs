@@ -16,17 +16,17 @@ use std::path::Path;
 use anyhow::bail;
 use serde_json::{Value as Json, json};
 use sim_histories::{HistoryError, Verdict};
-
-use crate::commands::args::CheckArgs;
-use sim_record::run::process::signals;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::verdict::VerdictReasonKind;
-use sim_record::verdict::checklist::{CheckStatus, Checklist};
+use sim_run::catalogue::Catalogue;
+use sim_run::process::signals;
 use sim_scenario::{ScenarioDiagnostic, ScenarioErrors};
+use sim_search::verdict::VerdictReasonKind;
+use sim_search::verdict::checklist::{CheckStatus, Checklist};
 use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_view::check_report;
 use sim_view::terminal::{BufferedStdout, ColorMode};
+
+use crate::commands::args::CheckArgs;
 
 pub(super) fn check(
     catalogue: &Catalogue,

@@ -4,12 +4,11 @@ use std::path::Path;
 
 use anyhow::Context as _;
 use sim_core::{Duration, Time};
-
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::trace::run_trace::RunTrace;
-use sim_record::verdict::single_run;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_run::trace::run_trace::RunTrace;
 use sim_search::budget::Deadline;
 use sim_search::explain::Explanation;
+use sim_search::verdict::single_run;
 use sim_text::outputs;
 use sim_text::words::many;
 use sim_view::page;
@@ -94,7 +93,7 @@ fn with_highlights(origin: &RunOrigin<'_>, run: &RunTrace) -> Option<RunTrace> {
     }
     let mut excerpt = origin.excerpt.clone();
     excerpt.has_highlights = true;
-    let again = single_run::excerpt(&origin.scenario, run.outcome.seed, None, &excerpt)?;
+    let again = single_run::excerpt(origin.scenario, run.outcome.seed, None, &excerpt)?;
     let identity = |run: &RunTrace| (run.outcome.fingerprint, run.events.len());
     (identity(&again) == identity(run)).then_some(again)
 }

@@ -6,14 +6,9 @@ use std::sync::{Mutex, PoisonError};
 
 use anyhow::Context as _;
 use serde::Serialize;
-
-use super::drawing::Timeline;
-use super::failing::{self, FailingRun};
-use super::{shrink, threads};
-use crate::commands::args::{ExplainArgs, OutputFormat};
-use sim_record::run::process::signals;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::trace::run_trace::TraceCaptureOptions;
+use sim_run::catalogue::Catalogue;
+use sim_run::process::signals;
+use sim_run::trace::run_trace::TraceCaptureOptions;
 use sim_scenario::ScenarioSource;
 use sim_search::budget::Deadline;
 use sim_search::explain::{self, AnalysisStage, ExplainOptions, Explanation};
@@ -26,6 +21,11 @@ use sim_view::explanation;
 use sim_view::invocation::CommandPrefix;
 use sim_view::page::origin::{self, RunOrigin};
 use sim_view::terminal::{BufferedStdout, ColorMode};
+
+use super::drawing::Timeline;
+use super::failing::{self, FailingRun};
+use super::{shrink, threads};
+use crate::commands::args::{ExplainArgs, OutputFormat};
 
 /// The output of `--format json`.
 #[derive(Serialize)]

@@ -16,18 +16,12 @@ use sim_core::explore::{
     SearchResult, StopReason,
 };
 use sim_core::report::Reason;
-
-use self::findings::ExplorationResults;
-use super::{cells, labelled, read, threads};
-use crate::commands::args::ExploreArgs;
-use crate::commands::results;
-use sim_record::run::process::memory::used;
-use sim_record::run::process::stopwatch::per_second;
-use sim_record::run::process::{panics, signals};
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::trace::text_trace;
-use sim_record::trace::text_trace_options::TextTraceOptions;
+use sim_run::catalogue::Catalogue;
+use sim_run::process::memory::used;
+use sim_run::process::stopwatch::per_second;
+use sim_run::process::{panics, signals};
+use sim_run::scenario::RunnableScenario;
+use sim_run::trace::text_trace_options::TextTraceOptions;
 use sim_scenario::ScenarioSource;
 use sim_search::explore::ThreadedExecutor;
 use sim_search::progress::{Spinner, StatusLine};
@@ -39,6 +33,12 @@ use sim_text::words::{WIDTH, grouped, many, wrapped};
 use sim_text::{outputs, paths};
 use sim_view::invocation::CommandPrefix;
 use sim_view::terminal::{BufferedStdout, ColorMode, columns};
+use sim_view::text_trace;
+
+use self::findings::ExplorationResults;
+use super::{cells, labelled, read, threads};
+use crate::commands::args::ExploreArgs;
+use crate::commands::results;
 
 pub(super) fn explore(
     catalogue: &Catalogue,

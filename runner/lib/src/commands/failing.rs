@@ -5,16 +5,13 @@ use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
 use sim_core::subject::Flaw;
-
-use super::{INCONCLUSIVE, prepare, seed_or_only, stored_plan};
-use crate::commands::args;
-use sim_record::run::files::saved_failure::{self, SavedFailure};
-use sim_record::run::process::signals;
-use sim_record::run::report::RunReport;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::scenario::standalone::{Comparison, RunIdentity, Standalone, WrongStandalone};
-use sim_record::run::seed::seed_runner::WorkerOptions;
+use sim_run::catalogue::Catalogue;
+use sim_run::files::saved_failure::{self, SavedFailure};
+use sim_run::process::signals;
+use sim_run::report::RunReport;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::WorkerOptions;
+use sim_run::standalone::{Comparison, RunIdentity, Standalone, WrongStandalone};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::Deadline;
 use sim_search::progress::Spinner;
@@ -22,6 +19,9 @@ use sim_search::shrink::{ReferenceImplementation, SharedBestResult, ShrinkOption
 use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{ColorMode, print_error};
+
+use super::{INCONCLUSIVE, prepare, seed_or_only, stored_plan};
+use crate::commands::args;
 
 /// The stop flag of work whose signals are handled elsewhere, such as by a test's harness.
 pub(super) static NEVER_STOP: AtomicBool = AtomicBool::new(false);

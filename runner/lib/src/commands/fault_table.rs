@@ -5,7 +5,7 @@ use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
 use sim_scenario::ScenarioSource;
 use sim_scenario::each::FaultTable;
 use sim_search::fault_table::TablePlan;

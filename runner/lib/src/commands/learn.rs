@@ -34,7 +34,7 @@ use self::lesson::ExerciseSession;
 use self::progress::LearnerProgress;
 use super::{args, threads};
 use crate::assets::Assets;
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
 use sim_text::table::{Cell, aligned};
 use sim_view::invocation::CommandPrefix;
 use sim_view::terminal::{BufferedStdout, ColorMode, GOOD};

@@ -14,9 +14,7 @@ use sim_core::Duration;
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::check::builtin;
 use sim_core::subject::{CoveragePoint, Flaw};
-
-use crate::commands::args::{ListArgs, ListTopic};
-use sim_record::run::scenario::catalogue::{Catalogue, RegisteredProtocol};
+use sim_run::catalogue::{Catalogue, RegisteredProtocol};
 use sim_scenario::vocabulary::{COMMON, FACTS};
 use sim_scenario::{ScenarioSource, files_below, protocol_of};
 use sim_text::paths::shown;
@@ -24,6 +22,8 @@ use sim_text::suggest;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, first_sentence, wrapped};
 use sim_view::terminal::{BufferedStdout, ColorMode, columns};
+
+use crate::commands::args::{ListArgs, ListTopic};
 
 const HEADING: Style = Style::new().bold();
 const BAD: Style = AnsiColor::Red.on_default();

@@ -5,15 +5,15 @@ mod results;
 use std::ops::ControlFlow;
 
 use sim_core::Duration;
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_run::scenario::RunnableScenario;
 use sim_scenario::each::FaultTable;
 use sim_scenario::{Matrix, ScenarioSource};
 use sim_search::conclusion::{Conclusion, Sweep};
 use sim_search::progress::{TaskProgress, so_far};
 use sim_search::sweep::grid::{GridEvent, with_workers};
 use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent, describe_slow_seeds};
+use sim_search::verdict::summary::SweepSummary;
 use sim_text::words::many;
 
 pub(super) use self::results::{GridOptions, GridResults};
@@ -37,7 +37,7 @@ impl<'a> Grid<'a> {
     /// Builds the sweep of each cell.
     pub(super) fn sweeps(self, task: &ScenarioJob<'a>) -> Vec<Sweep<'a>> {
         let sweep = |(place, (source, scenario)): (usize, &'a Cell)| {
-            let mut sweep = plan(task.catalogue, task.args, (source, &*scenario), task.stop);
+            let mut sweep = plan(task.catalogue, task.args, (source, scenario), task.stop);
             if self.faults.is_some() {
                 // The command line has already been applied to the rows.
                 sweep.settings.seeds = scenario.seeds();

@@ -12,27 +12,27 @@ use std::sync::atomic::AtomicBool;
 use anyhow::{Context as _, bail};
 use clap::Args;
 use sim_core::Duration;
-
-use super::args::{FormatArg, FormatArgParser};
-use super::reports::ReportWriter;
-use crate::commands::results::{self, ResultsFolder};
-use sim_record::run::files::file_parts::ScenarioIdentity;
-use sim_record::run::files::shards::{self, Shard, SweepParameters};
-use sim_record::run::process::signals;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::seed_runner::WorkerOptions;
-use sim_record::verdict::summary::SweepSummary;
-use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
+use sim_run::catalogue::Catalogue;
+use sim_run::files::file_parts::ScenarioIdentity;
+use sim_run::process::signals;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::WorkerOptions;
 use sim_scenario::ScenarioSource;
 use sim_search::conclusion::{Conclusion, Sweep, SweepResult};
+use sim_search::shards::{self, Shard, SweepParameters};
 use sim_search::sweep::SweepSettings;
+use sim_search::verdict::summary::SweepSummary;
+use sim_search::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_text::words::many;
 use sim_view::invocation::{CommandPrefix, quoted};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{ExecutionDetails, SweepReport, human, no_result};
 use sim_view::terminal::ColorMode;
+
+use super::args::{FormatArg, FormatArgParser};
+use super::reports::ReportWriter;
+use crate::commands::results::{self, ResultsFolder};
 
 #[derive(Args, Debug)]
 pub(crate) struct MergeArgs {
@@ -351,7 +351,7 @@ fn merge_shards<'a>(
     sweep: &SweepParameters,
     files: impl Iterator<Item = &'a PathBuf>,
 ) -> anyhow::Result<MergedShards> {
-    let summary = SweepSummary::of(&scenario, sweep.seeds.clone(), sweep.remembered);
+    let summary = SweepSummary::of(scenario, sweep.seeds.clone(), sweep.remembered);
     let mut merged = MergedShards { summary, first: None, elapsed: Duration::ZERO, jobs: 0 };
     for path in files {
         let (header, runs) = shards::open(catalogue, path)?;

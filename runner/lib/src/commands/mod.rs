@@ -35,15 +35,16 @@ use std::io::Write as _;
 use std::num::NonZeroUsize;
 use std::{iter, thread};
 
-use self::outputs::NamedFiles;
-use crate::assets::Assets;
-use crate::commands::args::{Cli, Command, OverrideArgs, ScenarioArgs};
-use sim_record::run::process::memory;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::catalogue::Catalogue;
+use sim_run::process::memory;
+use sim_run::scenario::RunnableScenario;
 use sim_scenario::{Matrix, ScenarioErrors, ScenarioSource};
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, print_error};
+
+use self::outputs::NamedFiles;
+use crate::assets::Assets;
+use crate::commands::args::{Cli, Command, OverrideArgs, ScenarioArgs};
 
 /// Runs a command and returns its exit code.
 pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {

@@ -5,13 +5,13 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
-
-use super::args::{Command, FormatArg};
-use super::{EXIT_ERROR, reports};
-use sim_record::verdict::VerdictReasonKind;
+use sim_search::verdict::VerdictReasonKind;
 use sim_text::{outputs, paths};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::no_result;
+
+use super::args::{Command, FormatArg};
+use super::{EXIT_ERROR, reports};
 
 /// Replaces the earlier reports that a rejected command line names with `error`.
 ///

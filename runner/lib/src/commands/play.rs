@@ -10,16 +10,16 @@ use std::time::Duration as RealTime;
 
 use anyhow::anyhow;
 use clap::Args;
+use sim_run::catalogue::Catalogue;
+use sim_run::process::signals;
+use sim_view::page::editor::{SaveMethod, TimelineEditor};
+use sim_view::page::query::PageQuery;
+use sim_view::terminal::{BufferedStdout, ColorMode};
 use tiny_http::Server;
 
 use self::guard::RequestAuthorizer;
 use super::args::{self, ScenarioArgs};
 use super::replay;
-use sim_record::run::process::signals;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_view::page::editor::{SaveMethod, TimelineEditor};
-use sim_view::page::query::PageQuery;
-use sim_view::terminal::{BufferedStdout, ColorMode};
 
 #[derive(Args, Debug)]
 pub(crate) struct PlayArgs {
@@ -41,9 +41,7 @@ pub(crate) struct PlayArgs {
 }
 
 pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: ColorMode) -> anyhow::Result<u8> {
-    let first = |scenario: &sim_record::run::scenario::runnable::RunnableScenario| {
-        Ok(scenario.seeds().start)
-    };
+    let first = |scenario: &sim_run::scenario::RunnableScenario| Ok(scenario.seeds().start);
     let run = replay::find_run(catalogue, &args.scenario, args.seed, first)?;
     replay::ensure_reproducible_from_seed(&run)?;
     let stage = TimelineEditor {

@@ -6,19 +6,19 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anyhow::Context as _;
-
-use super::{EXIT_ERROR, print, report_error};
-use crate::commands::args::FormatArg;
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::verdict::VerdictKind;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::catalogue::Catalogue;
+use sim_run::process::stopwatch::Stopwatch;
 use sim_search::sweep::SummaryDetail;
+use sim_search::verdict::VerdictKind;
+use sim_search::verdict::summary::SweepSummary;
 use sim_text::{outputs, paths};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::{ReportOptions, ScenarioReport};
 use sim_view::report::suite::SuiteReport;
 use sim_view::terminal::ColorMode;
+
+use super::{EXIT_ERROR, print, report_error};
+use crate::commands::args::FormatArg;
 
 /// Collects the report of each scenario, and writes it in the requested formats.
 pub(super) struct ReportWriter<'a> {

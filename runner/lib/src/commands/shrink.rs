@@ -3,15 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
-
-use super::failing::{self, FailingRun};
-use super::{labelled, threads};
-use crate::commands::args::ShrinkArgs;
-use crate::commands::results;
 use sim_core::report::FailureKind;
-use sim_record::run::files::saved_failure;
-use sim_record::run::process::{signals, watch};
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
+use sim_run::files::saved_failure;
+use sim_run::process::{signals, watch};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::Deadline;
 use sim_search::progress::Spinner;
@@ -25,6 +20,11 @@ use sim_text::words::many;
 use sim_text::{outputs, paths};
 use sim_view::invocation::CommandPrefix;
 use sim_view::terminal::{BufferedStdout, ColorMode, DOUBTFUL, GOOD};
+
+use super::failing::{self, FailingRun};
+use super::{labelled, threads};
+use crate::commands::args::ShrinkArgs;
+use crate::commands::results;
 
 pub(super) fn shrink(
     catalogue: &Catalogue,

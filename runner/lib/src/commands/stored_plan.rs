@@ -5,8 +5,8 @@ use std::path::Path;
 
 use anyhow::bail;
 use serde_json::Value;
-use sim_record::run::files::saved_failure::{self, SavedFailure};
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
+use sim_run::files::saved_failure::{self, SavedFailure};
 use sim_scenario::ScenarioSource;
 use sim_text::paths;
 use sim_view::invocation::{CommandPrefix, quoted};

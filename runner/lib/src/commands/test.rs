@@ -19,8 +19,8 @@ use std::sync::Once;
 
 use sim_core::Protocol as _;
 use sim_core::engine::RunnableSubject;
-use sim_record::run::process::panics;
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
+use sim_run::process::panics;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_view::terminal::ColorMode;
 

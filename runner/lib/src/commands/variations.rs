@@ -1,7 +1,7 @@
 //! Applies the `regression` section of a shrunk scenario in the commands.
 
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::catalogue::Catalogue;
+use sim_run::scenario::RunnableScenario;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_search::shrink::{RegressionPlan, RegressionSweep};
 use sim_text::words::many;

@@ -5,14 +5,15 @@ use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::sync::{Mutex, PoisonError};
 
-use super::{INCONCLUSIVE, threads};
-use crate::commands::args::ZooArgs;
-use sim_record::run::process::signals;
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
+use sim_run::process::signals;
 use sim_search::zoo::{self, FlawSearchOptions, FlawSearchResults, FlawSearcher, ReplySwapResult};
 use sim_text::words::{WIDTH, many, wrapped};
 use sim_text::{files, outputs};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, DOUBTFUL, GOOD};
+
+use super::{INCONCLUSIVE, threads};
+use crate::commands::args::ZooArgs;
 
 /// How many runs of each protocol deliberately give a client a wrong reply. These runs test whether the checkers detect
 /// wrong replies.

@@ -7,10 +7,10 @@ use std::{env, fs};
 
 use serde_json::Value;
 use sim_core::hash::content;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::verdict::VerdictKind;
+use sim_run::scenario::RunnableScenario;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::VerdictKind;
 
 use super::summary::recorded_part;
 use crate::fingerprints::{run, scenarios};

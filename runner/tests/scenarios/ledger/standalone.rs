@@ -5,7 +5,7 @@
 use std::env;
 
 use sim_core::report::PropertyResult;
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::scenario::RunnableScenario;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 

@@ -1,11 +1,11 @@
 //! Reports the violation of a control run like that of any other run.
 
-use sim_record::verdict::summary::SweepSummary;
-use sim_record::verdict::{VerdictKind, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
 
 use super::{Conclusion, DerivedScenario, Sweep};
 use crate::sweep::{SummaryDetail, SweepEvent};
+use crate::verdict::summary::SweepSummary;
+use crate::verdict::{VerdictKind, VerdictReasonKind};
 
 impl Sweep<'_> {
     /// If a control run has left the sweep inconclusive, runs it as an ordinary scenario. A violation replaces the

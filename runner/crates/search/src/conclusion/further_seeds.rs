@@ -5,14 +5,14 @@
 
 use std::ops::ControlFlow;
 
-use sim_record::verdict::VerdictReasonKind::FurtherSeeds;
-use sim_record::verdict::summary::SweepSummary;
-use sim_record::verdict::{VerdictKind, VerdictReason};
 use sim_text::words::many;
 
 use super::{Reruns, Sweep};
 use crate::budget::TimeBudget;
 use crate::sweep::{SummaryDetail, SweepEvent, SweepSettings, within};
+use crate::verdict::VerdictReasonKind::FurtherSeeds;
+use crate::verdict::summary::SweepSummary;
+use crate::verdict::{VerdictKind, VerdictReason};
 
 const MAX_SEEDS: u64 = 200;
 /// A run of a real server takes seconds.

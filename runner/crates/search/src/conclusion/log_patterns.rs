@@ -1,7 +1,8 @@
 //! Reports the patterns under a server's `roles` and `points` that had no effect in a sweep.
 
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::scenario::RunnableScenario;
+
+use crate::verdict::summary::SweepSummary;
 
 /// Whether a sweep has to record coverage in order to tell which roles occurred.
 pub(super) fn need_coverage(scenario: &RunnableScenario) -> bool {

@@ -5,13 +5,13 @@
 
 use std::ops::ControlFlow;
 
-use sim_record::verdict::VerdictKind;
-use sim_record::verdict::summary::SweepSummary;
 use sim_scenario::ScenarioErrors;
 
 use super::{Conclusion, Sweep};
 use crate::budget::TimeBudget;
 use crate::sweep::{SummaryDetail, SweepEvent};
+use crate::verdict::VerdictKind;
+use crate::verdict::summary::SweepSummary;
 
 /// The number of events that a typical library handles in about ten CPU seconds without optimisation.
 const DEFAULT_WORK: u64 = 1_000_000;
@@ -104,7 +104,7 @@ impl Phase {
 
 #[cfg(test)]
 mod tests {
-    use sim_record::verdict::summary::Expectations;
+    use sim_run::scenario::expectations::Expectations;
 
     use super::*;
 

@@ -2,12 +2,12 @@
 
 use std::ops::ControlFlow;
 
-use sim_record::run::seed::seed_runner::WorkerOptions;
-use sim_record::verdict::summary::{Failure, SweepSummary};
+use sim_run::seed::seed_runner::WorkerOptions;
 
 use super::Sweep;
 use crate::determinism::{RunDivergence, parting};
 use crate::sweep::{SummaryDetail, SweepEvent, SweepSettings, sweep};
+use crate::verdict::summary::{Failure, SweepSummary};
 
 /// The result of running seeds twice.
 #[derive(Clone, Debug)]

@@ -2,11 +2,6 @@
 
 use std::sync::atomic::Ordering;
 
-use sim_record::verdict::VerdictReasonKind::{
-    Budget, Interrupted, NoViolation, Nondeterministic, Variations,
-};
-use sim_record::verdict::summary::SweepSummary;
-use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::ScenarioErrors;
 use sim_scenario::regression::RegressionSettings;
 use sim_text::words::many;
@@ -15,6 +10,11 @@ use super::{Conclusion, DerivedScenario, Sweep};
 use crate::budget::TimeBudget;
 use crate::shrink::{EvidenceSource, RegressionResult, RegressionSweep, Variation};
 use crate::sweep::{SummaryDetail, SweepEvent};
+use crate::verdict::VerdictReasonKind::{
+    Budget, Interrupted, NoViolation, Nondeterministic, Variations,
+};
+use crate::verdict::summary::SweepSummary;
+use crate::verdict::{Verdict, VerdictKind};
 
 /// Which variations follow a scenario's own seeds.
 #[non_exhaustive]

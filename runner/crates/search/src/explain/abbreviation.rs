@@ -3,12 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sim_core::debug_tree::DebugTree;
+use sim_run::process::watch;
+use sim_run::trace::run_trace::{Effect, RunTrace};
+use sim_run::trace::state::{Edit, StateChange};
+
 use super::StepText;
 use super::printed::{MAX_DEPTH, first_word, is_struct, words};
-use sim_core::debug_tree::DebugTree;
-use sim_record::run::process::watch;
-use sim_record::trace::run_trace::{Effect, RunTrace};
-use sim_record::trace::state::{Edit, StateChange};
 
 /// Shortens the values of one run.
 pub(super) struct Abbreviator<'a> {

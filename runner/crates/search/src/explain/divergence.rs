@@ -5,9 +5,8 @@
 //! a visible effect.
 
 use sim_core::world::Endpoint;
-
-use sim_record::trace::run_trace::{Effect, Event, EventId, RunTrace};
-use sim_record::trace::state::{StateChange, differing_leaves};
+use sim_run::trace::run_trace::{Effect, Event, EventId, RunTrace};
+use sim_run::trace::state::{StateChange, differing_leaves};
 
 use super::evidence::step_start;
 use super::recorded::RecordedRun;

@@ -2,9 +2,9 @@
 
 use serde::Serialize;
 use sim_core::{Duration, Time};
+use sim_run::trace::run_trace::{EventId, EventKind, RunTrace};
 
 use crate::explain::StepText;
-use sim_record::trace::run_trace::{EventId, EventKind, RunTrace};
 
 /// A summary of one event, for display in an explanation.
 #[derive(Clone, Debug, Serialize)]

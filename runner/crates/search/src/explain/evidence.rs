@@ -41,8 +41,9 @@ use super::handlers::{HandlerPositions, SourcePosition};
 use super::passing::PassingRunCoverage;
 use super::recorded::RecordedRun;
 use crate::explain::StepText;
-use sim_record::trace::run_trace::source_locations::{self, SourceLocation};
-use sim_record::trace::run_trace::{Effect, EventId, EventKind, MessageId, RunTrace};
+use sim_run::process::source_paths;
+use sim_run::process::source_paths::SourceLocation;
+use sim_run::trace::run_trace::{Effect, EventId, EventKind, MessageId, RunTrace};
 
 /// An input or effect in the failing run that was selected as evidence.
 #[derive(Clone, Debug, Serialize)]
@@ -171,7 +172,7 @@ impl<'a> EvidenceSelector<'a> {
     fn rows(&self, details: &StepDetails, passing: &PassingRunCoverage) -> Vec<EvidenceStep> {
         let step = EventId(details.event);
         let row = |event: EventId, what: &StepText, line: Option<SourceLocation>| {
-            let line = line.filter(|line| source_locations::is_under_test(line));
+            let line = line.filter(|line| source_paths::is_under_test(line));
             EvidenceStep {
                 event: event.0,
                 time_ns: self.run.event(event).time.as_nanos(),

@@ -7,11 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim_core::rng::RngKey;
 use sim_core::world::SeedChange;
 use sim_core::{Duration, Time};
+use sim_run::choices::variation::RunVariation;
+use sim_run::trace::run_trace::EventId;
 
 use super::workers::{RerunOutcome, VariationRunner};
 use super::{EventSummary, FailingRun, FailureRateCurve, FailureRateJump, FailureRateSample};
-use sim_record::run::scenario::variation::RunVariation;
-use sim_record::trace::run_trace::EventId;
 
 /// The number of reruns with fresh random choices for each point on the curve.
 const RUNS_PER_POINT: u64 = 40;

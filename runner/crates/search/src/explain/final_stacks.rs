@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use sim_probe::{Listener, Observation};
-use sim_record::run::seed::options::RunOptions;
+use sim_run::seed::options::RunOptions;
 
 use super::ExplainOptions;
 

@@ -8,13 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 use sim_core::world::Endpoint;
+use sim_run::process::source_paths::SourceLocation;
+use sim_run::process::{source_paths, watch};
+use sim_run::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
 
 use super::evidence::{kind_of_input, step_start};
 use super::printed::first_word;
 use super::recorded::RecordedRun;
-use sim_record::run::process::watch;
-use sim_record::trace::run_trace::source_locations::{self, SourceLocation};
-use sim_record::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
 
 /// A position in the code under test.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
@@ -35,7 +35,7 @@ impl SourcePosition {
     pub(super) fn of(line: SourceLocation) -> Self {
         Self {
             line: format!("{}:{}", line.file(), line.line()),
-            short: source_locations::short(line),
+            short: source_paths::short(line),
             is_approximate: false,
             is_only_here: false,
         }
@@ -56,7 +56,7 @@ impl<'a> HandlerPositions<'a> {
         if *has_packets {
             // All packets and all timers look alike, so only the code that read an input says anything about it.
             let reader = |id| {
-                Some((id, Some(lines.reader(id).filter(|it| source_locations::is_under_test(it))?)))
+                Some((id, Some(lines.reader(id).filter(|it| source_paths::is_under_test(it))?)))
             };
             let by_step = (0..run.events.len()).map(EventId).filter_map(reader).collect();
             return Self { run, by_step, by_input: BTreeMap::new() };
@@ -72,7 +72,7 @@ impl<'a> HandlerPositions<'a> {
                 inputs.entry(line).or_default().insert(input(run, step));
             }
         }
-        inputs.retain(|line, _| source_locations::is_under_test(line));
+        inputs.retain(|line, _| source_paths::is_under_test(line));
         calls.retain(|_, calls| calls.iter().any(|(line, _)| inputs.contains_key(line)));
         // One handler may take all variants that a message wraps.
         inputs.retain(|_, kinds| {

@@ -7,9 +7,9 @@ use serde::Serialize;
 use sim_core::Time;
 use sim_core::report::PropertyResult;
 use sim_probe::{DiskLoss, FileLoss, Listener, LostWrite, Observation};
-use sim_record::run::report::RunReport;
-use sim_record::run::seed::options::RunOptions;
-use sim_record::trace::run_trace::{Effect, Event, EventKind, Operation, RunTrace};
+use sim_run::report::RunReport;
+use sim_run::seed::options::RunOptions;
+use sim_run::trace::run_trace::{Effect, Event, EventKind, Operation, RunTrace};
 
 use super::ExplainOptions;
 

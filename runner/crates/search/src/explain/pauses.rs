@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use serde::Serialize;
 use sim_probe::{Listener, Observation, SystemCall, ThreadImage};
-use sim_record::run::seed::options::RunOptions;
+use sim_run::seed::options::RunOptions;
 use sim_scenario::ScenarioSource;
 
 pub use self::lines::ThreadLines;

@@ -3,17 +3,17 @@
 use std::ops::ControlFlow;
 
 use sim_core::Duration;
+use sim_run::choices::variation::RunVariation;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_run::process::watch::{self, RunProgress};
+use sim_run::report::RunReport;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::capture::{DetailedTrace, Details};
+use sim_run::seed::options::RunOptions;
+use sim_run::trace::run_trace::{EffectSourceLocations, RunTrace};
+use sim_run::trace::state::StateHistory;
 
 use super::workers::VariationRunner;
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::process::watch::{self, RunProgress};
-use sim_record::run::report::RunReport;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::scenario::variation::RunVariation;
-use sim_record::run::seed::capture::{DetailedTrace, Details};
-use sim_record::run::seed::options::RunOptions;
-use sim_record::trace::run_trace::{EffectSourceLocations, RunTrace};
-use sim_record::trace::state::StateHistory;
 
 /// The states of a run with fewer events are worth most of the time, even if that leaves none for the searches.
 const SHORT_RUN: u64 = 1_000;

@@ -8,6 +8,9 @@ use sim_core::Time;
 use sim_core::history::Outcome;
 use sim_core::report::FailureKind;
 use sim_core::world::Endpoint;
+use sim_run::report::RunReport;
+use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
+use sim_run::trace::state::outline;
 
 use super::abbreviation::Abbreviator;
 use super::evidence::{RankedText, StepDescriber, kind_of_input, kind_of_message};
@@ -15,9 +18,6 @@ use super::final_stacks::final_stacks;
 use super::handlers::{HandlerPositions, SourcePosition};
 use super::recorded::RecordedRun;
 use super::{ExplainOptions, StepText};
-use sim_record::run::report::RunReport;
-use sim_record::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
-use sim_record::trace::state::outline;
 
 /// What a cluster was doing when it missed a deadline.
 #[derive(Clone, Debug, Serialize)]

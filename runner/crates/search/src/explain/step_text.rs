@@ -3,8 +3,7 @@
 use serde::Serialize;
 use sim_core::RequestId;
 use sim_core::world::Endpoint;
-
-use sim_record::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
+use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 
 /// The description of a part of a step. JSON contains only the notation.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]

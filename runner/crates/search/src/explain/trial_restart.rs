@@ -10,8 +10,8 @@ use sim_yaml::{Node, document, list, map, scalar};
 use super::ExplainOptions;
 use super::evidence::{EvidenceSelector, StepDetails};
 use super::recorded::RecordedRun;
-use sim_record::run::scenario::variation::RunVariation;
-use sim_record::trace::run_trace::{EventId, EventKind};
+use sim_run::choices::variation::RunVariation;
+use sim_run::trace::run_trace::{EventId, EventKind};
 use sim_scenario::schedule_entry::as_node;
 use sim_scenario::{ScenarioSource, tree_of};
 

@@ -1,10 +1,10 @@
 //! Finds when a violation happened, which may be earlier than when it was detected.
 
 use sim_core::Time;
+use sim_run::choices::variation::RunVariation;
+use sim_run::trace::run_trace::RunTrace;
 
 use super::workers::{RerunOutcome, VariationRunner};
-use sim_record::run::scenario::variation::RunVariation;
-use sim_record::trace::run_trace::RunTrace;
 
 /// Returns the time at which the violation happened. For an invariant, this is the time at which it was detected. A
 /// history, however, is only checked at the end of the run, so this function uses binary search to find the first reply

@@ -3,14 +3,14 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use sim_core::Time;
+use sim_run::choices::variation::RunVariation;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::SeedRunner;
 
 use super::ExplainOptions;
 use crate::budget::Deadline;
 use crate::progress::Spinner;
 use crate::threads::in_parallel;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::scenario::variation::RunVariation;
-use sim_record::run::seed::seed_runner::SeedRunner;
 
 /// Reruns the failing seed with small changes, such as a different message delay.
 pub(super) struct VariationRunner<'a> {

@@ -4,7 +4,7 @@
 //! are removed. Any other failure is shrunk without an ending, which would only slow down the candidates that pass.
 
 use sim_core::check::builtin;
-use sim_record::run::report::RunReport;
+use sim_run::report::RunReport;
 use sim_scenario::ending::{disabled_section, is_not_durable};
 use sim_yaml::{Node, list, scalar};
 

@@ -14,10 +14,9 @@ use sim_core::explore::{Counterexample, LinkOrder, SearchLimits, StopReason};
 use sim_core::id::Endpoint;
 use sim_core::rng::RngKey;
 use sim_core::schedule::ScheduledDecision;
-use sim_yaml::{Node, map, scalar};
-
-use sim_record::run::process::panics;
+use sim_run::process::panics;
 use sim_scenario::schedule_entry::as_node;
+use sim_yaml::{Node, map, scalar};
 
 use super::draft::{CandidateScenario, PAUSE, length};
 use super::oracle::SeedPolicy;

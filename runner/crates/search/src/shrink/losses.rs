@@ -5,8 +5,7 @@ use sim_core::decide::PacketHeader;
 use sim_core::id::Endpoint;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 use sim_core::{Duration, Time};
-
-use sim_record::run::scenario::variation::RunVariation;
+use sim_run::choices::variation::RunVariation;
 use sim_scenario::schedule_entry::as_node;
 
 use super::draft::CandidateScenario;

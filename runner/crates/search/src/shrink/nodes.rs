@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 
 use sim_core::Duration;
 use sim_core::id::Endpoint;
-use sim_record::run::seed::options::RunOptions;
-use sim_record::trace::run_trace::TraceCaptureOptions;
-use sim_yaml::{Node, Value, map, scalar};
-
+use sim_run::seed::options::RunOptions;
+use sim_run::trace::run_trace::TraceCaptureOptions;
 use sim_scenario::{FaultOperandKind, FaultTypeDefinition};
 use sim_text::names::NodeNames;
+use sim_yaml::{Node, Value, map, scalar};
 
 use super::draft::CandidateScenario;
 use super::oracle::CandidateTester;
@@ -211,7 +210,7 @@ mod tests {
     use crate::shrink::control::ReferenceImplementation;
     use crate::shrink::preconditions::ShrinkConstraints;
     use crate::shrink::signature::FailureFingerprint;
-    use sim_record::run::scenario::catalogue::Catalogue;
+    use sim_run::catalogue::Catalogue;
 
     const TEXT: &str = "\
 nodes: [A, { name: B, config: { membership: learner } }, C, D]

@@ -5,14 +5,11 @@ use std::cell::OnceCell;
 
 use sim_core::Duration;
 use sim_core::check::builtin;
+use sim_run::catalogue::Catalogue;
+use sim_run::report::RunReport;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::{SeedRunner, WorkerOptions};
 use sim_yaml::{list, map, scalar};
-
-use crate::budget::Deadline;
-use sim_record::run::report::RunReport;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::seed_runner::{SeedRunner, WorkerOptions};
-use sim_record::verdict::single_run;
 
 use super::control::{ReferenceImplementation, ReferenceRunResult};
 use super::draft::CandidateScenario;
@@ -20,6 +17,8 @@ use super::pauses;
 use super::preconditions::ShrinkConstraints;
 use super::recovery;
 use super::signature::{FailureFingerprint, MatchStrictness};
+use crate::budget::Deadline;
+use crate::verdict::single_run;
 
 /// The seeds on which a candidate must fail.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -10,8 +10,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use sim_core::{Duration, Time};
 use sim_probe::{CodeSite, Listener, Observation, Pause};
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::options::RunOptions;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::options::RunOptions;
 use sim_scenario::schedule_entry::as_node;
 use sim_yaml::{Node, list, map, scalar};
 

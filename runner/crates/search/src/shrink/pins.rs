@@ -5,14 +5,12 @@ use std::collections::BTreeMap;
 
 use sim_core::process::host::TASK_DELAY;
 use sim_core::{Duration, Time};
-use sim_yaml::Node;
-
-use sim_record::run::scenario::explicit_choices::InterruptedStep;
-use sim_record::run::seed::options::RunOptions;
-use sim_record::trace::run_trace::TraceCaptureOptions;
-use sim_record::trace::run_trace::{EventKind, RunTrace};
+use sim_run::choices::explicit::InterruptedStep;
+use sim_run::seed::options::RunOptions;
+use sim_run::trace::run_trace::{EventKind, RunTrace, TraceCaptureOptions};
 use sim_scenario::schedule_entry::{ScheduleEntryFields, as_node, mid_step_crash};
 use sim_text::names;
+use sim_yaml::Node;
 
 use super::draft::{CandidateScenario, length};
 use super::oracle::SeedPolicy;

@@ -4,10 +4,9 @@
 use std::collections::BTreeSet;
 
 use sim_core::{Duration, Time};
-use sim_yaml::{Node, scalar};
-
-use sim_record::run::report::RunReport;
+use sim_run::report::RunReport;
 use sim_scenario::schedule_entry::as_node;
+use sim_yaml::{Node, scalar};
 
 use super::draft::{CandidateScenario, PAUSE, length, path};
 use super::search::Shrinker;

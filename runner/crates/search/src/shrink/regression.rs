@@ -13,10 +13,9 @@ use sim_core::Duration;
 use sim_core::check::builtin::ASSERTIONS;
 use sim_core::fault::FaultCategory;
 use sim_core::report::{PropertyResult, Reason, ReasonKind};
-use sim_record::run::report::RunReport;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::verdict::single_run;
+use sim_run::catalogue::Catalogue;
+use sim_run::report::RunReport;
+use sim_run::scenario::RunnableScenario;
 use sim_scenario::regression::RegressionSettings;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 
@@ -25,6 +24,7 @@ use super::pauses;
 use super::variation::Variations;
 use crate::budget::{Deadline, TimeBudget};
 use crate::threads::in_parallel;
+use crate::verdict::single_run;
 
 /// The variations of one scenario.
 pub struct RegressionSweep<'a> {

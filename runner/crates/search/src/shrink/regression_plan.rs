@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use sim_core::check::builtin;
 use sim_core::{Duration, Time};
 use sim_probe::assertions::AssertionKind;
-use sim_record::run::report::RunReport;
+use sim_run::report::RunReport;
 use sim_scenario::FaultTypeDefinition;
 use sim_scenario::regression::VariedPart::{LongerGaps, Schedule, ShorterGaps};
 use sim_scenario::regression::{DELAY, RegressionSettings, VariedPart};

@@ -5,13 +5,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::Time;
-use sim_yaml::{Node, scalar};
-
-use sim_record::run::scenario::explicit_choices::GeneratedOperation;
-use sim_record::run::seed::options::RunOptions;
-use sim_record::trace::run_trace::TraceCaptureOptions;
-use sim_record::trace::run_trace::{DeliveryStatus, RunTrace};
+use sim_run::choices::explicit::GeneratedOperation;
+use sim_run::seed::options::RunOptions;
+use sim_run::trace::run_trace::{DeliveryStatus, RunTrace, TraceCaptureOptions};
 use sim_scenario::schedule_entry::as_node;
+use sim_yaml::{Node, scalar};
 
 use super::draft::{CandidateScenario, PAUSE, entry, is_generated, length, path};
 use super::lists::drop_entries;

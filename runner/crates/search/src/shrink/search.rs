@@ -1,10 +1,7 @@
 //! Tracks the smallest failing scenario found so far, and tests smaller candidates in parallel. If several candidates
 //! reproduce the failure, the earliest in the list is accepted, regardless of which thread finishes first.
 
-use crate::budget::Deadline;
-use crate::progress::Spinner;
-use crate::threads::in_parallel;
-use sim_record::run::report::RunReport;
+use sim_run::report::RunReport;
 use sim_scenario::regression::RegressionSettings;
 use sim_yaml::Node;
 
@@ -15,6 +12,9 @@ use super::oracle::{CandidateTester, SeedPolicy, TrialResult};
 use super::outages::OutageLimits;
 use super::size::CounterexampleSize;
 use super::{Counterexample, SharedBestResult};
+use crate::budget::Deadline;
+use crate::progress::Spinner;
+use crate::threads::in_parallel;
 
 /// The state of a shrinking search.
 pub(super) struct Shrinker<'a> {

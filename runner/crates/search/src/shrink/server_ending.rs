@@ -3,8 +3,8 @@
 //! Nothing else would notice that a correction makes a program hang.
 
 use sim_core::{Duration, Time};
-use sim_record::run::report::RunReport;
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::report::RunReport;
+use sim_run::scenario::RunnableScenario;
 use sim_yaml::{Node, map, scalar};
 
 use super::draft::{CandidateScenario, length, path};

@@ -6,8 +6,7 @@ use std::mem::discriminant;
 
 use sim_core::hash::content;
 use sim_core::report::FailureKind;
-
-use sim_record::run::report::RunReport;
+use sim_run::report::RunReport;
 
 /// A hash of the details of a failure, such as the result of a scripted request or the kind of anomaly in the run's
 /// history. All violations of the same invariant have the same hash.

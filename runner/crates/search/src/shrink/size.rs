@@ -1,8 +1,7 @@
 //! Measures the size of a failing run, as an estimate of how hard it is to understand.
 
 use sim_core::{Duration, Time};
-
-use sim_record::run::report::RunReport;
+use sim_run::report::RunReport;
 use sim_text::durations::spent;
 use sim_text::words::{grouped, many};
 

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use sim_core::Time;
 use sim_probe::test_kind::TestKind;
 use sim_probe::{Listener, Observation};
-use sim_record::run::seed::options::RunOptions;
+use sim_run::seed::options::RunOptions;
 use sim_yaml::{Node, list, map, scalar};
 
 use super::batches::BatchSearch;

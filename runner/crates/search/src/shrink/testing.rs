@@ -3,13 +3,13 @@
 use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
+use sim_run::catalogue::Catalogue;
+use sim_scenario::ScenarioSource;
 
 use super::outages::OutageLimits;
 use super::search::Shrinker;
 use super::{ReferenceImplementation, SharedBestResult, ShrinkOptions};
 use crate::progress::Spinner;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_scenario::ScenarioSource;
 
 /// Calls `test` with a search that starts from the first failing seed of a scenario with a flaw.
 pub(super) fn with_search<T>(text: &str, test: impl FnOnce(&mut Shrinker<'_>) -> T) -> T {

@@ -12,12 +12,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 
 use sim_core::Duration;
-use sim_record::run::process::signals;
-use sim_record::run::process::stopwatch::{Stopwatch, real};
-use sim_record::run::process::watch;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::seed_runner::{SeedRunner, WorkerOptions};
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::process::stopwatch::{Stopwatch, real};
+use sim_run::process::{signals, watch};
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::{SeedRunner, WorkerOptions};
 use sim_text::host;
 
 use super::{
@@ -26,6 +24,7 @@ use super::{
 };
 use crate::budget::TimeBudget;
 use crate::conclusion::{Sweep, SweepResult};
+use crate::verdict::summary::SweepSummary;
 
 /// A progress notification while the caller waits for a cell.
 pub enum GridEvent<'a> {
@@ -249,7 +248,7 @@ impl GridWorkers<'_> {
 
     fn summary(&self, cell: usize) -> SweepSummary {
         let Sweep { scenario, settings, .. } = &self.sweeps[cell];
-        let mut summary = SweepSummary::of(&scenario, settings.seeds.clone(), settings.remembered);
+        let mut summary = SweepSummary::of(scenario, settings.seeds.clone(), settings.remembered);
         self.first_runs(cell).for_each(|run| summary.add(&run.report));
         summary
     }

@@ -5,8 +5,9 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use sim_core::Duration;
-use sim_record::run::report::RunReport;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::report::RunReport;
+
+use crate::verdict::summary::SweepSummary;
 
 /// The runs that will be repeated, and how long they took the first time.
 #[derive(Default)]

@@ -5,9 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
-
-use sim_record::run::report::RunReport;
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::report::RunReport;
+use sim_run::scenario::RunnableScenario;
 
 /// The result of one search.
 #[derive(Clone, Debug)]

@@ -3,8 +3,8 @@
 use serde_json::{Value as Json, json};
 use sim_core::Time;
 use sim_histories::{RecordedHistory, RequestResult};
-use sim_record::measures::outage::{Outage, OutageMeter};
-use sim_record::measures::service::{ClassCounts, RequestClass};
+use sim_run::measures::outage::{Outage, OutageMeter};
+use sim_run::measures::service::{ClassCounts, RequestClass};
 use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
 

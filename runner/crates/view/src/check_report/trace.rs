@@ -1,11 +1,11 @@
 //! Formats the result of checking a trace, as text or JSON.
 
 use serde_json::{Value as Json, json};
-use sim_record::verdict::checklist::{CheckStatus, Checklist};
-use sim_record::verdict::{VerdictKind, VerdictReasonKind};
+use sim_search::verdict::checklist::{CheckStatus, Checklist};
+use sim_search::verdict::{VerdictKind, VerdictReasonKind};
+use sim_text::words::{WIDTH, clipped, many, wrapped};
 
 use super::{BAD, DOUBT, GOOD, headline};
-use sim_text::words::{WIDTH, clipped, many, wrapped};
 
 /// The result of checking a trace.
 pub struct CheckedTrace {

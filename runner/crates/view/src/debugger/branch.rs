@@ -5,10 +5,10 @@ use std::path::Path;
 
 use sim_core::Duration;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
+use sim_run::choices::variation::RandomDecision;
+use sim_text::{outputs, paths};
 
 use super::model::DebuggerSession;
-use sim_record::run::scenario::variation::RandomDecision;
-use sim_text::{outputs, paths};
 
 /// Describes the values that the user can enter to override a random decision.
 pub(super) fn hint(decision: &RandomDecision) -> String {

@@ -1,11 +1,11 @@
 //! The debugger's key bindings.
 
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
+use sim_run::trace::run_trace::EventId;
+use sim_scenario::AddedScenarioEntry;
 
 use super::branch;
 use super::model::{DebuggerSession, Prompt, PromptKind};
-use sim_record::trace::run_trace::EventId;
-use sim_scenario::AddedScenarioEntry;
 
 /// What the main loop should do after a key press.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

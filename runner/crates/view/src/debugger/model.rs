@@ -5,12 +5,11 @@ use std::rc::Rc;
 
 use sim_core::Time;
 use sim_core::world::Endpoint;
-
-use sim_record::run::scenario::editable::{EditableRun, EditedScenario};
-use sim_record::run::scenario::variation::{RandomDecision, RunVariation};
-use sim_record::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
-use sim_record::verdict::single_run;
+use sim_run::choices::variation::{RandomDecision, RunVariation};
+use sim_run::editable::{EditableRun, EditedScenario};
+use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 use sim_scenario::AddedScenarioEntry;
+use sim_search::verdict::single_run;
 
 /// A debugger session.
 pub(super) struct DebuggerSession<'a> {

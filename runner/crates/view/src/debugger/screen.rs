@@ -9,8 +9,7 @@ use ratatui::crossterm::execute;
 use ratatui::crossterm::terminal::{
     EnterAlternateScreen, LeaveAlternateScreen, disable_raw_mode, enable_raw_mode,
 };
-
-use sim_record::run::process::panics;
+use sim_run::process::panics;
 
 /// A full-screen terminal that is restored when dropped.
 pub(super) struct FullScreenTerminal {

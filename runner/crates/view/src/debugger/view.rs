@@ -5,12 +5,12 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::style::{Color, Modifier, Style};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Paragraph};
+use sim_run::trace::run_trace::{EventId, EventKind, RunTrace};
+use sim_text::words::wrapped;
 
 use super::branch;
 use super::keys::describe;
 use super::model::{DebuggerSession, PromptKind};
-use sim_record::trace::run_trace::{EventId, EventKind, RunTrace};
-use sim_text::words::wrapped;
 
 /// The minimum terminal size, as (columns, rows).
 const SMALLEST: (u16, u16) = (60, 16);

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use sim_run::trace::run_trace::RunTrace;
+use sim_search::explain::{EventSummary, Explanation};
+
 use super::layout::{Detail, fitted, hanging};
 use super::{time, with_short_durations};
-use sim_record::trace::run_trace::RunTrace;
-use sim_search::explain::{EventSummary, Explanation};
 
 /// The short explanation has a line for this many faults, of which `MAX_ACTIVE` are reserved for those that were still
 /// active at the violation. The others are the latest ones.

@@ -8,10 +8,11 @@
 
 use std::collections::BTreeMap;
 
+use sim_run::trace::run_trace::RunTrace;
+use sim_search::explain::{Explanation, SourcePosition, StepDetails, StepText};
+
 use super::layout::{Detail, fitted, hanging, limited, listed, with_position};
 use super::{faults, heading, time, with_short_durations};
-use sim_record::trace::run_trace::RunTrace;
-use sim_search::explain::{Explanation, SourcePosition, StepDetails, StepText};
 
 /// Once the short explanation has this many steps, it spends its remaining lines on their details.
 const ENOUGH_STEPS: usize = 14;

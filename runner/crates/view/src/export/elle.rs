@@ -7,11 +7,11 @@
 //! stale reads go undetected.
 
 use sim_core::history::Access;
+use sim_run::seed::history::Operation;
 
 use super::edn::EdnValue;
 use super::histories::quoted;
 use super::jepsen::{HistoryWriter, JepsenOperation};
-use sim_record::run::seed::history::Operation;
 
 /// Formats the history for Elle. Every operation must have a structured representation in its `reading` field.
 ///

@@ -5,9 +5,9 @@ use std::io;
 
 use serde::Serialize;
 use serde_json::{Value as Json, json};
+use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
 
 use super::exact;
-use sim_record::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
 
 /// An event in an exported trace.
 #[derive(Serialize)]
@@ -42,7 +42,7 @@ fn line(object: &impl Serialize, out: &mut dyn io::Write) -> io::Result<()> {
 
 fn event(run: &RunTrace, id: EventId) -> EventRecord<'_> {
     let event = run.event(id);
-    let changed = |part: &sim_record::trace::run_trace::StateFieldChange| json!({ "path": &*part.path, "is": part.is.as_deref() });
+    let changed = |part: &sim_run::trace::run_trace::StateFieldChange| json!({ "path": &*part.path, "is": part.is.as_deref() });
     EventRecord {
         kind: "event",
         id: id.0,

@@ -6,16 +6,16 @@
 //! always succeeds.
 
 use sim_histories::{Model, NO_CHECK};
+use sim_run::recording::Recording;
+use sim_run::report::RunReport;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::capture;
+use sim_run::seed::history::{Operation, OperationStatus};
+use sim_run::seed::options::RunOptions;
+use sim_text::words::{clipped, many};
 
 use super::read_back::{self, VerdictComparison};
 use super::{ExportFormat, elle, jepsen, lines, maelstrom};
-use sim_record::run::files::recording::Recording;
-use sim_record::run::report::RunReport;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::capture;
-use sim_record::run::seed::history::{Operation, OperationStatus};
-use sim_record::run::seed::options::RunOptions;
-use sim_text::words::{clipped, many};
 
 /// The advice to show when a history cannot be exported in the requested format.
 const ALTERNATIVES: &str =

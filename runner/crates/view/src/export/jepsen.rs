@@ -15,10 +15,10 @@ use std::fmt::Write as _;
 
 use sim_core::Time;
 use sim_core::history::{GenericOperation, HistoryTimestamp, Value};
+use sim_run::seed::history::{Operation, OperationStatus};
 
 use super::edn::{EdnValue, is_keyword};
 use super::elle;
-use sim_record::run::seed::history::{Operation, OperationStatus};
 
 /// Formats the history, with one event per line.
 pub(super) fn text(history: &[Operation]) -> String {

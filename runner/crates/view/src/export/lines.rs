@@ -6,11 +6,11 @@ use std::ops::Not;
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 use sim_core::history::{Access, Value};
+use sim_run::seed::history::{Operation, OperationStatus};
 
 use super::exact;
 use super::jepsen::is_transaction;
 use super::maelstrom::MaelstromOperation;
-use sim_record::run::seed::history::{Operation, OperationStatus};
 
 /// A client operation in the JSON Lines export.
 #[derive(Serialize)]

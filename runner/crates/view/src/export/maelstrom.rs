@@ -7,10 +7,10 @@ use std::collections::BTreeSet;
 
 use serde_json::Value as Json;
 use sim_core::history::Value;
+use sim_run::seed::history::{Operation, OperationStatus};
 
 use super::edn::{EdnValue, is_keyword};
 use super::jepsen::{ABSENT, HistoryWriter, JepsenOperation};
-use sim_record::run::seed::history::{Operation, OperationStatus};
 
 /// The protocols whose client operations are exported in Maelstrom's history format.
 pub(super) const PROTOCOLS: [&str; 2] = ["maelstrom", "linux"];

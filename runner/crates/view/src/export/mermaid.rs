@@ -6,8 +6,7 @@
 use std::fmt::Write as _;
 
 use sim_core::world::Endpoint;
-
-use sim_record::trace::run_trace::{Effect, EventId, EventKind, MessageId, RunTrace};
+use sim_run::trace::run_trace::{Effect, EventId, EventKind, MessageId, RunTrace};
 use sim_text::words::clipped;
 
 /// The maximum number of arrows and notes for the end of a run.

@@ -16,10 +16,7 @@ use std::io;
 use serde_json::{Value as Json, json};
 use sim_core::Time;
 use sim_core::world::Endpoint;
-
-use sim_record::trace::run_trace::{
-    DeliveryStatus, Effect, EventId, EventKind, MessageId, RunTrace,
-};
+use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, MessageId, RunTrace};
 
 /// The track IDs within a process.
 const STEPS: u32 = 1;

@@ -7,8 +7,7 @@ use std::io;
 use std::rc::Rc;
 
 use sim_core::world::Endpoint;
-
-use sim_record::trace::run_trace::{EventId, RunTrace, WORLD};
+use sim_run::trace::run_trace::{EventId, RunTrace, WORLD};
 
 /// The regular expression that ShiViz uses to parse the log.
 const EXPRESSION: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";

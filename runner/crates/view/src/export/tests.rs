@@ -5,12 +5,12 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use serde_json::Value as Json;
+use sim_run::catalogue::Catalogue;
+use sim_run::trace::run_trace::{DeliveryStatus, EventId, EventKind, RunTrace};
+use sim_scenario::ScenarioSource;
+use sim_search::verdict::single_run;
 
 use super::{DiagramExtent, events, mermaid, perfetto, shiviz};
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::trace::run_trace::{DeliveryStatus, EventId, EventKind, RunTrace};
-use sim_record::verdict::single_run;
-use sim_scenario::ScenarioSource;
 
 fn run(scenario: &str, seed: u64) -> RunTrace {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios").join(scenario);
@@ -22,7 +22,7 @@ fn run(scenario: &str, seed: u64) -> RunTrace {
     let prepared = Catalogue::from_iter(sim_protocols::engines())
         .prepare(&source)
         .unwrap_or_else(|error| panic!("{error}"));
-    single_run::trace(&prepared, seed, None)
+    single_run::trace(prepared, seed, None)
 }
 
 /// Returns sample runs that together cover clients, crashes, stalled links, and duplicated and lost messages. Two of
@@ -154,7 +154,7 @@ fn slices_of_a_lane_nest_and_arrows_end_in_slices() {
         assert_eq!(flows.len(), received.count());
         assert!(flows.values().all(|ends| ends == &["s", "f"]));
         let spans = |ph: &str| events.iter().filter(|event| event["ph"] == ph).count();
-        let begun = |event: &&sim_record::trace::run_trace::Event| {
+        let begun = |event: &&sim_run::trace::run_trace::Event| {
             matches!(event.what, EventKind::FaultBegins { .. })
         };
         assert_eq!((spans("b"), spans("e")), (spans("e"), run.events.iter().filter(begun).count()));

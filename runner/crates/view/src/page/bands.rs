@@ -5,9 +5,8 @@ use std::collections::BTreeSet;
 use serde::Serialize;
 use sim_core::fault::{Fault, FaultKind, FaultTargets};
 use sim_core::world::Endpoint;
-
-use sim_record::trace::run_trace::{EventId, EventKind, RunTrace};
-use sim_record::verdict::summary::over_time::is_ended_by;
+use sim_run::measures::faults::is_ended_by;
+use sim_run::trace::run_trace::{EventId, EventKind, RunTrace};
 
 /// The period during which a fault or outage is active.
 #[derive(Serialize)]

@@ -3,18 +3,18 @@
 use std::path::Path;
 
 use anyhow::bail;
+use sim_run::catalogue::Catalogue;
+use sim_run::editable::{EditableRun, EditedScenario, FAULT_DURATION};
+use sim_run::scenario::RunnableScenario;
+use sim_run::trace::run_trace::TraceCaptureOptions;
+use sim_scenario::{AddedScenarioEntry, ScenarioSource};
+use sim_search::verdict::single_run;
+use sim_text::words::grouped;
 
 use super::origin::RunOrigin;
 use super::query::PageQuery;
 use super::{InteractiveTimelineState, ScenarioDownload};
 use crate::invocation::CommandPrefix;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::editable::{EditableRun, EditedScenario, FAULT_DURATION};
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::trace::run_trace::TraceCaptureOptions;
-use sim_record::verdict::single_run;
-use sim_scenario::{AddedScenarioEntry, ScenarioSource};
-use sim_text::words::grouped;
 
 /// The maximum number of events in a timeline. A browser takes about a second to load this many.
 const MAX_EVENTS: usize = 300_000;

@@ -5,16 +5,16 @@ use std::path::Path;
 
 use sim_core::RequestId;
 use sim_core::check::builtin;
-
-use super::RunMetadata;
-use crate::invocation::CommandPrefix;
-use sim_record::run::files::file_parts::BuildInfo;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
+use sim_run::catalogue::Catalogue;
+use sim_run::files::file_parts::BuildInfo;
+use sim_run::scenario::RunnableScenario;
+use sim_run::trace::run_trace::{RunTrace, TraceCaptureOptions};
 use sim_scenario::ScenarioSource;
 use sim_text::paths;
 use sim_text::words::first_sentence;
+
+use super::RunMetadata;
+use crate::invocation::CommandPrefix;
 
 /// The scenario that a run came from.
 pub struct RunOrigin<'a> {

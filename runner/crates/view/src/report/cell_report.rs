@@ -3,7 +3,7 @@
 mod program_failure;
 
 use sim_core::Duration;
-use sim_record::verdict::Verdict;
+use sim_search::verdict::Verdict;
 
 pub use self::program_failure::program_failure;
 use super::html::Violations;

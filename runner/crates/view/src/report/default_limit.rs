@@ -1,7 +1,7 @@
 //! Says that a missed time limit was only a default, and how to allow more time.
 
 use sim_core::Duration;
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::scenario::RunnableScenario;
 use sim_scenario::rules::LimitSetting;
 use sim_text::words::{WIDTH, wrapped};
 

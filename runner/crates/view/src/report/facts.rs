@@ -4,9 +4,10 @@ use std::fmt;
 
 use serde::Serialize;
 use sim_core::{Duration, Time};
-use sim_record::measures::extent::Extent;
-use sim_record::measures::service::{ClassCounts, NodeSighting, Recovery, SweepService};
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::measures::extent::Extent;
+use sim_run::measures::service::{ClassCounts, Recovery};
+use sim_run::report::service::{NodeSighting, SweepService};
+use sim_search::verdict::summary::SweepSummary;
 use sim_text::durations::rough;
 use sim_text::words::{WIDTH, grouped, listed, many};
 

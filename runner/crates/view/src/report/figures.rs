@@ -4,9 +4,8 @@
 
 use serde::Serialize;
 use sim_core::Duration;
-
-use sim_record::measures::estimate::{DisplayUnit, Estimate};
-use sim_record::measures::measure::{MeasuredQuantity, QuantityKind};
+use sim_run::measures::estimate::{DisplayUnit, Estimate};
+use sim_run::measures::measure::{MeasuredQuantity, QuantityKind};
 use sim_text::durations::rough;
 use sim_text::words::grouped;
 
@@ -165,7 +164,7 @@ pub(crate) struct FormattedEstimate {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_record::measures::measure::MeasuredValue;
+    use sim_run::measures::measure::MeasuredValue;
 
     #[test]
     fn precision_matches_the_error() {

@@ -8,14 +8,14 @@ mod grid;
 
 use anstream::adapter::strip_str;
 use serde::Serialize;
+use sim_run::files::file_parts::BuildInfo;
+use sim_search::verdict::Verdict;
+use sim_search::verdict::lines::ListLength;
+use sim_text::durations::spent;
 
 use super::scenario_report::ScenarioReport;
 use super::suite::{self, SuiteReport};
 use crate::document::{HtmlDocument, escaped};
-use sim_record::run::files::file_parts::BuildInfo;
-use sim_record::verdict::Verdict;
-use sim_record::verdict::lines::ListLength;
-use sim_text::durations::spent;
 
 pub use details::{SweepStatistics, Violations};
 pub use grid::GridDetails;

@@ -8,12 +8,12 @@
 
 use anstream::adapter::strip_str;
 use sim_core::Duration;
+use sim_search::verdict::lines::{ListLength, remark_entries};
+use sim_search::verdict::{Verdict, VerdictKind};
 use sim_text::paths;
 
 use super::scenario_report::ScenarioReport;
 use super::suite::SuiteReport;
-use sim_record::verdict::lines::{ListLength, remark_entries};
-use sim_record::verdict::{Verdict, VerdictKind};
 
 pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     let all = Vec::from_iter(suite.reports.iter().flat_map(cases));

@@ -1,14 +1,14 @@
 //! Formats results as Markdown for a CI job summary.
 
 use anstream::adapter::strip_str;
+use sim_search::verdict::lines::{ListLength, remark_entries};
+use sim_text::durations::spent;
+use sim_text::paths::visible;
+use sim_text::words::many;
 
 use super::human::word;
 use super::scenario_report::ScenarioReport;
 use super::suite::SuiteReport;
-use sim_record::verdict::lines::{ListLength, remark_entries};
-use sim_text::durations::spent;
-use sim_text::paths::visible;
-use sim_text::words::many;
 
 /// The maximum number of failures to show in full. GitHub rejects summaries larger than a megabyte.
 const MAX_FAILURES: usize = 50;

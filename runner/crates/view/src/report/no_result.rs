@@ -3,15 +3,15 @@
 use anstream::adapter::strip_str;
 use serde_json::json;
 use sim_core::Duration;
+use sim_run::files::file_parts::BuildInfo;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_search::verdict::{Verdict, VerdictReason, VerdictReasonKind};
 
 use super::format::ReportFormat;
 use super::human;
 use super::json::SCHEMA;
 use super::scenario_report::{ScenarioReport, UnmetExpectation};
 use super::suite::SuiteReport;
-use sim_record::run::files::file_parts::BuildInfo;
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::verdict::{Verdict, VerdictReason, VerdictReasonKind};
 
 /// Builds an inconclusive report about the input at `path`. The first line of `why` is the reason in the verdict, and
 /// any further lines are details. `found` is what the part of the sweep that did run has shown.

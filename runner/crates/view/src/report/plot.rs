@@ -7,14 +7,14 @@ mod chart;
 mod numbers;
 
 use serde::Serialize;
+use sim_run::measures::estimate::DisplayUnit;
+use sim_run::measures::measure::QuantityKind;
+use sim_scenario::Matrix;
 
 use self::axis::Axis;
 use self::chart::{COLOURS, Chart, Point, Series};
 use super::figures::EstimateReport;
 use super::grid::{MatrixRow, measures};
-use sim_record::measures::estimate::DisplayUnit;
-use sim_record::measures::measure::QuantityKind;
-use sim_scenario::Matrix;
 
 /// The height of a chart whose vertical axis shows numbers, in pixels.
 const HEIGHT: u32 = 400;
@@ -237,8 +237,8 @@ fn extremes(values: impl Iterator<Item = f64>) -> (f64, f64) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_record::measures::estimate::Estimate;
-    use sim_record::measures::measure::{MeasuredQuantity, MeasuredValue};
+    use sim_run::measures::estimate::Estimate;
+    use sim_run::measures::measure::{MeasuredQuantity, MeasuredValue};
 
     /// Plots cells that each have two labels, and possibly a value.
     fn chart(cells: &[(&str, &str, Option<u64>)]) -> Chart {

@@ -2,17 +2,17 @@
 //! matrix of sweeps.
 
 use sim_core::Duration;
+use sim_run::catalogue::Catalogue;
+use sim_scenario::lines::line_of;
+use sim_search::budget::Deadline;
+use sim_search::verdict::property_results::{groups, property_results};
+use sim_search::verdict::tally::violation_sentence;
+use sim_search::verdict::{Verdict, VerdictKind};
 
 use super::cell_report::CellReport;
 use super::html::{GridDetails, SweepStatistics};
 use super::json::JsonSweepReport;
 use super::{ExecutionDetails, SweepReport, human};
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::verdict::property_results::{groups, property_results};
-use sim_record::verdict::tally::violation_sentence;
-use sim_record::verdict::{Verdict, VerdictKind};
-use sim_scenario::lines::line_of;
-use sim_search::budget::Deadline;
 
 /// Selects the optional parts of a sweep's report.
 #[derive(Clone, Copy)]

@@ -1,11 +1,10 @@
 //! Service metrics for a sweep: message cost, latency, throughput and availability.
 
 use sim_core::Duration;
-
-use sim_record::measures::histogram::Histogram;
-use sim_record::measures::throughput::Throughput;
-use sim_record::run::outcome::AvailabilitySamples;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::measures::histogram::Histogram;
+use sim_run::measures::operations::AvailabilitySamples;
+use sim_run::measures::throughput::Throughput;
+use sim_search::verdict::summary::SweepSummary;
 use sim_text::durations::rough;
 
 /// The raw totals from which a sweep's service metrics are computed. They are stored as integers so that the output is

@@ -4,14 +4,14 @@
 use std::cmp::Reverse;
 
 use sim_core::Duration;
-
-use super::human::{paragraph, verdict, word};
-use super::scenario_report::ScenarioReport;
-use sim_record::verdict::lines::{ListLength, remark_entries, wrapped_entry};
-use sim_record::verdict::{Verdict, VerdictKind};
+use sim_search::verdict::lines::{ListLength, remark_entries, wrapped_entry};
+use sim_search::verdict::{Verdict, VerdictKind};
 use sim_text::durations::spent;
 use sim_text::paths::visible;
 use sim_text::words::{WIDTH, many};
+
+use super::human::{paragraph, verdict, word};
+use super::scenario_report::ScenarioReport;
 
 /// The results of all scenarios in one invocation of `sim run`.
 pub struct SuiteReport<'a> {

@@ -6,10 +6,10 @@ use std::str::FromStr;
 
 use clap::Args;
 use sim_core::Duration;
+use sim_search::shards::Shard;
+use sim_view::report::format::ReportFormat;
 
 use super::{FormatArg, FormatArgParser, OverrideArgs, SeedSelection, duration, jobs, seed};
-use sim_record::run::files::shards::Shard;
-use sim_view::report::format::ReportFormat;
 
 impl RunArgs {
     /// The seeds selected by `--seed` or `--seeds`.

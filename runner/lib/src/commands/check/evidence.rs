@@ -3,7 +3,7 @@
 use clap::ValueEnum;
 use sim_core::check::Verified;
 use sim_histories::{Assumption, CheckReport, RecordedHistory, Verdict};
-use sim_record::verdict::evidence::{EvidenceGap, RequestEnd, RequestEvidence};
+use sim_run::evidence::{EvidenceGap, RequestEnd, RequestEvidence};
 
 /// The value of `--evidence`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]

@@ -7,14 +7,14 @@ use sim_core::Duration;
 use sim_histories::{
     Assumption, CheckRequest, CheckSettings, HistoryError, Model, RecordedHistory, Verdict,
 };
+use sim_run::catalogue::Catalogue;
+use sim_run::process::memory::used;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_view::check_report::{CheckedHistory, ModelsByVerdict};
 
 use super::consistency::ConsistencyArg;
 use super::{CheckError, evidence, jepsen_folder, model, open, weaker};
 use crate::commands::args::CheckArgs;
-use sim_record::run::process::memory::used;
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_view::check_report::{CheckedHistory, ModelsByVerdict};
 
 /// A history that has its verdict, but has not been checked against other consistency models yet.
 pub(super) struct DecidedHistory {

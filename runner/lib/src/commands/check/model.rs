@@ -5,8 +5,7 @@ use std::ffi::OsStr;
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, TypedValueParser};
 use sim_histories::{HistoryError, Model};
-
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
 use sim_text::suggest::closest;
 
 /// Looks up a model by name.

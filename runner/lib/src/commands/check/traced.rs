@@ -8,13 +8,13 @@ use serde::de::DeserializeOwned;
 use serde_json::Value as Json;
 use sim_core::NodeId;
 use sim_histories::{HistoryError, nested_too_deeply, unreadable};
-
-use super::InputFile;
-use super::etcd::EtcdTrace;
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
 use sim_text::names::NodeNames;
 use sim_text::suggest::closest;
 use sim_view::check_report::trace::{CheckedTrace, InvariantResult};
+
+use super::InputFile;
+use super::etcd::EtcdTrace;
 
 /// A parse error, with the index of the file that caused it.
 pub(super) type TraceParseError = (usize, HistoryError);

@@ -5,15 +5,15 @@ use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
 use anyhow::Context as _;
+use sim_run::scenario::RunnableScenario;
+use sim_scenario::ScenarioSource;
+use sim_search::progress::Spinner;
+use sim_search::shrink::{self, ReferenceImplementation, SharedBestResult, ShrinkOptions};
+use sim_search::verdict::single_run;
 
 use super::course::Exercise;
 use super::grader::{self, Grader, SolutionFailure};
 use crate::commands::failing::FailingRun;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::verdict::single_run;
-use sim_scenario::ScenarioSource;
-use sim_search::progress::Spinner;
-use sim_search::shrink::{self, ReferenceImplementation, SharedBestResult, ShrinkOptions};
 
 /// The maximum number of runs to spend on shrinking a failure that will be shown as a hint.
 pub(super) const RUNS: u64 = 500;
@@ -82,7 +82,7 @@ fn objection(scenario: &RunnableScenario, shrunk_seed: u64) -> Option<(u64, Stri
                 return Some((seed, reason.text.clone()));
             }
             (_, Some((_, reason))) => lack_of_evidence = Some((seed, reason.text.clone())),
-            _ => match single_run::doubts(&scenario, &report).pop() {
+            _ => match single_run::doubts(scenario, &report).pop() {
                 None => has_passed = true,
                 Some(doubt) if seed == shrunk_seed => return Some((seed, doubt)),
                 Some(_) => {}

@@ -5,20 +5,20 @@ use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
 use serde::{Deserialize, Serialize};
+use sim_run::catalogue::Catalogue;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::WorkerOptions;
+use sim_scenario::{ScenarioErrors, ScenarioSource};
+use sim_search::budget::TimeBudget;
+use sim_search::conclusion::{Conclusion, Sweep};
+use sim_search::sweep::{SummaryDetail, SweepSettings};
+use sim_search::verdict::VerdictKind;
+use sim_search::verdict::summary::Failure;
 
 use super::course::Exercise;
 use super::language::PythonRuntime;
 use crate::commands::run::salted;
 use crate::commands::variations;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::seed_runner::WorkerOptions;
-use sim_record::verdict::VerdictKind;
-use sim_record::verdict::summary::Failure;
-use sim_scenario::{ScenarioErrors, ScenarioSource};
-use sim_search::budget::TimeBudget;
-use sim_search::conclusion::{Conclusion, Sweep};
-use sim_search::sweep::{SummaryDetail, SweepSettings};
 
 /// Runs an exercise's scenarios against a compiled solution.
 #[derive(Clone, Copy)]

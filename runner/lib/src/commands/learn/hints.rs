@@ -1,11 +1,12 @@
 //! Builds hints from an exercise's manifest. A learner can ask for four hints, and this module builds the first and the
 //! last. The other two are the output of `sim replay` and `sim explain`.
 
+use sim_run::catalogue::Catalogue;
+use sim_run::scenario::RunnableScenario;
+use sim_view::page::origin;
+
 use super::course::{Exercise, WrongSolution};
 use super::grader::SolutionFailure;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_view::page::origin;
 
 /// The titles of the hints, from least to most revealing.
 pub(super) const HINTS: [&str; 4] = [

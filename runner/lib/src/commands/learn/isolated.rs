@@ -11,13 +11,13 @@ use std::process::{Child, Command, ExitStatus};
 
 use serde::{Deserialize, Serialize};
 use sim_core::Duration;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_text::words::clipped;
 
 use super::LearnArgs;
 use super::course::Exercise;
 use super::grader::{Grader, SolutionFailure};
 use super::lesson::{pause, sim};
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_text::words::clipped;
 
 /// The default wall-clock time limit for testing one solution. `--budget` overrides it.
 const BUDGET: Duration = Duration::from_secs(3_600);

@@ -10,6 +10,16 @@ use std::time::Duration as RealTime;
 
 use anyhow::{Context as _, ensure};
 use sim_core::hash::content;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_scenario::ScenarioSource;
+use sim_search::progress::Spinner;
+use sim_search::verdict::VerdictKind;
+use sim_text::durations::spent;
+use sim_text::outputs;
+use sim_text::paths::shown;
+use sim_text::words::{WIDTH, hex, many, wrapped};
+use sim_view::invocation::{CommandPrefix, quoted};
+use sim_view::terminal::{BAD, BufferedStdout, ColorMode, GOOD};
 
 use super::builder::{self, SolutionCompiler};
 use super::course::{self, Exercise};
@@ -17,16 +27,6 @@ use super::grader::{self, Grader, ScenarioVerdict, SolutionFailure};
 use super::hints::{self, HINTS};
 use super::language::Language;
 use super::progress::LearnerProgress;
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::verdict::VerdictKind;
-use sim_scenario::ScenarioSource;
-use sim_search::progress::Spinner;
-use sim_text::durations::spent;
-use sim_text::outputs;
-use sim_text::paths::shown;
-use sim_text::words::{WIDTH, hex, many, wrapped};
-use sim_view::invocation::{CommandPrefix, quoted};
-use sim_view::terminal::{BAD, BufferedStdout, ColorMode, GOOD};
 
 /// How often to poll the solution file for changes.
 const POLL_INTERVAL: RealTime = RealTime::from_millis(100);

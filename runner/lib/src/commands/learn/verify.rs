@@ -3,15 +3,16 @@
 use std::io::Write as _;
 use std::path::PathBuf;
 
+use sim_run::process::stopwatch::Stopwatch;
+use sim_text::durations::spent;
+use sim_text::words::many;
+use sim_view::terminal::{BAD, BufferedStdout, ColorMode, GOOD};
+
 use super::builder::TempBuildDirs;
 use super::course::{Course, Exercise, WrongSolution};
 use super::grader::{Grader, SolutionFailure};
 use super::language::Language;
 use super::{LearnArgs, fairness};
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_text::durations::spent;
-use sim_text::words::many;
-use sim_view::terminal::{BAD, BufferedStdout, ColorMode, GOOD};
 
 pub(super) fn verify(
     course: &Course,

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use super::{FOLDER, HEADING, ListFormatter};
-use crate::commands::args::ListTopic;
 use sim_text::paths::shown;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, in_rows};
+
+use super::{FOLDER, HEADING, ListFormatter};
+use crate::commands::args::ListTopic;
 
 pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
     let protocols: Vec<String> = lists.entries().map(|entry| entry.facts.name.into()).collect();

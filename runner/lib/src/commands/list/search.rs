@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
-use super::{FOLDER, HEADING, ListFormatter, about};
 use sim_text::paths::shown;
 use sim_text::words::{WIDTH, wrapped};
+
+use super::{FOLDER, HEADING, ListFormatter, about};
 
 /// Returns the matches under their headings, or nothing if there are none.
 pub(super) fn lines(lists: &ListFormatter<'_>, phrase: &str) -> Vec<String> {

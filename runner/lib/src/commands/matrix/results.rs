@@ -4,13 +4,13 @@ use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::verdict::summary::SweepSummary;
-use sim_record::verdict::{Verdict, VerdictKind};
+use sim_run::catalogue::Catalogue;
+use sim_run::process::stopwatch::Stopwatch;
 use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::Conclusion;
+use sim_search::verdict::summary::SweepSummary;
+use sim_search::verdict::{Verdict, VerdictKind};
 use sim_text::paths;
 use sim_text::words::many;
 use sim_view::invocation::CommandPrefix;
@@ -108,8 +108,7 @@ impl<'a> GridResults<'a> {
     ) -> T {
         let ((source, scenario), name) = (&self.grid.cells[place], &self.folders[place]);
         let path = paths::shown(&source.path);
-        let report =
-            SweepReport { name, ..SweepReport::interim(&path, source, &*scenario, summary) };
+        let report = SweepReport { name, ..SweepReport::interim(&path, source, scenario, summary) };
         save(&self.options.out.cell(name), &report)
     }
 
@@ -125,7 +124,7 @@ impl<'a> GridResults<'a> {
         let (path, label, faults) =
             (paths::shown(&source.path), self.grid.label(place), self.grid.faults);
         let mut report =
-            SweepReport { name, ..SweepReport::new(&path, source, &*scenario, conclusion) };
+            SweepReport { name, ..SweepReport::new(&path, source, scenario, conclusion) };
         let results = results::write(
             catalogue,
             &self.options.out.cell(name),

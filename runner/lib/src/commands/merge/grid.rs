@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::bail;
 use sim_core::Duration;
-use sim_record::run::files::shards::GridCell;
-use sim_record::run::process::signals;
-use sim_record::run::process::stopwatch::Stopwatch;
+use sim_run::process::signals;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_search::shards::GridCell;
 use sim_text::paths;
 use sim_view::report::SweepReport;
 
@@ -60,13 +60,13 @@ pub(super) fn merge(
         };
         let absent = (1..=sweep.of).filter(|slice| !files.contains_key(slice));
         missing.extend(absent.map(|slice| sweep.shard_of(slice).number));
-        merged.push((index, sweep, merge_shards(catalogue, &*scenario, sweep, files.values())?));
+        merged.push((index, sweep, merge_shards(catalogue, scenario, sweep, files.values())?));
     }
     if !missing.is_empty() {
         let failures = merged.iter().flat_map(|(index, _, shards)| {
             let ((source, scenario), summary) = (&grid.cells[*index], &shards.summary);
             let path = paths::shown(&source.path);
-            let cell = SweepReport::interim(&path, source, &*scenario, summary).scenario();
+            let cell = SweepReport::interim(&path, source, scenario, summary).scenario();
             describe_failures(&cell, summary, invocation)
         });
         let found = merged.iter().find_map(|(.., shards)| shards.summary.violation_reason());
@@ -91,7 +91,7 @@ pub(super) fn merge(
     for (index, sweep, shards) in merged {
         let ((source, scenario), elapsed) = (&grid.cells[index], shards.elapsed);
         let conclusion =
-            merge.conclude((source, &*scenario), sweep, shards, grid.trusts_determinism(index))?;
+            merge.conclude((source, scenario), sweep, shards, grid.trusts_determinism(index))?;
         let _writes = signals::begin_writing_results();
         results.add(&conclusion, elapsed)?;
         total = total.saturating_add(elapsed);

@@ -7,9 +7,9 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use sim_core::{Duration, Time};
-use sim_record::run::files::recording::{EventLogEntry, ReplayDivergence, ReplayResult};
-use sim_record::run::files::saved_failure::SavedFailure;
-use sim_record::trace::text_trace_options::TextTraceOptions;
+use sim_run::files::saved_failure::SavedFailure;
+use sim_run::recording::{EventLogEntry, ReplayDivergence, ReplayResult};
+use sim_run::trace::text_trace_options::TextTraceOptions;
 use sim_search::conclusion::NondeterministicSeed;
 use sim_text::words::{grouped, many, wrapped};
 

@@ -6,15 +6,15 @@ use std::rc::Rc;
 
 use anyhow::bail;
 use sim_core::{Duration, Time};
+use sim_run::process::watch::{self, RunProgress};
+use sim_run::trace::run_trace::{RunTrace, TraceCaptureOptions};
+use sim_search::progress::StatusLine;
+use sim_search::verdict::single_run;
+use sim_text::durations::rough;
+use sim_text::words::{grouped, many};
 
 use super::{ReplayTarget, at};
 use crate::commands::args::ReplayArgs;
-use sim_record::run::process::watch::{self, RunProgress};
-use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
-use sim_record::verdict::single_run;
-use sim_search::progress::StatusLine;
-use sim_text::durations::rough;
-use sim_text::words::{grouped, many};
 
 /// The maximum number of events to record. At this limit, the trace uses about 1 GB of memory and the HTML timeline is
 /// about 90 MB.

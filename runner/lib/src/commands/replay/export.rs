@@ -1,14 +1,14 @@
 //! `sim replay --export`: writes the run in the formats of other tools, to files or standard output.
 
 use anyhow::{Context as _, anyhow};
-
-use super::{ReplayTarget, excerpt};
-use crate::commands::args::ReplayArgs;
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
 use sim_text::outputs;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::export::{DiagramExtent, ExportFormat, exported};
 use sim_view::terminal::{BufferedStdout, ColorMode, print_error};
+
+use super::{ReplayTarget, excerpt};
+use crate::commands::args::ReplayArgs;
 
 /// Exports the run in each requested format. Returns `true` if an export was written to standard output, in which case
 /// the usual trace should not be printed.

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use anyhow::bail;
 use sim_core::Time;
 use sim_probe::{Listener, Observation};
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
 use sim_text::words::listed;
 use sim_view::terminal::{BufferedStdout, ColorMode};
 

@@ -13,12 +13,12 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
-
-use super::ResultsFolder;
-use sim_record::run::files::file_parts::ScenarioIdentity;
+use sim_run::files::file_parts::ScenarioIdentity;
 use sim_text::words::many;
 use sim_text::{files, inputs, outputs, paths, stamps};
 use sim_view::report::SavedResults;
+
+use super::ResultsFolder;
 
 /// Exclusive access to the saved failures in one scenario's results folder.
 pub(super) struct FailureStore<'a> {

@@ -9,9 +9,9 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use sim_core::Duration;
-use sim_record::run::process::signals;
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::verdict::summary::{Failure, SweepSummary};
+use sim_run::process::signals;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_search::verdict::summary::{Failure, SweepSummary};
 use sim_text::paths;
 use sim_view::report::SweepReport;
 

@@ -12,16 +12,16 @@ use std::sync::Arc;
 
 use anyhow::Context as _;
 use serde::{Deserialize, Serialize};
-
-use super::{MATRIX, SUMMARY, read_report};
 use sim_core::hash::content;
-use sim_record::run::files::file_parts::ScenarioIdentity;
-use sim_record::run::files::shards;
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
+use sim_run::files::file_parts::ScenarioIdentity;
 use sim_scenario::ScenarioSource;
+use sim_search::shards;
 use sim_text::paths;
 use sim_text::stamps::{self, StampFolder};
 use sim_text::words::hex;
+
+use super::{MATRIX, SUMMARY, read_report};
 
 /// The name of the record among a folder's stamps that identifies the rows of its table.
 const ROWS: &str = "rows";

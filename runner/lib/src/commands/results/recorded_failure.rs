@@ -2,16 +2,16 @@
 
 use std::path::Path;
 
-use sim_record::run::files::file_hashes::FileHashes;
-use sim_record::run::files::file_parts::{BuildInfo, StoredViolation};
-use sim_record::run::files::recording::Recording;
-use sim_record::run::files::saved_failure::{SavedFailureFile, lines_to_store, stored_scenario};
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::standalone::{RunIdentity, Standalone, WrongStandalone};
-use sim_record::run::seed::capture::Replayable;
-use sim_record::run::seed::options::{Run, RunOptions};
-use sim_record::verdict::summary::Failure;
+use sim_run::catalogue::Catalogue;
+use sim_run::files::file_hashes::FileHashes;
+use sim_run::files::file_parts::BuildInfo;
+use sim_run::files::saved_failure::{SavedFailureFile, lines_to_store, stored_scenario};
+use sim_run::recording::Recording;
+use sim_run::seed::capture::Replayable;
+use sim_run::seed::options::{Run, RunOptions};
+use sim_run::standalone::{RunIdentity, Standalone, WrongStandalone};
 use sim_scenario::migrate::FAILURE_SCHEMA;
+use sim_search::verdict::summary::Failure;
 use sim_text::inputs;
 use sim_view::report::SweepReport;
 
@@ -27,7 +27,7 @@ pub(super) fn unrecorded(
         build: BuildInfo::this(),
         property: property.into(),
         expected: report.summary.is_lesson(property),
-        violation: StoredViolation::new(failure),
+        violation: failure.stored(),
         scenario: report.scenario(),
         replay: report.replay_anywhere(failure.seed),
         text: lines_to_store(report.text, path),

@@ -6,11 +6,11 @@ use std::cell::{Cell, OnceCell};
 
 use sim_core::Duration;
 use sim_core::check::builtin;
-use sim_record::run::process::stopwatch::Stopwatch;
-use sim_record::run::report::RunReport;
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::process::stopwatch::Stopwatch;
+use sim_run::report::RunReport;
 use sim_search::conclusion::SweepObserver;
 use sim_search::sweep::{SeedProgress, SweepEvent, describe_slow_seeds};
+use sim_search::verdict::summary::SweepSummary;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{ColorMode, print_error};
 

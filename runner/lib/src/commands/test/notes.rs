@@ -1,11 +1,11 @@
 //! Tells the user what a passing test did not cover.
 
 use sim_core::check::builtin::REPLY;
-use sim_record::run::process::std_clocks;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::verdict::lines::ListLength;
-use sim_record::verdict::summary::SweepSummary;
-use sim_record::verdict::{Verdict, VerdictKind};
+use sim_run::process::std_clocks;
+use sim_run::scenario::RunnableScenario;
+use sim_search::verdict::lines::ListLength;
+use sim_search::verdict::summary::SweepSummary;
+use sim_search::verdict::{Verdict, VerdictKind};
 use sim_text::words::{WIDTH, many, wrapped};
 use sim_view::report::facts;
 use sim_view::terminal::{ColorMode, print_error};

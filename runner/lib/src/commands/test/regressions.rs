@@ -4,7 +4,7 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use sim_record::run::scenario::runnable::RunnableScenario;
+use sim_run::scenario::RunnableScenario;
 use sim_scenario::{ScenarioSource, files_below};
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::{DerivedScenario, Sweep, VariationPolicy};
@@ -120,7 +120,7 @@ fn limit_advice(
         let mut limits = scenario.expectations().eventually.into_iter();
         limits.find(|(name, _)| *name == property).map(|(_, limit)| limit)
     };
-    let declared = own.iter().filter_map(|(_, scenario)| limit(&*scenario)).min();
+    let declared = own.iter().filter_map(|(_, scenario)| limit(scenario)).min();
     match limit(regression).zip(declared) {
         Some((saved, declared)) if saved < declared => {
             let sentence = format!(

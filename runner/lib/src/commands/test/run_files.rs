@@ -3,17 +3,16 @@
 use std::io;
 use std::path::Path;
 
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
-use sim_record::trace::text_trace;
-use sim_record::trace::text_trace_options::{StateFilter, TextTraceOptions};
-use sim_record::verdict::single_run;
+use sim_run::scenario::RunnableScenario;
+use sim_run::trace::run_trace::{RunTrace, TraceCaptureOptions};
+use sim_run::trace::text_trace_options::{StateFilter, TextTraceOptions};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::Deadline;
 use sim_search::explain::Explanation;
+use sim_search::verdict::single_run;
 use sim_text::{outputs, paths};
-use sim_view::page;
 use sim_view::page::origin::RunOrigin;
+use sim_view::{page, text_trace};
 
 use super::diagnosis::no_time_for;
 use super::session::TestSession;
@@ -29,7 +28,7 @@ impl TestSession<'_> {
         let deadline = self.report_deadline(seed).with_overtime();
         let mut lines = Vec::new();
         let run =
-            deadline.share(30).run(|| single_run::trace(&scenario, seed, None)).or_else(|| {
+            deadline.share(30).run(|| single_run::trace(scenario, seed, None)).or_else(|| {
                 lines.push(no_time_for("the nodes' states"));
                 deadline
                     .share(30)
@@ -93,7 +92,7 @@ fn write_trace(
         let options = TextTraceOptions { everything: true, states, ..Default::default() };
         let mut out = BufferWithDeadline { bytes: Vec::new(), deadline };
         deadline
-            .run(|| text_trace::write(&scenario, run.outcome.seed, None, &options, &mut out))?
+            .run(|| text_trace::write(scenario, run.outcome.seed, None, &options, &mut out))?
             .ok()?;
         Some(out.bytes)
     };

@@ -5,16 +5,16 @@ use std::path::Path;
 use std::sync::atomic::AtomicBool;
 use std::{env, fs};
 
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::seed_runner::WorkerOptions;
-use sim_record::verdict::lines::ListLength;
-use sim_record::verdict::{Verdict, VerdictKind};
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::WorkerOptions;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::{
     Conclusion, DerivedScenario, NondeterministicSeed, Sweep, SweepLength, VariationPolicy,
 };
 use sim_search::sweep::SweepSettings;
+use sim_search::verdict::lines::ListLength;
+use sim_search::verdict::{Verdict, VerdictKind};
 use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
 
@@ -62,9 +62,9 @@ impl TestSession<'_> {
         }
         let budget = TimeBudget::new(self.variables.budget);
         for (index, (source, scenario)) in scenarios.iter().enumerate() {
-            match self.sweep_own_seeds(source, &*scenario, budget.share(scenarios.len() - index))? {
+            match self.sweep_own_seeds(source, scenario, budget.share(scenarios.len() - index))? {
                 TestResult::Violated(failure) => {
-                    return Err(self.diagnose_new(source, &*scenario, failure));
+                    return Err(self.diagnose_new(source, scenario, failure));
                 }
                 TestResult::VariationViolated(variation, failure) => {
                     return Err(self.diagnose_variation(&variation, failure));
@@ -75,7 +75,7 @@ impl TestSession<'_> {
                     }
                     notes.print();
                     if let Some(seed) = self.variables.seed {
-                        notes::print(&self.show_passing(source, &*scenario, seed));
+                        notes::print(&self.show_passing(source, scenario, seed));
                         if index == 0 && !regressions.is_empty() {
                             notes::print(&["warning: SIM_SEED skips the saved regressions".into()]);
                         }

@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
 use sim_scenario::ScenarioSource;
 use sim_scenario::each::FaultTable;
 use sim_search::fault_table::TablePlan;

@@ -6,11 +6,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::world::Endpoint;
+use sim_run::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
 
 use super::field_changes::{FieldChange, FieldChanges};
 use super::{StepDescriber, kind_of_input, step_start};
 use crate::explain::printed::values;
-use sim_record::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
 
 /// The length of a link to the step that sent the input, or whose work a crash undid.
 pub(super) const INPUT: f64 = 0.5;

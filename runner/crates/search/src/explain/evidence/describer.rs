@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::Duration;
 use sim_core::world::Endpoint;
-
-use crate::explain::StepText;
-use sim_record::run::process::watch;
-use sim_record::trace::run_trace::{
+use sim_run::process::watch;
+use sim_run::trace::run_trace::{
     DeliveryStatus, Effect, Event, EventId, EventKind, Message, MessageId, RunTrace,
 };
 use sim_text::durations::rough;
+
+use crate::explain::StepText;
 
 /// A message counts as late if it takes more than this many times the median latency.
 const LATE_FACTOR: u64 = 5;

@@ -7,13 +7,14 @@ use std::ops::RangeInclusive;
 use serde::Serialize;
 use sim_core::RequestId;
 use sim_core::check::builtin;
+use sim_run::process::source_paths;
+use sim_run::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
+use sim_run::trace::saved_file;
+use sim_run::trace::state::{Edit, StateChange};
 
 use super::{EvidenceSelector, PassingRunCoverage, PeerRelatedState, SourcePosition};
 use crate::explain::StepText;
 use crate::explain::printed::field_name;
-use sim_record::trace::run_trace::{Effect, EventId, EventKind, RunTrace, source_locations};
-use sim_record::trace::saved_file;
-use sim_record::trace::state::{Edit, StateChange};
 
 /// Everything that a node or client did in one step.
 #[derive(Clone, Debug, Serialize)]
@@ -167,7 +168,7 @@ impl EvidenceSelector<'_> {
             };
             let line = self.recorded.lines.of(event, place);
             let position =
-                line.filter(|it| source_locations::is_under_test(it)).map(|line| SourcePosition {
+                line.filter(|it| source_paths::is_under_test(it)).map(|line| SourcePosition {
                     is_only_here: passing.lacks_line(line),
                     ..SourcePosition::of(line)
                 });

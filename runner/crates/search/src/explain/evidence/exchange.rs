@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 use sim_core::world::Endpoint;
+use sim_run::trace::run_trace::{EventId, EventKind, Message, RunTrace, StateFieldChange};
 
 use super::step_start;
-use sim_record::trace::run_trace::{EventId, EventKind, Message, RunTrace, StateFieldChange};
 
 /// The parts of a node's final state that mention another node.
 #[derive(Clone, Debug, Serialize)]

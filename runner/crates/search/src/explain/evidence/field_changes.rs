@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::world::Endpoint;
+use sim_run::process::watch;
+use sim_run::trace::run_trace::{Event, EventId, EventKind, RunTrace};
 
 use super::step_start;
 use crate::explain::printed::{field_name, leaves};
-use sim_record::run::process::watch;
-use sim_record::trace::run_trace::{Event, EventId, EventKind, RunTrace};
 
 /// A field is a counter if it changes in this percentage of its node's steps, and at least `MIN_COUNT` times.
 const COUNTER_PERCENT: usize = 75;

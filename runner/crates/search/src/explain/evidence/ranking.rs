@@ -7,11 +7,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::world::Endpoint;
+use sim_run::trace::run_trace::{Effect, EventId, EventKind};
 
 use super::data_flow::{DataFlow, POSSIBLE};
 use super::shapes::shapes_with;
 use super::{EvidenceSelector, PassingRunCoverage, kind_of_input};
-use sim_record::trace::run_trace::{Effect, EventId, EventKind};
 
 /// The number of steps in the full explanation, besides those that it always has.
 const MAX_STEPS: usize = 24;

@@ -6,8 +6,9 @@
 
 use std::collections::BTreeSet;
 
+use sim_run::trace::run_trace::{Effect, EventId, Operation};
+
 use super::EvidenceSelector;
-use sim_record::trace::run_trace::{Effect, EventId, Operation};
 
 /// The most steps that are returned, however many requests a run has.
 const MAX_STEPS: usize = 24;

@@ -5,10 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sim_run::trace::run_trace::{Effect, EventId, EventKind, Message, RunTrace};
+
 use super::field_changes::FieldChanges;
 use super::step_start;
 use crate::explain::printed::first_word;
-use sim_record::trace::run_trace::{Effect, EventId, EventKind, Message, RunTrace};
 
 /// Returns the shape of each step, keyed by the step's first event.
 pub(in crate::explain) fn shapes(run: &RunTrace) -> BTreeMap<EventId, String> {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_record::trace::run_trace::{Effect, EventId, RunTrace};
+use sim_run::trace::run_trace::{Effect, EventId, RunTrace};
 
 use crate::rare_words::{FailureWords, is_value};
 

@@ -4,9 +4,9 @@
 //! again. Most shrunk runs are short enough to read whole.
 
 use sim_core::world::Endpoint;
+use sim_run::trace::run_trace::{Effect, EventId, EventKind};
 
 use super::EvidenceSelector;
-use sim_record::trace::run_trace::{Effect, EventId, EventKind};
 
 /// The most events that a short run has.
 const MAX_EVENTS: u64 = 100;

@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sim_run::trace::run_trace::{DeliveryStatus, EventId, EventKind, Operation, RunTrace};
+
 use super::data_flow::{DataFlow, INPUT, LastChanges, POSSIBLE};
 use super::{kind_of_input, step_start};
 use crate::explain::printed::{values, words};
 use crate::explain::stall::settled_at;
-use sim_record::trace::run_trace::{DeliveryStatus, EventId, EventKind, Operation, RunTrace};
 
 /// The number of replies to start from. An anomaly only becomes visible with its last operations.
 const MAX_REPLIES: usize = 3;

@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::world::Endpoint;
+use sim_run::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
 
 use super::symptoms::Symptoms;
 use crate::explain::StepText;
-use sim_record::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
 
 /// The maximum number of timers to show.
 const MAX_TIMERS: usize = 2;

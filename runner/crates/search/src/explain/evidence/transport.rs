@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use sim_run::trace::run_trace::{Effect, EventId, EventKind, Message, MessageId, RunTrace};
+
 use super::EvidenceSelector;
-use sim_record::trace::run_trace::{Effect, EventId, EventKind, Message, MessageId, RunTrace};
 
 fn has_no_data(message: &Message) -> bool {
     ["Syn", "SynAck", "Ack", "Probe", "Fin"].contains(&message.kind)

@@ -7,8 +7,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use serde::Serialize;
 use sim_probe::{Listener, Observation, SourceLine};
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::options::RunOptions;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::options::RunOptions;
 
 use super::PausedThread;
 

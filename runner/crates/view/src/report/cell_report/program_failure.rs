@@ -1,11 +1,11 @@
 //! Says why a row of Linux programs has failed, in the words of its test command and its services.
 
-use sim_record::run::process::watch;
-use sim_record::verdict::VerdictKind;
-use sim_record::verdict::property_results::groups;
-use sim_record::verdict::summary::Failure;
+use sim_run::process::watch;
 use sim_search::budget::Deadline;
 use sim_search::service_logs::{LogQuotes, LoggedLine};
+use sim_search::verdict::VerdictKind;
+use sim_search::verdict::property_results::groups;
+use sim_search::verdict::summary::Failure;
 use sim_text::words::{WIDTH, clipped, grouped, many, wrapped};
 
 use crate::report::{ExecutionDetails, SweepReport, human};

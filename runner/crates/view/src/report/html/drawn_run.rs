@@ -3,17 +3,16 @@
 use std::path::Path;
 
 use serde::Serialize;
+use sim_run::catalogue::Catalogue;
+use sim_run::process::watch;
+use sim_run::trace::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions};
+use sim_scenario::ScenarioSource;
+use sim_search::verdict::summary::Failure;
+use sim_search::verdict::{VerdictKind, single_run};
 
 use crate::page::{self, origin::RunOrigin};
 use crate::report::SweepReport;
 use crate::report::scenario_report::ReportOptions;
-use sim_record::run::process::watch;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::trace::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions};
-use sim_record::verdict::VerdictKind;
-use sim_record::verdict::single_run;
-use sim_record::verdict::summary::Failure;
-use sim_scenario::ScenarioSource;
 
 /// Longer runs are not drawn, because their traces need too much memory.
 const MAX_EVENTS: usize = 200_000;
@@ -83,7 +82,7 @@ impl DrawnRun {
         excerpt.most_events = MAX_EVENTS;
         excerpt.has_states = has_timeline;
         excerpt.has_highlights = has_timeline;
-        let run = single_run::excerpt(&report.prepared, failure.seed, None, &excerpt)?;
+        let run = single_run::excerpt(report.prepared, failure.seed, None, &excerpt)?;
         if run.outcome.fingerprint != failure.fingerprint {
             return None;
         }

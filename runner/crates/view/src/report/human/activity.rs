@@ -2,15 +2,15 @@
 
 use sim_core::check::builtin;
 use sim_core::counters::RunCounters;
+use sim_search::verdict::summary::SweepSummary;
+use sim_text::durations::rough;
+use sim_text::table::{Cell, aligned};
+use sim_text::words::{grouped, many};
 
 use super::{INDENT, labelled, paragraph};
 use crate::report::fault_counts::faults;
 use crate::terminal::DOUBTFUL;
 use crate::verified::VerifiedCounts;
-use sim_record::verdict::summary::SweepSummary;
-use sim_text::durations::rough;
-use sim_text::table::{Cell, aligned};
-use sim_text::words::{grouped, many};
 
 /// Formats the counts of faults, messages and requests, which let the reader see how much the runs actually tested.
 pub(super) fn exercised(summary: &SweepSummary) -> Vec<String> {

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use sim_record::verdict::assertions::{AssertionStatus, AssertionTally};
-use sim_record::verdict::summary::SweepSummary;
+use sim_run::evidence::assertions::{AssertionStatus, AssertionTally};
+use sim_search::verdict::summary::SweepSummary;
 use sim_text::words::{clipped, grouped, many};
 
 use super::layout::Layout;

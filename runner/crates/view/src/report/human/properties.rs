@@ -4,20 +4,20 @@ use std::collections::BTreeMap;
 
 use anstyle::Style;
 use sim_core::check::builtin;
+use sim_run::measures::measure::QuantityKind;
+use sim_search::verdict::checklist::CheckStatus;
+use sim_search::verdict::property_results::{ExpectationKind, ExpectationResult, property_results};
+use sim_search::verdict::summary::SweepSummary;
+use sim_search::verdict::tally::Tally;
+use sim_search::verdict::{VerdictKind, VerdictReasonKind};
+use sim_text::table::{Cell, aligned};
+use sim_text::words::{WIDTH, grouped, many};
 
 use super::layout::{Layout, columns};
 use super::{INDENT, labelled, paragraph};
 use crate::report::SweepReport;
 use crate::report::figures::EstimateReport;
 use crate::terminal::{BAD, DOUBTFUL};
-use sim_record::measures::measure::QuantityKind;
-use sim_record::verdict::checklist::CheckStatus;
-use sim_record::verdict::property_results::{ExpectationKind, ExpectationResult, property_results};
-use sim_record::verdict::summary::SweepSummary;
-use sim_record::verdict::tally::Tally;
-use sim_record::verdict::{VerdictKind, VerdictReasonKind};
-use sim_text::table::{Cell, aligned};
-use sim_text::words::{WIDTH, grouped, many};
 
 /// Formats the result of each expectation. Unless the report is verbose, those with the same result share a line.
 pub(super) fn properties(report: &SweepReport<'_>, layout: Layout) -> Vec<String> {

@@ -4,12 +4,12 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use sim_core::{Duration, Time};
+use sim_run::seed::history::{Operation, OperationStatus};
+use sim_search::verdict::VerdictKind;
+use sim_text::words::{WIDTH, clipped, many, readable, wrapped};
 
 use super::INDENT;
 use crate::report::{ExecutionDetails, SweepReport};
-use sim_record::run::seed::history::{Operation, OperationStatus};
-use sim_record::verdict::VerdictKind;
-use sim_text::words::{WIDTH, clipped, many, readable, wrapped};
 
 /// The maximum length of a request and its reply, in characters.
 const LENGTH: usize = 200;

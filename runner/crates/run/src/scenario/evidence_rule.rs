@@ -1,0 +1,69 @@
+//! Applies the scenario's rules about evidence to its properties and its cluster.
+
+use sim_core::check::builtin;
+use sim_core::engine::PropertyKind;
+use sim_scenario::rules::RequiredWork;
+
+use super::RunnableScenario;
+use crate::evidence::{EvidenceRule, MessageRule};
+
+impl RunnableScenario {
+    /// Lets the variations of a crash test or a race provide its evidence. The caller must run them before it reports
+    /// a pass.
+    pub fn rely_on_variations(&mut self) {
+        self.relies_on_variations = self.regression().is_some_and(|it| it.variations > 0);
+    }
+
+    /// Whether the scenario can pass although its requests and messages show nothing.
+    pub(crate) fn is_exempt_from_evidence(&self) -> bool {
+        self.rules().evidence.work != RequiredWork::Everything
+    }
+
+    /// Whether programs that check themselves need not have done any work in a run.
+    ///
+    /// A correction can delay a crash test's first result beyond the fixed crash of its regression. The variations then
+    /// have to provide the evidence.
+    pub(crate) fn excuses_idleness(&self) -> bool {
+        self.rules().evidence.work == RequiredWork::Nothing
+            || self.scenario.kind().programs().has_crash_test && self.relies_on_variations
+    }
+
+    /// Whether a run must reach an assertion of an SDK. A shrunk case may end before the first one, unless its ending
+    /// waits for the programs.
+    pub(crate) fn needs_true_assertion(&self) -> bool {
+        let awaits_programs = self.rules().ending.as_ref().is_some_and(|it| it.awaits_programs);
+        !self.excuses_idleness() && (awaits_programs || !self.is_exempt_from_evidence())
+    }
+
+    /// Returns the evidence that the scenario's properties of histories need, or `None` if it is exempt.
+    pub(crate) fn evidence_rule(&self) -> Option<EvidenceRule> {
+        let (scenario, outline) = (&self.scenario, self.outline());
+        let assertions = Some(builtin::ASSERTIONS)
+            .filter(|it| outline.expect.judges(it) && self.terms.declarations().is_some());
+        let properties: Vec<_> =
+            self.checked_properties(PropertyKind::History).chain(assertions).collect();
+        if self.is_exempt_from_evidence()
+            || outline.world.clients.count == 0
+            || properties.is_empty()
+        {
+            return None;
+        }
+        let cluster = scenario.configs.cluster(outline.world.nodes);
+        let model = self.terms.fault_model(&cluster).unwrap_or(self.facts.fault_model);
+        let mut unanswered = [model.unanswered, model.unsupported].concat();
+        // A swarm may never draw the written config. Where a drawn one supports an operation, the ending requires it.
+        let drawn = self.terms.fault_model(&scenario.configs_of(0).cluster(outline.world.nodes));
+        unanswered.extend(drawn.iter().flat_map(|model| model.unsupported));
+        Some(EvidenceRule { properties, unanswered })
+    }
+
+    /// Returns whether the nodes must communicate. Without clients, nothing else shows that they worked.
+    pub(crate) fn message_rule(&self) -> MessageRule {
+        let is_exempt = self.is_exempt_from_evidence() || self.outline().world.nodes < 2;
+        match (is_exempt, self.rules().evidence.needs_messages) {
+            (true, _) => MessageRule::Exempt,
+            (false, false) => MessageRule::Expected,
+            (false, true) => MessageRule::Required,
+        }
+    }
+}

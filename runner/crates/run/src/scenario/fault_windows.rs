@@ -1,0 +1,70 @@
+//! Finds out which of the faults that a scenario lists were met by a request.
+
+use sim_core::Time;
+use sim_core::engine::Simulator;
+use sim_core::fault::Fault;
+
+use crate::measures::faults::{is_disruptive, is_ended_by};
+use crate::scenario::RunnableScenario;
+
+/// The period in which a request can meet a written fault.
+#[derive(Clone, Debug)]
+pub struct FaultWindow {
+    from: Time,
+    until: Time,
+    /// How reports refer to the fault.
+    pub name: String,
+}
+
+/// Returns the windows of a scenario's written faults, in the order in which they end.
+pub(crate) fn of(scenario: &RunnableScenario) -> Vec<FaultWindow> {
+    if scenario.clients() == 0 {
+        return Vec::new();
+    }
+    let (outline, world) = (scenario.outline(), &scenario.outline().world);
+    let (faults, repairs): (Vec<&Fault>, Vec<&Fault>) =
+        world.faults.iter().partition(|fault| is_disruptive(fault.kind.family()));
+    let timed = faults.iter().map(|fault| {
+        let later = &repairs[repairs.partition_point(|repair| repair.at < fault.at)..];
+        let repaired = || Some(later.iter().find(|it| is_ended_by(&fault.kind, &it.kind))?.at);
+        FaultWindow {
+            from: fault.at,
+            until: fault.until.or_else(repaired).unwrap_or(Time::MAX),
+            name: format!("the `{}` at {}", fault.kind.name(), fault.at.since(Time::ZERO)),
+        }
+    });
+    // The engine does not record when a trigger fired, so this is the whole period in which its fault can be active.
+    let triggered = world.traps.iter().zip(&outline.traps).map(|(trap, (line, _))| FaultWindow {
+        from: trap.from,
+        until: if trap.lasting.is_some() { trap.until } else { Time::MAX },
+        name: format!("the fault on line {line}"),
+    });
+    let mut windows: Vec<_> = timed.chain(triggered).collect();
+    // A script usually waits for a fault to end, and then looks at what it did.
+    if scenario.scripted_clients().start == 0 {
+        windows.iter_mut().for_each(|window| window.until = Time::MAX);
+    }
+    windows.sort_by_key(|window| window.until);
+    windows
+}
+
+/// Returns for each window whether a request of the run was in progress during it.
+pub(crate) fn met(windows: &[FaultWindow], run: &dyn Simulator) -> Vec<bool> {
+    let mut met = Vec::with_capacity(windows.len());
+    if windows.is_empty() {
+        return met;
+    }
+    // Operations come in the order of their invocations, so the first one after a window settles it.
+    let (mut busy_until, end) = (None, run.now());
+    run.operations(&mut |operation| {
+        while let Some(window) =
+            windows.get(met.len()).filter(|it| it.until < operation.invoked.time)
+        {
+            met.push(busy_until >= Some(window.from));
+        }
+        busy_until = busy_until.max(Some(operation.ended.map_or(end, |ended| ended.time)));
+    });
+    let open = &windows[met.len()..];
+    met.extend(open.iter().map(|window| busy_until >= Some(window.from)));
+    met
+}

@@ -1,0 +1,124 @@
+//! Starts runs. Every run begins in [`RunnableScenario::start`], whether it is checked, recorded or hidden.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use sim_core::Time;
+use sim_core::decide::SharedDecider;
+use sim_core::engine::{RunInputs, Simulator};
+use sim_core::events::Observer;
+use sim_core::schedule::DecisionSchedule;
+use sim_scenario::PlannedAction;
+use sim_scenario::ending::EndingRules;
+
+use super::RunnableScenario;
+use crate::choices::chained::chained;
+use crate::choices::variation::RunVariation;
+use crate::process::{panics, watch};
+use crate::recording::Recording;
+use crate::scenario::machines::Machines;
+
+/// A run that is about to begin.
+pub(crate) struct RunSetup {
+    pub(crate) inputs: RunInputs,
+    /// The operators' actions among the requests of `inputs`.
+    pub(crate) actions: Vec<PlannedAction>,
+    /// The rules of this seed's ending, if it has one.
+    pub(crate) ending: Option<EndingRules>,
+    /// The first to override each random decision.
+    pub(crate) schedule: Option<Rc<RefCell<DecisionSchedule>>>,
+    /// The second to override each random decision.
+    pub(crate) decider: Option<SharedDecider>,
+    pub(crate) observer: Option<Box<dyn Observer>>,
+    /// The run, including its ending, stops no later than this.
+    pub(crate) cutoff: Time,
+}
+
+impl RunSetup {
+    /// Attaches an observer, and returns a handle to it.
+    pub(crate) fn observe<O: Observer + 'static>(&mut self, observer: O) -> Rc<RefCell<O>> {
+        let shared = Rc::new(RefCell::new(observer));
+        self.add_observer(Box::new(Rc::clone(&shared)));
+        shared
+    }
+
+    pub(crate) fn add_observer(&mut self, observer: Box<dyn Observer>) {
+        self.observer = Some(match self.observer.take() {
+            Some(earlier) => Box::new(vec![earlier, observer]),
+            None => observer,
+        });
+    }
+
+    /// Takes the random decisions from `recording`, if there is one.
+    pub(crate) fn replay(&mut self, scenario: &RunnableScenario, recording: Option<&Recording>) {
+        let tape = recording.map(|it| scenario.tape(&self.inputs).replaying(&it.decisions));
+        self.decider = tape.map(|tape| Rc::new(RefCell::new(tape)) as SharedDecider);
+    }
+
+    /// Applies the changes in `variation`.
+    pub(crate) fn vary(&mut self, scenario: &RunnableScenario, variation: &RunVariation) {
+        self.schedule = scenario.schedule_with(&variation.chosen);
+        self.inputs.world.reseeds.clone_from(&variation.reseeds);
+        self.cutoff = variation.until.unwrap_or(Time::MAX);
+    }
+}
+
+impl RunnableScenario {
+    /// Begins the run of `seed` in `simulation`, and lets `drive` execute it. `adjust` may change the run beforehand, and
+    /// passes whatever it has attached on to `drive`.
+    ///
+    /// If a program enters a loop that needs a trap, the run [is repeated](sim_probe::endless). Both functions are then called
+    /// again, so `adjust` must create its observers afresh.
+    pub(crate) fn start<A, T>(
+        &self,
+        simulation: &mut Box<dyn Simulator + '_>,
+        seed: u64,
+        mut adjust: impl FnMut(&mut RunSetup) -> A,
+        mut drive: impl FnMut(&mut dyn Simulator, A) -> T,
+    ) -> T {
+        let _seed_guard = panics::enter_seed(seed);
+        let mut attempt = || {
+            let drawn = self.scenario.draw(seed);
+            let mut setup = RunSetup {
+                ending: self.scenario.ending_of(&drawn, &self.facts),
+                actions: drawn.actions.clone(),
+                inputs: self.inputs(seed, drawn),
+                schedule: self.schedule_with(&[]),
+                decider: None,
+                observer: None,
+                cutoff: Time::MAX,
+            };
+            let attached = adjust(&mut setup);
+            let schedule = setup.schedule.map(|schedule| schedule as SharedDecider);
+            setup.inputs.decider = chained(schedule, setup.decider);
+            setup.inputs.world.end = setup.inputs.world.end.min(setup.cutoff);
+            let timing = setup.inputs.world.timing.clone().filter(|_| self.facts.runs_programs);
+            simulation.begin(setup.inputs);
+            if let Some(timing) = timing
+                && let Some(run) = simulation.continuation()
+                && let Some(mut load) = Machines::of(run).load()
+            {
+                load.rests.clone_from(&timing.rests);
+            }
+            if let Some(observer) = setup.observer {
+                simulation.follow(observer);
+            }
+            drive(&mut **simulation, attached)
+        };
+        if self.facts.runs_programs { sim_probe::endless::repeat(attempt) } else { attempt() }
+    }
+
+    /// Runs a seed up to its scheduled end, without the checks of its history and without its ending. `read` then takes the
+    /// result from the simulation and from what `adjust` has attached.
+    pub(crate) fn run_unchecked<A, T>(
+        &self,
+        seed: u64,
+        adjust: impl FnMut(&mut RunSetup) -> A,
+        mut read: impl FnMut(&mut dyn Simulator, A) -> T,
+    ) -> T {
+        self.start(&mut self.simulator(), seed, adjust, |simulation, attached| {
+            watch::run(simulation);
+            read(simulation, attached)
+        })
+    }
+}

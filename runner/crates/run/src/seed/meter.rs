@@ -1,0 +1,87 @@
+//! Reads measured quantities from a finished run.
+
+use sim_core::engine::{MetricMetadata, MetricValue, ProtocolMetadata, Simulator};
+use sim_scenario::vocabulary::{
+    ANSWERED, LATENCY, LONGEST_OUTAGE, MESSAGES, ROUND_TRIPS, STALENESS, SUCCEEDED, is_fact,
+};
+
+use crate::measures::measure::MeasuredValue;
+use crate::measures::operations::OperationStats;
+use crate::measures::service::RunService;
+use crate::measures::staleness::staleness;
+
+/// The measurements of a finished run that are collected outside the engine.
+pub(crate) struct RunMeasurements<'a> {
+    /// The results of the clients' operations.
+    pub(crate) asked: &'a OperationStats,
+    pub(crate) service: &'a RunService,
+    /// The mean number of round trips, as a `(numerator, denominator)` pair. Only meaningful if the scenario measures
+    /// round trips.
+    pub(crate) round_trips: (u64, u64),
+}
+
+/// Specifies how a quantity is measured.
+pub(crate) enum QuantitySource {
+    Point(&'static str),
+    Latency,
+    Messages,
+    RoundTrips,
+    Answered,
+    Succeeded,
+    LongestOutage,
+    Staleness,
+    Own(MetricMetadata),
+}
+
+impl QuantitySource {
+    /// Determines how to measure the coverage point or quantity with this name.
+    pub(crate) fn of(name: &'static str, facts: &ProtocolMetadata) -> Self {
+        match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
+            (Some(quantity), _) => Self::Own(*quantity),
+            (None, LATENCY) => Self::Latency,
+            (None, MESSAGES) => Self::Messages,
+            (None, ROUND_TRIPS) => Self::RoundTrips,
+            (None, ANSWERED) => Self::Answered,
+            (None, STALENESS) => Self::Staleness,
+            (None, SUCCEEDED) if is_fact(name, facts) => Self::Succeeded,
+            (None, LONGEST_OUTAGE) if is_fact(name, facts) => Self::LongestOutage,
+            (None, point) => Self::Point(point),
+        }
+    }
+
+    /// Reads the quantity from a finished run.
+    pub(crate) fn read(&self, run: &dyn Simulator, known: &RunMeasurements<'_>) -> MeasuredValue {
+        let latencies = &known.asked.latencies;
+        match self {
+            Self::Point(point) => {
+                let mut reached = run.counters().reached.iter().zip(run.first_reached());
+                MeasuredValue::Reached(
+                    reached.find(|((name, _), _)| name == point).map(|entry| *entry.1),
+                )
+            }
+            Self::Latency => MeasuredValue::Lengths(latencies.clone()),
+            Self::Messages => MeasuredValue::Ratio(run.counters().sent, latencies.len() as u64),
+            Self::RoundTrips => MeasuredValue::Ratio(known.round_trips.0, known.round_trips.1),
+            Self::Answered => MeasuredValue::Ratio(latencies.len() as u64, known.asked.count()),
+            Self::Succeeded => {
+                let requests = known.service.requests;
+                MeasuredValue::Ratio(requests.succeeded, requests.total())
+            }
+            Self::LongestOutage => {
+                let has_requests = known.asked.count() + known.service.requests.total() > 0;
+                let outage = has_requests.then(|| known.service.outages.longest().length());
+                MeasuredValue::Lengths(Vec::from_iter(outage))
+            }
+            Self::Staleness => MeasuredValue::Lengths(staleness(run)),
+            Self::Own(quantity) => match run.quantity(quantity.name) {
+                Some(MetricValue::Share(part, whole)) => MeasuredValue::Ratio(part, whole),
+                // Shards store every sample in nanoseconds, and histograms only count durations.
+                Some(MetricValue::Numbers(numbers)) => {
+                    MeasuredValue::Lengths(numbers.into_iter().map(Duration::from_secs).collect())
+                }
+                Some(MetricValue::Lengths(lengths)) => MeasuredValue::Lengths(lengths),
+                None => unreachable!("a protocol can measure every quantity that it declares"),
+            },
+        }
+    }
+}

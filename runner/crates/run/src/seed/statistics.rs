@@ -1,0 +1,172 @@
+//! Takes the fingerprint, counters and measurements of a run at its scheduled end, before the ending can change them.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use sim_core::Time;
+use sim_core::engine::{OperationView, Simulator};
+use sim_core::events::Observer;
+use sim_core::history::Outcome as OperationOutcome;
+
+use crate::evidence::SweepEvidence;
+use crate::measures::availability::AvailabilityMeter;
+use crate::measures::extent::Extent;
+use crate::measures::operations::OperationStats;
+use crate::measures::outage::OutageMeter;
+use crate::measures::round_trips::RoundTripRecorder;
+use crate::measures::service::{RequestClass, RunService};
+use crate::measures::throughput::{Throughput, ThroughputMeter};
+use crate::report::ending::EndingReport;
+use crate::report::{DetectionPoint, RunReport};
+use crate::scenario::RunnableScenario;
+use crate::scenario::fault_windows::{self, FaultWindow};
+use crate::scenario::machines::Machines;
+use crate::seed::meter::{QuantitySource, RunMeasurements};
+use crate::seed::smoke_requests::SmokeRequests;
+
+/// Measures the runs of one scenario.
+pub(crate) struct Statistics<'a> {
+    scenario: &'a RunnableScenario,
+    /// A reader for each quantity that the scenario measures.
+    meters: Vec<QuantitySource>,
+    fault_windows: Vec<FaultWindow>,
+    round_trips: Rc<RefCell<RoundTripRecorder>>,
+}
+
+impl<'a> Statistics<'a> {
+    pub(crate) fn new(scenario: &'a RunnableScenario) -> Self {
+        let measure = scenario.outline().measure.iter();
+        Self {
+            scenario,
+            meters: measure.map(|name| QuantitySource::of(name, &scenario.facts)).collect(),
+            fault_windows: fault_windows::of(scenario),
+            round_trips: Rc::default(),
+        }
+    }
+
+    /// Returns a function that resets the observer for a run and returns it, if a measurement needs one.
+    pub(crate) fn observers(&self) -> impl Fn() -> Option<Box<dyn Observer>> + use<> {
+        let is_needed = self.meters.iter().any(|meter| matches!(meter, QuantitySource::RoundTrips));
+        let recorder = is_needed.then(|| Rc::clone(&self.round_trips));
+        move || {
+            let recorder = recorder.clone()?;
+            recorder.take();
+            Some(Box::new(recorder))
+        }
+    }
+
+    /// Returns a report that has the statistics of a run, but no results yet.
+    pub(crate) fn measure(
+        &self,
+        simulation: &dyn Simulator,
+        machines: &Machines,
+        seed: u64,
+    ) -> RunReport {
+        let (operations, throughput, mut service) =
+            operations(simulation, self.scenario.rules().facts_from);
+        if let Some(smoke) = SmokeRequests::of(simulation, machines) {
+            smoke.measure(&mut service);
+        }
+        if self.scenario.outline().swarm.is_some() {
+            service.extent = Extent::of_run(simulation, self.scenario.facts.runs_programs);
+        }
+        let round_trips = self.round_trips.borrow().round_trips();
+        let known = RunMeasurements { asked: &operations, service: &service, round_trips };
+        let (time, event) = (simulation.now(), simulation.counters().events);
+        RunReport {
+            seed,
+            fingerprint: simulation.fingerprint(),
+            ended: time,
+            counters: simulation.counters().clone(),
+            readings: self.meters.iter().map(|meter| meter.read(simulation, &known)).collect(),
+            operations,
+            service,
+            throughput,
+            met_faults: fault_windows::met(&self.fault_windows, simulation),
+            evidence: SweepEvidence::of_run(simulation, self.scenario.facts.operations),
+            detected: DetectionPoint { time, event, machine: None },
+            results: Vec::new(),
+            warnings: Vec::new(),
+            taken: Vec::new(),
+            offenders: Vec::new(),
+            failed_control_run: None,
+            ending: EndingReport::default(),
+            culprit: None,
+            signature: None,
+            coverage: None,
+        }
+    }
+}
+
+/// Collects statistics about the clients' operations, visiting them in the order in which they were requested. The facts
+/// only cover the workload from `facts_from` on, if that is set.
+fn operations(
+    simulation: &dyn Simulator,
+    facts_from: Option<Time>,
+) -> (OperationStats, Throughput, RunService) {
+    let (mut replies, mut service) = (Meters::new(simulation), RunService::default());
+    let (mut outage, end) = (OutageMeter::of_run(simulation), simulation.now());
+    simulation.operations(&mut |operation| {
+        let has_reply = matches!(operation.outcome, OperationOutcome::Ok(_));
+        replies.add(operation, operation.is_answered(), has_reply);
+        if facts_from
+            .is_some_and(|it| operation.invoked.time < it || operation.script_line.is_some())
+        {
+            return;
+        }
+        let ended = operation.ended.map_or(end, |it| it.time);
+        outage.add(operation.invoked.time, ended, operation.is_success());
+        let Some(class) = RequestClass::of(operation) else {
+            service.requests.pending += 1;
+            return;
+        };
+        service.requests.add(class);
+        if has_reply != operation.is_success() {
+            service.exceptions.push(operation.id);
+        }
+    });
+    if !service.exceptions.is_empty() {
+        let mut successes = Meters::new(simulation);
+        simulation.operations(&mut |it| successes.add(it, it.is_success(), it.is_success()));
+        service.successes = Some(Box::new(successes.finish(simulation)));
+    }
+    let (operations, throughput) = replies.finish(simulation);
+    let successes = service.successes.as_ref().map_or(&operations, |own| &own.0);
+    service.outages = outage.finish(&successes.latencies);
+    (operations, throughput, service)
+}
+
+/// Measures the latency, availability and throughput of one run.
+struct Meters {
+    operations: OperationStats,
+    availability: AvailabilityMeter,
+    throughput: ThroughputMeter,
+}
+
+impl Meters {
+    fn new(simulation: &dyn Simulator) -> Self {
+        Self {
+            operations: OperationStats::default(),
+            availability: AvailabilityMeter::default(),
+            throughput: ThroughputMeter::new(&simulation.world().clients, simulation.now()),
+        }
+    }
+
+    #[inline(always)]
+    fn add(&mut self, operation: &OperationView<'_>, is_served: bool, has_latency: bool) {
+        let ended = operation.ended.map(|ended| ended.time);
+        self.availability.add(operation.invoked.time, ended, is_served);
+        self.throughput.add(operation.invoked.time, ended, is_served);
+        match (&operation.outcome, ended.filter(|_| has_latency)) {
+            (_, Some(ended)) => self.operations.latencies.push(ended.since(operation.arrived)),
+            (OperationOutcome::Refused, None) => self.operations.refused += 1,
+            (_, None) => self.operations.unknown += 1,
+        }
+    }
+
+    fn finish(mut self, simulation: &dyn Simulator) -> (OperationStats, Throughput) {
+        let (latencies, load_end) = (&self.operations.latencies, simulation.world().clients.until);
+        self.operations.served = self.availability.finish(latencies, load_end, simulation.now());
+        (self.operations, self.throughput.finish())
+    }
+}

@@ -1,0 +1,419 @@
+//! Records the events of a run and links each to its cause.
+//!
+//! This is the only observer that tracks message deliveries, operations and roles. It produces either a structured
+//! trace or a text trace. For a text trace, it keeps only the data that later events refer to, so memory use stays
+//! bounded in long runs.
+
+mod clients;
+mod ending;
+mod faults;
+mod messages;
+mod steps;
+
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use sim_core::check::Violation;
+use sim_core::engine::ProtocolMetadata;
+use sim_core::events::{Event as EngineEvent, Input, Observer};
+use sim_core::id::ClientId;
+use sim_core::protocol::Tag;
+use sim_core::world::Endpoint;
+use sim_core::{MachineId, RequestId, Time};
+use tracing::Level;
+
+use self::clients::PendingOperation;
+use super::forged::HonestMessages;
+use super::highlights::{DisplayedState, DisplayedStateFn, RecordedBlocks};
+use super::in_flight::{DeliveryTracker, OutgoingMessage, PendingDelivery};
+use super::indexed_list::CountingList;
+use super::source_locations::{EffectSourceLocations, SourceLocationRecorder};
+use super::state_allowance::{StateAllowance, Unrecorded};
+use super::state_changes::StateTracker;
+use super::{Effect, Event, EventId, EventKind, Message, Operation, RunTrace, TraceCaptureOptions};
+use crate::process::{log_capture, source_paths};
+use crate::report::RunReport;
+use crate::trace::line::{LineKind, LineStyle, TraceLine};
+use crate::trace::named_environment::EnvironmentWithNames;
+use crate::trace::state::StateHistory;
+use crate::trace::text_trace_options::TextTraceOptions;
+use crate::trace::trace_buffer::TraceBuffer;
+
+/// Builds a trace from the engine's events.
+pub(crate) struct TraceRecorder {
+    environment: EnvironmentWithNames,
+    kinds: &'static [&'static str],
+    events: CountingList<Event>,
+    messages: CountingList<Message>,
+    operations: CountingList<Operation>,
+    violation: Option<EventId>,
+    trace_buffer: TraceBuffer,
+    in_flight: DeliveryTracker,
+    seats: Vec<ProcessTraceState>,
+    /// The most recent event of each client.
+    clients: Vec<Option<EventId>>,
+    /// The number of the last completed engine event.
+    number: u64,
+    /// The most recent trace event that was recorded while handling the current engine event. Any effects that follow
+    /// are attached to this trace event.
+    now: Option<EventId>,
+    /// The message that was just sent. It is held here until the engine reports whether the network will deliver it.
+    sent: Option<OutgoingMessage>,
+    /// The message that has just reached a process that is down. Its machine may still reply.
+    unread: Option<PendingDelivery>,
+    open: BTreeMap<RequestId, PendingOperation>,
+    lines: SourceLocationRecorder,
+    excerpt: TraceCaptureOptions,
+    /// The protocol's function that selects fields and log entries for display, if those are being recorded.
+    highlight: Option<DisplayedStateFn>,
+    blocks: RecordedBlocks,
+    /// Set when the number of recorded events exceeds the limit in `excerpt`.
+    is_full: Rc<Cell<bool>>,
+    /// Decides which states are recorded.
+    pub(crate) allowance: StateAllowance,
+    /// The complete states, if the caller has asked for them by setting this field.
+    pub(crate) states: Option<StateHistory>,
+}
+
+/// The recorder's state for one process.
+#[derive(Default)]
+struct ProcessTraceState {
+    last: Option<EventId>,
+    role: &'static str,
+    /// Whether the disk is currently rejecting writes.
+    refuses: bool,
+    /// The start time of the most recent step.
+    since: Time,
+    state: StateTracker,
+    unrecorded: Unrecorded,
+    highlighted: DisplayedState,
+    /// The event that set each timer, keyed by timer name.
+    timers: BTreeMap<Rc<str>, EventId>,
+    /// For each pending disk sync, the event in which the process requested it.
+    syncs: BTreeMap<Tag, EventId>,
+    /// The step that is waiting for a flush.
+    waiting: Option<EventId>,
+    /// The messages that an honest node would have sent in this step. Only set if the node is Byzantine and deviates
+    /// from the protocol in this step.
+    honest: Option<HonestMessages>,
+}
+
+impl TraceRecorder {
+    /// Creates a recorder for a structured trace.
+    pub(crate) fn for_causal_trace(
+        environment: EnvironmentWithNames,
+        facts: &ProtocolMetadata,
+        excerpt: &TraceCaptureOptions,
+    ) -> Self {
+        let highlight = (excerpt.has_states && excerpt.has_highlights).then_some(facts.highlight);
+        Self { highlight, ..Self::new(environment, facts.messages, excerpt.clone(), None) }
+    }
+
+    /// Creates a recorder for a text trace.
+    pub(crate) fn for_text_trace(
+        environment: EnvironmentWithNames,
+        options: &TextTraceOptions,
+    ) -> Self {
+        let trace_buffer = TraceBuffer::new(&environment, options);
+        Self::new(
+            environment,
+            &[],
+            TraceCaptureOptions { has_states: false, ..TraceCaptureOptions::default() },
+            Some(trace_buffer),
+        )
+    }
+
+    fn new(
+        environment: EnvironmentWithNames,
+        kinds: &'static [&'static str],
+        excerpt: TraceCaptureOptions,
+        trace_buffer: Option<TraceBuffer>,
+    ) -> Self {
+        Self {
+            kinds,
+            events: CountingList::new(trace_buffer.is_none()),
+            messages: CountingList::new(trace_buffer.is_none()),
+            operations: CountingList::new(trace_buffer.is_none()),
+            violation: None,
+            trace_buffer: trace_buffer.unwrap_or_default(),
+            in_flight: DeliveryTracker::default(),
+            seats: (0..environment.world.seats()).map(|_| ProcessTraceState::default()).collect(),
+            environment,
+            clients: Vec::new(),
+            number: 0,
+            now: None,
+            sent: None,
+            unread: None,
+            open: BTreeMap::new(),
+            lines: SourceLocationRecorder::default(),
+            excerpt,
+            highlight: None,
+            blocks: RecordedBlocks::new(),
+            is_full: Rc::default(),
+            allowance: StateAllowance::complete(),
+            states: None,
+        }
+    }
+
+    /// Returns a shared flag that is set once the number of events exceeds the limit.
+    pub(crate) fn is_full(&self) -> Rc<Cell<bool>> {
+        Rc::clone(&self.is_full)
+    }
+
+    /// Returns the recorded lines of the text trace, and the settings and node names that are needed to format them.
+    pub(crate) fn into_lines(self) -> (TraceBuffer, EnvironmentWithNames) {
+        (self.trace_buffer, self.environment)
+    }
+
+    /// Rewords the line at which the engine stopped the run, if the reason has turned out not to be a violation.
+    pub(crate) fn mark_undecided(&mut self) {
+        let lines = self.trace_buffer.blocks.iter_mut().flat_map(|block| &mut block.lines);
+        for line in lines.filter(|line| matches!(line.sort, LineKind::Violation)) {
+            *line = TraceLine::new(
+                "STOPPED",
+                "the run is inconclusive",
+                LineKind::Violation,
+                LineStyle::Warning,
+            );
+        }
+    }
+
+    /// Finishes the structured trace, and returns it with the source locations of its effects.
+    pub(crate) fn finish(mut self, report: RunReport) -> (RunTrace, EffectSourceLocations) {
+        let blamed = report.offending_requests();
+        let mut operations =
+            std::mem::replace(&mut self.operations, CountingList::new(false)).into_vec();
+        if let Some(violation) = &report.violation() {
+            for operation in &mut operations {
+                operation.is_blamed = blamed.contains(&operation.id);
+            }
+            if self.violation.is_none() {
+                // The client history is checked after the run, so no event was recorded for this violation. Use the
+                // completion of the last operation in the evidence as its cause.
+                let blamed = operations.iter().filter(|operation| operation.is_blamed);
+                self.now = blamed.filter_map(|operation| operation.completed).max();
+                self.number = violation.event.saturating_sub(1);
+                self.violated(violation.time, violation);
+            }
+        }
+        let seats = (0..self.environment.world.seats()).map(|seat| Endpoint::Seat(MachineId(seat)));
+        let clients = (0..).map(ClientId).zip(&self.clients).map(|(id, _)| Endpoint::Client(id));
+        let trace = RunTrace {
+            places: seats.chain(clients).collect(),
+            names: self.environment.names,
+            world: self.environment.world,
+            kinds: self.kinds,
+            events: self.events.into_vec(),
+            messages: self.messages.into_vec(),
+            operations,
+            violation: self.violation,
+            outcome: report,
+        };
+        (trace, self.lines.finish())
+    }
+
+    /// Whether an event should be recorded.
+    fn is_wanted(&self, time: Time, what: &EngineEvent<'_>) -> bool {
+        let TraceCaptureOptions { from, until, .. } = self.excerpt;
+        let always = matches!(
+            what,
+            EngineEvent::FaultBegins { .. }
+                | EngineEvent::FaultEnds { .. }
+                | EngineEvent::Crashed { .. }
+                | EngineEvent::Input { input: Input::Start { .. }, .. }
+                | EngineEvent::Violated { .. }
+        );
+        always || from <= time && time <= until
+    }
+
+    fn record(&mut self, time: Time, what: &EngineEvent<'_>) {
+        let unread = self.unread.take();
+        match what {
+            EngineEvent::Input { seat, input, process } => self.input(time, *seat, input, process),
+            EngineEvent::Effect { seat, effect } => {
+                if let Some(delivery) = unread {
+                    self.delivered(time, Endpoint::Seat(*seat), &delivery);
+                }
+                self.effect(*seat, effect);
+            }
+            EngineEvent::Fate { to, fate } => self.fate(time, *to, *fate),
+            EngineEvent::Durable { seat } => self.durable(time, *seat),
+            EngineEvent::Stepped { seat, process } => self.stepped(time, *seat, process),
+            EngineEvent::Undelivered { to, from, why } => self.undelivered(time, *from, *to, *why),
+            EngineEvent::FaultBegins { fault } => self.fault(time, fault, true),
+            EngineEvent::FaultEnds { fault } => self.fault(time, fault, false),
+            EngineEvent::Sprung { seat, fault } => self.fault_triggered(time, *seat, fault),
+            EngineEvent::Lied { seat, honest, forged } => self.deviated(*seat, honest, forged),
+            EngineEvent::Crashed { seat, cut } => self.crashed(time, *seat, *cut),
+            EngineEvent::DiskLost { seat, writes } => self.disk_lost(time, *seat, writes),
+            EngineEvent::Invoked { id, asked } => self.invoked(time, *id, *asked),
+            EngineEvent::Asked { id, request, to } => self.request_sent(time, *id, *request, *to),
+            EngineEvent::Answered { from, id, answer, .. } => {
+                self.answered(time, *from, *id, answer)
+            }
+            EngineEvent::Completed { id, asked, outcome } => {
+                self.completed(time, *id, *asked, outcome);
+            }
+            EngineEvent::Violated { violation } => self.violated(time, violation),
+            EngineEvent::Ending { phase } => self.ending_phase(time, *phase),
+            // Other events are not recorded. If a fault drops or delays a message, the delivery event that follows
+            // shows it.
+            _ => {}
+        }
+    }
+
+    /// Records a new event. Effects that are recorded afterwards are attached to this event.
+    fn record_event(
+        &mut self,
+        time: Time,
+        place: Option<Endpoint>,
+        what: EventKind,
+        cause: Option<EventId>,
+    ) -> EventId {
+        let id = EventId(self.events.next());
+        self.is_full.set(id.0 >= self.excerpt.most_events);
+        self.trace_buffer.link(id, cause);
+        // Global events are independent of each other, so they have no predecessor.
+        let before = place.and_then(|place| self.last(place).replace(id));
+        self.events.push(Event {
+            number: self.number + 1,
+            time,
+            place,
+            what,
+            cause: cause.filter(|cause| Some(*cause) != before),
+            before,
+            role: self.role(place),
+            effects: Vec::new(),
+            changed: Vec::new(),
+        });
+        self.now = Some(id);
+        self.sent = None;
+        id
+    }
+
+    /// Records an effect of the last event.
+    fn add(&mut self, effect: Effect) {
+        let Some(now) = self.now else { return };
+        let Some(Event { effects, .. }) = self.events.get(now.0) else { return };
+        // Do not assign a source location to a log message. The pending location belongs to the next effect that is not
+        // a log message.
+        if !matches!(effect, Effect::Note(_)) {
+            self.lines.causes(now, effects.len());
+        }
+        effects.push(effect);
+    }
+
+    /// Starts a new block of lines in the text trace. `line` describes the event, and the event's effects are added
+    /// below it.
+    fn write_cause(&mut self, time: Time, place: Option<Endpoint>, line: TraceLine) {
+        self.trace_buffer.begin(time, place, displayed_role(self.role(place)), line);
+    }
+
+    /// Adds a line to the text trace, in the block of lines for the current engine event. Starts a new block if that
+    /// event does not have one yet.
+    fn write(&mut self, time: Time, place: Option<Endpoint>, line: TraceLine) {
+        match self.trace_buffer.open() {
+            Some(_) => self.trace_buffer.add(line),
+            None => self.write_cause(time, place, line),
+        }
+    }
+
+    fn role(&self, place: Option<Endpoint>) -> &'static str {
+        match place {
+            Some(Endpoint::Seat(seat)) => self.seats[seat.index()].role,
+            Some(Endpoint::Client(_)) | None => "",
+        }
+    }
+
+    /// The most recent event at a node or client.
+    fn last(&mut self, place: Endpoint) -> &mut Option<EventId> {
+        match place {
+            Endpoint::Seat(seat) => &mut self.seats[seat.index()].last,
+            Endpoint::Client(client) => {
+                if self.clients.len() <= client.index() {
+                    self.clients.resize(client.index() + 1, None);
+                    self.trace_buffer.count_client(client);
+                }
+                &mut self.clients[client.index()]
+            }
+        }
+    }
+
+    fn violated(&mut self, time: Time, violation: &Violation) {
+        let (place, property) = (violation.seat.map(Endpoint::Seat), violation.property);
+        self.write(
+            time,
+            place,
+            TraceLine::new("VIOLATED", property, LineKind::Violation, LineStyle::Violation),
+        );
+        let what = EventKind::Violation {
+            property,
+            message: self.environment.names.rename(&violation.message),
+        };
+        self.violation = Some(self.record_event(time, place, what, self.now));
+    }
+
+    /// Attaches pending log messages to the current event. If there is no current event, the messages are kept until
+    /// the next event.
+    fn attach_log_messages(&mut self) {
+        if self.now.is_none() {
+            return;
+        }
+        for note in log_capture::take() {
+            let (op, line_style) = match note.level {
+                Level::ERROR => ("error", LineStyle::Warning),
+                Level::WARN => ("warning", LineStyle::Warning),
+                _ => ("note", LineStyle::Milestone),
+            };
+            let text = note.text(&self.environment.names);
+            let is_detail = note.level > Level::INFO;
+            self.trace_buffer.add(TraceLine {
+                is_detail,
+                ..TraceLine::new(op, &text, LineKind::Note, line_style)
+            });
+            self.add(Effect::Note(text));
+        }
+    }
+}
+
+/// Maps the default role, `node`, to an empty string.
+fn displayed_role(role: &'static str) -> &'static str {
+    if role == "node" { "" } else { role }
+}
+
+impl Observer for TraceRecorder {
+    fn happened(&mut self, time: Time, what: &EngineEvent<'_>) {
+        self.lines.record_event(what);
+        if !self.is_wanted(time, what) {
+            if let EngineEvent::Input { seat, process, .. }
+            | EngineEvent::Stepped { seat, process } = what
+            {
+                self.seats[seat.index()].role = process.role;
+            }
+        } else if log_capture::logs_precede(what) {
+            self.record(time, what);
+            self.attach_log_messages();
+        } else {
+            self.attach_log_messages();
+            self.record(time, what);
+        }
+    }
+
+    fn caused_by(&mut self, place: Endpoint, lines: &[source_paths::SourceLocation]) {
+        self.lines.set_pending(place, lines);
+    }
+
+    fn read_by(&mut self, line: source_paths::SourceLocation) {
+        self.now.into_iter().for_each(|event| self.lines.reads(event, line));
+    }
+
+    fn event_over(&mut self, number: u64, time: Time, _: u64) {
+        self.number = number;
+        self.now = None;
+        self.sent = None;
+        self.unread = None;
+        self.trace_buffer.close(number, time);
+        log_capture::clear();
+    }
+}

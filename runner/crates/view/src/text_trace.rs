@@ -1,0 +1,158 @@
+//! Renders the text trace that `sim replay` prints.
+//!
+//! The output consists of a header, a selection of events with their effects, and the verdict. It is written after the
+//! run has finished, because the selection depends on how the run ended.
+
+mod header;
+mod labels;
+pub(crate) mod layout;
+mod select;
+mod summary;
+mod verdict;
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::ops::Range;
+
+use sim_core::id::{ClientId, RequestId};
+use sim_run::recording::Recording;
+use sim_run::report::RunReport;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::options::{Run, RunOptions};
+use sim_run::trace::line::LineStyle;
+use sim_run::trace::named_environment::EnvironmentWithNames;
+use sim_run::trace::text_trace_options::{StateFilter, TextTraceOptions};
+use sim_run::trace::trace_buffer::TraceBuffer;
+use sim_search::verdict::single_run;
+
+pub(crate) use header::{TraceHeader, build_header};
+use layout::{ColumnLayout, TracePrinter};
+use summary::Summary;
+
+/// Checks that the nodes, clients and event kinds in `options` exist.
+///
+/// # Errors
+/// Fails if a name is unknown. The error lists the valid names.
+pub fn check_options(
+    scenario: &RunnableScenario,
+    options: &TextTraceOptions,
+) -> Result<(), String> {
+    // The ending adds clients as it needs them.
+    let clients =
+        if scenario.rules().ending.is_some() { u32::MAX } else { scenario.most_clients() };
+    options.check(scenario.names(), clients, scenario.facts.messages)
+}
+
+/// Runs a seed, and writes its text trace. If `recording` is given, random decisions are replayed from it.
+///
+/// # Errors
+/// Fails if the trace cannot be written.
+pub fn write(
+    scenario: &RunnableScenario,
+    seed: u64,
+    recording: Option<&Recording>,
+    options: &TextTraceOptions,
+    out: &mut dyn io::Write,
+) -> io::Result<RunReport> {
+    let Run { report, captured: (trace_buffer, environment) } =
+        scenario.run(seed, RunOptions::capturing(options).replaying(recording));
+    let offending = report.offending_requests().iter().copied().collect();
+    let outcome = single_run::on_its_own(scenario, report);
+    let (outline, constants) = (scenario.outline(), scenario.outline().knobs.describe(seed));
+    let often = outline.expect.often.iter().map(|(point, _)| point);
+    let expected_points = outline.expect.sometimes.iter().chain(often).map(|name| {
+        let declared = scenario.facts.points.iter().find(|point| point.name == *name);
+        (*name, declared.map_or("", |point| point.about))
+    });
+    let text_trace = TextTrace {
+        trace_buffer: &trace_buffer,
+        environment: &environment,
+        options,
+        opening: build_header(
+            seed,
+            &environment,
+            &outline.world,
+            (&constants, scenario.facts.operations),
+        ),
+        messages: scenario.facts.messages,
+        expected_violations: &outline.expect.violated,
+        expected_points: expected_points.collect(),
+        scripted: scenario.scripted_clients(),
+        offending,
+    };
+    text_trace.render(&outcome, out)?;
+    Ok(outcome)
+}
+
+/// Everything needed to render the text trace of a run.
+pub(crate) struct TextTrace<'a> {
+    pub(crate) trace_buffer: &'a TraceBuffer,
+    pub(crate) environment: &'a EnvironmentWithNames,
+    pub(crate) options: &'a TextTraceOptions,
+    pub(crate) opening: TraceHeader,
+    /// The names of the protocol's message types. If this is empty, a message's type is the first word of its `Debug`
+    /// output.
+    pub(crate) messages: &'static [&'static str],
+    /// The properties that the scenario expects to be violated.
+    pub(crate) expected_violations: &'a [&'static str],
+    /// The name and description of each coverage point that the scenario expects.
+    pub(crate) expected_points: BTreeMap<&'static str, &'static str>,
+    /// The IDs of the scripted clients, whose operations are included in summaries.
+    pub(crate) scripted: Range<u32>,
+    /// The requests that show the violation, if there is one.
+    pub(crate) offending: BTreeSet<RequestId>,
+}
+
+impl TextTrace<'_> {
+    /// Writes the header, the selected events and the verdict.
+    pub(crate) fn render(&self, report: &RunReport, out: &mut dyn io::Write) -> io::Result<()> {
+        let printer = TracePrinter {
+            color: self.options.color,
+            width: self.options.width.max(40),
+            log_layout: self.options.log_layout,
+        };
+        let violation = report.violation();
+        if violation.is_none() && self.options.around_violation.is_some() {
+            printer.paragraph(out, "(no violation in this run)", LineStyle::Dim)?;
+            return verdict::write(self, report, &printer, out);
+        }
+        let mut opening = self.opening.render(self.trace_buffer, violation.is_some());
+        if let Some(first) = self.first_added_client() {
+            let added = format!(
+                "clients from {first} on were added because requests found the others busy"
+            );
+            opening.insert(1, added);
+        }
+        for line in opening {
+            printer.paragraph(out, &line, LineStyle::Plain)?;
+        }
+        let columns = ColumnLayout::of(&self.trace_buffer.blocks, self.environment, printer.width);
+        printer.legend(out, &columns)?;
+        if self.trace_buffer.forgotten > 0 {
+            let gone = format!(
+                "(the first {} lines were dropped: select a time range with --from and --until)",
+                self.trace_buffer.forgotten
+            );
+            printer.paragraph(out, &gone, LineStyle::Dim)?;
+        }
+        // A state is printed as its changes, so `--state` needs consecutive steps.
+        if self.options.is_default() && self.options.states == StateFilter::None {
+            Summary::of(self, report).write(&printer, &columns, out)?;
+        } else {
+            let has_passed_ending = violation.is_none() && !report.ending.has_failed;
+            select::selection(self, violation.as_ref(), has_passed_ending)
+                .write(self, &printer, &columns, out)?;
+        }
+        verdict::write(self, report, &printer, out)
+    }
+
+    /// Returns the ID of the first client that was added during the run, if any. A fixed-rate workload adds clients
+    /// when all of the configured clients are busy.
+    fn first_added_client(&self) -> Option<ClientId> {
+        let known = self.environment.world.clients.count.max(self.scripted.end);
+        (known > 0 && self.trace_buffer.clients > known).then_some(ClientId(known))
+    }
+}
