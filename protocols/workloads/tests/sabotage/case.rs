@@ -3,15 +3,15 @@
 use std::ops::ControlFlow;
 use std::sync::atomic::AtomicBool;
 
-use sim_record::run::report::RunReport;
-use sim_record::run::scenario::catalogue::Catalogue;
-use sim_record::run::scenario::runnable::RunnableScenario;
-use sim_record::run::seed::seed_runner::WorkerOptions;
-use sim_record::verdict::{Verdict, VerdictKind, VerdictReasonKind};
+use sim_run::catalogue::Catalogue;
+use sim_run::report::RunReport;
+use sim_run::scenario::RunnableScenario;
+use sim_run::seed::seed_runner::WorkerOptions;
 use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::Sweep;
 use sim_search::sweep::{SummaryDetail, SweepEvent, SweepSettings};
+use sim_search::verdict::{Verdict, VerdictKind, VerdictReasonKind};
 
 use crate::expected::{self, Harm, Trigger, Variant};
 use crate::nodes::Point;

@@ -1,7 +1,7 @@
 //! The expected verdicts. They follow from the rules in `docs/reference/ending.md`, and are not recorded from runs.
 
 use serde::Deserialize;
-use sim_record::verdict::VerdictKind::{self, Failed, Passed};
+use sim_search::verdict::VerdictKind::{self, Failed, Passed};
 
 /// A correct or sabotaged variant of the system.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Deserialize)]

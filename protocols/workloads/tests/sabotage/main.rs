@@ -22,7 +22,7 @@ mod subjects;
 use std::collections::BTreeMap;
 
 use sim_core::hash::content;
-use sim_record::run::scenario::catalogue::Catalogue;
+use sim_run::catalogue::Catalogue;
 
 use self::case::Case;
 

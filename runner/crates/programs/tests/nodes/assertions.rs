@@ -6,8 +6,8 @@ use std::process::Command;
 use std::sync::LazyLock;
 
 use serde_json::{Value, json};
-use sim_record::verdict::summary::SweepSummary;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::summary::SweepSummary;
 
 use crate::{sweep_source, violation};
 

@@ -4,9 +4,9 @@
 
 use std::process::Command;
 
-use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::summary::SweepSummary;
 
 #[test]
 #[ignore = "needs ptrace and cc"]

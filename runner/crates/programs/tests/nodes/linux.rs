@@ -2,9 +2,9 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::summary::SweepSummary;
 
 #[test]
 #[ignore = "needs ptrace"]

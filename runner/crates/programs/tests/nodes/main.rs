@@ -29,10 +29,10 @@ mod written_lines;
 use std::fmt::Write as _;
 
 use serde_json::{Value, json};
-use sim_record::verdict::VerdictKind;
-use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::VerdictKind;
+use sim_search::verdict::summary::SweepSummary;
 
 /// A one-second scenario with no clients or faults.
 const IDLE: &str = "run: { for: 1s, seeds: 0..1 }\nexpect: { always: [no_panic] }";

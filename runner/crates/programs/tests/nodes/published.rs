@@ -2,8 +2,8 @@
 //! tested with both a correct and a flawed program.
 
 use serde_json::{Value, json};
-use sim_record::verdict::VerdictKind;
-use sim_record::verdict::summary::SweepSummary;
+use sim_search::verdict::VerdictKind;
+use sim_search::verdict::summary::SweepSummary;
 
 use crate::{IDLE, faults, init_ok, scripted_program, sweep, to, try_sweep, violation};
 

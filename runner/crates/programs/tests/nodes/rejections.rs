@@ -2,8 +2,8 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use sim_record::verdict::single_run;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::single_run;
 
 use crate::completion::{PROGRAM, expect, source};
 use crate::hung_servers::{CLIENT, ERROR, LOAD, PING, READY};

@@ -5,8 +5,8 @@
 use std::process::Command;
 use std::sync::LazyLock;
 
-use sim_record::verdict::summary::SweepSummary;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::summary::SweepSummary;
 
 use crate::{faults, sweep_source, violation};
 

@@ -11,9 +11,9 @@ use std::{env, fs, thread};
 
 use sim_core::Time;
 use sim_probe::{Listener, Observation, Probe};
-use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::summary::SweepSummary;
 
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/nodes/starts.py");
 

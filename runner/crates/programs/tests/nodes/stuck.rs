@@ -4,8 +4,8 @@
 
 use std::sync::LazyLock;
 
-use sim_record::verdict::summary::SweepSummary;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::summary::SweepSummary;
 
 use crate::compilers::compile;
 use crate::{sweep_source, violation};

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
-use sim_record::verdict::summary::SweepSummary;
 use sim_runner_lib::Catalogue;
 use sim_scenario::ScenarioSource;
+use sim_search::verdict::summary::SweepSummary;
 
 use crate::{init_ok, scripted_program, sweep, to, violation};
 
