@@ -76,7 +76,6 @@ impl Assets {
     }
 
     /// Sets the function with which `sim new --compose` reads a project.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_compose_review(self, review: ComposeReview) -> Self {
         Self { compose_review: Some(review), ..self }

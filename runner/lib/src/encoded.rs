@@ -1,10 +1,11 @@
 //! Bytes that traces show in decoded form.
 
-use sim_text::host;
 use std::hash::{Hash, Hasher};
 use std::ops::Deref;
 use std::rc::Rc;
 use std::{fmt, thread};
+
+use sim_text::host;
 
 /// A message or record in a library's own encoding. It dereferences to its bytes, and traces show it decoded.
 ///

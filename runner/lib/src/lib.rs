@@ -79,24 +79,46 @@
 pub use sim_histories::{Specification, Value};
 pub use sim_run::catalogue::Catalogue;
 
-// The WebAssembly build runs in a browser, so it omits the command-line modules.
+// The modules are layered. Each module may only import from the modules to its left in this list, which
+// `runner/tests/layers.rs` reads and enforces:
+//
+//     assets < encoded < lock_file < overflow_checks < console < args < results < input < commands < test < cli
+//     < program < prelude
+//
+// The WebAssembly build runs in a browser, so it omits all of them.
+#[cfg(not(target_family = "wasm"))]
+mod args;
 #[cfg(not(target_family = "wasm"))]
 mod assets;
 #[cfg(not(target_family = "wasm"))]
+mod cli;
+#[cfg(not(target_family = "wasm"))]
 mod commands;
 #[cfg(not(target_family = "wasm"))]
+mod console;
+#[cfg(not(target_family = "wasm"))]
 mod encoded;
+#[cfg(not(target_family = "wasm"))]
+mod input;
+#[cfg(not(target_family = "wasm"))]
+mod lock_file;
+#[cfg(not(target_family = "wasm"))]
+mod overflow_checks;
 #[cfg(not(target_family = "wasm"))]
 pub mod prelude;
 #[cfg(not(target_family = "wasm"))]
 mod program;
+#[cfg(not(target_family = "wasm"))]
+mod results;
+#[cfg(not(target_family = "wasm"))]
+mod test;
 
 #[cfg(not(target_family = "wasm"))]
 pub use self::{
-    commands::assertion::assert_passes,
-    commands::test::{Test, TestError, TestErrorKind},
     encoded::Encoded,
     program::main,
+    test::assertion::assert_passes,
+    test::{Test, TestError, TestErrorKind},
 };
 #[cfg(not(target_family = "wasm"))]
 pub use {serde, sim_core, sim_protocol_parts as parts, sim_workloads as workloads};
@@ -104,14 +126,13 @@ pub use {serde, sim_core, sim_protocol_parts as parts, sim_workloads as workload
 /// What the other packages of this repository need from the runner's layers. It can change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use sim_run::catalogue::RegisteredProtocol;
     pub use sim_run::report::RunReport;
-    pub use sim_run::scenario::RunnableScenario;
     pub use sim_run::seed::options::RunOptions;
     pub use sim_run::trace::run_trace::TraceCaptureOptions;
     pub use sim_scenario::{BuiltInScenarios, ScenarioErrors, ScenarioSource};
     #[cfg(not(target_family = "wasm"))]
     pub use sim_search::fuzz_checks::survives;
+    #[cfg(not(target_family = "wasm"))]
     pub use sim_search::verdict::summary::SweepSummary;
     pub use sim_view::site;
 

@@ -18,4 +18,4 @@ pub use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time
 pub use sim_workloads::{Replica, StickyClient};
 
 #[doc(no_inline)]
-pub use crate::{Encoded, Test};
+pub use crate::{encoded::Encoded, test::Test};

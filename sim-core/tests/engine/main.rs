@@ -14,7 +14,6 @@ mod examples;
 mod explore;
 mod fault;
 mod files;
-mod layers;
 mod network;
 mod open_load;
 mod preconditions;

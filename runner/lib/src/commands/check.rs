@@ -1,11 +1,9 @@
 //! `sim check`: checks a recorded history against a consistency model.
 
-pub(super) mod consistency;
 mod etcd;
-pub(super) mod evidence;
+mod evidence;
 mod history;
 mod jepsen_folder;
-pub(super) mod model;
 mod traced;
 mod weaker;
 
@@ -26,9 +24,9 @@ use sim_text::paths::shown;
 use sim_view::check_report;
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
-use crate::commands::args::CheckArgs;
+use crate::args::CheckArgs;
 
-pub(super) fn check(
+pub(crate) fn check(
     catalogue: &Catalogue,
     args: &CheckArgs,
     color: ColorMode,
@@ -131,8 +129,8 @@ impl VerdictPrinter {
                     writeln!(self.out, "{}", refused.json())?;
                 }
                 self.out.flush()?;
-                super::report_error(self.color, &refused.errors().into());
-                super::EXIT_ERROR
+                crate::console::report_error(self.color, &refused.errors().into());
+                crate::console::EXIT_ERROR
             }
         };
         self.codes.push(code);

@@ -23,9 +23,9 @@ use sim_view::page::origin::{self, RunOrigin};
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
 use super::drawing::Timeline;
-use super::failing::{self, FailingRun};
-use super::{shrink, threads};
-use crate::commands::args::{ExplainArgs, OutputFormat};
+use super::shrink;
+use crate::args::{ExplainArgs, OutputFormat, threads};
+use crate::input::failing::{self, FailingRun};
 
 /// The output of `--format json`.
 #[derive(Serialize)]
@@ -39,7 +39,7 @@ struct JsonReport<'a> {
     shrunk_scenario: Option<&'a str>,
 }
 
-pub(super) fn explain(
+pub(crate) fn explain(
     catalogue: &Catalogue,
     args: &ExplainArgs,
     color: ColorMode,
@@ -139,7 +139,7 @@ pub(super) fn explain(
     if stop.load(Ordering::Relaxed) {
         return Ok(signals::exit_code());
     }
-    Ok(if lacks_steps.into_inner() { super::INCONCLUSIVE } else { 0 })
+    Ok(if lacks_steps.into_inner() { crate::console::INCONCLUSIVE } else { 0 })
 }
 
 /// Shrinks the run for at most half of the time budget, and saves the shrunk scenario. Returns the shrunk run and the

@@ -36,11 +36,12 @@ use sim_view::terminal::{BufferedStdout, ColorMode, columns};
 use sim_view::text_trace;
 
 use self::findings::ExplorationResults;
-use super::{cells, labelled, read, threads};
-use crate::commands::args::ExploreArgs;
-use crate::commands::results;
+use crate::args::{ExploreArgs, threads};
+use crate::console::labelled;
+use crate::input::{cells, read};
+use crate::results;
 
-pub(super) fn explore(
+pub(crate) fn explore(
     catalogue: &Catalogue,
     args: &ExploreArgs,
     color: ColorMode,

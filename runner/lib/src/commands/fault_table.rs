@@ -12,9 +12,9 @@ use sim_search::fault_table::TablePlan;
 use sim_search::progress::StatusLine;
 use sim_view::report::grid;
 
-use super::args::RunArgs;
 use super::matrix::{Cell, Grid};
-use super::results::{self, ResultsFolder};
+use crate::args::RunArgs;
+use crate::results::{self, ResultsFolder};
 
 /// A table whose rows are ready to run.
 pub(super) struct SavedTable {

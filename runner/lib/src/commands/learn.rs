@@ -28,11 +28,12 @@ use sim_core::Duration;
 use self::course::Course;
 use self::grader::Grader;
 #[cfg(test)]
-pub(super) use self::grader::grade;
+pub(crate) use self::grader::grade;
 use self::language::{Language, PythonRuntime};
 use self::lesson::ExerciseSession;
 use self::progress::LearnerProgress;
-use super::{args, threads};
+use crate::args;
+use crate::args::threads;
 use crate::assets::Assets;
 use sim_run::catalogue::Catalogue;
 use sim_text::table::{Cell, aligned};
@@ -111,7 +112,7 @@ pub(crate) struct LearnArgs {
     jobs: Option<NonZeroUsize>,
 }
 
-pub(super) fn learn(
+pub(crate) fn learn(
     catalogue: &Catalogue,
     assets: &Assets,
     args: &LearnArgs,

@@ -23,7 +23,7 @@ use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, first_sentence, wrapped};
 use sim_view::terminal::{BufferedStdout, ColorMode, columns};
 
-use crate::commands::args::{ListArgs, ListTopic};
+use crate::args::{ListArgs, ListTopic};
 
 const HEADING: Style = Style::new().bold();
 const BAD: Style = AnsiColor::Red.on_default();
@@ -31,7 +31,7 @@ const BAD: Style = AnsiColor::Red.on_default();
 /// The folder that is searched for local scenario files.
 const FOLDER: &str = "scenarios";
 
-pub(super) fn list(catalogue: &Catalogue, args: &ListArgs, color: ColorMode) -> anyhow::Result<u8> {
+pub(crate) fn list(catalogue: &Catalogue, args: &ListArgs, color: ColorMode) -> anyhow::Result<u8> {
     // Wrap lines to the terminal's width. Output to a file or pipe is not wrapped.
     let width = columns().unwrap_or(usize::MAX);
     let (topic, of) = args.topic_and_filter();

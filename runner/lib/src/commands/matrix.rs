@@ -18,8 +18,8 @@ use sim_text::words::many;
 
 pub(super) use self::results::{GridOptions, GridResults};
 use super::run::{ScenarioJob, plan};
-use crate::commands::args::RunArgs;
-use crate::commands::results::{ResultsFolder, SaveThrottle};
+use crate::args::RunArgs;
+use crate::results::{ResultsFolder, SaveThrottle};
 
 /// The scenario of a cell.
 pub(super) type Cell = (ScenarioSource, RunnableScenario);

@@ -30,15 +30,15 @@ use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{ExecutionDetails, SweepReport, human, no_result};
 use sim_view::terminal::ColorMode;
 
-use super::args::{FormatArg, FormatArgParser};
 use super::reports::ReportWriter;
-use crate::commands::results::{self, ResultsFolder};
+use crate::args::{FormatArg, FormatArgParser};
+use crate::results::{self, ResultsFolder};
 
 #[derive(Args, Debug)]
 pub(crate) struct MergeArgs {
     /// The folders that contain the shards' results: their `--out` folders, or copies of them
     #[arg(value_name = "DIR", required = true)]
-    pub(super) folders: Vec<PathBuf>,
+    pub(crate) folders: Vec<PathBuf>,
 
     /// The folder to write results to
     #[arg(long, value_name = "DIR", default_value = "results")]
@@ -64,10 +64,10 @@ pub(crate) struct MergeArgs {
     /// The output format; may be repeated. Without a file name, the result goes to standard output
     /// [default: human]
     #[arg(long = "format", value_name = "FORMAT[=FILE]", value_parser = FormatArgParser::<ReportFormat>::new())]
-    pub(super) formats: Vec<FormatArg<ReportFormat>>,
+    pub(crate) formats: Vec<FormatArg<ReportFormat>>,
 }
 
-pub(super) fn merge(
+pub(crate) fn merge(
     catalogue: &Catalogue,
     args: &MergeArgs,
     color: ColorMode,
@@ -86,7 +86,7 @@ pub(super) fn merge(
         return grid::merge(&merge, (sweeps, folder), ends);
     }
     let Shards { sweep, files } = first.remove();
-    let scenario = &super::variations::prepare(catalogue, &source, true)?;
+    let scenario = &crate::input::variations::prepare(catalogue, &source, true)?;
     let merged = merge_shards(catalogue, scenario, &sweep, files.values())?;
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {

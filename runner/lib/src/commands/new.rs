@@ -11,16 +11,16 @@ use std::io::{ErrorKind, Write as _};
 use std::path::Path;
 
 use anyhow::{Context as _, bail};
-
-use self::source::DependencySource;
-use crate::assets::{Assets, File};
-use crate::commands::args::{NewArgs, Workload};
 use sim_text::outputs;
 use sim_text::paths::{absolute, shown};
 use sim_view::invocation::quoted;
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
-pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::Result<u8> {
+use self::source::DependencySource;
+use crate::args::{NewArgs, Workload};
+use crate::assets::{Assets, File};
+
+pub(crate) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::Result<u8> {
     if args.is_service {
         return service::new(assets, args, color);
     }

@@ -18,8 +18,8 @@ use sim_view::terminal::{BufferedStdout, ColorMode};
 use tiny_http::Server;
 
 use self::guard::RequestAuthorizer;
-use super::args::{self, ScenarioArgs};
 use super::replay;
+use crate::args::{self, ScenarioArgs};
 
 #[derive(Args, Debug)]
 pub(crate) struct PlayArgs {
@@ -40,7 +40,7 @@ pub(crate) struct PlayArgs {
     no_browser: bool,
 }
 
-pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: ColorMode) -> anyhow::Result<u8> {
+pub(crate) fn play(catalogue: &Catalogue, args: &PlayArgs, color: ColorMode) -> anyhow::Result<u8> {
     let first = |scenario: &sim_run::scenario::RunnableScenario| Ok(scenario.seeds().start);
     let run = replay::find_run(catalogue, &args.scenario, args.seed, first)?;
     replay::ensure_reproducible_from_seed(&run)?;

@@ -17,8 +17,8 @@ use sim_view::report::scenario_report::{ReportOptions, ScenarioReport};
 use sim_view::report::suite::SuiteReport;
 use sim_view::terminal::ColorMode;
 
-use super::{EXIT_ERROR, print, report_error};
-use crate::commands::args::FormatArg;
+use crate::args::FormatArg;
+use crate::console::{EXIT_ERROR, print, report_error};
 
 /// Collects the report of each scenario, and writes it in the requested formats.
 pub(super) struct ReportWriter<'a> {
@@ -174,7 +174,7 @@ impl<'a> ReportWriter<'a> {
 }
 
 /// Writes a report file. Markdown is appended, because all commands in a CI step share one job summary.
-pub(super) fn write_file(file: &Path, format: ReportFormat, text: &str) -> anyhow::Result<()> {
+pub(crate) fn write_file(file: &Path, format: ReportFormat, text: &str) -> anyhow::Result<()> {
     if format != ReportFormat::Markdown {
         return outputs::write(file, format.origin(), text);
     }

@@ -29,11 +29,12 @@ use super::fault_table::SavedTable;
 use super::matrix::Grid;
 use super::planned::{self, PlannedScenario, SweepPlan};
 use super::reports::ReportWriter;
-use super::{exit_code, fault_table, matrix, shard, threads};
-use crate::commands::args::{RunArgs, SeedSelection};
-use crate::commands::results::{self, FirstFailures, ResultsFolder, SaveThrottle};
+use super::{fault_table, matrix, shard};
+use crate::args::{RunArgs, SeedSelection, threads};
+use crate::console::exit_code;
+use crate::results::{self, FirstFailures, ResultsFolder, SaveThrottle};
 
-pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> anyhow::Result<u8> {
+pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> anyhow::Result<u8> {
     let range = matches!(args.seeds(), Some(SeedSelection::Range(_)));
     if range && args.salt.is_some() {
         anyhow::bail!(

@@ -24,11 +24,12 @@ use sim_text::words::many;
 use sim_view::report::{ExecutionDetails, SweepReport, human};
 use sim_view::terminal::BufferedStdout;
 
+use super::fault_table;
 use super::matrix::Grid;
 use super::planned::SweepPlan;
 use super::run::{ScenarioJob, install_panic_hint, plan};
-use super::{exit_code, fault_table};
-use crate::commands::results::ResultsFolder;
+use crate::console::exit_code;
+use crate::results::ResultsFolder;
 
 /// The part of a sweep that this shard runs.
 struct Slice<'a> {

@@ -21,12 +21,12 @@ use sim_text::{outputs, paths};
 use sim_view::invocation::CommandPrefix;
 use sim_view::terminal::{BufferedStdout, ColorMode, DOUBTFUL, GOOD};
 
-use super::failing::{self, FailingRun};
-use super::{labelled, threads};
-use crate::commands::args::ShrinkArgs;
-use crate::commands::results;
+use crate::args::{ShrinkArgs, threads};
+use crate::console::labelled;
+use crate::input::failing::{self, FailingRun};
+use crate::results;
 
-pub(super) fn shrink(
+pub(crate) fn shrink(
     catalogue: &Catalogue,
     args: &ShrinkArgs,
     color: ColorMode,
@@ -112,7 +112,7 @@ pub(super) fn write(
 }
 
 /// Returns the shrunk scenario with its header comment. `replay` is the command that runs it.
-pub(super) fn file_text(
+pub(crate) fn file_text(
     run: &FailingRun,
     shrunk: &ShrinkResult,
     replay: &str,
@@ -236,7 +236,7 @@ fn summary(
         lines.push(format!("            {anomaly}, as before"));
     }
     lines.extend(labelled("control", &control_report(run, control, &shrunk.control)));
-    lines.extend(shrunk.regression.iter().flat_map(super::variations::plan_report));
+    lines.extend(shrunk.regression.iter().flat_map(crate::input::variations::plan_report));
     if let Some((before, now)) = last_input(run).zip(written.and_then(last_input))
         && before != now
     {

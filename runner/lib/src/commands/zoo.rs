@@ -12,14 +12,14 @@ use sim_text::words::{WIDTH, many, wrapped};
 use sim_text::{files, outputs};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, DOUBTFUL, GOOD};
 
-use super::{INCONCLUSIVE, threads};
-use crate::commands::args::ZooArgs;
+use crate::args::{ZooArgs, threads};
+use crate::console::INCONCLUSIVE;
 
 /// How many runs of each protocol deliberately give a client a wrong reply. These runs test whether the checkers detect
 /// wrong replies.
 const SWAPS: u64 = 200;
 
-pub(super) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: ColorMode) -> anyhow::Result<u8> {
+pub(crate) fn zoo(catalogue: &Catalogue, args: &ZooArgs, color: ColorMode) -> anyhow::Result<u8> {
     let reads = signals::exit_on_signal(String::from("loading the scenarios"));
     let targets = zoo::targets(catalogue, &args.flaws, &args.scenarios)?;
     let targets = if args.replies { Vec::new() } else { targets };

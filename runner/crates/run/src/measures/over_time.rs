@@ -222,6 +222,7 @@ impl IntervalTotals {
 #[cfg(test)]
 mod tests {
     use sim_core::MachineId;
+    use sim_core::fault::FaultKind;
     use sim_core::rng::RngKey;
 
     use super::*;

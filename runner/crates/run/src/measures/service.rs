@@ -140,7 +140,7 @@ pub struct RunService {
     /// The lengths that count as ordinary latency, if the requests are the runs of smoke tests.
     pub(crate) smoke_latencies: Option<Vec<Duration>>,
     /// The measurements of the successes. Without `exceptions`, they are those of the replies.
-    pub(crate) successes: Option<Box<(OperationStats, Throughput)>>,
+    pub successes: Option<Box<(OperationStats, Throughput)>>,
 }
 
 #[cfg(test)]

@@ -10,7 +10,6 @@ use sim_core::Time;
 use sim_core::world::ClientSettings;
 
 /// The totals from which the throughput of one or more runs is computed.
-#[non_exhaustive]
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Throughput {
     /// The number of replies that arrived while the clients were sending.

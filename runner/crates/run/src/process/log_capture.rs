@@ -31,12 +31,12 @@ impl LogMessage {
 
 /// Captures this thread's log messages until dropped.
 #[must_use = "log messages are only captured until the guard is dropped"]
-pub(crate) struct LogCaptureGuard {
+pub struct LogCaptureGuard {
     _subscriber: DefaultGuard,
 }
 
 /// Captures log messages of at least this severity on the current thread, until the guard is dropped.
-pub(crate) fn capture(level: Level) -> LogCaptureGuard {
+pub fn capture(level: Level) -> LogCaptureGuard {
     clear();
     let subscriber = tracing_subscriber::registry().with(CaptureLayer { level });
     LogCaptureGuard { _subscriber: tracing::subscriber::set_default(subscriber) }

@@ -303,7 +303,7 @@ fn last_few(environment: &EnvironmentWithNames, records: &dyn ErasedRecords) -> 
 }
 
 /// Describes an event in one line, using node IDs and unabbreviated values.
-pub(crate) fn headline(event: &Event<'_>) -> String {
+pub fn headline(event: &Event<'_>) -> String {
     let environment = EnvironmentWithNames::anonymous().in_full();
     let line = |who: String, line: &TraceLine| format!("{who} {} {}", line.op, line.text);
     match event {

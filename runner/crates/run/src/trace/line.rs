@@ -94,9 +94,9 @@ pub enum LineTopic {
     Write,
     /// The coverage point with this name is reached.
     Point(&'static str),
-    /// An operation completes with a reply. The last `latency_bytes` bytes of the text say how long it took.
+    /// An operation completes with a reply.
     Reply {
-        /// The length of the part of the text that gives the latency.
+        /// The number of bytes at the end of the text that say how long it took.
         latency_bytes: usize,
     },
 }

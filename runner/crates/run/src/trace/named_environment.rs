@@ -22,7 +22,8 @@ pub struct EnvironmentWithNames {
 }
 
 impl EnvironmentWithNames {
-    pub(crate) fn new(names: NodeNames, world: Plan) -> Self {
+    /// Combines an environment with the names of all its nodes.
+    pub fn new(names: NodeNames, world: Plan) -> Self {
         Self { names, world, actions: Vec::new(), in_full: false }
     }
 
@@ -32,7 +33,7 @@ impl EnvironmentWithNames {
 
     /// Combines the environment generated for a seed with the scenario's node names. If there are more nodes than
     /// names, the missing names are generated.
-    pub(crate) fn drawn(names: &NodeNames, world: Plan) -> Self {
+    pub fn drawn(names: &NodeNames, world: Plan) -> Self {
         Self::new(names.clone().continued(world.nodes), world)
     }
 

@@ -15,7 +15,7 @@ pub(crate) fn operations_blamed(verdict: &str) -> BTreeSet<RequestId> {
 }
 
 /// Finds all operation IDs, such as `c3#17`, in `text`.
-pub(crate) fn operations_in(text: &str) -> BTreeSet<RequestId> {
+pub fn operations_in(text: &str) -> BTreeSet<RequestId> {
     let words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '#');
     words.filter_map(operation).collect()
 }

@@ -36,7 +36,7 @@ use crate::report::RunReport;
 pub use chain::CausalEventChain;
 pub use chain::ChainTarget;
 pub use headline::WORLD;
-pub(crate) use recorder::TraceRecorder;
+pub use recorder::TraceRecorder;
 pub use source_locations::EffectSourceLocations;
 pub(crate) use state_allowance::StateAllowance;
 pub use state_changes::StateFieldChange;

@@ -63,7 +63,7 @@ const MAX_LINES: usize = 2_000_000;
 impl TraceBuffer {
     /// Creates an empty buffer. `options` determines which period of the run is recorded, and for which nodes the state
     /// is recorded as well.
-    pub(crate) fn new(environment: &EnvironmentWithNames, options: &TextTraceOptions) -> Self {
+    pub fn new(environment: &EnvironmentWithNames, options: &TextTraceOptions) -> Self {
         let seats = (0..environment.world.seats()).map(MachineId);
         let seats = seats.filter(|seat| options.shows_state_of(environment, *seat));
         Self {
@@ -79,7 +79,7 @@ impl TraceBuffer {
     }
 
     /// Starts the block of lines for a new event. `line` describes the input that caused the event.
-    pub(super) fn begin(
+    pub fn begin(
         &mut self,
         time: Time,
         actor: Option<Endpoint>,

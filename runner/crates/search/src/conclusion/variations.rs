@@ -63,7 +63,7 @@ impl Sweep<'_> {
             self.scenario.regression().is_some() && verdict.only_lacks_evidence();
         match sweep.run(self.settings.jobs, budget, self.settings.stop)? {
             RegressionResult::Violated(variation) => {
-                return Ok(self.conclude_variation(variation, detail, on_wait));
+                return Ok(self.conclude_variation(*variation, detail, on_wait));
             }
             RegressionResult::Undecided(why) => verdict.prevent_pass(Variations.with_text(why)),
             RegressionResult::Held { count: 0, .. } => {}

@@ -59,7 +59,7 @@ pub struct Variation {
 /// The result of a [`RegressionSweep`].
 pub enum RegressionResult {
     /// This is the first variation with a violation that the scenario does not expect.
-    Violated(Variation),
+    Violated(Box<Variation>),
     /// No variation violated a property, but the result is inconclusive. Contains the reason.
     Undecided(String),
     /// All variations ran.
@@ -191,7 +191,10 @@ impl<'a> RegressionSweep<'a> {
                     Outcome::Unchecked(why) => why_unchecked = why_unchecked.or(Some(why)),
                     Outcome::Undecided(why) => undecided = undecided.or(Some(why)),
                     Outcome::Violated => {
-                        return self.variation(number).map(RegressionResult::Violated);
+                        return self
+                            .variation(number)
+                            .map(Box::new)
+                            .map(RegressionResult::Violated);
                     }
                 }
             }

@@ -22,7 +22,7 @@ fn run(scenario: &str, seed: u64) -> RunTrace {
     let prepared = Catalogue::from_iter(sim_protocols::engines())
         .prepare(&source)
         .unwrap_or_else(|error| panic!("{error}"));
-    single_run::trace(prepared, seed, None)
+    single_run::trace(&prepared, seed, None)
 }
 
 /// Returns sample runs that together cover clients, crashes, stalled links, and duplicated and lost messages. Two of

@@ -1,16 +1,10 @@
 //! Requires a history to show that the system worked, by the same rule as a sweep.
 
-use clap::ValueEnum;
 use sim_core::check::Verified;
 use sim_histories::{Assumption, CheckReport, RecordedHistory, Verdict};
 use sim_run::evidence::{EvidenceGap, RequestEnd, RequestEvidence};
 
-/// The value of `--evidence`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
-pub(crate) enum EvidenceArg {
-    Required,
-    Optional,
-}
+use crate::args::check::EvidenceArg;
 
 /// A history with fewer operations need not read what it wrote. Like a script, it is usually written to ask about one
 /// interleaving, such as a write skew in which both transactions read the initial state.

@@ -12,9 +12,10 @@ use sim_run::process::memory::used;
 use sim_run::process::stopwatch::Stopwatch;
 use sim_view::check_report::{CheckedHistory, ModelsByVerdict};
 
-use super::consistency::ConsistencyArg;
-use super::{CheckError, evidence, jepsen_folder, model, open, weaker};
-use crate::commands::args::CheckArgs;
+use super::{CheckError, evidence, jepsen_folder, open, weaker};
+use crate::args::CheckArgs;
+use crate::args::check::consistency::ConsistencyArg;
+use crate::args::check::model;
 
 /// A history that has its verdict, but has not been checked against other consistency models yet.
 pub(super) struct DecidedHistory {

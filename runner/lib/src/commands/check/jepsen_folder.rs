@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use sim_histories::HistoryError;
-
 use sim_text::paths::shown;
 
 /// The history files that Jepsen writes, in order of preference.

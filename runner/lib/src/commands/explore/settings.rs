@@ -4,7 +4,7 @@ use sim_core::explore::LinkOrder;
 use sim_scenario::ScenarioSource;
 use sim_text::words::listed;
 
-use crate::commands::labelled;
+use crate::console::labelled;
 
 /// Describes the links if they are ordered, and lists the written keys that have no effect on the search.
 pub(super) fn describe(source: &ScenarioSource, order: LinkOrder) -> Vec<String> {

@@ -6,13 +6,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
+use sim_text::outputs;
+use sim_text::paths::{absolute, shown};
+use sim_text::words::listed;
 use tempfile::TempDir;
 
 use super::course::Exercise;
 use super::language::{Language, PythonRuntime};
-use sim_text::outputs;
-use sim_text::paths::{absolute, shown};
-use sim_text::words::listed;
 
 /// Builds the exercise solution in a folder.
 pub(super) struct SolutionCompiler {

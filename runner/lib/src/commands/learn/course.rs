@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail, ensure};
 use serde::Deserialize;
-
-use super::language::Language;
-use crate::assets::{Assets, Files};
 use sim_scenario::{ScenarioSource, files_below};
 use sim_text::paths::shown;
 use sim_text::suggest::did_you_mean;
+
+use super::language::Language;
+use crate::assets::{Assets, Files};
 
 fn below(files: &Files, folder: &str) -> Files {
     let inner = |(path, text): (&String, &String)| {

@@ -13,7 +13,7 @@ use sim_search::verdict::single_run;
 
 use super::course::Exercise;
 use super::grader::{self, Grader, SolutionFailure};
-use crate::commands::failing::FailingRun;
+use crate::input::failing::FailingRun;
 
 /// The maximum number of runs to spend on shrinking a failure that will be shown as a hint.
 pub(super) const RUNS: u64 = 500;

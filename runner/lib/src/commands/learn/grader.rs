@@ -18,7 +18,7 @@ use sim_search::verdict::summary::Failure;
 use super::course::Exercise;
 use super::language::PythonRuntime;
 use crate::commands::run::salted;
-use crate::commands::variations;
+use crate::input::variations;
 
 /// Runs an exercise's scenarios against a compiled solution.
 #[derive(Clone, Copy)]
@@ -188,7 +188,7 @@ impl SolutionFailure {
 
 /// Runs one scenario as the grader of an exercise does. The error is the message that the learner would see.
 #[cfg(test)]
-pub(in crate::commands) fn grade(
+pub(crate) fn grade(
     catalogue: &Catalogue,
     source: ScenarioSource,
     program: &Path,

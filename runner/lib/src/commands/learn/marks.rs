@@ -10,6 +10,8 @@ use std::path::Path;
 use anyhow::{Context as _, ensure};
 use clap::ValueEnum;
 use serde::Serialize;
+use sim_text::paths::shown;
+use sim_view::terminal::{BufferedStdout, ColorMode};
 
 use super::LearnArgs;
 use super::builder::{self, TempBuildDirs};
@@ -18,8 +20,6 @@ use super::grader::{Grader, SolutionFailure};
 use super::isolated::{self, TestResult};
 use super::language::Language;
 use super::progress::LearnerProgress;
-use sim_text::paths::shown;
-use sim_view::terminal::{BufferedStdout, ColorMode};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
 pub(super) enum GradeFormat {

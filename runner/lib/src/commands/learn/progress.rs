@@ -7,14 +7,14 @@ use std::path::Path;
 
 use anyhow::{Context as _, ensure};
 use serde::{Deserialize, Serialize};
-
-use super::course::Exercise;
-use super::grader::SolutionFailure;
-use super::language::Language;
 use sim_core::hash::content;
 use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_text::words::hex;
+
+use super::course::Exercise;
+use super::grader::SolutionFailure;
+use super::language::Language;
 
 const FILE: &str = ".sim-learn.json";
 const SCHEMA: u32 = 1;

@@ -7,7 +7,7 @@ use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, in_rows};
 
 use super::{FOLDER, HEADING, ListFormatter};
-use crate::commands::args::ListTopic;
+use crate::args::ListTopic;
 
 pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
     let protocols: Vec<String> = lists.entries().map(|entry| entry.facts.name.into()).collect();

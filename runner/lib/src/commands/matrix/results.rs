@@ -28,8 +28,8 @@ use sim_view::report::{ExecutionDetails, SweepReport, human};
 
 use super::Grid;
 use crate::commands::reports::ReportWriter;
-use crate::commands::results::{self, FirstFailures, ResultsFolder};
 use crate::commands::run::stopped_by_budget;
+use crate::results::{self, FirstFailures, ResultsFolder};
 
 /// How many failing rows get a timeline in the HTML report. Each takes another run, and up to several megabytes.
 const DRAWN_ROWS: usize = 6;

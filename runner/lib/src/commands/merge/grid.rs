@@ -14,7 +14,7 @@ use super::{Merge, Shards, describe_failures, merge_shards};
 use crate::commands::fault_table::SavedTable;
 use crate::commands::matrix::{Grid, GridOptions, GridResults};
 use crate::commands::planned::SweepPlan;
-use crate::commands::results::ResultsFolder;
+use crate::results::ResultsFolder;
 
 /// Merges the shards of each cell, and writes the results to `out`. Until `ends` is dropped, a signal ends the process.
 pub(super) fn merge(

@@ -10,8 +10,8 @@ use sim_text::paths::shown;
 use sim_view::invocation::quoted;
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
+use crate::args::NewArgs;
 use crate::assets::Assets;
-use crate::commands::args::NewArgs;
 
 const SWARM: &str = "swarm.yaml";
 const TABLE: &str = "table.yaml";

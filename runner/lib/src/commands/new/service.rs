@@ -8,19 +8,19 @@ use std::process::Command;
 
 use anyhow::{Context as _, bail};
 use serde::Deserialize;
-
-use super::versions::{CargoPatches, without_tokio};
-use super::{DependencySource, ensure_empty};
-use crate::assets::{Assets, File};
-use crate::commands::args::{NewArgs, Workload};
 use sim_text::outputs;
 use sim_text::paths::{absolute, shown};
 use sim_view::invocation::quoted;
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
+use super::versions::{CargoPatches, without_tokio};
+use super::{DependencySource, ensure_empty};
+use crate::args::{NewArgs, Workload};
+use crate::assets::{Assets, File};
+
 /// The starter's `build.rs`. A `Test` makes the same check, but a crate on the real tokio often fails to compile before that.
 const BUILD_SCRIPT: &str = concat!(
-    include_str!("../test/lock_file.rs"),
+    include_str!("../../lock_file.rs"),
     r#"
 fn main() {
     println!("cargo::rerun-if-changed=Cargo.lock");

@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use anyhow::bail;
-
-use crate::assets::BuildOrigin;
-use crate::commands::args::NewArgs;
 use sim_text::paths::{absolute, shown};
+
+use crate::args::NewArgs;
+use crate::assets::BuildOrigin;
 
 /// Maps each crate name to its folder in the `sim` repository.
 const CRATES: [(&str, &str); 3] = [

@@ -5,10 +5,10 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use anyhow::Context as _;
+use sim_text::paths::shown;
 use toml::de::{DeTable, DeValue};
 
-use crate::commands::test::lock_file::identity;
-use sim_text::paths::shown;
+use crate::lock_file::identity;
 
 /// The template line after which the service's crates.io patches are inserted.
 const HEADER: &str = "[patch.crates-io]\n";

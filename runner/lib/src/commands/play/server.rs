@@ -4,12 +4,12 @@ use std::io::Cursor;
 use std::path::PathBuf;
 
 use form_urlencoded::Serializer;
-use tiny_http::{Header, Method, Request, Response};
-
-use super::guard::{RequestAuthorizer, RequestInfo};
 use sim_text::{files, outputs};
 use sim_view::page::editor::TimelineEditor;
 use sim_view::page::query::PageQuery;
+use tiny_http::{Header, Method, Request, Response};
+
+use super::guard::{RequestAuthorizer, RequestInfo};
 
 type HttpResponse = Response<Cursor<Vec<u8>>>;
 

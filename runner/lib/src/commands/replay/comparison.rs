@@ -14,7 +14,7 @@ use sim_search::conclusion::NondeterministicSeed;
 use sim_text::words::{grouped, many, wrapped};
 
 use super::ReplayTarget;
-use crate::commands::stored_plan;
+use crate::input::stored_plan;
 
 /// How much of the trace to show before the point where a replay diverges from the saved run, in simulated time.
 const CONTEXT_BEFORE_DIVERGENCE: Duration = Duration::from_millis(50);

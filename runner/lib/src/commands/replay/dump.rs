@@ -17,7 +17,7 @@ use sim_text::{files, paths};
 use sim_view::invocation::quoted;
 
 use super::{ReplayTarget, at, disk_copy};
-use crate::commands::args::ReplayArgs;
+use crate::args::ReplayArgs;
 
 /// The number of failed processes whose core files are kept for each node. A server can crash at every restart.
 const KEPT_FAILURES: usize = 4;

@@ -14,7 +14,7 @@ use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
 
 use super::{ReplayTarget, at};
-use crate::commands::args::ReplayArgs;
+use crate::args::ReplayArgs;
 
 /// The maximum number of events to record. At this limit, the trace uses about 1 GB of memory and the HTML timeline is
 /// about 90 MB.

@@ -8,7 +8,7 @@ use sim_view::export::{DiagramExtent, ExportFormat, exported};
 use sim_view::terminal::{BufferedStdout, ColorMode, print_error};
 
 use super::{ReplayTarget, excerpt};
-use crate::commands::args::ReplayArgs;
+use crate::args::ReplayArgs;
 
 /// Exports the run in each requested format. Returns `true` if an export was written to standard output, in which case
 /// the usual trace should not be printed.

@@ -15,7 +15,7 @@ use sim_view::terminal::{BufferedStdout, ColorMode};
 
 use super::dump::Dump;
 use super::find_run;
-use crate::commands::args::ReplayArgs;
+use crate::args::ReplayArgs;
 
 pub(super) fn replay(
     catalogue: &Catalogue,

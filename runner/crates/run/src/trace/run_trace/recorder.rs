@@ -41,7 +41,7 @@ use crate::trace::text_trace_options::TextTraceOptions;
 use crate::trace::trace_buffer::TraceBuffer;
 
 /// Builds a trace from the engine's events.
-pub(crate) struct TraceRecorder {
+pub struct TraceRecorder {
     environment: EnvironmentWithNames,
     kinds: &'static [&'static str],
     events: CountingList<Event>,
@@ -111,10 +111,7 @@ impl TraceRecorder {
     }
 
     /// Creates a recorder for a text trace.
-    pub(crate) fn for_text_trace(
-        environment: EnvironmentWithNames,
-        options: &TextTraceOptions,
-    ) -> Self {
+    pub fn for_text_trace(environment: EnvironmentWithNames, options: &TextTraceOptions) -> Self {
         let trace_buffer = TraceBuffer::new(&environment, options);
         Self::new(
             environment,
@@ -162,7 +159,7 @@ impl TraceRecorder {
     }
 
     /// Returns the recorded lines of the text trace, and the settings and node names that are needed to format them.
-    pub(crate) fn into_lines(self) -> (TraceBuffer, EnvironmentWithNames) {
+    pub fn into_lines(self) -> (TraceBuffer, EnvironmentWithNames) {
         (self.trace_buffer, self.environment)
     }
 

@@ -1,35 +1,15 @@
-//! The command-line interface. This file lists the subcommands, and the submodules define their arguments.
-
-mod check;
-mod failure;
-mod list;
-mod new;
-mod replay;
-mod run;
-mod scenario;
-mod search;
-mod shell;
-pub(super) mod values;
+//! Lists the subcommands and the global options.
 
 use clap::{Parser, Subcommand};
+use sim_view::terminal::ColorMode;
 
+use crate::args::{
+    CheckArgs, CompletionsArgs, ExplainArgs, ExploreArgs, ListArgs, ManArgs, NewArgs, ReplayArgs,
+    RunArgs, ScenarioArgs, ShrinkArgs, ZooArgs,
+};
 use crate::commands::learn::LearnArgs;
 use crate::commands::merge::MergeArgs;
 use crate::commands::play::PlayArgs;
-use sim_view::terminal::ColorMode;
-
-pub(crate) use check::CheckArgs;
-pub(crate) use failure::{ExplainArgs, ReferenceImplementationArgs, ShrinkArgs};
-pub(crate) use list::{ListArgs, ListTopic};
-pub(crate) use new::{NewArgs, Workload};
-pub(crate) use replay::ReplayArgs;
-pub(crate) use run::RunArgs;
-pub(crate) use scenario::{OverrideArgs, ScenarioArgs};
-pub(crate) use search::{ExploreArgs, ZooArgs};
-pub(crate) use shell::{CompletionsArgs, ManArgs};
-pub(crate) use values::{
-    FormatArg, FormatArgParser, OutputFormat, SeedSelection, duration, jobs, seed,
-};
 
 /// A deterministic simulator for distributed systems. It tests a protocol on thousands of seeds,
 /// with partitions, crashes and lost messages, and can replay any run exactly.

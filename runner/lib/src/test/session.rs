@@ -21,8 +21,9 @@ use sim_text::words::{WIDTH, wrapped};
 use super::alerts::Alerts;
 use super::location::TestLocation;
 use super::variables::TestVariables;
-use super::{Test, TestError, TestErrorKind, lock_file, notes, table};
-use crate::commands::{cells, variations};
+use super::{Test, TestError, TestErrorKind, notes, table};
+use crate::input::{cells, variations};
+use crate::lock_file;
 
 /// The number of seeds that run twice, in addition to a failing one. One run may happen not to depend on a hash map.
 const REPEATED_SEEDS: u64 = 3;

@@ -6,10 +6,10 @@ use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_search::shrink::{RegressionPlan, RegressionSweep};
 use sim_text::words::many;
 
-use super::labelled;
+use crate::console::labelled;
 
 /// Returns the variation that `regression.only` selects, or else the scenario itself.
-pub(super) fn selected(
+pub(crate) fn selected(
     catalogue: &Catalogue,
     source: ScenarioSource,
 ) -> Result<ScenarioSource, ScenarioErrors> {
@@ -24,7 +24,7 @@ pub(super) fn selected(
 }
 
 /// Prepares a scenario for a sweep. `will_run` says whether its variations follow that sweep.
-pub(super) fn prepare(
+pub(crate) fn prepare(
     catalogue: &Catalogue,
     source: &ScenarioSource,
     will_run: bool,
@@ -37,7 +37,7 @@ pub(super) fn prepare(
 }
 
 /// Returns the lines with which `sim shrink` describes the variations.
-pub(super) fn plan_report(plan: &RegressionPlan) -> Vec<String> {
+pub(crate) fn plan_report(plan: &RegressionPlan) -> Vec<String> {
     let mut text = format!("also runs {}", many(plan.variations().into(), "variation"));
     text.extend(
         plan.failure_rate().map(|(failing, of)| format!("; {failing} of the first {of} fail")),

@@ -25,8 +25,8 @@ use sim_view::report::default_limit;
 use super::run_files::indented;
 use super::session::{FailingSeed, TestSession, title};
 use super::{TestError, TestErrorKind};
-use crate::commands::failing::{FailingRun, NEVER_STOP};
 use crate::commands::shrink;
+use crate::input::failing::{FailingRun, NEVER_STOP};
 
 /// The percentages of the remaining budget that shrinking and explaining may take. The rest is for the files.
 const SHRINK_SHARE: u64 = 66;

@@ -10,7 +10,6 @@ use std::str::FromStr;
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, TypedValueParser};
 use sim_core::Duration;
-
 use sim_scenario::quantities;
 use sim_scenario::seeds::{self, ParseNumberError, SeedSpec};
 use sim_text::words::listed;

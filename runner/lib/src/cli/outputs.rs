@@ -10,8 +10,10 @@ use sim_text::{outputs, paths};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::no_result;
 
-use super::args::{Command, FormatArg};
-use super::{EXIT_ERROR, reports};
+use crate::args::FormatArg;
+use crate::cli::definition::Command;
+use crate::commands::reports;
+use crate::console::EXIT_ERROR;
 
 /// Replaces the earlier reports that a rejected command line names with `error`.
 ///

@@ -15,7 +15,8 @@ use sim_search::verdict::tally::describe_violations;
 use sim_search::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_view::text_trace;
 
-use super::{cells, threads, variations};
+use crate::args::threads;
+use crate::input::{cells, variations};
 
 /// Asserts that a scenario passes on all of its seeds, and in every configuration if it has a `matrix`. This is meant
 /// to be called from a `#[test]`. `set` overrides values in the scenario, as `--set` does.

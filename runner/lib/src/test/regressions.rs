@@ -14,7 +14,7 @@ use sim_view::report::default_limit;
 
 use super::session::{Configuration, FailingSeed, TestResult, TestSession, require_pass};
 use super::{TestError, TestErrorKind, orphans};
-use crate::commands::variations;
+use crate::input::variations;
 
 /// The number of further seeds for a file without a `regression` section.
 const SEEDS_OF_OLDER_FILES: u32 = 200;

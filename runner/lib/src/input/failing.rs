@@ -20,35 +20,36 @@ use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{ColorMode, print_error};
 
-use super::{INCONCLUSIVE, prepare, seed_or_only, stored_plan};
-use crate::commands::args;
+use super::{prepare, seed_or_only, stored_plan};
+use crate::args;
+use crate::console::INCONCLUSIVE;
 
 /// The stop flag of work whose signals are handled elsewhere, such as by a test's harness.
-pub(super) static NEVER_STOP: AtomicBool = AtomicBool::new(false);
+pub(crate) static NEVER_STOP: AtomicBool = AtomicBool::new(false);
 
 /// A run that failed.
-pub(super) struct FailingRun {
-    pub(super) source: ScenarioSource,
-    pub(super) seed: u64,
+pub(crate) struct FailingRun {
+    pub(crate) source: ScenarioSource,
+    pub(crate) seed: u64,
     /// A standalone scenario that reproduces this run.
-    pub(super) text: String,
+    pub(crate) text: String,
     /// The outcome of the run, including the data that is used to recognise the same failure in other runs.
-    pub(super) outcome: RunReport,
-    pub(super) property: &'static str,
-    pub(super) message: String,
+    pub(crate) outcome: RunReport,
+    pub(crate) property: &'static str,
+    pub(crate) message: String,
     /// Whether the scenario expects the violation.
-    pub(super) is_lesson: bool,
+    pub(crate) is_lesson: bool,
     /// Whether the faults were generated at random from the scenario's `swarm` section.
-    pub(super) has_drawn_faults: bool,
+    pub(crate) has_drawn_faults: bool,
     /// The cluster sizes that this section could have drawn.
     drawn_sizes: Option<Vec<u32>>,
     /// The deliberate bug that the scenario switches on, if any.
-    pub(super) flaw: Option<&'static Flaw>,
-    pub(super) runs_programs: bool,
+    pub(crate) flaw: Option<&'static Flaw>,
+    pub(crate) runs_programs: bool,
 }
 
 /// Why a run has no failure to examine.
-pub(super) enum NoFailure {
+pub(crate) enum NoFailure {
     /// The run passes, or violates another property than the saved failure did.
     NotReproduced,
     /// The run could not be decided, for this reason.
@@ -61,12 +62,12 @@ pub(super) enum NoFailure {
 
 /// Returns the deadline for the runs without which there would be nothing to report. Programs have none, because one
 /// run of a server can take longer than a usual budget.
-pub(super) fn essential<'a>(deadline: Deadline<'a>, scenario: &RunnableScenario) -> Deadline<'a> {
+pub(crate) fn essential<'a>(deadline: Deadline<'a>, scenario: &RunnableScenario) -> Deadline<'a> {
     if scenario.facts.runs_programs { deadline.unlimited() } else { deadline.with_overtime() }
 }
 
 /// Reproduces the run identified by a seed or a saved failure.
-pub(super) fn find_run(
+pub(crate) fn find_run(
     catalogue: &Catalogue,
     scenario: &args::ScenarioArgs,
     seed: Option<u64>,
@@ -124,7 +125,7 @@ fn reproduce_saved(
 }
 
 /// Tells the user that the run did not fail, and returns the exit code for the command.
-pub(super) fn report_none(
+pub(crate) fn report_none(
     why: &NoFailure,
     scenario: &args::ScenarioArgs,
     seed: Option<u64>,
@@ -163,7 +164,7 @@ pub(super) fn report_none(
 
 impl FailingRun {
     /// Prints the seed and the violation to standard error, so that the user need not wait for the search to see them.
-    pub(super) fn announce(&self, color: ColorMode) {
+    pub(crate) fn announce(&self, color: ColorMode) {
         let (property, message) = (self.property, self.message.lines().next());
         let text =
             format!("seed {} violated {property}: {}", self.seed, message.unwrap_or_default());
@@ -176,7 +177,7 @@ impl FailingRun {
     /// # Errors
     ///
     /// Returns an error if switching to the implementation that the user selected makes the scenario invalid.
-    pub(super) fn control(
+    pub(crate) fn control(
         &self,
         catalogue: &Catalogue,
         args: &args::ReferenceImplementationArgs,
@@ -201,7 +202,7 @@ impl FailingRun {
     }
 
     /// Returns the default options for shrinking this run: one thread, and no limit on the time or the number of runs.
-    pub(super) fn shrink_options<'a>(
+    pub(crate) fn shrink_options<'a>(
         &self,
         catalogue: &'a Catalogue,
         control: &'a ReferenceImplementation,
@@ -234,7 +235,7 @@ impl FailingRun {
     ///
     /// # Errors
     /// Fails if `sim` has written the scenario wrongly.
-    pub(super) fn of_seed(
+    pub(crate) fn of_seed(
         catalogue: &Catalogue,
         (source, original): (ScenarioSource, &RunnableScenario),
         seed: u64,
@@ -264,7 +265,7 @@ impl FailingRun {
     }
 
     /// Runs the scenario in `text`, which was derived from `source`, with the given seed.
-    pub(super) fn of(
+    pub(crate) fn of(
         catalogue: &Catalogue,
         source: ScenarioSource,
         seed: u64,
@@ -275,7 +276,7 @@ impl FailingRun {
     }
 
     /// Describes a run that is over. `scenario` was compiled from `text`, which was derived from `source`.
-    pub(super) fn with_outcome(
+    pub(crate) fn with_outcome(
         catalogue: &Catalogue,
         (source, scenario): (ScenarioSource, &RunnableScenario),
         text: String,
@@ -310,6 +311,6 @@ fn run(scenario: &RunnableScenario, seed: u64) -> RunReport {
 }
 
 /// Describes a wrong standalone scenario as the error of a command.
-pub(super) fn bug(wrong: WrongStandalone) -> anyhow::Error {
+pub(crate) fn bug(wrong: WrongStandalone) -> anyhow::Error {
     anyhow::anyhow!("{wrong:#}\nhelp: `replay` still shows the original run")
 }

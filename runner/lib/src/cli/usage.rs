@@ -5,7 +5,6 @@ use std::path::Path;
 
 use clap::Error;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-
 use sim_scenario::BuiltInScenarios;
 use sim_view::invocation::CommandPrefix;
 

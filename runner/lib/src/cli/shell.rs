@@ -5,12 +5,13 @@ use std::path::Path;
 use anyhow::Context as _;
 use clap::CommandFactory as _;
 use clap_complete::aot::{Shell, generate};
-
-use super::print;
-use crate::commands::args::{Cli, CompletionsArgs, ManArgs};
 use sim_text::files::ensure_folder_writable;
 use sim_text::outputs;
 use sim_view::terminal::ColorMode;
+
+use crate::args::{CompletionsArgs, ManArgs};
+use crate::cli::definition::Cli;
+use crate::console::print;
 
 /// Prints the completions for a shell.
 pub(super) fn completions(args: &CompletionsArgs, color: ColorMode) -> anyhow::Result<u8> {

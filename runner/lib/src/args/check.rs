@@ -1,15 +1,17 @@
 //! The arguments of `sim check`.
 
+pub(crate) mod consistency;
+pub(crate) mod model;
+
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use sim_core::Duration;
 use sim_histories::Format as HistoryFormat;
 
 use super::duration;
-use crate::commands::check::consistency::ConsistencyArg;
-use crate::commands::check::evidence::EvidenceArg;
-use crate::commands::check::model::ModelNameParser;
+use crate::args::check::consistency::ConsistencyArg;
+use crate::args::check::model::ModelNameParser;
 
 #[derive(Args, Debug)]
 pub(crate) struct CheckArgs {
@@ -85,4 +87,11 @@ pub(crate) struct CheckArgs {
     /// Print one line of JSON for each file
     #[arg(long)]
     pub(crate) json: bool,
+}
+
+/// The value of `--evidence`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
+pub(crate) enum EvidenceArg {
+    Required,
+    Optional,
 }

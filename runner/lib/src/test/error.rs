@@ -5,7 +5,10 @@ use std::path::{Path, PathBuf};
 
 use sim_scenario::ScenarioErrors;
 
-/// The reason why a [`Test`](super::Test) did not pass. It is displayed as the full report.
+/// The reason why a [`Test`](super::Test) did not pass, which [`try_run`](super::Test::try_run) returns.
+///
+/// `Display` and `Debug` both show the full report without colours, so a `#[test]` can return this error. The wording of
+/// that report can change: decide by [`kind`](Self::kind).
 pub struct TestError {
     pub(super) kind: TestErrorKind,
     pub(super) report: String,

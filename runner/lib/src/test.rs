@@ -1,10 +1,10 @@
 //! [`Test`], which sweeps a protocol from `cargo test`.
 
 mod alerts;
+pub(crate) mod assertion;
 mod diagnosis;
 mod error;
 mod location;
-pub(super) mod lock_file;
 mod notes;
 mod orphans;
 mod regressions;
@@ -28,7 +28,7 @@ pub use self::error::{TestError, TestErrorKind};
 use self::location::TestLocation;
 use self::session::TestSession;
 use self::variables::TestVariables;
-use crate::program::warn_without_overflow_checks;
+use crate::overflow_checks::warn_without_overflow_checks;
 
 /// Runs a protocol on many seeds from a `#[test]`, by default under every kind of fault that it claims to tolerate.
 /// The [crate's front page](crate) has an example.
@@ -129,10 +129,21 @@ impl Test {
         }
     }
 
-    /// Like [`run`](Self::run), but returns the failure.
+    /// Like [`run`](Self::run), but returns the failure instead of panicking. It still shrinks a violation, and saves
+    /// it as a regression.
+    ///
+    /// ```no_run
+    /// # use sim_runner_lib as sim_runner;
+    /// use sim_runner::{Test, TestErrorKind};
+    ///
+    /// fn loses_a_write(test: Test) -> bool {
+    ///     test.try_run().is_err_and(|error| error.kind() == TestErrorKind::Violated("durable"))
+    /// }
+    /// ```
     ///
     /// # Errors
-    /// Fails if a property is violated, if the result is inconclusive, or if an input is invalid.
+    /// Returns a [`TestError`] unless the test passes. Its [`kind`](TestError::kind) says why, and it is displayed as the
+    /// report with which `run` would panic.
     #[track_caller]
     pub fn try_run(self) -> Result<(), TestError> {
         self.session(TestVariables::read()?).run()
@@ -208,7 +219,7 @@ fn unindented(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::lock_file::check;
+    use crate::lock_file::check;
 
     #[test]
     fn only_the_simulator_may_use_the_real_tokio() {

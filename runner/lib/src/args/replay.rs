@@ -4,9 +4,9 @@ use std::path::PathBuf;
 
 use clap::Args;
 use sim_core::Duration;
+use sim_view::export::ExportFormat;
 
 use super::{FormatArg, FormatArgParser, ScenarioArgs, duration, seed};
-use sim_view::export::ExportFormat;
 
 #[derive(Args, Debug)]
 #[command(after_help = COLOURS)]

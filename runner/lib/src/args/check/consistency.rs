@@ -44,7 +44,7 @@ impl ValueEnum for ConsistencyArg {
 impl ConsistencyArg {
     /// Returns the checker settings for the requested guarantee, or for the model's default guarantee if none was
     /// requested.
-    pub(super) fn settings(
+    pub(crate) fn settings(
         requested: Option<Self>,
         history: &RecordedHistory,
         model: Model,

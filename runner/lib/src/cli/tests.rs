@@ -10,10 +10,11 @@ use serde_json::Value;
 use sim_scenario::ScenarioSource;
 use tempfile::TempDir;
 
-use super::args::Cli;
-use super::failing::FailingRun;
-use super::{execute, learn};
+use super::execute;
 use crate::assets::Assets;
+use crate::cli::definition::Cli;
+use crate::commands::learn;
+use crate::input::failing::FailingRun;
 use crate::prelude::*;
 use crate::{Catalogue, TestErrorKind, assert_passes};
 

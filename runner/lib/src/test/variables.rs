@@ -5,8 +5,7 @@ use std::fmt::Display;
 use sim_core::Duration;
 
 use super::{TestError, TestErrorKind};
-use crate::commands::args::{SeedSelection, values};
-use crate::commands::threads;
+use crate::args::{SeedSelection, threads, values};
 
 const DEFAULT_SHRINK_BUDGET: Duration = Duration::from_secs(30);
 

@@ -9,7 +9,7 @@ use sim_run::catalogue::Catalogue;
 use sim_text::suggest::closest;
 
 /// Looks up a model by name.
-pub(super) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, HistoryError> {
+pub(crate) fn find(catalogue: &Catalogue, name: &str) -> Result<Model, HistoryError> {
     let own = || catalogue.models().iter().copied();
     let known = Model::from_str(name, false).ok();
     let known = known.or_else(|| own().find(|model| model.name() == name));

@@ -11,8 +11,9 @@ use sim_scenario::ScenarioSource;
 use sim_text::paths;
 use sim_view::invocation::{CommandPrefix, quoted};
 
-use super::args::OverrideArgs;
-use super::{apply_overrides, results};
+use super::apply_overrides;
+use crate::args::OverrideArgs;
+use crate::results;
 
 /// The keys from which a seed draws its plan, and the keys of the plan that hold the result.
 const DRAWN: [(&str, &str); 5] = [
@@ -27,13 +28,13 @@ const DRAWN: [(&str, &str); 5] = [
 const SWEEP_SEEDS: u64 = 100;
 
 /// Reads a saved failure.
-pub(super) fn read(catalogue: &Catalogue, path: &Path) -> anyhow::Result<SavedFailure> {
+pub(crate) fn read(catalogue: &Catalogue, path: &Path) -> anyhow::Result<SavedFailure> {
     results::ensure_not_archived(path)?;
     saved_failure::read(catalogue, path)
 }
 
 /// Reads the file if it is a result of `sim`. A scenario may be written in JSON too, but has no key `schema`.
-pub(super) fn of_file(catalogue: &Catalogue, path: &Path) -> anyhow::Result<Option<SavedFailure>> {
+pub(crate) fn of_file(catalogue: &Catalogue, path: &Path) -> anyhow::Result<Option<SavedFailure>> {
     let text =
         saved_failure::is_saved_failure(path).then(|| fs::read_to_string(path).ok()).flatten();
     let is_result = |text: String| match text.parse::<Value>() {
@@ -44,7 +45,7 @@ pub(super) fn of_file(catalogue: &Catalogue, path: &Path) -> anyhow::Result<Opti
 }
 
 /// Applies the overrides of the command line to a plan.
-pub(super) fn changed(
+pub(crate) fn changed(
     catalogue: &Catalogue,
     saved: &SavedFailure,
     changes: &OverrideArgs,
@@ -54,7 +55,7 @@ pub(super) fn changed(
 }
 
 /// Fails if an override cannot change the plan, because it names something that the plan already has in another form.
-pub(super) fn refuse_ineffective(
+pub(crate) fn refuse_ineffective(
     saved: &SavedFailure,
     changes: &OverrideArgs,
 ) -> anyhow::Result<()> {
@@ -100,7 +101,7 @@ fn replaced_link(saved: &SavedFailure, keys: &[&str]) -> Option<(String, String)
 }
 
 /// Returns the command that runs a plan on many seeds.
-pub(super) fn sweep_command(plan: &ScenarioSource) -> String {
+pub(crate) fn sweep_command(plan: &ScenarioSource) -> String {
     let seeds = [format!("--seeds 0..{SWEEP_SEEDS}"), "--fail-fast".into()];
     CommandPrefix::of_this_process().run(&paths::shown(&plan.path), &seeds, &[])
 }
