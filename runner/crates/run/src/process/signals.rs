@@ -292,7 +292,7 @@ mod system {
 #[cfg(not(any(unix, target_family = "wasm")))]
 mod system {
     pub(crate) fn listen() -> Result<(), ctrlc::Error> {
-        ctrlc::set_handler(|| crate::on_signal(crate::INTERRUPTED))
+        ctrlc::set_handler(|| super::on_signal(super::INTERRUPTED))
     }
 
     /// Does nothing, because this platform has no signal for a file that is too large.
