@@ -117,7 +117,7 @@
 extern crate self as sim_core;
 
 // The modules are layered. Each module may only import from the modules to its left in this list, which
-// `tests/engine/layers.rs` reads and enforces:
+// `runner/tests/layers.rs` reads and enforces:
 //
 //     values < contract < environment < observe < check < run < explore < subject < engine
 pub mod check;
