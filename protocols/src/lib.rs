@@ -12,7 +12,7 @@
 
 #![forbid(unsafe_code)]
 
-use sim_core::engine::Engine;
+use sim_core::internal::engine::Engine;
 #[doc(inline)]
 pub use sim_protocol_parts::{
     client, copies, dots, kv, machine, replica, request, ring, sessions, state, transactions,

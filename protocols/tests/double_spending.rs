@@ -5,10 +5,12 @@
 use std::collections::BTreeMap;
 
 use sim_core::chance::Probability;
-use sim_core::client::{ScriptedTask, SingleReplyClient};
-use sim_core::protocol::{Cluster, Protocol};
-use sim_core::world::Plan;
-use sim_core::{Duration, MachineId, NodeId, Simulation, SimulationSetup, Time};
+use sim_core::client::SingleReplyClient;
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::world::Plan;
+use sim_core::internal::{Simulation, SimulationSetup};
+use sim_core::protocol::Cluster;
+use sim_core::{Duration, MachineId, NodeId, Protocol, Time};
 use sim_protocols::nakamoto::laws::{self, AttackModel};
 use sim_protocols::nakamoto::{
     Block, CoinId, Config, MiningStrategy, NakamotoNode, Payment, Request,
@@ -24,11 +26,8 @@ fn run(seed: u64, percent: u32, config: &Config) -> Run {
     let of = |percent| Config { hash_power: Probability::from_percent(percent), ..config.clone() };
     let honest = Config { strategy: MiningStrategy::Honest, ..of(100 - percent) };
     let end = Time::ZERO + Duration::from_secs(5_000 * 3_600);
-    let mut setup = SimulationSetup::new(
-        seed,
-        Plan::calm(2, end),
-        Cluster::new(vec![of(percent), honest]),
-    );
+    let mut setup =
+        SimulationSetup::new(seed, Plan::calm(2, end), Cluster::new(vec![of(percent), honest]));
     if config.strategy == MiningStrategy::DoubleSpend {
         let task = Request(Payment { coin: CoinId(7), to: MERCHANT });
         setup.script = vec![ScriptedTask { at: Time::ZERO, through: ATTACKER, task, expect: None }];

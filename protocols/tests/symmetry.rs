@@ -4,14 +4,15 @@
 
 use std::ops::ControlFlow;
 
-use sim_core::check::builtin::EARLY_WARNINGS;
-use sim_core::client::ScriptedTask;
-use sim_core::explore::{
-    Exploration, ExplorationModel, SearchLimits, SearchResult, SingleThreadedPool,
-    StateSpaceBounds, StopReason,
+use sim_core::explore::Exploration;
+use sim_core::internal::check::builtin::EARLY_WARNINGS;
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::explore::{
+    ExplorationModel, SearchLimits, SearchResult, SingleThreadedPool, StateSpaceBounds, StopReason,
 };
+use sim_core::protocol::Cluster;
 use sim_core::subject::{CheckerFactory, ConfigOf, Subject};
-use sim_core::{Cluster, NodeId, Time};
+use sim_core::{NodeId, Time};
 use sim_protocols::paxos::{self, PaxosSubject};
 use sim_protocols::two_phase_commit::{self, TwoPhaseCommitSubject};
 

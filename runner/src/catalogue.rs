@@ -2,7 +2,8 @@
 
 use std::ops::Deref;
 
-use sim_core::engine::{Engine, RunnableSubject};
+use sim_core::RunnableSubject;
+use sim_core::internal::engine::Engine;
 use sim_runner_lib::{self as library, Specification};
 
 /// The protocols that can be run by name, and any custom models for `sim check`.

@@ -12,8 +12,8 @@ const CRATES: [&str; 5] = [
     "runner/lib",
 ];
 
-/// The modules that may use any layer, because they are the root of the crate, an example for users, or unit tests.
-const EXEMPT: [&str; 3] = ["lib", "example", "tests"];
+/// The modules that may use any layer, because they only export items, or are an example for users or unit tests.
+const EXEMPT: [&str; 4] = ["lib", "internal", "example", "tests"];
 
 /// Reads the layers from the indented lines of a comment such as `a < b, c`, lowest first. Modules that a comma separates
 /// share a layer, and may not import from each other.

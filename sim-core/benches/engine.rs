@@ -11,12 +11,13 @@ use std::hint::black_box;
 use std::time::Instant;
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::hash::{Fingerprint, content};
+use sim_core::internal::hash::{Fingerprint, content};
+use sim_core::internal::rng::RngKey;
+use sim_core::internal::world::{LinkSettings, Plan};
+use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::process::{Node as Handle, Process, Program};
 use sim_core::protocol::{Cluster, Never};
-use sim_core::rng::RngKey;
-use sim_core::world::{Plan, LinkSettings};
-use sim_core::{Context, Duration, NodeId, Protocol, Simulation, SimulationSetup, Time};
+use sim_core::{Context, Duration, NodeId, Protocol, Time};
 
 const ROUNDS: usize = 7;
 const EVENTS: u64 = 200_000;

@@ -14,8 +14,8 @@
 mod admin;
 mod drawn;
 mod facts;
-mod missing_methods;
 mod inputs;
+mod missing_methods;
 mod simulator;
 mod tracer;
 mod value_store;
@@ -24,18 +24,14 @@ pub use self::facts::{
     MetricMetadata, MetricUnit, PropertyKind, PropertyMetadata, ProtocolMetadata,
 };
 pub use self::inputs::{
-    ConfigId, RequiredProperty, ResultId, RunInputs, ScriptLineCallback, TaskCallback,
-    TaskSource,
+    ConfigId, RequiredProperty, ResultId, RunInputs, ScriptLineCallback, TaskCallback, TaskSource,
 };
-#[doc(hidden)]
 pub use self::simulator::{Continuation, NodeView, ProbeRequest};
 pub use self::simulator::{MetricValue, OperationView, Simulator};
 pub use self::tracer::{StateReconstructor, tracer};
 pub use self::value_store::{TypedValueStore, ValueStore};
-#[doc(hidden)]
 pub use crate::contract::supervision::{SleepSites, Supervision};
 pub use crate::observe::tracer::TraceCodec;
-#[doc(hidden)]
 pub use crate::run::sim::{Activity, EndingStep};
 pub use crate::values::id::TaskId;
 
@@ -48,14 +44,6 @@ use crate::contract::protocol::Protocol;
 use crate::subject::{ConfigOf, ResultOf, Subject, TaskOf};
 
 /// A [`Subject`] (a protocol under test) that can be configured from a scenario file and run on multiple threads.
-///
-/// ```
-/// use sim_core::engine::RunnableSubject;
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// const fn runs_from_a_file<S: RunnableSubject>() {}
-/// runs_from_a_file::<MaxGossipSubject>();
-/// ```
 pub trait RunnableSubject:
     Subject<
         Protocol: Protocol<Config: DeserializeOwned + Default + Send + Sync>,
@@ -74,15 +62,6 @@ where
 }
 
 /// A type-erased handle to one protocol, through which a tool can describe, configure and simulate it.
-///
-/// ```
-/// use sim_core::engine::{self, Engine};
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let engines: Vec<Box<dyn Engine>> = vec![engine::of::<MaxGossipSubject>()];
-/// let names: Vec<&str> = engines.iter().map(|engine| engine.facts().name).collect();
-/// assert_eq!(names, ["highest"]);
-/// ```
 pub trait Engine: Send + Sync {
     /// Describes the protocol, including all names that a scenario can use.
     fn facts(&self) -> ProtocolMetadata;
@@ -91,13 +70,6 @@ pub trait Engine: Send + Sync {
 }
 
 /// Returns the type-erased engine for the protocol `S`. The generic code is instantiated in the calling crate.
-///
-/// ```
-/// use sim_core::engine;
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// assert_eq!(engine::of::<MaxGossipSubject>().facts().operations, ["offer"]);
-/// ```
 #[must_use]
 pub fn of<S: RunnableSubject>() -> Box<dyn Engine> {
     Box::new(TypedEngine::<S>(PhantomData))

@@ -7,9 +7,12 @@ mod max_register;
 pub use self::highest::{MaxGossipNode, Tell};
 pub use self::highest_number::MaxGossipSubject;
 pub use self::max_register::MaxRegister;
-use crate::client::{ScriptedTask, SingleReplyClient};
-use crate::world::Plan;
-use crate::{Cluster, Duration, NodeId, SimulationSetup, Time};
+use sim_core::client::SingleReplyClient;
+use sim_core::internal::SimulationSetup;
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::world::Plan;
+use sim_core::protocol::Cluster;
+use sim_core::{Duration, NodeId, Time};
 
 /// Sets up a 100 ms run with three nodes, no faults and a message latency of 1 ms. A client sends each of `numbers` as
 /// a request: the first to `n0` at the start of the run, the second to `n1` 1 ms later, and so on.

@@ -4,8 +4,8 @@
 //! need, and its prelude has the usual items of this crate.
 //!
 //! A run is a pure function of the build, the environment and the seed. A [`Protocol`] is a pure state machine. The
-//! [`Simulation`] owns time, randomness, the network, disks, clocks, crashes, Byzantine nodes and clients, and calls
-//! the protocol's handlers.
+//! engine owns time, randomness, the network, disks, clocks, crashes, Byzantine nodes and clients, and calls the
+//! protocol's handlers.
 //!
 //! A *process* is one instance of the protocol, from the time it starts until it crashes. It runs on a simulated
 //! *machine*, whose disk and clocks survive the crash. Each node has one machine, unless it is given a Byzantine twin.
@@ -17,36 +17,22 @@
 //! the effects of a correct node. A crash in the middle of a step is simulated by applying only the first few effects.
 //! A unit test can simply call a handler and inspect [`Context::effects`].
 //!
-//! # Example
+//! # Where to look
 //!
-//! ```
-//! use sim_core::client::{Expectation, SingleReplyClient, ScriptedTask};
-//! use sim_core::fault::{Fault, FaultKind};
-//! use sim_core::world::Plan;
-//! use sim_core::{Cluster, Duration, NodeId, MachineId, SimulationSetup, Simulation, Time};
-//! # use sim_core::example::MaxGossipNode;
+//! | To | Use |
+//! |---|---|
+//! | write a node as a state machine | [`Protocol`], [`Context`] and the types in [`protocol`] |
+//! | write a node as async code | [`process`] |
+//! | store files instead of a log of records | [`files`] |
+//! | declare what scenarios can name | [`subject`] |
+//! | state a property | [`check`], and for a property of the clients' operations [`history`] and [`report`] |
+//! | write a client of your own | [`client`] |
 //!
-//! let at = |millis| Time::ZERO + Duration::from_millis(millis);
-//! let mut world = Plan::calm(3, at(100));
-//! world.network.link.latency = Duration::from_millis(1).into();
-//! let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
-//! world.faults.push(Fault::new(at(2), Some(at(50)), kind));
+//! The items that the manual and the starters name are stable. The others appear here because the signatures of those
+//! items need them.
 //!
-//! let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
-//! let mut setup = SimulationSetup::<MaxGossipNode, SingleReplyClient<MaxGossipNode>>::new(1, world, cluster);
-//! let (through, expect) = (NodeId(0), Some(Expectation::Reply(7)));
-//! setup.script.push(ScriptedTask { at: at(1), through, task: 7, expect });
-//!
-//! let mut run = Simulation::new(setup);
-//! run.run();
-//! assert_eq!(run.violation(), None);
-//! // `n0` crashed before it could broadcast 7. After restarting, it read 7 from its disk and broadcast it.
-//! assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(7));
-//! ```
-//!
-//! The examples in this crate use the `MaxGossipNode` protocol, whose source is shown under [`Protocol`]. Unless an
-//! example builds its own `setup`, it runs three nodes for 100 ms. Every 10 ms, each node broadcasts the highest number
-//! it has seen. Messages take 1 ms to arrive, and a client sends the number 7 to `n0` at the start of the run.
+//! The examples use the protocol `MaxGossipNode`, whose source is shown under [`Protocol`]. Every 10 ms, each node
+//! broadcasts the highest number that it has seen.
 //!
 //! # The contract
 //!
@@ -81,13 +67,13 @@
 //! 7. Events are totally ordered by (time, arrival), and no collection with an unspecified order is ever iterated.
 //!    Simultaneous events run in arrival order, unless the scenario asks for a random order derived from the seed. That
 //!    order is drawn sequentially as events arrive, so it is exempt from rule 6. Likewise, the inputs that were queued
-//!    during a pause are handled in arrival order, unless [the seed orders them](world::Plan::seeded_resume).
+//!    during a pause are handled in arrival order, unless the seed orders them.
 //! 8. Simulated quantities are integers: nanoseconds, parts per million. Distributions give the
 //!    same draws on every platform. Overflow checks are on in every profile.
 //! 9. The network may delay, drop, duplicate and reorder messages, and may read a message's *kind*, but never alters a
-//!    message. An adversarial [`scheduler`] may read everything, but can only add delays. Only an
-//!    [`Adversary`](adversary::Adversary) alters messages, and only those sent from its own machine. Only
-//!    [`Context::sign`] creates a [`Signed`](signed::Signed) value, and it always signs as the calling node.
+//!    message. An [adversarial scheduler](subject::AdversarialScheduler) may read everything, but can only add delays.
+//!    Only a Byzantine node alters messages, and only those sent from its own machine. Only [`Context::sign`] creates a
+//!    [`Signed`](crate::protocol::Signed) value, and it always signs as the calling node.
 //! 10. The simulator does not depend on any protocol, and protocols do not use real files, clocks, threads or YAML.
 //! 11. The same build, environment and seed give the same fingerprint, regardless of thread count, profile or platform.
 //! 12. Once the engine's buffers have grown to their working size, a step does not allocate unless the protocol does.
@@ -99,7 +85,8 @@
 //! # Out of scope
 //!
 //! File I/O, threads, wall clocks, logging and the protocols themselves belong in higher-level crates. This crate does
-//! not parse text, except for quantities with [`units`], which are needed in protocol configs, and `Debug` output.
+//! not parse text, except for quantities such as `50ms` and `2%`, which are needed in protocol configs, and `Debug`
+//! output.
 
 #![cfg_attr(
     not(feature = "serde"),
@@ -121,33 +108,59 @@ extern crate self as sim_core;
 //
 //     values < contract < environment < observe < check < run < explore < subject < engine
 pub mod check;
-#[cfg(feature = "serde")]
-pub mod engine;
-#[cfg(feature = "testing")]
-#[doc(hidden)]
-pub mod example;
-pub mod explore;
-pub mod subject;
-
 mod contract;
+#[cfg(feature = "serde")]
+mod engine;
 mod environment;
+pub mod explore;
 mod observe;
 mod run;
+pub mod subject;
 mod values;
 
-// Re-export at the crate root, so that public paths do not depend on the folder structure.
-pub use contract::{choice, client, context, decide, files, process, protocol, signed};
+#[cfg(feature = "testing")]
+mod example;
 #[doc(hidden)]
-pub use environment::timing;
-pub use environment::{adversary, fault, schedule, trap, world};
-pub use observe::{events, history, trace};
-pub use run::{counters, scheduler, sim};
-pub use values::{chance, debug_tree, hash, id, report, rng, time, units};
+pub mod internal;
 
-pub use context::Context;
-pub use id::{MachineId, NodeId, RequestId};
-pub use protocol::{Cluster, Protocol};
-pub use run::node::ProcessStatus;
-pub use sim::{Simulation, SimulationSetup};
-pub use time::{Duration, Time};
-pub use values::fate::DeliveryOutcome;
+// The public paths do not depend on the layers.
+pub use crate::contract::context::Context;
+pub use crate::contract::protocol::Protocol;
+pub use crate::contract::{files, process};
+#[cfg(feature = "serde")]
+pub use crate::engine::RunnableSubject;
+pub use crate::observe::history;
+pub use crate::values::id::{ClientId, MachineId, NodeId, NodeSet, RequestId};
+pub use crate::values::time::{Duration, Time};
+pub use crate::values::units::ParseQuantityError;
+
+/// Probabilities, random delays, and the generator that draws them. All are the same on every platform.
+pub mod chance {
+    pub use crate::values::chance::{DelayDistribution, Probability};
+    pub use crate::values::rng::KeyedRng;
+}
+
+/// Clients, which turn tasks into requests and record the outcome of each operation.
+pub mod client {
+    pub use crate::contract::client::{
+        Client, ClientContext, ClientSetup, ErrorReply, NoClient, NodeResponse, ReplyKind,
+        SingleReplyClient,
+    };
+}
+
+/// The types in the signatures of [`Protocol`] and [`Context`].
+pub mod protocol {
+    pub use crate::contract::choice::Choice;
+    pub use crate::contract::context::{Destination, Effect, EffectAdapter};
+    pub use crate::contract::protocol::{
+        Cluster, MessageKindId, Never, RecoveredEntry, RecoveredRecords, StorageFormat,
+        SyncOutcome, Tag,
+    };
+    pub use crate::contract::signed::Signed;
+    pub use crate::values::id::{Peers, PeersIter};
+}
+
+/// The result of checking a property. Tools decide by its kind, and only display its text.
+pub mod report {
+    pub use crate::values::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind};
+}

@@ -4,13 +4,13 @@
 //! A property gets its name and description from its checker, which implements [`Described`](trait@Described).
 
 mod ending;
-mod extension;
+pub(crate) mod extension;
 mod fault_model;
 mod highlights;
 mod operations;
 mod quantity;
 mod renames;
-mod review;
+pub(crate) mod review;
 mod usage;
 
 use std::any::Any;
@@ -97,9 +97,9 @@ pub use sim_derive::Points;
 #[cfg(feature = "derive")]
 pub use sim_derive::Roles;
 /// ```
-/// use sim_core::protocol::Never;
+/// use sim_core::protocol::{Cluster, Never};
 /// use sim_core::subject::{FaultModel, Subject};
-/// use sim_core::{Cluster, Context, NodeId, Protocol};
+/// use sim_core::{Context, NodeId, Protocol};
 ///
 /// /// Ignores every message.
 /// #[derive(Clone, PartialEq, Eq, Hash, Debug, Subject)]
@@ -128,26 +128,25 @@ pub use sim_derive::Roles;
 pub use sim_derive::Subject;
 
 pub use self::ending::{DataAccess, DataEffect, Readiness, RequiredNodes};
-#[doc(hidden)]
-pub use self::extension::{Declarations, Disruption, Extension, RequestSlot};
+use self::extension::Extension;
 pub use self::fault_model::{FaultClass, FaultModel, PermanentCrashTolerance};
 pub use self::highlights::{BlockSummary, StateSummaryWriter};
 pub use self::operations::{ArgumentLimits, NodeByName, OperationTable};
 pub use self::quantity::{MeasurementFn, MetricDefinition, RunOf, TheoreticalValue};
 pub use self::renames::{NameKind, Rename, Renames};
-#[doc(hidden)]
-pub use self::review::MachinePrograms;
 pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics};
 pub use self::usage::{RequestUsage, SettingUsage, Usage};
 use crate::check::{ClusterPoint, ExplorableInvariant, HistoryChecker, Invariant, LivenessChecker};
 use crate::contract::client::{Client, ReplyKind};
 use crate::contract::protocol::{Cluster, MessageKindId, Protocol};
-use crate::environment::adversary::ForgeFn;
-use crate::explore::{Exploration, ExplorationModel};
+pub use crate::environment::adversary::ForgeFn;
+use crate::explore::Exploration;
+use crate::explore::model::ExplorationModel;
+pub use crate::observe::events::Payload;
 use crate::observe::history::{DataFlow, Value};
 #[cfg(feature = "serde")]
 use crate::observe::tracer::TraceCodec;
-use crate::run::scheduler::DelayPredicate;
+pub use crate::run::scheduler::{DelayPredicate, DueMessage};
 use crate::values::id::{NodeId, RequestId};
 
 /// The node configuration type of the [`Subject`] `S`.
@@ -185,9 +184,9 @@ pub type HistoryCheckerOf<S> = Box<dyn HistoryChecker<InvocationOf<S>, ResultOf<
 #[doc = include_str!("example/highest_number.rs")]
 ///
 /// assert_eq!((MaxGossipSubject::OPERATIONS.parse)("offer 7", &|_| None), Ok(7));
-/// # use sim_core::id::{ClientId, RequestId};
-/// # use sim_core::rng::RngKey;
+/// # use sim_core::internal::rng::RngKey;
 /// # use sim_core::subject::ArgumentLimits;
+/// # use sim_core::{ClientId, RequestId};
 /// # let id = RequestId { client: ClientId(0), number: 1 };
 /// # let scope = ArgumentLimits { keys: 10, nodes: 3 };
 /// # assert!((MaxGossipSubject::OPERATIONS.draw)(0, scope, id, &mut RngKey::new(1).draw()) < 10);
@@ -273,6 +272,7 @@ pub trait Subject: 'static {
     /// Enables checking the traces of other implementations against the protocol's invariants. Set this to
     /// [`engine::tracer`](crate::engine::tracer).
     #[cfg(feature = "serde")]
+    #[doc(hidden)]
     const TRACER: Option<fn() -> Box<dyn TraceCodec>> = None;
 
     /// Selects what the HTML timeline shows for a process: its most important fields, and shapes such as a log, a table
@@ -346,12 +346,11 @@ pub trait Subject: 'static {
     /// - interchangeable nodes have equal configs;
     /// - no handler, client or invariant compares the IDs of these nodes or depends on their order (even the order in
     ///   which messages are sent matters, because a node may crash between two sends);
-    /// - node IDs are stored as [`NodeId`] or [`NodeSet`](crate::id::NodeSet) rather than as indexes into a table, and
-    ///   any collection that is keyed by node ID is [`OrderInsensitive`](crate::hash::OrderInsensitive).
+    /// - node IDs are stored as [`NodeId`] or [`NodeSet`](crate::NodeSet) rather than as indexes into a table, and
+    ///   any collection that is keyed by node ID is [`OrderInsensitive`](crate::explore::OrderInsensitive).
     ///
     /// To test an implementation, run the search both with and without symmetry reduction. The number of states in the
-    /// full search should equal [`SearchResult::stand_for`](crate::explore::SearchResult::stand_for) in the reduced
-    /// search.
+    /// full search should equal the number of states that the reduced search stands for.
     #[must_use]
     fn alike(cluster: &Cluster<ConfigOf<Self>>, one: NodeId, other: NodeId) -> bool {
         let _ = (cluster, one, other);
@@ -395,7 +394,8 @@ pub trait Subject: 'static {
 /// ```
 /// use sim_core::check::{Invariant, Step};
 /// use sim_core::subject::{CheckerFactory, Property, Subject};
-/// # use sim_core::{client::SingleReplyClient, example::MaxGossipNode};
+/// # use sim_core::client::SingleReplyClient;
+/// # use sim_core::internal::example::MaxGossipNode;
 ///
 /// #[derive(Clone, Default, Hash)]
 /// struct NeverFalls(Vec<u64>);
@@ -493,10 +493,11 @@ impl<S: Subject + ?Sized> Property<S> {
     ///
     /// ```
     /// use sim_core::check::{CheckLimits, HistoryChecker};
-    /// # use sim_core::report::PropertyResult;
     /// use sim_core::history::History;
     /// use sim_core::subject::{CheckerFactory, Property, Subject};
-    /// # use sim_core::{client::SingleReplyClient, example::MaxGossipNode};
+    /// # use sim_core::client::SingleReplyClient;
+    /// # use sim_core::internal::example::MaxGossipNode;
+    /// # use sim_core::report::PropertyResult;
     ///
     /// struct Answered;
     ///
@@ -534,36 +535,6 @@ impl<S: Subject + ?Sized> Property<S> {
 }
 
 /// The kind of a property, with a constructor for its checker.
-///
-/// ```
-/// use sim_core::subject::{CheckerFactory, Subject};
-///
-/// /// Returns the key under which a scenario lists this kind of property.
-/// fn word<S: Subject>(check: &CheckerFactory<S>) -> &'static str {
-///     match check {
-///         CheckerFactory::Invariant(_) | CheckerFactory::History(_) => "always",
-///         CheckerFactory::Goal(_) => "eventually",
-///     }
-/// }
-/// # use sim_core::check::{LivenessChecker, Step};
-/// # use sim_core::subject::Property;
-/// # use sim_core::{Time, example::{MaxGossipNode, MaxGossipSubject}};
-/// # #[derive(Default)]
-/// # struct Everywhere;
-/// # impl LivenessChecker<MaxGossipNode> for Everywhere {
-/// #     fn observe(&mut self, _: &Step<'_, MaxGossipNode>) {}
-/// #     fn met_since(&self) -> Option<Time> {
-/// #         None
-/// #     }
-/// #     fn waiting_for(&self) -> String {
-/// #         String::new()
-/// #     }
-/// # }
-///
-/// type Promise = Property<MaxGossipSubject>;
-/// let everywhere = Promise::eventually::<Everywhere>("everywhere", "all nodes know it");
-/// assert_eq!(word(&everywhere.check), "eventually");
-/// ```
 pub enum CheckerFactory<S: Subject + ?Sized> {
     /// Checked after every step. Scenarios list it under `always`.
     Invariant(fn(&Cluster<ConfigOf<S>>) -> InvariantOf<S>),
@@ -578,7 +549,8 @@ pub enum CheckerFactory<S: Subject + ?Sized> {
 ///
 /// ```
 /// use sim_core::subject::CoveragePoint;
-/// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+/// # use sim_core::internal::example::MaxGossipNode;
+/// # use sim_core::{Context, NodeId};
 /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
 ///
 /// const POINTS: [CoveragePoint; 1] =
@@ -599,7 +571,8 @@ pub struct CoveragePoint {
 ///
 /// ```
 /// use sim_core::subject::MessageForgery;
-/// # use sim_core::{Context, NodeId, example::{MaxGossipNode, MaxGossipSubject}};
+/// # use sim_core::internal::example::{MaxGossipNode, MaxGossipSubject};
+/// # use sim_core::{Context, NodeId};
 ///
 /// const BOASTS: MessageForgery<MaxGossipSubject> = MessageForgery {
 ///     name: "boast",
@@ -618,11 +591,12 @@ pub struct MessageForgery<S: Subject + ?Sized> {
     pub forge: ForgeFn<S::Protocol>,
 }
 
-/// An adversarial scheduler: see [`scheduler`](crate::scheduler).
+/// An adversarial scheduler, which sees the whole cluster and can delay each message once, by a fixed duration. It
+/// never alters or drops a message.
 ///
 /// ```
 /// use sim_core::subject::AdversarialScheduler;
-/// # use sim_core::example::MaxGossipSubject;
+/// # use sim_core::internal::example::MaxGossipSubject;
 ///
 /// const FIRST_COMES_LAST: AdversarialScheduler<MaxGossipSubject> = AdversarialScheduler {
 ///     name: "first_comes_last",
@@ -641,23 +615,6 @@ pub struct AdversarialScheduler<S: Subject + ?Sized> {
 }
 
 /// A known bug that a config can switch on.
-///
-/// ```
-/// use sim_core::subject::Flaw;
-///
-/// const FLAWS: [Flaw; 1] = [Flaw {
-///     name: "keeps_the_latest",
-///     about: "A lower number overwrites a higher number",
-///     breaks: "never_falls",
-///     or_breaks: &[],
-///     trigger: "overtaken",
-///     scenario: "highest/late_news",
-///     swarm: Some("highest/swarm"),
-///     is_embedded: false,
-/// }];
-/// let of = |name: &str| FLAWS.iter().find(|flaw| flaw.name == name);
-/// assert_eq!(of("keeps_the_latest").map(|flaw| flaw.breaks), Some("never_falls"));
-/// ```
 #[derive(Clone, Copy, Debug)]
 pub struct Flaw {
     /// The name that scenarios use in `config: { flaw: NAME }`.

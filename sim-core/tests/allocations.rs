@@ -6,14 +6,14 @@
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
 
-use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::client::SingleReplyClient;
-use sim_core::fault::{DiskFault, Fault, FaultKind};
-use sim_core::id::RequestId;
+use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
+use sim_core::internal::fault::{DiskFault, Fault, FaultKind};
+use sim_core::internal::world::{Endpoint, LinkSettings, Plan, RequestPacing};
+use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, SyncOutcome, Tag};
-use sim_core::world::{Endpoint, Plan, LinkSettings, RequestPacing};
-use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, RequestId, Time};
 
 /// Counts the allocations of the current thread only, because tests run in parallel.
 struct CountingAllocator;

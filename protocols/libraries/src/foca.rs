@@ -17,10 +17,9 @@ use rand_chacha::ChaCha8Rng;
 use serde::{Deserialize, Serialize};
 use sim_core::check::{LivenessChecker, Step};
 use sim_core::client::NoClient;
-use sim_core::id::NodeSet;
 use sim_core::protocol::{Cluster, MessageKindId, Never};
 use sim_core::subject::{CheckerFactory, CoveragePoint, Flaw, Property, Renames, Subject};
-use sim_core::{Context, Duration, NodeId, Protocol, Time};
+use sim_core::{Context, Duration, NodeId, NodeSet, Protocol, Time};
 use sim_protocol_parts::tables::point;
 use sim_swim::{FailureDetector, FailureDetectorAccuracy, FailureDetectorCompleteness, SwimNode};
 

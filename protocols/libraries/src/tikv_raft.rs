@@ -16,12 +16,11 @@ use ::raft::{RawNode, StateRole};
 use serde::Deserialize;
 use sim_core::chance::DelayDistribution;
 use sim_core::client::SingleReplyClient;
-use sim_core::id::ClientId;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::subject::{
     CoveragePoint, FaultModel, Flaw, OperationsOf, Property, Renames, RequiredNodes, Subject,
 };
-use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
+use sim_core::{ClientId, Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output, parse_command};
 use sim_protocol_parts::tables::point;
 use sim_raft::{ClaimedRole, EntryPayload, Index, Log, RaftNode as _, Term};

@@ -16,12 +16,11 @@ use ::yrs::{
     TransactionMut, Update,
 };
 use serde::Deserialize;
-use sim_core::id::ClientId;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::subject::{
     CoveragePoint, FaultModel, Flaw, OperationsOf, Property, Renames, RequiredNodes, Subject,
 };
-use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
+use sim_core::{ClientId, Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::copies::{ConvergentReplica, ReplicaConvergence};
 use sim_protocol_parts::tables::point;

@@ -3,13 +3,10 @@
 //! Nodes never crash in the middle of a step, and every disk flush succeeds immediately. All of Raft's invariants are
 //! checked.
 
-use sim_core::Context;
 use sim_core::check::{Invariant, Step};
-use sim_core::context::{Destination, Effect};
-use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
-use sim_core::protocol::{Cluster, Protocol, RecoveredEntry, RecoveredRecords};
+use sim_core::protocol::{Cluster, Destination, Effect, RecoveredEntry, RecoveredRecords};
 use sim_core::subject::{CheckerFactory, Subject};
-use sim_core::time::Time;
+use sim_core::{ClientId, Context, MachineId, NodeId, Protocol, RequestId, Time};
 use sim_protocol_parts::store::Store;
 use sim_protocols::kv;
 use sim_protocols::raft::{

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use sim_core::check::consistency::CommitStatus;
-use sim_core::check::workload::CounterChecker;
 use sim_core::check::{CheckLimits, HistoryChecker, Verified};
 use sim_core::history::{History, Outcome};
+use sim_core::internal::check::consistency::CommitStatus;
+use sim_core::internal::check::workload::CounterChecker;
 use sim_core::report::{Evidence, FailureKind, PropertyResult};
 use sim_core::subject::{OperationTable, Property, Subject};
 use sim_core::{Protocol, RequestId};

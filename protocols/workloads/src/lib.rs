@@ -94,13 +94,14 @@ pub mod prelude {
     pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
     pub use sim_core::check::{Invariant, LivenessChecker, Step};
-    pub use sim_core::id::{ClientId, NodeSet};
-    pub use sim_core::protocol::{MessageKindId, Never, RecoveredRecords, SyncOutcome, Tag};
+    pub use sim_core::protocol::{
+        Cluster, MessageKindId, Never, RecoveredRecords, SyncOutcome, Tag,
+    };
     pub use sim_core::subject::{
         Described, FaultClass, FaultModel, Flaws, Named, PermanentCrashTolerance, Points, Property,
         Readiness, RequiredNodes, Roles, Subject,
     };
-    pub use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
+    pub use sim_core::{ClientId, Context, Duration, NodeId, NodeSet, Protocol, RequestId, Time};
 
     pub use crate::{Replica, StickyClient};
 }

@@ -8,8 +8,8 @@ use std::fmt;
 
 use sim_core::RequestId;
 use sim_core::check::HistoryChecker;
-use sim_core::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
 use sim_core::history::{Access, GenericOperation, Value};
+use sim_core::internal::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
 use sim_core::subject::{OperationTable, Property};
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{linearizability, parse_value, value_of};

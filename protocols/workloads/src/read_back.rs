@@ -72,7 +72,7 @@ pub fn set_accesses(
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::ClientId;
+    use sim_core::ClientId;
     use sim_core::subject::{Readiness, Subject};
 
     use super::*;

@@ -6,10 +6,10 @@ use std::marker::PhantomData;
 
 use sim_core::check::CheckLimits;
 use sim_core::client::SingleReplyClient;
-use sim_core::context::Effect;
 use sim_core::history::{History, Outcome};
+use sim_core::internal::rng::RngKey;
+use sim_core::protocol::Effect;
 use sim_core::report::PropertyResult;
-use sim_core::rng::RngKey;
 use sim_core::subject::{ArgumentLimits, CheckerFactory, InvocationOf, OperationTable, ResultOf};
 use sim_protocol_parts::testing::{request, sequential_history, step};
 

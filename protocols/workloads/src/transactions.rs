@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::RequestId;
 use sim_core::check::HistoryChecker;
-use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
+use sim_core::internal::check::consistency::{ConsistencyModel, RequiredOrder};
 use sim_core::subject::Property;
 pub use sim_protocol_parts::kv::Key;
 #[doc(inline)]

@@ -8,13 +8,12 @@ pub use sim_core;
 pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 pub use sim_core::check::{Invariant, LivenessChecker, RunningNodes, Step, Unhashed};
-pub use sim_core::id::{ClientId, NodeSet};
-pub use sim_core::protocol::{MessageKindId, Never, RecoveredRecords, SyncOutcome, Tag};
+pub use sim_core::protocol::{Cluster, MessageKindId, Never, RecoveredRecords, SyncOutcome, Tag};
 pub use sim_core::subject::{
     Described, FaultClass, FaultModel, Flaws, Named, OperationTable, PermanentCrashTolerance,
     Points, Property, Readiness, RequiredNodes, Roles, Subject,
 };
-pub use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
+pub use sim_core::{ClientId, Context, Duration, NodeId, NodeSet, Protocol, RequestId, Time};
 pub use sim_workloads::{Replica, StickyClient};
 
 #[doc(no_inline)]

@@ -17,8 +17,7 @@ use std::panic::Location;
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 
-use sim_core::Protocol as _;
-use sim_core::engine::RunnableSubject;
+use sim_core::{Protocol as _, RunnableSubject};
 use sim_run::catalogue::Catalogue;
 use sim_run::process::panics;
 use sim_scenario::{ScenarioErrors, ScenarioSource};

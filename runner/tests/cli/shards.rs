@@ -4,7 +4,7 @@ use std::fs;
 #[cfg(target_os = "linux")]
 use std::{path::Path, process::Command};
 
-use sim_core::rng::RngKey;
+use sim_core::internal::rng::RngKey;
 
 #[cfg(target_os = "linux")]
 use super::sandbox::{CommandOutput, SIM};

@@ -1,19 +1,17 @@
 //! A stub protocol that does nothing, but declares every kind of name that a scenario can refer to.
 
 use serde::Deserialize;
-use sim_core::Context;
 use sim_core::chance::DelayDistribution;
 use sim_core::check::{CheckLimits, HistoryChecker, Invariant, LivenessChecker, Step};
 use sim_core::client::SingleReplyClient;
 use sim_core::history::History;
-use sim_core::id::NodeId;
-use sim_core::protocol::{Cluster, Never, Protocol};
+use sim_core::protocol::{Cluster, Never};
 use sim_core::report::PropertyResult;
 use sim_core::subject::{
     AdversarialScheduler, CheckerFactory, CoveragePoint, Flaw, OperationTable, OperationsOf,
     Property, Subject,
 };
-use sim_core::time::{Duration, Time};
+use sim_core::{Context, Duration, NodeId, Protocol, Time};
 
 /// Describes a stub register protocol for tests.
 #[derive(Debug)]

@@ -1,8 +1,8 @@
 //! Compiles a scenario for one protocol, so that a test can inspect the plan and the typed values behind it.
 
 use serde::de::DeserializeOwned;
-use sim_core::engine::{ProtocolMetadata, TypedValueStore};
-use sim_core::id::NodeId;
+use sim_core::NodeId;
+use sim_core::internal::engine::{ProtocolMetadata, TypedValueStore};
 use sim_core::subject::{ConfigOf, Subject};
 use sim_scenario::{CompiledScenario, ParsedScenario, ScenarioErrors, ScenarioSource, compile};
 

@@ -9,7 +9,7 @@ use std::fs;
 use std::ops::ControlFlow;
 use std::path::Path;
 
-use sim_core::explore::{SearchLimits, SearchResult, SingleThreadedPool, StopReason};
+use sim_core::internal::explore::{SearchLimits, SearchResult, SingleThreadedPool, StopReason};
 use sim_run::scenario::RunnableScenario;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;

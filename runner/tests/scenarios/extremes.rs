@@ -9,8 +9,8 @@
 use std::{env, fs};
 
 use serde::Deserialize;
-use sim_core::adversary::ByzantineBehaviour;
-use sim_core::engine::ProtocolMetadata;
+use sim_core::internal::adversary::ByzantineBehaviour;
+use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::subject::FaultClass;
 use sim_search::verdict::VerdictReasonKind;
 

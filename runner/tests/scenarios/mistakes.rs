@@ -7,10 +7,9 @@ use std::fs;
 use std::path::Path;
 
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::FaultKind;
-use sim_core::id::{MachineId, NodeId};
-use sim_core::time::{Duration, Time};
-use sim_core::world::{Endpoint, LinkSettings};
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::world::{Endpoint, LinkSettings};
+use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_scenario::{ScenarioErrors, ScenarioSource, protocol_of};
 
 use crate::compiled::{Compiled, compiled};

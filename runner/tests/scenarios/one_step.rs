@@ -15,9 +15,9 @@ use std::sync::LazyLock;
 use std::{env, fs};
 
 use serde_json::Value;
-use sim_core::engine::{PropertyKind, ProtocolMetadata};
-use sim_core::hash::content;
-use sim_core::time::Duration;
+use sim_core::Duration;
+use sim_core::internal::engine::{PropertyKind, ProtocolMetadata};
+use sim_core::internal::hash::content;
 use sim_yaml::Node;
 
 use crate::shard;

@@ -1,7 +1,7 @@
 //! Tests `swarm: all`, which generates random faults from a protocol's fault model, and the ways in which a scenario
 //! can restrict those faults.
 
-use sim_core::fault::FaultCategory;
+use sim_core::internal::fault::FaultCategory;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 use sim_search::verdict::VerdictKind;

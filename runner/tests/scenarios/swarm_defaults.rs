@@ -1,6 +1,6 @@
 //! Tests how the defaults of `swarm: all` combine with what a scenario writes.
 
-use sim_core::time::{Duration, Time};
+use sim_core::{Duration, Time};
 use sim_protocols::raft::RaftSubject;
 use sim_runner::Catalogue;
 use sim_scenario::{ScenarioSettings, ScenarioSource};

@@ -1,6 +1,6 @@
 //! Tests `swarm: all` at the limits of a fault model: slow environments, small clusters and recovering nodes.
 
-use sim_core::fault::FaultCategory;
+use sim_core::internal::fault::FaultCategory;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 use sim_search::verdict::VerdictKind;

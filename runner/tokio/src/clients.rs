@@ -8,9 +8,8 @@ use std::collections::BTreeMap;
 use std::future::Future;
 use std::rc::Rc;
 
-use sim_core::id::ClientId;
 use sim_core::process::{Node, Program};
-use sim_core::{NodeId, RequestId};
+use sim_core::{ClientId, NodeId, RequestId};
 
 use crate::task::spawn_local;
 

@@ -18,8 +18,9 @@ use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::{fmt, thread};
 
-use sim_core::process::host::HostEnvironment;
-use sim_core::report::{Reason, ReasonKind, Warning, stop_run, warn};
+use sim_core::internal::process::host::HostEnvironment;
+use sim_core::internal::report::{Warning, stop_run, warn};
+use sim_core::report::{Reason, ReasonKind};
 use sim_tokio_system::{
     DETECTS_ESCAPES, FatalCall, RealSocketAddress, SimulationEscape, print_error, terminate,
 };

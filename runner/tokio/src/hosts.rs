@@ -39,14 +39,15 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::{Fault, FaultKind};
 use sim_core::files::FileOperation;
-use sim_core::process::host::HostEnvironment;
+use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::process::host::HostEnvironment;
+use sim_core::internal::report::collect_warnings;
+use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Never, StorageFormat};
-use sim_core::report::collect_warnings;
-use sim_core::world::{Endpoint, Plan};
-use sim_core::{Cluster, MachineId, Simulation, SimulationSetup, Time};
+use sim_core::protocol::{Cluster, Never, StorageFormat};
+use sim_core::{MachineId, Time};
 
 use crate::net::Packet;
 

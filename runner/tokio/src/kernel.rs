@@ -17,11 +17,11 @@ use std::task::{Context, Poll};
 
 use futures_util::FutureExt as _;
 use pin_project_lite::pin_project;
-use sim_core::engine::SleepSites;
 use sim_core::files::FileOperation;
-use sim_core::hash::content;
+use sim_core::internal::engine::SleepSites;
+use sim_core::internal::hash::content;
+use sim_core::internal::rng::RngKey;
 use sim_core::process::{Node, Program, SyncError};
-use sim_core::rng::RngKey;
 use sim_core::{Duration, NodeId, Time};
 use sim_os::Disk;
 use sim_os::net::NetworkStack;

@@ -5,13 +5,18 @@
 //! schedules, shrinking and traces all work as they do for any other protocol.
 //!
 //! To test a service, derive `Subject` for its [`Program`](sim_core::process::Program), and pass that to
-//! `sim_runner::Test`. `docs/guides/tokio.md` in the repository has the two files to copy. This example drives one run by hand:
+//! `sim_runner::Test`. `docs/guides/tokio.md` in the repository has the two files to copy. In this program, one node is
+//! an echo server and the other its client:
 //!
 //! ```
 //! use sim_core::files::FileOperation;
+//! # use sim_core::internal::world::Plan;
+//! # use sim_core::internal::{Simulation, SimulationSetup};
 //! use sim_core::process::{Node, Process, Program};
-//! use sim_core::protocol::{StorageFormat, Never};
-//! use sim_core::{Cluster, NodeId, MachineId, SimulationSetup, Simulation, Time, world::Plan};
+//! # use sim_core::protocol::Cluster;
+//! use sim_core::protocol::{Never, StorageFormat};
+//! use sim_core::NodeId;
+//! # use sim_core::{MachineId, Time};
 //! use sim_tokio::Packet;
 //! use sim_tokio as tokio; // in a service of your own `[patch.crates-io]` does this
 //! use tokio::io::{AsyncReadExt, AsyncWriteExt, copy, split};
@@ -54,11 +59,11 @@
 //!         sim_tokio::run(node.clone(), &["server", "client"], program).await.expect("the run has no faults");
 //!     }
 //! }
-//!
-//! let calm = Plan::calm(2, Time::from_nanos(1_000_000_000));
-//! let mut run = Simulation::<Process<Echo>>::new(SimulationSetup::new(1, calm, Cluster::new(vec![(); 2])));
-//! run.run();
-//! assert_eq!(*run.process(MachineId(1)).expect("the node is running").state(), "hello");
+//! #
+//! # let calm = Plan::calm(2, Time::from_nanos(1_000_000_000));
+//! # let mut run = Simulation::<Process<Echo>>::new(SimulationSetup::new(1, calm, Cluster::new(vec![(); 2])));
+//! # run.run();
+//! # assert_eq!(*run.process(MachineId(1)).expect("the node is running").state(), "hello");
 //! ```
 //!
 //! # Real and simulated parts

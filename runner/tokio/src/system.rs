@@ -7,8 +7,8 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::time::{Duration, SystemTime};
 
 use sim_core::Time;
-use sim_core::process::give_threads;
-use sim_core::rng::RngKey;
+use sim_core::internal::process::give_threads;
+use sim_core::internal::rng::RngKey;
 use sim_tokio_system::{
     ClockKind, FatalCall, LibcCallHandler, SimulationEscape, answer_with, lend_to_new_thread,
 };

@@ -10,12 +10,13 @@ use std::pin::Pin;
 
 use fingerprints::print_fingerprints;
 use sim_core::chance::Probability;
-use sim_core::fault::{Fault, FaultKind};
 use sim_core::files::FileOperation;
+use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{Never, StorageFormat};
-use sim_core::world::{Endpoint, Plan};
-use sim_core::{Cluster, Duration, MachineId, Simulation, SimulationSetup, Time};
+use sim_core::protocol::{Cluster, Never, StorageFormat};
+use sim_core::{Duration, MachineId, Time};
 use sim_tokio as tokio;
 use sim_tokio::Packet;
 use tokio::fs;

@@ -55,7 +55,7 @@ use self::reads::{AMBIGUOUS, AccessLog, VersionHistory};
 /// equivalent to sequential consistency.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
+/// use sim_core::internal::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// // Write skew: each of two doctors sees that the other is on duty, so they both go off duty.
 /// let mut history = TransactionHistory::default();
@@ -99,7 +99,9 @@ pub enum ConsistencyModel {
 /// An ordering constraint that the transactions must satisfy in addition to the [`ConsistencyModel`].
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, CommitStatus, RequiredOrder, ConsistencyModel, TransactionHistory, Verdict};
+/// use sim_core::internal::check::consistency::{
+///     Access, CommitStatus, ConsistencyModel, RequiredOrder, TransactionHistory, Verdict,
+/// };
 ///
 /// // A client reads the old value after the write of another client has returned.
 /// let mut history = TransactionHistory::default();
@@ -124,7 +126,7 @@ pub enum RequiredOrder {
 /// How a transaction ended.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
+/// use sim_core::internal::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// let is_sound = |writer: CommitStatus| {
 ///     let mut history = TransactionHistory::default();
@@ -150,7 +152,9 @@ pub enum CommitStatus {
 /// A read or write within a transaction.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
+/// use sim_core::internal::check::consistency::{
+///     Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict,
+/// };
 ///
 /// // A read of a list shows the order of all appends before it, so two reads can contradict each other.
 /// let mut history = TransactionHistory::default();
@@ -197,7 +201,9 @@ pub enum Access<'a> {
 /// A history of transactions.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
+/// use sim_core::internal::check::consistency::{
+///     Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict,
+/// };
 ///
 /// // A transfer writes to two accounts. Another transaction sees only one of the writes.
 /// let write = |object, value| Access::Write { object, value };
@@ -228,7 +234,7 @@ struct Transaction {
 /// The verdict on a history.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
+/// use sim_core::internal::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// // Two transactions append the same value, so a read of it is ambiguous.
 /// let mut history = TransactionHistory::default();
@@ -255,7 +261,9 @@ pub enum Verdict {
 /// added.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, Finding, ConsistencyModel, TransactionHistory, Verdict};
+/// use sim_core::internal::check::consistency::{
+///     Access, Anomaly, CommitStatus, ConsistencyModel, Finding, TransactionHistory, Verdict,
+/// };
 ///
 /// // Transaction 1 reads a write of transaction 0, which aborted. No cycle is involved.
 /// let mut history = TransactionHistory::default();
@@ -299,7 +307,9 @@ impl TransactionHistory {
     /// contrast, [`add`](Self::add) ignores the reads of a transaction whose outcome is unknown.
     ///
     /// ```
-    /// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
+    /// use sim_core::internal::check::consistency::{
+    ///     Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict,
+    /// };
     ///
     /// // Nothing wrote 7, so the compare-and-set cannot have written 5.
     /// let mut history = TransactionHistory::default();
@@ -344,7 +354,9 @@ impl TransactionHistory {
     /// value that is read but never written is assumed to be the initial value.
     ///
     /// ```
-    /// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
+    /// use sim_core::internal::check::consistency::{
+    ///     Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict,
+    /// };
     ///
     /// // The read returns 7, but no transaction wrote that value.
     /// let mut history = TransactionHistory::default();

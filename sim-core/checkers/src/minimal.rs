@@ -7,7 +7,7 @@
 /// is assumed to fail and is not tested.
 ///
 /// ```
-/// use sim_core::check::minimal::shortest;
+/// use sim_core::internal::check::minimal::shortest;
 ///
 /// let letters = "a long text with a mistake";
 /// assert_eq!(shortest(letters.len(), |length| letters[..length].contains('x')), 10);
@@ -40,7 +40,7 @@ pub fn shortest(all: usize, mut fails: impl FnMut(usize) -> bool) -> usize {
 /// tests, whereas trying to remove each item in turn would take `n`.
 ///
 /// ```
-/// use sim_core::check::minimal::part;
+/// use sim_core::internal::check::minimal::part;
 ///
 /// let numbers: Vec<u32> = (1..1_000).collect();
 /// let found = part(&numbers, |part| part.contains(&7) && part.contains(&500));

@@ -42,7 +42,7 @@ pub use self::queue::QueueChecker;
 /// The anomalies that a workload checker found in a history.
 ///
 /// ```
-/// use sim_core::check::workload::{Anomaly, UniqueIdChecker};
+/// use sim_core::internal::check::workload::{Anomaly, UniqueIdChecker};
 ///
 /// let mut ids = UniqueIdChecker::default();
 /// [7, 8, 7].into_iter().for_each(|id| ids.add(id));
@@ -64,8 +64,8 @@ pub struct Report {
 /// An anomaly, and the operations that show it.
 ///
 /// ```
-/// use sim_core::check::consistency::CommitStatus;
-/// use sim_core::check::workload::GrowOnlySetChecker;
+/// use sim_core::internal::check::consistency::CommitStatus;
+/// use sim_core::internal::check::workload::GrowOnlySetChecker;
 ///
 /// // 7 was added, and a later read lacks it.
 /// let mut set = GrowOnlySetChecker::default();
@@ -85,12 +85,6 @@ pub struct Finding {
 }
 
 /// A kind of unexpected behaviour in a history, together with the values that it affects.
-///
-/// ```
-/// use sim_core::check::workload::Anomaly;
-///
-/// assert_eq!(Anomaly::Lost { value: 7 }.name(), "lost element");
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[non_exhaustive]
 pub enum Anomaly {

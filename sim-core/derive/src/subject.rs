@@ -119,7 +119,7 @@ impl Options {
                 let function = expression(key.value()?)?;
                 self.constants.push(quote! {
                     fn fault_model_for(
-                        cluster: &sim_core::Cluster<#subject::ConfigOf<Self>>,
+                        cluster: &sim_core::protocol::Cluster<#subject::ConfigOf<Self>>,
                     ) -> #subject::FaultModel {
                         (#function)(cluster)
                     }

@@ -6,7 +6,6 @@
 mod counterexample;
 mod list_append;
 
-#[doc(inline)]
 pub use sim_checkers::consistency::*;
 
 pub use self::list_append::{ListAppendChecker, OperationConverter};

@@ -21,7 +21,7 @@ pub(crate) type ClusterPoint<P> = (&'static str, fn(&RunningNodes<'_, P>) -> boo
 ///
 /// ```
 /// use sim_core::check::RunningNodes;
-/// # use sim_core::example::{MaxGossipNode, asking};
+/// # use sim_core::internal::example::{asking, MaxGossipNode};
 ///
 /// fn all_know_seven(nodes: &RunningNodes<MaxGossipNode>) -> Result<(), String> {
 ///     match nodes.iter().find(|(_, node)| node.seen != 7) {

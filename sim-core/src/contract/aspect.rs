@@ -22,7 +22,7 @@ pub struct Aspect<P> {
 
 impl<P> Aspect<P> {
     /// Declares an aspect. `digest` is called after every step, so it should be cheap. Its result must change whenever
-    /// the aspect does: return the value itself, or its [hash](crate::hash::content).
+    /// the aspect does: return the value itself, or its hash.
     #[must_use]
     pub const fn new(name: &'static str, digest: fn(&P) -> u64) -> Self {
         Self { name, digest }

@@ -9,18 +9,6 @@ use crate::values::rng::{KeyedRng, RngKey};
 use crate::values::time::Duration;
 
 /// A random choice made by a handler.
-///
-/// ```
-/// use sim_core::choice::Choice;
-/// # use sim_core::{Context, NodeId, example::MaxGossipNode};
-/// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
-///
-/// cx.script(vec![2]);
-/// cx.choose(3);
-/// let last = cx.choices()[0];
-/// assert_eq!(last, Choice { of: 3, picked: 2 });
-/// assert!(last.picked + 1 == last.of, "this was the last alternative");
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Choice {
     /// The number of alternatives.

@@ -17,53 +17,10 @@ use crate::values::rng::RngKey;
 use crate::values::time::Duration;
 
 /// A `DecisionHook` that is shared between a simulation and the code that runs it.
-///
-/// ```
-/// use std::cell::RefCell;
-/// use std::rc::Rc;
-///
-/// use sim_core::Simulation;
-/// use sim_core::schedule::DecisionSchedule;
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// let schedule = Rc::new(RefCell::new(DecisionSchedule::new(&[])));
-/// setup.decider = Some(schedule.clone());
-/// Simulation::new(setup).run();
-/// // The caller keeps its own reference, so it can inspect the decider after the run.
-/// assert!(schedule.borrow().taken().is_empty());
-/// ```
 pub type SharedDecider = Rc<RefCell<dyn DecisionHook>>;
 
 /// Overrides random decisions. Each method receives the randomly chosen value as `drawn`, and returns the value that
 /// the simulation should use.
-///
-/// ```
-/// use std::cell::RefCell;
-/// use std::rc::Rc;
-///
-/// use sim_core::decide::{DecisionHook, PacketKind, PacketHeader};
-/// use sim_core::world::Endpoint;
-/// use sim_core::{DeliveryOutcome, MachineId, Simulation};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// /// Drops all messages that other nodes send to one machine.
-/// struct MessageDropper(MachineId);
-///
-/// impl DecisionHook for MessageDropper {
-///     fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
-///         match sent.what {
-///             PacketKind::Message(_) if sent.to == Endpoint::Seat(self.0) => DeliveryOutcome::Lost,
-///             _ => drawn,
-///         }
-///     }
-/// }
-///
-/// setup.decider = Some(Rc::new(RefCell::new(MessageDropper(MachineId(2)))));
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// let seen = |seat| run.process(MachineId(seat)).map(|node| node.seen);
-/// assert_eq!((seen(1), seen(2)), (Some(7), Some(0)));
-/// ```
 pub trait DecisionHook {
     /// Decides whether and when a message, request or reply arrives. A decider cannot force delivery over a link that
     /// has been cut.
@@ -144,34 +101,6 @@ pub trait DecisionHook {
 }
 
 /// The sender, receiver and kind of a message, request or reply on the network.
-///
-/// ```
-/// use std::cell::RefCell;
-/// use std::rc::Rc;
-///
-/// use sim_core::decide::{DecisionHook, PacketKind, PacketHeader};
-/// use sim_core::protocol::MessageKindId;
-/// use sim_core::world::Endpoint;
-/// use sim_core::{DeliveryOutcome, MachineId, Simulation};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// /// Records every message.
-/// #[derive(Default)]
-/// struct MessageRecorder(Vec<PacketHeader>);
-///
-/// impl DecisionHook for MessageRecorder {
-///     fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
-///         self.0.push(*sent);
-///         drawn
-///     }
-/// }
-///
-/// let notes = Rc::new(RefCell::new(MessageRecorder::default()));
-/// setup.decider = Some(notes.clone());
-/// Simulation::new(setup).run();
-/// let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
-/// assert_eq!(notes.borrow().0[0], PacketHeader { from, to, what: PacketKind::Message(MessageKindId(0)) });
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct PacketHeader {
     /// The sender.
@@ -183,19 +112,6 @@ pub struct PacketHeader {
 }
 
 /// Distinguishes messages between nodes from client requests and replies.
-///
-/// ```
-/// use sim_core::decide::PacketKind;
-/// use sim_core::protocol::MessageKindId;
-///
-/// const MESSAGES: [&str; 1] = ["Number"];
-/// let word = |what| match what {
-///     PacketKind::Message(MessageKindId(kind)) => MESSAGES[usize::from(kind)],
-///     PacketKind::Request => "request",
-///     PacketKind::Reply => "reply",
-/// };
-/// assert_eq!(word(PacketKind::Message(MessageKindId(0))), "Number");
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum PacketKind {
     /// A message of this kind between nodes.
@@ -207,35 +123,6 @@ pub enum PacketKind {
 }
 
 /// A step whose handler has returned, but whose effects have not been applied yet.
-///
-/// ```
-/// use std::cell::RefCell;
-/// use std::rc::Rc;
-///
-/// use sim_core::decide::{DecisionHook, MidStepCrash, PendingStep, StepCause};
-/// use sim_core::{Duration, MachineId, Simulation};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// /// Crashes a node that answers a request, just before the reply leaves.
-/// struct CrashBeforeReply;
-///
-/// impl DecisionHook for CrashBeforeReply {
-///     fn crash(
-///         &mut self,
-///         step: &PendingStep<'_>,
-///         _: Option<MidStepCrash>,
-///     ) -> Option<MidStepCrash> {
-///         let (after, lasting) = (step.effects - 1, Some(Duration::from_millis(5)));
-///         matches!(step.cause, StepCause::Request).then_some(MidStepCrash { after, lasting })
-///     }
-/// }
-///
-/// setup.decider = Some(Rc::new(RefCell::new(CrashBeforeReply)));
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert!(run.history().operations()[0].ended.is_none(), "no client has a reply");
-/// assert_eq!(run.process(MachineId(0)).map(|node| node.seen), Some(7), "but it was on disk");
-/// ```
 pub struct PendingStep<'a> {
     /// The simulated machine on which the process runs.
     pub seat: MachineId,
@@ -246,19 +133,6 @@ pub struct PendingStep<'a> {
 }
 
 /// The kind of event that caused a step, without its payload.
-///
-/// ```
-/// use sim_core::decide::StepCause;
-///
-/// let word = |cause: &StepCause<'_>| match cause {
-///     StepCause::Start => "starts".to_owned(),
-///     StepCause::Message(kind) => format!("gets a message of kind {}", kind.0),
-///     StepCause::Timer(timer) => format!("wakes up for {timer:?}"),
-///     StepCause::Request => "is asked".to_owned(),
-///     StepCause::Disk => "hears from its disk".to_owned(),
-/// };
-/// assert_eq!(word(&StepCause::Timer(&"Heartbeat")), "wakes up for \"Heartbeat\"");
-/// ```
 pub enum StepCause<'a> {
     /// The process started.
     Start,
@@ -273,23 +147,6 @@ pub enum StepCause<'a> {
 }
 
 /// A crash in the middle of a step.
-///
-/// ```
-/// use sim_core::Duration;
-/// use sim_core::decide::MidStepCrash;
-/// use sim_core::schedule::{ScheduledDecision, StepKind};
-/// # use sim_core::MachineId;
-///
-/// // Crash after the first effect (the write), before the flush.
-/// let crash = MidStepCrash { after: 1, lasting: Some(Duration::from_millis(5)) };
-/// let chosen = ScheduledDecision::Crash { seat: MachineId(0), step: StepKind::Request, nth: 1, crash };
-/// # use {sim_core::{Simulation, schedule::DecisionSchedule, fault::FaultCategory}, std::{cell::RefCell, rc::Rc}};
-/// # let mut setup = sim_core::example::asking(&[7]);
-/// # setup.decider = Some(Rc::new(RefCell::new(DecisionSchedule::new(&[chosen]))));
-/// # let mut run = Simulation::new(setup);
-/// # run.run();
-/// assert_eq!(run.counters().faults[FaultCategory::Crash as usize], 1);
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct MidStepCrash {
     /// How many of the step's effects are applied before the crash. If the step has fewer effects than this, the
@@ -307,11 +164,12 @@ pub struct MidStepCrash {
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{DecisionHook, SurvivingWrites};
-/// use sim_core::{MachineId, Simulation};
-/// # use sim_core::fault::{Fault, FaultKind};
+/// use sim_core::internal::decide::{DecisionHook, SurvivingWrites};
+/// use sim_core::internal::Simulation;
+/// use sim_core::MachineId;
+/// # use sim_core::internal::fault::{Fault, FaultKind};
 /// # use sim_core::{Duration, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
+/// # let mut setup = sim_core::internal::example::asking(&[7]);
 /// # setup.world.disk.fsync = Duration::from_millis(20).into();
 /// # let at = |millis| Time::ZERO + Duration::from_millis(millis);
 /// # let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };

@@ -11,14 +11,12 @@
 //! Equal"). In each [sector](SECTOR), some prefix of the unsynced writes survives, and the next write may be partially
 //! applied (torn). In the directory, any subset of the unsynced changes may survive.
 
-mod contents;
-#[doc(hidden)]
-pub mod model;
+pub(crate) mod contents;
+pub(crate) mod model;
 
 use std::collections::BTreeMap;
 use std::fmt;
 
-pub use self::contents::SparseFileContents;
 use crate::contract::protocol::RecoveredRecords;
 
 /// The size of a sector in bytes. Writes to different sectors survive a crash independently.
@@ -81,8 +79,7 @@ pub enum FileOperation {
     SyncDirectory,
 }
 
-/// The files that a process recovers after a restart, keyed by name. Holes in sparse files are filled with zeros. To
-/// keep the files sparse, apply the recovered calls to [`SparseFileContents`] instead.
+/// The files that a process recovers after a restart, keyed by name. Holes in sparse files are filled with zeros.
 ///
 /// ```
 /// use sim_core::files::{FileOperation, RecoveredFiles};

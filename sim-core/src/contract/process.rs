@@ -37,15 +37,18 @@
 //! }
 //! #
 //! # use sim_core::chance::Probability;
-//! # use sim_core::{Cluster, MachineId, SimulationSetup, Simulation, Time, world::Plan};
-//!
-//! // Half of the messages are lost.
-//! let mut world = Plan::calm(2, Time::ZERO + Duration::from_secs(10));
-//! world.network.link.latency = Duration::from_millis(10).into();
-//! world.network.link.loss = Probability::from_percent(50);
-//! let mut run = Simulation::<Process<Echo>>::new(SimulationSetup::new(1, world, Cluster::new(vec![(); 2])));
-//! run.run();
-//! assert!(*run.process(MachineId(1)).expect("no node crashed").state() > 50);
+//! # use sim_core::internal::world::Plan;
+//! # use sim_core::internal::{Simulation, SimulationSetup};
+//! # use sim_core::protocol::Cluster;
+//! # use sim_core::{MachineId, Time};
+//! #
+//! # // Half of the messages are lost.
+//! # let mut world = Plan::calm(2, Time::ZERO + Duration::from_secs(10));
+//! # world.network.link.latency = Duration::from_millis(10).into();
+//! # world.network.link.loss = Probability::from_percent(50);
+//! # let mut run = Simulation::<Process<Echo>>::new(SimulationSetup::new(1, world, Cluster::new(vec![(); 2])));
+//! # run.run();
+//! # assert!(*run.process(MachineId(1)).expect("no node crashed").state() > 50);
 //! ```
 //!
 //! # How it runs
@@ -78,8 +81,7 @@
 
 mod channel;
 mod failed_syncs;
-#[doc(hidden)]
-pub mod host;
+pub(crate) mod host;
 mod mailbox;
 mod node;
 mod race;
@@ -87,7 +89,7 @@ mod shared;
 mod sleepers;
 mod syncs;
 mod tasks;
-mod thread;
+pub(crate) mod thread;
 
 use std::cell::Ref;
 use std::fmt;
@@ -103,7 +105,6 @@ use self::shared::SharedState;
 pub use self::syncs::SyncError;
 use self::tasks::Executor;
 pub use self::tasks::Task;
-pub use self::thread::{give_threads, on_own_thread};
 use crate::contract::context::Context;
 use crate::contract::protocol::machine::MachineHooks;
 use crate::contract::protocol::{
@@ -145,8 +146,9 @@ use crate::values::report::{Evidence, FailureKind, fail_run};
 ///         }
 ///     }
 /// }
-/// # use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, id::ClientId, process::Process};
-/// # use sim_core::protocol::{SyncOutcome, Tag};
+/// # use sim_core::process::Process;
+/// # use sim_core::protocol::{Cluster, SyncOutcome, Tag};
+/// # use sim_core::{ClientId, Context, NodeId, Protocol, RequestId};
 /// # let mut ledger = Process::<Ledger>::new(NodeId(0), &Cluster::new(vec![()]));
 /// # let mut cx = Context::bare(NodeId(0), 1);
 /// # ledger.on_start(&mut cx);
@@ -222,8 +224,8 @@ pub struct Process<A: Program> {
 /// ```
 /// use sim_core::process::{Process, Sleep};
 /// # use sim_core::process::{Node, Program};
-/// # use sim_core::protocol::Never;
-/// # use sim_core::{Cluster, Context, Duration, NodeId, Protocol};
+/// # use sim_core::protocol::{Cluster, Never};
+/// # use sim_core::{Context, Duration, NodeId, Protocol};
 /// # struct Sleepy;
 /// # impl Program for Sleepy {
 /// #     type Config = ();

@@ -9,9 +9,9 @@ use crate::values::id::NodeId;
 /// running node. Any node may forward a copy.
 ///
 /// ```
-/// use sim_core::signed::Signed;
+/// use sim_core::protocol::Signed;
 /// use sim_core::{Context, NodeId};
-/// # use sim_core::example::MaxGossipNode;
+/// # use sim_core::internal::example::MaxGossipNode;
 ///
 /// /// A vote counts for its signer, whichever node forwards it.
 /// fn voter(vote: &Signed<u64>, view: u64) -> Option<NodeId> {

@@ -13,7 +13,7 @@ use crate::contract::context::SourceLocation;
 ///
 /// ```
 /// use std::cell::Cell;
-/// use sim_core::engine::Supervision;
+/// use sim_core::internal::engine::Supervision;
 ///
 /// let supervision = Supervision::default();
 /// supervision.of_machine::<Cell<u32>>().set(1);
@@ -63,7 +63,7 @@ impl Values {
 /// engine, so its runtime keeps this value [of the run](Supervision::of_run) to tell them apart.
 ///
 /// ```
-/// let (sites, here) = (sim_core::engine::SleepSites::default(), std::panic::Location::caller());
+/// let (sites, here) = (sim_core::internal::engine::SleepSites::default(), std::panic::Location::caller());
 /// sites.add(here, true);
 /// sites.add(here, false);
 /// assert_eq!(sites.all(), [(here, true)]);

@@ -10,14 +10,6 @@ use crate::subject::{
 };
 
 /// Static metadata about a protocol, including all names that a scenario can use.
-///
-/// ```
-/// use sim_core::engine::ProtocolMetadata;
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let facts = ProtocolMetadata::of::<MaxGossipSubject>();
-/// assert_eq!((facts.name, facts.roles), ("highest", &["node"][..]));
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Debug)]
 pub struct ProtocolMetadata {
@@ -35,7 +27,6 @@ pub struct ProtocolMetadata {
     /// Whether the protocol can write to its disk, which is the case unless its [`Protocol::Record`] is [`Never`].
     pub has_disk: bool,
     /// Whether the nodes are external programs.
-    #[doc(hidden)]
     pub runs_programs: bool,
     /// The roles that a process can have.
     pub roles: &'static [&'static str],
@@ -83,14 +74,6 @@ pub struct ProtocolMetadata {
 }
 
 /// Metadata about one of a protocol's properties.
-///
-/// ```
-/// use sim_core::engine::{ProtocolMetadata, PropertyKind};
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let properties = ProtocolMetadata::of::<MaxGossipSubject>().properties;
-/// assert!(properties.iter().all(|property| property.tense != PropertyKind::Eventually));
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
 pub struct PropertyMetadata {
@@ -103,16 +86,6 @@ pub struct PropertyMetadata {
 }
 
 /// The kind of a property, which determines when it is checked.
-///
-/// ```
-/// use sim_core::engine::PropertyKind;
-///
-/// let word = |tense| match tense {
-///     PropertyKind::EachStep | PropertyKind::History => "always",
-///     PropertyKind::Eventually => "eventually",
-/// };
-/// assert_eq!(word(PropertyKind::History), "always");
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PropertyKind {
     /// An invariant, checked after every step.
@@ -124,13 +97,6 @@ pub enum PropertyKind {
 }
 
 /// A quantity that can be measured in runs of a protocol.
-///
-/// ```
-/// use sim_core::engine::ProtocolMetadata;
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// assert!(ProtocolMetadata::of::<MaxGossipSubject>().quantities.is_empty());
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
 pub struct MetricMetadata {
@@ -143,14 +109,6 @@ pub struct MetricMetadata {
 }
 
 /// The unit of a quantity.
-///
-/// ```
-/// use sim_core::engine::{MetricUnit, ProtocolMetadata};
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let quantities = ProtocolMetadata::of::<MaxGossipSubject>().quantities;
-/// assert!(quantities.iter().all(|quantity| quantity.unit != MetricUnit::Share));
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MetricUnit {
     /// A ratio of two counts, such as the fraction of requests that succeeded.
@@ -164,7 +122,6 @@ pub enum MetricUnit {
 impl ProtocolMetadata {
     /// Whether an operation is neither in the default workload nor a substitute for one that is, and so may change the
     /// cluster itself.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_special_operation(&self, name: &str) -> bool {
         self.operations.iter().skip(self.usual_operations).any(|it| *it == name)

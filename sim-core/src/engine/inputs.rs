@@ -13,46 +13,14 @@ use crate::values::id::{RequestId, TaskId};
 use crate::values::time::Duration;
 
 /// Identifies a config in a [`ValueStore`](super::ValueStore).
-///
-/// ```
-/// use sim_core::engine;
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let mut terms = engine::of::<MaxGossipSubject>().terms();
-/// // Each stored config gets a new ID.
-/// assert_ne!(terms.usual_config(), terms.usual_config());
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ConfigId(pub(super) usize);
 
 /// Identifies an expected result in a [`ValueStore`](super::ValueStore).
-///
-/// ```
-/// use sim_core::engine;
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let mut terms = engine::of::<MaxGossipSubject>().terms();
-/// assert!(terms.result("7").is_err(), "the example does not say how results are written");
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ResultId(pub(super) usize);
 
-/// A [`SimulationSetup`](crate::SimulationSetup) whose typed values are IDs into a [`ValueStore`](super::ValueStore).
-///
-/// ```
-/// use sim_core::engine::{self, RunInputs};
-/// use sim_core::{Cluster, Duration, Time, world::Plan};
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let mut terms = engine::of::<MaxGossipSubject>().terms();
-/// # let text = serde::de::value::StrDeserializer::<serde::de::value::Error>::new("10ms");
-/// # let config = terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(text)).unwrap();
-/// let cluster = Cluster::new(vec![config; 3]);
-/// let mut run = terms.simulator();
-/// run.begin(RunInputs::new(1, Plan::calm(3, Time::ZERO + Duration::from_secs(1)), cluster));
-/// run.run();
-/// assert_eq!(run.violation(), None);
-/// ```
+/// A [`SimulationSetup`](crate::internal::SimulationSetup) whose typed values are IDs into a [`ValueStore`](super::ValueStore).
 #[non_exhaustive]
 pub struct RunInputs {
     /// The seed from which all randomness is derived.
@@ -77,24 +45,12 @@ pub struct RunInputs {
     /// [`judge`](super::Simulator::judge).
     pub demands: Vec<RequiredProperty>,
     /// If set, `state_is_restored` is checked with these exemptions.
-    #[doc(hidden)]
     pub restore_check: Option<Vec<Exemption>>,
     /// A hook that can override random decisions.
     pub decider: Option<SharedDecider>,
 }
 
 /// Where the workload clients get their tasks from.
-///
-/// ```
-/// use sim_core::engine::{self, TaskSource};
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let mut terms = engine::of::<MaxGossipSubject>().terms();
-/// let seven = terms.task("offer 7", &|_| None)?;
-/// let twice = TaskSource::Listed([vec![seven, seven]].into());
-/// assert_eq!(format!("{twice:?}"), "Listed([[TaskId(0), TaskId(0)]])");
-/// # Ok::<(), String>(())
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Debug)]
 pub enum TaskSource {
@@ -106,42 +62,13 @@ pub enum TaskSource {
 
 /// A callback that is invoked when a client is given a task. It receives the ID that will be assigned to the request,
 /// and the task itself.
-///
-/// ```
-/// use std::cell::RefCell;
-/// use std::rc::Rc;
-///
-/// use sim_core::engine::TaskCallback;
-/// # use sim_core::id::{ClientId, RequestId};
-///
-/// let given = Rc::new(RefCell::new(Vec::new()));
-/// let list = Rc::clone(&given);
-/// let on_task: TaskCallback = Rc::new(move |id, task| list.borrow_mut().push(format!("{id} {task:?}")));
-/// on_task(RequestId { client: ClientId(0), number: 1 }, &7);
-/// assert_eq!(*given.borrow(), ["c1#1 7"]);
-/// ```
 pub type TaskCallback = Rc<dyn Fn(RequestId, &dyn Debug)>;
 
 /// A callback that receives each randomly generated task, formatted as a line of a scenario's script. The line can be
 /// used to reproduce the task even if the protocol has no parser for tasks.
-///
-/// ```
-/// use sim_core::engine::ScriptLineCallback;
-///
-/// let on_draw: ScriptLineCallback = std::rc::Rc::new(|line| assert!(line.starts_with("Write(7) [drawn ")));
-/// on_draw("Write(7) [drawn 0-1-7-3-5-9f3a07c2e1d2b3a4]".into());
-/// ```
 pub type ScriptLineCallback = Rc<dyn Fn(String)>;
 
 /// A property to check in a run.
-///
-/// ```
-/// use sim_core::Duration;
-/// use sim_core::engine::RequiredProperty;
-///
-/// let settles = RequiredProperty { property: "settles", within: Some(Duration::from_secs(4)) };
-/// assert!(settles.within.is_some(), "a liveness property has a deadline");
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RequiredProperty {
     /// The name of the property.

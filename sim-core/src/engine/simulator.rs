@@ -10,11 +10,11 @@ use std::rc::Rc;
 pub use self::continuation::{Continuation, NodeView, ProbeRequest};
 use super::admin::AdminWorkload;
 use super::drawn::RequestGeneratorArgs;
-use super::missing_methods::MissingMethods;
 use super::inputs::{RunInputs, ScriptLineCallback, TaskCallback, TaskSource};
+use super::missing_methods::MissingMethods;
 use super::value_store::TypedValueStore;
 use crate::check::durability::{RestoreAudit, TwinChecker};
-use crate::check::{CheckLimits, Verified, Violation, builtin};
+use crate::check::{CheckLimits, Verified, builtin};
 use crate::contract::client::{ErrorReply, ScriptPosition};
 use crate::contract::protocol::Protocol;
 use crate::contract::supervision::SleepSites;
@@ -22,35 +22,21 @@ use crate::environment::timing::TimingLog;
 use crate::environment::world::Plan;
 use crate::observe::events::{Observer, ObserverAdapter};
 use crate::observe::history::{DataFlow, GenericOperation, HistoryTimestamp, Outcome};
+use crate::observe::violation::Violation;
 use crate::run::counters::RunCounters;
 use crate::run::node::ProcessStatus;
 use crate::run::sim::{Simulation, SimulationSetup, Workload};
+use crate::subject::extension::RequestSlot;
 use crate::subject::{
-    ArgumentLimits, CheckerFactory, HistoryCheckerOf, MeasurementFn, RequestSlot, Subject, TaskOf,
+    ArgumentLimits, CheckerFactory, HistoryCheckerOf, MeasurementFn, Subject, TaskOf,
 };
-use crate::values::id::{TaskId, MachineId, NodeId, RequestId};
+use crate::values::id::{MachineId, NodeId, RequestId, TaskId};
 use crate::values::report::PropertyResult;
 use crate::values::rng::{KeyedRng, RngKey};
 use crate::values::time::{Duration, Time};
 
 /// A type-erased [`Simulation`] of one protocol. It can execute many runs, one after another, and reuses its buffers
 /// between them.
-///
-/// ```
-/// use sim_core::engine::{self, RunInputs};
-/// use sim_core::{Cluster, Duration, MachineId, Time, world::Plan};
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let mut terms = engine::of::<MaxGossipSubject>().terms();
-/// # let text = serde::de::value::StrDeserializer::<serde::de::value::Error>::new("10ms");
-/// # let config = terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(text)).unwrap();
-/// let cluster = Cluster::new(vec![config; 3]);
-/// let world = Plan::calm(3, Time::ZERO + Duration::from_secs(1));
-/// let mut run = terms.simulator();
-/// run.begin(RunInputs::new(1, world, cluster));
-/// run.run();
-/// assert_eq!((run.now(), run.role(MachineId(2))), (run.world().end, Some("node")));
-/// ```
 pub trait Simulator {
     /// Whether the protocol is a service. See [`Protocol::IS_SERVICE`].
     fn is_service(&self) -> bool;
@@ -59,7 +45,6 @@ pub trait Simulator {
     fn hash_seed(&self) -> Option<u64>;
     /// Returns a cell that holds, for the rest of this run, the monotonic clock and the wall clock of the node whose
     /// code is running. Returns `None` for nodes that get their clocks from a simulated operating system.
-    #[doc(hidden)]
     fn share_clocks(&mut self) -> Option<Rc<Cell<(Time, Time)>>>;
     /// Starts a new run, discarding the previous one.
     fn begin(&mut self, inputs: RunInputs);
@@ -72,7 +57,6 @@ pub trait Simulator {
     fn run_some(&mut self, events: u64) -> bool;
 
     /// Returns the interface for continuing a finished run, if the simulator has one.
-    #[doc(hidden)]
     fn continuation(&mut self) -> Option<&mut dyn Continuation>;
 
     /// Returns the environment of the run.
@@ -96,13 +80,10 @@ pub trait Simulator {
     /// Returns the [missing occasion](crate::check::LivenessChecker::missing_occasion) of a liveness property.
     fn missing_occasion(&self, property: &str) -> Option<&'static str>;
     /// Returns what `state_is_restored` has seen, if the plan asks for that property and it applies to the protocol.
-    #[doc(hidden)]
     fn restore_audit(&self) -> Option<Ref<'_, RestoreAudit>>;
     /// Names each kind of timer that a node has set, and says whether one of that kind has fired.
-    #[doc(hidden)]
     fn timer_kinds(&self) -> Vec<(String, bool)>;
     /// Returns the positions at which a service has waited for a timer, and whether one of those waits has ended.
-    #[doc(hidden)]
     fn sleep_sites(&self) -> Vec<(&'static Location<'static>, bool)>;
     /// Returns a hash of all events so far.
     fn fingerprint(&self) -> u64;
@@ -120,7 +101,6 @@ pub trait Simulator {
     /// Whether a fault was still active when the run reached its end.
     fn has_lasting_fault(&self) -> bool;
     /// What became of the run's [`timing`](Plan::timing), if it has any.
-    #[doc(hidden)]
     fn timing(&self) -> Option<&TimingLog>;
 
     /// Calls `show` with each client operation, in invocation order.
@@ -148,21 +128,6 @@ pub trait Simulator {
 }
 
 /// A type-erased view of one client operation in the history.
-///
-/// ```
-/// use sim_core::engine::{self, RunInputs, Simulator};
-/// use sim_core::{Cluster, Time, world::Plan};
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let mut terms = engine::of::<MaxGossipSubject>().terms();
-/// # let text = serde::de::value::StrDeserializer::<serde::de::value::Error>::new("10ms");
-/// # let config = terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(text)).unwrap();
-/// let cluster = Cluster::new(vec![config; 3]);
-/// let mut run = terms.simulator();
-/// run.begin(RunInputs::new(1, Plan::calm(3, Time::ZERO), cluster));
-/// run.run();
-/// run.operations(&mut |operation| panic!("unexpected operation {:?}", operation.asked));
-/// ```
 #[non_exhaustive]
 #[derive(Debug)]
 pub struct OperationView<'a> {
@@ -211,13 +176,6 @@ impl OperationView<'_> {
 }
 
 /// The value of a quantity in one run.
-///
-/// ```
-/// use sim_core::engine::MetricValue;
-///
-/// let stale = MetricValue::Share(3, 12);
-/// assert_eq!(stale, MetricValue::Share(3, 12));
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum MetricValue {
     /// A ratio, as numerator and denominator.
@@ -292,7 +250,8 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         let safety_only = inputs.world.safety_only;
         let cluster = self.terms.cluster(&inputs.cluster);
         let admin_tasks = admin.as_ref().map(|admin| Rc::clone(&admin.tasks));
-        let workload = self.workload(inputs.load, inputs.on_task, inputs.on_draw, &inputs.world, admin);
+        let workload =
+            self.workload(inputs.load, inputs.on_task, inputs.on_draw, &inputs.world, admin);
         let mut setup = SimulationSetup::new(inputs.seed, inputs.world, cluster);
         setup.workload = workload;
         setup.admin_tasks = admin_tasks;

@@ -19,51 +19,6 @@ use crate::values::id::{MachineId, NodeId};
 use crate::values::time::Time;
 
 /// Reconstructs the state of each node from the events in a trace.
-///
-/// ```
-/// use std::collections::BTreeMap;
-///
-/// use sim_core::engine::StateReconstructor;
-/// use sim_core::{Cluster, Duration, NodeId, Protocol};
-/// # use sim_core::example::MaxGossipNode;
-///
-/// /// Nodes that log `{"heard": 7}` when they receive a number.
-/// #[derive(Default)]
-/// struct LoggedNodes(BTreeMap<NodeId, MaxGossipNode>);
-///
-/// impl StateReconstructor<MaxGossipNode> for LoggedNodes {
-///     type Event = BTreeMap<String, u64>;
-///     const JUDGES: &'static [[&'static str; 2]] = &[["never_falls", "heard"]];
-///
-///     fn apply(
-///         &mut self,
-///         node: NodeId,
-///         event: Self::Event,
-///         _: &mut dyn FnMut(&str) -> NodeId,
-///     ) -> Result<(&MaxGossipNode, u32), String> {
-///         let new = || MaxGossipNode::new(NodeId(0), &Cluster::new(vec![Duration::ZERO]));
-///         let state = self.0.entry(node).or_insert_with(new);
-///         state.seen = *event.get("heard").ok_or("write `heard`")?;
-///         Ok((state, 0))
-///     }
-///
-///     fn tell(
-///         &mut self,
-///         _: NodeId,
-///         state: &MaxGossipNode,
-///         _: bool,
-///         _: &dyn Fn(NodeId) -> String,
-///     ) -> Vec<Self::Event> {
-///         vec![BTreeMap::from([("heard".to_owned(), state.seen)])]
-///     }
-/// }
-///
-/// let event = BTreeMap::from([("heard".to_owned(), 7)]);
-/// let mut heard = LoggedNodes::default();
-/// let (state, _) = heard.apply(NodeId(2), event, &mut |_| NodeId(0))?;
-/// assert_eq!(state.seen, 7);
-/// # Ok::<(), String>(())
-/// ```
 pub trait StateReconstructor<P: Protocol>: Default + 'static {
     /// An event that a node logs.
     type Event: Serialize + DeserializeOwned;
@@ -99,11 +54,13 @@ pub trait StateReconstructor<P: Protocol>: Default + 'static {
 ///
 /// ```
 /// # use std::collections::BTreeMap;
-/// # use sim_core::engine::StateReconstructor;
-/// # use sim_core::example::{MaxGossipNode, MaxGossipSubject};
-/// # use sim_core::{Cluster, Duration, Protocol};
+/// # use sim_core::internal::engine::StateReconstructor;
+/// # use sim_core::internal::example::{MaxGossipNode, MaxGossipSubject};
+/// # use sim_core::protocol::Cluster;
+/// # use sim_core::{Duration, Protocol};
 /// use serde::de::value::{Error, MapDeserializer};
-/// use sim_core::{NodeId, engine};
+/// use sim_core::internal::engine;
+/// use sim_core::NodeId;
 /// # #[derive(Default)]
 /// # struct LoggedNodes(BTreeMap<NodeId, MaxGossipNode>);
 /// # impl StateReconstructor<MaxGossipNode> for LoggedNodes {

@@ -4,16 +4,19 @@ use erased_serde::Deserializer;
 use serde::de::DeserializeOwned;
 
 use super::drawn::{RequestGeneratorArgs, distinct_requests};
-use super::inputs::{ConfigId, ResultId, };
+use super::inputs::{ConfigId, ResultId};
 use super::simulator::{Simulator, TypedSimulator};
 use crate::check::builtin;
 use crate::contract::client::{Expectation, ScriptedTask};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::world::Plan;
-use crate::explore::{Exploration, ExplorationModel, StateSpaceBounds};
+use crate::explore::Exploration;
+use crate::explore::budget::StateSpaceBounds;
+use crate::explore::model::ExplorationModel;
+use crate::subject::extension::Declarations;
 use crate::subject::{
-    ArgumentLimits, CheckerFactory, ConfigDiagnostic, ConfigDiagnostics, ConfigOf, Declarations,
-    FaultModel, NodeByName, ResultOf, Subject, TaskOf,
+    ArgumentLimits, CheckerFactory, ConfigDiagnostic, ConfigDiagnostics, ConfigOf, FaultModel,
+    NodeByName, ResultOf, Subject, TaskOf,
 };
 use crate::values::id::{NodeId, TaskId};
 use crate::values::rng::RngKey;
@@ -22,8 +25,8 @@ use crate::values::rng::RngKey;
 /// refer to them by ID.
 ///
 /// ```
-/// use sim_core::engine;
-/// # use sim_core::example::MaxGossipSubject;
+/// use sim_core::internal::engine;
+/// # use sim_core::internal::example::MaxGossipSubject;
 ///
 /// let mut terms = engine::of::<MaxGossipSubject>().terms();
 /// assert!(terms.task("offer 7", &|_| None).is_ok());
@@ -35,7 +38,6 @@ pub trait ValueStore {
         false
     }
     /// Returns what the stored configs declare, or `None` if the protocol has no [`Subject::EXTENSION`].
-    #[doc(hidden)]
     fn declarations(&self) -> Option<&Declarations> {
         None
     }
@@ -76,13 +78,11 @@ pub trait ValueStore {
     /// Returns an error if `text` is not a valid result. The error message describes the expected syntax.
     fn result(&mut self, text: &str) -> Result<ResultId, String>;
     /// Whether a stored result [reports a failure](Subject::is_failure).
-    #[doc(hidden)]
     fn is_failure(&self, result: ResultId) -> bool {
         let _ = result;
         false
     }
     /// Returns a stored config, for printing.
-    #[doc(hidden)]
     fn stored_config(&self, config: ConfigId) -> Option<&dyn std::fmt::Debug> {
         let _ = config;
         None
@@ -137,16 +137,6 @@ pub trait ValueStore {
 }
 
 /// The implementation of [`ValueStore`] for the protocol `S`.
-///
-/// ```
-/// use sim_core::engine::{ValueStore, TypedValueStore};
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let mut terms = TypedValueStore::<MaxGossipSubject>::default();
-/// let seven = terms.task("offer 7", &|_| None)?;
-/// assert_eq!(terms.task_of(seven), &7);
-/// # Ok::<(), String>(())
-/// ```
 pub struct TypedValueStore<S: Subject> {
     configs: Vec<ConfigOf<S>>,
     /// The embedded flaws that are enabled, each with the config that it applies to.

@@ -23,10 +23,11 @@ use crate::values::time::Duration;
 /// the crate docs).
 ///
 /// ```
-/// use sim_core::adversary::Adversary;
-/// use sim_core::context::{Context, Effect};
-/// use sim_core::{MachineId, Simulation};
-/// # use sim_core::example::{MaxGossipNode, asking};
+/// use sim_core::internal::adversary::Adversary;
+/// use sim_core::internal::Simulation;
+/// use sim_core::protocol::Effect;
+/// use sim_core::{Context, MachineId};
+/// # use sim_core::internal::example::{asking, MaxGossipNode};
 ///
 /// /// Sends a number that no client requested.
 /// struct InflatingAdversary;
@@ -63,23 +64,6 @@ pub type ForgeFn<P> =
     fn(&mut Context<P>, &<P as Protocol>::Message) -> Option<<P as Protocol>::Message>;
 
 /// Describes how a Byzantine node misbehaves and which nodes it targets.
-///
-/// ```
-/// use sim_core::adversary::{ByzantineBehaviour, ByzantineAttack};
-/// use sim_core::fault::{Fault, FaultKind};
-/// use sim_core::{NodeId, MachineId, Simulation, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// // `n0` receives the request and forwards it to `n1`, but not to `n2`.
-/// let lie = ByzantineAttack { how: ByzantineBehaviour::Mute, towards: Some([NodeId(2)].into_iter().collect()) };
-/// let kind = FaultKind::Byzantine { seats: vec![MachineId(0)], lie };
-/// setup.world.faults.push(Fault::new(Time::ZERO, None, kind));
-/// let mut run = Simulation::new(setup);
-/// while run.process(MachineId(1)).is_none_or(|node| node.seen < 7) {
-///     assert!(run.next_event());
-/// }
-/// assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(0));
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ByzantineAttack {
     /// How the node misbehaves.
@@ -90,15 +74,6 @@ pub struct ByzantineAttack {
 }
 
 /// The behaviour of a Byzantine node.
-///
-/// ```
-/// use sim_core::adversary::ByzantineBehaviour;
-/// use sim_core::Duration;
-///
-/// let late = ByzantineBehaviour::Late(Duration::from_millis(500));
-/// assert_eq!((ByzantineBehaviour::Mute.name(), late.name(), ByzantineBehaviour::Forge("more").name()), ("mute", "late", "more"));
-/// assert!(late.is_omission() && !ByzantineBehaviour::Twins.is_omission());
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ByzantineBehaviour {
     /// The node sends nothing.

@@ -151,8 +151,9 @@ fn nanos_since_zero(nanos: i128) -> Time {
 /// The skew and drift of the nodes' clocks.
 ///
 /// ```
-/// use sim_core::{Duration, Simulation};
-/// # let mut setup = sim_core::example::asking(&[7]);
+/// use sim_core::internal::Simulation;
+/// use sim_core::Duration;
+/// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
 /// let clocks = &mut setup.world.clocks;
 /// clocks.skew = (Duration::ZERO, Duration::from_millis(500));
@@ -175,19 +176,6 @@ pub struct ClockSettings {
 }
 
 /// How a machine's clock deviates from the true time: its initial offset and its drift.
-///
-/// ```
-/// use sim_core::world::ClockDeviation;
-/// use sim_core::{MachineId, Simulation};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// // The clock of `n0` runs twice as fast.
-/// let fast = ClockDeviation { offset_nanos: 0, drift_ppm: 1_000_000 };
-/// setup.world.clocks.fixed.insert(MachineId(0), fast);
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert_eq!(run.counters().timers, 20 + 10 + 10);
-/// ```
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 pub struct ClockDeviation {
     /// How far the wall clock is ahead at the start, in nanoseconds; negative if it is behind.

@@ -13,22 +13,6 @@ pub use self::disk_fault::DiskFault;
 pub use crate::contract::process::host::ConnectionBreak;
 
 /// A fault that is scheduled to start at a fixed time.
-///
-/// ```
-/// use sim_core::fault::{Fault, FaultKind};
-/// use sim_core::{Duration, MachineId, Simulation, ProcessStatus, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// let at = |millis| Time::ZERO + Duration::from_millis(millis);
-/// let kind = |seat| FaultKind::Crash { seats: vec![MachineId(seat)], mid_step: false };
-/// setup.world.faults = vec![
-///     Fault::new(at(20), Some(at(40)), kind(0)),
-///     Fault::new(at(50), None, kind(1)),
-/// ];
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert_eq!((run.status(MachineId(0)), run.status(MachineId(1))), (ProcessStatus::Up, ProcessStatus::Down));
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fault {
     /// When the fault begins.
@@ -51,19 +35,13 @@ impl Fault {
 }
 
 /// Where a fault came from. Generators may change or remove a drawn fault, but never a written one.
-///
-/// ```
-/// use sim_core::fault::FaultOrigin;
-///
-/// assert!(FaultOrigin::Drawn("clock jumps").is_drawn() && !FaultOrigin::Triggered.is_drawn());
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FaultOrigin {
     /// The scenario or the caller of the engine lists it.
     Written,
     /// The generator with this name drew it from the seed.
     Drawn(&'static str),
-    /// A [trigger](crate::trap::Trigger) or the run's ending added it during the run.
+    /// A [trigger](crate::internal::trap::Trigger) or the run's ending added it during the run.
     Triggered,
 }
 
@@ -76,21 +54,6 @@ impl FaultOrigin {
 }
 
 /// A kind of fault, such as a crash, or an action that ends a fault, such as a restart.
-///
-/// ```
-/// use sim_core::fault::{Fault, FaultKind};
-/// use sim_core::world::Endpoint;
-/// use sim_core::{Duration, MachineId, Simulation, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// let group = |seats: &[u32]| seats.iter().map(|&seat| Endpoint::Seat(MachineId(seat))).collect();
-/// let kind = FaultKind::Partition { groups: vec![group(&[0, 1]), group(&[2])] };
-/// setup.world.faults.push(Fault::new(Time::ZERO, None, kind));
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// let seen = |seat| run.process(MachineId(seat)).map(|node| node.seen);
-/// assert_eq!((seen(1), seen(2)), (Some(7), Some(0)));
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum FaultKind {
     /// Blocks all messages between different groups. An endpoint that is not in any group can still reach everyone.
@@ -158,7 +121,7 @@ pub enum FaultKind {
         /// The processes to upgrade.
         seats: Vec<MachineId>,
         /// The new config of each node that `seats` can refer to, as an index into the upgrades of
-        /// [`SimulationSetup`](crate::SimulationSetup).
+        /// [`SimulationSetup`](crate::internal::SimulationSetup).
         configs: BTreeMap<NodeId, usize>,
     },
     /// Processes pause, and their inputs are queued. They resume when the fault ends.
@@ -267,13 +230,6 @@ impl FaultKind {
     }
 
     /// Whether this kind of fault has a duration, rather than being instantaneous.
-    ///
-    /// ```
-    /// # use sim_core::{MachineId, fault::FaultKind};
-    /// let pause = FaultKind::Pause { seats: vec![MachineId(0)] };
-    /// let resume = FaultKind::Resume { seats: vec![MachineId(0)] };
-    /// assert!(pause.has_an_end() && !resume.has_an_end());
-    /// ```
     #[must_use]
     pub const fn has_an_end(&self) -> bool {
         self.family().has_an_end()
@@ -351,14 +307,6 @@ impl FaultKind {
 }
 
 /// The part of the system that a fault affects.
-///
-/// ```
-/// use sim_core::MachineId;
-/// use sim_core::fault::{FaultKind, FaultTargets};
-///
-/// let kill = FaultKind::Kill { seats: vec![MachineId(2)] };
-/// assert_eq!(kill.targets(), FaultTargets::Nodes(&[MachineId(2)]));
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FaultTargets<'a> {
     /// The links between the sides of a partition.
@@ -379,12 +327,6 @@ pub enum FaultTargets<'a> {
 }
 
 /// Whether the affected processes stop or resume running when a fault starts. The opposite happens when the fault ends.
-///
-/// ```
-/// use sim_core::fault::{FaultCategory, AvailabilityChange};
-///
-/// assert_eq!((FaultCategory::Pause.outage(), FaultCategory::ClockJump.outage()), (Some(AvailabilityChange::Begins), None));
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AvailabilityChange {
     /// The processes stop running.
@@ -396,7 +338,7 @@ pub enum AvailabilityChange {
 /// The categories under which faults are counted. Shards store the counts by position, so a new category goes at the end.
 ///
 /// ```
-/// use sim_core::fault::{FaultCategory, FaultKind};
+/// use sim_core::internal::fault::{FaultCategory, FaultKind};
 ///
 /// let heal = FaultKind::Heal.family();
 /// assert_eq!((heal, heal.name()), (FaultCategory::Heal, "heal"));

@@ -1,13 +1,12 @@
 //! The environment of a run: its network, disks and clocks, and the faults that affect them.
 
-pub mod adversary;
 pub mod fault;
 pub mod schedule;
-#[doc(hidden)]
 pub mod timing;
 pub mod trap;
 pub mod world;
 
+pub(crate) mod adversary;
 pub(crate) mod clock;
 pub(crate) mod disk;
 pub(crate) mod network;

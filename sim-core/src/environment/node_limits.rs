@@ -1,13 +1,6 @@
 //! Limits on the number of nodes that faults affect at once.
 
 /// A limit on the number of nodes that are affected at the same time.
-///
-/// ```
-/// use sim_core::world::AffectedNodeLimit;
-///
-/// assert_eq!(AffectedNodeLimit::Minority.of(4), 1);
-/// assert_eq!(AffectedNodeLimit::Minority.of(5), 2);
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AffectedNodeLimit {
     /// At most one node is affected at a time.

@@ -18,25 +18,6 @@ use crate::values::small_map::SmallMap;
 use crate::values::time::Duration;
 
 /// An override for one random decision. Occurrences are counted from 1, over the whole run.
-///
-/// ```
-/// use std::cell::RefCell;
-/// use std::rc::Rc;
-///
-/// use sim_core::schedule::{ScheduledDecision, DecisionSchedule};
-/// use sim_core::{Duration, MachineId, Simulation};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// // The first timer that `n0` sets takes almost as long as the run.
-/// let (timer, is) = ("Tell".to_owned(), Duration::from_millis(98));
-/// let chosen = ScheduledDecision::Timer { seat: MachineId(0), timer, nth: 1, is };
-/// let schedule = Rc::new(RefCell::new(DecisionSchedule::new(&[chosen])));
-/// setup.decider = Some(schedule.clone());
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert_eq!(schedule.borrow().taken(), [true]);
-/// assert_eq!(run.counters().timers, 1 + 10 + 10, "the other two timers fire every 10 ms");
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ScheduledDecision {
     /// Decides whether and when a message, request or reply arrives.
@@ -114,13 +95,16 @@ pub enum ScheduledDecision {
 /// over a link that a fault has cut.
 ///
 /// ```
-/// use sim_core::decide::{PacketKind, PacketHeader};
+/// use sim_core::internal::decide::{PacketHeader, PacketKind};
+/// use sim_core::internal::schedule::{ScheduledDecision, ScheduledDelivery};
+/// use sim_core::internal::world::Endpoint;
 /// use sim_core::protocol::MessageKindId;
-/// use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
-/// use sim_core::world::Endpoint;
 /// use sim_core::{Duration, MachineId};
-/// # use {sim_core::{Simulation, schedule::DecisionSchedule}, std::{cell::RefCell, rc::Rc}};
-/// # let mut setup = sim_core::example::asking(&[7]);
+/// # use sim_core::internal::schedule::DecisionSchedule;
+/// # use sim_core::internal::Simulation;
+/// # use std::cell::RefCell;
+/// # use std::rc::Rc;
+/// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
 /// // The second message from n0 to n1 keeps its usual latency, and a duplicate arrives after 5 ms.
 /// let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
@@ -147,22 +131,6 @@ pub enum ScheduledDelivery {
 }
 
 /// Identifies a step by the kind of input that caused it.
-///
-/// ```
-/// use sim_core::protocol::MessageKindId;
-/// use sim_core::schedule::StepKind;
-///
-/// const MESSAGES: [&str; 1] = ["Number"];
-/// let word = |step: &StepKind| match step {
-///     StepKind::Start => "start".to_owned(),
-///     StepKind::Message(MessageKindId(kind)) => MESSAGES[usize::from(*kind)].to_owned(),
-///     StepKind::Timer(timer) => timer.clone(),
-///     StepKind::Request => "request".to_owned(),
-///     StepKind::Disk => "disk".to_owned(),
-/// };
-/// assert_eq!(word(&StepKind::Timer("Tell".into())), "Tell");
-/// assert_eq!(word(&StepKind::Message(MessageKindId(0))), "Number");
-/// ```
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum StepKind {
     /// The process starts.
@@ -178,24 +146,6 @@ pub enum StepKind {
 }
 
 /// A set of decision overrides, and a record of which have been applied.
-///
-/// ```
-/// use std::cell::RefCell;
-/// use std::rc::Rc;
-///
-/// use sim_core::schedule::{ScheduledDecision, DecisionSchedule, StepKind};
-/// use sim_core::{MachineId, Simulation, decide::MidStepCrash};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// let crash = MidStepCrash { after: 1, lasting: None };
-/// let crashed = |nth| ScheduledDecision::Crash { seat: MachineId(0), step: StepKind::Request, nth, crash };
-/// let schedule = Rc::new(RefCell::new(DecisionSchedule::new(&[crashed(1), crashed(9)])));
-/// setup.decider = Some(schedule.clone());
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert!(run.process(MachineId(0)).is_none(), "it crashed for good");
-/// assert_eq!(schedule.borrow().taken(), [true, false], "no ninth request came");
-/// ```
 #[derive(Clone, Debug, Default)]
 pub struct DecisionSchedule {
     messages: BTreeMap<PacketHeader, Overrides<ScheduledDelivery>>,
@@ -278,7 +228,6 @@ impl DecisionSchedule {
     }
 
     /// Disables random delays of async tasks, so that only the delays listed in the schedule take place.
-    #[doc(hidden)]
     pub const fn fix_task_delays(&mut self) {
         self.fixes_task_delays = true;
     }

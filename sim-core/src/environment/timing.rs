@@ -6,11 +6,6 @@ use crate::values::id::{MachineId, NodeId};
 use crate::values::time::{Duration, Time};
 
 /// What a run decides about its own times.
-///
-/// ```
-/// let plan = sim_core::timing::TimingPlan::default();
-/// assert!(plan.triggers.is_empty() && plan.early_end.is_none());
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct TimingPlan {
@@ -29,15 +24,6 @@ pub struct TimingPlan {
 }
 
 /// Starts a fault or an action after a number of a node's effects, which are counted from the beginning of a request.
-///
-/// ```
-/// use sim_core::Time;
-/// use sim_core::timing::{CountedNode, EffectTrigger, Triggered};
-///
-/// let (node, period) = (CountedNode::Role("leader"), Time::ZERO..Time::MAX);
-/// let trigger = EffectTrigger::new(node, vec![3, 0], period, Triggered::Fault(0));
-/// assert_eq!(trigger.until, Time::MAX);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct EffectTrigger {
@@ -72,12 +58,6 @@ impl EffectTrigger {
 }
 
 /// The node whose effects an [`EffectTrigger`] counts.
-///
-/// ```
-/// use sim_core::{NodeId, timing::CountedNode};
-///
-/// assert_ne!(CountedNode::Named(NodeId(0)), CountedNode::Role("leader"));
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CountedNode {
@@ -88,29 +68,17 @@ pub enum CountedNode {
 }
 
 /// What an [`EffectTrigger`] starts.
-///
-/// ```
-/// use sim_core::timing::Triggered;
-///
-/// assert_ne!(Triggered::Fault(0), Triggered::ScriptLine);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Triggered {
-    /// The [triggered fault](crate::trap::TriggeredFault) with this index, whose trigger is
-    /// [`Effect`](crate::trap::Trigger::Effect).
+    /// The [triggered fault](crate::internal::trap::TriggeredFault) with this index, whose trigger is
+    /// [`Effect`](crate::internal::trap::Trigger::Effect).
     Fault(usize),
     /// The line of the script that goes through the node at the trigger's latest time.
     ScriptLine,
 }
 
 /// Ends the load after the last fault, once each client has succeeded again.
-///
-/// ```
-/// use sim_core::{Duration, timing::EarlyEnd};
-///
-/// assert!(EarlyEnd::new(Duration::from_secs(2), Duration::ZERO).tail.is_zero());
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct EarlyEnd {
@@ -129,12 +97,6 @@ impl EarlyEnd {
 }
 
 /// Ends the load and the triggers after a number of generated requests, and the run once its faults are over too.
-///
-/// ```
-/// use sim_core::{Duration, timing::LoadLimit};
-///
-/// assert_eq!(LoadLimit::new((10, 30), Duration::ZERO, Duration::ZERO).attempts, 30);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LoadLimit {
@@ -161,10 +123,6 @@ impl LoadLimit {
 }
 
 /// What became of a [`TimingPlan`].
-///
-/// ```
-/// assert_eq!(sim_core::timing::TimingLog::default().early_end, None);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Default, Debug)]
 pub struct TimingLog {
@@ -183,12 +141,6 @@ pub struct TimingLog {
 }
 
 /// A kind of effect that an [`EffectTrigger`] counts.
-///
-/// ```
-/// use sim_core::timing::EffectClass;
-///
-/// assert_ne!(EffectClass::Write, EffectClass::Sync);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum EffectClass {

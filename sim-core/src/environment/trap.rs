@@ -19,25 +19,6 @@ use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
 /// A rule that injects a fault when a specific protocol event occurs, such as a node becoming leader.
-///
-/// ```
-/// use sim_core::fault::{FaultCategory, FaultKind};
-/// use sim_core::protocol::MessageKindId;
-/// use sim_core::trap::{TriggeredAction, IT, TriggeredFault, Trigger};
-/// use sim_core::{Duration, MachineId, Simulation, ProcessStatus, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// // The sender of the third message crashes a millisecond later, and never restarts.
-/// let crash = FaultKind::Crash { seats: vec![IT], mid_step: false };
-/// let trap = TriggeredFault::set(Trigger::Message(MessageKindId(0)), TriggeredAction::Fault(crash), Time::MAX);
-/// let after = Duration::from_millis(1).into();
-/// setup.world.traps.push(TriggeredFault { nth: Some(3), after, ..trap });
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert_eq!(run.status(MachineId(1)), ProcessStatus::Down, "each of the three sends two at once");
-/// assert_eq!(run.counters().faults[FaultCategory::Crash as usize], 1);
-/// assert_eq!(run.counters().sprung, [1]);
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TriggeredFault {
     /// The event that triggers the fault.
@@ -107,28 +88,9 @@ pub const MOST_TIMES: u32 = 10_000;
 
 /// The [`Trigger::Reached`] that occurs when a Linux program logs a kind of line for the first time. It is not a coverage
 /// point, so it changes no run that has no such trigger.
-#[doc(hidden)]
 pub const NEW_LOG_LINE: &str = "new_log_line";
 
 /// The event that triggers a trap. The trap's fault can refer to the triggering node as [`IT`].
-///
-/// ```
-/// use sim_core::protocol::MessageKindId;
-/// use sim_core::schedule::StepKind;
-/// use sim_core::trap::Trigger;
-///
-/// const MESSAGES: [&str; 1] = ["Number"];
-/// let says = |when: &Trigger| match when {
-///     Trigger::Role(role) => format!("it becomes {role}"),
-///     Trigger::Reached(point) => format!("it reaches {point}"),
-///     Trigger::Message(MessageKindId(kind)) => format!("it sends {}", MESSAGES[usize::from(*kind)]),
-///     Trigger::Step(StepKind::Start) => "it starts".to_owned(),
-///     Trigger::Step(step) => format!("it begins a step for {step:?}"),
-///     Trigger::Persisted => "what it wrote is durable".to_owned(),
-///     Trigger::Effect => "it has had a number of effects".to_owned(),
-/// };
-/// assert_eq!(says(&Trigger::Message(MessageKindId(0))), "it sends Number");
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Trigger {
     /// A node enters this role. Starting in the role counts as entering it.
@@ -141,26 +103,12 @@ pub enum Trigger {
     Step(StepKind),
     /// A flush has completed, but the effects that were waiting for it have not been applied yet.
     Persisted,
-    /// A node has had a number of effects. The run's [`EffectTrigger`](crate::timing::EffectTrigger) for this fault
+    /// A node has had a number of effects. The run's [`EffectTrigger`](crate::internal::timing::EffectTrigger) for this fault
     /// specifies the node and the number.
     Effect,
 }
 
 /// The action that an event-triggered fault (a [`TriggeredFault`]) takes when it fires.
-///
-/// ```
-/// use sim_core::protocol::MessageKindId;
-/// use sim_core::trap::{TriggeredAction, TriggeredFault, Trigger, MessageTampering};
-/// use sim_core::{Simulation, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// // The first message is lost.
-/// let lost = TriggeredFault::set(Trigger::Message(MessageKindId(0)), TriggeredAction::Tamper(MessageTampering::Drop), Time::MAX);
-/// setup.world.traps.push(TriggeredFault { nth: Some(1), ..lost });
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert_eq!(run.counters().lost, 1);
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TriggeredAction {
     /// Injects a fault. Its targets may include the placeholders [`IT`], [`RECEIVER`], [`another`] and [`REST`].
@@ -188,15 +136,6 @@ impl TriggeredAction {
 }
 
 /// A way of tampering with a message. Tampering has no effect if the message is sent over a link that has been cut.
-///
-/// ```
-/// use sim_core::Duration;
-/// use sim_core::fault::FaultCategory;
-/// use sim_core::trap::{TriggeredAction, MessageTampering};
-///
-/// let late = TriggeredAction::Tamper(MessageTampering::Delay(Duration::from_millis(120).into()));
-/// assert_eq!(late.family(), FaultCategory::Delay);
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MessageTampering {
     /// The message is lost.
@@ -218,11 +157,12 @@ pub const REST: MachineId = MachineId(u32::MAX - 2);
 /// explicitly. Placeholders with different values of `number` resolve to different nodes.
 ///
 /// ```
-/// use sim_core::fault::FaultKind;
+/// use sim_core::internal::fault::FaultKind;
+/// use sim_core::internal::trap::{another, Trigger, TriggeredAction, TriggeredFault};
+/// use sim_core::internal::{ProcessStatus, Simulation};
 /// use sim_core::protocol::MessageKindId;
-/// use sim_core::trap::{TriggeredAction, TriggeredFault, Trigger, another};
-/// use sim_core::{MachineId, Simulation, ProcessStatus, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
+/// use sim_core::{MachineId, Time};
+/// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
 /// // The two nodes that did not send the first message crash.
 /// let crash = FaultKind::Crash { seats: vec![another(0), another(1)], mid_step: false };
@@ -247,13 +187,6 @@ pub const fn another(number: u32) -> MachineId {
 pub const MOST_OTHERS: u32 = 1_000;
 
 /// Whether `seat` stands for machines that are only chosen when a trigger fires.
-///
-/// ```
-/// use sim_core::MachineId;
-/// use sim_core::trap::{REST, is_placeholder};
-///
-/// assert!(is_placeholder(REST) && !is_placeholder(MachineId(0)));
-/// ```
 #[must_use]
 pub const fn is_placeholder(seat: MachineId) -> bool {
     seat.0 >= REST.0 - MOST_OTHERS

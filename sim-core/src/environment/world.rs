@@ -23,17 +23,6 @@ pub use crate::values::id::Endpoint;
 
 /// Everything that determines a run, except the protocol and the seed. The engine reads its settings from here. When faults
 /// are generated at random (swarm testing), each seed gets its own plan.
-///
-/// ```
-/// use sim_core::world::Plan;
-/// use sim_core::{Duration, NodeId, MachineId, Time};
-///
-/// let mut world = Plan::calm(3, Time::ZERO + Duration::from_secs(10));
-/// world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(10)).into();
-/// world.twins = vec![NodeId(1)];
-/// assert_eq!(world.seats(), 4);
-/// assert_eq!(world.identity(MachineId(3)), NodeId(1), "the seats of twins come last");
-/// ```
 #[derive(Clone, Debug)]
 pub struct Plan {
     /// The number of nodes, including those that are down. Node `n` runs on machine `n`.
@@ -41,7 +30,7 @@ pub struct Plan {
     /// The nodes that have a Byzantine twin, which is a second process with the same node ID. Each twin runs on an
     /// extra machine. These machines are numbered after the regular machines, in the order of this list.
     pub twins: Vec<NodeId>,
-    /// The nodes that stay down until a [`Start`](crate::fault::FaultKind::Start) fault starts them.
+    /// The nodes that stay down until a [`Start`](crate::internal::fault::FaultKind::Start) fault starts them.
     pub late: Vec<NodeId>,
     /// The network settings.
     pub network: NetworkSettings,
@@ -166,14 +155,6 @@ impl Plan {
     }
 
     /// Returns the machines on which a node runs: its primary machine, followed by those of its Byzantine twins.
-    ///
-    /// ```
-    /// use sim_core::{NodeId, MachineId, Time, world::Plan};
-    ///
-    /// let mut world = Plan::calm(3, Time::ZERO);
-    /// world.twins = vec![NodeId(1)];
-    /// assert_eq!(world.seats_of(NodeId(1)).collect::<Vec<_>>(), [MachineId(1), MachineId(3)]);
-    /// ```
     pub fn seats_of(&self, node: NodeId) -> impl Iterator<Item = MachineId> + '_ {
         let twins = (self.nodes..).zip(&self.twins).filter(move |(_, twin)| **twin == node);
         std::iter::once(MachineId(node.0)).chain(twins.map(|(seat, _)| MachineId(seat)))
@@ -183,9 +164,10 @@ impl Plan {
     /// already have a second machine are skipped.
     ///
     /// ```
-    /// use sim_core::adversary::{ByzantineBehaviour, ByzantineAttack};
-    /// use sim_core::fault::{Fault, FaultKind};
-    /// use sim_core::{NodeId, MachineId, Time, world::Plan};
+    /// use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
+    /// use sim_core::internal::fault::{Fault, FaultKind};
+    /// use sim_core::internal::world::Plan;
+    /// use sim_core::{MachineId, NodeId, Time};
     ///
     /// let mut world = Plan::calm(3, Time::ZERO);
     /// let lie = ByzantineAttack { how: ByzantineBehaviour::Twins, towards: None };
@@ -222,18 +204,6 @@ impl Plan {
     }
 
     /// Returns the skew and drift of a machine's clock in the run with the given random keys.
-    ///
-    /// ```
-    /// use sim_core::rng::RootRngKeys;
-    /// use sim_core::{Duration, MachineId, Time, world::Plan};
-    ///
-    /// let mut world = Plan::calm(3, Time::MAX);
-    /// world.clocks.skew = (Duration::ZERO, Duration::from_secs(1));
-    /// let keys = RootRngKeys::new(1);
-    /// let (one, other) = (world.clock(MachineId(0), &keys), world.clock(MachineId(1), &keys));
-    /// assert_ne!(one.offset_nanos, other.offset_nanos);
-    /// assert!(one.offset_nanos.abs() <= 1_000_000_000);
-    /// ```
     #[must_use]
     pub fn clock(&self, seat: MachineId, keys: &RootRngKeys) -> ClockDeviation {
         let fixed = self.clocks.fixed.get(&seat).copied();
@@ -246,8 +216,9 @@ impl Plan {
     /// begins or ends, or at which a triggered fault could still be active.
     ///
     /// ```
-    /// use sim_core::fault::{Fault, FaultKind};
-    /// # use sim_core::{Duration, Time, world::Plan};
+    /// use sim_core::internal::fault::{Fault, FaultKind};
+    /// # use sim_core::internal::world::Plan;
+    /// # use sim_core::{Duration, Time};
     ///
     /// let at = |secs| Time::ZERO + Duration::from_secs(secs);
     /// let mut world = Plan::calm(3, at(10));
@@ -273,19 +244,6 @@ impl Plan {
 }
 
 /// Limits that stop a runaway simulation.
-///
-/// ```
-/// use sim_core::check::builtin;
-/// use sim_core::world::RunLimits;
-/// use sim_core::Simulation;
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// setup.world.limits = RunLimits { events_at_one_instant: 2, ..RunLimits::default() };
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// // Three nodes start at the same instant, which exceeds the limit.
-/// assert_eq!(run.violation().map(|violation| violation.property), Some(builtin::NO_RUNAWAY));
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RunLimits {
     /// The maximum number of events in a run.
@@ -309,10 +267,11 @@ impl Default for RunLimits {
 /// switching to the seed that is already in use has no effect.
 ///
 /// ```
-/// use sim_core::world::SeedChange;
-/// use sim_core::{Duration, Simulation, Time};
+/// use sim_core::internal::world::SeedChange;
+/// use sim_core::internal::Simulation;
+/// use sim_core::{Duration, Time};
 /// # let run = |reseeds: &[SeedChange]| {
-/// #     let mut setup = sim_core::example::asking(&[7]);
+/// #     let mut setup = sim_core::internal::example::asking(&[7]);
 /// #     setup.world.network.link.latency = sim_core::chance::DelayDistribution::Uniform {
 /// #         from: Duration::from_millis(1),
 /// #         to: Duration::from_millis(9),

@@ -1,5 +1,5 @@
 use sim_core::client::SingleReplyClient;
-use sim_core::example::MaxGossipNode;
+use sim_core::internal::example::MaxGossipNode;
 use sim_core::subject::{OperationTable, OperationsOf, Property, Subject};
 
 /// Exposes [`MaxGossipNode`] to scenarios, with one client operation that offers a number.

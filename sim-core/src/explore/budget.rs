@@ -2,15 +2,6 @@
 
 /// Limits that keep the explored state space finite. Message loss and delay need no limit, because a lost or delayed
 /// message is modelled as a message that is still in flight.
-///
-/// ```
-/// use sim_core::explore::StateSpaceBounds;
-///
-/// // Two elections, in which one node may crash at any point.
-/// let timers = vec![("Election".to_owned(), 2)];
-/// let budget = StateSpaceBounds { crashes: 1, copies: 0, timers };
-/// assert!(budget.timers.len() <= StateSpaceBounds::MOST_TIMERS);
-/// ```
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct StateSpaceBounds {
     /// The maximum number of crashes, during or between steps. Crashed processes always restart.

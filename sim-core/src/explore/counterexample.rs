@@ -22,10 +22,16 @@ use crate::values::time::{Duration, Time};
 /// [`BEAT`](Self::BEAT), disks have no latency and nothing is random.
 ///
 /// ```
-/// use sim_core::explore::Counterexample;
-/// # use sim_core::explore::{SingleThreadedPool, StateSpaceBounds, StopReason, Exploration, SearchLimits, ExplorationModel};
+/// use sim_core::internal::explore::Counterexample;
 /// # use sim_core::check::{Invariant, Step};
-/// # use sim_core::{Cluster, Duration, client::NoClient, example::MaxGossipNode};
+/// # use sim_core::client::NoClient;
+/// # use sim_core::explore::Exploration;
+/// # use sim_core::internal::example::MaxGossipNode;
+/// # use sim_core::internal::explore::{
+/// #     ExplorationModel, SearchLimits, SingleThreadedPool, StateSpaceBounds, StopReason,
+/// # };
+/// # use sim_core::protocol::Cluster;
+/// # use sim_core::Duration;
 /// # #[derive(Clone, Hash)]
 /// # struct Silent;
 /// # impl Invariant<MaxGossipNode> for Silent {

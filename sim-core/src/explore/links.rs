@@ -5,14 +5,6 @@
 use super::memo::StepCache;
 
 /// The orders in which a search delivers the messages from one sender to one receiver.
-///
-/// ```
-/// use sim_core::explore::{Exploration, LinkOrder};
-///
-/// fn over_tcp(exploration: Exploration) -> Exploration {
-///     exploration.with_link_order(LinkOrder::Fifo)
-/// }
-/// ```
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum LinkOrder {

@@ -13,15 +13,14 @@ use std::ops::{ControlFlow, Range};
 
 use super::budget::{StateSpaceBounds, spend};
 use super::counterexample::CounterexampleBuilder;
+use super::limits::SearchLimits;
 use super::links::LinkOrder;
 use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, StepCache, StepOutcome, number};
+use super::pool::WorkerPool;
+use super::report::{ExplorationError, SearchProgress, SearchReport, SearchResult, StopReason};
 use super::stepper::DynStepExecutor;
 use super::symmetry::PermutationHashes;
 use super::table::{HashSetShard, SHARDS};
-use super::{
-    ExplorationError, SearchLimits, SearchProgress, SearchReport, SearchResult, StopReason,
-    WorkerPool,
-};
 use crate::values::integer_map::mix;
 
 /// A step from one global state to another.

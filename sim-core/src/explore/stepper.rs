@@ -4,13 +4,15 @@ use std::any::Any;
 use std::hash::Hash;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use super::Explorable;
 use super::budget::StateSpaceBounds;
 use super::clients::{ClientChecks, ClientEvent, ClientObservations, ScriptLine, Violation};
 use super::counterexample::CounterexampleBuilder;
 use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, StepCache, StepOutcome, number};
+use super::model::ExplorationModel;
 use super::node_state::{Envelope, HandlerCall, Input, NodeState, StepDecisions, StepResult};
+use super::report::{ExplorationError, SearchReport, SearchResult};
 use super::search::Transition;
-use super::{Explorable, ExplorationError, ExplorationModel, SearchReport, SearchResult};
 use crate::check::{ExplorableInvariant, Step, builtin};
 use crate::contract::choice::Choice;
 use crate::contract::client::{Client, ScriptChecker, ScriptedTask};

@@ -7,7 +7,7 @@
 
 use std::hash::Hash;
 
-use super::ExplorationModel;
+use super::model::ExplorationModel;
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::values::hash::NodePermutation;

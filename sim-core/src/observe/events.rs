@@ -3,7 +3,7 @@
 //! An [`Observer`] is compiled once for all protocols, and sees each value as a trait object. Values can be printed,
 //! and messages can be compared by kind and content hash. Nothing is formatted unless the observer prints it. This
 //! costs one virtual call per event, but only in runs that have an observer. Code that needs the protocol's own types
-//! should implement [`TraceObserver`](crate::trace::TraceObserver), which sees the same events in the same order.
+//! should implement [`TraceObserver`](crate::internal::trace::TraceObserver), which sees the same events in the same order.
 
 mod observer;
 mod untyped;
@@ -27,14 +27,6 @@ pub use untyped::ObserverAdapter;
 pub use values::{ErasedRecords, ErasedState, Message, Payload, ProcessView};
 
 /// An event in a run.
-///
-/// ```
-/// use sim_core::MachineId;
-/// use sim_core::events::Event;
-///
-/// let restarts = |event: &Event<'_>| matches!(event, Event::Crashed { seat: MachineId(1), .. });
-/// assert!(restarts(&Event::Crashed { seat: MachineId(1), cut: Some((2, 3)) }));
-/// ```
 #[non_exhaustive]
 #[derive(Debug)]
 pub enum Event<'a> {
@@ -93,7 +85,7 @@ pub enum Event<'a> {
         /// The fault that has ended.
         fault: &'a Fault,
     },
-    /// An event in a process matched the trigger of a fault (see [`TriggeredFault`](crate::trap::TriggeredFault)).
+    /// An event in a process matched the trigger of a fault (see [`TriggeredFault`](crate::internal::trap::TriggeredFault)).
     Sprung {
         /// The machine on which the trigger occurred.
         seat: MachineId,
@@ -175,13 +167,6 @@ pub enum Event<'a> {
 }
 
 /// The input to a handler.
-///
-/// ```
-/// use sim_core::events::Input;
-///
-/// let input = Input::Timer { timer: &"Election" };
-/// assert_eq!(format!("{input:?}"), r#"Timer { timer: "Election" }"#);
-/// ```
 #[non_exhaustive]
 #[derive(Debug)]
 pub enum Input<'a> {
@@ -216,14 +201,8 @@ pub enum Input<'a> {
     },
 }
 
-/// An effect that a handler recorded. Each variant mirrors the [`context::Effect`](crate::context::Effect) of the same
+/// An effect that a handler recorded. Each variant mirrors the [`context::Effect`](crate::protocol::Effect) of the same
 /// name, and has the same `Debug` output.
-///
-/// ```
-/// use sim_core::events::Effect;
-///
-/// assert_eq!(format!("{:?}", Effect::Write { record: &7 }), "write 7");
-/// ```
 #[non_exhaustive]
 pub enum Effect<'a> {
     /// A message is sent.

@@ -1,13 +1,12 @@
 //! The history of client operations and their results, which is the input to consistency checkers.
 
 mod data_flow;
-mod deliveries;
+pub(crate) mod deliveries;
 mod projection;
 mod reading;
 
 pub use data_flow::DataFlow;
-#[doc(hidden)]
-pub use deliveries::RequestDelivery;
+use deliveries::RequestDelivery;
 pub use reading::{Access, GenericOperation, Value};
 
 pub use crate::values::outcome::Outcome;
@@ -16,16 +15,6 @@ use crate::values::id::{ClientId, RequestId};
 use crate::values::time::Time;
 
 /// The timestamp of an invocation or completion. A sequence number orders events that have the same simulated time.
-///
-/// ```
-/// use sim_core::history::HistoryTimestamp;
-/// use sim_core::Time;
-///
-/// // Events with the same time are ordered by their sequence numbers.
-/// let (invoked, ended) =
-///     (HistoryTimestamp { time: Time::ZERO, order: 1 }, HistoryTimestamp { time: Time::ZERO, order: 2 });
-/// assert!(invoked < ended);
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct HistoryTimestamp {
     /// The simulated time.
@@ -35,20 +24,6 @@ pub struct HistoryTimestamp {
 }
 
 /// An entry in a history: a client operation with its start and end times and its outcome.
-///
-/// ```
-/// use sim_core::history::Operation;
-/// # use sim_core::{Duration, Simulation, example::asking};
-/// # let mut run = Simulation::new(asking(&[7]));
-/// # run.run();
-///
-/// /// How long the client waited, or `None` if the operation has not ended.
-/// fn took<O, R>(operation: &Operation<O, R>) -> Option<Duration> {
-///     Some(operation.ended?.time.since(operation.invoked.time))
-/// }
-/// let operation = &run.history().operations()[0];
-/// assert_eq!(took(operation), Some(Duration::ZERO), "the client is co-located with its node");
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Operation<O, R> {
     /// The ID of the request.
@@ -68,7 +43,7 @@ pub struct Operation<O, R> {
 ///
 /// ```
 /// use sim_core::history::{History, Outcome};
-/// use sim_core::{Duration, RequestId, Time, id::ClientId};
+/// use sim_core::{ClientId, Duration, RequestId, Time};
 ///
 /// let (id, at) = (RequestId { client: ClientId(0), number: 1 }, Duration::from_millis);
 /// let mut history = History::default();

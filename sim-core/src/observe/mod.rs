@@ -1,10 +1,10 @@
 //! The observable output of a run: its events, its client history and any property violation.
 
-pub mod events;
 pub mod history;
-pub mod trace;
 
+pub(crate) mod events;
 pub(crate) mod subscription;
+pub(crate) mod trace;
 #[cfg(feature = "serde")]
 pub(crate) mod tracer;
 pub(crate) mod violation;

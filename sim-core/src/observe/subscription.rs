@@ -11,9 +11,9 @@ use crate::contract::protocol::Protocol;
 /// and exhaustive searches ignore subscriptions, so test that a flaw has the same result with and without a trace.
 ///
 /// ```
-/// use sim_core::Simulation;
 /// use sim_core::check::{Invariant, Step, Subscription};
-/// # use sim_core::example::{MaxGossipNode, asking};
+/// # use sim_core::internal::Simulation;
+/// # use sim_core::internal::example::{asking, MaxGossipNode};
 ///
 /// /// Requires that no number above 5 is written to disk.
 /// struct SmallRecords;
@@ -27,12 +27,12 @@ use crate::contract::protocol::Protocol;
 ///         large.map_or(Ok(()), |number| Err(format!("{number} was written")))
 ///     }
 /// }
-///
+/// #
 /// # let mut setup = asking(&[3, 7]);
-/// setup.invariants.push(("small_records", Box::new(SmallRecords)));
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert_eq!(run.violation().expect("a client sends 7").message, "7 was written");
+/// # setup.invariants.push(("small_records", Box::new(SmallRecords)));
+/// # let mut run = Simulation::new(setup);
+/// # run.run();
+/// # assert_eq!(run.violation().expect("a client sends 7").message, "7 was written");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[must_use]

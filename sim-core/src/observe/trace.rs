@@ -1,7 +1,7 @@
 //! The events of a run, expressed in terms of the protocol's concrete types. Events are only constructed if an observer
 //! is attached.
 //!
-//! Tools that work with any protocol should use the type-erased [`events`](crate::events) instead.
+//! Tools that work with any protocol should use the type-erased [`events`](crate::internal::events) instead.
 
 use std::cell::RefCell;
 use std::panic::Location;
@@ -19,39 +19,6 @@ use crate::values::id::{ClientId, MachineId, NodeId, RequestId};
 use crate::values::time::Time;
 
 /// Observes the events in a run, with access to the protocol's concrete message and state types.
-///
-/// ```
-/// use std::cell::RefCell;
-/// use std::rc::Rc;
-///
-/// use sim_core::client::Client;
-/// use sim_core::trace::{TraceEvent, TraceObserver};
-/// use sim_core::{Protocol, Simulation, Time};
-/// # use sim_core::example::asking;
-///
-/// /// Records every effect.
-/// #[derive(Default)]
-/// struct EffectLog(Vec<String>);
-///
-/// impl<P: Protocol, C: Client<P>> TraceObserver<P, C> for EffectLog {
-///     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
-///         if let TraceEvent::Effect { seat, effect } = what {
-///             self.0.push(format!("{time} {seat:?} {effect:?}"));
-///         }
-///     }
-/// }
-///
-/// # let setup = asking(&[7]);
-/// let log = Rc::new(RefCell::new(EffectLog::default()));
-/// let mut run = Simulation::new(setup);
-/// run.follow(Box::new(log.clone()));
-/// run.run();
-/// assert_eq!(log.borrow().0[3..6], [
-///     "0.000ms MachineId(0) write 7",
-///     "0.000ms MachineId(0) flush",
-///     "0.000ms MachineId(0) => c1#1 7",
-/// ]);
-/// ```
 pub trait TraceObserver<P: Protocol, C: Client<P>> {
     /// Called for each event.
     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>);
@@ -68,9 +35,11 @@ pub trait TraceObserver<P: Protocol, C: Client<P>> {
     /// use std::rc::Rc;
     ///
     /// use sim_core::client::Client;
-    /// use sim_core::trace::{TraceEvent, TraceObserver};
-    /// use sim_core::{Protocol, Simulation, Time, world::Endpoint};
-    /// # use sim_core::example::asking;
+    /// use sim_core::internal::trace::{TraceEvent, TraceObserver};
+    /// use sim_core::internal::world::Endpoint;
+    /// use sim_core::internal::Simulation;
+    /// use sim_core::{Protocol, Time};
+    /// # use sim_core::internal::example::asking;
     ///
     /// /// Collects the source locations of all effects.
     /// #[derive(Default)]
@@ -95,7 +64,6 @@ pub trait TraceObserver<P: Protocol, C: Client<P>> {
     }
 
     /// Called with the source code location that read the input of the current step, if the process reports it.
-    #[doc(hidden)]
     fn read_by(&mut self, line: &'static Location<'static>) {
         let _ = line;
     }
@@ -108,9 +76,10 @@ pub trait TraceObserver<P: Protocol, C: Client<P>> {
     /// use std::rc::Rc;
     ///
     /// use sim_core::client::Client;
-    /// use sim_core::trace::{TraceEvent, TraceObserver};
-    /// use sim_core::{Protocol, Simulation, Time};
-    /// # use sim_core::example::asking;
+    /// use sim_core::internal::trace::{TraceEvent, TraceObserver};
+    /// use sim_core::internal::Simulation;
+    /// use sim_core::{Protocol, Time};
+    /// # use sim_core::internal::example::asking;
     ///
     /// /// Records the fingerprint after each event.
     /// #[derive(Default)]
@@ -142,13 +111,6 @@ pub trait TraceObserver<P: Protocol, C: Client<P>> {
 }
 
 /// A phase of the *ending*, in which a run continues after its scheduled end to show that the system still works.
-///
-/// ```
-/// use sim_core::events::{EndingPhase, Event};
-///
-/// let is_repair = |event: &Event<'_>| matches!(event, Event::Ending { phase: EndingPhase::Repairs });
-/// assert!(!is_repair(&Event::Ending { phase: EndingPhase::Begins }));
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum EndingPhase {
@@ -182,29 +144,6 @@ impl<P: Protocol, C: Client<P>, T: TraceObserver<P, C>> TraceObserver<P, C> for 
 }
 
 /// An event in a run.
-///
-/// ```
-/// use sim_core::client::Client;
-/// use sim_core::trace::TraceEvent;
-/// use sim_core::{Protocol, MachineId};
-/// # use sim_core::{client::SingleReplyClient, example::MaxGossipNode};
-///
-/// /// Returns the machine on which an event occurred, if any.
-/// fn whose<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> Option<MachineId> {
-///     match what {
-///         TraceEvent::Input { seat, .. }
-///         | TraceEvent::Effect { seat, .. }
-///         | TraceEvent::Durable { seat }
-///         | TraceEvent::Stepped { seat, .. }
-///         | TraceEvent::Crashed { seat, .. }
-///         | TraceEvent::DiskLost { seat, .. } => Some(*seat),
-///         _ => None,
-///     }
-/// }
-/// let crash: TraceEvent<'_, MaxGossipNode, SingleReplyClient<MaxGossipNode>> =
-///     TraceEvent::Crashed { seat: MachineId(1), cut: Some((2, 3)) };
-/// assert_eq!(whose(&crash), Some(MachineId(1)));
-/// ```
 pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// A handler was called. Every effect that is reported for this machine before its next `Input` event was produced
     /// by this call.
@@ -261,7 +200,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         /// The fault that has ended.
         fault: &'a Fault,
     },
-    /// An event in a process matched the trigger of a fault (see [`TriggeredFault`](crate::trap::TriggeredFault)).
+    /// An event in a process matched the trigger of a fault (see [`TriggeredFault`](crate::internal::trap::TriggeredFault)).
     Sprung {
         /// The machine on which the trigger occurred.
         seat: MachineId,
@@ -343,25 +282,6 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
 }
 
 /// The input to a handler.
-///
-/// ```
-/// use sim_core::trace::HandlerInput;
-/// use sim_core::{Protocol, MachineId};
-/// # use sim_core::example::MaxGossipNode;
-///
-/// fn word<P: Protocol>(cause: &HandlerInput<'_, P>) -> String {
-///     match cause {
-///         HandlerInput::Start { found: None } => "starts".into(),
-///         HandlerInput::Start { found: Some(_) } => "starts again".into(),
-///         HandlerInput::Message { from, message } => format!("<- {} {message:?}", from.0),
-///         HandlerInput::Timer { timer } => format!("{timer:?}"),
-///         HandlerInput::Request { id, request } => format!("<= {id} {request:?}"),
-///         HandlerInput::Disk { done } => format!("{done:?}"),
-///     }
-/// }
-/// let cause: HandlerInput<'_, MaxGossipNode> = HandlerInput::Message { from: MachineId(1), message: &7 };
-/// assert_eq!(word(&cause), "<- 1 7");
-/// ```
 pub enum HandlerInput<'a, P: Protocol> {
     /// The process starts.
     Start {
@@ -395,20 +315,6 @@ pub enum HandlerInput<'a, P: Protocol> {
 }
 
 /// The reason why a message was not delivered.
-///
-/// ```
-/// use sim_core::trace::NonDeliveryReason;
-///
-/// /// Whether the message may arrive later.
-/// fn may_still_arrive(why: NonDeliveryReason) -> bool {
-///     match why {
-///         NonDeliveryReason::Cut | NonDeliveryReason::Down => false,
-///         NonDeliveryReason::Held | NonDeliveryReason::PutOff { .. } => true,
-///     }
-/// }
-/// assert!(may_still_arrive(NonDeliveryReason::Held));
-/// assert!(!may_still_arrive(NonDeliveryReason::Down));
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NonDeliveryReason {
     /// The link was cut while the message was in flight.

@@ -6,14 +6,6 @@ use crate::observe::events::ProcessView;
 use crate::values::id::NodeId;
 
 /// Reads and writes the traces of one protocol.
-///
-/// ```
-/// use sim_core::engine::{self, Engine};
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// let facts = engine::of::<MaxGossipSubject>().facts();
-/// assert!(facts.tracer.is_none(), "this protocol does not say what an event means");
-/// ```
 pub trait TraceCodec {
     /// Returns the invariants that can be checked from a trace. See
     /// [`StateReconstructor::JUDGES`](crate::engine::StateReconstructor::JUDGES).

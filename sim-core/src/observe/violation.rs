@@ -6,9 +6,10 @@ use crate::values::time::Time;
 /// A violated property.
 ///
 /// ```
-/// use sim_core::check::builtin;
-/// use sim_core::{Simulation, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
+/// use sim_core::internal::check::builtin;
+/// use sim_core::internal::Simulation;
+/// use sim_core::Time;
+/// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
 /// setup.world.limits.events = 10;
 /// let mut run = Simulation::new(setup);

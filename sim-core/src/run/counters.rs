@@ -6,9 +6,9 @@ use crate::environment::fault::FaultCategory;
 /// Event, message and fault counts for one run, or summed over several runs.
 ///
 /// ```
-/// use sim_core::Simulation;
-/// use sim_core::counters::RunCounters;
-/// # use sim_core::example::asking;
+/// use sim_core::internal::counters::RunCounters;
+/// use sim_core::internal::Simulation;
+/// # use sim_core::internal::example::asking;
 ///
 /// let mut sweep = RunCounters::default();
 /// for seed in 0..3 {
@@ -46,7 +46,7 @@ pub struct RunCounters {
     /// The number of disk syncs and flushes.
     pub syncs: u64,
     /// How many times each event-triggered fault fired, indexed like
-    /// [`Plan::traps`](crate::world::Plan::traps). Trailing zeros are omitted.
+    /// [`Plan::traps`](crate::internal::world::Plan::traps). Trailing zeros are omitted.
     pub sprung: Vec<u64>,
     /// The number of faults that occurred in each category, indexed by [`FaultCategory`].
     pub faults: [u64; FaultCategory::ALL.len()],

@@ -16,25 +16,26 @@ pub type DelayPredicate<P> = fn(&DueMessage<'_, P>) -> bool;
 /// in the crate docs).
 ///
 /// ```
-/// use sim_core::scheduler::{DueMessage, DelayPredicate};
-/// use sim_core::{Duration, MachineId, Simulation, Time};
-/// # use sim_core::example::MaxGossipNode;
-/// # let mut setup = sim_core::example::asking(&[7]);
+/// use sim_core::subject::{DelayPredicate, DueMessage};
+/// # use sim_core::internal::Simulation;
+/// # use sim_core::internal::example::MaxGossipNode;
+/// # use sim_core::{Duration, MachineId, Time};
+/// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
 /// /// Delays numbers that the receiver does not know yet.
 /// fn keep_in_the_dark(due: &DueMessage<'_, MaxGossipNode>) -> bool {
 ///     let (_, receiver) = due.processes().find(|(node, _)| *node == due.to).expect("it is up");
 ///     receiver.seen < *due.message
 /// }
-///
-/// let late = Duration::from_millis(20);
-/// setup.schedulers = vec![("keep_in_the_dark", keep_in_the_dark as DelayPredicate<MaxGossipNode>)];
-/// setup.world.network.scheduler = Some(("keep_in_the_dark", late));
-/// let mut run = Simulation::new(setup);
-/// while run.process(MachineId(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
-/// // Without the delay it would arrive after 11 ms: `n0` broadcasts at 10 ms, and a message takes
-/// // 1 ms.
-/// assert_eq!(run.now(), Time::ZERO + Duration::from_millis(11) + late);
+/// #
+/// # let late = Duration::from_millis(20);
+/// # setup.schedulers = vec![("keep_in_the_dark", keep_in_the_dark as DelayPredicate<MaxGossipNode>)];
+/// # setup.world.network.scheduler = Some(("keep_in_the_dark", late));
+/// # let mut run = Simulation::new(setup);
+/// # while run.process(MachineId(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
+/// # // Without the delay it would arrive after 11 ms: `n0` broadcasts at 10 ms, and a message takes
+/// # // 1 ms.
+/// # assert_eq!(run.now(), Time::ZERO + Duration::from_millis(11) + late);
 /// ```
 pub struct DueMessage<'a, P: Protocol> {
     /// The sender.

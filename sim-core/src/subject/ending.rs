@@ -3,13 +3,6 @@
 use crate::observe::history::{Access, GenericOperation, Value};
 
 /// Whether a running node can be expected to respond. See [`Subject::readiness`](super::Subject::readiness).
-///
-/// ```
-/// use sim_core::subject::Readiness;
-///
-/// let of = |is_member| if is_member { Readiness::Ready } else { Readiness::Removed };
-/// assert_eq!(of(false), Readiness::Removed);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Readiness {
@@ -66,13 +59,6 @@ pub struct DataAccess {
 }
 
 /// The effect of a [`DataAccess`].
-///
-/// ```
-/// use sim_core::{history::Value, subject::DataEffect};
-///
-/// let (timed_out, found_nothing) = (DataEffect::Reads(None), DataEffect::Reads(Some(Value::Nil)));
-/// assert_ne!(timed_out, found_nothing);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum DataEffect {

@@ -11,33 +11,6 @@ use crate::values::time::Duration;
 
 /// Lets a config declare names, and generates and parses all requests in place of the
 /// [`OperationTable`](super::OperationTable).
-///
-/// ```
-/// use sim_core::rng::KeyedRng;
-/// use sim_core::subject::{Declarations, Extension, RequestSlot};
-///
-/// /// The config lists the operations, and a request is only a name.
-/// struct Listed;
-///
-/// impl Extension<Vec<&'static str>, &'static str> for Listed {
-///     fn declare(&self, config: &Vec<&'static str>, declared: &mut Declarations) {
-///         declared.operations.extend(config);
-///     }
-///
-///     fn draw(&self, request: &RequestSlot, _: &Declarations, _: &mut KeyedRng) -> &'static str {
-///         request.operation
-///     }
-///
-///     fn parse(&self, text: &str, declared: &Declarations) -> Result<&'static str, String> {
-///         let name = declared.operations.get(text.trim_matches('"'));
-///         name.copied().ok_or_else(|| "the name of an operation".into())
-///     }
-/// }
-///
-/// let mut declared = Declarations::default();
-/// Listed.declare(&vec!["watch"], &mut declared);
-/// assert_eq!(Listed.parse("watch", &declared), Ok("watch"));
-/// ```
 pub trait Extension<Config, Task> {
     /// Adds the names that `config` declares.
     fn declare(&self, config: &Config, declared: &mut Declarations);
@@ -56,7 +29,7 @@ pub trait Extension<Config, Task> {
 /// What the configs of a scenario declare.
 ///
 /// ```
-/// let mut declared = sim_core::subject::Declarations::default();
+/// let mut declared = sim_core::internal::subject::Declarations::default();
 /// declared.operations.extend(["watch", "get"]);
 /// assert_eq!(declared.all_operations(&["put", "get"]), ["put", "get", "watch"]);
 /// ```
@@ -89,15 +62,6 @@ impl Declarations {
 }
 
 /// How an operator's action affects liveness.
-///
-/// ```
-/// use sim_core::subject::{Declarations, Disruption};
-///
-/// let mut pause = Disruption::default();
-/// pause.lasting = sim_core::Duration::from_secs(2);
-/// let mut declared = Declarations::default();
-/// declared.actions.insert("pause", pause);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Disruption {
@@ -108,13 +72,6 @@ pub struct Disruption {
 }
 
 /// The place of a request in a random workload.
-///
-/// ```
-/// /// Moves on to a fresh key after every 100 requests.
-/// fn key(request: &sim_core::subject::RequestSlot) -> usize {
-///     request.position / 100
-/// }
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
 pub struct RequestSlot {

@@ -86,12 +86,6 @@ pub struct FaultModel {
 }
 
 /// A kind of fault that a protocol may tolerate.
-///
-/// ```
-/// use sim_core::subject::{FaultModel, FaultClass};
-///
-/// assert!(!FaultModel::CRASH_RECOVERY.tolerates(FaultClass::Byzantine));
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FaultClass {
@@ -133,12 +127,6 @@ pub enum FaultClass {
 }
 
 /// Specifies which nodes may crash and never restart. The remaining nodes must still make progress.
-///
-/// ```
-/// use sim_core::subject::{PermanentCrashTolerance, FaultModel};
-///
-/// assert_eq!(FaultModel::CRASH_RECOVERY.deaths, PermanentCrashTolerance::None);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PermanentCrashTolerance {
@@ -236,8 +224,8 @@ impl FaultModel {
     /// applies. Some runs of `swarm: all` have such a loss.
     ///
     /// ```
-    /// use sim_core::NodeId;
     /// use sim_core::subject::{FaultModel, RequiredNodes};
+    /// use sim_core::NodeId;
     ///
     /// // The first of four nodes is a coordinator, which nothing can replace.
     /// const MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::All).survives_sole_loss(1..4);
@@ -335,21 +323,6 @@ impl FaultModel {
     #[must_use]
     pub const fn does_not_support(self, operations: &'static [&'static str]) -> Self {
         Self { unsupported: operations, ..self }
-    }
-
-    /// Lets `swarm: all` send the second operation of each pair instead of the first in some runs. A substitute is an
-    /// ordinary operation, although it is not part of the default workload.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn with_substitutes(self, pairs: &'static [(&'static str, &'static str)]) -> Self {
-        Self { substitutes: pairs, ..self }
-    }
-
-    /// Whether an operation is the substitute of another.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn is_substitute(&self, operation: &str) -> bool {
-        self.substitutes.iter().any(|(_, substitute)| *substitute == operation)
     }
 
     /// Declares a timer that a reply may have to wait for, such as an election timeout or a lease. If the slowest of
@@ -456,10 +429,26 @@ impl FaultModel {
     pub fn recovery_or_default(&self) -> Duration {
         self.recovery.unwrap_or_else(|| times(50, self.latency).max(self.timeout_or_default()))
     }
+}
+
+// Only the other crates of this repository use these.
+#[doc(hidden)]
+impl FaultModel {
+    /// Lets `swarm: all` send the second operation of each pair instead of the first in some runs. A substitute is an
+    /// ordinary operation, although it is not part of the default workload.
+    #[must_use]
+    pub const fn with_substitutes(self, pairs: &'static [(&'static str, &'static str)]) -> Self {
+        Self { substitutes: pairs, ..self }
+    }
+
+    /// Whether an operation is the substitute of another.
+    #[must_use]
+    pub fn is_substitute(&self, operation: &str) -> bool {
+        self.substitutes.iter().any(|(_, substitute)| *substitute == operation)
+    }
 
     /// Narrows this model to the faults that `other` tolerates too, and gives it the longer of each time limit. Its
     /// lists of names stay as they are.
-    #[doc(hidden)]
     #[must_use]
     pub fn shared_with(self, other: &Self) -> Self {
         let is_same = self.deaths == other.deaths;

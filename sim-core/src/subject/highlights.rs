@@ -184,23 +184,14 @@ pub trait StateSummaryWriter {
 
     /// Marks the node as an attacker, which has a colour of its own. A node that a fault makes Byzantine is marked
     /// without this call.
-    ///
-    /// ```
-    /// # use sim_core::subject::StateSummaryWriter;
-    /// fn highlight(is_selfish: bool, highlights: &mut dyn StateSummaryWriter) {
-    ///     if is_selfish {
-    ///         highlights.attacker();
-    ///     }
-    /// }
-    /// ```
     fn attacker(&mut self) {}
 }
 
 /// Describes one block for [`StateSummaryWriter::chain`].
 ///
 /// ```
-/// use sim_core::NodeId;
 /// use sim_core::subject::BlockSummary;
+/// use sim_core::NodeId;
 ///
 /// let mut block = BlockSummary::new("b7", 6);
 /// block.creator = Some(NodeId(2));
@@ -222,11 +213,6 @@ pub struct BlockSummary {
 
 impl BlockSummary {
     /// Describes a block that has no creator and no transactions.
-    ///
-    /// ```
-    /// let block = sim_core::subject::BlockSummary::new("b7", 6);
-    /// assert!(block.transactions.is_empty());
-    /// ```
     #[must_use]
     pub fn new(label: impl Into<String>, parent: u64) -> Self {
         Self { label: label.into(), parent, creator: None, transactions: Vec::new() }

@@ -66,16 +66,6 @@ impl<Task, Asked, Told> OperationTable<Task, Asked, Told> {
 }
 
 /// The ranges of keys and nodes that a random operation may use.
-///
-/// ```
-/// use sim_core::rng::RngKey;
-/// use sim_core::subject::ArgumentLimits;
-///
-/// // Pick one of the keys uniformly at random.
-/// let scope = ArgumentLimits { keys: 5, nodes: 3 };
-/// let key = RngKey::new(1).draw().below(u64::from(scope.keys));
-/// assert!(key < 5);
-/// ```
 #[derive(Clone, Copy, Debug)]
 pub struct ArgumentLimits {
     /// The number of keys.

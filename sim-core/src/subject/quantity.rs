@@ -6,15 +6,17 @@ use crate::environment::world::Plan;
 use crate::run::sim::Simulation;
 use crate::values::time::Duration;
 
-/// The [`Simulation`] type for the protocol and client of `S`.
+/// A finished run of `S`. A measurement reads it with `now()`, `history()`, `processes()` and `process(machine)`. Its
+/// other methods are internal.
 pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>;
 
 /// A quantity that a scenario can measure by listing its name, as in `measure: [NAME]`.
 ///
 /// ```
 /// use sim_core::subject::{MeasurementFn, MetricDefinition, RunOf};
-/// use sim_core::{MachineId, Simulation};
-/// # use sim_core::example::{MaxGossipSubject, asking};
+/// use sim_core::MachineId;
+/// # use sim_core::internal::Simulation;
+/// # use sim_core::internal::example::{asking, MaxGossipSubject};
 ///
 /// const INFORMED: MetricDefinition<MaxGossipSubject> = MetricDefinition {
 ///     name: "informed",
@@ -24,11 +26,11 @@ pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>
 ///         (nodes.filter(|node| node.seen > 0).count() as u64, 3)
 ///     }),
 /// };
-///
-/// let mut run = Simulation::new(asking(&[7]));
-/// run.run();
-/// let MeasurementFn::Share(share) = INFORMED.gauge else { panic!("the gauge is a ratio") };
-/// assert_eq!(share(&run), (3, 3));
+/// #
+/// # let mut run = Simulation::new(asking(&[7]));
+/// # run.run();
+/// # let MeasurementFn::Share(share) = INFORMED.gauge else { panic!("the gauge is a ratio") };
+/// # assert_eq!(share(&run), (3, 3));
 /// ```
 pub struct MetricDefinition<S: Subject + ?Sized> {
     /// The quantity's name in scenarios.
@@ -40,23 +42,6 @@ pub struct MetricDefinition<S: Subject + ?Sized> {
 }
 
 /// A function that measures a quantity in a finished run.
-///
-/// ```
-/// use sim_core::Duration;
-/// use sim_core::subject::{MeasurementFn, Subject};
-///
-/// /// The figures that a sweep prints for a quantity.
-/// fn figures<S: Subject>(gauge: &MeasurementFn<S>) -> &'static str {
-///     match gauge {
-///         MeasurementFn::Share(_) => "a share",
-///         MeasurementFn::Mean(_) => "a mean",
-///         MeasurementFn::Numbers(_) | MeasurementFn::Lengths(_) => "a mean and percentiles",
-///     }
-/// }
-/// # use sim_core::example::MaxGossipSubject;
-/// let lasted = MeasurementFn::<MaxGossipSubject>::Lengths(|run| vec![run.now().since(sim_core::Time::ZERO)]);
-/// assert_eq!(figures(&lasted), "a mean and percentiles");
-/// ```
 pub enum MeasurementFn<S: Subject + ?Sized> {
     /// Measures a ratio, returned as `(numerator, denominator)`. A sweep sums the numerators and the denominators
     /// separately over all runs.
@@ -72,21 +57,6 @@ pub enum MeasurementFn<S: Subject + ?Sized> {
 
 /// The value that theory predicts for a coverage point or quantity. The measured value should converge to it as more
 /// seeds are run.
-///
-/// ```
-/// use sim_core::subject::TheoreticalValue;
-/// use sim_core::{Cluster, Duration, Time, world::Plan};
-/// # use sim_core::example::MaxGossipSubject;
-///
-/// const ALL_HEAR: TheoreticalValue<MaxGossipSubject> = TheoreticalValue {
-///     of: "informed",
-///     source: "nothing is lost here",
-///     says: |world, _| (world.network.link.loss.ppm() == 0).then_some(1.0),
-/// };
-///
-/// let (world, cluster) = (Plan::calm(3, Time::MAX), Cluster::new(vec![Duration::ZERO; 3]));
-/// assert_eq!((ALL_HEAR.says)(&world, &cluster), Some(1.0));
-/// ```
 pub struct TheoreticalValue<S: Subject + ?Sized> {
     /// The name of the coverage point or quantity that the prediction is for.
     pub of: &'static str,

@@ -1,12 +1,6 @@
 //! The former names of a protocol's properties, flaws, coverage points and settings, for migrating stored files.
 
 /// What a name refers to.
-///
-/// ```
-/// use sim_core::subject::{NameKind, Rename};
-///
-/// assert_eq!(Rename::setting("patience", "timeout").kind, NameKind::Setting);
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum NameKind {

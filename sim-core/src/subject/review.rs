@@ -14,7 +14,7 @@ use crate::values::time::Duration;
 /// distinguish default values from values that the user supplied.
 ///
 /// ```
-/// use sim_core::Cluster;
+/// use sim_core::protocol::Cluster;
 /// use sim_core::subject::ConfigDiagnostics;
 ///
 /// struct Config {
@@ -34,16 +34,6 @@ pub struct ConfigDiagnostics<'a, C> {
 }
 
 /// A warning or error about a node's configuration, produced by a [`ConfigDiagnostics`].
-///
-/// ```
-/// use sim_core::Cluster;
-/// use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
-///
-/// let cluster = Cluster::new(vec![()]);
-/// let mut review = ConfigDiagnostics::new(&cluster);
-/// review.stalls_below(2, "one of them is the coordinator");
-/// assert_eq!(review.remarks()[0].finding, ConfigDiagnosticKind::TooFewNodes { least: 2 });
-/// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ConfigDiagnostic {
@@ -56,13 +46,6 @@ pub struct ConfigDiagnostic {
 }
 
 /// The kinds of [`ConfigDiagnostic`].
-///
-/// ```
-/// use sim_core::subject::ConfigDiagnosticKind;
-///
-/// let is_fatal = |finding: &ConfigDiagnosticKind| matches!(finding, ConfigDiagnosticKind::TooFewNodes { .. });
-/// assert!(!is_fatal(&ConfigDiagnosticKind::Ignored { key: "read" }));
-/// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ConfigDiagnosticKind {
@@ -148,7 +131,7 @@ pub enum ConfigDiagnosticKind {
 /// The kinds of programs on one or several Linux machines.
 ///
 /// ```
-/// use sim_core::subject::MachinePrograms;
+/// use sim_core::internal::subject::MachinePrograms;
 ///
 /// let (mut first, mut second) = (MachinePrograms::default(), MachinePrograms::default());
 /// (first.has_command, second.has_client) = (true, true);

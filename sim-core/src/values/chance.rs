@@ -80,12 +80,14 @@ impl fmt::Debug for Probability {
 ///
 /// ```
 /// use sim_core::chance::DelayDistribution;
-/// use sim_core::{Duration, rng::RngKey};
+/// use sim_core::Duration;
+/// # use sim_core::internal::rng::RngKey;
 ///
 /// let ms = Duration::from_millis;
 /// let election = DelayDistribution::from(ms(150)..=ms(300));
 /// assert_eq!(election.to_string(), "150ms..300ms");
-/// let drawn = election.draw(&mut RngKey::new(1).draw());
+/// # let mut rng = RngKey::new(1).draw();
+/// let drawn = election.draw(&mut rng);
 /// assert!(ms(150) <= drawn && drawn <= ms(300));
 /// assert_eq!("mean 10ms max 1s".parse(), Ok(DelayDistribution::Exponential { mean: ms(10), max: ms(1_000) }));
 /// ```

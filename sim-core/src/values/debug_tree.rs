@@ -12,7 +12,7 @@ use std::cmp::Ordering;
 /// Two trees are equal if they differ only in their layout.
 ///
 /// ```
-/// use sim_core::debug_tree::DebugTree;
+/// use sim_core::internal::debug_tree::DebugTree;
 ///
 /// let printed = format!("{:#?}", std::collections::BTreeMap::from([("x", [Some(1), None])]));
 /// let entry = &DebugTree::parse(&printed).children[0];

@@ -3,21 +3,6 @@
 use crate::values::time::Duration;
 
 /// Whether and when a message is delivered.
-///
-/// ```
-/// use sim_core::{Duration, DeliveryOutcome};
-///
-/// /// The number of times that a message arrives.
-/// fn arrivals(fate: DeliveryOutcome) -> u32 {
-///     match fate {
-///         DeliveryOutcome::Cut | DeliveryOutcome::Lost => 0,
-///         DeliveryOutcome::Arrives { copy, .. } => 1 + u32::from(copy.is_some()),
-///     }
-/// }
-/// let ms = Duration::from_millis;
-/// assert_eq!(arrivals(DeliveryOutcome::Arrives { after: ms(1), copy: Some(ms(4)) }), 2);
-/// assert_eq!(arrivals(DeliveryOutcome::Lost), 0);
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DeliveryOutcome {
     /// The message is dropped, because a partition or another fault blocks its link.

@@ -16,18 +16,6 @@ const MULTIPLIER: u64 = 0x9FB2_1C65_1E98_DF25;
 const START: u64 = 0x243F_6A88_85A3_08D3;
 
 /// A rolling hash over all events of a run.
-///
-/// ```
-/// use sim_core::hash::Fingerprint;
-///
-/// let mut run = Fingerprint::default();
-/// run.absorb(7);
-/// let kept = run.value();
-/// run.absorb(8);
-/// let mut other = Fingerprint::from_value(kept);
-/// other.absorb(9);
-/// assert_ne!(run, other, "from here on the two runs differ");
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Fingerprint(u64);
 
@@ -68,34 +56,13 @@ impl Fingerprint {
 /// Integers hash identically on every platform, and lengths are hashed as 64-bit values. A slice of integers is hashed
 /// as raw bytes, so its hash is only the same across little-endian platforms. The hash of a slice of `usize` also
 /// depends on the pointer width.
-///
-/// ```
-/// use std::hash::{Hash, Hasher};
-///
-/// use sim_core::hash::content;
-///
-/// /// A block carries its own digest, so its body need not be hashed.
-/// struct Block {
-///     digest: u64,
-///     body: Vec<u8>,
-/// }
-///
-/// impl Hash for Block {
-///     fn hash<H: Hasher>(&self, state: &mut H) {
-///         self.digest.hash(state);
-///     }
-/// }
-/// let hash = |digest, body| content(&Block { digest, body });
-/// assert_eq!(hash(7, vec![]), hash(7, vec![1]));
-/// assert_ne!(hash(7, vec![]), hash(8, vec![]));
-/// ```
 #[derive(Clone, Debug)]
-pub struct ContentHasher(u64);
+pub(crate) struct ContentHasher(u64);
 
 /// Hashes `value` deterministically, using a `ContentHasher`.
 ///
 /// ```
-/// use sim_core::hash::content;
+/// use sim_core::internal::hash::content;
 ///
 /// assert_eq!(content(&(7_u8, "vote")), content(&(7_u8, "vote")));
 /// assert_ne!(content(&("ab", "c")), content(&("a", "bc")));

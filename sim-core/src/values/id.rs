@@ -57,16 +57,6 @@ impl fmt::Display for NodeId {
 ///
 /// Normally each node has one machine, but Byzantine twins are two machines that share one [`NodeId`]. Protocols only
 /// see node IDs.
-///
-/// ```
-/// use sim_core::{NodeId, MachineId, Time, world::Plan};
-///
-/// let mut world = Plan::calm(3, Time::MAX);
-/// world.twins = vec![NodeId(0)];
-/// let seats = (0..world.seats()).map(MachineId);
-/// let twins: Vec<MachineId> = seats.filter(|&seat| world.identity(seat) == NodeId(0)).collect();
-/// assert_eq!(twins, [MachineId(0), MachineId(3)]);
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct MachineId(pub u32);
 
@@ -91,7 +81,7 @@ impl Hash for MachineId {
 /// Identifies a client. The index starts at zero, but clients are displayed as `c1`, `c2` and so on.
 ///
 /// ```
-/// use sim_core::id::ClientId;
+/// use sim_core::ClientId;
 ///
 /// assert_eq!((ClientId(0).index(), ClientId(0).to_string()), (0, "c1".to_owned()));
 /// ```
@@ -123,7 +113,7 @@ impl fmt::Display for ClientId {
 /// ```
 /// use std::collections::BTreeMap;
 ///
-/// use sim_core::{RequestId, id::ClientId};
+/// use sim_core::{ClientId, RequestId};
 ///
 /// // A server answers a retry with the reply to the first attempt.
 /// let id = RequestId { client: ClientId(0), number: 7 };
@@ -155,8 +145,8 @@ impl fmt::Display for RequestId {
 /// iterating over it.
 ///
 /// ```
+/// use sim_core::protocol::Peers;
 /// use sim_core::NodeId;
-/// use sim_core::id::Peers;
 ///
 /// let peers = Peers::new(NodeId(1), 3);
 /// assert_eq!(peers.into_iter().collect::<Vec<_>>(), [NodeId(0), NodeId(2)]);
@@ -211,15 +201,6 @@ impl IntoIterator for Peers {
 }
 
 /// Iterates over [`Peers`] in ascending order of ID.
-///
-/// ```
-/// use sim_core::NodeId;
-/// use sim_core::id::{Peers, PeersIter};
-///
-/// let mut left: PeersIter = Peers::new(NodeId(0), 3).into_iter();
-/// assert_eq!(left.next(), Some(NodeId(1)));
-/// assert_eq!(left.collect::<Vec<_>>(), [NodeId(2)]);
-/// ```
 #[derive(Clone, Debug)]
 pub struct PeersIter {
     peers: Peers,
@@ -246,8 +227,7 @@ impl Iterator for PeersIter {
 /// tasks such as counting votes.
 ///
 /// ```
-/// use sim_core::NodeId;
-/// use sim_core::id::NodeSet;
+/// use sim_core::{NodeId, NodeSet};
 ///
 /// let mut votes = NodeSet::new();
 /// assert!(votes.insert(NodeId(2)) && votes.insert(NodeId(0)));
@@ -352,7 +332,7 @@ impl NodeSet {
     /// Returns the size of the intersection of the two sets.
     ///
     /// ```
-    /// # use sim_core::{NodeId, id::NodeSet};
+    /// # use sim_core::{NodeId, NodeSet};
     /// let (old, new): (NodeSet, NodeSet) =
     ///     ((0..3).map(NodeId).collect(), (1..5).map(NodeId).collect());
     /// let votes: NodeSet = (1..3).map(NodeId).collect();
@@ -432,19 +412,6 @@ impl fmt::Debug for NodeSet {
 }
 
 /// A sender or receiver on the simulated network.
-///
-/// ```
-/// use sim_core::id::ClientId;
-/// use sim_core::world::Endpoint;
-/// use sim_core::MachineId;
-///
-/// let name = |end| match end {
-///     Endpoint::Seat(MachineId(seat)) => format!("seat {seat}"),
-///     Endpoint::Client(client) => client.to_string(),
-/// };
-/// assert_eq!(name(Endpoint::Client(ClientId(0))), "c1");
-/// assert!(Endpoint::Seat(MachineId(9)) < Endpoint::Client(ClientId(0)));
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Endpoint {
     /// A machine in the cluster.

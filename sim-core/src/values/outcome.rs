@@ -3,17 +3,6 @@
 use std::fmt;
 
 /// The outcome of an operation, from the client's point of view.
-///
-/// ```
-/// use sim_core::history::Outcome;
-///
-/// /// Whether an operation may have taken effect.
-/// fn may_count<R>(outcome: &Outcome<R>) -> bool {
-///     !matches!(outcome, Outcome::Refused)
-/// }
-/// assert!(may_count(&Outcome::Ok(7)));
-/// assert!(may_count(&Outcome::<u64>::Unknown), "an operation that timed out may still take effect");
-/// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Outcome<R> {
     /// The client got this result.

@@ -57,7 +57,7 @@ impl From<Evidence> for PropertyResult {
 ///
 /// ```
 /// use sim_core::report::Evidence;
-/// # let read = sim_core::RequestId { client: sim_core::id::ClientId(0), number: 1 };
+/// # let read = sim_core::RequestId { client: sim_core::ClientId(0), number: 1 };
 ///
 /// let evidence = Evidence::anomaly("stale read", format!("{read} missed a write")).with_requests([read]);
 /// assert_eq!(evidence.to_string(), "c1#1 missed a write");
@@ -107,17 +107,6 @@ impl fmt::Display for Evidence {
 }
 
 /// The ways in which a property can be violated. Failures are grouped by kind, and shrinking preserves it.
-///
-/// ```
-/// use sim_core::report::{FailureKind, PropertyResult};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// setup.world.limits.events = 10;
-/// let mut run = sim_core::Simulation::new(setup);
-/// run.run();
-/// let Some(PropertyResult::Violated(evidence)) = run.stopped_by() else { panic!() };
-/// assert_eq!(evidence.kind, FailureKind::EventLimit);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum FailureKind {
@@ -146,7 +135,7 @@ pub enum FailureKind {
     Panic,
     /// A checker panicked, for example because it states its property as an assertion.
     CheckerPanic,
-    /// A node [reported its own failure](crate::check::fail_node), such as the exit of its program.
+    /// A node reported its own failure, such as the exit of its program.
     NodeFailure,
     /// A task was woken by another node or by a real thread.
     ForeignWake,
@@ -201,13 +190,6 @@ impl fmt::Display for Reason {
 }
 
 /// The kinds of [`Reason`].
-///
-/// ```
-/// use sim_core::report::ReasonKind;
-///
-/// let more_time_may_help = |kind| matches!(kind, ReasonKind::EndedEarly | ReasonKind::NoProgress);
-/// assert!(!more_time_may_help(ReasonKind::Unsupported));
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReasonKind {

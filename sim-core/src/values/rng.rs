@@ -14,7 +14,7 @@ use crate::values::time::Duration;
 /// A seed for one random decision, or for a family of related decisions.
 ///
 /// ```
-/// use sim_core::rng::RngKey;
+/// use sim_core::internal::rng::RngKey;
 ///
 /// // Each link gets its own independent stream of random numbers.
 /// let network = RngKey::new(42);
@@ -62,15 +62,15 @@ impl RngKey {
     }
 }
 
-/// A small random number generator that is created from a [`RngKey`] and used for a single purpose. The algorithm is
+/// A small random number generator that the engine derives from the seed, for a single purpose. The algorithm is
 /// SplitMix64 (Steele, Lea & Flood 2014).
 ///
 /// ```
 /// use sim_core::chance::Probability;
-/// use sim_core::rng::RngKey;
 /// use sim_core::Duration;
+/// # use sim_core::internal::rng::RngKey;
 ///
-/// let mut draw = RngKey::new(1).draw();
+/// # let mut draw = RngKey::new(1).draw();
 /// assert!(draw.below(6) < 6);
 /// assert!(draw.chance(Probability::ALWAYS) && !draw.chance(Probability::NEVER));
 /// let (from, to) = (Duration::from_millis(1), Duration::from_millis(10));
@@ -162,15 +162,6 @@ fn reversed_range(from: Duration, to: Duration) -> ! {
 }
 
 /// The root keys of a run, one for each category of random decisions.
-///
-/// ```
-/// use sim_core::rng::RootRngKeys;
-///
-/// let keys = RootRngKeys::new(42);
-/// assert_eq!(keys, RootRngKeys::new(42));
-/// assert_ne!(keys, RootRngKeys::new(43));
-/// assert_ne!(keys.network, keys.disks, "each category has its own key");
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RootRngKeys {
     /// The key for message loss, latency, duplication and reordering.

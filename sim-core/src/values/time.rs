@@ -20,8 +20,7 @@ use std::ops::{Add, AddAssign, Sub};
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Time(u64);
 
-/// A duration in nanoseconds. Parsed from a number with its unit, such as `50ms` or `1.5s`
-/// ([`units`](crate::units)).
+/// A duration in nanoseconds. Parsed from a number with its unit, such as `50ms` or `1.5s`.
 ///
 /// Addition and subtraction panic on overflow (rule 8 in the crate docs); [`saturating_add`](Self::saturating_add) does
 /// not.

@@ -49,14 +49,14 @@ impl std::error::Error for ParseQuantityError {}
 /// A number of events per period of time, written as `50/s`, `30/min` or `1/2s`.
 ///
 /// ```
-/// use sim_core::units::Rate;
+/// use sim_core::internal::units::Rate;
 /// use sim_core::Duration;
 ///
 /// let rate: Rate = "50/s".parse()?;
 /// assert_eq!((rate.times, rate.per), (50, Duration::from_secs(1)));
 /// // Each of three clients sends a request every 60 ms.
 /// assert_eq!(rate.gap(3), Some(Duration::from_millis(60)));
-/// # Ok::<(), sim_core::units::ParseQuantityError>(())
+/// # Ok::<(), sim_core::ParseQuantityError>(())
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Rate {
@@ -84,8 +84,9 @@ impl Rate {
 /// An inclusive range, such as `1ms..10ms`. A single value is parsed as a range with equal bounds.
 ///
 /// ```
-/// use sim_core::units::InclusiveRange;
-/// use sim_core::{Duration, chance::Probability};
+/// use sim_core::chance::Probability;
+/// use sim_core::internal::units::InclusiveRange;
+/// use sim_core::Duration;
 ///
 /// let (from, to) = (Duration::from_millis(1), Duration::from_millis(10));
 /// assert_eq!("1ms..10ms".parse(), Ok(InclusiveRange { from, to }));
@@ -104,7 +105,7 @@ pub struct InclusiveRange<T> {
 /// if that is a whole number of parts per million.
 ///
 /// ```
-/// use sim_core::units::PartsPerMillion;
+/// use sim_core::internal::units::PartsPerMillion;
 ///
 /// assert_eq!("200ppm".parse(), Ok(PartsPerMillion(200)));
 /// assert_eq!("1ms/s".parse(), Ok(PartsPerMillion(1_000)));
@@ -123,7 +124,7 @@ impl fmt::Display for PartsPerMillion {
 /// A signed clock jump in nanoseconds, written as `+2s` or `-500ms`.
 ///
 /// ```
-/// use sim_core::units::ClockJump;
+/// use sim_core::internal::units::ClockJump;
 ///
 /// assert_eq!("-500ms".parse(), Ok(ClockJump(-500_000_000)));
 /// assert!("500ms".parse::<ClockJump>().is_err(), "it has no sign");
@@ -135,7 +136,7 @@ pub struct ClockJump(pub i64);
 /// slow clock.
 ///
 /// ```
-/// use sim_core::units::ClockDrift;
+/// use sim_core::internal::units::ClockDrift;
 ///
 /// assert_eq!("-50ppm".parse(), Ok(ClockDrift(-50)));
 /// assert!("50ppm".parse::<ClockDrift>().is_err(), "it has no sign");

@@ -1,11 +1,12 @@
 //! Tests each kind of Byzantine behaviour, using a cluster whose nodes broadcast consecutive numbers.
 
 use crate::common::*;
-use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::check::Invariant;
-use sim_core::fault::{FaultCategory, FaultKind};
-use sim_core::world::Plan;
-use sim_core::{Context, MachineId, NodeId, Simulation};
+use sim_core::internal::Simulation;
+use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
+use sim_core::internal::fault::{FaultCategory, FaultKind};
+use sim_core::internal::world::Plan;
+use sim_core::{Context, MachineId, NodeId};
 
 /// A handler that persists a record and broadcasts a number every 10 ms. The number combines the node's ID with a
 /// counter: for example, 1003 is n1's third message. The handler also stores every number that it receives.

@@ -5,13 +5,14 @@ use std::rc::Rc;
 
 use crate::common::*;
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::check::{Violation, builtin};
-use sim_core::client::{Expectation, ScriptedTask, SingleReplyClient};
-use sim_core::fault::{DiskFault, FaultKind};
+use sim_core::client::SingleReplyClient;
 use sim_core::history::{Operation, Outcome};
-use sim_core::id::{ClientId, RequestId};
-use sim_core::world::{Endpoint, Plan, RequestPacing};
-use sim_core::{Context, Duration, NodeId, Simulation, SimulationSetup, Time};
+use sim_core::internal::check::{Violation, builtin};
+use sim_core::internal::client::{Expectation, ScriptedTask};
+use sim_core::internal::fault::{DiskFault, FaultKind};
+use sim_core::internal::world::{Endpoint, Plan, RequestPacing};
+use sim_core::internal::{Simulation, SimulationSetup};
+use sim_core::{ClientId, Context, Duration, NodeId, RequestId, Time};
 
 /// A handler that replies to each request with the request's value plus one.
 fn answers(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -39,12 +40,7 @@ fn only_one_redirects(me: &mut TestNode, cx: &mut Context<TestNode>, input: Inpu
 fn silent(_: &mut TestNode, _: &mut Context<TestNode>, _: Input) {}
 
 /// Returns a test setup with `count` clients, whose requests are timed according to `pace`.
-fn with_clients(
-    mut world: Plan,
-    count: u32,
-    pace: RequestPacing,
-    handler: Handler,
-) -> TestSetup {
+fn with_clients(mut world: Plan, count: u32, pace: RequestPacing, handler: Handler) -> TestSetup {
     world.clients.count = count;
     world.clients.pace = pace;
     let mut setup = test_setup(1, &world, handler);
@@ -157,7 +153,7 @@ fn an_answer_to_a_finished_operation_is_ignored() {
     let mut world = world(2, ms(1), 5_000);
     world.network.overrides.insert(
         (Endpoint::Seat(sim_core::MachineId(0)), Endpoint::Client(ClientId(0))),
-        sim_core::world::LinkSettings { latency: late, ..world.network.link },
+        sim_core::internal::world::LinkSettings { latency: late, ..world.network.link },
     );
     let (run, log) = simulate(with_clients(world, 1, CLOSED, answers));
     // The client retries at n1 after 250 ms, so n1's reply arrives before n0's.

@@ -1,9 +1,10 @@
 //! Tests for clock drift, skew, jumps and stops.
 
 use crate::common::*;
-use sim_core::fault::FaultKind;
-use sim_core::world::{ClockDeviation, Plan};
-use sim_core::{Context, Duration, MachineId, Simulation};
+use sim_core::internal::Simulation;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::world::{ClockDeviation, Plan};
+use sim_core::{Context, Duration, MachineId};
 
 /// A handler that records the node's monotonic and wall clocks every 100 ms.
 fn records_clocks(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {

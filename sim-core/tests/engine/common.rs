@@ -4,14 +4,15 @@ use std::cell::RefCell;
 use std::fmt;
 use std::rc::Rc;
 
-use sim_core::check::{Invariant, LivenessChecker, Step};
-use sim_core::client::{Client, ScriptedTask, SingleReplyClient};
-use sim_core::fault::{DiskFault, Fault, FaultKind};
-use sim_core::id::RequestId;
+use sim_core::check::{HandlerInput, Invariant, LivenessChecker, Step};
+use sim_core::client::{Client, SingleReplyClient};
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::fault::{DiskFault, Fault, FaultKind};
+use sim_core::internal::trace::{TraceEvent, TraceObserver};
+use sim_core::internal::world::{Endpoint, LinkSettings, Plan};
+use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, RecoveredEntry, RecoveredRecords, SyncOutcome};
-use sim_core::trace::{HandlerInput, TraceEvent, TraceObserver};
-use sim_core::world::{Endpoint, Plan, LinkSettings};
-use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, RequestId, Time};
 
 /// The input of a step.
 #[derive(Clone, Copy, Debug)]
@@ -273,22 +274,13 @@ pub(crate) fn with_link(mut world: Plan, link: LinkSettings) -> Plan {
 }
 
 /// Adds a temporary fault. The times are in milliseconds.
-pub(crate) fn with_fault(
-    mut world: Plan,
-    from: u64,
-    until: u64,
-    kind: FaultKind,
-) -> Plan {
+pub(crate) fn with_fault(mut world: Plan, from: u64, until: u64, kind: FaultKind) -> Plan {
     world.faults.push(Fault::new(at(from), Some(at(until)), kind));
     world
 }
 
 /// Adds a permanent fault that starts at `from` milliseconds.
-pub(crate) fn with_permanent(
-    mut world: Plan,
-    from: u64,
-    kind: FaultKind,
-) -> Plan {
+pub(crate) fn with_permanent(mut world: Plan, from: u64, kind: FaultKind) -> Plan {
     world.faults.push(Fault::new(at(from), None, kind));
     world
 }

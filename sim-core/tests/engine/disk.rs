@@ -2,9 +2,9 @@
 
 use crate::common::*;
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::{DiskFault, FaultKind};
+use sim_core::internal::fault::{DiskFault, FaultKind};
+use sim_core::internal::world::Plan;
 use sim_core::protocol::{RecoveredEntry, Tag};
-use sim_core::world::Plan;
 use sim_core::{Context, MachineId, NodeId};
 
 fn disk(fsync: impl Into<DelayDistribution>) -> Plan {

@@ -1,64 +1,111 @@
-//! Checks that every public type, trait and free function has a runnable documentation example.
+//! Checks that the public API has runnable documentation examples.
 
+use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-/// The prefixes of declarations that need an example. Aliases are exempt, and methods are covered by their type's
-/// example.
-const DECLARED: [&str; 5] = ["pub struct ", "pub enum ", "pub trait ", "pub fn ", "pub const fn "];
+/// The files of the public modules. Whatever they declare or re-export with `pub` is public.
+const PUBLIC_MODULES: [&str; 8] = [
+    "lib.rs",
+    "check.rs",
+    "check/linearizable.rs",
+    "contract/files.rs",
+    "contract/process.rs",
+    "explore.rs",
+    "observe/history.rs",
+    "subject.rs",
+];
 
-/// Yields each public declaration in a source file, together with whether it has an example.
-///
-/// This relies on two assumptions. First, an unindented `pub` item is always public API, which the `unreachable_pub`
-/// lint ensures. Second, no blank line separates an item from its docs.
-fn declarations(source: &str) -> impl Iterator<Item = (&str, bool)> {
+/// Items that users only name or receive, or that the example of another item shows.
+const EXEMPT: [&str; 7] = [
+    "Explorable",
+    "Exploration",
+    "MachineId",
+    "ReasonKind",
+    "Receiver",
+    "RunnableSubject",
+    "Sender",
+];
+
+/// The declaration of a `pub` type, trait or free function.
+#[derive(PartialEq, Debug)]
+struct Declaration<'a> {
+    name: &'a str,
+    is_type: bool,
+    has_example: bool,
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|it: char| !it.is_alphanumeric() && it != '_').filter(|word| !word.is_empty())
+}
+
+/// Yields the declarations in a source file, in which no blank line separates an item from its docs.
+fn declarations(source: &str) -> impl Iterator<Item = Declaration<'_>> {
     source.split("\n\n").filter_map(|paragraph| {
-        let declares = |line: &&str| DECLARED.iter().any(|begins| line.starts_with(begins));
-        let line = paragraph.lines().find(declares)?;
-        Some((line, paragraph.contains("/// ```\n")))
+        let line = paragraph.lines().find(|line| line.starts_with("pub "))?;
+        let mut words = words(line).skip_while(|word| ["pub", "const", "async"].contains(word));
+        let is_type = match words.next()? {
+            "struct" | "enum" => true,
+            "trait" | "fn" => false,
+            _ => return None,
+        };
+        let has_example = paragraph.contains("/// ```\n");
+        Some(Declaration { name: words.next()?, is_type, has_example })
     })
 }
 
-/// Recursively reads the source files in a folder, skipping the `example` module that the examples share.
-fn read(folder: &Path, sources: &mut Vec<(PathBuf, String)>) {
-    for entry in fs::read_dir(folder).expect("the sources of the crate can be read") {
-        let path = entry.expect("an entry of the sources").path();
-        if path.file_stem().is_some_and(|name| name == "example") {
-            continue;
-        }
-        if path.is_dir() {
-            read(&path, sources);
-        } else {
-            let text = fs::read_to_string(&path).expect("sources are text");
-            sources.push((path, text.replace("\r\n", "\n")));
-        }
+/// Yields the names that a module declares or re-exports.
+fn exports(source: &str) -> impl Iterator<Item = &str> {
+    let paths = source.split("pub use ").skip(1).filter_map(|rest| rest.split(';').next());
+    paths.flat_map(words).chain(declarations(source).map(|it| it.name))
+}
+
+/// Returns whether `source` has an `impl` block with public methods for the type `name`.
+fn has_methods(source: &str, name: &str) -> bool {
+    source.split("\nimpl").skip(1).any(|rest| {
+        let block = rest.split("\n}").next().unwrap();
+        words(block.lines().next().unwrap()).any(|word| word == name)
+            && ["pub fn ", "pub const fn "].iter().any(|method| block.contains(method))
+    })
+}
+
+fn read(path: &Path) -> Vec<String> {
+    if path.is_dir() {
+        fs::read_dir(path).unwrap().flat_map(|entry| read(&entry.unwrap().path())).collect()
+    } else {
+        vec![fs::read_to_string(path).unwrap().replace("\r\n", "\n")]
     }
 }
 
+/// A type without methods is plain data, which the docs of its fields or variants describe.
 #[test]
-fn every_public_type_trait_and_function_has_an_example() {
-    let mut sources = Vec::new();
-    for folder in ["src", "checkers/src"] {
-        read(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), &mut sources);
-    }
-    let (mut shown, mut bare) = (0, Vec::new());
-    for (path, text) in &sources {
-        for (line, has_example) in declarations(text) {
-            if has_example {
-                shown += 1;
-            } else {
-                bare.push(format!("{}: {line}", path.display()));
+fn every_public_trait_function_and_type_with_methods_has_an_example() {
+    let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    let modules = PUBLIC_MODULES.map(|file| read(&src.join(file))).concat();
+    let public: BTreeSet<&str> = modules.iter().flat_map(|source| exports(source)).collect();
+    let sources = read(&src);
+    let (mut required, mut shown) = (BTreeSet::new(), BTreeSet::from(EXEMPT));
+    for source in &sources {
+        for item in declarations(source).filter(|item| public.contains(item.name)) {
+            if item.has_example {
+                shown.insert(item.name);
+            } else if !item.is_type || has_methods(source, item.name) {
+                required.insert(item.name);
             }
         }
     }
-    assert!(bare.is_empty(), "without an example:\n{}", bare.join("\n"));
-    assert!(shown > 80, "only {shown} declarations were found: did the layout change?");
+    let bare: Vec<_> = required.difference(&shown).collect();
+    assert!(bare.is_empty(), "without an example: {bare:?}");
+    assert!(shown.len() > 50, "only {} examples were found: did the layout change?", shown.len());
 }
 
 #[test]
-fn declarations_without_an_example_are_found() {
+fn declarations_and_their_examples_are_found() {
     let source = "/// One.\n///\n/// ```\n/// one();\n/// ```\npub fn one() {\n\n    two();\n}\n\n\
-                  /// Two.\n#[derive(Debug)]\npub struct Two;\n\npub(crate) struct Three;\n";
-    let found: Vec<_> = declarations(source).collect();
-    assert_eq!(found, [("pub fn one() {", true), ("pub struct Two;", false)]);
+                  /// Two.\n#[derive(Debug)]\npub struct Two;\n\nimpl Two {\n    pub fn new() {}\n}\n\n\
+                  pub(crate) struct Three;\n\npub use four::{Five};\n";
+    let found: Vec<_> = declarations(source).map(|it| (it.name, it.has_example)).collect();
+    assert_eq!(found, [("one", true), ("Two", false)]);
+    assert!(has_methods(source, "Two") && !has_methods(source, "Three"));
+    assert!(exports(source).eq(["four", "Five", "one", "Two"]));
 }

@@ -9,19 +9,20 @@ use std::rc::Rc;
 use std::thread;
 
 use sim_core::chance::Probability;
-use sim_core::check::{Invariant, Step, builtin};
-use sim_core::client::{NoClient, ScriptedTask, SingleReplyClient};
-use sim_core::context::Effect;
-use sim_core::explore::{
-    Counterexample, Explorable, Exploration, ExplorationError, ExplorationModel, SearchLimits,
-    SearchResult, SingleThreadedPool, StateSpaceBounds, StopReason, WorkerPool,
+use sim_core::check::{Invariant, Step};
+use sim_core::client::{NoClient, SingleReplyClient};
+use sim_core::explore::{Explorable, Exploration};
+use sim_core::internal::check::builtin;
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::explore::{
+    Counterexample, ExplorationError, ExplorationModel, SearchLimits, SearchResult,
+    SingleThreadedPool, StateSpaceBounds, StopReason, WorkerPool,
 };
-use sim_core::protocol::{Never, RecoveredRecords, Tag};
-use sim_core::schedule::DecisionSchedule;
-use sim_core::world::Plan;
-use sim_core::{
-    Cluster, Context, Duration, NodeId, Protocol, RequestId, Simulation, SimulationSetup, Time,
-};
+use sim_core::internal::schedule::DecisionSchedule;
+use sim_core::internal::world::Plan;
+use sim_core::internal::{Simulation, SimulationSetup};
+use sim_core::protocol::{Cluster, Effect, Never, RecoveredRecords, Tag};
+use sim_core::{Context, Duration, NodeId, Protocol, RequestId, Time};
 
 /// Selects what the nodes of the test protocol do.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -1,10 +1,11 @@
 //! Tests for crashes, pauses, upgrades, departures, late starts and runaway detection.
 
 use crate::common::*;
-use sim_core::check::builtin;
-use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
-use sim_core::world::Plan;
-use sim_core::{Context, MachineId, NodeId, ProcessStatus};
+use sim_core::internal::ProcessStatus;
+use sim_core::internal::check::builtin;
+use sim_core::internal::fault::{DiskFault, FaultCategory, FaultKind};
+use sim_core::internal::world::Plan;
+use sim_core::{Context, MachineId, NodeId};
 
 /// Broadcasts a heartbeat every ten milliseconds, and counts them in memory.
 fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {

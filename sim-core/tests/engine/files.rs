@@ -5,17 +5,18 @@ use std::ops::ControlFlow;
 
 use sim_core::chance::Probability;
 use sim_core::check::{Invariant, Step};
-use sim_core::client::{NoClient, ScriptedTask};
-use sim_core::explore::{
-    Exploration, ExplorationModel, SearchLimits, SingleThreadedPool, StateSpaceBounds, StopReason,
-};
-use sim_core::fault::{DiskFault, Fault, FaultKind};
+use sim_core::client::NoClient;
+use sim_core::explore::Exploration;
 use sim_core::files::{FileOperation, RecoveredFiles, SECTOR};
-use sim_core::protocol::{Never, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
-use sim_core::world::Plan;
-use sim_core::{
-    Cluster, Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time,
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::explore::{
+    ExplorationModel, SearchLimits, SingleThreadedPool, StateSpaceBounds, StopReason,
 };
+use sim_core::internal::fault::{DiskFault, Fault, FaultKind};
+use sim_core::internal::world::Plan;
+use sim_core::internal::{Simulation, SimulationSetup};
+use sim_core::protocol::{Cluster, Never, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Time};
 
 /// A test protocol that writes two sectors of a file when it first starts, and then syncs the paths listed in its
 /// configuration.
@@ -175,7 +176,7 @@ fn an_exploration_tries_every_disk_content_after_a_crash() {
     let mut world = Plan::calm(1, example.end);
     world.network.link.latency = Duration::from_millis(1).into();
     world.faults = example.crashes;
-    let schedule = sim_core::schedule::DecisionSchedule::new(&example.decisions);
+    let schedule = sim_core::internal::schedule::DecisionSchedule::new(&example.decisions);
     let mut setup =
         SimulationSetup::<TwoSectorWriter, NoClient>::new(1, world, Cluster::new(vec![EVERYTHING]));
     setup.decider = Some(std::rc::Rc::new(std::cell::RefCell::new(schedule)));

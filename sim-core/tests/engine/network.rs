@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 
 use crate::common::*;
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::FaultKind;
-use sim_core::id::ClientId;
-use sim_core::world::{Endpoint, Plan, LinkSettings};
-use sim_core::{Context, Duration, MachineId, NodeId};
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::world::{Endpoint, LinkSettings, Plan};
+use sim_core::{ClientId, Context, Duration, MachineId, NodeId};
 
 /// A handler that increments a counter and broadcasts its value every millisecond.
 fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -35,7 +34,7 @@ fn streams(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 /// Runs the `streams` handler with the given link settings. Returns the numbers that node 1 received, in order of
 /// arrival, together with the run's counters.
-fn stream(link: LinkSettings) -> (Vec<u64>, sim_core::counters::RunCounters) {
+fn stream(link: LinkSettings) -> (Vec<u64>, sim_core::internal::counters::RunCounters) {
     let world = with_link(world(2, Duration::ZERO, 1_000), link);
     let (run, _) = simulate(test_setup(1, &world, streams));
     (run.process(MachineId(1)).unwrap().memory.clone(), run.counters().clone())

@@ -3,12 +3,12 @@
 use std::rc::Rc;
 
 use crate::common::*;
-use sim_core::check::builtin;
 use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse, SingleReplyClient};
 use sim_core::history::Outcome;
-use sim_core::id::RequestId;
-use sim_core::world::{Plan, RequestPacing};
-use sim_core::{Context, NodeId, Simulation, SimulationSetup, Time};
+use sim_core::internal::check::builtin;
+use sim_core::internal::world::{Plan, RequestPacing};
+use sim_core::internal::{Simulation, SimulationSetup};
+use sim_core::{Context, NodeId, RequestId, Time};
 
 /// A handler that replies to a request for `n` with `n + 1`.
 fn answers(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {

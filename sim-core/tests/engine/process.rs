@@ -12,12 +12,15 @@ use crate::common::{
 use futures_util::future::{join, join_all};
 use futures_util::{FutureExt, join, select, select_biased};
 use sim_core::chance::Probability;
-use sim_core::check::builtin;
-use sim_core::client::{ScriptedTask, SingleReplyClient};
-use sim_core::fault::DiskFault;
+use sim_core::client::SingleReplyClient;
+use sim_core::internal::check::builtin;
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::fault::DiskFault;
+use sim_core::internal::world::Plan;
+use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::process::{Either, Node, Process, Program, SyncError, channel, race};
-use sim_core::world::Plan;
-use sim_core::{Cluster, MachineId, NodeId, Simulation, SimulationSetup};
+use sim_core::protocol::Cluster;
+use sim_core::{MachineId, NodeId};
 
 type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 
@@ -69,11 +72,7 @@ fn finished(
 }
 
 /// Runs a program and asserts that there is no violation.
-fn play(
-    seed: u64,
-    world: Plan,
-    act: fn(Node<TestProgram>) -> BoxedFuture,
-) -> (Run, EventLog) {
+fn play(seed: u64, world: Plan, act: fn(Node<TestProgram>) -> BoxedFuture) -> (Run, EventLog) {
     let (run, log) = finished(setup(seed, world, act));
     assert_eq!(run.violation(), None, "{log:?}");
     (run, log)
@@ -451,7 +450,7 @@ fn a_process_whose_persist_failed_restarts_when_its_disk_works_again() {
     let mut world = world(1, ms(1), 50);
     let at = |millis| sim_core::Time::ZERO + ms(millis);
     let kind = disk_fault(0, DiskFault::Fails);
-    world.faults.push(sim_core::fault::Fault::new(at(5), Some(at(20)), kind));
+    world.faults.push(sim_core::internal::fault::Fault::new(at(5), Some(at(20)), kind));
     let (run, log) = play(1, world, |node| {
         Box::pin(async move {
             node.sleep(ms(10)).await;

@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use crate::common::*;
 use sim_core::history::Outcome;
-use sim_core::world::RequestPacing;
-use sim_core::{Context, Duration, NodeId, Simulation};
+use sim_core::internal::Simulation;
+use sim_core::internal::world::RequestPacing;
+use sim_core::{Context, Duration, NodeId};
 
 /// The entries of a table other than redirects, which are the number of the node that they name.
 const REPLIES: u32 = 7;

@@ -5,13 +5,17 @@ use std::rc::Rc;
 
 use crate::common::*;
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::decide::{DecisionHook, MidStepCrash, PacketHeader, PacketKind, SurvivingWrites};
-use sim_core::fault::FaultKind;
-use sim_core::id::ClientId;
+use sim_core::internal::DeliveryOutcome;
+use sim_core::internal::decide::{
+    DecisionHook, MidStepCrash, PacketHeader, PacketKind, SurvivingWrites,
+};
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::schedule::{
+    DecisionSchedule, ScheduledDecision, ScheduledDelivery, StepKind,
+};
+use sim_core::internal::world::{Endpoint, LinkSettings, Plan, RequestPacing};
 use sim_core::protocol::MessageKindId;
-use sim_core::schedule::{DecisionSchedule, ScheduledDecision, ScheduledDelivery, StepKind};
-use sim_core::world::{Endpoint, Plan, LinkSettings, RequestPacing};
-use sim_core::{Context, DeliveryOutcome, Duration, MachineId, NodeId};
+use sim_core::{ClientId, Context, Duration, MachineId, NodeId};
 
 /// n0 sends a random number to n1 about every ten milliseconds; n1 persists it and sends it back.
 fn beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {

@@ -4,15 +4,14 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use sim_core::check::{Aspect, Invariant, Step, Subscription};
-use sim_core::client::{ScriptedTask, SingleReplyClient};
-use sim_core::fault::{Fault, FaultKind};
-use sim_core::protocol::Never;
-use sim_core::trace::{TraceEvent, TraceObserver};
-use sim_core::world::Plan;
-use sim_core::{
-    Cluster, Context, Duration, MachineId, NodeId, Protocol, RequestId, Simulation,
-    SimulationSetup, Time,
-};
+use sim_core::client::SingleReplyClient;
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::trace::{TraceEvent, TraceObserver};
+use sim_core::internal::world::Plan;
+use sim_core::internal::{Simulation, SimulationSetup};
+use sim_core::protocol::{Cluster, Never};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, RequestId, Time};
 
 /// Counts ticks of 10 ns. It writes a record on the third, and halts on the fifth.
 #[derive(Debug)]

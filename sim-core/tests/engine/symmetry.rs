@@ -5,13 +5,12 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use sim_core::client::NoClient;
-use sim_core::explore::{
-    Exploration, ExplorationModel, SearchLimits, SearchResult, SingleThreadedPool, StopReason,
+use sim_core::explore::{Exploration, OrderInsensitive};
+use sim_core::internal::explore::{
+    ExplorationModel, SearchLimits, SearchResult, SingleThreadedPool, StopReason,
 };
-use sim_core::hash::OrderInsensitive;
-use sim_core::id::NodeSet;
-use sim_core::protocol::Never;
-use sim_core::{Cluster, Context, NodeId, Protocol};
+use sim_core::protocol::{Cluster, Never};
+use sim_core::{Context, NodeId, NodeSet, Protocol};
 
 /// The set of nodes that have replied to node n0. Each variant stores this set in a different way.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

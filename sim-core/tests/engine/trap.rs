@@ -5,14 +5,17 @@ use std::rc::Rc;
 
 use crate::common::*;
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::decide::DecisionHook;
-use sim_core::fault::{Fault, FaultCategory, FaultKind};
+use sim_core::internal::ProcessStatus;
+use sim_core::internal::decide::DecisionHook;
+use sim_core::internal::fault::{Fault, FaultCategory, FaultKind};
+use sim_core::internal::rng::RngKey;
+use sim_core::internal::schedule::StepKind;
+use sim_core::internal::trap::{
+    IT, MessageTampering, RECEIVER, Trigger, TriggeredAction, TriggeredFault,
+};
+use sim_core::internal::world::{Endpoint, Plan};
 use sim_core::protocol::MessageKindId;
-use sim_core::rng::RngKey;
-use sim_core::schedule::StepKind;
-use sim_core::trap::{IT, MessageTampering, RECEIVER, Trigger, TriggeredAction, TriggeredFault};
-use sim_core::world::{Endpoint, Plan};
-use sim_core::{Context, MachineId, NodeId, ProcessStatus, Time};
+use sim_core::{Context, MachineId, NodeId, Time};
 
 /// n0 sends a message every ten milliseconds; n1 persists it, and then answers.
 fn sends(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {

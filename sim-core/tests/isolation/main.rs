@@ -11,8 +11,8 @@ mod randomised;
 mod reference;
 mod text;
 
-use sim_core::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
 use sim_core::check::{CheckLimits, HistoryChecker};
+use sim_core::internal::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
 use sim_core::report::PropertyResult;
 
 use reference::*;

@@ -1,6 +1,7 @@
 //! Compares the checker with the reference checker on thousands of small random histories.
 
-use sim_core::rng::{KeyedRng, RngKey};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::rng::RngKey;
 
 use super::*;
 

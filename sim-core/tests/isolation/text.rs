@@ -3,8 +3,7 @@
 use std::fmt;
 
 use sim_core::history::{Access, GenericOperation, History, Outcome, Value};
-use sim_core::id::{ClientId, RequestId};
-use sim_core::time::Time;
+use sim_core::{ClientId, RequestId, Time};
 
 /// An access to a list.
 #[derive(Clone, PartialEq, Debug)]

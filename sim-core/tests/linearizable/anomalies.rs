@@ -3,9 +3,8 @@
 use sim_core::check::CheckLimits;
 use sim_core::check::linearizable::{Model, judge};
 use sim_core::history::{History, Outcome};
-use sim_core::id::ClientId;
 use sim_core::report::{FailureKind, PropertyResult};
-use sim_core::{RequestId, Time};
+use sim_core::{ClientId, RequestId, Time};
 
 #[derive(PartialEq, Debug)]
 enum Operation {

@@ -15,10 +15,10 @@ mod text;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-use sim_core::check::linearizable::{Checker, Counterexample, Model, Verdict};
+use sim_core::check::linearizable::Model;
 use sim_core::history::{History, Operation, Outcome};
-use sim_core::id::{ClientId, RequestId};
-use sim_core::time::Time;
+use sim_core::internal::check::linearizable::{Checker, Counterexample, Verdict};
+use sim_core::{ClientId, RequestId, Time};
 
 use models::*;
 use reference::*;

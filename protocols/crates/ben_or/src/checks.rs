@@ -157,9 +157,8 @@ impl Invariant<BenOrNode> for AdaptiveTimeoutCheck {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::Context;
-    use sim_core::context::Effect;
-    use sim_core::protocol::{Cluster, Protocol};
+    use sim_core::protocol::{Cluster, Effect};
+    use sim_core::{Context, Protocol};
 
     use super::super::Config;
     use super::*;

@@ -1,8 +1,7 @@
 //! An adversarial message scheduler that keeps the nodes from ever deciding. Fischer, Lynch and Paterson (1985) proved
 //! that such a schedule exists for any deterministic consensus protocol.
 
-use sim_core::scheduler::DueMessage;
-use sim_core::subject::AdversarialScheduler;
+use sim_core::subject::{AdversarialScheduler, DueMessage};
 use sim_protocol_parts::prelude::*;
 
 use super::subject::BenOrSubject;
@@ -55,10 +54,12 @@ fn keep_undecided(due: &DueMessage<'_, BenOrNode>) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::client::{ScriptedTask, SingleReplyClient};
+    use sim_core::client::SingleReplyClient;
+    use sim_core::internal::client::ScriptedTask;
+    use sim_core::internal::world::Plan;
+    use sim_core::internal::{Simulation, SimulationSetup};
     use sim_core::protocol::Cluster;
-    use sim_core::world::Plan;
-    use sim_core::{Duration, MachineId, Simulation, SimulationSetup, Time};
+    use sim_core::{Duration, MachineId, Time};
 
     use super::super::wire::Request;
     use super::super::{Config, TerminationStrategy};

@@ -294,8 +294,8 @@ impl LivenessChecker<BrachaNode> for Validity {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::{Cluster, Protocol};
-    use sim_core::{Context, NodeId};
+    use sim_core::protocol::Cluster;
+    use sim_core::{Context, NodeId, Protocol};
 
     use super::super::{Config, Request};
     use super::*;

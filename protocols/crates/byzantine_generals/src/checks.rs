@@ -123,7 +123,7 @@ impl Invariant<General> for ValidRelayPaths {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::{Destination, Effect};
+    use sim_core::protocol::{Destination, Effect};
 
     use super::super::MessageModel;
     use super::super::testing::{config, in_round, signed};

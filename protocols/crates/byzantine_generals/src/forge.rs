@@ -76,7 +76,7 @@ fn false_path(cx: &mut Context<General>, message: &Message) -> Option<Message> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::NodeId;
+    use sim_core::NodeId;
 
     use super::super::BattleOrder;
     use super::super::testing::signed;

@@ -57,7 +57,7 @@ mod testing;
 mod usage;
 mod wire;
 
-use sim_core::signed::Signed;
+use sim_core::protocol::Signed;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{LieutenantAgreement, LoyalCommanderValidity, Termination};

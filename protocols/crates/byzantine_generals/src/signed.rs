@@ -1,7 +1,7 @@
 //! The signed-message algorithm (Lamport, Shostak and Pease 1982, §4). Each general signs the orders that he relays.
 //! Any order that one loyal lieutenant accepts is guaranteed to reach all other loyal lieutenants.
 
-use sim_core::signed::Signed;
+use sim_core::protocol::Signed;
 use sim_protocol_parts::prelude::*;
 
 use super::{BattleOrder, COMMANDER, General, Message};
@@ -61,7 +61,7 @@ impl General {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::NodeId;
+    use sim_core::NodeId;
 
     use super::super::MessageModel;
     use super::super::flaw::Flaw;

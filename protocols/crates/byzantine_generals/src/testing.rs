@@ -1,6 +1,6 @@
 //! Helpers for the unit tests.
 
-use sim_core::signed::Signed;
+use sim_core::protocol::Signed;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
 

@@ -1,6 +1,6 @@
 //! Messages between generals.
 
-use sim_core::signed::Signed;
+use sim_core::protocol::Signed;
 use sim_protocol_parts::prelude::*;
 
 /// The order on which the generals must agree: attack or retreat.

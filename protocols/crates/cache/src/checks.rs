@@ -232,7 +232,7 @@ impl LivenessChecker<CacheClusterNode> for CacheConvergence {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
+    use sim_core::protocol::Effect;
 
     use super::super::Lease;
     use super::super::flaw::Flaw;

@@ -93,9 +93,7 @@ impl CacheNode {
 mod tests {
     use std::num::NonZeroUsize;
 
-    use sim_core::Protocol;
-    use sim_core::id::NodeId;
-    use sim_core::time::Duration;
+    use sim_core::{Duration, NodeId, Protocol};
 
     use super::super::flaw::Flaw;
     use super::super::testing::{Node, X, node, row};

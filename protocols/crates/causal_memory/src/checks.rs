@@ -262,8 +262,7 @@ impl Invariant<CausalMemoryNode> for HandoffCompleteness {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::Context;
-    use sim_core::protocol::Protocol as _;
+    use sim_core::{Context, Protocol as _};
 
     use super::super::testing::{Node, TestClient, node};
     use super::super::{Flaw, Message};

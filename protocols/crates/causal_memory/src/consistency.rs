@@ -1,13 +1,14 @@
-//! Checks the history for causal consistency and the four session guarantees, using [`sim_core::check::consistency`].
+//! Checks the history for causal consistency and the four session guarantees, using [the engine's
+//! checker](sim_core::internal::check::consistency).
 //!
 //! That checker supports only single-valued registers. A read that returns several concurrent values is therefore
 //! treated as if it had returned only the newest value. This is sound because every write has a later timestamp than
 //! its dependencies.
 
-use sim_core::check::consistency::{
+use sim_core::history::Outcome;
+use sim_core::internal::check::consistency::{
     Access, CommitStatus, ConsistencyModel, Finding, RequiredOrder, TransactionHistory, Verdict,
 };
-use sim_core::history::Outcome;
 use sim_core::report::{Evidence, PropertyResult, ReasonKind};
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::prelude::*;
@@ -86,13 +87,10 @@ fn explain(history: &History<Request, OperationResult>, finding: &Finding) -> Ev
 
 #[cfg(test)]
 mod tests {
-    use sim_core::Context;
     use sim_core::check::Invariant as _;
-    use sim_core::context::{Destination, Effect};
-    use sim_core::id::{ClientId, NodeId};
-    use sim_core::protocol::Protocol as _;
-    use sim_core::rng::RngKey;
-    use sim_core::time::Time;
+    use sim_core::internal::rng::RngKey;
+    use sim_core::protocol::{Destination, Effect};
+    use sim_core::{ClientId, Context, NodeId, Protocol as _, Time};
 
     use super::super::testing::{node, parsed};
     use super::super::{CausalMemoryNode, CausalPast, CausalVisibility, Flaw, Message};

@@ -81,12 +81,11 @@ fn lost_to_earlier(run: &Run, node: &CausalMemoryNode) -> u64 {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::client::ScriptedTask;
-    use sim_core::id::NodeId;
+    use sim_core::internal::client::ScriptedTask;
+    use sim_core::internal::world::{ClockDeviation, Plan};
+    use sim_core::internal::{Simulation, SimulationSetup};
     use sim_core::protocol::Cluster;
-    use sim_core::time::Duration;
-    use sim_core::world::{ClockDeviation, Plan};
-    use sim_core::{Simulation, SimulationSetup};
+    use sim_core::{Duration, NodeId};
 
     use super::super::Config;
     use super::super::testing::parsed;

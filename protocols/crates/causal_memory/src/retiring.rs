@@ -64,7 +64,8 @@ impl CausalMemoryNode {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::{Protocol as _, RecoveredEntry, RecoveredRecords};
+    use sim_core::Protocol as _;
+    use sim_core::protocol::{RecoveredEntry, RecoveredRecords};
 
     use super::super::Flaw;
     use super::super::testing::{Node, TestClient, node};

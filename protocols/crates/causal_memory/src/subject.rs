@@ -1,8 +1,8 @@
 //! Declares the operations, properties and fault model that `causal_memory` scenarios can use.
 
 use sim_causal_store::CausalStoreSubject;
-use sim_core::check::consistency::ConsistencyModel;
 use sim_core::history::Value;
+use sim_core::internal::check::consistency::ConsistencyModel;
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::{ReadWriteRequest as _, StickyClient};
 use sim_protocol_parts::copies::ReplicaConvergence;
@@ -184,7 +184,7 @@ const PROPERTIES: &[Property<CausalMemorySubject>] = &[
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::{ClientId, RequestId};
+    use sim_core::{ClientId, RequestId};
 
     use super::super::testing::TestClient;
     use super::*;

@@ -1,7 +1,7 @@
 //! Helpers for the unit tests.
 
 use sim_causal_store::Dot;
-use sim_core::protocol::Protocol as _;
+use sim_core::Protocol as _;
 use sim_protocol_parts::client::Session as _;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;

@@ -107,8 +107,8 @@ impl CausalStore {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
-    use sim_core::protocol::Protocol as _;
+    use sim_core::Protocol as _;
+    use sim_core::protocol::Effect;
 
     use super::super::VersionVector;
     use super::super::flaw::Flaw;

@@ -103,8 +103,7 @@ impl CircuitBreaker {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::NodeId;
-    use sim_core::time::Duration;
+    use sim_core::{Duration, NodeId};
 
     use super::super::flaw::Flaw;
     use super::*;

@@ -325,7 +325,7 @@ impl LivenessChecker<PaymentNode> for EventualRecovery {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Destination;
+    use sim_core::protocol::Destination;
 
     use super::super::PaymentRequest;
     use super::super::testing::{self, ID};

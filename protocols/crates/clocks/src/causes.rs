@@ -106,14 +106,13 @@ impl<F> CausalGraph<F> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use sim_core::client::ScriptedTask;
-    use sim_core::fault::{Fault, FaultKind};
-    use sim_core::id::MachineId;
-    use sim_core::protocol::{Cluster, Protocol, RecoveredRecords};
-    use sim_core::rng::RngKey;
-    use sim_core::time::{Duration, Time};
-    use sim_core::world::Plan;
-    use sim_core::{Simulation, SimulationSetup};
+    use sim_core::internal::client::ScriptedTask;
+    use sim_core::internal::fault::{Fault, FaultKind};
+    use sim_core::internal::rng::RngKey;
+    use sim_core::internal::world::Plan;
+    use sim_core::internal::{Simulation, SimulationSetup};
+    use sim_core::protocol::{Cluster, RecoveredRecords};
+    use sim_core::{Duration, MachineId, Protocol, Time};
     use sim_protocol_parts::client::StickyClient;
     use sim_protocol_parts::testing::{request, step};
 

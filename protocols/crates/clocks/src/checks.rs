@@ -244,8 +244,8 @@ impl Invariant<ClockNode> for TimestampStability {
 mod tests {
     use std::rc::Rc;
 
-    use sim_core::context::Effect;
-    use sim_core::protocol::{Cluster, Protocol};
+    use sim_core::Protocol;
+    use sim_core::protocol::{Cluster, Effect};
     use sim_protocol_parts::testing::{request, step};
 
     use super::super::{

@@ -259,8 +259,7 @@ impl ClockNode {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::NodeId;
-    use sim_core::time::Time;
+    use sim_core::{NodeId, Time};
     use sim_protocol_parts::testing::{TestNode, request};
 
     use super::*;

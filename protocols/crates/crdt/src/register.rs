@@ -61,7 +61,7 @@ impl fmt::Debug for Register {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::time::Duration;
+    use sim_core::Duration;
 
     use super::*;
 

@@ -73,7 +73,7 @@ impl fmt::Debug for CrdtState {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::rng::RngKey as Seed;
+    use sim_core::internal::rng::RngKey as Seed;
 
     use super::super::testing::{Node, node};
     use super::super::{Command, DataType};

@@ -125,7 +125,7 @@ impl ReplyValidator for Replica {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::NodeId;
+    use sim_core::NodeId;
 
     use super::super::testing::{X, node, typed};
     use super::super::{Config, DataType};

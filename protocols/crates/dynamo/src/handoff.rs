@@ -92,7 +92,7 @@ mod tests {
     use super::super::testing::{Node, X, put, ring};
     use super::super::{Config, ConsistencyLevel, Timer};
     use super::*;
-    use sim_core::id::RequestId;
+    use sim_core::RequestId;
     use sim_protocol_parts::testing::request;
 
     /// Returns a node that is not a replica of `x`, the replicas of `x`, and a request ID.

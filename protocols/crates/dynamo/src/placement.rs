@@ -1,6 +1,6 @@
 //! Determines which nodes replicate each key, and how many of those nodes must respond to a request.
 
-use sim_core::rng;
+use sim_core::internal::rng;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::{HashRing, place};
 

@@ -4,7 +4,7 @@
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
 use sim_core::history::Outcome;
-use sim_core::world::Plan;
+use sim_core::internal::world::Plan;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::HashRing;
@@ -239,8 +239,7 @@ fn gamma_tail(shape: u32, x: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::{ClientId, RequestId};
-    use sim_core::time::Time;
+    use sim_core::{ClientId, RequestId, Time};
 
     use super::super::ConsistencyLevel;
     use super::super::placement::position_of;

@@ -89,7 +89,7 @@ impl fmt::Debug for Siblings {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::NodeId;
+    use sim_core::NodeId;
 
     use super::*;
 

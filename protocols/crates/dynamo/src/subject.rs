@@ -268,7 +268,7 @@ mod tests {
     fn random_operations_match_their_names() {
         let scope = ArgumentLimits { keys: 1, nodes: 3 };
         let id = RequestId { client: ClientId(0), number: 1 };
-        let mut chance = sim_core::rng::RngKey::new(1).draw();
+        let mut chance = sim_core::internal::rng::RngKey::new(1).draw();
         let drawn: Vec<String> = (0..DynamoSubject::OPERATIONS.usual())
             .map(|kind| format!("{:?}", draw(kind, scope, id, &mut chance)))
             .collect();

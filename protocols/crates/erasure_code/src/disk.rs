@@ -61,7 +61,7 @@ mod tests {
     use super::super::flaw::Flaw;
     use super::super::testing::{X, node, version};
     use super::*;
-    use sim_core::id::NodeId;
+    use sim_core::NodeId;
     use sim_protocol_parts::testing::request;
 
     const TASK: OperationId = OperationId::Request(request(1));

@@ -75,7 +75,7 @@ impl GossipNode {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::Protocol as _;
+    use sim_core::Protocol as _;
 
     use super::super::testing::{DELETE, Node, X, copies, node, put, stored};
     use super::*;

@@ -3,7 +3,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::world::Plan;
+use sim_core::internal::world::Plan;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -201,10 +201,7 @@ fn predicted_residue(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
 
 /// Returns the configuration that all nodes share, if the run meets the assumptions of the formulas: there are no
 /// faults, and the latency is negligible compared with the length of a gossip round.
-fn ideal_config<'a>(
-    world: &Plan,
-    cluster: &'a Cluster<Config>,
-) -> Option<&'a Config> {
+fn ideal_config<'a>(world: &Plan, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
     let round = match config.round {
         DelayDistribution::Exponential { mean, .. } => mean,

@@ -19,8 +19,7 @@ impl GossipNode {
 mod tests {
     use std::collections::BTreeSet;
 
-    use sim_core::Context;
-    use sim_core::id::NodeId;
+    use sim_core::{Context, NodeId};
 
     use super::super::testing::node;
     use super::*;

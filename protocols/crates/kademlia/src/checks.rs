@@ -483,7 +483,7 @@ impl LivenessChecker<KademliaNode> for DocumentAvailability {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::{ClientId, RequestId};
+    use sim_core::{ClientId, RequestId};
 
     use super::super::testing::{near, node, nodes_reply, start_lookup};
     use super::super::{OperationId, RoutingTable};

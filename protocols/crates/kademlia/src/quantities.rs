@@ -2,7 +2,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
-use sim_core::world::Plan;
+use sim_core::internal::world::Plan;
 use sim_protocol_parts::prelude::*;
 
 use super::{Config, Document, KademliaId, KademliaSubject};

@@ -1,8 +1,7 @@
 //! Wraps a broker from `replicated_log`, so that it stores the partition only while the cluster metadata lists it as a
 //! replica.
 
-use sim_core::context::EffectAdapter;
-use sim_core::protocol::RecoveredEntry;
+use sim_core::protocol::{EffectAdapter, RecoveredEntry};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::Replica;
 use sim_replicated_log::{CONTROLLER, DiskRecord, LeaderAndIsr, ReplicatedLogNode};

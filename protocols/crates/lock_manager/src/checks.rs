@@ -151,7 +151,7 @@ impl LivenessChecker<LockManagerNode> for EventualLockRelease {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
+    use sim_core::protocol::Effect;
 
     use super::super::MANAGER;
     use super::super::flaw::Flaw;

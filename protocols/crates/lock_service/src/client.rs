@@ -1,7 +1,8 @@
 //! A client that remembers its fencing tokens and presents them to the store.
 
-use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse, RetryRound};
+use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse};
 use sim_core::history::Outcome;
+use sim_core::internal::client::RetryRound;
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;

@@ -6,7 +6,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::world::{Endpoint, Plan};
+use sim_core::internal::world::{Endpoint, Plan};
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -189,11 +189,7 @@ fn dishonest<'a>(
 /// Returns the share of the honest hash power that builds on the selfish miner's block when it is tied with an honest
 /// block. Each miner builds on whichever block it receives first, so the miner that found the honest block always
 /// builds on that block.
-fn tie_share(
-    world: &Plan,
-    cluster: &Cluster<Config>,
-    selfish: NodeId,
-) -> Option<f64> {
+fn tie_share(world: &Plan, cluster: &Cluster<Config>, selfish: NodeId) -> Option<f64> {
     let latency = |from: NodeId, to: NodeId| {
         let ends = (Endpoint::Seat(MachineId(from.0)), Endpoint::Seat(MachineId(to.0)));
         world.network.overrides.get(&ends).unwrap_or(&world.network.link).latency

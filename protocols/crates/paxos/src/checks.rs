@@ -4,7 +4,7 @@
 use std::ops::Bound;
 
 use sim_core::check::Subscription;
-use sim_core::hash::OrderInsensitive;
+use sim_core::explore::OrderInsensitive;
 use sim_core::history::Outcome;
 use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::prelude::*;
@@ -338,8 +338,8 @@ impl LivenessChecker<Paxos> for LearnerTermination {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
-    use sim_core::protocol::{Protocol, RecoveredEntry, RecoveredRecords};
+    use sim_core::Protocol;
+    use sim_core::protocol::{Effect, RecoveredEntry, RecoveredRecords};
 
     use super::super::Record;
     use super::super::testing::{ballot, cluster, node, proposal};

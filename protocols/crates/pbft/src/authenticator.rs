@@ -19,7 +19,7 @@ mod keyring;
 
 use std::ops::Deref;
 
-use sim_core::signed::Signed;
+use sim_core::protocol::Signed;
 use sim_protocol_parts::prelude::*;
 
 use self::keyring::{Code, Keyring};

@@ -1,5 +1,5 @@
 //! Percolator's invariants and liveness property. Client histories are checked by
-//! [`ListAppendChecker`](sim_core::check::consistency::ListAppendChecker).
+//! [`ListAppendChecker`](sim_core::internal::check::consistency::ListAppendChecker).
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::BlockedNodeTracker;

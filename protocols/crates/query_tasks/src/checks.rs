@@ -81,7 +81,7 @@ impl HistoryChecker<SumQuery, QueryResult> for ExactlyOnceChecker {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Destination;
+    use sim_core::protocol::Destination;
     use sim_protocol_parts::testing::step;
 
     use super::super::EXCHANGE;

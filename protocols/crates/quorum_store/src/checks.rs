@@ -217,7 +217,7 @@ mod tests {
 
     #[test]
     fn a_later_read_returns_no_older_version() {
-        use sim_core::context::Destination;
+        use sim_core::protocol::Destination;
 
         let asks = |number| {
             let message = Message::Read { id: request(number), key: X };

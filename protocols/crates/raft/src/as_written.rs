@@ -56,7 +56,7 @@ impl<M: StateMachine> Raft<M> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::Protocol;
+    use sim_core::Protocol;
 
     use super::super::testing::{cx, flawed, node};
     use super::super::{Term, Timer};

@@ -2,7 +2,7 @@
 
 use std::num::{NonZeroU64, NonZeroUsize};
 
-use sim_core::units::PartsPerMillion;
+use sim_core::internal::units::PartsPerMillion;
 use sim_protocol_parts::prelude::*;
 
 use super::disk::DiskWriteMode;

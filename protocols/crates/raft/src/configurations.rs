@@ -80,7 +80,7 @@ impl MembershipHistory {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::NodeId;
+    use sim_core::NodeId;
 
     use super::*;
 

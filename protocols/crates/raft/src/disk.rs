@@ -199,8 +199,7 @@ impl<M: StateMachine> Raft<M> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::NodeId;
-    use sim_core::protocol::Protocol;
+    use sim_core::{NodeId, Protocol};
 
     use super::super::flaw::Flaw;
     use super::super::testing::{REQUEST, client_entry, cx, flawed, id, in_term, leader, node};

@@ -116,7 +116,8 @@ impl<M: StateMachine> Raft<M> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::{Cluster, Protocol};
+    use sim_core::Protocol;
+    use sim_core::protocol::Cluster;
 
     use super::super::flaw::Flaw;
     use super::super::testing::{cx, flawed, id, in_term, leader, node};

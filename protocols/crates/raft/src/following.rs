@@ -103,7 +103,7 @@ impl<M: StateMachine> Raft<M> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::Protocol;
+    use sim_core::Protocol;
 
     use super::super::Index;
     use super::super::flaw::Flaw;

@@ -245,8 +245,8 @@ impl<M: StateMachine> Raft<M> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
-    use sim_core::protocol::Protocol;
+    use sim_core::Protocol;
+    use sim_core::protocol::Effect;
 
     use super::super::flaw::Flaw;
     use super::super::testing::{committed, cx, flawed, in_term, leader, node};

@@ -151,7 +151,7 @@ impl<M: StateMachine> Raft<M> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::Protocol;
+    use sim_core::Protocol;
 
     use super::super::Index;
     use super::super::testing::{cx, id, in_term, leader, node};

@@ -158,8 +158,7 @@ impl FollowerProgress {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::Context;
-    use sim_core::protocol::Protocol;
+    use sim_core::{Context, Protocol};
 
     use super::super::testing::{REQUEST, cx, id, leader};
     use super::super::{Message, Raft, Term, Timer};

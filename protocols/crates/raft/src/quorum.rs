@@ -44,7 +44,7 @@ impl<M: StateMachine> Raft<M> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::Protocol;
+    use sim_core::Protocol;
 
     use super::super::testing::{cx, leader};
     use super::super::{Index, Message};

@@ -241,7 +241,7 @@ impl<M: StateMachine> Raft<M> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::Protocol;
+    use sim_core::Protocol;
 
     use super::super::flaw::Flaw;
     use super::super::testing::{committed, cx, flawed, id, leader};

@@ -271,7 +271,7 @@ impl<M: StateMachine> Raft<M> {
     }
 }
 
-/// The denominator of [`PartsPerMillion`](sim_core::units::PartsPerMillion).
+/// The denominator of [`PartsPerMillion`](sim_core::internal::units::PartsPerMillion).
 const MILLION: u128 = 1_000_000;
 
 /// Membership rules, which ensure that the majorities before and after a change overlap.

@@ -91,9 +91,8 @@ impl<M: StateMachine> Raft<M> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
-    use sim_core::id::NodeId;
-    use sim_core::protocol::Protocol;
+    use sim_core::protocol::Effect;
+    use sim_core::{NodeId, Protocol};
 
     use super::super::flaw::Flaw;
     use super::super::log::Entry;

@@ -166,8 +166,8 @@ impl<M: StateMachine> Raft<M> {
 mod tests {
     use std::num::NonZeroU64;
 
-    use sim_core::context::Effect;
-    use sim_core::protocol::{Protocol, RecoveredEntry, RecoveredRecords};
+    use sim_core::Protocol;
+    use sim_core::protocol::{Effect, RecoveredEntry, RecoveredRecords};
 
     use super::super::Batch;
     use super::super::flaw::Flaw;

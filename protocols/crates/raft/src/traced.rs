@@ -5,7 +5,7 @@
 //! membership, clients and snapshot contents.
 
 use serde::Serialize;
-use sim_core::engine::StateReconstructor;
+use sim_core::internal::engine::StateReconstructor;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::store::{self, Store};

@@ -83,7 +83,7 @@ impl<M: StateMachine> Raft<M> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::Protocol;
+    use sim_core::Protocol;
 
     use super::super::testing::{REQUEST, cx, in_term, leader, node};
     use super::super::{AdminCommand, Batch, EntryId, Index, Request};

@@ -1,7 +1,7 @@
 //! The database's invariants and liveness property.
 
 use sim_core::check::Subscription;
-use sim_core::hash::Fingerprint;
+use sim_core::internal::hash::Fingerprint;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
@@ -459,7 +459,7 @@ impl LivenessChecker<Server> for EventualReplication {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::{Destination, Effect};
+    use sim_core::protocol::{Destination, Effect};
 
     use super::super::testing::{X, ack, ask, leaseholder, log, node, put};
     use super::super::{ClientOperation, ShardCommand};

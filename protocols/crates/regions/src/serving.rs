@@ -176,7 +176,7 @@ impl Server {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::time::Duration;
+    use sim_core::Duration;
 
     use super::super::flaw::Flaw;
     use super::super::testing::{X, ack, ask, leaseholder, node};

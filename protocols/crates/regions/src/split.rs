@@ -82,7 +82,7 @@ impl Server {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::time::Time;
+    use sim_core::Time;
 
     use super::super::flaw::Flaw;
     use super::super::testing::{Node, X, ack, ask, leaseholder, log, node, update};

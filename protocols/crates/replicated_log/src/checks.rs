@@ -262,7 +262,7 @@ impl LivenessChecker<ReplicatedLogNode> for IsrConvergence {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
+    use sim_core::protocol::Effect;
 
     use super::super::testing::{Node, node, record, registered};
     use super::super::wire::{DiskRecord, Message};

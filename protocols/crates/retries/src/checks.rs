@@ -87,7 +87,7 @@ impl Invariant<RetryProtocolNode> for GivesUpAtAttemptLimit {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::{Destination, Effect};
+    use sim_core::protocol::{Destination, Effect};
 
     use super::super::{Attempt, SERVICE};
     use super::*;

@@ -261,8 +261,8 @@ impl LivenessChecker<SagaNode> for SagaTermination {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::{Destination, Effect};
-    use sim_core::id::ClientId;
+    use sim_core::ClientId;
+    use sim_core::protocol::{Destination, Effect};
 
     use super::super::testing::{ID, X, node};
     use super::*;

@@ -79,7 +79,7 @@ impl Service {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::ClientId;
+    use sim_core::ClientId;
 
     use super::super::flaw::Flaw;
     use super::super::testing::{self, ID, X};

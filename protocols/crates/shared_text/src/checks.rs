@@ -251,7 +251,7 @@ fn edits<'a>(step: &'a Step<'_, SharedTextNode>) -> impl Iterator<Item = &'a Edi
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
+    use sim_core::protocol::Effect;
 
     use super::super::flaw::Flaw;
     use super::super::testing::{Node, node, typed};

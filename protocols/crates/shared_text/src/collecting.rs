@@ -48,10 +48,9 @@ impl SharedTextNode {
 #[cfg(test)]
 mod tests {
     use sim_core::check::Invariant;
-    use sim_core::context::{Destination, Effect};
-    use sim_core::id::{ClientId, RequestId};
-    use sim_core::rng::RngKey;
-    use sim_core::{Cluster, Protocol};
+    use sim_core::internal::rng::RngKey;
+    use sim_core::protocol::{Cluster, Destination, Effect};
+    use sim_core::{ClientId, Protocol, RequestId};
     use sim_protocol_parts::testing::step;
 
     use super::super::wire::{Command, Message, Timer};

@@ -286,7 +286,7 @@ fn position_of(entries: &[u32], entry: u32) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::rng::RngKey;
+    use sim_core::internal::rng::RngKey;
 
     use super::*;
 

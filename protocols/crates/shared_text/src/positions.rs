@@ -79,7 +79,7 @@ fn between(
 
 #[cfg(test)]
 mod tests {
-    use sim_core::rng::RngKey;
+    use sim_core::internal::rng::RngKey;
 
     use super::*;
 

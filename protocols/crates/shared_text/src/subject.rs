@@ -157,7 +157,7 @@ const PROPERTIES: &[Property<SharedTextSubject>] = &[
 
 #[cfg(test)]
 mod tests {
-    use sim_core::rng::RngKey;
+    use sim_core::internal::rng::RngKey;
     use sim_protocol_parts::testing::request;
 
     use super::*;

@@ -368,8 +368,8 @@ impl fmt::Debug for Text {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::NodeId;
-    use sim_core::rng::RngKey;
+    use sim_core::NodeId;
+    use sim_core::internal::rng::RngKey;
 
     use super::*;
 

@@ -399,8 +399,7 @@ impl LivenessChecker<SwimNode> for FailureDetectorAccuracy {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::Context;
-    use sim_core::protocol::Protocol as _;
+    use sim_core::{Context, Protocol as _};
 
     use super::super::wire::Message;
     use super::*;

@@ -3,8 +3,8 @@
 
 #![expect(clippy::float_arithmetic, reason = "the formulas compute probabilities")]
 
-use sim_core::fault::FaultKind;
-use sim_core::world::Plan;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::world::Plan;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -45,10 +45,7 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<SwimSubject>] = &[Theore
 
 /// Returns the members' shared configuration if the scenario meets the assumptions of the detection-time formula: all
 /// members are configured alike, no message is lost, and every acknowledgement arrives in time.
-fn ideal_config<'a>(
-    world: &Plan,
-    cluster: &'a Cluster<Config>,
-) -> Option<&'a Config> {
+fn ideal_config<'a>(world: &Plan, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
     let link = &world.network.link;
     let is_ideal = world.traps.is_empty()

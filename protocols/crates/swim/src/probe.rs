@@ -129,7 +129,8 @@ const fn gcd(one: u32, other: u32) -> u32 {
 mod tests {
     use std::collections::BTreeSet;
 
-    use sim_core::protocol::{Cluster, Protocol};
+    use sim_core::Protocol;
+    use sim_core::protocol::Cluster;
 
     use super::super::Config;
     use super::*;

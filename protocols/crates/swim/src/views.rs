@@ -74,7 +74,8 @@ impl SwimNode {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::protocol::{Cluster, Protocol as _};
+    use sim_core::Protocol as _;
+    use sim_core::protocol::Cluster;
 
     use super::super::Config;
     use super::*;

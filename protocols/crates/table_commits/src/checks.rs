@@ -91,7 +91,7 @@ impl Invariant<Node> for UniqueFileAndAttemptIds {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::{Destination, Effect};
+    use sim_core::protocol::{Destination, Effect};
 
     use super::super::AttemptId;
     use super::super::testing::{attempt, node};

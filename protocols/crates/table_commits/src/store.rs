@@ -105,8 +105,7 @@ impl ObjectStore {
 mod tests {
     use std::rc::Rc;
 
-    use sim_core::Protocol;
-    use sim_core::time::Duration;
+    use sim_core::{Duration, Protocol};
 
     use super::super::Snapshot;
     use super::super::flaw::Flaw;

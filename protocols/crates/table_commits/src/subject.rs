@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `table_commits` scenarios can use.
 
-use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
 use sim_core::history::Value;
+use sim_core::internal::check::consistency::{ConsistencyModel, RequiredOrder};
 use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;

@@ -1,7 +1,7 @@
 //! The invariants and liveness property of atomic commit, checked against messages and disk records.
 
 use sim_core::check::Subscription;
-use sim_core::hash::OrderInsensitive;
+use sim_core::explore::OrderInsensitive;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::BlockedNodeTracker;
 
@@ -203,8 +203,8 @@ impl LivenessChecker<TwoPhaseCommitNode> for TransactionTermination {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
-    use sim_core::protocol::{Cluster, Protocol};
+    use sim_core::Protocol;
+    use sim_core::protocol::{Cluster, Effect};
 
     use super::super::Config;
     use super::*;

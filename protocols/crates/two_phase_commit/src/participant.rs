@@ -125,8 +125,8 @@ impl Participant {
 
 #[cfg(test)]
 mod tests {
+    use sim_core::Protocol;
     use sim_core::chance::Probability;
-    use sim_core::protocol::Protocol;
 
     use super::super::flaw::Flaw;
     use super::*;

@@ -13,9 +13,8 @@
 use std::marker::PhantomData;
 
 use sim_core::check::{Aspect, Subscription, Unhashed};
-use sim_core::context::EffectAdapter;
-use sim_core::hash::Fingerprint;
-use sim_core::protocol::{RecoveredEntry, Tag};
+use sim_core::internal::hash::Fingerprint;
+use sim_core::protocol::{EffectAdapter, RecoveredEntry, Tag};
 
 use crate::prelude::*;
 use crate::rows::grow_to;

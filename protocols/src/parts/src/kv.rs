@@ -421,9 +421,8 @@ impl fmt::Debug for Key {
 #[cfg(test)]
 mod tests {
     use sim_core::history::{History, Outcome};
-    use sim_core::id::ClientId;
     use sim_core::report::PropertyResult;
-    use sim_core::time::Time;
+    use sim_core::{ClientId, Time};
 
     use super::*;
     use crate::testing::request;
@@ -516,7 +515,7 @@ mod tests {
     fn each_request_writes_a_value_of_its_own() {
         let id = |client, number| RequestId { client: ClientId(client), number };
         let scope = ArgumentLimits { keys: 1, nodes: 3 };
-        let mut chance = sim_core::rng::RngKey::new(1).draw();
+        let mut chance = sim_core::internal::rng::RngKey::new(1).draw();
         let puts = [id(0, 1), id(0, 2), id(1, 1)].map(|id| draw(0, scope, id, &mut chance));
         assert_eq!(format!("{puts:?}"), "[put x 1000001, put x 1000002, put x 2000001]");
         let cas = draw(3, scope, id(0, 2), &mut chance);

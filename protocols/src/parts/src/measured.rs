@@ -44,7 +44,7 @@ impl<T> DerefMut for UnhashedMetrics<T> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::hash::content;
+    use sim_core::internal::hash::content;
 
     use super::*;
 

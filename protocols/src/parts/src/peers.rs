@@ -54,7 +54,7 @@ pub fn names(nodes: &[NodeId]) -> String {
 mod tests {
     use std::collections::BTreeSet;
 
-    use sim_core::example::MaxGossipNode;
+    use sim_core::internal::example::MaxGossipNode;
 
     use super::*;
 

@@ -11,24 +11,25 @@ pub use std::rc::Rc;
 pub use derive_more::{self, Debug as CustomDebug, Display};
 pub use itertools::Itertools as _;
 pub use serde::Deserialize;
-pub use sim_core::chance::{DelayDistribution, Probability};
+pub use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 pub use sim_core::check::{CheckLimits, HistoryChecker, Invariant, LivenessChecker, Step};
 pub use sim_core::client::SingleReplyClient;
-pub use sim_core::context::{Context, Destination, Effect};
 pub use sim_core::explore::Exploration;
-pub use sim_core::hash::content;
 pub use sim_core::history::History;
-pub use sim_core::id::{ClientId, MachineId, NodeId, NodeSet, RequestId};
-pub use sim_core::protocol::{Cluster, MessageKindId, Never, Protocol, RecoveredRecords};
+pub use sim_core::internal::hash::content;
+pub use sim_core::protocol::{
+    Cluster, Destination, Effect, MessageKindId, Never, RecoveredRecords,
+};
 pub use sim_core::report::PropertyResult;
-pub use sim_core::rng::KeyedRng;
 pub use sim_core::subject::{
     self, ArgumentLimits, CheckerFactory, ConfigDiagnostics, CoveragePoint, DataAccess, DataEffect,
     Described, ExploreOf, FaultClass, FaultModel, Flaws, MeasurementFn, MessageForgery,
     MetricDefinition, Named, OperationTable, OperationsOf, PermanentCrashTolerance, Property,
     Readiness, RequiredNodes, RunOf, Subject, TheoreticalValue,
 };
-pub use sim_core::time::{Duration, Time};
+pub use sim_core::{
+    ClientId, Context, Duration, MachineId, NodeId, NodeSet, Protocol, RequestId, Time,
+};
 
 pub use crate::kv::{Key, StoredValue};
 pub use crate::sorted::{SortedMap, SortedSet};

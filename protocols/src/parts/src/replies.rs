@@ -74,10 +74,9 @@ impl<R: fmt::Debug> ReplyConsistency<R> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::context::Effect;
-    use sim_core::example::MaxGossipNode;
-    use sim_core::protocol::Cluster;
-    use sim_core::time::Duration;
+    use sim_core::Duration;
+    use sim_core::internal::example::MaxGossipNode;
+    use sim_core::protocol::{Cluster, Effect};
 
     use super::*;
     use crate::testing::{request, step};

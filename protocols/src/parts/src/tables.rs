@@ -16,8 +16,8 @@ macro_rules! engine {
         /// Returns the simulation engine for this protocol.
         #[cfg(not(test))]
         #[must_use]
-        pub fn engine() -> Box<dyn ::sim_core::engine::Engine> {
-            ::sim_core::engine::of::<$subject>()
+        pub fn engine() -> Box<dyn ::sim_core::internal::engine::Engine> {
+            ::sim_core::internal::engine::of::<$subject>()
         }
     };
 }

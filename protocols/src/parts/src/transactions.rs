@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
+use sim_core::chance::KeyedRng;
 use sim_core::check::HistoryChecker;
-use sim_core::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
 use sim_core::history::{Access, GenericOperation, Value};
-use sim_core::id::{ClientId, RequestId};
-use sim_core::rng::KeyedRng;
+use sim_core::internal::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
 use sim_core::subject::{ArgumentLimits, OperationTable};
+use sim_core::{ClientId, RequestId};
 
 use crate::kv::{self, Key, parse_key};
 use crate::operations::below;
@@ -219,7 +219,7 @@ impl fmt::Debug for ReadResults {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::rng::RngKey;
+    use sim_core::internal::rng::RngKey;
 
     use super::*;
     use crate::testing::request;

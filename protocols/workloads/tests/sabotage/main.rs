@@ -21,7 +21,7 @@ mod subjects;
 
 use std::collections::BTreeMap;
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_run::catalogue::Catalogue;
 
 use self::case::Case;

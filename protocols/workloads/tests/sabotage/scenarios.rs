@@ -1,6 +1,6 @@
 //! The scenarios in which each variant runs. All of their faults are within the server's fault model.
 
-use sim_core::engine::ProtocolMetadata;
+use sim_core::internal::engine::ProtocolMetadata;
 
 use self::Disruption::{BackupLost, LeaderRestart, MessageLoss, Mild, RandomBackupLost, Swarm};
 use crate::common_steps;

@@ -1,6 +1,6 @@
 //! Declares the server with each workload, as a user would.
 
-use sim_core::engine::{self, Engine};
+use sim_core::internal::engine::{self, Engine};
 use sim_core::process::Process;
 use sim_core::subject::RequiredNodes;
 use sim_protocol_parts::client::ReadWriteRequest;

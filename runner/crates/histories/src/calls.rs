@@ -2,10 +2,9 @@
 
 use std::ops::Range;
 
-use sim_core::Time;
-use sim_core::check::consistency::CommitStatus;
 use sim_core::history::{History, Outcome as CheckerOutcome};
-use sim_core::id::{ClientId, RequestId};
+use sim_core::internal::check::consistency::CommitStatus;
+use sim_core::{ClientId, RequestId, Time};
 
 use super::symbols::{Symbol, SymbolTable};
 use super::{Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory};

@@ -25,7 +25,7 @@ mod uncommitted;
 mod workloads;
 
 use clap::ValueEnum;
-use sim_core::check::workload::Anomaly;
+use sim_core::internal::check::workload::Anomaly;
 
 use crate::{
     Call, CheckRequest, Consistency, FormattedOperation, HistoryError, Model, RecordedHistory,

@@ -1,6 +1,6 @@
 //! Explains why the operations on an object are not linearizable.
 
-use sim_core::check::linearizable::Counterexample;
+use sim_core::internal::check::linearizable::Counterexample;
 
 use super::explain_register::{EarlierWrites, precedes};
 use super::model::Model;

@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use sim_core::check::consistency::{Anomaly, Dependency, DependencyKind, Finding, RequiredOrder};
+use sim_core::internal::check::consistency::{
+    Anomaly, Dependency, DependencyKind, Finding, RequiredOrder,
+};
 
 use super::symbols::Symbol;
 use super::verdict::{DependencyEdge, ViolationExplanation};

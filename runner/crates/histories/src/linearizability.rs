@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::check::linearizable::{Checker, Counterexample, Verdict as CheckerVerdict};
+use sim_core::internal::check::linearizable::{Checker, Counterexample, Verdict as CheckerVerdict};
 
 use super::initial::InitialValues;
 use super::model::Model;

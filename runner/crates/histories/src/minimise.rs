@@ -8,8 +8,8 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::check::linearizable::{Checker, Counterexample, Verdict};
-use sim_core::check::minimal;
+use sim_core::internal::check::linearizable::{Checker, Counterexample, Verdict};
+use sim_core::internal::check::minimal;
 
 use super::initial::InitialValues;
 use super::model::Model;

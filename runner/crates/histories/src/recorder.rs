@@ -1,7 +1,7 @@
 //! Builds a history from the requests of a simulated run. Its explanations refer to requests instead of lines.
 
 use sim_core::RequestId;
-use sim_core::check::consistency::CommitStatus;
+use sim_core::internal::check::consistency::CommitStatus;
 
 use crate::operations::index as next_index;
 use crate::pairing::{Event, EventKind, HistoryBuilder, ProcessName};
@@ -164,7 +164,7 @@ impl RecordedHistory {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::ClientId;
+    use sim_core::ClientId;
 
     use super::*;
     use crate::{CheckRequest, Verdict};

@@ -5,8 +5,9 @@ use std::hash::Hash;
 use std::marker::PhantomData;
 use std::rc::Rc;
 
-use sim_core::check::linearizable::{self, Checker, Verdict as CheckerVerdict};
+use sim_core::check::linearizable;
 pub use sim_core::history::Value;
+use sim_core::internal::check::linearizable::{Checker, Verdict as CheckerVerdict};
 
 use super::calls::{CallError, SingleObjectCall, TranslatedCalls};
 use super::model::Model;

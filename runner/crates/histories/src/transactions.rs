@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::check::consistency::{
+use sim_core::internal::check::consistency::{
     Access as CheckerAccess, TransactionHistory, Verdict as CheckerVerdict,
 };
 

@@ -1,6 +1,6 @@
 //! Checks a history and reports a verdict. For a violation, the verdict includes the operations that demonstrate it.
 
-use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
+use sim_core::internal::check::consistency::{ConsistencyModel, RequiredOrder};
 
 use super::checking::inapplicable;
 use super::initial::InitialValues;

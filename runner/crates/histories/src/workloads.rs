@@ -1,12 +1,12 @@
-//! Converts the operations of Jepsen and Maelstrom workloads for the checkers in `sim_core::check::workload`.
+//! Converts the operations of Jepsen and Maelstrom workloads for the checkers in `sim_core::internal::check::workload`.
 
 #[cfg(test)]
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::check::consistency::CommitStatus;
-use sim_core::check::workload::{
+use sim_core::internal::check::consistency::CommitStatus;
+use sim_core::internal::check::workload::{
     Anomaly, BankChecker, CounterChecker, EchoReplyChecker, Finding, GrowOnlySetChecker,
     KafkaLogChecker, LongForkChecker, Message, QueueChecker, Report, UniqueIdChecker,
 };

@@ -18,7 +18,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use object::read::elf::ElfFile64;
 use object::{LittleEndian, ReadCache};
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 pub(crate) use self::cpython::CPython;
 use self::host_instructions::HostInstruction;

@@ -1,7 +1,7 @@
 //! What a guest's network stack does without any of its processes.
 
 use sim_core::Time;
-use sim_core::fault::ConnectionBreak;
+use sim_core::internal::fault::ConnectionBreak;
 
 use crate::guest::Guest;
 

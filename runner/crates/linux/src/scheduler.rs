@@ -12,8 +12,8 @@ mod step;
 use std::collections::BTreeSet;
 
 use sim_core::Time;
-use sim_core::hash::content;
-use sim_core::rng::RngKey;
+use sim_core::internal::hash::content;
+use sim_core::internal::rng::RngKey;
 use sim_os::{FileHandle, ResourceLimit};
 use sim_text::words::grouped;
 

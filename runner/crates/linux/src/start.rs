@@ -5,7 +5,7 @@
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng as _, SeedableRng as _};
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_os::START_DATE;
 use syscalls::Sysno;
 

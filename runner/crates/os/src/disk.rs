@@ -19,9 +19,9 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use sim_core::files::FileOperation;
-use sim_core::files::model::{Completion, FileSystemModel, Losses, MountPoint};
-use sim_core::hash::content;
-use sim_core::report::{Warning, WarningKind, warn};
+use sim_core::internal::files::model::{Completion, FileSystemModel, Losses, MountPoint};
+use sim_core::internal::hash::content;
+use sim_core::internal::report::{Warning, WarningKind, warn};
 use sim_core::{Duration, Time};
 use sim_probe::{Observation, Probe};
 

@@ -19,7 +19,7 @@ mod volumes;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use sim_core::files::SparseFileContents;
+use sim_core::internal::files::SparseFileContents;
 
 pub use self::image::{BuiltinFsEntry, Device, EmptyImage, ImageEntry, ReadOnlyImage};
 use self::layer::Layer;

@@ -7,8 +7,8 @@ use std::ops::Range;
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng as _;
-use sim_core::hash::content;
-use sim_core::rng::RngKey;
+use sim_core::internal::hash::content;
+use sim_core::internal::rng::RngKey;
 use sim_core::{Duration, Time};
 
 use self::reopening::NamedEnd;

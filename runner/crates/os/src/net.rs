@@ -21,7 +21,7 @@ mod udp;
 use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_core::{NodeId, Time};
 use slab::Slab;
 

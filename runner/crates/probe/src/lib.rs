@@ -31,7 +31,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use sim_core::Time;
-use sim_core::files::SparseFileContents;
+use sim_core::internal::files::SparseFileContents;
 
 pub use self::threads::{CodeSite, Pause, SourceLine, SystemCall, ThreadImage};
 

@@ -9,10 +9,9 @@ use std::collections::BTreeMap;
 use std::net::SocketAddrV4;
 use std::rc::{Rc, Weak};
 
-use sim_core::engine::Supervision;
-use sim_core::id::ClientId;
+use sim_core::internal::engine::Supervision;
 use sim_core::report::FailureKind;
-use sim_core::{Duration, Time};
+use sim_core::{ClientId, Duration, Time};
 
 use crate::assertions::RunAssertions;
 use crate::programs::{Interruption, Program, RunningMachine};

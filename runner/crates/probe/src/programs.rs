@@ -2,8 +2,7 @@
 
 mod interruptions;
 
-use sim_core::id::ClientId;
-use sim_core::{Duration, NodeId, RequestId, Time};
+use sim_core::{ClientId, Duration, NodeId, RequestId, Time};
 
 pub use self::interruptions::Interruption;
 use crate::machine::MachineReport;

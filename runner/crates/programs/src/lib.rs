@@ -18,7 +18,7 @@ mod linux;
 mod maelstrom;
 mod workloads;
 
-use sim_core::engine::{self, Engine};
+use sim_core::internal::engine::{self, Engine};
 
 pub use self::common::wake::Wake;
 pub use self::maelstrom::MaelstromSubject;

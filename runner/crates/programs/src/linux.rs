@@ -12,11 +12,13 @@ mod extension;
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "linux/unavailable.rs")]
 mod node;
 
+use sim_core::internal::subject::Extension;
+use sim_core::protocol::Cluster;
 use sim_core::subject::{
-    ConfigDiagnostics, CoveragePoint, DataAccess, Extension, FaultClass, FaultModel, OperationsOf,
-    Property, Readiness, Renames, RequiredNodes, Subject,
+    ConfigDiagnostics, CoveragePoint, DataAccess, FaultClass, FaultModel, OperationsOf, Property,
+    Readiness, Renames, RequiredNodes, Subject,
 };
-use sim_core::{Cluster, Duration, NodeId, RequestId};
+use sim_core::{Duration, NodeId, RequestId};
 use sim_os::net::Packet;
 
 use self::config::Config;

@@ -37,11 +37,12 @@ pub(crate) mod service;
 mod store;
 mod wasi;
 
+use sim_core::protocol::Cluster;
 use sim_core::subject::{
     self, ConfigDiagnosticKind, ConfigDiagnostics, CoveragePoint, DataAccess, FaultModel,
     OperationsOf, Property, Readiness, Subject,
 };
-use sim_core::{Cluster, NodeId, RequestId};
+use sim_core::{NodeId, RequestId};
 
 use self::config::Config;
 use self::flaw::Flaw;

@@ -4,7 +4,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use serde_json::Value;
-use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSubject};
+use sim_core::RunnableSubject;
+use sim_core::internal::engine::{self, Engine, PropertyKind, ProtocolMetadata};
 use sim_core::subject::{Flaw, Renames};
 use sim_histories::{Model, Specification};
 use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, ScenarioSource, migrate};

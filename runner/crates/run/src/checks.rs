@@ -8,10 +8,11 @@ mod text_results;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use sim_core::MachineId;
-use sim_core::check::{CheckLimits, Verified, builtin};
-use sim_core::engine::Simulator;
+use sim_core::check::{CheckLimits, Verified};
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::Simulator;
+use sim_core::internal::world::RunLimits;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
-use sim_core::world::RunLimits;
 use sim_scenario::required_point;
 
 use self::conditions::declines_every_cas;

@@ -1,7 +1,7 @@
 //! Interactive runs. Each change by the user adds an entry to the scenario, which is then rerun from the start.
 
 use sim_core::Duration;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_scenario::{AddedScenarioEntry, FaultTypeDefinition, ScenarioErrors, ScenarioSource};
 use sim_yaml::{Node, in_brackets, scalar};
 

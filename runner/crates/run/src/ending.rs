@@ -22,9 +22,10 @@ mod rule;
 mod stored;
 pub(crate) mod survey;
 
-use sim_core::engine::{Continuation, EndingStep, ProbeRequest};
-use sim_core::events::EndingPhase;
-use sim_core::fault::FaultKind;
+use sim_core::internal::EndingStep;
+use sim_core::internal::engine::{Continuation, ProbeRequest};
+use sim_core::internal::events::EndingPhase;
+use sim_core::internal::fault::FaultKind;
 use sim_core::subject::Readiness;
 use sim_core::{Duration, NodeId};
 

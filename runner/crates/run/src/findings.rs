@@ -7,8 +7,9 @@ pub(crate) mod excuses;
 pub(crate) mod symptom;
 
 use sim_core::Time;
-use sim_core::check::builtin::STILL_WORKS;
-use sim_core::report::{Evidence, FailureKind, ReasonKind, Warning};
+use sim_core::internal::check::builtin::STILL_WORKS;
+use sim_core::internal::report::Warning;
+use sim_core::report::{Evidence, FailureKind, ReasonKind};
 
 pub(crate) use self::excuses::Effect;
 pub(crate) use self::excuses::{Excuse, ExcuseKind, ProblemKind};

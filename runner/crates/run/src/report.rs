@@ -5,10 +5,11 @@ pub mod offenders;
 pub mod service;
 pub mod signature;
 
-use sim_core::check::Violation;
-use sim_core::counters::RunCounters;
-use sim_core::fault::FaultCategory;
-use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind, Warning};
+use sim_core::internal::check::Violation;
+use sim_core::internal::counters::RunCounters;
+use sim_core::internal::fault::FaultCategory;
+use sim_core::internal::report::Warning;
+use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind};
 use sim_core::{MachineId, RequestId, Time};
 
 use crate::evidence::SweepEvidence;

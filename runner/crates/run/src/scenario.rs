@@ -19,15 +19,15 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
 
-use sim_core::check::builtin;
-use sim_core::engine::{
-    PropertyKind, ProtocolMetadata, RequiredProperty, RunInputs, Simulator, TaskId, TaskSource,
-    ValueStore,
+use sim_core::NodeId;
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::{
+    PropertyKind, ProtocolMetadata, RequiredProperty, RunInputs, Simulator, TaskSource, ValueStore,
 };
-use sim_core::id::NodeId;
-use sim_core::report::Warning;
-use sim_core::schedule::{DecisionSchedule, ScheduledDecision};
-use sim_core::world::RequestPacing;
+use sim_core::internal::id::TaskId;
+use sim_core::internal::report::Warning;
+use sim_core::internal::schedule::{DecisionSchedule, ScheduledDecision};
+use sim_core::internal::world::RequestPacing;
 use tracing::Level;
 
 pub(crate) use self::start::RunSetup;
@@ -38,7 +38,7 @@ use crate::scenario::expectations::VerdictContext;
 use crate::trace::named_environment::EnvironmentWithNames;
 use sim_scenario::rules::{RequiredWork, RunRules};
 use sim_scenario::vocabulary::{LONGEST_OUTAGE, is_fact};
-use sim_scenario::{CompiledScenario, Case, ScenarioSettings};
+use sim_scenario::{Case, CompiledScenario, ScenarioSettings};
 use sim_text::names::NodeNames;
 
 /// A compiled scenario with its engine, which holds the protocol-specific values that the scenario refers to.
@@ -164,8 +164,8 @@ impl RunnableScenario {
                 inputs.demands.push(RequiredProperty { property: property.name, within });
             }
         }
-        let must_serve = !drawn.skips_liveness
-            && !sim_scenario::may_stop_serving(&inputs.world, &self.facts);
+        let must_serve =
+            !drawn.skips_liveness && !sim_scenario::may_stop_serving(&inputs.world, &self.facts);
         inputs.world.reply_within = limit(builtin::REPLY).filter(|_| must_serve);
         inputs.restore_check.clone_from(&self.scenario.restore_check);
         inputs
@@ -317,7 +317,11 @@ impl RunnableScenario {
     /// client whenever all existing clients are busy.
     pub fn most_clients(&self) -> u32 {
         let is_open = matches!(self.outline().world.clients.pace, RequestPacing::Open { .. });
-        if is_open && !self.scenario.outline.world.begins_when_free { u32::MAX } else { self.clients() }
+        if is_open && !self.scenario.outline.world.begins_when_free {
+            u32::MAX
+        } else {
+            self.clients()
+        }
     }
 
     /// The nodes that have a co-located client for scripted requests.

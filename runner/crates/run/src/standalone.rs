@@ -6,7 +6,7 @@
 use std::fmt;
 
 use sim_core::Time;
-use sim_core::check::Violation;
+use sim_core::internal::check::Violation;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_text::words::{grouped, hex};
 

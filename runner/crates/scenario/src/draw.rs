@@ -18,15 +18,15 @@ pub(crate) mod tactics;
 use std::cell::OnceCell;
 use std::sync::{Arc, LazyLock};
 
-use sim_core::chance::Probability;
-use sim_core::client::ScriptedTask;
-use sim_core::engine::{ProtocolMetadata, ResultId, TaskId};
-use sim_core::fault::{Fault, FaultKind, FaultOrigin};
-use sim_core::id::MachineId;
-use sim_core::rng::{KeyedRng, RootRngKeys};
-use sim_core::time::{Duration, Time};
-use sim_core::timing::TimingPlan;
-use sim_core::world::{Endpoint, Plan};
+use sim_core::chance::{KeyedRng, Probability};
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::engine::{ProtocolMetadata, ResultId};
+use sim_core::internal::fault::{Fault, FaultKind, FaultOrigin};
+use sim_core::internal::id::TaskId;
+use sim_core::internal::rng::RootRngKeys;
+use sim_core::internal::timing::TimingPlan;
+use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::{Duration, MachineId, Time};
 
 use self::Generator::{Always, Swarm, SwarmAll};
 use self::actions::{Actions, PlannedAction};

@@ -19,8 +19,8 @@ mod template;
 
 use std::ops::Range;
 
-use sim_core::check::builtin;
-use sim_core::time::Duration;
+use sim_core::Duration;
+use sim_core::internal::check::builtin;
 use sim_text::words::listed;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 

@@ -14,14 +14,15 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use crate::common::*;
-use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::FaultKind;
+use sim_core::internal::Simulation;
+use sim_core::internal::adversary::ByzantineBehaviour;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::rng::RootRngKeys;
+use sim_core::internal::trap::Trigger;
+use sim_core::internal::world::{AffectedNodeLimit, Plan, RequestPacing, SeedChange};
 use sim_core::protocol::{Cluster, SyncOutcome, Tag};
-use sim_core::rng::RootRngKeys;
-use sim_core::trap::Trigger;
-use sim_core::world::{SeedChange, AffectedNodeLimit, Plan, RequestPacing};
-use sim_core::{Context, MachineId, NodeId, Simulation};
+use sim_core::{Context, MachineId, NodeId};
 use sim_scenario::swarm::{
     ByzantineSettings, DataLossSettings, DiskFaultSettings, LinkStallSettings,
     MessagePrioritySettings, OutageSettings, OutageTarget, PartitionSettings, PartitionShape,

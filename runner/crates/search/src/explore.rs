@@ -3,7 +3,7 @@
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-use sim_core::explore::WorkerPool;
+use sim_core::internal::explore::WorkerPool;
 use sim_text::host;
 
 /// Distributes the work of an exhaustive search across threads. The field is the number of threads to use.

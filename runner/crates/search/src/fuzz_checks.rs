@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_run::catalogue::Catalogue;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 

@@ -12,7 +12,7 @@ use std::str::FromStr;
 
 use anyhow::{Context as _, bail};
 use serde::{Deserialize, Serialize};
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_run::catalogue::Catalogue;
 use sim_run::files::file_parts::{BuildInfo, ScenarioIdentity};
 use sim_run::report::RunReport;

@@ -57,8 +57,8 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Mutex, PoisonError};
 
 use sim_core::Duration;
-use sim_core::check::builtin;
-use sim_core::world::ClientSettings;
+use sim_core::internal::check::builtin;
+use sim_core::internal::world::ClientSettings;
 use sim_run::catalogue::Catalogue;
 use sim_run::report::RunReport;
 use sim_scenario::NodeKind;

@@ -11,7 +11,7 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use crate::words::hex;
 

@@ -3,10 +3,11 @@
 use std::fmt;
 use std::ops::Range;
 
-use sim_core::id::{ClientId, MachineId, NodeId, TextWithNodeIds};
+use sim_core::internal::id::TextWithNodeIds;
+use sim_core::internal::trap;
+use sim_core::internal::world::{Endpoint, Plan};
 use sim_core::protocol::MessageKindId;
-use sim_core::trap;
-use sim_core::world::{Endpoint, Plan};
+use sim_core::{ClientId, MachineId, NodeId};
 
 /// Looks up the name of a message type in the protocol's list of messages.
 pub fn message(messages: &[&'static str], kind: MessageKindId) -> &'static str {
@@ -196,7 +197,7 @@ fn numbered(index: u32) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_core::time::Time;
+    use sim_core::Time;
 
     #[test]
     fn letters_then_numbers() {
@@ -233,10 +234,7 @@ mod tests {
 
     #[test]
     fn a_twin_has_a_prime() {
-        let world = Plan {
-            twins: vec![NodeId(1)],
-            ..Plan::calm(3, Time::ZERO)
-        };
+        let world = Plan { twins: vec![NodeId(1)], ..Plan::calm(3, Time::ZERO) };
         assert_eq!(NodeNames::letters(3).seat(MachineId(3), &world), "B'");
         assert_eq!(NodeNames::letters(3).client(ClientId(0)), "c1");
     }

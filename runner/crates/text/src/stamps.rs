@@ -8,7 +8,7 @@ use std::fs::{self, File, TryLockError};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use crate::words::hex;
 use crate::{inputs, paths};

@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
 
-use sim_core::id::{ClientId, RequestId};
+use sim_core::{ClientId, RequestId};
 use sim_run::recording::Recording;
 use sim_run::report::RunReport;
 use sim_run::scenario::RunnableScenario;

@@ -11,9 +11,9 @@ use std::sync::atomic::Ordering;
 
 use anyhow::{anyhow, bail};
 use sim_core::Duration;
-use sim_core::explore::{
-    Counterexample, Exploration, LinkOrder, SearchLimits, SearchProgress, SearchReport,
-    SearchResult, StopReason,
+use sim_core::explore::Exploration;
+use sim_core::internal::explore::{
+    Counterexample, LinkOrder, SearchLimits, SearchProgress, SearchReport, SearchResult, StopReason,
 };
 use sim_core::report::Reason;
 use sim_run::catalogue::Catalogue;

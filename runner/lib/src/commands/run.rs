@@ -5,7 +5,7 @@ use std::ops::{ControlFlow, Range};
 use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_core::subject::Flaw;
 use sim_run::catalogue::Catalogue;
 use sim_run::process::stopwatch::Stopwatch;

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use anyhow::Context as _;
 use serde::{Deserialize, Serialize};
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_run::catalogue::Catalogue;
 use sim_run::files::file_parts::ScenarioIdentity;
 use sim_scenario::ScenarioSource;

@@ -5,7 +5,7 @@
 use std::cell::{Cell, OnceCell};
 
 use sim_core::Duration;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_run::process::stopwatch::Stopwatch;
 use sim_run::report::RunReport;
 use sim_search::conclusion::SweepObserver;

@@ -5,7 +5,7 @@
 
 use anyhow::Context as _;
 use sim_core::Duration;
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_core::report::FailureKind;
 use sim_run::process::stopwatch::Stopwatch;
 use sim_run::scenario::RunnableScenario;

@@ -1,6 +1,6 @@
 //! Tells the user what a passing test did not cover.
 
-use sim_core::check::builtin::REPLY;
+use sim_core::internal::check::builtin::REPLY;
 use sim_run::process::std_clocks;
 use sim_run::scenario::RunnableScenario;
 use sim_search::verdict::lines::ListLength;

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::Command;
 
 use serde_json::Value;
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use super::current_names::current_name;
 use super::stored::{Kind, StoredFile, entries, read, read_json};

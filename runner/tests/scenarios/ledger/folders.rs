@@ -15,7 +15,7 @@ use std::process::Command;
 use std::{env, fs};
 
 use serde_json::Value;
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use super::file::{Ledger, LedgerFile};
 use super::summary::recorded_part;

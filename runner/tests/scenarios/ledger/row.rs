@@ -6,7 +6,7 @@ use std::process::Command;
 use std::{env, fs};
 
 use serde_json::Value;
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_run::scenario::RunnableScenario;
 use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;

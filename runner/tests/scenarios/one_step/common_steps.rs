@@ -1,8 +1,8 @@
 //! The steps that do not depend on a protocol's settings. The sabotage test of `sim-workloads` takes them too.
 
-use sim_core::engine::ProtocolMetadata;
+use sim_core::Duration;
+use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::subject::FaultClass;
-use sim_core::time::Duration;
 
 pub(super) fn scaled(time: Duration, percent: u64) -> Duration {
     Duration::from_nanos(time.as_nanos() / 100 * percent)

@@ -3,8 +3,8 @@
 use std::fs;
 
 use serde_json::Value;
-use sim_core::engine::ProtocolMetadata;
-use sim_core::time::Duration;
+use sim_core::Duration;
+use sim_core::internal::engine::ProtocolMetadata;
 
 use super::common_steps::{self, scaled};
 

@@ -3,14 +3,17 @@
 use std::fmt::Debug;
 
 use erased_serde::Deserializer;
-use sim_core::client::ScriptedTask;
-use sim_core::engine::{
-    ConfigId, Engine, ProtocolMetadata, ResultId, Simulator, TaskId, ValueStore,
+use sim_core::explore::Exploration;
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::engine::{
+    ConfigId, Engine, ProtocolMetadata, ResultId, Simulator, ValueStore,
 };
-use sim_core::explore::{Exploration, StateSpaceBounds};
+use sim_core::internal::explore::StateSpaceBounds;
+use sim_core::internal::id::TaskId;
+use sim_core::internal::subject::Declarations;
+use sim_core::internal::world::Plan;
 use sim_core::protocol::Cluster;
-use sim_core::subject::{Declarations, FaultModel, NodeByName};
-use sim_core::world::Plan;
+use sim_core::subject::{FaultModel, NodeByName};
 
 /// Forwards everything that the compiler needs, except for the review of a cluster, which installs and starts its servers.
 pub(super) struct Uninstalled<T>(pub(super) T);

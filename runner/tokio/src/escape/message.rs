@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use sim_core::report::Warning;
+use sim_core::internal::report::Warning;
 
 use super::caller::caller;
 

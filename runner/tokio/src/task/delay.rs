@@ -8,7 +8,7 @@ use std::cell::Cell;
 use std::future::poll_fn;
 use std::task::{Context, Poll};
 
-use sim_core::rng::RngKey;
+use sim_core::internal::rng::RngKey;
 use sim_core::{Duration, Time};
 
 use crate::kernel::{BoxedFuture, Kernel, try_with, with};

@@ -14,7 +14,9 @@ impl TransactionHistory {
     /// [`judge_while`](Self::judge_while) for the meaning of `budget` and `should_continue`.
     ///
     /// ```
-    /// use sim_core::check::consistency::{Access, CommitStatus, RequiredOrder, ConsistencyModel, TransactionHistory};
+    /// use sim_core::internal::check::consistency::{
+    ///     Access, CommitStatus, ConsistencyModel, RequiredOrder, TransactionHistory,
+    /// };
     ///
     /// // There are two pairs of transactions. In each pair, neither sees the other's write.
     /// let mut history = TransactionHistory::default();
@@ -57,14 +59,12 @@ impl TransactionHistory {
     }
 
     /// Returns the first read that is an anomaly whichever transactions are added later.
-    #[doc(hidden)]
     pub fn first_invalid_read(&self, level: ConsistencyModel) -> Option<Finding> {
         self.reads.direct_anomalies(level).next().cloned()
     }
 
     /// Returns the shortest dependency cycle of any kind. Returns `None` for models weaker than snapshot isolation,
     /// because they allow some cycles.
-    #[doc(hidden)]
     pub fn shortest_cycle(
         &self,
         level: ConsistencyModel,

@@ -13,7 +13,9 @@ use super::{Finding, witnesses};
 /// The names follow Berenson et al. (1995), Adya (1999) and Kingsbury & Alvaro (2020).
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
+/// use sim_core::internal::check::consistency::{
+///     Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict,
+/// };
 ///
 /// // Two withdrawals read the same balance, and the second write overwrites the first.
 /// let mut history = TransactionHistory::default();

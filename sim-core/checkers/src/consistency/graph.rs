@@ -10,7 +10,9 @@ use super::table::MultiMap;
 /// dependencies, read dependencies and anti-dependencies.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, CommitStatus, DependencyKind, ConsistencyModel, TransactionHistory, Verdict};
+/// use sim_core::internal::check::consistency::{
+///     Access, CommitStatus, ConsistencyModel, DependencyKind, TransactionHistory, Verdict,
+/// };
 ///
 /// // Two transactions each read the other's write.
 /// let mut history = TransactionHistory::default();
@@ -40,8 +42,9 @@ pub enum DependencyKind {
 /// A dependency of one transaction on another one.
 ///
 /// ```
-/// use sim_core::check::consistency::{
-///     Access, Dependency, CommitStatus, RequiredOrder, DependencyKind, ConsistencyModel, TransactionHistory, Verdict,
+/// use sim_core::internal::check::consistency::{
+///     Access, CommitStatus, ConsistencyModel, Dependency, DependencyKind, RequiredOrder,
+///     TransactionHistory, Verdict,
 /// };
 ///
 /// // A stale read: the write had returned before the read was invoked, and the read missed it.

@@ -2,7 +2,8 @@
 //! of work on long histories.
 
 use super::*;
-use sim_core::rng::{KeyedRng, RngKey};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::rng::RngKey;
 
 #[derive(Clone, Debug)]
 struct TestTransaction {

@@ -10,7 +10,7 @@ use super::{Anomaly, Finding, Report};
 /// If a read omits an account, that account's balance is taken to be zero.
 ///
 /// ```
-/// use sim_core::check::workload::{Anomaly, BankChecker};
+/// use sim_core::internal::check::workload::{Anomaly, BankChecker};
 ///
 /// // The second read sees only half of a transfer.
 /// let mut bank = BankChecker::default();
@@ -48,7 +48,7 @@ impl BankChecker {
     /// money lost before that read goes unnoticed.
     ///
     /// ```
-    /// use sim_core::check::workload::{Anomaly, BankChecker};
+    /// use sim_core::internal::check::workload::{Anomaly, BankChecker};
     ///
     /// let mut bank = BankChecker::default();
     /// bank.read(&[(0, Some(95))]);

@@ -10,8 +10,8 @@ use crate::consistency::CommitStatus;
 /// workloads.
 ///
 /// ```
-/// use sim_core::check::consistency::CommitStatus;
-/// use sim_core::check::workload::{Anomaly, CounterChecker};
+/// use sim_core::internal::check::consistency::CommitStatus;
+/// use sim_core::internal::check::workload::{Anomaly, CounterChecker};
 ///
 /// let mut counter = CounterChecker::default();
 /// counter.add(CommitStatus::Committed, 0..1, 5);

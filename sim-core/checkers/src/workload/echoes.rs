@@ -5,7 +5,7 @@ use super::{Anomaly, Finding, Report};
 /// Checks that each reply contains the same value as its request, as in Maelstrom's `echo` workload.
 ///
 /// ```
-/// use sim_core::check::workload::{Anomaly, EchoReplyChecker};
+/// use sim_core::internal::check::workload::{Anomaly, EchoReplyChecker};
 ///
 /// let mut echoes = EchoReplyChecker::default();
 /// echoes.add(7, 7);

@@ -16,8 +16,8 @@ use crate::consistency::CommitStatus;
 /// requires all of the reads at the end of the test to be complete, not just the very last read.
 ///
 /// ```
-/// use sim_core::check::consistency::CommitStatus;
-/// use sim_core::check::workload::{Anomaly, GrowOnlySetChecker};
+/// use sim_core::internal::check::consistency::CommitStatus;
+/// use sim_core::internal::check::workload::{Anomaly, GrowOnlySetChecker};
 ///
 /// let mut set = GrowOnlySetChecker::default();
 /// set.add(CommitStatus::Committed, 0..1, 7);
@@ -193,8 +193,8 @@ impl GrowOnlySetChecker {
     /// *comments* workload.
     ///
     /// ```
-    /// use sim_core::check::consistency::CommitStatus;
-    /// use sim_core::check::workload::{Anomaly, GrowOnlySetChecker};
+    /// use sim_core::internal::check::consistency::CommitStatus;
+    /// use sim_core::internal::check::workload::{Anomaly, GrowOnlySetChecker};
     ///
     /// // A user posts a comment and then a correction, but a reader sees only the correction.
     /// let mut comments = GrowOnlySetChecker::default();

@@ -8,7 +8,7 @@ use super::{Anomaly, Finding, Report};
 /// `long-fork` workload. Snapshot isolation forbids long forks, but parallel snapshot isolation allows them.
 ///
 /// ```
-/// use sim_core::check::workload::{Anomaly, LongForkChecker};
+/// use sim_core::internal::check::workload::{Anomaly, LongForkChecker};
 ///
 /// let mut forks = LongForkChecker::default();
 /// forks.read(&[(0, Some(1)), (1, None)]);

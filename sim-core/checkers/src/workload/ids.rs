@@ -7,7 +7,7 @@ use super::{Anomaly, Finding, Report};
 /// Checks that an ID generator never returns the same ID twice, as Jepsen's `unique-ids` checker does.
 ///
 /// ```
-/// use sim_core::check::workload::UniqueIdChecker;
+/// use sim_core::internal::check::workload::UniqueIdChecker;
 ///
 /// let mut ids = UniqueIdChecker::default();
 /// [7, 8].into_iter().for_each(|id| ids.add(id));

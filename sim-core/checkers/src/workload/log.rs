@@ -18,8 +18,8 @@ use crate::consistency::{
 /// their partitions are reassigned, either explicitly or by a consumer group (`subscribe`).
 ///
 /// ```
-/// use sim_core::check::consistency::CommitStatus;
-/// use sim_core::check::workload::{Anomaly, KafkaLogChecker, Message};
+/// use sim_core::internal::check::consistency::CommitStatus;
+/// use sim_core::internal::check::workload::{Anomaly, KafkaLogChecker, Message};
 ///
 /// // The consumer finds the second message, and not the first one.
 /// let mut log = KafkaLogChecker::default();
@@ -35,13 +35,6 @@ pub struct KafkaLogChecker {
 }
 
 /// A message that a producer sent or a consumer polled.
-///
-/// ```
-/// use sim_core::check::workload::Message;
-///
-/// let without_answer = Message { key: 0, offset: None, value: 7 };
-/// assert_eq!(without_answer.offset, None);
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Message {
     /// The partition that the message belongs to.

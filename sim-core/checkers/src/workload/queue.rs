@@ -13,8 +13,8 @@ use crate::consistency::CommitStatus;
 /// acknowledged must have been dequeued.
 ///
 /// ```
-/// use sim_core::check::consistency::CommitStatus;
-/// use sim_core::check::workload::{Anomaly, QueueChecker};
+/// use sim_core::internal::check::consistency::CommitStatus;
+/// use sim_core::internal::check::workload::{Anomaly, QueueChecker};
 ///
 /// let mut queue = QueueChecker::default();
 /// queue.enqueue(CommitStatus::Committed, 0..1, 7);

@@ -5,7 +5,8 @@ use std::ops::Range;
 
 use super::*;
 use crate::consistency::CommitStatus;
-use sim_core::rng::{KeyedRng, RngKey};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::rng::RngKey;
 
 /// The result of [`names`] for a report that has no violations and no notes.
 const NONE: [Vec<&str>; 2] = [Vec::new(), Vec::new()];

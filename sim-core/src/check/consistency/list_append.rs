@@ -24,12 +24,12 @@ pub type OperationConverter<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Gene
 /// session, and transactions that were *declined* or refused count as aborted.
 ///
 /// ```
-/// use sim_core::check::consistency::{RequiredOrder, ConsistencyModel, ListAppendChecker};
 /// use sim_core::check::{CheckLimits, HistoryChecker};
+/// use sim_core::history::{Access, GenericOperation, History, Outcome, Value};
+/// use sim_core::internal::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
 /// use sim_core::report::PropertyResult;
-/// use sim_core::history::{Access, History, Outcome, GenericOperation, Value};
-/// use sim_core::id::RequestId;
-/// # use sim_core::{Time, id::ClientId};
+/// use sim_core::RequestId;
+/// # use sim_core::{ClientId, Time};
 ///
 /// /// A transaction that reads one list and appends to another.
 /// type Asked = (&'static str, &'static str);

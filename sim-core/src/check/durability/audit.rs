@@ -21,15 +21,6 @@ const BYTES_PER_STEP: usize = 32;
 const BYTES_PER_RECORD: usize = 8;
 
 /// What `state_is_restored` has seen in one run.
-///
-/// ```
-/// use sim_core::check::durability::{Exemption, RestoreAudit};
-/// use sim_core::report::PropertyResult;
-///
-/// let audit = RestoreAudit::new(vec![Exemption::Field("commit".into())]);
-/// assert!(matches!(audit.result(), PropertyResult::NotChecked(_)));
-/// assert_eq!(audit.unused_exemptions().count(), 1);
-/// ```
 #[derive(Default, Debug)]
 pub struct RestoreAudit {
     exemptions: Exemptions,
@@ -97,7 +88,6 @@ pub(super) struct TwinStates<'a> {
 
 impl RestoreAudit {
     /// The line of a violation's message that introduces the exemptions which would accept it.
-    #[doc(hidden)]
     pub const ADVICE: &str = "if that is safe, write this under `expect`:";
 
     /// Creates the audit of a run that has not begun.

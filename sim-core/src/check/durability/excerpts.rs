@@ -4,7 +4,7 @@
 ///
 /// ```
 /// let zeros = "0".repeat(500);
-/// let (one, _) = sim_core::check::durability::excerpts(&format!("{zeros}1"), &zeros);
+/// let (one, _) = sim_core::internal::check::durability::excerpts(&format!("{zeros}1"), &zeros);
 /// assert_eq!(one, format!("…{}1", &zeros[..40]));
 /// ```
 #[must_use]

@@ -5,7 +5,7 @@ use std::fmt;
 /// Something that a correct protocol may lose in a crash.
 ///
 /// ```
-/// use sim_core::check::durability::Exemption;
+/// use sim_core::internal::check::durability::Exemption;
 ///
 /// assert_eq!(Exemption::parse("field commit"), Some(Exemption::Field("commit".into())));
 /// assert_eq!(Exemption::parse("commit"), None);

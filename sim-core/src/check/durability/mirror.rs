@@ -16,9 +16,11 @@ use crate::values::id::NodeId;
 /// the process cannot notice.
 ///
 /// ```
-/// use sim_core::check::durability::DiskMirror;
-/// use sim_core::context::Effect;
-/// # use sim_core::{Cluster, Duration, NodeId, example::MaxGossipNode};
+/// use sim_core::internal::check::durability::DiskMirror;
+/// use sim_core::protocol::Effect;
+/// # use sim_core::internal::example::MaxGossipNode;
+/// # use sim_core::protocol::Cluster;
+/// # use sim_core::{Duration, NodeId};
 /// # let cluster = Cluster::new(vec![Duration::from_millis(10)]);
 ///
 /// let mut disk = DiskMirror::<MaxGossipNode>::new(NodeId(0), &cluster, None);

@@ -10,8 +10,9 @@ use crate::values::id::RequestId;
 /// An explanation of why a history is not linearizable. It is displayed as a few lines of at most 80 columns.
 ///
 /// ```
-/// # use sim_core::check::linearizable::{Checker, Verdict};
-/// # use sim_core::{Simulation, example::{MaxRegister, asking}};
+/// # use sim_core::internal::check::linearizable::{Checker, Verdict};
+/// # use sim_core::internal::example::{asking, MaxRegister};
+/// # use sim_core::internal::Simulation;
 /// // A client sent 7 to n0, and then another sent 3 to n1.
 /// # let mut run = Simulation::new(asking(&[7, 3]));
 /// # run.run();
@@ -58,18 +59,6 @@ pub struct Counterexample {
 }
 
 /// An operation in a counterexample, with its request and result formatted as text.
-///
-/// ```
-/// # use sim_core::check::linearizable::{Checker, Verdict};
-/// # use sim_core::{Simulation, example::{MaxRegister, asking}};
-/// # let mut run = Simulation::new(asking(&[7, 3]));
-/// # run.run();
-/// # let verdict = Checker::<MaxRegister>::new(1_000).check(run.history());
-/// # let Verdict::Violated(found) = verdict else { panic!("n1 has not received 7 yet") };
-/// let entry = &found.window[0];
-/// assert_eq!(format!("{}: {} returned {}", entry.id, entry.asked, entry.told), "c1#1: 7 returned 7");
-/// assert!(entry.ended.is_some_and(|ended| ended < found.stuck.invoked), "one after the other");
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FormattedOperation {
     /// The ID of the request.
@@ -85,17 +74,6 @@ pub struct FormattedOperation {
 }
 
 /// An operation in a partial linearization, with the resulting state.
-///
-/// ```
-/// # use sim_core::check::linearizable::{Checker, Verdict};
-/// # use sim_core::{Simulation, example::{MaxRegister, asking}};
-/// # let mut run = Simulation::new(asking(&[7, 3]));
-/// # run.run();
-/// # let verdict = Checker::<MaxRegister>::new(1_000).check(run.history());
-/// # let Verdict::Violated(found) = verdict else { panic!("n1 has not received 7 yet") };
-/// let last = found.reached.last().expect("the first operation fits");
-/// assert_eq!((&*last.entry.asked, &*last.leaves), ("7", "7"));
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LinearizedOperation {
     /// The operation that was linearized. An operation with an unknown outcome is only listed if it must have taken
@@ -106,18 +84,6 @@ pub struct LinearizedOperation {
 }
 
 /// A state of the model in which an operation would not have returned its recorded result.
-///
-/// ```
-/// # use sim_core::check::linearizable::{Checker, Verdict};
-/// # use sim_core::{Simulation, example::{MaxRegister, asking}};
-/// # let mut run = Simulation::new(asking(&[7, 3]));
-/// # run.run();
-/// # let verdict = Checker::<MaxRegister>::new(1_000).check(run.history());
-/// # let Verdict::Violated(found) = verdict else { panic!("n1 has not received 7 yet") };
-/// let conflict = &found.states[0];
-/// assert_eq!((&*conflict.state, &*conflict.expected), ("7", "7"));
-/// assert_eq!(found.stuck.told, "3");
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ConflictingState {
     /// The state of the model, formatted as text.

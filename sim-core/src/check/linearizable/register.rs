@@ -21,10 +21,10 @@ use super::counterexample::Conflict;
 use super::partition::Event;
 use super::plan::to_u32;
 use super::search::{ContinueCallback, MAX_REPORTED_STATES};
-use crate::check::minimal;
 use crate::observe::history::{Operation, Outcome};
 use crate::values::hash::content;
 use crate::values::integer_map::IntegerMap;
+use sim_checkers::minimal;
 
 /// What an operation did to a register whose state has the type `S`. See [`Model::register_access`].
 ///

@@ -14,7 +14,7 @@
 
 use super::Model;
 use super::trial::SubhistoryChecker;
-use crate::check::minimal;
+use sim_checkers::minimal;
 
 /// Tries to prove a violation from a small subset of the operations, without waiting for the full search to finish.
 /// Returns `true` if it finds such a subset.

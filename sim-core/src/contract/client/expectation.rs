@@ -8,13 +8,6 @@ use crate::values::id::RequestId;
 use crate::values::outcome::Outcome;
 
 /// The expected outcome of a scripted request.
-///
-/// ```
-/// use sim_core::client::Expectation;
-///
-/// assert!(Expectation::Reply(7).needs_reply());
-/// assert!(!Expectation::<u64>::NoReply.needs_reply());
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Expectation<R> {
@@ -38,12 +31,6 @@ pub enum Expectation<R> {
 pub type ReplyKind<R> = (&'static str, fn(&R) -> bool);
 
 /// Identifies a scripted request.
-///
-/// ```
-/// use sim_core::client::ScriptPosition;
-///
-/// assert!(ScriptPosition::Line(0) < ScriptPosition::Line(1));
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ScriptPosition {

@@ -14,20 +14,6 @@ use crate::values::id::{NodeId, NodeSet};
 /// Without redirects, `n` retries reach all `n` nodes. A round therefore leaves its first `n` retries to the client, and
 /// then sends one to each node that was left out. It reaches every node in fewer than `2n` retries. A round continues
 /// across operations, because one operation may time out before that.
-///
-/// ```
-/// use sim_core::client::{Client, ClientContext, RetryRound};
-/// use sim_core::{NodeId, Protocol};
-///
-/// /// Chooses where to send a request that `silent` has not answered.
-/// fn retry<P: Protocol, C: Client<P>>(round: &mut RetryRound, cx: &ClientContext<P, C>, silent: NodeId) -> NodeId {
-///     let nodes = cx.setup().nodes;
-///     let target = round.next_target(cx, NodeId((silent.0 + 1) % nodes), 0..nodes);
-///     round.record_attempt(target);
-///     target
-/// }
-/// ```
-#[doc(hidden)]
 #[derive(Clone, Default, Hash, Debug)]
 pub struct RetryRound {
     /// The number of retries in this round whose target the client chose. Zero means that no round is in progress.

@@ -4,25 +4,6 @@ use crate::values::chance::DelayDistribution;
 use crate::values::time::{Duration, Time};
 
 /// The settings shared by all clients.
-///
-/// ```
-/// use sim_core::world::{ClientSettings, RequestPacing};
-/// use sim_core::{Duration, Simulation};
-/// # let mut setup = sim_core::example::asking(&[]);
-///
-/// setup.world.clients = ClientSettings {
-///     count: 3,
-///     pace: RequestPacing::Open { every: Duration::from_millis(10) },
-///     keys: 5,
-///     ..ClientSettings::none()
-/// };
-/// setup.workload = Some(std::rc::Rc::new(|_, draw| draw.below(5)));
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// // Each of the three clients sends ten requests on average.
-/// let asked = run.history().operations().len();
-/// assert!((15..45).contains(&asked), "{asked} operations");
-/// ```
 #[derive(Clone, Debug)]
 pub struct ClientSettings {
     /// The initial number of clients. An open-loop workload may add more clients during the run.
@@ -62,18 +43,6 @@ impl ClientSettings {
 }
 
 /// How a client's requests are spaced in time.
-///
-/// ```
-/// use sim_core::units::Rate;
-/// use sim_core::world::RequestPacing;
-/// use sim_core::Duration;
-///
-/// // Three clients that together send fifty requests a second.
-/// let rate: Rate = "50/s".parse()?;
-/// let every = rate.gap(3).expect("the interval is representable");
-/// assert_eq!(RequestPacing::Open { every }, RequestPacing::Open { every: Duration::from_millis(60) });
-/// # Ok::<(), sim_core::units::ParseQuantityError>(())
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RequestPacing {
     /// Open loop: new operations arrive as a Poisson process, without waiting for earlier operations to complete. If

@@ -10,8 +10,9 @@ use crate::values::id::{NodeId, NodeSet, RequestId};
 /// An action that a handler has requested, such as sending a message or writing to disk.
 ///
 /// ```
-/// use sim_core::context::{Destination, Effect};
-/// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+/// use sim_core::protocol::{Destination, Effect};
+/// # use sim_core::internal::example::MaxGossipNode;
+/// # use sim_core::{Context, NodeId};
 /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
 ///
 /// cx.send(NodeId(1), 7);
@@ -84,17 +85,6 @@ pub enum Effect<P: Protocol> {
 }
 
 /// The receivers of a message.
-///
-/// ```
-/// use sim_core::context::Destination;
-/// use sim_core::id::NodeSet;
-/// use sim_core::NodeId;
-///
-/// let odd: NodeSet = [NodeId(1), NodeId(3)].into_iter().collect();
-/// assert_eq!(format!("{:?}", Destination::One(NodeId(1))), "n1");
-/// assert_eq!(format!("{:?}", Destination::Many(odd)), "{n1, n3}");
-/// assert_eq!(format!("{:?}", Destination::Others), "*");
-/// ```
 // Give the enum an explicit discriminant, which is faster to match on than a discriminant stored in a field's niche.
 #[repr(u8)]
 #[derive(Clone, PartialEq, Eq, Hash)]

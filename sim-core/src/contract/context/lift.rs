@@ -77,9 +77,9 @@ impl<P: Protocol> Context<P> {
 /// Converts the effects of an embedded (inner) protocol into effects of the enclosing (outer) protocol.
 ///
 /// ```
-/// use sim_core::context::EffectAdapter;
-/// use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId};
-/// # use sim_core::example::{MaxGossipNode, Tell};
+/// use sim_core::protocol::{Cluster, EffectAdapter};
+/// use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
+/// # use sim_core::internal::example::{MaxGossipNode, Tell};
 ///
 /// /// Embeds `MaxGossipNode`, and adds a greeting to each of its broadcasts.
 /// #[derive(Debug)]

@@ -13,7 +13,7 @@ const PAGE: usize = 4_096;
 /// The contents of a sparse file. A range that was never written reads as zeros, and takes no memory.
 ///
 /// ```
-/// use sim_core::files::SparseFileContents;
+/// use sim_core::internal::files::SparseFileContents;
 ///
 /// let mut contents = SparseFileContents::default();
 /// contents.write(1 << 30, b"end");
@@ -94,7 +94,7 @@ impl SparseFileContents {
     /// of the other.
     ///
     /// ```
-    /// # use sim_core::files::SparseFileContents;
+    /// # use sim_core::internal::files::SparseFileContents;
     /// let mut old = SparseFileContents::default();
     /// old.write(0, &[1; 5 * 4_096]);
     /// let mut new = old.clone();

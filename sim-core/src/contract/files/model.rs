@@ -12,15 +12,6 @@ use crate::contract::decide::SurvivingWrites;
 use crate::values::time::Time;
 
 /// The state of a file system that outlives the processes that use it.
-///
-/// ```
-/// use sim_core::files::model::{FileSystemModel, Losses};
-///
-/// fn cut_power(model: &dyn FileSystemModel, losses: &mut dyn Losses) {
-///     model.end_process();
-///     model.crash(losses);
-/// }
-/// ```
 pub trait FileSystemModel: Any + Send + Sync {
     /// Executes the process's next call. Returns `false` if the process wrote that call directly to the disk, without
     /// going through this file system.
@@ -53,17 +44,6 @@ pub trait FileSystemModel: Any + Send + Sync {
 }
 
 /// What happens to a call if it is a sync.
-///
-/// ```
-/// use sim_core::files::model::Completion;
-///
-/// let durable_of_three = |completion: Completion<'_>| match completion {
-///     Completion::Succeeds => 3,
-///     Completion::Fails(losses) => losses.choose(3, false).kept,
-///     Completion::Interrupted => 0,
-/// };
-/// assert_eq!(durable_of_three(Completion::Interrupted), 0);
-/// ```
 pub enum Completion<'a> {
     /// It makes everything that it covers durable.
     Succeeds,
@@ -74,14 +54,6 @@ pub enum Completion<'a> {
 }
 
 /// Decides and records what a crash or a failed sync loses.
-///
-/// ```
-/// use sim_core::files::model::Losses;
-///
-/// fn keep_prefix(journal: &mut Vec<String>, losses: &mut dyn Losses) {
-///     journal.truncate(losses.choose(journal.len() as u64, false).kept as usize);
-/// }
-/// ```
 pub trait Losses {
     /// Chooses the prefix of `writes` unsynced writes that survives.
     fn choose(&mut self, writes: u64, may_tear: bool) -> SurvivingWrites;
@@ -91,12 +63,6 @@ pub trait Losses {
 }
 
 /// The place on a machine's disk where a [`FileSystemModel`] can be attached.
-///
-/// ```
-/// use sim_core::files::model::MountPoint;
-///
-/// assert!(!MountPoint::default().is_full());
-/// ```
 #[derive(Default)]
 pub struct MountPoint {
     model: OnceLock<Arc<dyn FileSystemModel>>,

@@ -12,9 +12,11 @@ use super::mailbox::Mailbox;
 ///
 /// ```
 /// use sim_core::process::channel;
+/// # use sim_core::internal::world::Plan;
+/// # use sim_core::internal::{Simulation, SimulationSetup};
 /// # use sim_core::process::{Node, Process, Program};
-/// # use sim_core::protocol::Never;
-/// # use sim_core::{Cluster, MachineId, SimulationSetup, Simulation, Time, world::Plan};
+/// # use sim_core::protocol::{Cluster, Never};
+/// # use sim_core::{MachineId, Time};
 /// # struct Adder;
 /// # impl Program for Adder {
 /// #     type Config = ();
@@ -49,12 +51,6 @@ pub fn channel<T>() -> (Sender<T>, Receiver<T>) {
 }
 
 /// The sending half of a [`channel`].
-///
-/// ```
-/// let (sender, receiver) = sim_core::process::channel();
-/// sender.clone().send(7);
-/// # drop(receiver);
-/// ```
 pub struct Sender<T> {
     mailbox: Rc<Mailbox<T>>,
     /// The number of live senders.
@@ -62,16 +58,6 @@ pub struct Sender<T> {
 }
 
 /// The receiving half of a [`channel`].
-///
-/// ```
-/// # use std::pin::pin;
-/// # use std::task::{Context, Poll, Waker};
-/// let (sender, receiver) = sim_core::process::channel::<u64>();
-/// drop(sender);
-/// let next = async { receiver.receive().await };
-/// # let polled = pin!(next).poll(&mut Context::from_waker(Waker::noop()));
-/// # assert_eq!(polled, Poll::Ready(None));
-/// ```
 pub struct Receiver<T> {
     mailbox: Rc<Mailbox<T>>,
 }

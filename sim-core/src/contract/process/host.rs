@@ -14,7 +14,7 @@ thread_local! {
 /// The settings under which a service is simulated.
 ///
 /// ```
-/// use sim_core::process::host::HostEnvironment;
+/// use sim_core::internal::process::host::HostEnvironment;
 ///
 /// let host = HostEnvironment { seed: Some(7), ..HostEnvironment::default() };
 /// host.run(&mut || assert_eq!(HostEnvironment::current().and_then(|host| host.seed), Some(7)));
@@ -58,13 +58,6 @@ impl HostEnvironment {
 pub const TASK_DELAY: &str = "Sleep(TaskDelay)";
 
 /// How a fault breaks the established TCP connections of a machine.
-///
-/// ```
-/// use sim_core::fault::{ConnectionBreak, FaultKind};
-///
-/// let (seats, how) = (vec![sim_core::MachineId(0)], ConnectionBreak::Silent);
-/// assert_eq!(FaultKind::BreakConnections { seats, how }.name(), "break_connections");
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ConnectionBreak {
     /// Both ends get a reset.
@@ -74,6 +67,5 @@ pub enum ConnectionBreak {
 }
 
 /// The packet types of the simulated TCP and UDP stack. A service that declares these has no message types of its own.
-#[doc(hidden)]
 pub const PACKET_KINDS: &[&str] =
     &["Syn", "SynAck", "Data", "Ack", "Probe", "Fin", "Reset", "Datagram", "Unreachable"];

@@ -65,7 +65,9 @@ use crate::values::time::{Duration, Time};
 ///         }
 ///     }
 /// }
-/// # use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, id::ClientId, process::Process};
+/// # use sim_core::process::Process;
+/// # use sim_core::protocol::Cluster;
+/// # use sim_core::{ClientId, Context, NodeId, Protocol, RequestId};
 /// # let mut counter = Process::<Counter>::new(NodeId(0), &Cluster::new(vec![(); 2]));
 /// # let mut cx = Context::bare(NodeId(0), 2);
 /// # counter.on_start(&mut cx);
@@ -129,33 +131,6 @@ impl<A: Program> Node<A> {
         self.shared.found.replace(RecoveredRecords::new(Vec::new()))
     }
 
-    /// Returns the place where this process can attach a file system.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn mount_point(&self) -> Option<Arc<MountPoint>> {
-        self.shared.mount_point.borrow().clone()
-    }
-
-    /// Returns the values that outlive this process, and that no fault touches.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn supervision(&self) -> Supervision {
-        self.shared.supervision.borrow_mut().get_or_insert_default().clone()
-    }
-
-    /// Attributes the following effects to `line` instead of to their callers, or stops doing so. Returns the previous
-    /// setting. A library that wraps this handle uses it to pass on the position of its own caller.
-    #[doc(hidden)]
-    pub fn attribute_to(&self, line: Option<SourceLocation>) -> Option<SourceLocation> {
-        std::mem::replace(&mut self.shared.cx().origin, line)
-    }
-
-    /// Records that the code at `line` has read the input of this step.
-    #[doc(hidden)]
-    pub fn read_at(&self, line: SourceLocation) {
-        self.shared.cx().reader.get_or_insert(line);
-    }
-
     /// Whether this process was restarted after a crash.
     #[must_use]
     pub fn has_crashed(&self) -> bool {
@@ -171,6 +146,33 @@ impl<A: Program> Node<A> {
     /// Modifies the state that is visible to checkers and traces.
     pub fn update<T>(&self, change: impl FnOnce(&mut A::State) -> T) -> T {
         change(&mut self.shared.state.borrow_mut())
+    }
+}
+
+// Only the other crates of this repository use these.
+#[doc(hidden)]
+impl<A: Program> Node<A> {
+    /// Returns the place where this process can attach a file system.
+    #[must_use]
+    pub fn mount_point(&self) -> Option<Arc<MountPoint>> {
+        self.shared.mount_point.borrow().clone()
+    }
+
+    /// Returns the values that outlive this process, and that no fault touches.
+    #[must_use]
+    pub fn supervision(&self) -> Supervision {
+        self.shared.supervision.borrow_mut().get_or_insert_default().clone()
+    }
+
+    /// Attributes the following effects to `line` instead of to their callers, or stops doing so. Returns the previous
+    /// setting. A library that wraps this handle uses it to pass on the position of its own caller.
+    pub fn attribute_to(&self, line: Option<SourceLocation>) -> Option<SourceLocation> {
+        std::mem::replace(&mut self.shared.cx().origin, line)
+    }
+
+    /// Records that the code at `line` has read the input of this step.
+    pub fn read_at(&self, line: SourceLocation) {
+        self.shared.cx().reader.get_or_insert(line);
     }
 }
 

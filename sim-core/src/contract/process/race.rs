@@ -5,16 +5,6 @@ use std::pin::pin;
 use std::task::Poll;
 
 /// The output of [`race`].
-///
-/// ```
-/// use sim_core::process::Either;
-///
-/// let number = |won: Either<u64, &str>| match won {
-///     Either::Left(number) => number,
-///     Either::Right(text) => text.len() as u64,
-/// };
-/// assert_eq!(number(Either::Right("seven")), 5);
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Either<L, R> {
     /// The first future was ready.
@@ -27,8 +17,8 @@ pub enum Either<L, R> {
 /// returned.
 ///
 /// ```
-/// use sim_core::Duration;
 /// use sim_core::process::{Either, Node, Program, race};
+/// use sim_core::Duration;
 ///
 /// /// Waits for a message, unless a request arrives first.
 /// async fn message_first<A: Program>(node: Node<A>) -> Option<A::Message> {

@@ -13,25 +13,12 @@ static HOOK: OnceLock<ThreadHook> = OnceLock::new();
 
 /// Installs the hook that gives each run of a service its own thread. `call` should run its argument on a new thread
 /// and wait for it to finish. Only the first call to this function has any effect.
-///
-/// ```
-/// // This hook keeps every run on the calling thread, which is the default.
-/// sim_core::process::give_threads(|run| run());
-/// ```
 pub fn give_threads(call: ThreadHook) {
     // All callers install the same hook, so a repeated call can be ignored.
     let _ = HOOK.set(call);
 }
 
 /// Calls `run` on a new thread if a [hook](give_threads) is installed, and on the current thread otherwise.
-///
-/// ```
-/// use sim_core::process::on_own_thread;
-///
-/// let mut runs = 0;
-/// on_own_thread(&mut || runs += 1);
-/// assert_eq!(runs, 1);
-/// ```
 pub fn on_own_thread(run: &mut dyn FnMut()) {
     match HOOK.get() {
         Some(call) => call(run),

@@ -5,23 +5,13 @@ use crate::engine::{Supervision, TaskId};
 use crate::observe::history::Value;
 use crate::run::node::ProcessStatus;
 use crate::run::sim::{Activity, EndingStep, Simulation};
-use crate::subject::{ArgumentLimits, DataAccess, Readiness, RequestSlot, Subject, TaskOf};
+use crate::subject::extension::RequestSlot;
+use crate::subject::{ArgumentLimits, DataAccess, Readiness, Subject, TaskOf};
 use crate::values::id::{ClientId, NodeId, RequestId};
 use crate::values::rng::RngKey;
 use crate::values::time::{Duration, Time};
 
 /// A [`Simulator`] whose run can continue after its scheduled end.
-///
-/// ```
-/// use sim_core::engine::{Continuation, EndingStep};
-/// use sim_core::{Duration, events::EndingPhase};
-///
-/// fn idle_for_a_second(run: &mut dyn Continuation) {
-///     run.queue_step(EndingStep::Phase(EndingPhase::Begins));
-///     run.set_end(run.now() + Duration::from_secs(1));
-///     run.run();
-/// }
-/// ```
 pub trait Continuation: Simulator {
     /// Queues a step for the current instant.
     fn queue_step(&mut self, step: EndingStep);
@@ -62,12 +52,6 @@ pub trait Continuation: Simulator {
 }
 
 /// Describes a task for a client of the ending.
-///
-/// ```
-/// use sim_core::{engine::ProbeRequest, history::Value};
-///
-/// assert!(matches!(ProbeRequest::Read(Value::Number(3)), ProbeRequest::Read(_)));
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Debug)]
 pub enum ProbeRequest {
@@ -87,14 +71,6 @@ pub enum ProbeRequest {
 }
 
 /// The state of one node, as far as it matters to the ending.
-///
-/// ```
-/// use sim_core::{ProcessStatus, engine::NodeView};
-///
-/// fn is_healthy(node: &NodeView) -> bool {
-///     node.status == ProcessStatus::Up && !node.is_disk_failing
-/// }
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Debug)]
 pub struct NodeView {

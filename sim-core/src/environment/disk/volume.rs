@@ -5,7 +5,8 @@ use std::hash::{Hash, Hasher};
 
 use super::{LostWrites, UnsyncedWrites};
 use crate::contract::decide::SurvivingWrites;
-use crate::contract::files::{FileOperation, SECTOR, SparseFileContents};
+use crate::contract::files::contents::SparseFileContents;
+use crate::contract::files::{FileOperation, SECTOR};
 
 /// A callback that is invoked during a sync or a crash. Given the unsynced writes to one sector or one piece of
 /// metadata, it decides how many of them become durable.

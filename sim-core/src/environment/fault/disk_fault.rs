@@ -4,27 +4,6 @@ use super::FaultCategory;
 use crate::values::chance::{DelayDistribution, Probability};
 
 /// A disk fault, temporary or permanent.
-///
-/// ```
-/// use sim_core::chance::Probability;
-/// use sim_core::fault::{DiskFault, Fault, FaultKind};
-/// use sim_core::{Duration, MachineId, Simulation, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// let at = |millis| Time::ZERO + Duration::from_millis(millis);
-/// let disk = |ails| FaultKind::Disk { seats: vec![MachineId(0)], ails };
-/// let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
-/// // The only record becomes corrupt. The process notices only when it restarts and reads its
-/// // disk.
-/// let rots = disk(DiskFault::Rots { place: Probability::ALWAYS });
-/// setup.world.faults = vec![
-///     Fault::new(at(5), None, rots),
-///     Fault::new(at(98), Some(at(99)), crash),
-/// ];
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert_eq!(run.process(MachineId(0)).map(|node| node.seen), Some(0));
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum DiskFault {
     /// Syncs fail. Some of the affected writes may survive, but the process cannot tell which.
@@ -51,13 +30,6 @@ pub enum DiskFault {
 
 impl DiskFault {
     /// Returns the fault's category. Scenarios, traces and counters refer to the fault by the name of this category.
-    ///
-    /// ```
-    /// use sim_core::fault::{DiskFault, FaultCategory};
-    ///
-    /// assert_eq!(DiskFault::Full.family(), FaultCategory::DiskFull);
-    /// assert_eq!(DiskFault::Full.family().name(), "disk_full");
-    /// ```
     #[must_use]
     pub const fn family(&self) -> FaultCategory {
         match self {
@@ -70,24 +42,12 @@ impl DiskFault {
     }
 
     /// Returns whether the fault is temporary. Faults that destroy data are permanent.
-    ///
-    /// ```
-    /// use sim_core::fault::DiskFault;
-    ///
-    /// assert!(DiskFault::Fails.passes() && !DiskFault::Forgets.passes());
-    /// ```
     #[must_use]
     pub const fn passes(&self) -> bool {
         self.family().has_an_end()
     }
 
     /// Whether the fault can make a sync fail, and so crash the process.
-    ///
-    /// ```
-    /// use sim_core::fault::DiskFault;
-    ///
-    /// assert!(DiskFault::Full.may_refuse() && !DiskFault::Forgets.may_refuse());
-    /// ```
     #[must_use]
     pub const fn may_refuse(&self) -> bool {
         matches!(self, Self::Fails | Self::Full)

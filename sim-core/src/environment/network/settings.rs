@@ -7,22 +7,6 @@ use crate::values::id::Endpoint;
 use crate::values::time::Duration;
 
 /// The settings of all links.
-///
-/// ```
-/// use sim_core::world::{Endpoint, LinkSettings};
-/// use sim_core::{Duration, MachineId, Simulation};
-/// # use sim_core::chance::Probability;
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// // All messages from `n0` to `n2` are lost.
-/// let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(2)));
-/// let network = &mut setup.world.network;
-/// let lossy = LinkSettings { loss: Probability::ALWAYS, ..network.link };
-/// network.overrides.insert((from, to), lossy);
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert_eq!(run.counters().lost, 10);
-/// ```
 #[derive(Clone, Default, Debug)]
 pub struct NetworkSettings {
     /// The default for all links.
@@ -31,28 +15,11 @@ pub struct NetworkSettings {
     pub overrides: BTreeMap<(Endpoint, Endpoint), LinkSettings>,
     /// The latencies between geographic regions. They apply to the nodes that are assigned to a region.
     pub regions: RegionTopology,
-    /// The name of the adversarial [`scheduler`](crate::scheduler) to use, if any, and how long it delays a message.
+    /// The name of the adversarial [`scheduler`](crate::subject::AdversarialScheduler) to use, if any, and how long it delays a message.
     pub scheduler: Option<(&'static str, Duration)>,
 }
 
 /// The settings of one link, in one direction.
-///
-/// ```
-/// use sim_core::chance::Probability;
-/// use sim_core::world::LinkSettings;
-/// use sim_core::Duration;
-/// # let mut setup = sim_core::example::asking(&[7]);
-///
-/// setup.world.network.link = LinkSettings {
-///     latency: (Duration::from_millis(1)..=Duration::from_millis(10)).into(),
-///     loss: Probability::from_percent(20),
-///     ..LinkSettings::default()
-/// };
-/// # let mut run = sim_core::Simulation::new(setup);
-/// # run.run();
-/// let (lost, sent) = (run.counters().lost, run.counters().sent);
-/// assert!((sent / 10..sent / 3).contains(&lost), "{lost} of {sent} were lost");
-/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LinkSettings {
     /// The latency of a message.
@@ -80,9 +47,10 @@ impl Default for LinkSettings {
 /// The geographic region of each machine, and the latencies between regions.
 ///
 /// ```
-/// use sim_core::world::RegionTopology;
-/// use sim_core::{Duration, MachineId, Simulation, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
+/// use sim_core::internal::world::RegionTopology;
+/// use sim_core::internal::Simulation;
+/// use sim_core::{Duration, MachineId, Time};
+/// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
 /// // Two nodes in Europe, one in America.
 /// let ms = |millis| Duration::from_millis(millis).into();

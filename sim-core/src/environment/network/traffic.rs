@@ -12,8 +12,9 @@ use crate::values::units::Bandwidth;
 /// at once, and a node processes a message instantly.
 ///
 /// ```
-/// use sim_core::{Duration, MachineId, Simulation, Time};
-/// # let mut setup = sim_core::example::asking(&[7]);
+/// use sim_core::internal::Simulation;
+/// use sim_core::{Duration, MachineId, Time};
+/// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
 /// setup.world.traffic.processing = Duration::from_millis(3).into();
 /// let mut run = Simulation::new(setup);
@@ -25,7 +26,7 @@ use crate::values::units::Bandwidth;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TrafficLimits {
     /// The bandwidth of each link in each direction. A message is queued until all earlier messages on the link have
-    /// been transmitted. The [size](crate::hash::size) of a message is the total size of its fields.
+    /// been transmitted. The [size](crate::internal::hash::size) of a message is the total size of its fields.
     pub bandwidth: Option<Bandwidth>,
     /// Whether the messages of a link arrive in the order in which they were sent.
     pub ordered: bool,

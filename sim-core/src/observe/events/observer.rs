@@ -14,9 +14,10 @@ use crate::values::time::Time;
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::events::{Effect, Event, Observer, ObserverAdapter};
-/// use sim_core::{Simulation, Time};
-/// # use sim_core::example::asking;
+/// use sim_core::internal::events::{Effect, Event, Observer, ObserverAdapter};
+/// use sim_core::internal::Simulation;
+/// use sim_core::Time;
+/// # use sim_core::internal::example::asking;
 ///
 /// /// Records every disk write.
 /// #[derive(Default)]
@@ -42,13 +43,12 @@ pub trait Observer {
     fn happened(&mut self, time: Time, event: &Event<'_>);
 
     /// Called with the source code locations that caused the next events to be reported for the node or client `place`.
-    /// See [`TraceObserver::caused_by`](crate::trace::TraceObserver::caused_by).
+    /// See [`TraceObserver::caused_by`](crate::internal::trace::TraceObserver::caused_by).
     fn caused_by(&mut self, place: Endpoint, lines: &[&'static Location<'static>]) {
         let _ = (place, lines);
     }
 
     /// Called with the source code location that read the input of the current step, if the process reports it.
-    #[doc(hidden)]
     fn read_by(&mut self, line: &'static Location<'static>) {
         let _ = line;
     }

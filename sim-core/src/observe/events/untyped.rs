@@ -54,12 +54,13 @@ fn untyped_message<P: Protocol>(message: &P::Message) -> Message<'_> {
     Message { kind: P::kind(message), payload: message }
 }
 
-/// An adapter for attaching a type-erased [`Observer`] to a typed [`Simulation`](crate::Simulation).
+/// An adapter for attaching a type-erased [`Observer`] to a typed [`Simulation`](crate::internal::Simulation).
 ///
 /// ```
-/// use sim_core::events::{Event, Observer, ObserverAdapter};
-/// use sim_core::{Simulation, Time};
-/// # use sim_core::example::asking;
+/// use sim_core::internal::events::{Event, Observer, ObserverAdapter};
+/// use sim_core::internal::Simulation;
+/// use sim_core::Time;
+/// # use sim_core::internal::example::asking;
 ///
 /// struct Silent;
 ///

@@ -8,15 +8,6 @@ use crate::contract::protocol::{MessageKindId, RecoveredEntry, RecoveredRecords}
 use crate::values::hash::content;
 
 /// A message between nodes.
-///
-/// ```
-/// use sim_core::events::Message;
-/// use sim_core::protocol::MessageKindId;
-///
-/// let (vote, same) = (("vote", 3), ("vote", 3));
-/// let [vote, same] = [&vote, &same].map(|payload| Message { kind: MessageKindId(0), payload });
-/// assert_eq!(vote.payload.content(), same.payload.content());
-/// ```
 #[derive(Clone, Copy, Debug)]
 pub struct Message<'a> {
     /// The message kind, as an index into the protocol's list of message names.
@@ -28,7 +19,7 @@ pub struct Message<'a> {
 /// A type-erased message body that can be printed and compared by hash.
 ///
 /// ```
-/// use sim_core::events::Payload;
+/// use sim_core::subject::Payload;
 ///
 /// let payload: &dyn Payload = &7_u64;
 /// assert_eq!((format!("{payload:?}").as_str(), payload.content()), ("7", 7_u64.content()));
@@ -45,13 +36,6 @@ impl<T: Debug + Hash> Payload for T {
 }
 
 /// A type-erased view of a process.
-///
-/// ```
-/// use sim_core::events::ProcessView;
-///
-/// let process = ProcessView { role: "leader", state: &("term", 3) };
-/// assert_eq!(format!("{} {:?}", process.role, process.state), r#"leader ("term", 3)"#);
-/// ```
 #[derive(Clone, Copy, Debug)]
 pub struct ProcessView<'a> {
     /// The current role of the process.
@@ -61,32 +45,12 @@ pub struct ProcessView<'a> {
 }
 
 /// A type-erased process state. It can be printed, or downcast by code that knows the protocol.
-///
-/// ```
-/// use std::any::Any;
-///
-/// use sim_core::events::ErasedState;
-///
-/// let state: &dyn ErasedState = &7_u64;
-/// let inside: &dyn Any = state;
-/// assert_eq!((format!("{state:?}").as_str(), inside.downcast_ref()), ("7", Some(&7_u64)));
-/// ```
 pub trait ErasedState: Debug + Any {}
 
 impl<T: Debug + Any> ErasedState for T {}
 
 /// A type-erased list of disk records, oldest first. The records either belong to a checkpoint or were recovered from
 /// disk after a restart.
-///
-/// ```
-/// use sim_core::events::ErasedRecords;
-/// use sim_core::protocol::{RecoveredEntry, RecoveredRecords};
-///
-/// let found = RecoveredRecords::new(vec![RecoveredEntry::Record(7), RecoveredEntry::Torn]);
-/// let records: &dyn ErasedRecords = &found;
-/// assert_eq!(records.count(), 2);
-/// assert!(matches!(records.record(1), RecoveredEntry::Torn));
-/// ```
 pub trait ErasedRecords {
     /// The number of records.
     fn count(&self) -> usize;

@@ -6,14 +6,6 @@ use crate::values::id::{MachineId, RequestId};
 use crate::values::time::Time;
 
 /// When a process received a request, and when crashes erased it from memory.
-///
-/// ```
-/// /// Whether the request may still take effect.
-/// fn may_be_pending(delivery: sim_core::history::RequestDelivery) -> bool {
-///     delivery.cluster_crashed.is_none()
-/// }
-/// ```
-#[doc(hidden)]
 #[non_exhaustive]
 #[derive(Clone, Copy, Default, Debug)]
 pub struct RequestDelivery {

@@ -14,7 +14,7 @@ impl<O, R> History<O, R> {
     ///
     /// ```
     /// use sim_core::history::{History, Outcome};
-    /// # use sim_core::{RequestId, Time, id::ClientId};
+    /// # use sim_core::{ClientId, RequestId, Time};
     ///
     /// let mut history = History::default();
     /// for (client, request) in [(ClientId(0), "ping"), (ClientId(1), "7")] {

@@ -3,14 +3,6 @@
 use std::fmt;
 
 /// A value that all supported history formats can represent.
-///
-/// ```
-/// use sim_core::history::Value;
-///
-/// // The arguments of a compare-and-set from 1 to 2.
-/// let given = Value::List(vec![Value::Number(1), Value::Number(2)]);
-/// assert_ne!(given, Value::Nil);
-/// ```
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Value {
     /// No value. A read returns this if nothing is stored.
@@ -38,23 +30,6 @@ impl fmt::Display for Value {
 }
 
 /// An operation in a protocol-independent form.
-///
-/// ```
-/// use sim_core::history::{Access, GenericOperation, Value};
-///
-/// // A read of x that returned 7.
-/// let x = Value::Name("x".to_owned());
-/// let found = Some(Value::Number(7));
-/// let read = GenericOperation {
-///     function: "read",
-///     object: Some(x.clone()),
-///     given: Value::Nil,
-///     found: found.clone(),
-///     declined: false,
-///     accesses: Some(vec![Access::Read { object: x, found }]),
-/// };
-/// assert_eq!(read.accesses.map(|accesses| accesses.len()), Some(1));
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct GenericOperation {
     /// The name of the operation. Registers use `read`, `write` and `cas`, as in Knossos.
@@ -74,17 +49,6 @@ pub struct GenericOperation {
 }
 
 /// A single read, write or append within a transaction.
-///
-/// ```
-/// use sim_core::history::{Access, Value};
-///
-/// /// Whether an access modifies its object.
-/// fn writes(access: &Access) -> bool {
-///     !matches!(access, Access::Read { .. })
-/// }
-/// let object = Value::Name("x".to_owned());
-/// assert!(writes(&Access::Append { object, value: Value::Number(1) }));
-/// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Access {
     /// Reads the current value of an object.

@@ -16,13 +16,6 @@ use crate::values::id::{ClientId, MachineId, NodeId};
 use crate::values::time::{Duration, Time};
 
 /// Something that the ending of a run does. Each step is an event, so observers see it and its panics are caught.
-///
-/// ```
-/// use sim_core::{engine::EndingStep, events::EndingPhase, fault::FaultKind};
-///
-/// let repair = [EndingStep::Phase(EndingPhase::Repairs), EndingStep::Inject(FaultKind::Heal)];
-/// assert_ne!(repair[0], repair[1]);
-/// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum EndingStep {
@@ -42,11 +35,6 @@ pub enum EndingStep {
 }
 
 /// What the engine records about clients and nodes for the ending.
-///
-/// ```
-/// let activity = sim_core::engine::Activity::default();
-/// assert!(activity.requests.is_empty() && !activity.has_lost_reply);
-/// ```
 #[non_exhaustive]
 #[derive(Default, Debug)]
 pub struct Activity {

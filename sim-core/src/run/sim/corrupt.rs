@@ -182,11 +182,7 @@ fn twin(world: &Plan, node: NodeId) -> Option<MachineId> {
 }
 
 /// Returns the source and destination endpoints of the links from a Byzantine node to the targets of its attack.
-fn links(
-    world: &Plan,
-    node: NodeId,
-    attack: &ByzantineAttack,
-) -> (Vec<Endpoint>, Vec<Endpoint>) {
+fn links(world: &Plan, node: NodeId, attack: &ByzantineAttack) -> (Vec<Endpoint>, Vec<Endpoint>) {
     let ends_of = |node| world.seats_of(node).map(Endpoint::Seat);
     let targets = match &attack.towards {
         Some(nodes) => nodes.iter().flat_map(ends_of).collect(),

@@ -3,8 +3,8 @@
 use super::Simulation;
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
-use crate::values::id::MachineId;
 use crate::environment::world::SeedChange;
+use crate::values::id::MachineId;
 use crate::values::rng::{RngKey, RootRngKeys};
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {

@@ -15,50 +15,9 @@ use crate::values::rng::KeyedRng;
 use crate::values::time::Duration;
 
 /// A function that generates a client's next task at random.
-///
-/// ```
-/// use std::rc::Rc;
-///
-/// use sim_core::sim::Workload;
-/// use sim_core::{Duration, Simulation};
-/// use sim_core::world::RequestPacing;
-/// # let mut setup = sim_core::example::asking(&[]);
-///
-/// // Two clients send numbers below 100. Each client waits 20 ms after a reply before it sends again.
-/// let workload: Rc<Workload<u64>> = Rc::new(|_, draw| draw.below(100));
-/// setup.workload = Some(workload);
-/// setup.world.clients.count = 2;
-/// setup.world.clients.pace = RequestPacing::Closed { think: Duration::from_millis(20).into() };
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert!(run.history().operations().iter().all(|operation| operation.asked < 100));
-/// assert_eq!(run.history().operations().len(), 2 * 4, "after 20, 40, 60 and 80 ms");
-/// ```
 pub type Workload<T> = dyn Fn(RequestId, &mut KeyedRng) -> T;
 
 /// Everything that determines a run: a seed, a plan, and the values and callbacks that depend on the protocol.
-///
-/// ```
-/// use sim_core::client::{Expectation, SingleReplyClient, ScriptedTask};
-/// use sim_core::{Cluster, Duration, NodeId, SimulationSetup, Simulation, Time, world::Plan};
-/// # use sim_core::example::MaxGossipNode;
-///
-/// let ms = Duration::from_millis;
-/// let world = Plan::calm(3, Time::ZERO + ms(100));
-/// let cluster = Cluster::new(vec![ms(10); 3]);
-/// let mut setup = SimulationSetup::<MaxGossipNode, SingleReplyClient<MaxGossipNode>>::new(1, world, cluster);
-/// setup.world.disk.fsync = ms(2).into();
-/// setup.script.push(ScriptedTask {
-///     at: Time::ZERO + ms(5),
-///     through: NodeId(1),
-///     task: 7,
-///     expect: Some(Expectation::Success),
-/// });
-/// let mut run = Simulation::new(setup);
-/// run.run();
-/// assert_eq!(run.violation(), None);
-/// assert_eq!(run.history().operations()[0].ended.map(|end| end.time), Some(Time::ZERO + ms(7)));
-/// ```
 pub struct SimulationSetup<P: Protocol, C: Client<P>> {
     /// The source of all randomness.
     pub seed: u64,

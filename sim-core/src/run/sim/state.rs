@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem::swap;
 use std::rc::Rc;
 
+use super::AdminTasks;
 use super::continuation::EndingState;
 use super::deadlines::Deadlines;
 use super::moments::TimingState;
@@ -18,7 +19,6 @@ use super::shared_clocks::SharedClocks;
 use super::swap::ReplySwapper;
 use super::sync_delays::SyncDelays;
 use super::traps::{ArmedTraps, TriggeredFaultStates};
-use super::AdminTasks;
 use crate::contract::decide::SharedDecider;
 use crate::contract::supervision::Supervision;
 use crate::environment::clock::Clock;

@@ -41,8 +41,9 @@ pub(crate) fn write_nodes<H: Hasher>(names: u64, state: &mut H) {
 /// A permutation of the node IDs of a cluster.
 ///
 /// ```
+/// use sim_core::explore::NodePermutation;
 /// use sim_core::NodeId;
-/// use sim_core::hash::{NodePermutation, content};
+/// # use sim_core::internal::hash::content;
 ///
 /// let (swapped, same) = (NodePermutation::new(vec![NodeId(1), NodeId(0)]), NodePermutation::same(2));
 /// assert_eq!(swapped.of(NodeId(0)), NodeId(1));
@@ -147,8 +148,9 @@ impl Hasher for PermutingHasher<'_> {
 /// ```
 /// use std::collections::BTreeMap;
 ///
+/// use sim_core::explore::{NodePermutation, OrderInsensitive};
 /// use sim_core::NodeId;
-/// use sim_core::hash::{NodePermutation, OrderInsensitive, content};
+/// # use sim_core::internal::hash::content;
 ///
 /// let votes = |a: &str, b: &str| {
 ///     OrderInsensitive(BTreeMap::from([(NodeId(0), a.to_owned()), (NodeId(1), b.to_owned())]))
@@ -156,7 +158,7 @@ impl Hasher for PermutingHasher<'_> {
 /// let (swapped, same) = (NodePermutation::new(vec![NodeId(1), NodeId(0)]), NodePermutation::same(2));
 /// assert_eq!(swapped.hash(&votes("yes", "no")), same.hash(&votes("no", "yes")));
 /// assert_ne!(same.hash(&votes("yes", "no")), same.hash(&votes("no", "yes")));
-/// assert_eq!(content(&votes("yes", "no")), content(&votes("yes", "no").0));
+/// # assert_eq!(content(&votes("yes", "no")), content(&votes("yes", "no").0));
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct OrderInsensitive<C>(pub C);

@@ -8,7 +8,7 @@ use super::names;
 /// for the length of each list. For a custom [`Hash`] implementation, this is the number of bytes that it writes.
 ///
 /// ```
-/// use sim_core::hash::size;
+/// use sim_core::internal::hash::size;
 ///
 /// assert_eq!(size(&(7_u32, Some(1_u64))), 4 + 1 + 8);
 /// assert_eq!(size(&vec![0_u8; 1_000]), 8 + 1_000);

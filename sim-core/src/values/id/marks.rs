@@ -21,7 +21,8 @@ thread_local! {
 /// Formatted text in which node IDs are marked, so that they can be replaced with names.
 ///
 /// ```
-/// use sim_core::id::{TextWithNodeIds, NodeId};
+/// use sim_core::internal::id::TextWithNodeIds;
+/// use sim_core::NodeId;
 ///
 /// let text = TextWithNodeIds::new(format_args!("{} typed n1", NodeId(1)));
 /// assert_eq!(text.with_names(|_| "Bob".into()), "Bob typed n1");

@@ -34,16 +34,17 @@ impl From<RunStop> for PropertyResult {
 /// Ends the run as inconclusive.
 ///
 /// Call this from a handler if the simulation cannot continue although the system may be correct. If the system is at
-/// fault, call [`fail_node`](crate::check::fail_node) instead.
+/// fault, call [`fail_node`](crate::internal::check::fail_node) instead.
 ///
 /// ```
-/// use sim_core::report::{PropertyResult, Reason, ReasonKind, stop_run};
-/// # let mut setup = sim_core::example::asking(&[]);
+/// use sim_core::internal::report::stop_run;
+/// use sim_core::report::{PropertyResult, Reason, ReasonKind};
+/// # let mut setup = sim_core::internal::example::asking(&[]);
 ///
 /// let reason = || Reason::new(ReasonKind::Unsupported, "multicast is not simulated");
 /// setup.workload = Some(std::rc::Rc::new(move |_, _| stop_run(reason())));
 /// setup.world.clients.count = 1;
-/// let mut run = sim_core::Simulation::new(setup);
+/// let mut run = sim_core::internal::Simulation::new(setup);
 /// run.run();
 /// assert_eq!(run.stopped_by(), Some(&PropertyResult::NotChecked(reason())));
 /// ```

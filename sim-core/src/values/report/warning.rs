@@ -8,14 +8,6 @@ thread_local! {
 }
 
 /// Something that the simulator skipped, replaced or could not control. It is shown with the verdict.
-///
-/// ```
-/// use sim_core::report::Warning;
-///
-/// // A run with this warning can fail, but cannot pass.
-/// let mut warning = Warning::new("real files", "crashes do not affect /var/db");
-/// warning.can_hide_violation = true;
-/// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Warning {
@@ -34,13 +26,6 @@ pub struct Warning {
 }
 
 /// Determines when a [`Warning`] is shown.
-///
-/// ```
-/// use sim_core::report::{Warning, WarningKind, warn};
-///
-/// // A sweep shows this only if none of its runs reaches the coverage point `compacted`.
-/// warn(Warning::new("compacted", "the log was never compacted").with_kind(WarningKind::UnreachedPoint));
-/// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum WarningKind {
@@ -89,12 +74,6 @@ impl Warning {
 
 /// Adds a warning to the run on this thread, unless it has one with the same kind, topic and consequences. Has no
 /// effect outside [`collect_warnings`].
-///
-/// ```
-/// use sim_core::report::{Warning, warn};
-///
-/// warn(Warning::new("io_uring", "`io_uring_setup` was declined with ENOSYS"));
-/// ```
 pub fn warn(warning: Warning) {
     COLLECTED.with_borrow_mut(|collected| {
         if let Some(collected) = collected
@@ -108,7 +87,7 @@ pub fn warn(warning: Warning) {
 /// Calls `run`, and returns its result with the warnings that it raised on this thread.
 ///
 /// ```
-/// use sim_core::report::{Warning, collect_warnings, warn};
+/// use sim_core::internal::report::{collect_warnings, warn, Warning};
 ///
 /// let ((), warnings) = collect_warnings(|| {
 ///     warn(Warning::new("sleep", "A called `sleep`"));

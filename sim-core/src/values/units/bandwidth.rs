@@ -9,13 +9,13 @@ use crate::values::time::Duration;
 /// The bandwidth of a link, such as `1MB/s` or `10Mbit/s`. Prefixes are decimal, as is usual in networking.
 ///
 /// ```
+/// use sim_core::internal::units::Bandwidth;
 /// use sim_core::Duration;
-/// use sim_core::units::Bandwidth;
 ///
 /// let bandwidth: Bandwidth = "8Mbit/s".parse()?;
 /// assert_eq!("1MB/s".parse(), Ok(bandwidth));
 /// assert_eq!(bandwidth.time_for(500), Duration::from_micros(500));
-/// # Ok::<(), sim_core::units::ParseQuantityError>(())
+/// # Ok::<(), sim_core::ParseQuantityError>(())
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Bandwidth(u64);

@@ -4,9 +4,11 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use sim_core::check::{Step, builtin};
-use sim_core::world::Plan;
-use sim_core::{Context, MachineId, NodeId, Simulation, Time};
+use sim_core::check::Step;
+use sim_core::internal::Simulation;
+use sim_core::internal::check::builtin;
+use sim_core::internal::world::Plan;
+use sim_core::{Context, MachineId, NodeId, Time};
 
 use crate::common::*;
 

@@ -6,15 +6,15 @@ use std::collections::BTreeSet;
 use std::hint::black_box;
 use std::rc::Rc;
 
-use sim_core::adversary::Adversary;
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::client::ScriptedTask;
-use sim_core::fault::{DiskFault, FaultKind};
-use sim_core::id::{ClientId, RequestId};
+use sim_core::internal::Simulation;
+use sim_core::internal::adversary::Adversary;
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::fault::{DiskFault, FaultKind};
+use sim_core::internal::rng::RngKey;
+use sim_core::internal::world::{LinkSettings, Plan, RequestPacing};
 use sim_core::protocol::Tag;
-use sim_core::rng::RngKey;
-use sim_core::world::{Plan, LinkSettings, RequestPacing};
-use sim_core::{Context, MachineId, NodeId, Simulation};
+use sim_core::{ClientId, Context, MachineId, NodeId, RequestId};
 
 use crate::common::*;
 
@@ -153,9 +153,8 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
 
 #[test]
 fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
-    let crashes = |seed, world: &Plan| {
-        log_of(seed, world, random_sender).timed("s2! crashes after")
-    };
+    let crashes =
+        |seed, world: &Plan| log_of(seed, world, random_sender).timed("s2! crashes after");
     for seed in 0..50 {
         let plan = with_fault(unreliable_world(), 30, 60, crash_mid_step(2));
         let jump = FaultKind::ClockJump { seats: vec![MachineId(0)], by_nanos: 7 };

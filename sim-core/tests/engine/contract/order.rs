@@ -77,12 +77,12 @@ fn rule_7_the_seed_may_order_timers_and_connections_after_a_pause() {
         }
         all_at_once(me, cx, input);
     }
-    let pause = sim_core::fault::FaultKind::Pause { seats: vec![MachineId(0)] };
+    let pause = sim_core::internal::fault::FaultKind::Pause { seats: vec![MachineId(0)] };
     let world = with_fault(world(3, ms(5), 10), 1, 8, pause);
     let order = |seed, seeded| {
         let mut setup = test_setup(seed, &world, handler);
         setup.world.seeded_resume = seeded;
-        let mut run = sim_core::Simulation::new(setup);
+        let mut run = sim_core::internal::Simulation::new(setup);
         run.run();
         run.process(MachineId(0)).unwrap().memory.clone()
     };

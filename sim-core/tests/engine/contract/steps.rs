@@ -4,10 +4,11 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::{DiskFault, FaultKind};
+use sim_core::internal::ProcessStatus;
+use sim_core::internal::fault::{DiskFault, FaultKind};
+use sim_core::internal::world::Plan;
 use sim_core::protocol::{RecoveredEntry, SyncOutcome, Tag};
-use sim_core::world::Plan;
-use sim_core::{Context, MachineId, NodeId, ProcessStatus, Time};
+use sim_core::{Context, MachineId, NodeId, Time};
 
 use crate::common::*;
 

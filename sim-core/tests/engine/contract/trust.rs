@@ -5,14 +5,13 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use sim_core::adversary::Adversary;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::client::NoClient;
-use sim_core::context::Effect;
-use sim_core::protocol::{Cluster, Never};
-use sim_core::signed::Signed;
-use sim_core::world::{Plan, LinkSettings};
-use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup};
+use sim_core::internal::adversary::Adversary;
+use sim_core::internal::world::{LinkSettings, Plan};
+use sim_core::internal::{Simulation, SimulationSetup};
+use sim_core::protocol::{Cluster, Effect, Never, Signed};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol};
 
 use crate::common::{EventLog, ms, seats, with_fault, world};
 
@@ -53,10 +52,7 @@ impl Protocol for Broadcaster {
     }
 }
 
-fn run_broadcasters(
-    world: &Plan,
-    forges: bool,
-) -> (Simulation<Broadcaster>, EventLog) {
+fn run_broadcasters(world: &Plan, forges: bool) -> (Simulation<Broadcaster>, EventLog) {
     let cluster = Cluster::new(vec![(); 4]);
     let mut simulation =
         Simulation::<_, NoClient>::new(SimulationSetup::new(1, world.clone(), cluster));
@@ -78,7 +74,7 @@ fn unreliable_world() -> Plan {
         duplicate: Probability::from_percent(20),
         reorder: Probability::from_percent(20),
     };
-    let clog = sim_core::fault::FaultKind::Clog { from: seats(&[1]), to: seats(&[0, 2]) };
+    let clog = sim_core::internal::fault::FaultKind::Clog { from: seats(&[1]), to: seats(&[0, 2]) };
     with_fault(world, 50, 100, clog)
 }
 

@@ -1,6 +1,6 @@
 //! Tests the search on ordered links.
 
-use sim_core::explore::LinkOrder;
+use sim_core::internal::explore::LinkOrder;
 
 use super::*;
 

@@ -2,9 +2,10 @@
 //! conflicting votes and delays messages. The second is to run twins, which are two correct processes with the same
 //! node ID (Bano et al. 2021).
 
-use sim_core::adversary::Adversary;
-use sim_core::context::{Destination, Effect};
-use sim_core::{Context, MachineId, NodeId, Simulation};
+use sim_core::internal::Simulation;
+use sim_core::internal::adversary::Adversary;
+use sim_core::protocol::{Destination, Effect};
+use sim_core::{Context, MachineId, NodeId};
 
 use crate::common::*;
 
@@ -112,8 +113,9 @@ fn twins_are_two_processes_of_one_name_that_both_receive_and_both_send() {
 
 #[test]
 fn a_partition_may_run_between_twins() {
-    let apart =
-        sim_core::fault::FaultKind::Partition { groups: vec![seats(&[0, 1]), seats(&[2, 3])] };
+    let apart = sim_core::internal::fault::FaultKind::Partition {
+        groups: vec![seats(&[0, 1]), seats(&[2, 3])],
+    };
     let mut world = with_permanent(world(3, ms(1), 15), 0, apart);
     world.twins = vec![NodeId(1)];
     let log = log_of(1, &world, votes);

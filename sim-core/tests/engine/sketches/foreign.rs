@@ -3,8 +3,9 @@
 
 use rand_chacha::rand_core::Rng;
 use sim_core::client::NoClient;
+use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, Never};
-use sim_core::{Context, MachineId, NodeId, Protocol, Simulation, SimulationSetup};
+use sim_core::{Context, MachineId, NodeId, Protocol};
 
 use crate::common::*;
 

@@ -2,12 +2,13 @@
 //! fails, all writes in the group are lost and a second fsync cannot recover them, so every request in the group is
 //! refused.
 
-use sim_core::client::{Expectation, ScriptedTask, SingleReplyClient};
-use sim_core::fault::DiskFault;
+use sim_core::client::SingleReplyClient;
 use sim_core::history::Outcome;
-use sim_core::id::RequestId;
+use sim_core::internal::client::{Expectation, ScriptedTask};
+use sim_core::internal::fault::DiskFault;
+use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, Never, RecoveredRecords, SyncOutcome, Tag};
-use sim_core::{Context, MachineId, NodeId, Protocol, Simulation, SimulationSetup};
+use sim_core::{Context, MachineId, NodeId, Protocol, RequestId};
 
 use crate::common::*;
 
@@ -82,7 +83,7 @@ fn request(
 }
 
 fn ledger(
-    mut world: sim_core::world::Plan,
+    mut world: sim_core::internal::world::Plan,
     script: Vec<ScriptedTask<u64, usize>>,
 ) -> (Simulation<Ledger, SingleReplyClient<Ledger>>, EventLog) {
     world.disk.fsync = ms(10).into();

@@ -1,8 +1,9 @@
 //! Tests a node that joins late. It is configured as a member from the beginning, but starts later, and then asks the
 //! other nodes for the messages that it missed.
 
-use sim_core::fault::{DiskFault, FaultKind};
-use sim_core::{Context, MachineId, NodeId, ProcessStatus};
+use sim_core::internal::ProcessStatus;
+use sim_core::internal::fault::{DiskFault, FaultKind};
+use sim_core::{Context, MachineId, NodeId};
 
 use crate::common::*;
 

@@ -4,10 +4,9 @@
 
 use sim_core::chance::DelayDistribution;
 use sim_core::client::NoClient;
-use sim_core::context::EffectAdapter;
-use sim_core::id::{NodeSet, RequestId};
-use sim_core::protocol::{Cluster, Never, RecoveredRecords};
-use sim_core::{Context, MachineId, NodeId, Protocol, Simulation, SimulationSetup};
+use sim_core::internal::{Simulation, SimulationSetup};
+use sim_core::protocol::{Cluster, EffectAdapter, Never, RecoveredRecords};
+use sim_core::{Context, MachineId, NodeId, NodeSet, Protocol, RequestId};
 
 use crate::common::*;
 

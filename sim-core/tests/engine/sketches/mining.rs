@@ -4,9 +4,10 @@
 
 use sim_core::chance::DelayDistribution;
 use sim_core::client::NoClient;
+use sim_core::internal::world::Plan;
+use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, Never};
-use sim_core::world::Plan;
-use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Time};
 
 #[derive(Debug)]
 struct Miner {

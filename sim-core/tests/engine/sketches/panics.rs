@@ -1,8 +1,9 @@
 //! Tests that a panic in a handler ends the run with a violation that identifies the node, and that the simulation can
 //! be reused afterwards.
 
-use sim_core::check::builtin;
-use sim_core::{Context, MachineId, NodeId, Simulation};
+use sim_core::internal::Simulation;
+use sim_core::internal::check::builtin;
+use sim_core::{Context, MachineId, NodeId};
 
 use crate::common::*;
 

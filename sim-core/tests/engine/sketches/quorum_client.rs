@@ -6,9 +6,9 @@ use std::rc::Rc;
 
 use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse};
 use sim_core::history::Outcome;
-use sim_core::id::{NodeSet, RequestId};
-use sim_core::world::RequestPacing;
-use sim_core::{Context, NodeId, Simulation, SimulationSetup};
+use sim_core::internal::world::RequestPacing;
+use sim_core::internal::{Simulation, SimulationSetup};
+use sim_core::{Context, NodeId, NodeSet, RequestId};
 
 use crate::common::*;
 

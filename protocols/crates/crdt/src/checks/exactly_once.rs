@@ -139,7 +139,7 @@ impl HistoryChecker<Command, Reply> for CounterBoundsChecker {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::time::{Duration, Time};
+    use sim_core::{Duration, Time};
 
     use super::*;
     use crate::Flaw;

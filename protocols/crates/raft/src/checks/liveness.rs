@@ -105,8 +105,7 @@ mod tests {
     use std::rc::Rc;
 
     use sim_core::check::{LivenessChecker, Step};
-    use sim_core::id::NodeId;
-    use sim_core::time::Time;
+    use sim_core::{NodeId, Time};
 
     use super::*;
     use crate::log::Index;

@@ -36,7 +36,7 @@ mod testing {
     //! Test helpers that build a `Step` by hand and pass it to an invariant.
 
     use sim_core::check::{Invariant, Step};
-    use sim_core::context::Effect;
+    use sim_core::protocol::Effect;
 
     use crate::Raft;
     use crate::testing::node;

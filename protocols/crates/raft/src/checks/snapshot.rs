@@ -148,7 +148,7 @@ mod tests {
     use std::num::NonZeroU64;
     use std::rc::Rc;
 
-    use sim_core::protocol::Protocol;
+    use sim_core::Protocol;
 
     use super::super::testing::observe;
     use super::*;

@@ -1,7 +1,7 @@
 use sim_core::check::linearizable::{self, Model};
 use sim_core::history::Outcome;
+use sim_core::internal::rng::RngKey;
 use sim_core::report::{FailureKind, PropertyResult};
-use sim_core::rng::RngKey;
 
 use super::*;
 use crate::testing::{request, sequential_history};

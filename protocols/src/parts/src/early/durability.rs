@@ -1,10 +1,9 @@
 //! Checks that a node's state is durable whenever the node sends a message or a reply.
 
-use sim_core::check::UpcomingStep;
-use sim_core::check::durability::{DiskMirror, excerpts};
-use sim_core::hash::Fingerprint;
+use sim_core::check::{HandlerInput, UpcomingStep};
+use sim_core::internal::check::durability::{DiskMirror, excerpts};
+use sim_core::internal::hash::Fingerprint;
 use sim_core::protocol::SyncOutcome;
-use sim_core::trace::HandlerInput;
 
 use crate::prelude::*;
 use crate::rows::grow_to;

@@ -1,7 +1,6 @@
 //! Checks that a stale reply never counts towards the quorum of a later request.
 
-use sim_core::check::UpcomingStep;
-use sim_core::trace::HandlerInput;
+use sim_core::check::{HandlerInput, UpcomingStep};
 
 use crate::prelude::*;
 use crate::rows::grow_to;

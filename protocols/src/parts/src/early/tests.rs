@@ -1,11 +1,11 @@
 //! Tests that each generic invariant detects the bug that it is designed for, even when no faults are injected. Also
 //! tests that the invariants accept a correct protocol.
 
-use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::client::NoClient;
+use sim_core::internal::check::builtin::EARLY_WARNINGS;
+use sim_core::internal::world::Plan;
+use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{SyncOutcome, Tag};
-use sim_core::world::Plan;
-use sim_core::{Simulation, SimulationSetup};
 
 use super::*;
 use crate::prelude::*;

@@ -1,7 +1,6 @@
 //! Checks that a waiting process has set a timer, so that it cannot wait forever.
 
-use sim_core::check::UpcomingStep;
-use sim_core::trace::HandlerInput;
+use sim_core::check::{HandlerInput, UpcomingStep};
 
 use crate::prelude::*;
 use crate::rows::grow_to;

@@ -3,7 +3,7 @@
 use std::hash::Hash;
 
 use sim_core::check::Aspect;
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use super::Replica;
 

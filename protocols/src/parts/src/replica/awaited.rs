@@ -25,7 +25,7 @@ impl RequestsAwaitingReply {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::ClientId;
+    use sim_core::ClientId;
 
     use super::*;
 

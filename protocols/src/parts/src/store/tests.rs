@@ -1,5 +1,5 @@
+use sim_core::internal::rng::RngKey;
 use sim_core::report::PropertyResult;
-use sim_core::rng::RngKey;
 
 use super::*;
 use crate::testing::{request, sequential_history};

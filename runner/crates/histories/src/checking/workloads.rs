@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::check::workload::Anomaly;
+use sim_core::internal::check::workload::Anomaly;
 
 use super::{CheckReport, CheckSettings, abbreviated_list};
 use crate::symbols::Symbol;

@@ -9,7 +9,7 @@ mod direct;
 use std::collections::{BTreeMap, VecDeque};
 
 use bytemuck::{Pod, Zeroable};
-use sim_core::rng::RngKey;
+use sim_core::internal::rng::RngKey;
 use sim_os::{Errno, Error, FileHandle, Machine, SyncScope, SyncTicket};
 
 use self::direct::{DirectTransfer, Direction};

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::{fmt, fs};
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_images::{EntryKind, Image};
 use sim_os::{
     FileSystem, LayerEntry, LayerKind, MountMode, Owner, START_DATE, SharedVolume, VolumeMount,

@@ -5,7 +5,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::{fmt, fs, io};
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_os::{LayerEntry, LayerKind, MountMode, Owner, START_DATE};
 
 use super::root::Contents;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_os::ReadOnlyImage as _;
 use sim_text::inputs;
 

@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
 
-use sim_core::report::{Warning, warn};
+use sim_core::internal::report::{Warning, warn};
 use sim_core::{Duration, Time};
 use sim_probe::{CodeSite, Observation, Pause};
 

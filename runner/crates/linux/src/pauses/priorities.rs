@@ -8,8 +8,8 @@
 //! - In some seeds, a pause also holds every other thread that reaches the same instruction. Otherwise, one of many identical
 //!   workers would nearly always finish what the paused one has begun.
 
-use sim_core::hash::content;
-use sim_core::rng::RngKey;
+use sim_core::internal::hash::content;
+use sim_core::internal::rng::RngKey;
 use sim_os::PauseMode;
 
 use super::strategy::{LARGEST_SAMPLE, sample};

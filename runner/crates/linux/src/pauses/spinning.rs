@@ -4,7 +4,7 @@
 //! it may also be computing, so every rule here has a limit after which the trap is disarmed. A thread that still spins
 //! then is left to the much slower search for repeating registers.
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use super::strategy::LOOP_VISITS;
 use super::traps::Trap;

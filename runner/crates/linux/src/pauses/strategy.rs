@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use sim_core::hash::content;
-use sim_core::rng::RngKey;
+use sim_core::internal::hash::content;
+use sim_core::internal::rng::RngKey;
 use sim_os::PauseMode;
 
 use crate::abi::{MICROSECOND, MILLISECOND};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use sim_core::rng::RngKey;
+use sim_core::internal::rng::RngKey;
 
 use crate::code::SiteKind;
 use crate::rewriting::HALT;

@@ -1,6 +1,6 @@
 //! The files of `/proc` and `/sys` that describe the whole machine.
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use super::{Entries, file};
 use crate::abi::SECOND;

@@ -4,7 +4,7 @@
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_probe::endless::{self, StepStart};
 
 use crate::calls::signals::saved;

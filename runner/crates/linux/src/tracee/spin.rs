@@ -15,7 +15,7 @@ use nix::sys::ptrace;
 use nix::sys::signal::Signal;
 use nix::sys::wait::WaitStatus;
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use super::{RESUME_FLAG, Registers, Tracee};
 use crate::calls::signals::saved;

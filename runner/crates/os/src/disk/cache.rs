@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
 
 use sim_core::files::SECTOR;
-use sim_core::files::model::Completion;
+use sim_core::internal::files::model::Completion;
 
 use super::crash::FailedSync;
 use super::journal::{Journal, Pending};

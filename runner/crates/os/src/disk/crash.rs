@@ -11,7 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::files::SECTOR;
-use sim_core::files::model::Losses;
+use sim_core::internal::files::model::Losses;
 
 use super::cache::PageCache;
 use super::journal::Pending;

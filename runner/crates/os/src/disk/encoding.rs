@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use sim_core::files::SparseFileContents;
+use sim_core::internal::files::SparseFileContents;
 
 use super::{Attributes, Body, PAGE, Parent, Snapshot, StoredInode};
 use crate::{InodeId, Owner};

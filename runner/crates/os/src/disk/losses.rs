@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::Time;
-use sim_core::files::model::{Completion, Losses};
+use sim_core::internal::files::model::{Completion, Losses};
 use sim_probe::{DiskLoss, FileLoss, LostWrite, Observation, Probe};
 
 use super::cache::PageCache;

@@ -8,7 +8,7 @@ mod real_disk;
 mod real_ext4;
 mod rig;
 
-use sim_core::rng::RngKey;
+use sim_core::internal::rng::RngKey;
 
 use self::rig::Call::*;
 use self::rig::{Call, Rig};

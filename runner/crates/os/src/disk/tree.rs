@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
 use std::sync::Arc;
 
-use sim_core::files::{FileOperation, SECTOR, SparseFileContents};
+use sim_core::files::{FileOperation, SECTOR};
+use sim_core::internal::files::SparseFileContents;
 use sim_probe::{DiskEntry, EntryKind};
 
 use super::{CHANGE_OVERHEAD, PAGE};

@@ -17,8 +17,8 @@ use std::mem::take;
 use std::ops::Range;
 
 use sim_core::files::SECTOR;
-use sim_core::files::model::Losses;
-use sim_core::rng::RngKey;
+use sim_core::internal::files::model::Losses;
+use sim_core::internal::rng::RngKey;
 
 use super::cache::PageCache;
 use super::journal::Pending;

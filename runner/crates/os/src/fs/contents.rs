@@ -3,7 +3,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use sim_core::files::{FileOperation, SparseFileContents};
+use sim_core::files::FileOperation;
+use sim_core::internal::files::SparseFileContents;
 
 use super::volumes::VolumeChange;
 use super::{FileSystem, Inode, InodeData, InodeId, Location};

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::files::SparseFileContents;
-use sim_core::hash::content;
+use sim_core::internal::files::SparseFileContents;
+use sim_core::internal::hash::content;
 
 use super::{Directory, FileSystem, InodeData, InodeId, LAST_FIXED_INO, LayerEntry, Location};
 use crate::disk::Attributes;

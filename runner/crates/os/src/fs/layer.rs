@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::files::SparseFileContents;
+use sim_core::internal::files::SparseFileContents;
 
 use super::{
     BuiltinFsEntry, Directory, FileSystem, InodeData, InodeId, LAST_FIXED_INO, Location, Owner,

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use sim_core::files::{FileOperation, SparseFileContents};
+use sim_core::files::FileOperation;
+use sim_core::internal::files::SparseFileContents;
 
 use super::shared::extents;
 use super::{Directory, FileSystem, Inode, InodeData, InodeId, Location};

@@ -7,7 +7,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use sim_core::files::{FileOperation, SECTOR, SparseFileContents};
+use sim_core::files::{FileOperation, SECTOR};
+use sim_core::internal::files::SparseFileContents;
 
 use super::{FileSystem, InodeId, index};
 use crate::Result;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use sim_core::files::FileOperation;
-use sim_core::rng::RngKey;
+use sim_core::internal::rng::RngKey;
 
 use super::volumes::VolumeChange;
 use super::{FileKind, FileSystem, InodeId, Location};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use sim_core::NodeId;
-use sim_core::fault::ConnectionBreak;
-use sim_core::report::{Warning, WarningKind, warn};
+use sim_core::internal::fault::ConnectionBreak;
+use sim_core::internal::report::{Warning, WarningKind, warn};
 
 use super::connection::ConnectionKey;
 use super::{Connection, NetworkStack, Packet};

@@ -8,7 +8,7 @@ mod timers;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use sim_core::rng::RngKey;
+use sim_core::internal::rng::RngKey;
 use sim_core::{Duration, NodeId, Time};
 
 use self::timers::{DELAYED_ACK, INITIAL_TIMEOUT};

@@ -47,7 +47,7 @@ pub(super) enum PacketType {
 
 impl Packet {
     /// The names of the packet types, for use as [`Subject::MESSAGES`](sim_core::subject::Subject::MESSAGES).
-    pub const KINDS: &'static [&'static str] = sim_core::process::host::PACKET_KINDS;
+    pub const KINDS: &'static [&'static str] = sim_core::internal::process::host::PACKET_KINDS;
 
     /// [`KINDS`](Self::KINDS), under the name that `#[subject(messages = Packet)]` uses.
     pub const NAMES: &'static [&'static str] = Self::KINDS;
@@ -170,7 +170,7 @@ mod tests {
         assert_eq!(text(b"*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"), "*2 $3 GET $1 k");
         assert_eq!(text(b"Q\0\0\0\x1bDELETE FROM orders\0"), "DELETE FROM orders");
         assert_eq!(text("grüße\n".as_bytes()), "grüße");
-        let noise = (0..400_u64).map(|index| sim_core::hash::content(&index) as u8);
+        let noise = (0..400_u64).map(|index| sim_core::internal::hash::content(&index) as u8);
         assert_eq!(text(&Vec::from_iter(noise)), "");
     }
 }

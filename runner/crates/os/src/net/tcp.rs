@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::net::SocketAddr;
 
 use sim_core::NodeId;
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use super::connection::ConnectionKey;
 use super::packet::PacketType;

@@ -2,7 +2,7 @@
 //! the conformance tests of `sim-tokio`.
 
 use sim_core::Duration;
-use sim_core::fault::ConnectionBreak;
+use sim_core::internal::fault::ConnectionBreak;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! Reports what [`sim_linux`] has noticed about a running program.
 
-use sim_core::report::{Warning, warn};
+use sim_core::internal::report::{Warning, warn};
 use sim_linux::Notice;
 
 /// Describes a deadlock. The pending request shows that the program has not parked its threads on purpose.

@@ -1,7 +1,8 @@
 //! Generates and parses the requests for real servers, including those that a scenario declares.
 
-use sim_core::rng::KeyedRng;
-use sim_core::subject::{Declarations, Extension, OperationTable, RequestSlot};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::subject::{Declarations, Extension, RequestSlot};
+use sim_core::subject::OperationTable;
 use sim_text::intern::intern;
 
 use super::{CHECKED, Config, FINISHED, PRINTED, WROTE};

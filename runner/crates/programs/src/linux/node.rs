@@ -20,16 +20,19 @@ use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use sim_core::check::fail_assertion;
-use sim_core::fault::ConnectionBreak;
 use sim_core::files::FileOperation;
-use sim_core::hash;
-use sim_core::protocol::machine::{DividedSteps, MachineHooks};
-use sim_core::protocol::{MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
-use sim_core::report::{Evidence, Reason, ReasonKind, Warning, stop_run, warn};
-use sim_core::rng::RngKey;
+use sim_core::internal::check::fail_assertion;
+use sim_core::internal::fault::ConnectionBreak;
+use sim_core::internal::hash;
+use sim_core::internal::protocol::machine::{DividedSteps, MachineHooks};
+use sim_core::internal::report::{Warning, stop_run, warn};
+use sim_core::internal::rng::RngKey;
+use sim_core::protocol::{
+    Cluster, MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag,
+};
+use sim_core::report::{Evidence, Reason, ReasonKind};
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, Readiness};
-use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
+use sim_core::{Context, Duration, NodeId, Protocol, RequestId, Time};
 use sim_os::net::Packet;
 use sim_os::{Disk, SharedVolume, SyncTicket};
 use sim_probe::machine::RunLink;

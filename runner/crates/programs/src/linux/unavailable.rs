@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
-use sim_core::protocol::Never;
+use sim_core::protocol::{Cluster, Never};
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, Readiness};
-use sim_core::{Cluster, Context, Duration, NodeId, Protocol};
+use sim_core::{Context, Duration, NodeId, Protocol};
 
 use super::Config;
 use crate::workloads::message::Request;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use serde_json::value::RawValue;
-use sim_core::id::ClientId;
+use sim_core::ClientId;
 
 const FIELDS: [&str; 4] = ["src", "dest", "body", "id"];
 

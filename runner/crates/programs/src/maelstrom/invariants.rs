@@ -6,9 +6,10 @@ use std::collections::btree_map::Entry;
 
 use serde_json::Value;
 use sim_core::check::{Invariant, LivenessChecker, Step};
-use sim_core::context::Effect;
-use sim_core::report::{Reason, ReasonKind, stop_run};
-use sim_core::{Cluster, NodeId, Time};
+use sim_core::internal::report::stop_run;
+use sim_core::protocol::{Cluster, Effect};
+use sim_core::report::{Reason, ReasonKind};
+use sim_core::{NodeId, Time};
 
 use crate::maelstrom::config::Config;
 use crate::maelstrom::node::Node;

@@ -7,7 +7,7 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use serde::de::{Deserialize, Deserializer, Error};
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_os::Disk;
 use sim_text::start_folders::StartFolders;
 use wasmi::{ExternType, FuncType, Module};

@@ -163,7 +163,7 @@ impl ReferenceSolution {
                     if request["type"] == "read" { &reply["value"] } else { &request["value"] };
                 self.copies.insert(request["key"].to_string(), value.clone());
                 if let Some((client, number)) = number("client").zip(number("number")) {
-                    let client = sim_core::id::ClientId(client);
+                    let client = sim_core::ClientId(client);
                     cx.reply(RequestId { client, number }, Message::new(reply));
                 }
             }

@@ -255,9 +255,8 @@ pub(crate) fn well_formed(history: &[HistoryEntry]) -> Result<(), Evidence> {
 #[cfg(test)]
 mod tests {
     use sim_core::history::HistoryTimestamp;
-    use sim_core::id::ClientId;
     use sim_core::report::FailureKind;
-    use sim_core::{Duration, RequestId, Time};
+    use sim_core::{ClientId, Duration, RequestId, Time};
 
     use super::*;
 

@@ -255,8 +255,7 @@ impl WorkloadClient {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::Duration;
-    use sim_core::id::ClientId;
+    use sim_core::{ClientId, Duration};
 
     use super::*;
 

@@ -7,7 +7,7 @@ mod server;
 use std::fmt;
 
 use serde_json::{Value, json};
-use sim_core::rng::KeyedRng;
+use sim_core::chance::KeyedRng;
 use sim_core::subject::{ArgumentLimits, OperationTable};
 use sim_core::{Duration, RequestId};
 
@@ -391,8 +391,8 @@ impl From<&Operation> for Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_core::id::ClientId;
-    use sim_core::rng::RngKey;
+    use sim_core::ClientId;
+    use sim_core::internal::rng::RngKey;
 
     #[test]
     fn every_operation_is_read_as_it_is_printed() {

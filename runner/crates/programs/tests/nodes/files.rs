@@ -1,6 +1,6 @@
 //! Tests which file contents survive a fault.
 
-use sim_core::fault::FaultCategory;
+use sim_core::internal::fault::FaultCategory;
 
 use crate::sweep;
 

@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 
 use sim_core::client::ErrorReply;
-use sim_core::engine::Simulator;
 use sim_core::history::{HistoryTimestamp, Outcome, Value};
+use sim_core::internal::engine::Simulator;
 
 /// The number of needless refusals that concurrent writes do not explain.
 const NEEDLESS_REFUSALS: usize = 3;

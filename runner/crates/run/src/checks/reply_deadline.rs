@@ -1,9 +1,9 @@
 //! Checks `answered_within`: every request must be answered in time, regardless of faults.
 
-use sim_core::engine::{OperationView, Simulator};
 use sim_core::history::Outcome;
+use sim_core::internal::engine::{OperationView, Simulator};
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
-use sim_core::time::{Duration, Time};
+use sim_core::{Duration, Time};
 use sim_text::durations::length;
 
 /// Checks that every operation in a finished run was answered within the time limit. An unanswered operation is allowed

@@ -1,7 +1,8 @@
 //! Reports what `state_is_restored` verified in a run that did not violate it.
 
-use sim_core::engine::Simulator;
-use sim_core::report::{PropertyResult, ReasonKind, Warning, WarningKind};
+use sim_core::internal::engine::Simulator;
+use sim_core::internal::report::{Warning, WarningKind};
+use sim_core::report::{PropertyResult, ReasonKind};
 
 /// Returns whether the property held or was not checked.
 pub(crate) fn result(simulation: &dyn Simulator) -> PropertyResult {

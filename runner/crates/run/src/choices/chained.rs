@@ -4,12 +4,12 @@ use std::cell::RefCell;
 use std::fmt;
 use std::rc::Rc;
 
-use sim_core::decide::{
+use sim_core::internal::DeliveryOutcome;
+use sim_core::internal::decide::{
     DecisionHook, MidStepCrash, PacketHeader, PendingStep, SharedDecider, SurvivingWrites,
 };
-use sim_core::id::{ClientId, MachineId};
-use sim_core::rng::RngKey;
-use sim_core::{DeliveryOutcome, Duration};
+use sim_core::internal::rng::RngKey;
+use sim_core::{ClientId, Duration, MachineId};
 
 /// Combines two deciders into one. Each decision goes to `first`, and its result is then passed to `second`, which can
 /// override it.

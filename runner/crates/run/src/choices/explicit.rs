@@ -3,12 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::decide::{DecisionHook, MidStepCrash, PacketHeader, PendingStep, StepCause};
-use sim_core::events::{Event, Observer};
-use sim_core::fault::Fault;
-use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
-use sim_core::schedule::StepKind;
-use sim_core::{DeliveryOutcome, Duration, Time};
+use sim_core::internal::DeliveryOutcome;
+use sim_core::internal::decide::{
+    DecisionHook, MidStepCrash, PacketHeader, PendingStep, StepCause,
+};
+use sim_core::internal::events::{Event, Observer};
+use sim_core::internal::fault::Fault;
+use sim_core::internal::schedule::StepKind;
+use sim_core::{ClientId, Duration, MachineId, NodeId, RequestId, Time};
 use sim_scenario::schedule_entry::{entry_of, step_name};
 use sim_text::names::{self, NodeNames};
 use sim_yaml::Node;

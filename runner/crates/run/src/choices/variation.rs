@@ -4,12 +4,12 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use sim_core::decide::{DecisionHook, PacketHeader};
-use sim_core::events::{Event, Observer};
-use sim_core::id::MachineId;
-use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
-use sim_core::world::SeedChange;
-use sim_core::{DeliveryOutcome, Duration, Time};
+use sim_core::internal::DeliveryOutcome;
+use sim_core::internal::decide::{DecisionHook, PacketHeader};
+use sim_core::internal::events::{Event, Observer};
+use sim_core::internal::schedule::{ScheduledDecision, ScheduledDelivery};
+use sim_core::internal::world::SeedChange;
+use sim_core::{Duration, MachineId, Time};
 
 /// Changes to apply when a seed is run again, in order to see how the outcome differs.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use sim_core::MachineId;
-use sim_core::client::ScriptedTask;
-use sim_core::engine::{Continuation, ResultId, TaskId};
-use sim_core::fault::{Fault, FaultCategory};
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::engine::{Continuation, ResultId};
+use sim_core::internal::fault::{Fault, FaultCategory};
+use sim_core::internal::id::TaskId;
 use sim_scenario::PlannedAction;
 
 use crate::ending::cluster::active_faults;

@@ -1,11 +1,12 @@
 //! Determines which nodes are up and connected, whether they should be enough, and how to bring back the others.
 
 use sim_core::chance::Probability;
-use sim_core::engine::{Continuation, EndingStep, NodeView, Simulator};
-use sim_core::fault::{DiskFault, Fault, FaultKind, FaultTargets};
+use sim_core::internal::engine::{Continuation, NodeView, Simulator};
+use sim_core::internal::fault::{DiskFault, Fault, FaultKind, FaultTargets};
+use sim_core::internal::trap::TriggeredAction;
+use sim_core::internal::{EndingStep, ProcessStatus};
 use sim_core::subject::Readiness;
-use sim_core::trap::TriggeredAction;
-use sim_core::{MachineId, NodeId, ProcessStatus, Time};
+use sim_core::{MachineId, NodeId, Time};
 use sim_probe::machine::RunLink;
 use sim_text::names::NodeNames;
 

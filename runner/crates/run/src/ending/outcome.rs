@@ -1,8 +1,8 @@
 //! What an ending has checked. Unless it has found a problem, that decides whether `still_works` and `durable` have held.
 
-use sim_core::check::builtin::{DURABLE, STILL_WORKS};
-use sim_core::engine::Continuation;
-use sim_core::fault::Fault;
+use sim_core::internal::check::builtin::{DURABLE, STILL_WORKS};
+use sim_core::internal::engine::Continuation;
+use sim_core::internal::fault::Fault;
 use sim_core::report::{PropertyResult, ReasonKind};
 
 use super::EndingRule;

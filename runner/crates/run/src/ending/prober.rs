@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::client::ErrorReply;
-use sim_core::engine::{Continuation, EndingStep, OperationView, ProbeRequest};
-use sim_core::events::EndingPhase;
 use sim_core::history::Outcome;
-use sim_core::id::ClientId;
-use sim_core::rng::RngKey;
-use sim_core::{Duration, NodeId, Time};
+use sim_core::internal::EndingStep;
+use sim_core::internal::engine::{Continuation, OperationView, ProbeRequest};
+use sim_core::internal::events::EndingPhase;
+use sim_core::internal::rng::RngKey;
+use sim_core::{ClientId, Duration, NodeId, Time};
 
 use super::cluster::{ClusterState, active_faults, is_degradation};
 use super::rule::EndingRule;

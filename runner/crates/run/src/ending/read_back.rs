@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use sim_core::Duration;
-use sim_core::engine::{Continuation, ProbeRequest};
-use sim_core::events::EndingPhase;
 use sim_core::history::Value;
-use sim_core::rng::RngKey;
+use sim_core::internal::engine::{Continuation, ProbeRequest};
+use sim_core::internal::events::EndingPhase;
+use sim_core::internal::rng::RngKey;
 use sim_core::subject::{DataAccess, DataEffect};
 
 use super::Ending;

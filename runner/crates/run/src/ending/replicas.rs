@@ -5,8 +5,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use sim_core::engine::{Continuation, ProbeRequest};
-use sim_core::events::EndingPhase;
+use sim_core::internal::engine::{Continuation, ProbeRequest};
+use sim_core::internal::events::EndingPhase;
 use sim_core::{Duration, NodeId, Time};
 
 use super::Ending;

@@ -1,7 +1,7 @@
 //! Adds what the ending shows to the results of a run. It never takes a result back.
 
-use sim_core::check::builtin;
-use sim_core::engine::Continuation;
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::Continuation;
 use sim_core::report::{Evidence, PropertyResult, ReasonKind};
 
 use super::stored::name_lost_write;

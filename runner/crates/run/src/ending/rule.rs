@@ -1,7 +1,7 @@
 //! Applies the rules of an ending to the cluster, the workload and the fault model of one run.
 
-use sim_core::check::builtin;
-use sim_core::engine::{PropertyKind, RunInputs};
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::{PropertyKind, RunInputs};
 use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance, RequiredNodes};
 use sim_core::{Duration, NodeId, Time};
 use sim_scenario::ending::{EndingRules, NeededNodes, ServedBy, Strictness};
@@ -80,7 +80,8 @@ impl EndingRule {
     ) -> Option<Box<Self>> {
         let (inputs, rules) = (&setup.inputs, setup.ending.as_ref()?);
         let may_end_early = inputs
-            .world.timing
+            .world
+            .timing
             .as_ref()
             .is_some_and(|it| it.early_end.is_some() || it.load_limit.is_some());
         if cutoff <= inputs.world.end && !may_end_early {
@@ -175,18 +176,28 @@ fn mix_changes_members(scenario: &RunnableScenario, inputs: &RunInputs) -> bool 
 /// If a round trip with a sync at each end can exceed the protocol's shortest timeout, returns a delay that is well below
 /// it. A correct system need not make progress otherwise, so the ending could not tell it from a stuck one.
 fn workable_delay(inputs: &RunInputs, model: &FaultModel) -> Option<Duration> {
-    let one_way =
-        inputs.world.network.link.latency.longest().saturating_add(inputs.world.disk.fsync.longest());
+    let one_way = inputs
+        .world
+        .network
+        .link
+        .latency
+        .longest()
+        .saturating_add(inputs.world.disk.fsync.longest());
     (one_way.saturating_add(one_way) > model.shortest_timeout)
         .then(|| Duration::from_nanos(model.shortest_timeout.as_nanos() / 16))
 }
 
 fn has_long_delays(inputs: &RunInputs) -> bool {
-    inputs.world.network.link.latency.longest().max(inputs.world.disk.fsync.longest()) > ORDINARY_DELAY
+    inputs.world.network.link.latency.longest().max(inputs.world.disk.fsync.longest())
+        > ORDINARY_DELAY
 }
 
 /// Returns the kinds of requests in a run's workload, except those that are administrative or may go unanswered.
-fn required_kinds(scenario: &RunnableScenario, inputs: &RunInputs, model: &FaultModel) -> Vec<usize> {
+fn required_kinds(
+    scenario: &RunnableScenario,
+    inputs: &RunInputs,
+    model: &FaultModel,
+) -> Vec<usize> {
     let facts = &scenario.facts;
     // Without a default workload, the operations that are not in it are ordinary ones.
     let ordinary = if model.needs_workload { usize::MAX } else { facts.usual_operations };

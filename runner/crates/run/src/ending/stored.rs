@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use sim_core::Time;
-use sim_core::engine::{Continuation, OperationView};
 use sim_core::history::{HistoryTimestamp, Outcome, Value};
+use sim_core::internal::engine::{Continuation, OperationView};
 use sim_core::report::{Evidence, FailureKind};
 use sim_core::subject::{DataAccess, DataEffect};
 use sim_text::durations::length;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::engine::{Continuation, OperationView, ProbeRequest, Simulator};
 use sim_core::history::Outcome;
+use sim_core::internal::engine::{Continuation, OperationView, ProbeRequest, Simulator};
+use sim_core::internal::world::RequestPacing;
 use sim_core::subject::{DataAccess, DataEffect};
-use sim_core::world::RequestPacing;
 use sim_core::{Duration, NodeId, Time};
 
 use super::prober::BACKLOGS;

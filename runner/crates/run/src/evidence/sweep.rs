@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use sim_core::check::Verified;
 use sim_core::client::ErrorReply;
-use sim_core::engine::{OperationView, Simulator};
+use sim_core::internal::engine::{OperationView, Simulator};
 
 use super::{EvidenceGap, RequestCounts, RequestEnd, RequestEvidence};
 use crate::evidence::assertions::AssertionTallies;

@@ -4,9 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
-use sim_core::Time;
-use sim_core::events::{Event, Input, Observer};
-use sim_core::id::MachineId;
+use sim_core::internal::events::{Event, Input, Observer};
+use sim_core::{MachineId, Time};
 use sim_scenario::vocabulary::ProtocolVocabulary;
 use sim_text::names;
 

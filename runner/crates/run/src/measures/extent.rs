@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use sim_core::engine::Simulator;
-use sim_core::fault::FaultCategory;
+use sim_core::internal::engine::Simulator;
+use sim_core::internal::fault::FaultCategory;
 use sim_core::{Duration, Time};
 
 use crate::process::source_paths;

@@ -1,6 +1,6 @@
 //! Tells faults from their repairs.
 
-use sim_core::fault::{FaultCategory, FaultKind, FaultTargets};
+use sim_core::internal::fault::{FaultCategory, FaultKind, FaultTargets};
 
 /// Whether faults of this category harm the system. The others start a node or end a fault.
 pub(crate) const fn is_disruptive(category: FaultCategory) -> bool {

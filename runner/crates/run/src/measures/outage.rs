@@ -12,7 +12,7 @@ use std::collections::BinaryHeap;
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
-use sim_core::engine::Simulator;
+use sim_core::internal::engine::Simulator;
 use sim_core::{Duration, Time};
 use sim_scenario::rest_margin;
 

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
-use sim_core::engine::Simulator;
-use sim_core::fault::{Fault, FaultCategory};
+use sim_core::internal::engine::Simulator;
+use sim_core::internal::fault::{Fault, FaultCategory};
 use sim_core::{Duration, Time};
 
 use crate::measures::faults::is_ended_by;
@@ -222,8 +222,8 @@ impl IntervalTotals {
 #[cfg(test)]
 mod tests {
     use sim_core::MachineId;
-    use sim_core::fault::FaultKind;
-    use sim_core::rng::RngKey;
+    use sim_core::internal::fault::FaultKind;
+    use sim_core::internal::rng::RngKey;
 
     use super::*;
 

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::Time;
-use sim_core::events::{Effect, Event, Input, Observer};
 use sim_core::history::Outcome;
-use sim_core::id::{MachineId, NodeId, RequestId};
+use sim_core::internal::events::{Effect, Event, Input, Observer};
+use sim_core::{MachineId, NodeId, RequestId, Time};
 
 /// Observes a run, and counts the network round trips that were needed to answer each client request.
 #[derive(Default)]

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 use sim_core::client::ErrorReply;
-use sim_core::engine::OperationView;
 use sim_core::history::Outcome;
+use sim_core::internal::engine::OperationView;
 use sim_core::{Duration, RequestId};
 
 use super::outage::Outages;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::engine::Simulator;
 use sim_core::history::{HistoryTimestamp, Outcome, Value};
+use sim_core::internal::engine::Simulator;
 use sim_core::{Duration, Time};
 
 /// A sentinel that is used as the completion time of a write that was never acknowledged.

@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::fmt;
 
-use sim_core::events::{Event as EngineEvent, Input};
-use sim_core::id::TextWithNodeIds;
+use sim_core::internal::events::{Event as EngineEvent, Input};
+use sim_core::internal::id::TextWithNodeIds;
 use sim_text::names::NodeNames;
 use tracing::field::{Field, Visit};
 use tracing::subscriber::DefaultGuard;

@@ -1,6 +1,6 @@
 //! With the feature `seed-hash-maps`, makes `Instant::now()` and `SystemTime::now()` read a node's simulated clocks.
 
-use sim_core::engine::Simulator;
+use sim_core::internal::engine::Simulator;
 
 /// Whether this build simulates the standard library's clocks for state machines and async nodes.
 pub const ARE_SIMULATED: bool = cfg!(all(

@@ -9,10 +9,10 @@ use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
-use sim_core::engine::Simulator;
-use sim_core::process::host::HostEnvironment;
-use sim_core::process::on_own_thread;
-use sim_core::report::{Warning, collect_warnings};
+use sim_core::internal::engine::Simulator;
+use sim_core::internal::process::host::HostEnvironment;
+use sim_core::internal::process::on_own_thread;
+use sim_core::internal::report::{Warning, collect_warnings};
 use sim_core::{Duration, Time};
 use tracing::dispatcher;
 
@@ -131,7 +131,7 @@ pub(crate) fn session<T>(
 fn with_seeded_hash_maps(seed: u64, run: &mut dyn FnMut()) {
     let notes = dispatcher::get_default(Clone::clone);
     let mut seeded = || {
-        let mut random = sim_core::rng::RngKey::new(seed).draw();
+        let mut random = sim_core::internal::rng::RngKey::new(seed).draw();
         sim_tokio_system::with_random_words(
             move || random.word(),
             || {

@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use sim_core::decide::{DecisionHook, PacketHeader, PacketKind, SurvivingWrites};
-use sim_core::id::{ClientId, MachineId, NodeId};
-use sim_core::process::host::TASK_DELAY;
-use sim_core::rng::RngKey;
-use sim_core::schedule::ScheduledDecision;
-use sim_core::world::Endpoint;
-use sim_core::{DeliveryOutcome, Duration};
+use sim_core::internal::DeliveryOutcome;
+use sim_core::internal::decide::{DecisionHook, PacketHeader, PacketKind, SurvivingWrites};
+use sim_core::internal::process::host::TASK_DELAY;
+use sim_core::internal::rng::RngKey;
+use sim_core::internal::schedule::ScheduledDecision;
+use sim_core::internal::world::Endpoint;
+use sim_core::{ClientId, Duration, MachineId, NodeId};
 use sim_scenario::schedule_entry::{ScheduleEntryFields, entry_of};
 use sim_text::names::{self, NodeNames};
 

@@ -10,13 +10,13 @@ use std::rc::Rc;
 
 use serde::{Deserialize, Serialize};
 use sim_core::client::NodeResponse;
-use sim_core::context::Destination;
-use sim_core::events::{Effect, Event as EngineEvent, Input, Message, NonDeliveryReason, Observer};
 use sim_core::history::Outcome as OperationOutcome;
-use sim_core::id::{MachineId, NodeId};
-use sim_core::protocol::SyncOutcome;
-use sim_core::world::Endpoint;
-use sim_core::{Duration, Time};
+use sim_core::internal::events::{
+    Effect, Event as EngineEvent, Input, Message, NonDeliveryReason, Observer,
+};
+use sim_core::internal::world::Endpoint;
+use sim_core::protocol::{Destination, SyncOutcome};
+use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_text::names::{self, NodeNames};
 
 use super::decision_log::DecisionLog;

@@ -1,7 +1,7 @@
 //! Records the fingerprint after each event, to find where two runs of the same seed diverge.
 
 use sim_core::Time;
-use sim_core::events::{Event, Observer};
+use sim_core::internal::events::{Event, Observer};
 
 use crate::trace::descriptions::headline;
 

@@ -1,8 +1,9 @@
 //! Encodes individual decisions as tokens without whitespace.
 
-use sim_core::decide::SurvivingWrites;
-use sim_core::rng::RngKey;
-use sim_core::{DeliveryOutcome, Duration};
+use sim_core::Duration;
+use sim_core::internal::DeliveryOutcome;
+use sim_core::internal::decide::SurvivingWrites;
+use sim_core::internal::rng::RngKey;
 
 /// A decision that can be encoded as a single token.
 pub(super) trait TokenEncodable: Sized {

@@ -1,8 +1,8 @@
 //! What the ending of a run observed, apart from the results of properties.
 
 use serde::{Deserialize, Serialize};
-use sim_core::engine::Continuation;
-use sim_core::fault::FaultCategory;
+use sim_core::internal::engine::Continuation;
+use sim_core::internal::fault::FaultCategory;
 use sim_core::subject::DataAccess;
 use sim_core::{NodeId, Time};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::engine::Simulator;
+use sim_core::internal::engine::Simulator;
 use sim_core::{RequestId, Time};
 
 use crate::choices::explicit::GeneratedOperation;

@@ -8,9 +8,9 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use sim_core::events::{Effect, Event, Input, Observer};
-use sim_core::id::MachineId;
-use sim_core::{ProcessStatus, Time};
+use sim_core::internal::ProcessStatus;
+use sim_core::internal::events::{Effect, Event, Input, Observer};
+use sim_core::{MachineId, Time};
 use sim_text::words::listed;
 
 use crate::measures::coverage::input_name;

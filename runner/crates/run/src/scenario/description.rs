@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use sim_core::Duration;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_core::subject::FaultModel;
 use sim_scenario::regression::RegressionSettings;
 use sim_scenario::rules::RunRules;

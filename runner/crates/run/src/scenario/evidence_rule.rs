@@ -1,7 +1,7 @@
 //! Applies the scenario's rules about evidence to its properties and its cluster.
 
-use sim_core::check::builtin;
-use sim_core::engine::PropertyKind;
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::PropertyKind;
 use sim_scenario::rules::RequiredWork;
 
 use super::RunnableScenario;

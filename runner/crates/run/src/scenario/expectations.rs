@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::fault::FaultCategory;
-use sim_core::time::Duration;
+use sim_core::Duration;
+use sim_core::internal::fault::FaultCategory;
 use sim_scenario::vocabulary::ProtocolVocabulary;
 use sim_scenario::{CoverageThreshold, RunKinds};
 

@@ -1,8 +1,8 @@
 //! Prepares the exhaustive search of a small scenario.
 
-use sim_core::check::builtin;
-use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 use sim_core::explore::Exploration;
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 use sim_scenario::CompiledScenario;
 
 use crate::scenario::RunnableScenario;

@@ -1,8 +1,8 @@
 //! Finds out which of the faults that a scenario lists were met by a request.
 
 use sim_core::Time;
-use sim_core::engine::Simulator;
-use sim_core::fault::Fault;
+use sim_core::internal::engine::Simulator;
+use sim_core::internal::fault::Fault;
 
 use crate::measures::faults::{is_disruptive, is_ended_by};
 use crate::scenario::RunnableScenario;

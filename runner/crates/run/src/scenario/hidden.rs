@@ -1,6 +1,6 @@
 //! Starts runs that appear in no trace, such as control runs.
 
-use sim_core::engine::{Continuation, Simulator};
+use sim_core::internal::engine::{Continuation, Simulator};
 use tracing::dispatcher::{self, Dispatch};
 
 use crate::process::watch;

@@ -3,9 +3,8 @@
 use std::cell::RefMut;
 use std::rc::Rc;
 
-use sim_core::engine::Continuation;
-use sim_core::id::ClientId;
-use sim_core::{Duration, NodeId, Time};
+use sim_core::internal::engine::Continuation;
+use sim_core::{ClientId, Duration, NodeId, Time};
 use sim_probe::machine::{FinalCheck, MachineReport, Orders, RunLink};
 use sim_probe::programs::{Interruption, Program, Role, RunningMachine};
 use sim_probe::stalls::RunStalls;

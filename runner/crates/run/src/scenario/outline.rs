@@ -4,9 +4,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use sim_core::Time;
-use sim_core::id::ClientId;
-use sim_core::schedule::{DecisionSchedule, ScheduledDecision};
+use sim_core::internal::schedule::{DecisionSchedule, ScheduledDecision};
+use sim_core::{ClientId, Time};
 use sim_scenario::vocabulary::ProtocolVocabulary;
 use sim_scenario::{CompiledScenario, ScenarioSettings};
 

@@ -4,10 +4,10 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use sim_core::Time;
-use sim_core::decide::SharedDecider;
-use sim_core::engine::{RunInputs, Simulator};
-use sim_core::events::Observer;
-use sim_core::schedule::DecisionSchedule;
+use sim_core::internal::decide::SharedDecider;
+use sim_core::internal::engine::{RunInputs, Simulator};
+use sim_core::internal::events::Observer;
+use sim_core::internal::schedule::DecisionSchedule;
 use sim_scenario::PlannedAction;
 use sim_scenario::ending::EndingRules;
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::chance::DelayDistribution;
-use sim_core::engine::Simulator;
+use sim_core::internal::engine::Simulator;
 use sim_core::{Duration, NodeId, Time};
 use sim_scenario::MeasuredStartup;
 use sim_scenario::ending::ServedBy;

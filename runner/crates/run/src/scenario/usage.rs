@@ -1,8 +1,8 @@
 //! Answers questions about what a scenario may say to a protocol, by asking the protocol's own parsers.
 
 use sim_core::NodeId;
-use sim_core::client::Expectation;
-use sim_core::engine::{ProtocolMetadata, ValueStore};
+use sim_core::internal::client::Expectation;
+use sim_core::internal::engine::{ProtocolMetadata, ValueStore};
 
 /// A protocol's declarations, together with its parsers.
 pub struct ProtocolUsage<'a> {

@@ -1,7 +1,7 @@
 //! Writes runs and decisions in the language of scenarios.
 
-use sim_core::explore::Counterexample;
-use sim_core::schedule::ScheduledDecision;
+use sim_core::internal::explore::Counterexample;
+use sim_core::internal::schedule::ScheduledDecision;
 use sim_scenario::schedule_entry;
 
 use super::RunnableScenario;

@@ -14,7 +14,7 @@ use std::cell::{Cell, RefCell};
 use std::ops::ControlFlow;
 use std::rc::Rc;
 
-use sim_core::engine::TraceCodec;
+use sim_core::internal::engine::TraceCodec;
 
 use crate::process::{log_capture, watch};
 use crate::recording::Recording;

@@ -4,9 +4,10 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use sim_core::Time;
-use sim_core::engine::Simulator;
-use sim_core::report::{ReasonKind, Warning, WarningKind};
-use sim_core::schedule::DecisionSchedule;
+use sim_core::internal::engine::Simulator;
+use sim_core::internal::report::{Warning, WarningKind};
+use sim_core::internal::schedule::DecisionSchedule;
+use sim_core::report::ReasonKind;
 use sim_probe::machine::Stage;
 use sim_scenario::LongOutage;
 use sim_text::durations::rough;

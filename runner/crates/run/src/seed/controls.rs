@@ -14,7 +14,7 @@ mod repetition;
 mod script;
 mod stalls;
 
-use sim_core::engine::Simulator;
+use sim_core::internal::engine::Simulator;
 
 use crate::ending::EndingRule;
 use crate::findings::Findings;

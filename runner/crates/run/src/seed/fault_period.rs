@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use sim_core::Time;
-use sim_core::engine::Simulator;
+use sim_core::internal::engine::Simulator;
 
 use crate::measures::service::{ClassCounts, RequestClass};
 use crate::scenario::machines::Machines;

@@ -1,8 +1,8 @@
 //! The type-erased history of a run's client operations and their results.
 
-use sim_core::engine::Simulator;
 use sim_core::history::{GenericOperation, HistoryTimestamp, Outcome as OperationOutcome};
-use sim_core::id::{ClientId, RequestId};
+use sim_core::internal::engine::Simulator;
+use sim_core::{ClientId, RequestId};
 use sim_text::names::NodeNames;
 
 use crate::scenario::RunnableScenario;

@@ -1,7 +1,7 @@
 //! Reads measured quantities from a finished run.
 
-use sim_core::engine::{MetricMetadata, MetricValue, ProtocolMetadata, Simulator};
-use sim_core::time::Duration;
+use sim_core::Duration;
+use sim_core::internal::engine::{MetricMetadata, MetricValue, ProtocolMetadata, Simulator};
 use sim_scenario::vocabulary::{
     ANSWERED, LATENCY, LONGEST_OUTAGE, MESSAGES, ROUND_TRIPS, STALENESS, SUCCEEDED, is_fact,
 };

@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use sim_core::decide::{DecisionHook, SharedDecider, SurvivingWrites};
-use sim_core::engine::Simulator;
-use sim_core::events::{Event, Observer};
+use sim_core::internal::decide::{DecisionHook, SharedDecider, SurvivingWrites};
+use sim_core::internal::engine::Simulator;
+use sim_core::internal::events::{Event, Observer};
 use sim_core::{MachineId, Time};
 use sim_probe::{Listener, Observation, Probe};
 

@@ -1,7 +1,7 @@
 //! Measures the time from the end of a run's last fault until its service resumed.
 
 use sim_core::Time;
-use sim_core::engine::Simulator;
+use sim_core::internal::engine::Simulator;
 
 use crate::measures::service::Recovery;
 use crate::report::RunReport;

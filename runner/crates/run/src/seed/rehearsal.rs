@@ -3,9 +3,10 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use sim_core::engine::Simulator;
-use sim_core::timing::{EffectClass, TimingLog};
-use sim_core::{Duration, MachineId, NodeId, ProcessStatus, Time};
+use sim_core::internal::ProcessStatus;
+use sim_core::internal::engine::Simulator;
+use sim_core::internal::timing::{EffectClass, TimingLog};
+use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_probe::server::ServerState;
 use sim_scenario::each::{NodePresence, NodeTraits, ObservedNode, Rehearsal};
 

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use sim_core::decide::SharedDecider;
+use sim_core::internal::decide::SharedDecider;
 
 use crate::choices::chained::chained;
 use crate::process::watch;

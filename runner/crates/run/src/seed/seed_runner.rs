@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use sim_core::engine::Simulator;
-use sim_core::id::MachineId;
+use sim_core::MachineId;
+use sim_core::internal::engine::Simulator;
 
 use crate::choices::variation::RunVariation;
 use crate::measures::coverage::CoverageRecorder;
@@ -164,11 +164,11 @@ pub(crate) mod tests {
 
     use super::*;
     use crate::process::panics;
+    use sim_core::RunnableSubject;
     use sim_core::check::{CheckLimits, HistoryChecker};
-    use sim_core::engine::{self, RunnableSubject};
     use sim_core::history::History;
-    use sim_core::report::PropertyResult;
-    use sim_core::report::ReasonKind;
+    use sim_core::internal::engine;
+    use sim_core::report::{PropertyResult, ReasonKind};
     use sim_core::subject::{OperationsOf, Property, Subject};
     use sim_protocols::raft::RaftSubject;
     use sim_scenario::{ParsedScenario, ScenarioSource};

@@ -1,7 +1,7 @@
 //! Measures the runs of smoke tests as the requests of a scenario that has no clients.
 
 use sim_core::Time;
-use sim_core::engine::Simulator;
+use sim_core::internal::engine::Simulator;
 use sim_probe::test_load::{SmokeOutcome, SmokeRun};
 
 use super::{fault_period, recovery};

@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use sim_core::Time;
-use sim_core::engine::{OperationView, Simulator};
-use sim_core::events::Observer;
 use sim_core::history::Outcome as OperationOutcome;
+use sim_core::internal::engine::{OperationView, Simulator};
+use sim_core::internal::events::Observer;
 
 use crate::evidence::SweepEvidence;
 use crate::measures::availability::AvailabilityMeter;

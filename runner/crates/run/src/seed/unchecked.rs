@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use sim_core::decide::SharedDecider;
-use sim_core::process::host::TASK_DELAY;
-use sim_core::schedule::ScheduledDecision;
+use sim_core::internal::decide::SharedDecider;
+use sim_core::internal::process::host::TASK_DELAY;
+use sim_core::internal::schedule::ScheduledDecision;
 
 use crate::choices::chained::chained;
 use crate::choices::explicit::{ChoiceRecorder, ExplicitChoices, GeneratedOperation};

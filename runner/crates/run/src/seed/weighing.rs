@@ -1,7 +1,8 @@
 //! Decides what the findings of a run mean for its properties.
 
-use sim_core::check::builtin::{ASSERTIONS, DURABLE, NO_PANIC, STILL_WORKS};
-use sim_core::report::{Evidence, PropertyResult, ReasonKind, Warning};
+use sim_core::internal::check::builtin::{ASSERTIONS, DURABLE, NO_PANIC, STILL_WORKS};
+use sim_core::internal::report::Warning;
+use sim_core::report::{Evidence, PropertyResult, ReasonKind};
 use sim_scenario::ending::Strictness;
 use sim_scenario::rules::RequiredWork;
 

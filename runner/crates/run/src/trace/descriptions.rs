@@ -3,15 +3,13 @@
 use std::fmt;
 
 use sim_core::Duration;
-use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::chance::Probability;
 use sim_core::client::NodeResponse;
-use sim_core::context::Destination;
-use sim_core::events::{Effect, ErasedRecords, Event, Input};
-use sim_core::fault::{ConnectionBreak, DiskFault, Fault, FaultKind, FaultTargets};
-use sim_core::protocol::{RecoveredEntry, SyncOutcome};
-use sim_core::trace::NonDeliveryReason;
-use sim_core::world::LinkSettings;
+use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
+use sim_core::internal::events::{Effect, ErasedRecords, Event, Input, NonDeliveryReason};
+use sim_core::internal::fault::{ConnectionBreak, DiskFault, Fault, FaultKind, FaultTargets};
+use sim_core::internal::world::LinkSettings;
+use sim_core::protocol::{Destination, RecoveredEntry, SyncOutcome};
 use sim_scenario::FaultTypeDefinition;
 use sim_text::durations::{delay, length};
 use sim_text::words::share;

@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use serde_json::json;
-use sim_core::engine::TraceCodec;
-use sim_core::events::{Event, Input, Observer};
+use sim_core::internal::engine::TraceCodec;
+use sim_core::internal::events::{Event, Input, Observer};
 use sim_core::{MachineId, NodeId, Time};
 use sim_text::names::NodeNames;
 

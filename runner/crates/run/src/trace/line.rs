@@ -1,8 +1,8 @@
 //! The lines of a text trace, before layout and colouring.
 
 use sim_core::RequestId;
+use sim_core::internal::world::Endpoint;
 use sim_core::protocol::MessageKindId;
-use sim_core::world::Endpoint;
 
 /// One line of a text trace.
 #[derive(Clone)]

@@ -1,6 +1,6 @@
 //! Recovers the structure of a violation's message, which summaries and shard files store only as text.
 
-use sim_core::check::durability::RestoreAudit;
+use sim_core::internal::check::durability::RestoreAudit;
 
 use super::named_operations::operations_in;
 

@@ -3,10 +3,9 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use sim_core::events::ProcessView;
-use sim_core::id::{ClientId, NodeId, NodeSet};
-use sim_core::world::{Endpoint, Plan};
-use sim_core::{MachineId, Time};
+use sim_core::internal::events::ProcessView;
+use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::{ClientId, MachineId, NodeId, NodeSet, Time};
 use sim_scenario::PlannedAction;
 use sim_text::names::NodeNames;
 

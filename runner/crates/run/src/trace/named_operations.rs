@@ -23,7 +23,7 @@ pub fn operations_in(text: &str) -> BTreeSet<RequestId> {
 fn operation(word: &str) -> Option<RequestId> {
     let (client, number) = word.strip_prefix('c')?.split_once('#')?;
     let client: u32 = client.parse().ok()?;
-    let client = sim_core::id::ClientId(client.checked_sub(1)?);
+    let client = sim_core::ClientId(client.checked_sub(1)?);
     Some(RequestId { client, number: number.parse().ok()? })
 }
 

@@ -26,8 +26,8 @@ mod tests;
 
 use std::rc::Rc;
 
-use sim_core::fault::Fault;
-use sim_core::world::{Endpoint, Plan};
+use sim_core::internal::fault::Fault;
+use sim_core::internal::world::{Endpoint, Plan};
 use sim_core::{Duration, RequestId, Time};
 use sim_text::names::NodeNames;
 

@@ -9,7 +9,7 @@ mod outline;
 
 use std::rc::Rc;
 
-use sim_core::debug_tree::DebugTree;
+use sim_core::internal::debug_tree::DebugTree;
 use sim_text::words::clipped;
 
 pub(crate) use self::buffers::with_short_buffers;

@@ -9,10 +9,10 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use sim_core::events::ProcessView;
-use sim_core::id::ClientId;
-use sim_core::world::Endpoint;
-use sim_core::{DeliveryOutcome, MachineId, RequestId, Time};
+use sim_core::internal::DeliveryOutcome;
+use sim_core::internal::events::ProcessView;
+use sim_core::internal::world::Endpoint;
+use sim_core::{ClientId, MachineId, RequestId, Time};
 
 use crate::trace::line::{NetworkFault, TraceLine};
 use crate::trace::named_environment::EnvironmentWithNames;

@@ -1,8 +1,8 @@
 //! Compiles the operators' actions under `swarm.faults.actions`.
 
-use sim_core::engine::ValueStore;
-use sim_core::time::{Duration, Time};
-use sim_core::world::Plan;
+use sim_core::internal::engine::ValueStore;
+use sim_core::internal::world::Plan;
+use sim_core::{Duration, Time};
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::swarm::interval;

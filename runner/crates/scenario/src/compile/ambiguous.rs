@@ -3,11 +3,10 @@
 
 use std::ops::Range;
 
-use sim_core::engine::{ConfigId, RunInputs, ValueStore};
-use sim_core::id::{MachineId, NodeId};
+use sim_core::internal::engine::{ConfigId, RunInputs, ValueStore};
+use sim_core::internal::world::Plan;
 use sim_core::protocol::Cluster;
-use sim_core::time::Time;
-use sim_core::world::Plan;
+use sim_core::{MachineId, NodeId, Time};
 
 use super::diagnostics::Diagnostics;
 use super::topology::Topology;
@@ -107,11 +106,7 @@ pub(super) fn warn(
 fn alone_in(role: &str, terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Option<NodeId> {
     let nodes = cluster.size();
     let mut start = terms.simulator();
-    start.begin(RunInputs::new(
-        0,
-        Plan::calm(nodes, Time::from_nanos(1)),
-        cluster.clone(),
-    ));
+    start.begin(RunInputs::new(0, Plan::calm(nodes, Time::from_nanos(1)), cluster.clone()));
     start.run();
     let mut holders = (0..nodes).filter(|node| start.role(MachineId(*node)) == Some(role));
     let first = holders.next();

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use std::ops::Range;
 
-use sim_core::client::{Expectation, ScriptedTask};
-use sim_core::engine::{ ProtocolMetadata, ResultId, TaskId, ValueStore};
-use sim_core::fault::FaultOrigin;
-use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
-use sim_core::time::{Duration, Time};
-use sim_core::units::Rate;
-use sim_core::world::{AdminRequests, ClientSettings, Plan, RequestPacing, RunLimits};
+use sim_core::internal::client::{Expectation, ScriptedTask};
+use sim_core::internal::engine::{ProtocolMetadata, ResultId, ValueStore};
+use sim_core::internal::fault::FaultOrigin;
+use sim_core::internal::id::TaskId;
+use sim_core::internal::units::Rate;
+use sim_core::internal::world::{AdminRequests, ClientSettings, Plan, RequestPacing, RunLimits};
+use sim_core::{ClientId, Duration, MachineId, NodeId, RequestId, Time};
 
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::outcomes;

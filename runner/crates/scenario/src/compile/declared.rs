@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-use sim_core::check::builtin::ASSERTIONS;
-use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
+use sim_core::internal::check::builtin::ASSERTIONS;
+use sim_core::internal::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 use sim_core::subject::CoveragePoint;
 
 use crate::draw::actions::Actions;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use sim_core::time::{Duration, Time};
+use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
 use crate::error::ScenarioDiagnostic;

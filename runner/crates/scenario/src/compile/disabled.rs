@@ -1,6 +1,6 @@
 //! Lists the checks that a scenario switches off, so that every report can name them.
 
-use sim_core::engine::{PropertyKind, ProtocolMetadata};
+use sim_core::internal::engine::{PropertyKind, ProtocolMetadata};
 use sim_yaml::{Node, Value};
 
 use super::diagnostics::{given, section};

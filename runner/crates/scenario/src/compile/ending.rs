@@ -1,10 +1,9 @@
 //! Compiles `run.ending`, and what other sections imply for the ending.
 
-use sim_core::Duration;
-use sim_core::check::builtin;
-use sim_core::engine::ProtocolMetadata;
-use sim_core::id::NodeId;
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::subject::FaultModel;
+use sim_core::{Duration, NodeId};
 use sim_text::suggest;
 
 use super::clients::operation;

@@ -1,9 +1,8 @@
 //! Compiles the `expect` section, which lists properties and coverage points.
 
 use sim_core::chance::Probability;
-use sim_core::check::builtin;
-use sim_core::id::NodeId;
-use sim_core::time::{Duration, Time};
+use sim_core::internal::check::builtin;
+use sim_core::{Duration, NodeId, Time};
 
 use super::diagnostics::{Diagnostics, section};
 use super::topology::Topology;

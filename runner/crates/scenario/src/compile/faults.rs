@@ -3,12 +3,11 @@
 use std::ops::Range;
 
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::{Fault, FaultKind};
-use sim_core::id::Endpoint;
-use sim_core::time::{Duration, Time};
-use sim_core::timing::{EffectTrigger, Triggered};
-use sim_core::trap::{TriggeredAction, TriggeredFault};
-use sim_core::world::NetworkSettings;
+use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::timing::{EffectTrigger, Triggered};
+use sim_core::internal::trap::{TriggeredAction, TriggeredFault};
+use sim_core::internal::world::{Endpoint, NetworkSettings};
+use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
 use super::ambiguous::{self, AmbiguousName};

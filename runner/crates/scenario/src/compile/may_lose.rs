@@ -1,7 +1,7 @@
 //! Compiles `expect.may_lose`, which lists the exemptions from `state_is_restored`.
 
-use sim_core::check::builtin::STATE_IS_RESTORED;
-use sim_core::check::durability::Exemption;
+use sim_core::internal::check::builtin::STATE_IS_RESTORED;
+use sim_core::internal::check::durability::Exemption;
 
 use super::diagnostics::{Diagnostics, section};
 use crate::model::expect::ExpectedProperties;

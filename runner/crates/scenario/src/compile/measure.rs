@@ -1,6 +1,6 @@
 //! Compiles `measure`, `expect.measured` and `run.until`.
 
-use sim_core::engine::ProtocolMetadata;
+use sim_core::internal::engine::ProtocolMetadata;
 
 use super::diagnostics::{Diagnostics, section};
 use super::expect::suggest_workload;

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use sim_core::time::Duration;
-use sim_core::world::{
+use sim_core::Duration;
+use sim_core::internal::world::{
     ClockSettings, DiskSettings, Endpoint, LinkSettings, NetworkSettings, RegionTopology,
 };
 

@@ -1,7 +1,7 @@
 //! Compiles the `expect` of a script line.
 
-use sim_core::client::Expectation;
-use sim_core::engine::{ProtocolMetadata, ResultId, ValueStore};
+use sim_core::internal::client::Expectation;
+use sim_core::internal::engine::{ProtocolMetadata, ResultId, ValueStore};
 use sim_text::suggest;
 
 use super::diagnostics::Diagnostics;

@@ -6,13 +6,12 @@
 
 use std::ops::Range;
 
-use sim_core::check::builtin;
-use sim_core::engine::ProtocolMetadata;
-use sim_core::fault::{AvailabilityChange, Fault, FaultCategory, FaultTargets};
-use sim_core::id::{MachineId, NodeId};
-use sim_core::time::Time;
-use sim_core::trap::TriggeredFault;
-use sim_core::world::{Endpoint, Plan};
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::fault::{AvailabilityChange, Fault, FaultCategory, FaultTargets};
+use sim_core::internal::trap::TriggeredFault;
+use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::{MachineId, NodeId, Time};
 
 use super::diagnostics::{Diagnostics, section};
 use super::roles::InitialRoles;
@@ -92,11 +91,7 @@ pub(super) fn remains(world: &Plan, needed: usize) -> bool {
 
 /// Returns whether the cluster membership may change during a run. This is the case if nodes join or leave, or if the
 /// scenario uses an administrative operation.
-fn may_change_members(
-    facts: &ProtocolMetadata,
-    document: &ScenarioDocument,
-    world: &Plan,
-) -> bool {
+fn may_change_members(facts: &ProtocolMetadata, document: &ScenarioDocument, world: &Plan) -> bool {
     let is_order =
         |text: &str| facts.is_special_operation(text.split(' ').next().unwrap_or_default());
     let lines = section(&document.script).map_or(&[][..], |lines| lines);

@@ -2,11 +2,10 @@
 //! example, the first node in `cache` is the database. If a scenario specifies a `role` for a node, the node is moved
 //! to a position that has that role.
 
-use sim_core::engine::{ConfigId, RunInputs, ValueStore};
-use sim_core::id::{MachineId, NodeId};
+use sim_core::internal::engine::{ConfigId, RunInputs, ValueStore};
+use sim_core::internal::world::Plan;
 use sim_core::protocol::Cluster;
-use sim_core::time::{Duration, Time};
-use sim_core::world::Plan;
+use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_yaml::{Node, Value};
 
 use super::config::{ConfigReader, list};

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use sim_core::Time;
 
-use sim_core::fault::FaultCategory;
-use sim_core::trap::TriggeredAction;
+use sim_core::internal::fault::FaultCategory;
+use sim_core::internal::trap::TriggeredAction;
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::faults::CompiledFaults;

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use sim_core::time::{Duration, Time};
-use sim_core::world::RunLimits;
+use sim_core::internal::world::RunLimits;
+use sim_core::{Duration, Time};
 
 use super::diagnostics::{Diagnostics, given, section};
 use crate::error::suggestion::{did_you_mean, set, set_at, write};

@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
-use sim_core::decide::{MidStepCrash, PacketHeader, PacketKind, SurvivingWrites};
-use sim_core::id::MachineId;
+use sim_core::MachineId;
+use sim_core::internal::decide::{MidStepCrash, PacketHeader, PacketKind, SurvivingWrites};
+use sim_core::internal::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
+use sim_core::internal::world::Endpoint;
 use sim_core::protocol::MessageKindId;
-use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
-use sim_core::world::Endpoint;
 
 use super::diagnostics::{Diagnostics, SpannedStr, given, section, span};
 use super::topology::Topology;

@@ -1,7 +1,7 @@
 //! Determines what the keys of a scenario mean for an exhaustive search.
 
 use sim_core::chance::Probability;
-use sim_core::explore::LinkOrder;
+use sim_core::internal::explore::LinkOrder;
 use sim_yaml::Node;
 
 use crate::draw::CompiledScenario;
@@ -15,7 +15,9 @@ impl CompiledScenario {
         let mut links = network.overrides.values().chain([&network.link]);
         if !self.outline.world.traffic.ordered {
             LinkOrder::Any
-        } else if self.outline.world.traffic.resets.is_some() || links.any(|it| it.loss != Probability::NEVER) {
+        } else if self.outline.world.traffic.resets.is_some()
+            || links.any(|it| it.loss != Probability::NEVER)
+        {
             LinkOrder::LossyFifo
         } else {
             LinkOrder::Fifo

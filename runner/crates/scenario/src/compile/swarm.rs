@@ -1,9 +1,9 @@
 //! Compiles the `swarm` section, which defines the ranges from which each run's settings are randomly chosen.
 
 use sim_core::chance::Probability;
-use sim_core::world::AffectedNodeLimit;
-use sim_core::time::{Duration, Time};
-use sim_core::units::InclusiveRange;
+use sim_core::internal::units::InclusiveRange;
+use sim_core::internal::world::AffectedNodeLimit;
+use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
 use super::diagnostics::{Diagnostics, given, section, span_of};

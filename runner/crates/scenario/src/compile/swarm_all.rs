@@ -20,11 +20,11 @@ mod timing;
 use std::cell::RefCell;
 use std::ops::Range;
 
+use sim_core::Duration;
 use sim_core::chance::DelayDistribution;
-use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
+use sim_core::internal::engine::{ConfigId, ProtocolMetadata, ValueStore};
+use sim_core::internal::units::InclusiveRange;
 use sim_core::subject::FaultClass;
-use sim_core::time::Duration;
-use sim_core::units::InclusiveRange;
 use sim_yaml::Node;
 
 use self::model::ConfiguredModel;

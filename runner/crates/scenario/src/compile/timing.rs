@@ -5,13 +5,15 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use sim_core::chance::DelayDistribution;
-use sim_core::engine::{ProtocolMetadata, ValueStore};
-use sim_core::process::host::PACKET_KINDS;
+use sim_core::internal::engine::{ProtocolMetadata, ValueStore};
+use sim_core::internal::process::host::PACKET_KINDS;
+use sim_core::internal::timing::{
+    CountedNode, EarlyEnd, EffectTrigger, LoadLimit, TimingPlan, Triggered,
+};
+use sim_core::internal::trap::TriggeredFault;
+use sim_core::internal::world::Plan;
 use sim_core::protocol::MessageKindId;
-use sim_core::time::{Duration, Time};
-use sim_core::timing::{CountedNode, EarlyEnd, EffectTrigger, LoadLimit, TimingPlan, Triggered};
-use sim_core::trap::TriggeredFault;
-use sim_core::world::Plan;
+use sim_core::{Duration, Time};
 
 use super::clients::action_name;
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};

@@ -4,9 +4,9 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use sim_core::id::{ClientId, MachineId, NodeId};
-use sim_core::trap;
-use sim_core::world::{ClockDeviation, Endpoint};
+use sim_core::internal::trap;
+use sim_core::internal::world::{ClockDeviation, Endpoint};
+use sim_core::{ClientId, MachineId, NodeId};
 
 use super::diagnostics::{Diagnostics, SpannedStr, given, section, span};
 use crate::error::suggestion::{

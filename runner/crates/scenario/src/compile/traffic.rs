@@ -1,8 +1,8 @@
 //! Compiles the traffic settings: bandwidth, ordering, loss bursts, resets and processing time.
 
 use sim_core::chance::Probability;
-use sim_core::fault::FaultKind;
-use sim_core::world::{Plan, TrafficLimits};
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::world::{Plan, TrafficLimits};
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use crate::error::suggestion::{remove, set, write};

@@ -1,11 +1,13 @@
 //! Compiles triggered faults (traps), which fire in response to a protocol event rather than at a fixed time.
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::FaultKind;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::schedule::StepKind;
+use sim_core::internal::trap::{
+    MOST_TIMES, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault,
+};
 use sim_core::protocol::MessageKindId;
-use sim_core::schedule::StepKind;
-use sim_core::time::{Duration, Time};
-use sim_core::trap::{MOST_TIMES, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
+use sim_core::{Duration, Time};
 
 use super::diagnostics::{
     COUNTS_FROM_THE_BEGINNING, Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, SpannedStr, given,

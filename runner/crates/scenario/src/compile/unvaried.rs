@@ -1,8 +1,8 @@
 //! Finds the conditions that a randomised scenario never varies, so that the report can point out what was not tested.
 
 use sim_core::chance::Probability;
-use sim_core::engine::ProtocolMetadata;
-use sim_core::fault::{Fault, FaultCategory};
+use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::fault::{Fault, FaultCategory};
 use sim_text::words::many;
 use sim_yaml::Node;
 

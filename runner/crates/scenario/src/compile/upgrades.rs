@@ -5,10 +5,9 @@
 
 use std::ops::Range;
 
-use sim_core::fault::FaultKind;
-use sim_core::id::NodeId;
-use sim_core::time::Time;
-use sim_core::trap::is_placeholder;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::trap::is_placeholder;
+use sim_core::{NodeId, Time};
 
 use super::diagnostics::Diagnostics;
 use super::topology::Topology;

@@ -5,14 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::client::ScriptedTask;
-use sim_core::engine::TaskId;
-use sim_core::fault::FaultOrigin;
-use sim_core::hash::content;
-use sim_core::id::{MachineId, NodeId};
-use sim_core::subject::Disruption;
-use sim_core::time::{Duration, Time};
-use sim_core::world::Plan;
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::fault::FaultOrigin;
+use sim_core::internal::hash::content;
+use sim_core::internal::id::TaskId;
+use sim_core::internal::subject::Disruption;
+use sim_core::internal::world::Plan;
+use sim_core::{Duration, MachineId, NodeId, Time};
 
 use super::{Case, GeneratedRequest, Inputs};
 use crate::model::swarm::{Span, SwarmSettings};

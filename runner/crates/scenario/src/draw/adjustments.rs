@@ -1,10 +1,9 @@
 //! Adapts the environment that a seed has drawn to written values that the ranges of a swarm cannot express.
 
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::{Fault, FaultKind};
-use sim_core::id::MachineId;
-use sim_core::time::Duration;
-use sim_core::world::{ClockDeviation, Endpoint, LinkSettings, RequestPacing};
+use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::world::{ClockDeviation, Endpoint, LinkSettings, RequestPacing};
+use sim_core::{Duration, MachineId};
 
 use super::{Case, Inputs};
 

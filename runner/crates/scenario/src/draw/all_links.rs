@@ -3,10 +3,10 @@
 //! The compiler only knows the nodes that the scenario declares. A seed can draw more or fewer, and a Byzantine node can
 //! have a twin.
 
-use sim_core::fault::FaultKind;
-use sim_core::id::{ClientId, MachineId};
-use sim_core::trap::TriggeredAction;
-use sim_core::world::Endpoint;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::trap::TriggeredAction;
+use sim_core::internal::world::Endpoint;
+use sim_core::{ClientId, MachineId};
 
 use super::{Case, Inputs};
 

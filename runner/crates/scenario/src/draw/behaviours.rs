@@ -1,9 +1,9 @@
 //! Lets the seeds take the behaviours that a Byzantine fault lists in turn.
 
-use sim_core::adversary::ByzantineBehaviour;
-use sim_core::fault::{Fault, FaultKind};
-use sim_core::trap::TriggeredAction;
-use sim_core::world::Plan;
+use sim_core::internal::adversary::ByzantineBehaviour;
+use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::trap::TriggeredAction;
+use sim_core::internal::world::Plan;
 
 use super::{Case, Inputs};
 

@@ -1,10 +1,9 @@
 //! Draws the jumps of wall clocks that `swarm.faults.clock_jump` asks for.
 
-use sim_core::fault::FaultKind;
-use sim_core::hash::content;
-use sim_core::id::MachineId;
-use sim_core::rng::KeyedRng;
-use sim_core::time::{Duration, Time};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::hash::content;
+use sim_core::{Duration, MachineId, Time};
 
 use super::{Case, Inputs};
 use crate::model::swarm::{Span, SwarmSettings};

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::check::durability::Exemption;
-use sim_core::client::{Expectation, ScriptedTask};
-use sim_core::engine::{ConfigId, ResultId, TaskId};
-use sim_core::fault::FaultCategory;
-use sim_core::id::{MachineId, RequestId};
-use sim_core::time::{Duration, Time};
+use sim_core::internal::check::durability::Exemption;
+use sim_core::internal::client::{Expectation, ScriptedTask};
+use sim_core::internal::engine::{ConfigId, ResultId};
+use sim_core::internal::fault::FaultCategory;
+use sim_core::internal::id::TaskId;
+use sim_core::{Duration, MachineId, RequestId, Time};
 
 use super::GeneratorSettings;
 use super::actions::PlannedAction;
@@ -23,7 +23,7 @@ use crate::model::regression::RegressionSettings;
 use crate::model::rules::{DefaultLimit, RunRules};
 use crate::model::settings::{ScenarioSettings, ScriptedClientRequest};
 
-/// A scenario that is ready to run. Protocol-specific values are kept in a [`ValueStore`](sim_core::engine::ValueStore),
+/// A scenario that is ready to run. Protocol-specific values are kept in a [`ValueStore`](sim_core::internal::engine::ValueStore),
 /// and referred to by ID.
 pub struct CompiledScenario {
     /// The parts of the scenario that do not depend on the protocol's types.

@@ -1,9 +1,9 @@
 //! Exempts certain nodes from random faults, such as the nodes that provide built-in services to the programs under
 //! test.
 
-use sim_core::fault::{FaultKind, FaultTargets};
-use sim_core::id::{MachineId, NodeId};
-use sim_core::world::{Endpoint, Plan};
+use sim_core::internal::fault::{FaultKind, FaultTargets};
+use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::{MachineId, NodeId};
 
 use super::{Case, Inputs};
 
@@ -76,8 +76,8 @@ fn remove_exempt_targets(kind: &mut FaultKind, spared: &[MachineId]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_core::fault::{Fault, FaultOrigin};
-    use sim_core::time::Time;
+    use sim_core::Time;
+    use sim_core::internal::fault::{Fault, FaultOrigin};
 
     #[test]
     fn generated_faults_skip_spared_nodes() {

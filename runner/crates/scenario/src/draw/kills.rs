@@ -1,7 +1,7 @@
 //! Draws kills. They take the place of crashes, and thereby obey every limit on crashes.
 
-use sim_core::fault::FaultKind;
-use sim_core::hash::content;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::hash::content;
 
 use super::{Case, Inputs};
 

@@ -12,13 +12,12 @@ mod priorities;
 mod shapes;
 mod traps;
 
-use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::{Fault, FaultKind, FaultOrigin};
-use sim_core::hash::content;
-use sim_core::id::{ClientId, MachineId};
-use sim_core::rng::{KeyedRng, RngKey, RootRngKeys};
-use sim_core::time::{Duration, Time};
-use sim_core::world::{Endpoint, Plan, LinkSettings, RequestPacing};
+use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
+use sim_core::internal::fault::{Fault, FaultKind, FaultOrigin};
+use sim_core::internal::hash::content;
+use sim_core::internal::rng::{RngKey, RootRngKeys};
+use sim_core::internal::world::{Endpoint, LinkSettings, Plan, RequestPacing};
+use sim_core::{ClientId, Duration, MachineId, Time};
 
 use crate::draw::pick;
 use crate::model::swarm::{Span, SwarmSettings};
@@ -249,10 +248,10 @@ const fn drawn_fault(at: Time, until: Option<Time>, kind: FaultKind) -> Fault {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::world::AffectedNodeLimit;
-        use sim_core::fault::FaultCategory;
+    use sim_core::internal::fault::FaultCategory;
+    use sim_core::internal::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
+    use sim_core::internal::world::AffectedNodeLimit;
     use sim_core::protocol::MessageKindId;
-    use sim_core::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
 
     use super::*;
     use crate::draw::ends;

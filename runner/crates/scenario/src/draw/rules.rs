@@ -1,8 +1,8 @@
 //! Applies the rules of a scenario to what a seed has drawn.
 
-use sim_core::engine::ProtocolMetadata;
+use sim_core::internal::engine::ProtocolMetadata;
 
-use super::{CompiledScenario, Case, may_stop_serving};
+use super::{Case, CompiledScenario, may_stop_serving};
 use crate::model::ending::EndingRules;
 use crate::model::rules::RunRules;
 
@@ -15,8 +15,8 @@ impl CompiledScenario {
     /// Returns the ending of a drawn run, which is the only rule that differs between seeds.
     pub fn ending_of(&self, case: &Case, facts: &ProtocolMetadata) -> Option<EndingRules> {
         let mut ending = self.rules.ending.clone()?;
-        ending.is_only_listed |= may_stop_serving(&case.world, facts)
-            || case.world.safety_only && !facts.runs_programs;
+        ending.is_only_listed |=
+            may_stop_serving(&case.world, facts) || case.world.safety_only && !facts.runs_programs;
         ending.limit = ending.limit.saturating_add(case.grace);
         for nodes in ending.served_by.iter_mut().flat_map(|it| it.values_mut()) {
             nodes.retain(|node| node.0 < case.world.nodes);

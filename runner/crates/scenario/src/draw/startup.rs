@@ -5,7 +5,7 @@
 //!            ^ serving ^ the first fault may begin
 //! ```
 
-use sim_core::time::{Duration, Time};
+use sim_core::{Duration, Time};
 use sim_yaml::{Node, Value, scalar};
 
 use crate::draw::CompiledScenario;

@@ -18,16 +18,15 @@ mod sole_loss;
 mod substitutes;
 mod workload;
 
-use sim_core::chance::Probability;
-use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
-use sim_core::fault::FaultKind;
-use sim_core::hash::content;
-use sim_core::id::MachineId;
-use sim_core::rng::{KeyedRng, RootRngKeys};
+use sim_core::chance::{KeyedRng, Probability};
+use sim_core::internal::engine::{PropertyKind, ProtocolMetadata, ValueStore};
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::hash::content;
+use sim_core::internal::rng::RootRngKeys;
+use sim_core::internal::trap::{REST, Trigger};
+use sim_core::internal::world::Plan;
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
-use sim_core::time::{Duration, Time};
-use sim_core::trap::{REST, Trigger};
-use sim_core::world::Plan;
+use sim_core::{Duration, MachineId, Time};
 use sim_yaml::Node;
 
 pub(crate) use self::admin::AdminTactics;
@@ -289,12 +288,7 @@ impl SwarmRandomizer {
     }
 
     /// Returns the scripted requests for the environment `world`, which this seed has drawn from `base`.
-    pub(crate) fn script(
-        &self,
-        base: &Plan,
-        world: &Plan,
-        seed: u64,
-    ) -> Vec<GeneratedRequest<'_>> {
+    pub(crate) fn script(&self, base: &Plan, world: &Plan, seed: u64) -> Vec<GeneratedRequest<'_>> {
         self.run_kind(base, seed).final_reads.map_or_else(Vec::new, |reads| reads.script(world))
     }
 
@@ -337,12 +331,7 @@ impl SwarmRandomizer {
 
     /// Chooses the kind of run for a seed, and adapts the scenario's ranges and environment to it. Crashes are at least
     /// a fifth of the startup time apart.
-    pub(super) fn tactics(
-        &self,
-        swarm: &SwarmSettings,
-        base: &Plan,
-        seed: u64,
-    ) -> Tactics<'_> {
+    pub(super) fn tactics(&self, swarm: &SwarmSettings, base: &Plan, seed: u64) -> Tactics<'_> {
         let keys = RootRngKeys::new(seed);
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
         let (mut swarm, mut base) = (swarm.clone(), base.clone());

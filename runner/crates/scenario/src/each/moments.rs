@@ -1,6 +1,6 @@
 //! Chooses the moments of a row: the numbers of the effects after which its seeds begin the fault.
 
-use sim_core::timing::EffectClass;
+use sim_core::internal::timing::EffectClass;
 
 use super::single_fault::SingleFault;
 use super::template::SEEDS;
@@ -50,7 +50,7 @@ fn spread(numbers: &[u32], count: usize) -> Vec<u32> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::timing::EffectClass::{Message, Sync, Write};
+    use sim_core::internal::timing::EffectClass::{Message, Sync, Write};
 
     use super::*;
 

@@ -3,8 +3,8 @@
 use std::net::Ipv4Addr;
 use std::ops::Range;
 
-use sim_core::time::{Duration, Time};
-use sim_core::timing::EffectClass;
+use sim_core::internal::timing::EffectClass;
+use sim_core::{Duration, Time};
 
 /// What a run without a fault has shown about a period of time.
 #[derive(Clone, Default, Debug)]

@@ -2,9 +2,8 @@
 
 use std::ops::Range;
 
-use sim_core::adversary::ByzantineBehaviour;
-use sim_core::id::NodeId;
-use sim_core::time::{Duration, Time};
+use sim_core::internal::adversary::ByzantineBehaviour;
+use sim_core::{Duration, NodeId, Time};
 use sim_yaml::{Node, list, map, scalar};
 
 use super::moments;

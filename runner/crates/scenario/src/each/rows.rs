@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::id::NodeId;
-use sim_core::time::{Duration, Time};
+use sim_core::{Duration, NodeId, Time};
 use sim_text::words::{listed, many};
 
 use super::rehearsal::{NodePresence, Rehearsal};

@@ -1,9 +1,9 @@
 //! Describes the cluster, the network and the load of a table. Most of them are defaults that differ between protocols, so
 //! two tables cannot be compared without them.
 
-use sim_core::engine::ProtocolMetadata;
-use sim_core::time::Duration;
-use sim_core::world::RequestPacing;
+use sim_core::Duration;
+use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::world::RequestPacing;
 use sim_text::durations::{delay, length};
 use sim_text::words::{listed, many};
 

@@ -1,8 +1,7 @@
 //! Groups the nodes into the targets of rows, and decides which faults each target can have.
 
-use sim_core::id::NodeId;
-use sim_core::time::Time;
-use sim_core::timing::EffectClass;
+use sim_core::internal::timing::EffectClass;
+use sim_core::{NodeId, Time};
 
 use super::rehearsal::{NodePresence, NodeTraits, ObservedNode};
 use super::selection::RowSelector;

@@ -10,12 +10,11 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use sim_core::check::builtin;
-use sim_core::engine::ProtocolMetadata;
-use sim_core::id::{Endpoint, MachineId, NodeId};
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::world::{ClientSettings, Endpoint, RequestPacing};
 use sim_core::subject::FaultModel;
-use sim_core::time::{Duration, Time};
-use sim_core::world::{ClientSettings, RequestPacing};
+use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, Value, document, list, map, scalar};
 

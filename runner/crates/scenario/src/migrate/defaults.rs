@@ -1,7 +1,7 @@
 //! Writes out the defaults and meanings that have changed since a saved failure or a shard stored its scenario.
 
 use sim_core::Duration;
-use sim_core::units::PartsPerMillion;
+use sim_core::internal::units::PartsPerMillion;
 use sim_yaml::{Node, Value};
 
 use super::document::{Document, Edit, Part};

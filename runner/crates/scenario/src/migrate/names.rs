@@ -3,7 +3,7 @@
 //! A name is recognised by its position, so a node, a request or a description that contains the same word is not changed.
 
 use serde_json::Value;
-use sim_core::engine::{ProtocolMetadata, ValueStore};
+use sim_core::internal::engine::{ProtocolMetadata, ValueStore};
 use sim_core::subject::{NameKind, Rename, Renames};
 
 use super::document::{Document, Edit, Part, path_of};

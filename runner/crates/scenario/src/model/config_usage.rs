@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::id::NodeId;
 use sim_core::subject::{ConfigDiagnostic, ConfigDiagnosticKind};
-use sim_core::time::Duration;
+use sim_core::{Duration, NodeId};
 use sim_text::suggest;
 use sim_yaml::Node;
 

@@ -1,8 +1,8 @@
 //! The protocol settings under `swarm.config`, which take a different random value for each seed.
 
 use sim_core::chance::Probability;
-use sim_core::hash::content;
-use sim_core::rng::{RngKey, RootRngKeys};
+use sim_core::internal::hash::content;
+use sim_core::internal::rng::{RngKey, RootRngKeys};
 use sim_yaml::{Node, Value, scalar};
 
 /// The protocol settings that vary from seed to seed (`swarm.config`), each with its possible values.

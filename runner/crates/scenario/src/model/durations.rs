@@ -1,8 +1,8 @@
 //! Derives durations from a scenario's settings.
 
+use sim_core::Duration;
 use sim_core::chance::DelayDistribution;
-use sim_core::time::Duration;
-use sim_core::world::Plan;
+use sim_core::internal::world::Plan;
 
 /// Scales a duration by a percentage.
 pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_core::{Duration, NodeId};
 use sim_yaml::{Node, map, scalar};
 

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
+use sim_core::Duration;
 use sim_core::chance::Probability;
-use sim_core::time::Duration;
 use sim_text::words::many;
 
 /// The properties and coverage points that a scenario expects.

@@ -4,7 +4,7 @@
 //! determines whether the fault counts as an outage, whether it has a duration, and how the compiler converts it into
 //! faults for the simulation engine.
 
-use sim_core::fault::{FaultCategory, FaultKind};
+use sim_core::internal::fault::{FaultCategory, FaultKind};
 use sim_yaml::Node;
 
 use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};

@@ -1,6 +1,6 @@
 //! The protocol config of each node.
 
-use sim_core::id::NodeId;
+use sim_core::NodeId;
 use sim_core::protocol::Cluster;
 
 /// The protocol configs of a scenario: the cluster default, per-node overrides and upgrades.

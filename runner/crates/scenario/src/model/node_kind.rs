@@ -1,6 +1,6 @@
 //! What the nodes of a scenario are.
 
-use sim_core::subject::MachinePrograms;
+use sim_core::internal::subject::MachinePrograms;
 
 /// The kind of a scenario's nodes. The protocol reports it while the scenario is compiled, so nothing has to look for it in
 /// the YAML.

@@ -1,8 +1,8 @@
 //! What `swarm: all` adds to a scenario, and how a scenario asks for it.
 
-use sim_core::engine::ProtocolMetadata;
+use sim_core::Duration;
+use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::subject::FaultModel;
-use sim_core::time::Duration;
 use sim_yaml::Node;
 
 use super::rules::DefaultLimit;

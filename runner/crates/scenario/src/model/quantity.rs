@@ -2,10 +2,10 @@
 
 #![expect(clippy::float_arithmetic, reason = "these are statistics")]
 
+use sim_core::Duration;
 use sim_core::chance::Probability;
-use sim_core::engine::{MetricMetadata, MetricUnit, ProtocolMetadata};
-use sim_core::time::Duration;
-use sim_core::units::InclusiveRange;
+use sim_core::internal::engine::{MetricMetadata, MetricUnit, ProtocolMetadata};
+use sim_core::internal::units::InclusiveRange;
 
 use crate::model::vocabulary::{
     ANSWERED, LATENCY, LONGEST_OUTAGE, MESSAGES, ROUND_TRIPS, STALENESS, SUCCEEDED, is_fact,

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::fault::FaultCategory;
+use sim_core::internal::fault::FaultCategory;
 use sim_core::{Duration, Time};
 
 use crate::model::ending::EndingRules;

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use sim_core::explore::StateSpaceBounds;
-use sim_core::schedule::ScheduledDecision;
-use sim_core::time::Time;
-use sim_core::world::Plan;
+use sim_core::Time;
+use sim_core::internal::explore::StateSpaceBounds;
+use sim_core::internal::schedule::ScheduledDecision;
+use sim_core::internal::world::Plan;
 use sim_text::names::NodeNames;
 
 use super::config_variations::ConfigVariations;

@@ -1,12 +1,12 @@
 //! The settings for swarm testing (Groce et al. 2012, "Swarm Testing"). Each run uses its seed to choose which kinds of
 //! faults to enable, and then how severe to make them.
 
-use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::Probability;
-use sim_core::world::AffectedNodeLimit;
-use sim_core::fault::FaultCategory;
-use sim_core::time::{Duration, Time};
-use sim_core::trap::Trigger;
+use sim_core::internal::adversary::ByzantineBehaviour;
+use sim_core::internal::fault::FaultCategory;
+use sim_core::internal::trap::Trigger;
+use sim_core::internal::world::AffectedNodeLimit;
+use sim_core::{Duration, Time};
 
 /// A range from which one value is drawn for each run. Both ends are included.
 pub type Span<T> = (T, T);

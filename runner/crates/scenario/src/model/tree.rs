@@ -1,6 +1,6 @@
 //! Looks up values in a scenario's YAML tree.
 
-use sim_core::id::NodeId;
+use sim_core::NodeId;
 use sim_yaml::{Node, Value};
 
 /// Follows the keys in `path` through nested YAML maps, and returns the value that they lead to.

@@ -1,7 +1,7 @@
 //! The names that a protocol makes available to scenarios and reports.
 
-use sim_core::check::builtin;
-use sim_core::engine::{PropertyKind, ProtocolMetadata};
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::{PropertyKind, ProtocolMetadata};
 use sim_core::subject::{CoveragePoint, Subject};
 
 use crate::model::ending;

@@ -7,7 +7,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 
-use sim_core::engine::ValueStore;
+use sim_core::internal::engine::ValueStore;
 use sim_text::suggest;
 use sim_yaml::Node;
 

@@ -1,6 +1,6 @@
 //! Examines a protocol's `config` without a scenario around it.
 
-use sim_core::engine::{ConfigId, ValueStore};
+use sim_core::internal::engine::{ConfigId, ValueStore};
 
 use crate::read::de;
 use crate::read::shape;

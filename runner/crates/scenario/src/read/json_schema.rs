@@ -5,8 +5,8 @@
 //! scenario is compiled.
 
 use serde_json::{Map, Value, json};
-use sim_core::check::builtin;
-use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 
 use crate::model::table::{ADD, EACH, REMOVE};
 use crate::model::vocabulary::{ALWAYS_CHECKED, COMMON, FACTS, STATE_IS_RESTORED};

@@ -8,9 +8,11 @@ use std::fmt;
 use serde::Deserialize;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use sim_core::Duration;
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::time::Duration;
-use sim_core::units::{Bandwidth, ClockDrift, ClockJump, InclusiveRange, PartsPerMillion, Rate};
+use sim_core::internal::units::{
+    Bandwidth, ClockDrift, ClockJump, InclusiveRange, PartsPerMillion, Rate,
+};
 
 use crate::read::de::{MapEntries, OneOrMore, Spanned};
 use crate::read::fault_spec::FaultSpec;

@@ -9,7 +9,7 @@ use serde::de::value::StrDeserializer;
 use serde::de::{
     self, Deserialize, DeserializeSeed, Expected, IntoDeserializer, MapAccess, SeqAccess, Visitor,
 };
-use sim_core::engine::ValueStore;
+use sim_core::internal::engine::ValueStore;
 
 use crate::read::de::{ONE_OR_MORE, SPANNED};
 

@@ -2,14 +2,13 @@
 //! seed, so all other random choices stay the same, and the run is reproduced exactly.
 
 use sim_core::chance::DelayDistribution;
-use sim_core::check::builtin;
-use sim_core::engine::{ ProtocolMetadata};
-use sim_core::id::{MachineId, NodeId};
-use sim_core::rng::RootRngKeys;
-use sim_core::time::{Duration, Time};
-use sim_core::timing::TimingPlan;
-use sim_core::trap::TriggeredFault;
-use sim_core::world::{AdminRequests, ClientSettings, DiskSettings, Plan, RequestPacing};
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::rng::RootRngKeys;
+use sim_core::internal::timing::TimingPlan;
+use sim_core::internal::trap::TriggeredFault;
+use sim_core::internal::world::{AdminRequests, ClientSettings, DiskSettings, Plan, RequestPacing};
+use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, Value, document, list, map, scalar};
 
@@ -17,7 +16,7 @@ use super::faults::{FaultWriter, allow_overlapping_outages, outages};
 use super::rules::RulesWriter;
 use super::schedule_entry::ScheduleEntryFields;
 use crate::compile::merged;
-use crate::draw::{CompiledScenario, Case, GeneratedRequest, may_stop_serving};
+use crate::draw::{Case, CompiledScenario, GeneratedRequest, may_stop_serving};
 use crate::read::yaml;
 
 /// Returns the standalone scenario of a seed, with `decisions` added to its schedule. `text` is that of `scenario`.

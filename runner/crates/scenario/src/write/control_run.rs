@@ -1,7 +1,7 @@
 //! Writes a control run as an ordinary scenario, so that its violation can be saved, replayed and shrunk.
 
-use sim_core::fault::FaultCategory;
-use sim_core::time::{Duration, Time};
+use sim_core::internal::fault::FaultCategory;
+use sim_core::{Duration, Time};
 use sim_yaml::{Node, Value, in_brackets, list, scalar};
 
 use crate::error::ScenarioErrors;

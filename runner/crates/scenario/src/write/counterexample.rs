@@ -1,12 +1,10 @@
 //! Converts a counterexample from an exhaustive search into a scenario that reproduces it on every seed.
 
-use sim_core::Duration;
-use sim_core::check::builtin;
-use sim_core::explore::Counterexample;
-use sim_core::fault::Fault;
-use sim_core::id::{MachineId, NodeId};
-use sim_core::schedule::ScheduledDecision;
-use sim_core::time::Time;
+use sim_core::internal::check::builtin;
+use sim_core::internal::explore::Counterexample;
+use sim_core::internal::fault::Fault;
+use sim_core::internal::schedule::ScheduledDecision;
+use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_yaml::{Node, document, list, map, scalar};
 
 use crate::read::yaml::tree_of;

@@ -1,15 +1,14 @@
 //! Writes timed and triggered faults as entries of `faults`.
 
-use sim_core::adversary::ByzantineBehaviour;
 use sim_core::chance::Probability;
-use sim_core::engine::ProtocolMetadata;
-use sim_core::fault::{
+use sim_core::internal::adversary::ByzantineBehaviour;
+use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::fault::{
     AvailabilityChange, ConnectionBreak, DiskFault, Fault, FaultCategory, FaultKind, FaultTargets,
 };
-use sim_core::id::MachineId;
-use sim_core::time::Time;
-use sim_core::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
-use sim_core::world::{Endpoint, Plan, LinkSettings};
+use sim_core::internal::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
+use sim_core::internal::world::{Endpoint, LinkSettings, Plan};
+use sim_core::{MachineId, Time};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, map, scalar};
 
@@ -18,11 +17,7 @@ use super::schedule_entry::step_name;
 use crate::model::fault_types::FaultTypeDefinition;
 
 /// Converts the faults of a run into scenario entries. Upgrades are left out, because only the scenario has their configs.
-pub fn fault_entries(
-    names: &NodeNames,
-    world: &Plan,
-    faults: &[Fault],
-) -> Vec<Node> {
+pub fn fault_entries(names: &NodeNames, world: &Plan, faults: &[Fault]) -> Vec<Node> {
     let writer = FaultWriter { names, world };
     let spell = |fault: &Fault| {
         let mut node = writer.fault(fault);

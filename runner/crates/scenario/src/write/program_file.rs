@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use crate::read::splice::{self, follow, quoted};
 use crate::read::{paths, yaml};

@@ -1,10 +1,9 @@
 //! Formats decisions as entries of a scenario's `schedule`.
 
-use sim_core::Duration;
-use sim_core::decide::{PacketHeader, PacketKind, SurvivingWrites};
-use sim_core::id::{MachineId, NodeId};
-use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
-use sim_core::world::Endpoint;
+use sim_core::internal::decide::{PacketHeader, PacketKind, SurvivingWrites};
+use sim_core::internal::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
+use sim_core::internal::world::Endpoint;
+use sim_core::{Duration, MachineId, NodeId};
 use sim_yaml::{Node, map, scalar};
 
 use sim_text::names::{self, NodeNames};

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::debug_tree::DebugTree;
+use sim_core::internal::debug_tree::DebugTree;
 use sim_run::process::watch;
 use sim_run::trace::run_trace::{Effect, RunTrace};
 use sim_run::trace::state::{Edit, StateChange};

@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::rng::RngKey;
-use sim_core::world::SeedChange;
+use sim_core::internal::rng::RngKey;
+use sim_core::internal::world::SeedChange;
 use sim_core::{Duration, Time};
 use sim_run::choices::variation::RunVariation;
 use sim_run::trace::run_trace::EventId;

@@ -1,6 +1,6 @@
 //! Finds the words and fields of values that `Debug` has printed on one line.
 
-use sim_core::debug_tree::DebugTree;
+use sim_core::internal::debug_tree::DebugTree;
 
 /// Values are not examined below this depth, which keeps the time linear in their length.
 pub(super) const MAX_DEPTH: usize = 8;

@@ -44,7 +44,7 @@ impl RecordedRun {
     ) -> Self {
         let options = RunOptions::capturing(Details { has_states }).varying(variation);
         let DetailedTrace { trace: run, lines, states } = scenario.run(seed, options).captured;
-        let has_packets = run.kinds == sim_core::process::host::PACKET_KINDS;
+        let has_packets = run.kinds == sim_core::internal::process::host::PACKET_KINDS;
         let is_linux = has_packets && scenario.runs_natively();
         Self { run, lines, states, has_states, is_linux, has_packets }
     }

@@ -4,7 +4,7 @@
 //! To turn it into one, the run is repeated without that check, and the node is restarted right after the violation.
 
 use sim_core::Duration;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_yaml::{Node, document, list, map, scalar};
 
 use super::ExplainOptions;

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use super::draft::CandidateScenario;
 use super::search::Shrinker;

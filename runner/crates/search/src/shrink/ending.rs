@@ -3,7 +3,7 @@
 //! A failure in the ending needs the same ending in every candidate, although the keys from which its defaults derive
 //! are removed. Any other failure is shrunk without an ending, which would only slow down the candidates that pass.
 
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_run::report::RunReport;
 use sim_scenario::ending::{disabled_section, is_not_durable};
 use sim_yaml::{Node, list, scalar};

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use sim_core::Duration;
-use sim_core::rng::KeyedRng;
+use sim_core::chance::KeyedRng;
 use sim_yaml::Node;
 
 use super::draft::{CandidateScenario, PAUSE, entry, kind, length};

@@ -4,7 +4,7 @@
 use std::cell::OnceCell;
 
 use sim_core::Duration;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_run::catalogue::Catalogue;
 use sim_run::report::RunReport;
 use sim_run::scenario::RunnableScenario;

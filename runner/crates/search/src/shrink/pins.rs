@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::process::host::TASK_DELAY;
+use sim_core::internal::process::host::TASK_DELAY;
 use sim_core::{Duration, Time};
 use sim_run::choices::explicit::InterruptedStep;
 use sim_run::seed::options::RunOptions;

@@ -10,8 +10,8 @@ use std::ops::Range;
 use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
-use sim_core::check::builtin::ASSERTIONS;
-use sim_core::fault::FaultCategory;
+use sim_core::internal::check::builtin::ASSERTIONS;
+use sim_core::internal::fault::FaultCategory;
 use sim_core::report::{PropertyResult, Reason, ReasonKind};
 use sim_run::catalogue::Catalogue;
 use sim_run::report::RunReport;

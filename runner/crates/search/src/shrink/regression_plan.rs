@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_core::{Duration, Time};
 use sim_probe::assertions::AssertionKind;
 use sim_run::report::RunReport;

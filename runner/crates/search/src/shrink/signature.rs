@@ -4,7 +4,7 @@
 
 use std::mem::discriminant;
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_core::report::FailureKind;
 use sim_run::report::RunReport;
 

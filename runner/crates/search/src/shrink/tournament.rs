@@ -8,7 +8,7 @@
 use std::cmp::{Reverse, min_by_key};
 
 use sim_core::Duration;
-use sim_core::rng::RngKey;
+use sim_core::internal::rng::RngKey;
 
 use super::draft::{CandidateScenario, length};
 use super::mutations::Mutator;

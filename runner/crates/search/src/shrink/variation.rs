@@ -8,7 +8,8 @@
 use std::collections::BTreeMap;
 
 use sim_core::Duration;
-use sim_core::rng::{KeyedRng, RngKey};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::rng::RngKey;
 use sim_scenario::ending::disabled_section;
 use sim_scenario::regression::{DELAY, RegressionSettings, VariedPart};
 use sim_scenario::{ScenarioErrors, ScenarioSource};

@@ -5,7 +5,7 @@
 //! [edits](super::mutations) that merely rearrange the scenario. That is a random walk among failing scenarios, and from
 //! some of those, a removal succeeds.
 
-use sim_core::rng::RngKey;
+use sim_core::internal::rng::RngKey;
 
 use super::draft::CandidateScenario;
 use super::mutations::Mutator;

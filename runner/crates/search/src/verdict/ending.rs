@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use sim_core::Time;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_core::report::{PropertyResult, Reason};
 use sim_run::report::RunReport;
 use sim_run::report::ending::{EndingRemark, EndingReport, LastingFault, Needs, NeedsOrigin};

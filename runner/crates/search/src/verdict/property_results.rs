@@ -2,7 +2,7 @@
 //! report and the final verdict.
 
 use sim_core::Duration;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_run::measures::coverage::HitCounts;
 use sim_run::measures::estimate::Estimate;
 use sim_scenario::quantity::ExpectedRange;

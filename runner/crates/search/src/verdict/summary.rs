@@ -15,10 +15,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use sim_core::Time;
-use sim_core::check::Violation;
-use sim_core::counters::RunCounters;
-use sim_core::hash::Fingerprint;
-use sim_core::report::{Warning, WarningKind};
+use sim_core::internal::check::Violation;
+use sim_core::internal::counters::RunCounters;
+use sim_core::internal::hash::Fingerprint;
+use sim_core::internal::report::{Warning, WarningKind};
 use sim_run::evidence::SweepEvidence;
 use sim_run::files::file_parts::StoredViolation;
 use sim_run::measures::coverage::{Coverage, HitCounts};

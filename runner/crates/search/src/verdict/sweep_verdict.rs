@@ -2,8 +2,8 @@
 //! the runs must have exercised enough of the protocol for the result to be meaningful.
 
 use sim_core::Duration;
-use sim_core::check::builtin;
-use sim_core::fault::FaultCategory;
+use sim_core::internal::check::builtin;
+use sim_core::internal::fault::FaultCategory;
 use sim_run::measures::estimate::Estimate;
 use sim_text::words::{grouped, many};
 

@@ -1,7 +1,7 @@
 //! Counts the runs in which a property held, was violated or was not checked. Every report format uses these counts.
 
 use serde::Serialize;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_text::words::{grouped, listed, many};
 
 use crate::verdict::ending;

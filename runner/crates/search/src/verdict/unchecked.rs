@@ -223,7 +223,7 @@ impl SweepSummary {
 #[cfg(test)]
 mod tests {
     use sim_core::Duration;
-    use sim_core::fault::FaultCategory;
+    use sim_core::internal::fault::FaultCategory;
     use sim_core::report::{Evidence, FailureKind};
 
     use super::*;

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use sim_core::Duration;
-use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
+use sim_core::internal::schedule::{ScheduledDecision, ScheduledDelivery};
 use sim_run::choices::variation::RandomDecision;
 use sim_text::{outputs, paths};
 

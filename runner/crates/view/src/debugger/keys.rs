@@ -93,7 +93,7 @@ fn open_prompt_with(session: &mut DebuggerSession<'_>, kind: PromptKind, typed: 
 /// Formats a random decision on one line, as it would appear in a scenario's `schedule`.
 pub(super) fn describe(
     session: &DebuggerSession<'_>,
-    chosen: &sim_core::schedule::ScheduledDecision,
+    chosen: &sim_core::internal::schedule::ScheduledDecision,
 ) -> String {
     AddedScenarioEntry::decision(&session.edited.scenario.entry(chosen)).to_string()
 }

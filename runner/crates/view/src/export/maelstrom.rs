@@ -123,9 +123,8 @@ fn edn(value: &Json) -> EdnValue {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::Time;
     use sim_core::history::{GenericOperation, HistoryTimestamp};
-    use sim_core::id::{ClientId, RequestId};
+    use sim_core::{ClientId, RequestId, Time};
 
     use super::*;
 

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::rc::Rc;
 
-use sim_core::world::Endpoint;
+use sim_core::internal::world::Endpoint;
 use sim_run::trace::run_trace::{EventId, RunTrace, WORLD};
 
 /// The regular expression that ShiViz uses to parse the log.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use sim_core::RequestId;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_run::catalogue::Catalogue;
 use sim_run::files::file_parts::BuildInfo;
 use sim_run::scenario::RunnableScenario;

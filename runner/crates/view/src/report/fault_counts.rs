@@ -1,6 +1,6 @@
 //! Describes how many faults of each kind a sweep injected.
 
-use sim_core::fault::FaultCategory;
+use sim_core::internal::fault::FaultCategory;
 
 use sim_text::words::{grouped, many};
 

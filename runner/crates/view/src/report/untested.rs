@@ -1,7 +1,7 @@
 //! Finds the faults, messages and coverage points that never occurred in any run, and so were not tested.
 
-use sim_core::fault::FaultCategory;
-use sim_core::process::host::PACKET_KINDS;
+use sim_core::internal::fault::FaultCategory;
+use sim_core::internal::process::host::PACKET_KINDS;
 
 use super::SweepReport;
 

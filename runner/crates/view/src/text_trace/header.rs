@@ -1,8 +1,8 @@
 //! The header of a text trace, which lists the nodes, clients and randomly chosen settings.
 
 use sim_core::chance::Probability;
-use sim_core::trap::{Trigger, TriggeredAction};
-use sim_core::world::{Plan, RequestPacing};
+use sim_core::internal::trap::{Trigger, TriggeredAction};
+use sim_core::internal::world::{Plan, RequestPacing};
 use sim_core::{Duration, MachineId, Time};
 use sim_run::trace::descriptions;
 use sim_run::trace::named_environment::EnvironmentWithNames;

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::io;
 
 use anstyle::{AnsiColor, Style};
-use sim_core::world::Endpoint;
+use sim_core::internal::world::Endpoint;
 use sim_core::{MachineId, Time};
 use sim_run::trace::line::{LineKind, LineStyle, NetworkFault, TraceLine};
 use sim_run::trace::named_environment::EnvironmentWithNames;

@@ -170,8 +170,7 @@ fn a_long_failing_run_shows_its_requests_and_faults() {
 #[test]
 fn early_lost_writes_are_shown() {
     let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: false };
-    let mut world =
-        Plan { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
+    let mut world = Plan { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
     world.disk.fsync = DelayDistribution::Fixed(Duration::from_millis(2));
     let mut script: Vec<_> =
         (0..11).map(|n| scripted_request(2 + 8 * n, 0, Request::Put(n))).collect();
@@ -253,8 +252,7 @@ fn columns_never_move() {
                     scripted_request(68, 2, Request::Put(14)),
                 ];
                 let options = TextTraceOptions { width, states: StateFilter::All, ..everything() };
-                let output =
-                    run_as(&names, Plan { end, ..with_faults() }, script, options);
+                let output = run_as(&names, Plan { end, ..with_faults() }, script, options);
                 let columns = columns(&output);
                 let text_trace = output.split("\n\n").nth(2).expect("the trace has a body");
                 for line in text_trace.lines().filter(|line| !line.starts_with("──")) {

@@ -3,7 +3,7 @@
 use std::io;
 
 use sim_core::Time;
-use sim_core::check::Violation;
+use sim_core::internal::check::Violation;
 use sim_run::report::RunReport;
 use sim_run::report::service::notable_outage;
 use sim_run::trace::line::LineStyle;

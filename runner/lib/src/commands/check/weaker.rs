@@ -1,6 +1,6 @@
 //! Finds out which consistency models a history satisfies, after it has violated the requested one.
 
-use sim_core::check::consistency::Anomaly;
+use sim_core::internal::check::consistency::Anomaly;
 use sim_histories::{CheckSettings, ConsistencyGuarantee, ShouldContinue, Verdict};
 use sim_view::check_report::CheckedHistory;
 

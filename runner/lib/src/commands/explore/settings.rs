@@ -1,6 +1,6 @@
 //! Tells the user how a search treats the keys of a scenario that describe a simulated run.
 
-use sim_core::explore::LinkOrder;
+use sim_core::internal::explore::LinkOrder;
 use sim_scenario::ScenarioSource;
 use sim_text::words::listed;
 

@@ -9,7 +9,7 @@ use std::thread;
 use std::time::Duration as RealTime;
 
 use anyhow::{Context as _, ensure};
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_run::process::stopwatch::Stopwatch;
 use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;

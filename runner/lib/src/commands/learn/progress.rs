@@ -7,7 +7,7 @@ use std::path::Path;
 
 use anyhow::{Context as _, ensure};
 use serde::{Deserialize, Serialize};
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_text::words::hex;

@@ -1,6 +1,6 @@
 //! The beginning of `sim list PROTOCOL`: what the author of a scenario needs to know.
 
-use sim_core::engine::ProtocolMetadata;
+use sim_core::internal::engine::ProtocolMetadata;
 use sim_run::scenario::usage::ProtocolUsage;
 use sim_text::words::{WIDTH, wrapped};
 

@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, Seek as _, SeekFrom, Write as _};
 use std::path::{Component, Path};
 
-use sim_core::files::SparseFileContents;
+use sim_core::internal::files::SparseFileContents;
 use sim_probe::{DiskEntry, EntryKind};
 
 const PAGE: usize = 4_096;

@@ -2,12 +2,11 @@
 
 use std::process::ExitCode;
 
-use sim_core::fault::{Fault, FaultKind};
-use sim_core::protocol::Never;
-use sim_core::world::{Endpoint, Plan};
-use sim_core::{
-    Cluster, Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time,
-};
+use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::internal::{Simulation, SimulationSetup};
+use sim_core::protocol::{Cluster, Never};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Time};
 use spec::Message;
 use spec::register::{self, LENGTH, MAX_LATENCY, MIN_LATENCY, NODES, Outbox, PERIOD, Replica};
 

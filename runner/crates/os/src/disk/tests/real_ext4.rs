@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{self, Write as _};
 use std::ops::Range;
 
-use sim_core::rng::RngKey;
+use sim_core::internal::rng::RngKey;
 
 use super::defaults::{COMMITS, KEPT, LOST, OLD, WRITTEN_BACK};
 use super::real_disk::RealDisk;

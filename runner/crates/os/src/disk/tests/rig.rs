@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
-use sim_core::decide::SurvivingWrites;
+use sim_core::chance::KeyedRng;
 use sim_core::files::SECTOR;
-use sim_core::files::model::{Completion, FileSystemModel as _, Losses};
-use sim_core::rng::{KeyedRng, RngKey};
+use sim_core::internal::decide::SurvivingWrites;
+use sim_core::internal::files::model::{Completion, FileSystemModel as _, Losses};
+use sim_core::internal::rng::RngKey;
 use sim_core::{Duration, Time};
 
 use crate::machine::BOTH;

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use sim_core::files::SparseFileContents;
+use sim_core::internal::files::SparseFileContents;
 
 use crate::InodeId;
 use crate::disk::encoding::{Reader, Writer};

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use sim_core::files::SparseFileContents;
+use sim_core::internal::files::SparseFileContents;
 
 use super::VolumeChange;
 use crate::Result;

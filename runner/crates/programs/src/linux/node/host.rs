@@ -29,8 +29,8 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
-use sim_core::fault::ConnectionBreak;
 use sim_core::files::FileOperation;
+use sim_core::internal::fault::ConnectionBreak;
 use sim_core::{Duration, RequestId, Time};
 use sim_linux::{Command, Guest, JobId, Termination};
 use sim_os::{BuiltinFsEntry, Device, Disk, SharedVolume, Snapshot, SyncTicket};

@@ -4,8 +4,8 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use serde_json::Value;
-use sim_core::hash::content;
-use sim_core::rng::RngKey;
+use sim_core::internal::hash::content;
+use sim_core::internal::rng::RngKey;
 
 use crate::workloads::message::Request;
 

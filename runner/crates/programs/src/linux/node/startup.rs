@@ -9,7 +9,7 @@ use std::net::Ipv4Addr;
 use std::rc::{Rc, Weak};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use sim_core::check::fail_assertion;
+use sim_core::internal::check::fail_assertion;
 use sim_core::{Duration, NodeId, Time};
 use sim_linux::host_cpu_time;
 use sim_probe::machine::{FinalCheck, Idleness};

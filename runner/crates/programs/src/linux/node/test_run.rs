@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use sim_core::report::{Warning, warn};
+use sim_core::internal::report::{Warning, warn};
 use sim_core::{Duration, NodeId};
 use sim_linux::JobId;
 use sim_probe::test_kind::TestKind;

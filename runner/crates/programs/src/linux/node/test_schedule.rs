@@ -7,7 +7,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use sim_core::rng::{KeyedRng, RngKey};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::rng::RngKey;
 use sim_core::{Duration, NodeId, Time};
 use sim_probe::test_kind::TestKind;
 

@@ -1,8 +1,10 @@
 //! Tells the runner what a server takes from its config, and which settings are probably mistakes.
 
 use regex_lite::Regex;
-use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, MachinePrograms};
-use sim_core::{NodeId, hash};
+use sim_core::NodeId;
+use sim_core::internal::hash;
+use sim_core::internal::subject::MachinePrograms;
+use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
 use sim_probe::test_kind::TestKind;
 
 use super::LaunchPlan;

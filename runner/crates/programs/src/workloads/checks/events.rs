@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use sim_core::check::consistency::CommitStatus;
 use sim_core::history::Outcome;
+use sim_core::internal::check::consistency::CommitStatus;
 use sim_core::report::Evidence;
 use sim_histories::recorder::{Datum, HistoryRecorder, Payload, Step};
 use sim_histories::{HistoryError, RecordedHistory, ViolationExplanation};

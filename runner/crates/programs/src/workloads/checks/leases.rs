@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 use sim_core::history::{HistoryTimestamp, Outcome};
-use sim_core::id::ClientId;
 use sim_core::report::Evidence;
-use sim_core::{Duration, Time};
+use sim_core::{ClientId, Duration, Time};
 
 use super::{HistoryEntry, evidence, result};
 use crate::workloads::operation::{LEASE, Operation};

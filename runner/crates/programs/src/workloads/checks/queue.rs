@@ -6,8 +6,9 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use sim_core::check::workload::Anomaly;
-use sim_core::history::{Outcome, RequestDelivery};
+use sim_core::history::Outcome;
+use sim_core::internal::check::workload::Anomaly;
+use sim_core::internal::history::RequestDelivery;
 use sim_core::report::{Evidence, PropertyResult, ReasonKind};
 use sim_core::{RequestId, Time};
 

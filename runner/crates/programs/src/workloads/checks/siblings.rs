@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
+use sim_core::ClientId;
 use sim_core::history::Outcome;
-use sim_core::id::ClientId;
 use sim_core::report::{Evidence, PropertyResult, ReasonKind};
 use sim_histories::UniqueValues;
 

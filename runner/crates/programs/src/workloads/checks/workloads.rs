@@ -3,8 +3,8 @@
 
 use serde_json::Value;
 use sim_core::check::CheckLimits;
-use sim_core::check::workload::Anomaly;
 use sim_core::history::Outcome;
+use sim_core::internal::check::workload::Anomaly;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 use sim_histories::recorder::{Datum, Step};
 use sim_histories::{CheckRequest, CheckSettings, Consistency, HistoryError, Model, Verdict};

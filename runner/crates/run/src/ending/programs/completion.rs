@@ -7,10 +7,11 @@
 use std::cell::RefMut;
 use std::collections::BTreeMap;
 
-use sim_core::engine::{Continuation, NodeView};
+use sim_core::internal::ProcessStatus;
+use sim_core::internal::engine::{Continuation, NodeView};
 use sim_core::report::ReasonKind;
 use sim_core::subject::Readiness;
-use sim_core::{Duration, NodeId, ProcessStatus, Time};
+use sim_core::{Duration, NodeId, Time};
 use sim_probe::programs::{LONGEST_SLEEP, Program, Role, State};
 
 use crate::ending::Ending;

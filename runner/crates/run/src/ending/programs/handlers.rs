@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use sim_core::client::ErrorReply;
-use sim_core::engine::{Continuation, OperationView};
+use sim_core::internal::engine::{Continuation, OperationView};
 use sim_core::{NodeId, Time};
 use sim_probe::programs::home_node;
 

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::engine::{Continuation, ProbeRequest};
+use sim_core::internal::engine::{Continuation, ProbeRequest};
 use sim_core::{NodeId, Time};
 use sim_probe::programs::home_node;
 

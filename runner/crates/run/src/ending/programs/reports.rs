@@ -1,6 +1,6 @@
 //! Turns the reports of the machines into findings, once their run is over.
 
-use sim_core::check::builtin::ASSERTIONS;
+use sim_core::internal::check::builtin::ASSERTIONS;
 use sim_probe::machine::Idleness;
 use sim_text::intern::intern;
 

@@ -3,10 +3,12 @@
 //! It may have hung, or may have found a failure that it was going to report later. A restart can hide both. A control
 //! run therefore repeats the run until just before the interruption, and has no further faults.
 
-use sim_core::check::builtin::{ASSERTIONS, STILL_WORKS};
-use sim_core::engine::Continuation;
-use sim_core::report::{ReasonKind, Warning};
-use sim_core::{Duration, NodeId, ProcessStatus, Time};
+use sim_core::internal::ProcessStatus;
+use sim_core::internal::check::builtin::{ASSERTIONS, STILL_WORKS};
+use sim_core::internal::engine::Continuation;
+use sim_core::internal::report::Warning;
+use sim_core::report::ReasonKind;
+use sim_core::{Duration, NodeId, Time};
 use sim_probe::machine::Stage;
 use sim_probe::programs::{Interruption, Program, Role, State};
 

@@ -1,9 +1,10 @@
 //! Repeats a run up to a given time, and then ends its faults.
 
-use sim_core::check::Violation;
-use sim_core::engine::{Continuation, EndingStep};
-use sim_core::fault::FaultKind;
-use sim_core::{MachineId, ProcessStatus, Time};
+use sim_core::internal::check::Violation;
+use sim_core::internal::engine::Continuation;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::{EndingStep, ProcessStatus};
+use sim_core::{MachineId, Time};
 
 use crate::ending::prober::Stopped;
 use crate::ending::{Ending, EndingRule, Results};

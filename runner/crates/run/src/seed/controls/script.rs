@@ -6,11 +6,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Unbounded};
 
-use sim_core::client::ScriptPosition;
-use sim_core::engine::{ProbeRequest, Simulator, TaskId};
-use sim_core::id::ClientId;
+use sim_core::internal::client::ScriptPosition;
+use sim_core::internal::engine::{ProbeRequest, Simulator};
+use sim_core::internal::id::TaskId;
 use sim_core::report::ReasonKind;
-use sim_core::{NodeId, RequestId, Time};
+use sim_core::{ClientId, NodeId, RequestId, Time};
 use sim_probe::programs::home_node;
 use sim_scenario::CompiledScenario;
 

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use sim_core::context::Destination;
-use sim_core::id::NodeId;
+use sim_core::NodeId;
+use sim_core::protocol::Destination;
 
 /// The messages that a Byzantine node would have sent in this step if it were honest, as (receivers, type, text).
 #[derive(Default)]

@@ -1,6 +1,6 @@
 //! One-line descriptions of events, for exports and explanations.
 
-use sim_core::world::Endpoint;
+use sim_core::internal::world::Endpoint;
 
 use super::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 

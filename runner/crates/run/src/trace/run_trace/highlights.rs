@@ -27,8 +27,8 @@ use std::fmt::{self, Debug, Display, Write as _};
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use sim_core::events::{Payload, ProcessView};
-use sim_core::subject::{BlockSummary, StateSummaryWriter};
+use sim_core::internal::events::ProcessView;
+use sim_core::subject::{BlockSummary, Payload, StateSummaryWriter};
 
 use super::StateFieldChange;
 use super::highlighted_keys::HighlightedKeys;

@@ -14,13 +14,12 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use sim_core::check::Violation;
-use sim_core::engine::ProtocolMetadata;
-use sim_core::events::{Event as EngineEvent, Input, Observer};
-use sim_core::id::ClientId;
+use sim_core::internal::check::Violation;
+use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::events::{Event as EngineEvent, Input, Observer};
+use sim_core::internal::world::Endpoint;
 use sim_core::protocol::Tag;
-use sim_core::world::Endpoint;
-use sim_core::{MachineId, RequestId, Time};
+use sim_core::{ClientId, MachineId, RequestId, Time};
 use tracing::Level;
 
 use self::clients::PendingOperation;

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::panic::Location;
 
-use sim_core::events::Event as EngineEvent;
-use sim_core::world::Endpoint;
+use sim_core::internal::events::Event as EngineEvent;
+use sim_core::internal::world::Endpoint;
 
 use super::EventId;
 use crate::process::source_paths::SourceLocation;

@@ -95,7 +95,7 @@ impl StateAllowance {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::ClientId;
+    use sim_core::ClientId;
 
     use super::*;
 

@@ -6,7 +6,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use sim_core::debug_tree::DebugTree;
+use sim_core::internal::debug_tree::DebugTree;
 use sim_text::words::{clipped, many};
 
 use super::{MAX_VALUE_LENGTH, SPLIT_ABOVE, child_path};

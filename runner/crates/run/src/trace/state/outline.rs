@@ -1,6 +1,6 @@
 //! Summarises a state as a list of fields whose length does not grow with the data that the node stores.
 
-use sim_core::debug_tree::DebugTree;
+use sim_core::internal::debug_tree::DebugTree;
 use sim_text::words::clipped;
 
 use super::{MAX_VALUE_LENGTH, SPLIT_ABOVE, child_path};

@@ -1,6 +1,6 @@
 //! Decides whether a scenario lets the runs that check liveness have administrative requests.
 
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
 use sim_yaml::Node;
 

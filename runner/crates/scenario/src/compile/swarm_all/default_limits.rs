@@ -1,8 +1,8 @@
 //! Finds the time limits that nobody has chosen. A correct system can miss one, so the report says how to raise it.
 
-use sim_core::check::builtin;
+use sim_core::Duration;
+use sim_core::internal::check::builtin;
 use sim_core::subject::FaultModel;
-use sim_core::time::Duration;
 use sim_yaml::Node;
 
 use super::Inputs;

@@ -1,10 +1,10 @@
 //! Fills in `swarm.faults` with every kind of fault that the model tolerates.
 
-use sim_core::adversary::ByzantineBehaviour;
+use sim_core::Duration;
 use sim_core::chance::Probability;
+use sim_core::internal::adversary::ByzantineBehaviour;
+use sim_core::internal::units::InclusiveRange;
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
-use sim_core::time::Duration;
-use sim_core::units::InclusiveRange;
 
 use super::section::{Section, key};
 use super::{Inputs, range};

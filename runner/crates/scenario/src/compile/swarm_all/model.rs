@@ -1,7 +1,7 @@
 //! Combines the fault models of all the clusters that a scenario can draw.
 
-use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
-use sim_core::fault::FaultCategory;
+use sim_core::internal::engine::{ConfigId, ProtocolMetadata, ValueStore};
+use sim_core::internal::fault::FaultCategory;
 use sim_core::protocol::Cluster;
 use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance};
 use sim_yaml::{Node, map};

@@ -1,9 +1,9 @@
 //! Chooses the properties that `swarm: all` adds to `expect`, and explains which ones it leaves out.
 
-use sim_core::check::builtin;
-use sim_core::engine::PropertyKind;
+use sim_core::Duration;
+use sim_core::internal::check::builtin;
+use sim_core::internal::engine::PropertyKind;
 use sim_core::subject::FaultClass;
-use sim_core::time::Duration;
 use sim_text::suggest;
 
 use super::Inputs;

@@ -1,9 +1,9 @@
 //! Fills in the `swarm` section with a range for everything that the scenario does not pin.
 
+use sim_core::Duration;
 use sim_core::chance::Probability;
+use sim_core::internal::units::{InclusiveRange, PartsPerMillion};
 use sim_core::subject::FaultClass;
-use sim_core::time::Duration;
-use sim_core::units::{InclusiveRange, PartsPerMillion};
 
 use super::faults::DefaultFaults;
 use super::section::{Key, Section, key};

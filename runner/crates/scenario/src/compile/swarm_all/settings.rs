@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use sim_core::engine::ProtocolMetadata;
+use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::subject::FaultModel;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 

@@ -6,10 +6,10 @@
 //!                                ^ reply                 ^ clients_stop    ^ settled
 //! ```
 
+use sim_core::Duration;
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_core::subject::{FaultModel, PermanentCrashTolerance};
-use sim_core::time::Duration;
 
 use super::properties::DefaultProperties;
 use crate::compile::{given, section};

@@ -1,11 +1,10 @@
 //! Randomly chooses which nodes are Byzantine and how they misbehave.
 
-use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
-use sim_core::fault::FaultKind;
-use sim_core::id::{MachineId, NodeId, NodeSet};
-use sim_core::rng::KeyedRng;
-use sim_core::time::{Duration, Time};
-use sim_core::world::Plan;
+use sim_core::chance::KeyedRng;
+use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::world::Plan;
+use sim_core::{Duration, MachineId, NodeId, NodeSet, Time};
 
 use super::{between, drawn_fault, u32_below};
 use crate::draw::{index_below, pick};
@@ -58,7 +57,7 @@ impl SwarmSettings {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::rng::RootRngKeys;
+    use sim_core::internal::rng::RootRngKeys;
 
     use super::*;
     use crate::model::swarm::ByzantineSettings;

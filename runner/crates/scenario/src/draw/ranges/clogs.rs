@@ -1,11 +1,10 @@
 //! Generates clogs. A clog is a fault in which network links hold back messages for a while, and then deliver them all
 //! at once.
 
-use sim_core::fault::{Fault, FaultKind};
-use sim_core::id::MachineId;
-use sim_core::rng::KeyedRng;
-use sim_core::time::{Duration, Time};
-use sim_core::world::Plan;
+use sim_core::chance::KeyedRng;
+use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::world::Plan;
+use sim_core::{Duration, MachineId, Time};
 
 use super::{between, drawn_fault, shuffled};
 use crate::draw::ends;
@@ -57,8 +56,8 @@ fn clog(seat: MachineId, others: &[MachineId], at: Time, until: Time) -> [Fault;
 #[cfg(test)]
 mod tests {
     use sim_core::chance::Probability;
-    use sim_core::fault::FaultCategory;
-    use sim_core::rng::RootRngKeys;
+    use sim_core::internal::fault::FaultCategory;
+    use sim_core::internal::rng::RootRngKeys;
 
     use super::*;
     use crate::model::swarm::LinkStallSettings;
@@ -72,9 +71,7 @@ mod tests {
             swizzle: Probability::from_percent(50),
         });
         let swarm = SwarmSettings { clog, chaos: Time::ZERO + secs(20), ..SwarmSettings::calm() };
-        let faults = swarm
-            .draw(&Plan::calm(5, Time::ZERO + secs(30)), &RootRngKeys::new(1))
-            .faults;
+        let faults = swarm.draw(&Plan::calm(5, Time::ZERO + secs(30)), &RootRngKeys::new(1)).faults;
         assert!(faults.iter().all(|fault| fault.kind.family() == FaultCategory::Clog));
         assert!(faults.len() > 6, "a clog starts every one to three seconds");
     }

@@ -1,11 +1,10 @@
 //! Generates disk faults, both temporary ones and permanent data loss.
 
-use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::{DiskFault, FaultKind};
-use sim_core::id::MachineId;
-use sim_core::rng::{KeyedRng, RootRngKeys};
-use sim_core::time::Time;
-use sim_core::world::{AffectedNodeLimit, Plan};
+use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
+use sim_core::internal::fault::{DiskFault, FaultKind};
+use sim_core::internal::rng::RootRngKeys;
+use sim_core::internal::world::{AffectedNodeLimit, Plan};
+use sim_core::{MachineId, Time};
 
 use super::{SwarmFeature, between, chance_between, drawn_fault, u32_below};
 use crate::model::swarm::{DataLossSettings, SwarmSettings};
@@ -91,8 +90,8 @@ pub(super) fn is_damaged(world: &Plan, seat: MachineId) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::fault::Fault;
-    use sim_core::time::Duration;
+    use sim_core::Duration;
+    use sim_core::internal::fault::Fault;
 
     use super::*;
     use crate::model::swarm::{DiskFaultSettings, OutageSettings, OutageTarget};

@@ -1,10 +1,9 @@
 //! Generates random node outages: crashes, pauses and stopped clocks.
 
-use sim_core::fault::FaultKind;
-use sim_core::id::MachineId;
-use sim_core::rng::KeyedRng;
-use sim_core::time::{Duration, Time};
-use sim_core::world::{AffectedNodeLimit, Plan};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::world::{AffectedNodeLimit, Plan};
+use sim_core::{Duration, MachineId, Time};
 
 use super::{between, drawn_fault, shuffled, u32_below};
 use crate::draw::{ends, pick};
@@ -34,11 +33,7 @@ impl SwarmSettings {
     /// Picks some of the paused nodes and cuts their incoming links until after they have resumed. When such a node
     /// resumes, it acts on stale state. It also processes replies that were queued before the links were cut as if they
     /// had just arrived.
-    pub(super) fn draw_isolated_resumes(
-        &self,
-        world: &mut Plan,
-        draw: &mut KeyedRng,
-    ) {
+    pub(super) fn draw_isolated_resumes(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(partitions) = self.partition.as_ref().filter(|_| world.nodes > 1) else { return };
         let mut cuts = Vec::new();
         for fault in &world.faults {
@@ -151,7 +146,7 @@ impl OutageSettings {
 #[cfg(test)]
 mod tests {
     use sim_core::chance::Probability;
-    use sim_core::rng::RootRngKeys;
+    use sim_core::internal::rng::RootRngKeys;
 
     use super::*;
 
@@ -167,9 +162,7 @@ mod tests {
             permanent: Probability::NEVER,
         });
         let swarm = SwarmSettings { crash, chaos: Time::ZERO + secs(20), ..SwarmSettings::calm() };
-        let faults = swarm
-            .draw(&Plan::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1))
-            .faults;
+        let faults = swarm.draw(&Plan::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1)).faults;
         assert!((9..=20).contains(&faults.len()), "{} crashes", faults.len());
         assert!(faults.windows(2).all(|pair| pair[0].until < Some(pair[1].at)));
     }

@@ -1,10 +1,10 @@
 //! Generates permanent node failures, so that after the fault injection phase, only the smallest possible majority of
 //! the nodes is still working.
 
-use sim_core::fault::FaultKind;
-use sim_core::id::{ClientId, MachineId, NodeId, NodeSet};
-use sim_core::rng::KeyedRng;
-use sim_core::world::{AffectedNodeLimit, Endpoint, Plan};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::world::{AffectedNodeLimit, Endpoint, Plan};
+use sim_core::{ClientId, MachineId, NodeId, NodeSet};
 
 use super::disks::is_damaged;
 use super::{drawn_fault, shuffled};
@@ -14,11 +14,7 @@ use crate::model::swarm::SwarmSettings;
 impl SwarmSettings {
     /// Selects the smallest possible majority of the nodes to keep working, and makes every other node fail
     /// permanently. A node that already has a permanent fault is only selected if there are too few healthy nodes.
-    pub(super) fn draw_permanent_failures(
-        &self,
-        world: &mut Plan,
-        draw: &mut KeyedRng,
-    ) {
+    pub(super) fn draw_permanent_failures(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let (damaged, mut order): (Vec<MachineId>, Vec<MachineId>) =
             shuffled(world.nodes, draw).into_iter().partition(|&seat| is_damaged(world, seat));
         order.extend(damaged);

@@ -1,10 +1,9 @@
 //! Generates message priorities, to find bugs that need a rare delivery order rather than a fault.
 
-use sim_core::fault::FaultKind;
-use sim_core::id::MachineId;
-use sim_core::rng::KeyedRng;
-use sim_core::time::{Duration, Time};
-use sim_core::world::{Plan, LinkSettings};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::world::{LinkSettings, Plan};
+use sim_core::{Duration, MachineId, Time};
 
 use super::{between, drawn_fault, shuffled, u32_below};
 use crate::draw::{ends, pick};
@@ -65,7 +64,7 @@ impl MessagePrioritySettings {
 #[cfg(test)]
 mod tests {
     use sim_core::chance::{DelayDistribution, Probability};
-    use sim_core::rng::RootRngKeys;
+    use sim_core::internal::rng::RootRngKeys;
 
     use super::*;
 

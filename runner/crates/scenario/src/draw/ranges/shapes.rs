@@ -1,10 +1,9 @@
 //! Generates network partitions of various shapes.
 
-use sim_core::fault::{Fault, FaultKind};
-use sim_core::id::MachineId;
-use sim_core::rng::KeyedRng;
-use sim_core::time::{Duration, Time};
-use sim_core::world::Plan;
+use sim_core::chance::KeyedRng;
+use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::world::Plan;
+use sim_core::{Duration, MachineId, Time};
 
 use super::{between, drawn_fault, shuffled};
 use crate::draw::{ends, index_below, pick};
@@ -103,8 +102,8 @@ fn majorities_ring(ring: &[MachineId]) -> Vec<FaultKind> {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::id::Endpoint;
-    use sim_core::rng::{RngKey, RootRngKeys};
+    use sim_core::internal::rng::{RngKey, RootRngKeys};
+    use sim_core::internal::world::Endpoint;
 
     use super::*;
     use crate::model::swarm::PartitionSettings;
@@ -119,9 +118,7 @@ mod tests {
         });
         let swarm =
             SwarmSettings { partition, chaos: Time::ZERO + secs(20), ..SwarmSettings::calm() };
-        let faults = swarm
-            .draw(&Plan::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1))
-            .faults;
+        let faults = swarm.draw(&Plan::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1)).faults;
         // A partition starts every one to three seconds, for twenty seconds.
         assert!((6..=20).contains(&faults.len()), "{} partitions", faults.len());
         assert!(faults.iter().all(|fault| matches!(fault.kind, FaultKind::Partition { .. })));

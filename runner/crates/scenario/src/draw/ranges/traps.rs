@@ -1,14 +1,12 @@
 //! Generates traps, which are faults triggered by protocol events.
 
-use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::FaultKind;
-use sim_core::id::MachineId;
-use sim_core::rng::KeyedRng;
-use sim_core::time::{Duration, Time};
-use sim_core::trap::{
+use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::trap::{
     IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
 };
-use sim_core::world::{Endpoint, Plan};
+use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::{Duration, MachineId, Time};
 
 use super::{between, u32_below};
 use crate::draw::pick;
@@ -87,7 +85,7 @@ fn blow(draw: &mut KeyedRng) -> TriggeredAction {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::rng::RootRngKeys;
+    use sim_core::internal::rng::RootRngKeys;
 
     use super::*;
     use crate::model::swarm::TriggeredFaultSettings;

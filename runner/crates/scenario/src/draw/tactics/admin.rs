@@ -1,9 +1,8 @@
 //! Sends administrative requests, such as membership changes, during the faults of runs that check liveness, and varies
 //! how frequent they are in all runs.
 
-use sim_core::chance::Probability;
-use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
-use sim_core::rng::KeyedRng;
+use sim_core::chance::{KeyedRng, Probability};
+use sim_core::internal::engine::{ConfigId, ProtocolMetadata, ValueStore};
 use sim_core::subject::FaultModel;
 
 use crate::draw::pick;

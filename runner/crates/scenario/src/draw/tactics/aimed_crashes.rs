@@ -6,12 +6,11 @@
 
 use std::ops::Range;
 
-use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::FaultKind;
-use sim_core::rng::KeyedRng;
-use sim_core::time::{Duration, Time};
-use sim_core::trap::{IT, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
-use sim_core::world::Plan;
+use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::trap::{IT, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
+use sim_core::internal::world::Plan;
+use sim_core::{Duration, Time};
 
 use super::single_faults;
 use crate::model::swarm::Span;

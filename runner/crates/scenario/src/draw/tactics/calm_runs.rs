@@ -6,14 +6,12 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::world::AffectedNodeLimit;
-use sim_core::fault::{Fault, FaultKind, FaultOrigin};
-use sim_core::id::MachineId;
-use sim_core::rng::KeyedRng;
-use sim_core::schedule::StepKind;
-use sim_core::time::{Duration, Time};
-use sim_core::trap::{Trigger, TriggeredAction, TriggeredFault};
+use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
+use sim_core::internal::fault::{Fault, FaultKind, FaultOrigin};
+use sim_core::internal::schedule::StepKind;
+use sim_core::internal::trap::{Trigger, TriggeredAction, TriggeredFault};
+use sim_core::internal::world::AffectedNodeLimit;
+use sim_core::{Duration, MachineId, Time};
 use sim_yaml::Node;
 
 use super::load::{self, BUSY_REQUESTS};

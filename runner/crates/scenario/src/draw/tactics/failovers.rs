@@ -3,13 +3,12 @@
 //! Under many kinds of faults at once, a cluster has few leaders and commits little. Replicas diverge when successive
 //! leaders each get some work half done, which these runs produce about ten times as often.
 
-use sim_core::chance::DelayDistribution;
-use sim_core::engine::ProtocolMetadata;
-use sim_core::fault::FaultKind;
-use sim_core::rng::KeyedRng;
-use sim_core::time::Duration;
-use sim_core::trap::{IT, REST, Trigger, TriggeredAction, TriggeredFault, another};
-use sim_core::world::Plan;
+use sim_core::Duration;
+use sim_core::chance::{DelayDistribution, KeyedRng};
+use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::trap::{IT, REST, Trigger, TriggeredAction, TriggeredFault, another};
+use sim_core::internal::world::Plan;
 
 use super::apart;
 use crate::draw::{ends, pick};

@@ -6,13 +6,13 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::client::ScriptedTask;
-use sim_core::engine::{ProtocolMetadata, TaskId, ValueStore};
-use sim_core::fault::FaultKind;
-use sim_core::id::{MachineId, NodeId};
+use sim_core::internal::client::ScriptedTask;
+use sim_core::internal::engine::{ProtocolMetadata, ValueStore};
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::id::TaskId;
+use sim_core::internal::world::Plan;
 use sim_core::subject::ArgumentLimits;
-use sim_core::time::{Duration, Time};
-use sim_core::world::Plan;
+use sim_core::{Duration, MachineId, NodeId, Time};
 
 use super::substitutes::Substitutes;
 use crate::draw::{Case, GeneratedRequest, ends};

@@ -1,18 +1,17 @@
 //! The generators that only `swarm: all` has. Each changes a run according to the [`Tactics`] of its seed.
 
-use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::world::AdminRequests;
-use sim_core::fault::{Fault, FaultKind};
-use sim_core::hash::content;
-use sim_core::id::MachineId;
-use sim_core::protocol::MessageKindId;
-use sim_core::rng::{KeyedRng, RootRngKeys};
-use sim_core::schedule::StepKind;
-use sim_core::subject::PermanentCrashTolerance;
-use sim_core::time::{Duration, Time};
-use sim_core::trap::{
+use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
+use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::hash::content;
+use sim_core::internal::rng::RootRngKeys;
+use sim_core::internal::schedule::StepKind;
+use sim_core::internal::trap::{
     IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
 };
+use sim_core::internal::world::AdminRequests;
+use sim_core::protocol::MessageKindId;
+use sim_core::subject::PermanentCrashTolerance;
+use sim_core::{Duration, MachineId, Time};
 
 use super::{
     FaultStrategy, INSTANT, LONG_RUN, SwarmRandomizer, Tactics, apart, failovers, liveness_period,
@@ -134,7 +133,8 @@ pub(crate) fn silence_clients(tactics: &Tactics<'_>, run: &mut Case) {
 /// Stops the administrative requests of a run that checks liveness when its faults end, and exempts them from `reply`.
 pub(crate) fn stop_admin_requests(tactics: &Tactics<'_>, run: &mut Case) {
     if !tactics.admin_operations.is_empty() {
-        run.world.admin = Some(AdminRequests::new(tactics.admin_operations.clone(), run.world.chaos));
+        run.world.admin =
+            Some(AdminRequests::new(tactics.admin_operations.clone(), run.world.chaos));
     }
 }
 

@@ -4,9 +4,9 @@
 //! instead, because a server only takes a snapshot or begins a new log after many of them.
 
 use sim_core::chance::DelayDistribution;
-use sim_core::time::{Duration, Time};
-use sim_core::timing::{EarlyEnd, LoadLimit};
-use sim_core::world::{ClientSettings, RequestPacing};
+use sim_core::internal::timing::{EarlyEnd, LoadLimit};
+use sim_core::internal::world::{ClientSettings, RequestPacing};
+use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
 use crate::draw::Case;

@@ -3,11 +3,10 @@
 //! Sessions expire, peers are evicted and keys are rotated long after an ordinary run has ended. Clients cause most of
 //! the events of a run, so they are idle during the additional time.
 
-use sim_core::fault::{Fault, FaultKind, FaultOrigin};
-use sim_core::id::MachineId;
-use sim_core::rng::KeyedRng;
+use sim_core::chance::KeyedRng;
+use sim_core::internal::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::subject::{FaultClass, FaultModel};
-use sim_core::time::{Duration, Time};
+use sim_core::{Duration, MachineId, Time};
 use sim_yaml::Node;
 
 use crate::draw::{Case, ends, pick};

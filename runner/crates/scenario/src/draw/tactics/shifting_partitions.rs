@@ -4,10 +4,9 @@
 //! each quorum must work with whatever the previous one left behind. Many of the partitions are partial, so that two
 //! nodes that cannot reach each other compete for a third.
 
-use sim_core::fault::FaultKind;
-use sim_core::id::MachineId;
-use sim_core::rng::KeyedRng;
-use sim_core::time::{Duration, Time};
+use sim_core::chance::KeyedRng;
+use sim_core::internal::fault::FaultKind;
+use sim_core::{Duration, MachineId, Time};
 
 use super::INSTANT;
 use crate::draw::{Case, ends, pick};

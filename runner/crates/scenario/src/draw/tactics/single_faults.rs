@@ -1,10 +1,9 @@
 //! The faults from which a calm run chooses: those of the table of single faults, and a stalled disk.
 
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::fault::{ConnectionBreak, FaultCategory, FaultKind};
-use sim_core::id::MachineId;
-use sim_core::time::Duration;
-use sim_core::world::{AffectedNodeLimit, Plan};
+use sim_core::internal::fault::{ConnectionBreak, FaultCategory, FaultKind};
+use sim_core::internal::world::{AffectedNodeLimit, Plan};
+use sim_core::{Duration, MachineId};
 
 use crate::draw::ends;
 use crate::model::durations::{percent, slow_case};

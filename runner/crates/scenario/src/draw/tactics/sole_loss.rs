@@ -5,13 +5,11 @@
 //! Only the ending checks that it does. A liveness property may be about every replica, and `reply` also covers the clients
 //! that still turn to the lost node.
 
-use sim_core::chance::Probability;
-use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
-use sim_core::fault::FaultKind;
-use sim_core::id::{ClientId, MachineId, NodeId};
-use sim_core::rng::KeyedRng;
-use sim_core::time::Time;
-use sim_core::world::{Endpoint, Plan};
+use sim_core::chance::{KeyedRng, Probability};
+use sim_core::internal::engine::{ConfigId, ProtocolMetadata, ValueStore};
+use sim_core::internal::fault::FaultKind;
+use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::{ClientId, MachineId, NodeId, Time};
 use sim_yaml::Node;
 
 use crate::draw::{Case, ends, pick};
@@ -98,12 +96,7 @@ impl SoleLosses {
     }
 
     /// Restricts the ranges to those `clusters`, a reliable network, and the requests that must succeed.
-    pub(super) fn restrict(
-        &self,
-        clusters: &[Losses],
-        swarm: &mut SwarmSettings,
-        base: &mut Plan,
-    ) {
+    pub(super) fn restrict(&self, clusters: &[Losses], swarm: &mut SwarmSettings, base: &mut Plan) {
         if !swarm.node_count.is_empty() {
             swarm.node_count = clusters.iter().map(|(size, _)| *size).collect();
         }

@@ -1,10 +1,9 @@
 //! Replaces the operations of some runs with the substitutes that the protocol declares, such as `put` with `append`.
 
-use sim_core::client::RequestPacing;
-use sim_core::engine::ProtocolMetadata;
-use sim_core::rng::KeyedRng;
-use sim_core::time::Duration;
-use sim_core::world::Plan;
+use sim_core::Duration;
+use sim_core::chance::KeyedRng;
+use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::world::{Plan, RequestPacing};
 use sim_yaml::Node;
 
 use crate::model::durations::percent;

@@ -1,8 +1,8 @@
 //! Varies what the clients send in runs that check only safety. Whatever the scenario sets is left alone.
 
-use sim_core::engine::ProtocolMetadata;
-use sim_core::rng::KeyedRng;
-use sim_core::world::ClientSettings;
+use sim_core::chance::KeyedRng;
+use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::world::ClientSettings;
 use sim_yaml::Node;
 
 use crate::draw::pick;

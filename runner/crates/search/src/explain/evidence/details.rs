@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 
 use serde::Serialize;
 use sim_core::RequestId;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_run::process::source_paths;
 use sim_run::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
 use sim_run::trace::saved_file;

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use sim_core::world::Endpoint;
+use sim_core::internal::world::Endpoint;
 use sim_run::trace::run_trace::{EventId, EventKind, Message, RunTrace, StateFieldChange};
 
 use super::step_start;

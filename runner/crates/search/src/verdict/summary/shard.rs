@@ -9,10 +9,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use sim_core::check;
-use sim_core::counters::RunCounters;
-use sim_core::fault::FaultCategory;
-use sim_core::time::Time;
+use sim_core::Time;
+use sim_core::internal::check;
+use sim_core::internal::counters::RunCounters;
+use sim_core::internal::fault::FaultCategory;
 use sim_run::evidence::SweepEvidence;
 use sim_run::files::file_parts::StoredViolation;
 use sim_run::measures::coverage::{Coverage, HitCounts};
@@ -470,8 +470,9 @@ mod points {
 #[cfg(test)]
 mod tests {
     use sim_core::Duration;
+    use sim_core::chance::KeyedRng;
+    use sim_core::internal::rng::RngKey;
     use sim_core::report::{Evidence, PropertyResult, ReasonKind};
-    use sim_core::rng::{KeyedRng, RngKey};
 
     use super::*;
     use sim_run::measures::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};

@@ -1,6 +1,6 @@
 //! The keys under which shard files store warnings. A key combines a warning's kind and its topic.
 
-use sim_core::report::{Warning, WarningKind};
+use sim_core::internal::report::{Warning, WarningKind};
 
 /// The other kinds have no prefix, because merging treats them all alike.
 const PREFIXES: [(WarningKind, &str); 3] = [

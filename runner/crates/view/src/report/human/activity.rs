@@ -1,7 +1,7 @@
 //! The section of the terminal report that counts the faults, messages and requests in all runs.
 
-use sim_core::check::builtin;
-use sim_core::counters::RunCounters;
+use sim_core::internal::check::builtin;
+use sim_core::internal::counters::RunCounters;
 use sim_search::verdict::summary::SweepSummary;
 use sim_text::durations::rough;
 use sim_text::table::{Cell, aligned};

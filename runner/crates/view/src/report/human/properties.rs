@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anstyle::Style;
-use sim_core::check::builtin;
+use sim_core::internal::check::builtin;
 use sim_run::measures::measure::QuantityKind;
 use sim_search::verdict::checklist::CheckStatus;
 use sim_search::verdict::property_results::{ExpectationKind, ExpectationResult, property_results};

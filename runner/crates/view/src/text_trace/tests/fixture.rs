@@ -4,18 +4,17 @@ pub(super) use std::cell::RefCell;
 pub(super) use std::rc::Rc;
 
 pub(super) use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::check::Violation;
 pub(super) use sim_core::check::{Invariant, Step};
-pub(super) use sim_core::client::{ScriptedTask, SingleReplyClient};
-pub(super) use sim_core::events::{Event, Observer, ObserverAdapter};
-pub(super) use sim_core::fault::{DiskFault, Fault, FaultKind};
-pub(super) use sim_core::id::NodeId;
-pub(super) use sim_core::protocol::{Cluster, MessageKindId, Protocol, RecoveredRecords};
+pub(super) use sim_core::client::SingleReplyClient;
+use sim_core::internal::check::Violation;
+pub(super) use sim_core::internal::client::ScriptedTask;
+pub(super) use sim_core::internal::events::{Event, Observer, ObserverAdapter};
+pub(super) use sim_core::internal::fault::{DiskFault, Fault, FaultKind};
+pub(super) use sim_core::internal::world::{Endpoint, LinkSettings, Plan};
+pub(super) use sim_core::internal::{Simulation, SimulationSetup};
+pub(super) use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::report::{Evidence, FailureKind};
-pub(super) use sim_core::world::{Endpoint, Plan, LinkSettings};
-pub(super) use sim_core::{
-    Context, Duration, MachineId, RequestId, Simulation, SimulationSetup, Time,
-};
+pub(super) use sim_core::{Context, Duration, MachineId, NodeId, Protocol, RequestId, Time};
 
 use super::super::{TextTrace, build_header};
 pub(super) use sim_run::process::log_capture::capture;
@@ -240,10 +239,7 @@ pub(super) fn render(
 }
 
 /// Runs the script and returns one line per event.
-pub(super) fn headlines(
-    world: Plan,
-    script: Vec<ScriptedTask<Request, u64>>,
-) -> Vec<String> {
+pub(super) fn headlines(world: Plan, script: Vec<ScriptedTask<Request, u64>>) -> Vec<String> {
     #[derive(Default)]
     struct EventLineCollector(Rc<RefCell<Vec<String>>>);
 

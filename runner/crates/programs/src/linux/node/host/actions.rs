@@ -4,9 +4,9 @@
 //! is answered after the work.
 
 use serde_json::json;
-use sim_core::check::builtin::FILE_DAMAGED;
-use sim_core::report::{Warning, WarningKind, warn};
-use sim_core::rng::KeyedRng;
+use sim_core::chance::KeyedRng;
+use sim_core::internal::check::builtin::FILE_DAMAGED;
+use sim_core::internal::report::{Warning, WarningKind, warn};
 use sim_core::{Duration, RequestId, Time};
 use sim_linux::{JobId, Termination};
 

@@ -1,7 +1,8 @@
 //! Turns the reports of a machine's programs into violations, coverage points and tallies.
 
 use regex_lite::Regex;
-use sim_core::report::{Evidence, Warning, WarningKind, warn};
+use sim_core::internal::report::{Warning, WarningKind, warn};
+use sim_core::report::Evidence;
 use sim_os::{BuiltinFsEntry, Device};
 use sim_probe::Observation;
 use sim_probe::assertions::{AssertionKind, AssertionOutcome};

@@ -1,7 +1,7 @@
 //! Flips a bit in a file.
 
 use glob::Pattern;
-use sim_core::rng::KeyedRng;
+use sim_core::chance::KeyedRng;
 use sim_os::{FileKind, FileSystem, InodeId, Machine, OpenFlags};
 
 /// How many positions are tried in search of a byte that is not zero. Servers preallocate their logs, and damage to

@@ -1,7 +1,8 @@
 //! Decides what it means when one of a machine's programs ends.
 
 use sim_compose::RestartPolicy;
-use sim_core::report::{ReasonKind, Warning, warn};
+use sim_core::internal::report::{Warning, warn};
+use sim_core::report::ReasonKind;
 use sim_core::{Duration, Time};
 use sim_linux::{JobExit, JobId, Leftover, Termination};
 

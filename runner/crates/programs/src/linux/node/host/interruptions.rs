@@ -1,7 +1,7 @@
 //! Tells the run when a crash, a kill or an action ends the programs.
 
 use sim_core::NodeId;
-use sim_core::report::{Warning, WarningKind, warn};
+use sim_core::internal::report::{Warning, WarningKind, warn};
 use sim_os::net::Packet;
 
 use super::Host;

@@ -168,7 +168,7 @@ impl Host {
 fn kind_of(line: &str) -> u64 {
     let words = line.split(|it: char| !it.is_alphanumeric());
     let words = words.filter(|word| !word.is_empty() && !word.contains(char::is_numeric));
-    words.fold(0, |kind, word| sim_core::hash::content(&(kind, word)))
+    words.fold(0, |kind, word| sim_core::internal::hash::content(&(kind, word)))
 }
 
 /// A line of a log, as it was written and without its colour codes.

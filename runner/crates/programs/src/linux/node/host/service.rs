@@ -1,7 +1,8 @@
 //! Supervises a service of a compose file: decides when it is ready, and applies its restart policy.
 
 use sim_compose::RestartPolicy;
-use sim_core::report::{ReasonKind, Warning, warn};
+use sim_core::internal::report::{Warning, warn};
+use sim_core::report::ReasonKind;
 use sim_core::{Duration, Time};
 use sim_linux::{JobExit, JobId, Termination};
 use sim_probe::machine::Stage;

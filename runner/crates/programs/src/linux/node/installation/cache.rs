@@ -10,7 +10,7 @@ use std::sync::{Arc, LazyLock};
 use std::{env, fs};
 
 use serde::{Deserialize, Serialize};
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use sim_linux::HostLookups;
 use sim_os::{SharedVolume, Snapshot};
 

@@ -2,7 +2,7 @@
 //!
 //! We do not use Wasmtime's own cache, because it has no checksums and could execute a corrupted entry.
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 use wasmtime::{Engine, Error, Module};
 
 use crate::common::cache::DiskCache;

@@ -4,9 +4,8 @@ use std::fmt::Debug;
 
 use sim_core::client::NodeResponse;
 use sim_core::history::Outcome;
-use sim_core::id::{ClientId, NodeId};
-use sim_core::world::Endpoint;
-use sim_core::{MachineId, RequestId, Time};
+use sim_core::internal::world::Endpoint;
+use sim_core::{ClientId, MachineId, NodeId, RequestId, Time};
 use sim_text::durations;
 
 use super::TraceRecorder;

@@ -1,7 +1,7 @@
 //! Records the phases of a run's ending.
 
 use sim_core::Time;
-use sim_core::events::EndingPhase;
+use sim_core::internal::events::EndingPhase;
 
 use super::TraceRecorder;
 use crate::trace::line::{LineKind, LineStyle, TraceLine};

@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 
-use sim_core::events::NonDeliveryReason;
-use sim_core::world::Endpoint;
-use sim_core::{DeliveryOutcome, Time};
+use sim_core::Time;
+use sim_core::internal::DeliveryOutcome;
+use sim_core::internal::events::NonDeliveryReason;
+use sim_core::internal::world::Endpoint;
 
 use super::TraceRecorder;
 use crate::trace::descriptions;

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use sim_core::events::{Effect as EngineEffect, Input, ProcessView};
+use sim_core::internal::events::{Effect as EngineEffect, Input, ProcessView};
+use sim_core::internal::world::Endpoint;
 use sim_core::protocol::SyncOutcome;
-use sim_core::world::Endpoint;
 use sim_core::{MachineId, Time};
 use sim_text::{durations, names};
 

@@ -1,6 +1,6 @@
 //! Tests that the printed changes are true and complete, by applying their text to the old state.
 
-use sim_core::hash::content;
+use sim_core::internal::hash::content;
 
 use super::*;
 

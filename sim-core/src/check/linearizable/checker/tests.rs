@@ -2,10 +2,11 @@
 //! that is expensive to check must not hold up other keys. The correctness of its verdicts is tested in
 //! `tests/linearizable`.
 
-use super::partition::Event;
-use super::problem::SearchInput;
-use super::search::{SearchLimits, StartConfiguration};
 use super::*;
+use crate::check::linearizable::partition::Event;
+use crate::check::linearizable::problem::SearchInput;
+use crate::check::linearizable::search::{SearchLimits, StartConfiguration};
+use crate::check::linearizable::twins;
 use crate::observe::history::Outcome;
 use crate::values::id::{ClientId, RequestId};
 use crate::values::rng::RngKey;
