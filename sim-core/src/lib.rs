@@ -9,7 +9,7 @@
 //!
 //! A *process* is one instance of the protocol, from the time it starts until it crashes. It runs on a simulated
 //! *machine*, whose disk and clocks survive the crash. Each node has one machine, unless it is given a Byzantine twin.
-//! A machine is identified by a [`MachineId`], and is called a `seat` in the names of fields and methods. A *step* is
+//! A machine is identified by a [`MachineId`]. A *step* is
 //! one call to a handler, together with its effects.
 //!
 //! A handler *records* its effects in a [`Context`], and the simulation applies them after the handler returns. Because

@@ -148,8 +148,8 @@ fn setup(nodes: u32, load: Workload) -> SimulationSetup<Node, SingleReplyClient<
 
 /// Returns a variety of faults, spread over five nodes, that last for the whole run.
 fn lasting_faults() -> Vec<Fault> {
-    let all: Vec<Endpoint> = (0..5).map(|seat| Endpoint::Seat(MachineId(seat))).collect();
-    let of = |seat: u32| vec![MachineId(seat)];
+    let all: Vec<Endpoint> = (0..5).map(|machine| Endpoint::Machine(MachineId(machine))).collect();
+    let of = |machine: u32| vec![MachineId(machine)];
     let link = LinkSettings {
         latency: DelayDistribution::Uniform {
             from: Duration::from_micros(100),
@@ -164,15 +164,15 @@ fn lasting_faults() -> Vec<Fault> {
     let kinds = [
         FaultKind::Link { from: all.clone(), to: all.clone(), link },
         FaultKind::Cut { from: all[..1].to_vec(), to: all[1..2].to_vec() },
-        FaultKind::ClockStops { seats: of(0) },
-        FaultKind::Disk { seats: of(1), ails: slow },
+        FaultKind::ClockStops { machines: of(0) },
+        FaultKind::Disk { machines: of(1), ails: slow },
         FaultKind::Buggify { site: "hasty" },
-        FaultKind::Byzantine { seats: of(2), lie: lie(ByzantineBehaviour::Mute) },
+        FaultKind::Byzantine { machines: of(2), lie: lie(ByzantineBehaviour::Mute) },
         FaultKind::Byzantine {
-            seats: of(3),
+            machines: of(3),
             lie: lie(ByzantineBehaviour::Late(Duration::from_millis(2))),
         },
-        FaultKind::Byzantine { seats: of(4), lie: lie(ByzantineBehaviour::Parrot) },
+        FaultKind::Byzantine { machines: of(4), lie: lie(ByzantineBehaviour::Parrot) },
     ];
     kinds.into_iter().map(|kind| Fault::new(Time::ZERO, None, kind)).collect()
 }

@@ -182,7 +182,7 @@ impl TestCluster {
         let raft = &*raft;
         let step = Step {
             time: Time::ZERO,
-            seat: MachineId(node),
+            machine: MachineId(node),
             node: me,
             incarnation: self.incarnations[me.index()],
             state: Some(raft),

@@ -24,7 +24,7 @@ fn every_process_has_highlights(protocol: &str, has_highlights: bool) -> bool {
     let trace = scenario.run(0, RunOptions::capturing(options.clone())).captured;
     let mut highlighted = BTreeMap::new();
     for event in &trace.events {
-        let Some(Endpoint::Seat(place)) = event.place else { continue };
+        let Some(Endpoint::Machine(place)) = event.place else { continue };
         for change in &event.changed {
             *highlighted.entry(place).or_insert(false) |= change.path.starts_with('@');
         }

@@ -123,7 +123,7 @@ fn a_link_that_becomes_lossy_keeps_its_latency() {
         format!("{regions}, links: {{ A -> B: {{ loss: 1% }}, B -> D: {{ latency: 7ms }} }}");
     let faults = "{ link: all, at: 1s, loss: 5% }, { link: A -> B, at: 2s, latency: 3ms }";
     let world = distant(&network, faults).plan.outline.world;
-    let [a, b, c, d] = [0, 1, 2, 3].map(|seat| Endpoint::Seat(MachineId(seat)));
+    let [a, b, c, d] = [0, 1, 2, 3].map(|machine| Endpoint::Machine(MachineId(machine)));
     let ms = |length| DelayDistribution::Fixed(Duration::from_millis(length));
     assert_eq!(world.network.overrides[&(a, b)].latency, ms(45));
     // Returns a link's settings `at` seconds into the run. If several faults change the link, the most recent fault

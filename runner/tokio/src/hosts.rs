@@ -278,7 +278,7 @@ impl Sim {
     }
 
     fn fault(&self, during: &Range<Duration>, planned: &PlannedFault) -> Fault {
-        let seat = |host: &String| {
+        let machine = |host: &String| {
             let place = self.hosts.iter().position(|(name, _)| name == host);
             MachineId(
                 place.unwrap_or_else(|| panic!("a fault refers to the unknown host {host:?}"))
@@ -287,10 +287,10 @@ impl Sim {
         };
         let kind = match planned {
             PlannedFault::Crash(host) => {
-                FaultKind::Crash { seats: vec![seat(host)], mid_step: false }
+                FaultKind::Crash { machines: vec![machine(host)], mid_step: false }
             }
             PlannedFault::Partition(one, other) => {
-                let groups = [one, other].map(|host| vec![Endpoint::Seat(seat(host))]).into();
+                let groups = [one, other].map(|host| vec![Endpoint::Machine(machine(host))]).into();
                 FaultKind::Partition { groups }
             }
         };

@@ -93,8 +93,8 @@ fn simulate(
 }
 
 /// Returns the lines that a node has logged.
-fn log(run: &Run, seat: u32) -> Log {
-    run.process(MachineId(seat)).expect("the node is running").state().clone()
+fn log(run: &Run, machine: u32) -> Log {
+    run.process(MachineId(machine)).expect("the node is running").state().clone()
 }
 
 fn note(node: &Node<TestProgram>, what: impl fmt::Display) {
@@ -160,7 +160,7 @@ fn a_stream_keeps_every_byte_in_order_under_loss_and_partitions() {
         world.network.link.loss = Probability::from_percent(5);
         world.network.link.duplicate = Probability::from_percent(5);
         world.network.link.reorder = Probability::from_percent(20);
-        let groups = [0, 1].map(|seat| vec![Endpoint::Seat(MachineId(seat))]).into();
+        let groups = [0, 1].map(|machine| vec![Endpoint::Machine(MachineId(machine))]).into();
         world.faults.push(Fault::new(at(100), Some(at(2_000)), FaultKind::Partition { groups }));
         let run = simulate(seed, world, reads_the_pattern, writes_the_pattern);
         assert!(log(&run, 0)[0].ends_with("300000 end"), "{:?}", log(&run, 0));
@@ -173,7 +173,7 @@ fn a_stream_keeps_every_byte_in_order_under_loss_and_partitions() {
 #[test]
 fn a_restarted_node_resets_the_streams_of_its_predecessor() {
     let mut world = world(60_000);
-    let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
+    let crash = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: false };
     world.faults.push(Fault::new(at(15), Some(at(500)), crash));
     let run = simulate(3, world, reads_the_pattern, writes_the_pattern);
     let end = &log(&run, 1)[0];
@@ -433,7 +433,7 @@ fn a_crash_keeps_the_files_that_were_synced() {
     };
     let mut world = world(1_000);
     world.disk.lose_unsynced = Probability::from_percent(100);
-    let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
+    let crash = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: false };
     world.faults.push(Fault::new(at(500), Some(at(600)), crash));
     let run = simulate(1, world, program, idle);
     assert_eq!(log(&run, 0), ["600 hello false"]);
@@ -467,11 +467,11 @@ fn o_sync_makes_a_write_durable_and_a_kill_loses_nothing() {
         world.faults.extend([100, 200].map(fault));
         log(&simulate(1, world, program, idle), 0)
     };
-    let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
+    let crash = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: false };
     assert_eq!(found(ext4, crash.clone()), ["201 x"]);
     assert_eq!(found(writes_with_o_sync, crash), ["201 "], "the name was never synced");
     assert_eq!(
-        found(writes_with_o_sync, FaultKind::Kill { seats: vec![MachineId(0)] }),
+        found(writes_with_o_sync, FaultKind::Kill { machines: vec![MachineId(0)] }),
         ["201 xx"]
     );
 }

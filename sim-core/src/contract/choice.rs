@@ -39,7 +39,7 @@ enum ChoiceSource {
     /// Choices are random.
     Drawn,
     /// Choices are random, but the run's `DecisionHook` may override them, for example to replay a schedule.
-    Decided { seat: MachineId, decider: SharedDecider },
+    Decided { machine: MachineId, decider: SharedDecider },
     /// Choices are taken from `picks` in order. Once the list is exhausted, every choice returns zero.
     Scripted { picks: Vec<u64>, next: usize },
 }
@@ -87,15 +87,15 @@ impl ChoiceGenerator {
         self.stream
     }
 
-    /// Sets or clears the `DecisionHook` that may override subsequent choices. `seat` tells the decider which machine
-    /// is making the choices.
+    /// Sets or clears the `DecisionHook` that may override subsequent choices. `machine` tells the decider which
+    /// machine is making the choices.
     #[inline]
-    pub(crate) fn decided_by(&mut self, decider: Option<&SharedDecider>, seat: MachineId) {
+    pub(crate) fn decided_by(&mut self, decider: Option<&SharedDecider>, machine: MachineId) {
         match decider {
             None => self.source = ChoiceSource::Drawn,
             Some(decider) => {
                 self.source =
-                    ChoiceSource::Decided { seat, decider: SharedDecider::clone(decider) };
+                    ChoiceSource::Decided { machine, decider: SharedDecider::clone(decider) };
             }
         }
     }
@@ -122,9 +122,9 @@ impl ChoiceGenerator {
     fn decided_below(&mut self, of: u64) -> u64 {
         match &mut self.source {
             ChoiceSource::Drawn => self.stream.next().below(of),
-            ChoiceSource::Decided { seat, decider } => {
+            ChoiceSource::Decided { machine, decider } => {
                 let drawn = self.stream.next().below(of);
-                decide(decider, *seat, of, drawn)
+                decide(decider, *machine, of, drawn)
             }
             ChoiceSource::Scripted { picks, next } => {
                 let picked = picks.get(*next).copied().unwrap_or(0);
@@ -142,9 +142,9 @@ impl ChoiceGenerator {
     pub(crate) fn chance(&mut self, chance: Probability) -> bool {
         let happens = match &mut self.source {
             ChoiceSource::Drawn => self.stream.next().chance(chance),
-            ChoiceSource::Decided { seat, decider } => {
+            ChoiceSource::Decided { machine, decider } => {
                 let drawn = self.stream.next().chance(chance);
-                decide(decider, *seat, 2, u64::from(drawn)) == 1
+                decide(decider, *machine, 2, u64::from(drawn)) == 1
             }
             ChoiceSource::Scripted { .. } => return self.below(2) == 1,
         };
@@ -158,8 +158,8 @@ impl ChoiceGenerator {
         let drawn = self.stream.key.about(about).draw().below(4) == 0;
         let fires = match &mut self.source {
             ChoiceSource::Drawn => drawn,
-            ChoiceSource::Decided { seat, decider } => {
-                decide(decider, *seat, 2, u64::from(drawn)) == 1
+            ChoiceSource::Decided { machine, decider } => {
+                decide(decider, *machine, 2, u64::from(drawn)) == 1
             }
             ChoiceSource::Scripted { .. } => return self.below(2) == 1,
         };
@@ -170,16 +170,16 @@ impl ChoiceGenerator {
     /// Gives the run's `DecisionHook` a chance to override `drawn`, a duration that the process chose at random. The
     /// decider sees it as the duration of a timer named `timer`.
     pub(crate) fn duration(&self, timer: &str, drawn: Duration) -> Duration {
-        let ChoiceSource::Decided { seat, decider } = &self.source else { return drawn };
-        decider.borrow_mut().timer(*seat, &format_args!("{timer}"), drawn)
+        let ChoiceSource::Decided { machine, decider } = &self.source else { return drawn };
+        decider.borrow_mut().timer(*machine, &format_args!("{timer}"), drawn)
     }
 
     pub(crate) fn entropy(&mut self) -> u64 {
         match &mut self.source {
             ChoiceSource::Drawn => self.stream.next().word(),
-            ChoiceSource::Decided { seat, decider } => {
+            ChoiceSource::Decided { machine, decider } => {
                 let drawn = self.stream.next().word();
-                decider.borrow_mut().entropy(*seat, drawn)
+                decider.borrow_mut().entropy(*machine, drawn)
             }
             // An exhaustive search cannot enumerate all possible seeds. Record a choice with `u64::MAX` alternatives,
             // so that the search can detect the problem and report it.
@@ -189,8 +189,8 @@ impl ChoiceGenerator {
 }
 
 /// Lets `decider` override the random choice `drawn`. The override is ignored unless it is less than `of`.
-fn decide(decider: &SharedDecider, seat: MachineId, of: u64, drawn: u64) -> u64 {
-    let decided = decider.borrow_mut().choice(seat, of, drawn);
+fn decide(decider: &SharedDecider, machine: MachineId, of: u64, drawn: u64) -> u64 {
+    let decided = decider.borrow_mut().choice(machine, of, drawn);
     if decided < of { decided } else { drawn }
 }
 

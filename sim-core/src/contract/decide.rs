@@ -30,27 +30,27 @@ pub trait DecisionHook {
     }
 
     /// Decides the duration of a timer, as measured by its node's clock.
-    fn timer(&mut self, seat: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
-        let _ = (seat, timer);
+    fn timer(&mut self, machine: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
+        let _ = (machine, timer);
         drawn
     }
 
     /// Decides the latency of an fsync.
-    fn fsync(&mut self, seat: MachineId, drawn: Duration) -> Duration {
-        let _ = seat;
+    fn fsync(&mut self, machine: MachineId, drawn: Duration) -> Duration {
+        let _ = machine;
         drawn
     }
 
     /// Decides which alternative a process gets when it makes a random choice. `of` is the number of alternatives. If
     /// the returned value is out of range, it is ignored.
-    fn choice(&mut self, seat: MachineId, of: u64, drawn: u64) -> u64 {
-        let _ = (seat, of);
+    fn choice(&mut self, machine: MachineId, of: u64, drawn: u64) -> u64 {
+        let _ = (machine, of);
         drawn
     }
 
     /// Decides the seed of the generator that [`Context::entropy`](crate::Context::entropy) returns.
-    fn entropy(&mut self, seat: MachineId, drawn: u64) -> u64 {
-        let _ = seat;
+    fn entropy(&mut self, machine: MachineId, drawn: u64) -> u64 {
+        let _ = machine;
         drawn
     }
 
@@ -75,15 +75,15 @@ pub trait DecisionHook {
 
     /// When a crash is scheduled for the middle of a step, decides how many of the step's effects are applied before
     /// the crash.
-    fn crash_point(&mut self, seat: MachineId, effects: usize, drawn: usize) -> usize {
-        let _ = (seat, effects);
+    fn crash_point(&mut self, machine: MachineId, effects: usize, drawn: usize) -> usize {
+        let _ = (machine, effects);
         drawn
     }
 
     /// Decides which writes survive a crash or a failed sync. For a disk with files, this is called separately for each
     /// sector and each metadata change.
-    fn left(&mut self, seat: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
-        let _ = seat;
+    fn left(&mut self, machine: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
+        let _ = machine;
         drawn
     }
 
@@ -125,7 +125,7 @@ pub enum PacketKind {
 /// A step whose handler has returned, but whose effects have not been applied yet.
 pub struct PendingStep<'a> {
     /// The simulated machine on which the process runs.
-    pub seat: MachineId,
+    pub machine: MachineId,
     /// The kind of event that the handler processed.
     pub cause: StepCause<'a>,
     /// The number of effects that the handler recorded.
@@ -172,7 +172,7 @@ pub struct MidStepCrash {
 /// # let mut setup = sim_core::internal::example::asking(&[7]);
 /// # setup.world.disk.fsync = Duration::from_millis(20).into();
 /// # let at = |millis| Time::ZERO + Duration::from_millis(millis);
-/// # let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
+/// # let crash = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: false };
 /// # setup.world.faults.push(Fault::new(at(5), Some(at(6)), crash));
 ///
 /// /// Makes every write survive a crash, even if it was not synced.

@@ -92,9 +92,9 @@ pub trait Simulator {
     /// Returns the time at which each coverage point was first reached, in the same order as in [`RunCounters`].
     fn first_reached(&self) -> &[Time];
     /// Returns the status of a machine, such as up, paused or down.
-    fn status(&self, seat: MachineId) -> ProcessStatus;
+    fn status(&self, machine: MachineId) -> ProcessStatus;
     /// Returns the role of the process on a machine, or `None` if no process is running there.
-    fn role(&self, seat: MachineId) -> Option<&'static str>;
+    fn role(&self, machine: MachineId) -> Option<&'static str>;
 
     /// Returns the last time at which a fault began or ended.
     fn last_fault(&self) -> Time;
@@ -486,12 +486,12 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         self.simulation().first_reached()
     }
 
-    fn status(&self, seat: MachineId) -> ProcessStatus {
-        self.simulation().status(seat)
+    fn status(&self, machine: MachineId) -> ProcessStatus {
+        self.simulation().status(machine)
     }
 
-    fn role(&self, seat: MachineId) -> Option<&'static str> {
-        self.simulation().process(seat).map(Protocol::role)
+    fn role(&self, machine: MachineId) -> Option<&'static str> {
+        self.simulation().process(machine).map(Protocol::role)
     }
 
     fn last_fault(&self) -> Time {

@@ -135,8 +135,8 @@ impl<S: Subject, T: StateReconstructor<S::Protocol>> TraceCodec for TypedTraceCo
     ) -> Result<Vec<(&'static str, String)>, String> {
         let event = erased_serde::deserialize(event).map_err(|wrong| wrong.to_string())?;
         let (state, incarnation) = self.nodes.apply(node, event, named)?;
-        let (time, seat, state) = (Time::ZERO, MachineId(node.0), Some(state));
-        let step = Step { time, seat, node, incarnation, state, effects: &[] };
+        let (time, machine, state) = (Time::ZERO, MachineId(node.0), Some(state));
+        let step = Step { time, machine, node, incarnation, state, effects: &[] };
         let mut violated = Vec::new();
         self.invariants.retain_mut(|(name, invariant)| match invariant.observe(&step) {
             Ok(()) => true,

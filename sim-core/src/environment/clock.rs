@@ -253,8 +253,8 @@ mod tests {
             ..ClockSettings::default()
         };
         let mut signs = [0; 2];
-        for seat in 0..200 {
-            let clock = Clock::drawn(&settings, RngKey::new(seat));
+        for machine in 0..200 {
+            let clock = Clock::drawn(&settings, RngKey::new(machine));
             assert!((1_000_000..=5_000_000).contains(&clock.offset_nanos.abs()));
             assert!((10..=200).contains(&clock.drift_ppm.abs()));
             signs[usize::from(clock.offset_nanos < 0)] += 1;

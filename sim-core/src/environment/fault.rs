@@ -89,14 +89,14 @@ pub enum FaultKind {
     /// new connections work.
     BreakConnections {
         /// The affected machines.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
         /// What the ends of each connection see.
         how: ConnectionBreak,
     },
     /// Processes crash and lose their volatile state (rule 4 in the crate docs). They restart when the fault ends.
     Crash {
         /// The processes to crash.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
         /// If true, the process does not crash immediately. It crashes partway through the next step in which it
         /// produces effects.
         mid_step: bool,
@@ -108,46 +108,46 @@ pub enum FaultKind {
     /// process wrote become durable.
     Kill {
         /// The processes to kill.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
     },
     /// Crashed or killed processes restart.
     Restart {
         /// The processes to restart.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
     },
     /// Crashes processes and restarts each with a new config, such as a new version or different settings. A process
     /// restarts when the fault ends, or immediately if the fault has no end time. It keeps the new config afterwards.
     Upgrade {
         /// The processes to upgrade.
-        seats: Vec<MachineId>,
-        /// The new config of each node that `seats` can refer to, as an index into the upgrades of
+        machines: Vec<MachineId>,
+        /// The new config of each node that `machines` can refer to, as an index into the upgrades of
         /// [`SimulationSetup`](crate::internal::SimulationSetup).
         configs: BTreeMap<NodeId, usize>,
     },
     /// Processes pause, and their inputs are queued. They resume when the fault ends.
     Pause {
         /// The processes to pause.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
     },
     /// Paused processes resume.
     Resume {
         /// The processes to resume.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
     },
     /// Starts nodes that have not run before.
     Start {
         /// The nodes to start.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
     },
     /// Nodes leave the cluster permanently.
     Leave {
         /// The nodes that leave.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
     },
     /// Makes the nodes' wall clocks jump forwards or backwards.
     ClockJump {
         /// The affected nodes.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
         /// The size of the jump in nanoseconds. A negative value jumps backwards.
         by_nanos: i64,
     },
@@ -155,19 +155,19 @@ pub enum FaultKind {
     /// which it stopped.
     ClockStops {
         /// The affected nodes.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
     },
     /// A disk fault. A process that crashes because its disk failed restarts once the disk works again.
     Disk {
         /// The affected nodes.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
         /// The kind of disk fault.
         ails: DiskFault,
     },
     /// Holds back the syncs of the nodes' disks, which all complete when the fault ends.
     DiskStalls {
         /// The affected nodes.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
     },
     /// Enables a legal but unusual code path in the protocol. See [`Context::buggify`](crate::Context::buggify).
     Buggify {
@@ -178,7 +178,7 @@ pub enum FaultKind {
     /// run, even after the fault has ended.
     Byzantine {
         /// The nodes that become Byzantine, each identified by its primary machine.
-        seats: Vec<MachineId>,
+        machines: Vec<MachineId>,
         /// How the nodes misbehave, and towards whom.
         lie: ByzantineAttack,
     },
@@ -224,7 +224,7 @@ impl FaultKind {
     /// identity. Otherwise, returns an empty slice.
     pub(crate) fn doubles(&self) -> &[MachineId] {
         match self {
-            Self::Byzantine { seats, lie } if lie.how == ByzantineBehaviour::Twins => seats,
+            Self::Byzantine { machines, lie } if lie.how == ByzantineBehaviour::Twins => machines,
             _ => &[],
         }
     }
@@ -243,20 +243,20 @@ impl FaultKind {
             Self::Cut { from, to } | Self::Clog { from, to } | Self::Link { from, to, .. } => {
                 FaultTargets::Link { from, to }
             }
-            Self::BreakConnections { seats, .. }
-            | Self::Crash { seats, .. }
-            | Self::Kill { seats }
-            | Self::Restart { seats }
-            | Self::Upgrade { seats, .. }
-            | Self::Pause { seats }
-            | Self::Resume { seats }
-            | Self::Start { seats }
-            | Self::Leave { seats }
-            | Self::ClockJump { seats, .. }
-            | Self::ClockStops { seats }
-            | Self::Disk { seats, .. }
-            | Self::DiskStalls { seats }
-            | Self::Byzantine { seats, .. } => FaultTargets::Nodes(seats),
+            Self::BreakConnections { machines, .. }
+            | Self::Crash { machines, .. }
+            | Self::Kill { machines }
+            | Self::Restart { machines }
+            | Self::Upgrade { machines, .. }
+            | Self::Pause { machines }
+            | Self::Resume { machines }
+            | Self::Start { machines }
+            | Self::Leave { machines }
+            | Self::ClockJump { machines, .. }
+            | Self::ClockStops { machines }
+            | Self::Disk { machines, .. }
+            | Self::DiskStalls { machines }
+            | Self::Byzantine { machines, .. } => FaultTargets::Nodes(machines),
             Self::Buggify { site } => FaultTargets::Site(site),
             Self::Heal => FaultTargets::All,
         }
@@ -264,17 +264,19 @@ impl FaultKind {
 
     /// Returns the affected nodes, or an empty slice if the fault targets the network or a `buggify` site.
     #[must_use]
-    pub fn seats(&self) -> &[MachineId] {
-        if let FaultTargets::Nodes(seats) = self.targets() { seats } else { &[] }
+    pub fn machines(&self) -> &[MachineId] {
+        if let FaultTargets::Nodes(machines) = self.targets() { machines } else { &[] }
     }
 
     /// Replaces each machine that this fault targets with the machines that `by` returns for it.
-    pub fn replace_seats(&mut self, by: &mut dyn FnMut(MachineId) -> Vec<MachineId>) {
+    pub fn replace_machines(&mut self, by: &mut dyn FnMut(MachineId) -> Vec<MachineId>) {
         let mut ends = |list: &mut Vec<Endpoint>| {
             let old = std::mem::take(list);
             for end in old {
                 match end {
-                    Endpoint::Seat(seat) => list.extend(by(seat).into_iter().map(Endpoint::Seat)),
+                    Endpoint::Machine(machine) => {
+                        list.extend(by(machine).into_iter().map(Endpoint::Machine))
+                    }
                     Endpoint::Client(_) => list.push(end),
                 }
             }
@@ -285,21 +287,21 @@ impl FaultKind {
                 ends(from);
                 ends(to);
             }
-            Self::BreakConnections { seats, .. }
-            | Self::Crash { seats, .. }
-            | Self::Kill { seats }
-            | Self::Restart { seats }
-            | Self::Upgrade { seats, .. }
-            | Self::Pause { seats }
-            | Self::Resume { seats }
-            | Self::Start { seats }
-            | Self::Leave { seats }
-            | Self::ClockJump { seats, .. }
-            | Self::ClockStops { seats }
-            | Self::Disk { seats, .. }
-            | Self::DiskStalls { seats }
-            | Self::Byzantine { seats, .. } => {
-                *seats = std::mem::take(seats).into_iter().flat_map(by).collect();
+            Self::BreakConnections { machines, .. }
+            | Self::Crash { machines, .. }
+            | Self::Kill { machines }
+            | Self::Restart { machines }
+            | Self::Upgrade { machines, .. }
+            | Self::Pause { machines }
+            | Self::Resume { machines }
+            | Self::Start { machines }
+            | Self::Leave { machines }
+            | Self::ClockJump { machines, .. }
+            | Self::ClockStops { machines }
+            | Self::Disk { machines, .. }
+            | Self::DiskStalls { machines }
+            | Self::Byzantine { machines, .. } => {
+                *machines = std::mem::take(machines).into_iter().flat_map(by).collect();
             }
             Self::Buggify { .. } | Self::Heal => {}
         }

@@ -32,7 +32,7 @@ pub enum ScheduledDecision {
     /// Sets the duration of a timer.
     Timer {
         /// The machine whose process sets the timer.
-        seat: MachineId,
+        machine: MachineId,
         /// The timer, as printed by `Debug`.
         timer: String,
         /// The override applies the nth time that the timer is set.
@@ -43,7 +43,7 @@ pub enum ScheduledDecision {
     /// Sets the outcome of a process's random choice.
     Choice {
         /// The machine whose process makes the choice.
-        seat: MachineId,
+        machine: MachineId,
         /// Which of the process's choices to override.
         nth: u64,
         /// The zero-based index of the chosen alternative. For a yes-or-no choice, 1 means yes.
@@ -52,7 +52,7 @@ pub enum ScheduledDecision {
     /// Sets the latency of an fsync.
     Sync {
         /// The machine that the disk belongs to.
-        seat: MachineId,
+        machine: MachineId,
         /// Which of the disk's syncs and flushes to override.
         nth: u64,
         /// How long the fsync takes.
@@ -61,7 +61,7 @@ pub enum ScheduledDecision {
     /// Decides which writes survive a crash or a failed sync.
     Left {
         /// The machine that the disk belongs to.
-        seat: MachineId,
+        machine: MachineId,
         /// The override applies the nth time that the disk could lose unsynced writes. Each part of a file that can be
         /// lost independently counts as a separate occurrence.
         nth: u64,
@@ -71,7 +71,7 @@ pub enum ScheduledDecision {
     /// A crash in the middle of a step.
     Crash {
         /// The machine whose process crashes.
-        seat: MachineId,
+        machine: MachineId,
         /// The kind of step.
         step: StepKind,
         /// Which step of this kind to interrupt.
@@ -107,7 +107,7 @@ pub enum ScheduledDecision {
 /// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
 /// // The second message from n0 to n1 keeps its usual latency, and a duplicate arrives after 5 ms.
-/// let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
+/// let (from, to) = (Endpoint::Machine(MachineId(0)), Endpoint::Machine(MachineId(1)));
 /// let sent = PacketHeader { from, to, what: PacketKind::Message(MessageKindId(0)) };
 /// let fate = ScheduledDelivery::Arrives { after: None, copy: Some(Duration::from_millis(5)) };
 /// let chosen = ScheduledDecision::Message { sent, nth: 2, fate };
@@ -202,21 +202,21 @@ impl DecisionSchedule {
                     let lane = schedule.messages.entry(*sent).or_default();
                     lane.chosen.insert(*nth, (number, *fate));
                 }
-                ScheduledDecision::Timer { seat, timer, nth, is } => {
-                    let timers = schedule.timers.get_or_default(*seat);
+                ScheduledDecision::Timer { machine, timer, nth, is } => {
+                    let timers = schedule.timers.get_or_default(*machine);
                     choose(timers, timer.clone(), *nth, (number, *is));
                 }
-                ScheduledDecision::Choice { seat, nth, is } => {
-                    choose(&mut schedule.choices, *seat, *nth, (number, *is))
+                ScheduledDecision::Choice { machine, nth, is } => {
+                    choose(&mut schedule.choices, *machine, *nth, (number, *is))
                 }
-                ScheduledDecision::Sync { seat, nth, is } => {
-                    choose(&mut schedule.syncs, *seat, *nth, (number, *is))
+                ScheduledDecision::Sync { machine, nth, is } => {
+                    choose(&mut schedule.syncs, *machine, *nth, (number, *is))
                 }
-                ScheduledDecision::Left { seat, nth, is } => {
-                    choose(&mut schedule.surviving_writes, *seat, *nth, (number, *is))
+                ScheduledDecision::Left { machine, nth, is } => {
+                    choose(&mut schedule.surviving_writes, *machine, *nth, (number, *is))
                 }
-                ScheduledDecision::Crash { seat, step, nth, crash } => {
-                    let crashes = schedule.crashes.get_or_default(*seat);
+                ScheduledDecision::Crash { machine, step, nth, crash } => {
+                    let crashes = schedule.crashes.get_or_default(*machine);
                     choose(crashes, step.clone(), *nth, (number, *crash));
                 }
                 ScheduledDecision::Gap { client, nth, is } => {
@@ -269,8 +269,8 @@ impl DecisionHook for DecisionSchedule {
         }
     }
 
-    fn timer(&mut self, seat: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
-        let timers = self.timers.get_mut(&seat);
+    fn timer(&mut self, machine: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
+        let timers = self.timers.get_mut(&machine);
         if timers.is_none() && !self.fixes_task_delays {
             return drawn;
         }
@@ -282,19 +282,19 @@ impl DecisionHook for DecisionSchedule {
         }
     }
 
-    fn fsync(&mut self, seat: MachineId, drawn: Duration) -> Duration {
-        self.syncs.get_mut(&seat).and_then(Overrides::next).map_or(drawn, |it| self.take(it))
+    fn fsync(&mut self, machine: MachineId, drawn: Duration) -> Duration {
+        self.syncs.get_mut(&machine).and_then(Overrides::next).map_or(drawn, |it| self.take(it))
     }
 
-    fn left(&mut self, seat: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
+    fn left(&mut self, machine: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
         self.surviving_writes
-            .get_mut(&seat)
+            .get_mut(&machine)
             .and_then(Overrides::next)
             .map_or(drawn, |it| self.take(it))
     }
 
-    fn choice(&mut self, seat: MachineId, of: u64, drawn: u64) -> u64 {
-        match self.choices.get_mut(&seat).and_then(Overrides::next) {
+    fn choice(&mut self, machine: MachineId, of: u64, drawn: u64) -> u64 {
+        match self.choices.get_mut(&machine).and_then(Overrides::next) {
             Some(chosen) if chosen.1 < of => self.take(chosen),
             _ => drawn,
         }
@@ -305,7 +305,7 @@ impl DecisionHook for DecisionSchedule {
         step: &PendingStep<'_>,
         drawn: Option<MidStepCrash>,
     ) -> Option<MidStepCrash> {
-        let Some(crashes) = self.crashes.get_mut(&step.seat) else { return drawn };
+        let Some(crashes) = self.crashes.get_mut(&step.machine) else { return drawn };
         let name = match step.cause {
             StepCause::Start => StepKind::Start,
             StepCause::Message(kind) => StepKind::Message(kind),

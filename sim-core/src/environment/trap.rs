@@ -165,12 +165,12 @@ pub const REST: MachineId = MachineId(u32::MAX - 2);
 /// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
 /// // The two nodes that did not send the first message crash.
-/// let crash = FaultKind::Crash { seats: vec![another(0), another(1)], mid_step: false };
+/// let crash = FaultKind::Crash { machines: vec![another(0), another(1)], mid_step: false };
 /// let trap = TriggeredFault::set(Trigger::Message(MessageKindId(0)), TriggeredAction::Fault(crash), Time::MAX);
 /// setup.world.traps.push(TriggeredFault { nth: Some(1), ..trap });
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// let down = (0..3).filter(|&seat| run.status(MachineId(seat)) == ProcessStatus::Down);
+/// let down = (0..3).filter(|&machine| run.status(MachineId(machine)) == ProcessStatus::Down);
 /// assert_eq!(down.count(), 2);
 /// ```
 ///
@@ -186,10 +186,10 @@ pub const fn another(number: u32) -> MachineId {
 /// The maximum number of randomly chosen nodes that one fault can target.
 pub const MOST_OTHERS: u32 = 1_000;
 
-/// Whether `seat` stands for machines that are only chosen when a trigger fires.
+/// Whether `machine` stands for machines that are only chosen when a trigger fires.
 #[must_use]
-pub const fn is_placeholder(seat: MachineId) -> bool {
-    seat.0 >= REST.0 - MOST_OTHERS
+pub const fn is_placeholder(machine: MachineId) -> bool {
+    machine.0 >= REST.0 - MOST_OTHERS
 }
 
 /// The information needed to replace the placeholders in a trap's fault with actual machines.
@@ -197,7 +197,7 @@ pub(crate) struct TriggeredFaultTargets {
     pub(crate) it: MachineId,
     pub(crate) receiver: Option<MachineId>,
     /// The number of machines in the cluster.
-    pub(crate) seats: u32,
+    pub(crate) machines: u32,
 }
 
 impl TriggeredFaultTargets {
@@ -206,33 +206,33 @@ impl TriggeredFaultTargets {
         // Exclude the triggering node from the random choice.
         let mut named = vec![self.it];
         let mut others = 0;
-        kind.clone().replace_seats(&mut |seat| {
-            let known = match seat {
+        kind.clone().replace_machines(&mut |machine| {
+            let known = match machine {
                 IT => Some(self.it),
                 RECEIVER => self.receiver,
-                seat if is_placeholder(seat) => None,
-                seat => Some(seat),
+                machine if is_placeholder(machine) => None,
+                machine => Some(machine),
             };
             named.extend(known);
-            if seat.0 < REST.0 && is_placeholder(seat) {
-                others = others.max(REST.0 - seat.0);
+            if machine.0 < REST.0 && is_placeholder(machine) {
+                others = others.max(REST.0 - machine.0);
             }
-            vec![seat]
+            vec![machine]
         });
-        let mut left: Vec<MachineId> = (0..self.seats).map(MachineId).collect();
-        left.retain(|seat| !named.contains(seat));
+        let mut left: Vec<MachineId> = (0..self.machines).map(MachineId).collect();
+        left.retain(|machine| !named.contains(machine));
         let mut drawn = Vec::new();
         for _ in 0..others {
             let place = draw.below(u64::try_from(left.len()).ok().filter(|&len| len > 0)?);
             drawn.push(left.remove(usize::try_from(place).expect("the result is a valid index")));
         }
         let mut resolved = kind.clone();
-        resolved.replace_seats(&mut |seat| match seat {
+        resolved.replace_machines(&mut |machine| match machine {
             IT => vec![self.it],
             RECEIVER => self.receiver.into_iter().collect(),
             REST => left.clone(),
-            seat if is_placeholder(seat) => vec![drawn[(REST.0 - seat.0 - 1) as usize]],
-            seat => vec![seat],
+            machine if is_placeholder(machine) => vec![drawn[(REST.0 - machine.0 - 1) as usize]],
+            machine => vec![machine],
         });
         Some(resolved)
     }
@@ -244,21 +244,21 @@ mod tests {
     use crate::values::id::Endpoint;
     use crate::values::rng::RngKey;
 
-    fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
-        seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
+    fn ends(machines: &[MachineId]) -> Vec<Endpoint> {
+        machines.iter().map(|&machine| Endpoint::Machine(machine)).collect()
     }
 
     #[test]
     fn stand_ins_resolve_to_distinct_nodes_and_rest_to_all_others() {
         let targets =
-            TriggeredFaultTargets { it: MachineId(1), receiver: Some(MachineId(2)), seats: 5 };
+            TriggeredFaultTargets { it: MachineId(1), receiver: Some(MachineId(2)), machines: 5 };
         let groups = vec![ends(&[IT, another(0)]), ends(&[REST])];
         for key in 0..100 {
             let kind = FaultKind::Partition { groups: groups.clone() };
             let resolved =
                 targets.resolve(&kind, &mut RngKey::new(key).draw()).expect("there are enough");
             let FaultKind::Partition { groups } = resolved else { panic!("another fault") };
-            assert_eq!(groups[0][0], Endpoint::Seat(MachineId(1)));
+            assert_eq!(groups[0][0], Endpoint::Machine(MachineId(1)));
             assert_eq!((groups[0].len(), groups[1].len()), (2, 3));
             assert!(!groups[1].contains(&groups[0][0]) && !groups[1].contains(&groups[0][1]));
         }
@@ -269,8 +269,8 @@ mod tests {
 
     #[test]
     fn a_fault_with_too_few_nodes_to_draw_from_does_not_resolve() {
-        let targets = TriggeredFaultTargets { it: MachineId(0), receiver: None, seats: 2 };
-        let kind = FaultKind::Pause { seats: vec![another(0), another(1)] };
+        let targets = TriggeredFaultTargets { it: MachineId(0), receiver: None, machines: 2 };
+        let kind = FaultKind::Pause { machines: vec![another(0), another(1)] };
         assert_eq!(targets.resolve(&kind, &mut RngKey::new(0).draw()), None);
     }
 }

@@ -137,7 +137,7 @@ impl Plan {
     ///
     /// Panics if the number of machines does not fit in a `u32`.
     #[must_use]
-    pub fn seats(&self) -> u32 {
+    pub fn machines(&self) -> u32 {
         self.nodes + u32::try_from(self.twins.len()).expect("fewer than 2³² twins")
     }
 
@@ -147,17 +147,17 @@ impl Plan {
     ///
     /// Panics if there is no such machine.
     #[must_use]
-    pub fn identity(&self, seat: MachineId) -> NodeId {
-        match seat.0.checked_sub(self.nodes) {
-            None => NodeId(seat.0),
+    pub fn identity(&self, machine: MachineId) -> NodeId {
+        match machine.0.checked_sub(self.nodes) {
+            None => NodeId(machine.0),
             Some(twin) => self.twins[twin as usize],
         }
     }
 
     /// Returns the machines on which a node runs: its primary machine, followed by those of its Byzantine twins.
-    pub fn seats_of(&self, node: NodeId) -> impl Iterator<Item = MachineId> + '_ {
+    pub fn machines_of(&self, node: NodeId) -> impl Iterator<Item = MachineId> + '_ {
         let twins = (self.nodes..).zip(&self.twins).filter(move |(_, twin)| **twin == node);
-        std::iter::once(MachineId(node.0)).chain(twins.map(|(seat, _)| MachineId(seat)))
+        std::iter::once(MachineId(node.0)).chain(twins.map(|(machine, _)| MachineId(machine)))
     }
 
     /// Adds a second machine for each node that needs one because a fault gives the node a Byzantine twin. Nodes that
@@ -171,15 +171,15 @@ impl Plan {
     ///
     /// let mut world = Plan::calm(3, Time::ZERO);
     /// let lie = ByzantineAttack { how: ByzantineBehaviour::Twins, towards: None };
-    /// let kind = FaultKind::Byzantine { seats: vec![MachineId(1)], lie };
+    /// let kind = FaultKind::Byzantine { machines: vec![MachineId(1)], lie };
     /// world.faults.push(Fault::new(Time::ZERO, None, kind));
-    /// world.seat_twins();
+    /// world.add_twin_machines();
     /// assert_eq!(world.twins, [NodeId(1)]);
     /// ```
-    pub fn seat_twins(&mut self) {
+    pub fn add_twin_machines(&mut self) {
         let doubled = Vec::from_iter(self.fault_kinds().flat_map(FaultKind::doubles).copied());
-        for seat in doubled {
-            let node = NodeId(seat.0);
+        for machine in doubled {
+            let node = NodeId(machine.0);
             if !self.twins.contains(&node) {
                 self.twins.push(node);
             }
@@ -205,10 +205,10 @@ impl Plan {
 
     /// Returns the skew and drift of a machine's clock in the run with the given random keys.
     #[must_use]
-    pub fn clock(&self, seat: MachineId, keys: &RootRngKeys) -> ClockDeviation {
-        let fixed = self.clocks.fixed.get(&seat).copied();
+    pub fn clock(&self, machine: MachineId, keys: &RootRngKeys) -> ClockDeviation {
+        let fixed = self.clocks.fixed.get(&machine).copied();
         fixed.unwrap_or_else(|| {
-            Clock::drawn(&self.clocks, keys.clocks.about(u64::from(seat.0))).error()
+            Clock::drawn(&self.clocks, keys.clocks.about(u64::from(machine.0))).error()
         })
     }
 

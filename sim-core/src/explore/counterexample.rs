@@ -213,12 +213,16 @@ impl CounterexampleBuilder {
 
     fn chose(&mut self, node: NodeId, picked: u64) {
         let nth = next(&mut self.choices, node);
-        self.overrides.push(ScheduledDecision::Choice { seat: MachineId(node.0), nth, is: picked });
+        self.overrides.push(ScheduledDecision::Choice {
+            machine: MachineId(node.0),
+            nth,
+            is: picked,
+        });
     }
 
     fn left(&mut self, node: NodeId, left: SurvivingWrites) {
         let nth = next(&mut self.lefts, node);
-        self.overrides.push(ScheduledDecision::Left { seat: MachineId(node.0), nth, is: left });
+        self.overrides.push(ScheduledDecision::Left { machine: MachineId(node.0), nth, is: left });
     }
 
     fn step(&mut self, node: NodeId, step: &StepKind, cut: Option<usize>) {
@@ -227,7 +231,7 @@ impl CounterexampleBuilder {
             let crash = MidStepCrash { after, lasting: Some(BEAT) };
             self.down.push((node, Outage::MidStep(self.overrides.len())));
             self.overrides.push(ScheduledDecision::Crash {
-                seat: MachineId(node.0),
+                machine: MachineId(node.0),
                 step: step.clone(),
                 nth,
                 crash,
@@ -266,7 +270,7 @@ impl CounterexampleBuilder {
     }
 
     fn crashed(&mut self, node: NodeId) {
-        let kind = FaultKind::Crash { seats: vec![MachineId(node.0)], mid_step: false };
+        let kind = FaultKind::Crash { machines: vec![MachineId(node.0)], mid_step: false };
         self.down.push((node, Outage::BetweenSteps(self.crashes.len())));
         self.crashes.push(Fault::new(self.now, Some(self.now + BEAT), kind));
     }
@@ -351,7 +355,7 @@ impl CounterexampleBuilder {
         decisions.extend(self.timers.iter().filter_map(|timer| timer.decision(end)));
         let syncs = self.syncs.iter().map(|sync| {
             let is = sync.over.unwrap_or(end + BEAT).since(sync.at);
-            ScheduledDecision::Sync { seat: MachineId(sync.node.0), nth: sync.nth, is }
+            ScheduledDecision::Sync { machine: MachineId(sync.node.0), nth: sync.nth, is }
         });
         decisions.extend(syncs);
         let (crashes, asked) = (self.crashes, self.asked);
@@ -385,7 +389,7 @@ impl TimerRecord {
             return None;
         }
         let is = if self.fires { over } else { end + BEAT }.since(self.at);
-        let (seat, timer, nth) = (MachineId(self.node.0), self.timer.clone(), self.nth);
-        Some(ScheduledDecision::Timer { seat, timer, nth, is })
+        let (machine, timer, nth) = (MachineId(self.node.0), self.timer.clone(), self.nth);
+        Some(ScheduledDecision::Timer { machine, timer, nth, is })
     }
 }

@@ -264,7 +264,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
             }
             Input::Receive(envelope) => {
                 let from = match envelope.from {
-                    Endpoint::Seat(seat) => NodeId(seat.0),
+                    Endpoint::Machine(machine) => NodeId(machine.0),
                     Endpoint::Client(client) => host(client, self.clients),
                 };
                 match envelope.payload.clone() {
@@ -391,7 +391,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
                 "a message was sent to {to}, which does not exist"
             );
             let (from, payload) =
-                (Endpoint::Seat(MachineId(me.0)), Payload::Message(message.clone()));
+                (Endpoint::Machine(MachineId(me.0)), Payload::Message(message.clone()));
             self.result.sent.push(Envelope { from, to, payload });
         };
         match to {
@@ -408,7 +408,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
         if to == me {
             return self.due.push_back(PendingCall::Answer(me, id, answer));
         }
-        let (from, payload) = (Endpoint::Seat(MachineId(me.0)), Payload::Answer(id, answer));
+        let (from, payload) = (Endpoint::Machine(MachineId(me.0)), Payload::Answer(id, answer));
         self.result.sent.push(Envelope { from, to, payload });
     }
 
@@ -463,7 +463,7 @@ impl<P: Protocol> Envelope<P> {
     pub(super) const fn receiver(&self) -> Endpoint {
         match &self.payload {
             Payload::Answer(id, _) => Endpoint::Client(id.client),
-            _ => Endpoint::Seat(MachineId(self.to.0)),
+            _ => Endpoint::Machine(MachineId(self.to.0)),
         }
     }
 }

@@ -350,7 +350,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecutor<P, C> {
                 let (name, mut invariant) = (*name, invariant.copy());
                 let step = Step {
                     time: Time::ZERO,
-                    seat: MachineId(call.node.0),
+                    machine: MachineId(call.node.0),
                     node: call.node,
                     incarnation: call.incarnation,
                     state: call.state.as_ref(),

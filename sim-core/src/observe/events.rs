@@ -34,7 +34,7 @@ pub enum Event<'a> {
     /// by this call.
     Input {
         /// The machine whose process handles the input.
-        seat: MachineId,
+        machine: MachineId,
         /// The handler's input.
         input: Input<'a>,
         /// The state of the process before it handles the input.
@@ -43,7 +43,7 @@ pub enum Event<'a> {
     /// The simulator applied an effect that a handler had recorded, such as sending a message or setting a timer.
     Effect {
         /// The machine whose process recorded the effect.
-        seat: MachineId,
+        machine: MachineId,
         /// The effect that was applied.
         effect: Effect<'a>,
     },
@@ -57,12 +57,12 @@ pub enum Event<'a> {
     /// A flush completed, so the effects that were waiting for it can proceed.
     Durable {
         /// The machine whose disk was flushed.
-        seat: MachineId,
+        machine: MachineId,
     },
     /// A process finished a step, which is the handling of one input.
     Stepped {
         /// The machine whose process took the step.
-        seat: MachineId,
+        machine: MachineId,
         /// The state of the process after the step.
         process: ProcessView<'a>,
     },
@@ -88,7 +88,7 @@ pub enum Event<'a> {
     /// An event in a process matched the trigger of a fault (see [`TriggeredFault`](crate::internal::trap::TriggeredFault)).
     Sprung {
         /// The machine on which the trigger occurred.
-        seat: MachineId,
+        machine: MachineId,
         /// The fault that will begin.
         fault: &'a Fault,
     },
@@ -97,7 +97,7 @@ pub enum Event<'a> {
     /// A Byzantine node deviates from its protocol.
     Lied {
         /// The machine on which the Byzantine node runs.
-        seat: MachineId,
+        machine: MachineId,
         /// The effects that the process would have produced if the node were honest.
         honest: &'a [Effect<'a>],
         /// The effects that are actually applied, after the adversary has rewritten them.
@@ -106,7 +106,7 @@ pub enum Event<'a> {
     /// A process crashed.
     Crashed {
         /// The machine whose process crashed.
-        seat: MachineId,
+        machine: MachineId,
         /// If the process crashed partway through a step, this holds the number of effects applied before the crash and
         /// the total number of effects in the step.
         cut: Option<(usize, usize)>,
@@ -114,7 +114,7 @@ pub enum Event<'a> {
     /// Writes that were not yet durable were lost because of a crash or a failed sync.
     DiskLost {
         /// The machine that the disk belongs to.
-        seat: MachineId,
+        machine: MachineId,
         /// The lost or torn writes, formatted as text.
         writes: &'a [String],
     },

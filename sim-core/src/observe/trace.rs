@@ -149,7 +149,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// by this call.
     Input {
         /// The machine whose process handles the input.
-        seat: MachineId,
+        machine: MachineId,
         /// The input that is passed to the handler.
         cause: HandlerInput<'a, P>,
         /// The state of the process before it handles the input.
@@ -158,7 +158,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// The simulator applied an effect that a handler had recorded, such as sending a message or setting a timer.
     Effect {
         /// The machine whose process recorded the effect.
-        seat: MachineId,
+        machine: MachineId,
         /// The effect that was applied.
         effect: &'a Effect<P>,
     },
@@ -172,12 +172,12 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// A flush completed, so the effects that were waiting for it can proceed.
     Durable {
         /// The machine whose disk was flushed.
-        seat: MachineId,
+        machine: MachineId,
     },
     /// A process finished a step, which is the handling of one input.
     Stepped {
         /// The machine whose process took the step.
-        seat: MachineId,
+        machine: MachineId,
         /// The state of the process after the step.
         state: &'a P,
     },
@@ -203,7 +203,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// An event in a process matched the trigger of a fault (see [`TriggeredFault`](crate::internal::trap::TriggeredFault)).
     Sprung {
         /// The machine on which the trigger occurred.
-        seat: MachineId,
+        machine: MachineId,
         /// The fault that will begin.
         fault: &'a Fault,
     },
@@ -212,7 +212,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// A Byzantine node deviates from its protocol.
     Lied {
         /// The machine on which the Byzantine node runs.
-        seat: MachineId,
+        machine: MachineId,
         /// The effects that the process would have produced if the node were honest.
         honest: &'a [Effect<P>],
         /// The effects that are actually applied, after the adversary has rewritten them.
@@ -221,7 +221,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// A process crashed.
     Crashed {
         /// The machine whose process crashed.
-        seat: MachineId,
+        machine: MachineId,
         /// If the process crashed partway through a step, this holds the number of effects applied before the crash and
         /// the total number of effects in the step.
         cut: Option<(usize, usize)>,
@@ -229,7 +229,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// Writes that were not yet durable were lost because of a crash or a failed sync.
     DiskLost {
         /// The machine that the disk belongs to.
-        seat: MachineId,
+        machine: MachineId,
         /// The lost or torn writes (records or file system calls), formatted as text.
         writes: &'a [String],
     },

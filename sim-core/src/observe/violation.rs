@@ -27,7 +27,7 @@ pub struct Violation {
     /// The number of the event at which the violation was detected.
     pub event: u64,
     /// The machine whose step caused the violation, if any.
-    pub seat: Option<MachineId>,
+    pub machine: Option<MachineId>,
     /// A human-readable explanation of what went wrong.
     pub message: String,
 }

@@ -22,7 +22,7 @@ pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>
 ///     name: "informed",
 ///     about: "how many of the nodes have heard of a number",
 ///     gauge: MeasurementFn::Share(|run: &RunOf<MaxGossipSubject>| {
-///         let nodes = (0..3).filter_map(|seat| run.process(MachineId(seat)));
+///         let nodes = (0..3).filter_map(|machine| run.process(MachineId(machine)));
 ///         (nodes.filter(|node| node.seen > 0).count() as u64, 3)
 ///     }),
 /// };

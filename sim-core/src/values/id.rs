@@ -52,8 +52,7 @@ impl fmt::Display for NodeId {
     }
 }
 
-/// Identifies a simulated machine, which has a disk and clocks and runs one process at a time. Fields and methods refer
-/// to a machine as a `seat`.
+/// Identifies a simulated machine, which has a disk and clocks and runs one process at a time.
 ///
 /// Normally each node has one machine, but Byzantine twins are two machines that share one [`NodeId`]. Protocols only
 /// see node IDs.
@@ -415,7 +414,7 @@ impl fmt::Debug for NodeSet {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Endpoint {
     /// A machine in the cluster.
-    Seat(MachineId),
+    Machine(MachineId),
     /// A client outside the cluster.
     Client(ClientId),
 }

@@ -28,7 +28,7 @@ fn counts(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 fn corrupt(how: ByzantineBehaviour, towards: Option<&[u32]>) -> FaultKind {
     let towards = towards.map(|nodes| nodes.iter().map(|&node| NodeId(node)).collect());
-    FaultKind::Byzantine { seats: vec![MachineId(1)], lie: ByzantineAttack { how, towards } }
+    FaultKind::Byzantine { machines: vec![MachineId(1)], lie: ByzantineAttack { how, towards } }
 }
 
 /// Returns an environment in which n1 is Byzantine from 25 ms to 65 ms.
@@ -37,8 +37,8 @@ fn byzantine_world(how: ByzantineBehaviour, towards: Option<&[u32]>) -> Plan {
 }
 
 /// Returns the numbers that the given node received from n1, in order of arrival.
-fn received(run: &TestSimulation, seat: u32) -> Vec<u64> {
-    let memory = &run.process(MachineId(seat)).unwrap().memory;
+fn received(run: &TestSimulation, machine: u32) -> Vec<u64> {
+    let memory = &run.process(MachineId(machine)).unwrap().memory;
     memory.iter().filter(|&&it| it / 1_000_000 == 1).map(|&it| it % 1_000_000).collect()
 }
 
@@ -211,9 +211,9 @@ fn byzantine_behaviour_changes_no_draw_of_other_nodes_and_faults() {
     let both = with_permanent(replays.clone(), 60, corrupt(ByzantineBehaviour::Mute, Some(&[2])));
     let (calm, one, two) =
         (log_of(7, &base, draws), log_of(7, &replays, draws), log_of(7, &both, draws));
-    for seat in ["s0: ->", "s2: ->"] {
-        assert_eq!(calm.timed(seat), one.timed(seat));
-        assert_eq!(calm.timed(seat), two.timed(seat));
+    for machine in ["s0: ->", "s2: ->"] {
+        assert_eq!(calm.timed(machine), one.timed(machine));
+        assert_eq!(calm.timed(machine), two.timed(machine));
     }
     // The second fault only suppresses messages from n1 to n2, so n0 receives the same replayed messages in both runs.
     let to_n0 = |log: &EventLog| log.timed("s0 <- s1");

@@ -113,7 +113,7 @@ fn operations_of_a_busy_client_wait_and_run_in_order() {
             slow,
             0,
             FaultKind::Crash {
-                seats: vec![sim_core::MachineId(0), sim_core::MachineId(1)],
+                machines: vec![sim_core::MachineId(0), sim_core::MachineId(1)],
                 mid_step: false,
             },
         ),
@@ -142,7 +142,7 @@ fn an_unanswered_operation_ends_unknown_at_its_timeout() {
 fn every_attempt_carries_the_same_id() {
     let (_, log) = simulate(with_clients(world(3, ms(1), 1_000), 1, CLOSED, silent));
     let reached: Vec<String> =
-        (0..3).flat_map(|seat| log.starting(&format!("s{seat} <= "))).collect();
+        (0..3).flat_map(|machine| log.starting(&format!("s{machine} <= "))).collect();
     let expected = ["s0 <= c1#1 1", "s0 <= c1#1 1", "s1 <= c1#1 1", "s2 <= c1#1 1"];
     assert_eq!(reached, expected);
 }
@@ -152,7 +152,7 @@ fn an_answer_to_a_finished_operation_is_ignored() {
     let late = DelayDistribution::Fixed(ms(600));
     let mut world = world(2, ms(1), 5_000);
     world.network.overrides.insert(
-        (Endpoint::Seat(sim_core::MachineId(0)), Endpoint::Client(ClientId(0))),
+        (Endpoint::Machine(sim_core::MachineId(0)), Endpoint::Client(ClientId(0))),
         sim_core::internal::world::LinkSettings { latency: late, ..world.network.link },
     );
     let (run, log) = simulate(with_clients(world, 1, CLOSED, answers));
@@ -257,7 +257,7 @@ fn a_scripted_request_that_has_not_ended_violates_the_script() {
 
 #[test]
 fn a_co_located_client_reaches_its_node_at_once_and_shares_its_partitions() {
-    let alone = FaultKind::Partition { groups: vec![seats(&[0]), seats(&[1, 2])] };
+    let alone = FaultKind::Partition { groups: vec![machines(&[0]), machines(&[1, 2])] };
     let apart = with_permanent(world(3, ms(5), 2_000), 0, alone);
     let script = || vec![request(10, 0, 1), request(10, 1, 2)];
     let (_, log) = scripted(&apart, answers, script());
@@ -302,7 +302,7 @@ fn one_client_sends_all_scripted_requests_of_its_node() {
 /// Runs a simulation in which all nodes crash at 100 ms. They restart at 500 ms, unless `permanent` is set.
 fn outage(permanent: bool, within: u64) -> TestSimulation {
     let down =
-        FaultKind::Crash { seats: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
+        FaultKind::Crash { machines: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
     let mut world = world(3, ms(1), 4_000);
     world = if permanent {
         with_permanent(world, 100, down)
@@ -334,7 +334,7 @@ fn requests_must_be_answered_in_time_after_the_last_fault() {
 #[test]
 fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
     let down =
-        FaultKind::Crash { seats: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
+        FaultKind::Crash { machines: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
     let mut setup =
         with_clients(with_permanent(world(3, ms(1), 1_900), 100, down), 2, CLOSED, answers);
     setup.world.clients.timeout = ms(1_500);
@@ -352,7 +352,7 @@ fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
 #[test]
 fn an_answer_before_the_last_fault_does_not_count() {
     let down =
-        FaultKind::Crash { seats: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
+        FaultKind::Crash { machines: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
     let mut setup = test_setup(1, &with_permanent(world(3, ms(1), 4_000), 100, down), answers);
     setup.script = vec![request(1, 0, 7)];
     setup.world.reply_within = Some(ms(1_000));
@@ -445,7 +445,7 @@ fn a_goal_must_be_reached_in_time_after_the_last_fault() {
 
 #[test]
 fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
-    let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[1]) };
+    let cut = FaultKind::Cut { from: machines(&[0]), to: machines(&[1]) };
     let checked = |kind: &FaultKind, heals_at: Option<u64>, within, until| {
         let mut world = with_permanent(world(2, ms(1), until), 200, kind.clone());
         world.faults[0].until = heals_at.map(at);
@@ -467,8 +467,10 @@ fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
     let never =
         Some("not satisfied within 300ms of the last fault: no node has stored 1".to_owned());
     assert_eq!(checked(&cut, None, 300, 500), never, "both windows end with the run");
-    let (seats, ails) = (vec![sim_core::MachineId(1)], DiskFault::Slow { fsync: ms(10).into() });
-    for kind in [FaultKind::Leave { seats: seats.clone() }, FaultKind::Disk { seats, ails }] {
+    let (machines, ails) = (vec![sim_core::MachineId(1)], DiskFault::Slow { fsync: ms(10).into() });
+    for kind in
+        [FaultKind::Leave { machines: machines.clone() }, FaultKind::Disk { machines, ails }]
+    {
         assert_eq!(checked(&kind, None, 500, 2_000), lost("500ms"), "{kind:?}");
     }
 }
@@ -503,7 +505,7 @@ fn messages_between_clients_and_nodes_are_never_duplicated() {
     setup.world.network.link.duplicate = Probability::ALWAYS;
     let (run, log) = simulate(setup);
     let asked = run.history().operations().len();
-    let handled: usize = (0..3).map(|seat| log.starting(&format!("s{seat} <= ")).len()).sum();
+    let handled: usize = (0..3).map(|machine| log.starting(&format!("s{machine} <= ")).len()).sum();
     assert!(asked > 100 && handled <= asked, "{handled} of {asked}");
     assert_eq!(run.counters().duplicated, 0);
 }

@@ -65,7 +65,7 @@ fn an_offset_moves_the_wall_clock_only() {
 
 #[test]
 fn a_jump_moves_the_wall_clock_but_no_timer() {
-    let jump = |by_nanos| FaultKind::ClockJump { seats: vec![MachineId(0)], by_nanos };
+    let jump = |by_nanos| FaultKind::ClockJump { machines: vec![MachineId(0)], by_nanos };
     let world = with_permanent(world(1, ms(1), 1_050), 250, jump(1_000_000_000));
     let readings = readings(&with_permanent(world, 550, jump(-1_300_000_000)));
     let expected = |time: u64| match time {
@@ -82,7 +82,7 @@ fn a_jump_moves_the_wall_clock_but_no_timer() {
 
 #[test]
 fn timers_wait_while_their_clock_is_stopped() {
-    let stops = || FaultKind::ClockStops { seats: vec![MachineId(0)] };
+    let stops = || FaultKind::ClockStops { machines: vec![MachineId(0)] };
     let readings = readings(&with_fault(world(1, ms(1), 640), 250, 300, stops()));
     let expected = [0, 100, 200, 350, 450, 550].map(|time| {
         let shown = if time > 250 { time - 50 } else { time };
@@ -115,7 +115,7 @@ fn a_clock_runs_on_while_its_process_is_down_or_paused() {
         [at(400).as_nanos(); 2],
         "read by a new process"
     );
-    let pause = FaultKind::Pause { seats: vec![MachineId(0)] };
+    let pause = FaultKind::Pause { machines: vec![MachineId(0)] };
     let (run, log) =
         simulate(test_setup(1, &with_fault(world(1, ms(1), 450), 250, 380, pause), records_clocks));
     assert_eq!(log.when("s0 timer 1"), [100_000, 200_000, 380_000]);
@@ -127,18 +127,18 @@ fn a_clock_runs_on_while_its_process_is_down_or_paused() {
 }
 
 #[test]
-fn skews_and_drifts_are_drawn_for_each_seat_and_stay_constant() {
+fn skews_and_drifts_are_drawn_for_each_machine_and_stay_constant() {
     let mut world = world(50, ms(1), 250);
     world.clocks.skew = (ms(1), ms(30));
     world.clocks.drift_ppm = (100, 10_000);
     let errors = |seed| -> Vec<(i64, i64)> {
         let mut run: TestSimulation = Simulation::new(test_setup(seed, &world, records_clocks));
         run.run();
-        let error = |seat| {
-            let memory = &run.process(MachineId(seat)).unwrap().memory;
-            (memory[5].cast_signed() - memory[4].cast_signed(), seat)
+        let error = |machine| {
+            let memory = &run.process(MachineId(machine)).unwrap().memory;
+            (memory[5].cast_signed() - memory[4].cast_signed(), machine)
         };
-        (0..50).map(error).map(|(skew, seat)| (skew, i64::from(seat))).collect()
+        (0..50).map(error).map(|(skew, machine)| (skew, i64::from(machine))).collect()
     };
     let drawn = errors(1);
     assert!(
@@ -153,7 +153,7 @@ fn skews_and_drifts_are_drawn_for_each_seat_and_stay_constant() {
     assert_ne!(drawn, errors(2));
     let log = log_of(1, &world, records_clocks);
     let first: Vec<u64> =
-        (0..50).map(|seat| log.when_nanos(&format!("s{seat} timer 1"))[0]).collect();
+        (0..50).map(|machine| log.when_nanos(&format!("s{machine} timer 1"))[0]).collect();
     let longest = Duration::from_millis(100).as_nanos();
     let within =
         |nanos: &u64| nanos.abs_diff(longest) <= longest / 98 && nanos.abs_diff(longest) >= 9_000;

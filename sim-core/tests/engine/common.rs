@@ -166,11 +166,11 @@ impl<P: Protocol, C: Client<P>> TraceObserver<P, C> for EventLog {
 /// disk.
 fn describe<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> String {
     let named = |endpoint: &Endpoint| match endpoint {
-        Endpoint::Seat(MachineId(seat)) => format!("s{seat}"),
+        Endpoint::Machine(MachineId(machine)) => format!("s{machine}"),
         Endpoint::Client(client) => client.to_string(),
     };
     match what {
-        TraceEvent::Input { seat: MachineId(me), cause, .. } => match cause {
+        TraceEvent::Input { machine: MachineId(me), cause, .. } => match cause {
             HandlerInput::Start { found: None } => format!("s{me}! starts"),
             HandlerInput::Start { found: Some(_) } => format!("s{me}! restarts"),
             HandlerInput::Message { from: MachineId(from), message } => {
@@ -180,26 +180,28 @@ fn describe<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> String {
             HandlerInput::Request { id, request } => format!("s{me} <= {id} {request:?}"),
             HandlerInput::Disk { done } => format!("s{me} disk {done:?}"),
         },
-        TraceEvent::Effect { seat: MachineId(me), effect } => format!("s{me}: {effect:?}"),
+        TraceEvent::Effect { machine: MachineId(me), effect } => format!("s{me}: {effect:?}"),
         TraceEvent::Fate { to, fate } => format!("fate to {}: {fate:?}", named(to)),
-        TraceEvent::Durable { seat: MachineId(me) } => format!("s{me}! durable"),
-        TraceEvent::Stepped { seat: MachineId(me), .. } => format!("s{me}! stepped"),
+        TraceEvent::Durable { machine: MachineId(me) } => format!("s{me}! durable"),
+        TraceEvent::Stepped { machine: MachineId(me), .. } => format!("s{me}! stepped"),
         TraceEvent::Undelivered { to, from, why } => {
             format!("undelivered {} -> {} {why:?}", named(from), named(to))
         }
         TraceEvent::FaultBegins { fault } => format!("{} begins", fault.kind.family().name()),
         TraceEvent::FaultEnds { fault } => format!("{} ends", fault.kind.family().name()),
-        TraceEvent::Sprung { seat: MachineId(me), .. } => format!("s{me}! springs a trap"),
+        TraceEvent::Sprung { machine: MachineId(me), .. } => format!("s{me}! springs a trap"),
         TraceEvent::Tampered => "tampered".to_owned(),
         TraceEvent::Ending { phase } => format!("ending {phase:?}"),
-        TraceEvent::Lied { seat: MachineId(me), honest, lied } => {
+        TraceEvent::Lied { machine: MachineId(me), honest, lied } => {
             format!("s{me}! forges {lied:?} instead of {honest:?}")
         }
-        TraceEvent::Crashed { seat: MachineId(me), cut: None } => format!("s{me}! crashes"),
-        TraceEvent::Crashed { seat: MachineId(me), cut: Some((done, of)) } => {
+        TraceEvent::Crashed { machine: MachineId(me), cut: None } => format!("s{me}! crashes"),
+        TraceEvent::Crashed { machine: MachineId(me), cut: Some((done, of)) } => {
             format!("s{me}! crashes after {done} of {of}")
         }
-        TraceEvent::DiskLost { seat: MachineId(me), writes } => format!("s{me}! loses {writes:?}"),
+        TraceEvent::DiskLost { machine: MachineId(me), writes } => {
+            format!("s{me}! loses {writes:?}")
+        }
         TraceEvent::Invoked { id, asked } => format!("{id} invokes {asked:?}"),
         TraceEvent::Asked { id, to, .. } => format!("{id} -> {to}"),
         TraceEvent::Answered { from, id, answer, .. } => format!("{id} <- {from} {answer:?}"),
@@ -285,20 +287,20 @@ pub(crate) fn with_permanent(mut world: Plan, from: u64, kind: FaultKind) -> Pla
     world
 }
 
-pub(crate) fn crash(seat: u32) -> FaultKind {
-    FaultKind::Crash { seats: vec![MachineId(seat)], mid_step: false }
+pub(crate) fn crash(machine: u32) -> FaultKind {
+    FaultKind::Crash { machines: vec![MachineId(machine)], mid_step: false }
 }
 
-pub(crate) fn disk_fault(seat: u32, ails: DiskFault) -> FaultKind {
-    FaultKind::Disk { seats: vec![MachineId(seat)], ails }
+pub(crate) fn disk_fault(machine: u32, ails: DiskFault) -> FaultKind {
+    FaultKind::Disk { machines: vec![MachineId(machine)], ails }
 }
 
-pub(crate) fn crash_mid_step(seat: u32) -> FaultKind {
-    FaultKind::Crash { seats: vec![MachineId(seat)], mid_step: true }
+pub(crate) fn crash_mid_step(machine: u32) -> FaultKind {
+    FaultKind::Crash { machines: vec![MachineId(machine)], mid_step: true }
 }
 
-pub(crate) fn seats(seats: &[u32]) -> Vec<Endpoint> {
-    seats.iter().map(|&seat| Endpoint::Seat(MachineId(seat))).collect()
+pub(crate) fn machines(machines: &[u32]) -> Vec<Endpoint> {
+    machines.iter().map(|&machine| Endpoint::Machine(MachineId(machine))).collect()
 }
 
 /// Builds a scripted request that is sent by the client co-located with node `through`. Its reply is not checked.

@@ -149,7 +149,7 @@ fn overlapping_disk_failures_end_with_the_last_one() {
 }
 
 #[test]
-fn a_disk_belongs_to_its_seat() {
+fn a_disk_belongs_to_its_machine() {
     let mut world = with_fault(disk(ms(0)), 50, 51, crash(0));
     world.nodes = 2;
     world.twins = vec![NodeId(0)];
@@ -163,11 +163,11 @@ fn a_disk_belongs_to_its_seat() {
         world,
         50,
         51,
-        FaultKind::Crash { seats: vec![MachineId(1), MachineId(2)], mid_step: false },
+        FaultKind::Crash { machines: vec![MachineId(1), MachineId(2)], mid_step: false },
     );
     let (run, _) = simulate(test_setup(1, &world, saves_its_draw));
     let found: Vec<_> =
-        (0..3).map(|seat| run.process(MachineId(seat)).unwrap().found.clone()).collect();
+        (0..3).map(|machine| run.process(MachineId(machine)).unwrap().found.clone()).collect();
     assert!(found.iter().all(|found| found.len() == 1), "{found:?}");
     assert!(found[0] != found[1] && found[0] != found[2], "twins share a name but no disk");
 }
@@ -189,7 +189,7 @@ fn a_slow_disk_is_slow_for_a_while() {
 #[test]
 fn a_slow_sync_waits_for_a_stall_that_outlasts_the_slowness() {
     let slow = disk_fault(0, DiskFault::Slow { fsync: ms(500).into() });
-    let stall = FaultKind::DiskStalls { seats: vec![MachineId(0)] };
+    let stall = FaultKind::DiskStalls { machines: vec![MachineId(0)] };
     let log = log_of(1, &with_fault(with_fault(disk(ms(5)), 15, 25, slow), 22, 28, stall), saves);
     assert_eq!(log.when("s0 disk Synced(Tag(2))"), [28_000]);
 }
@@ -258,7 +258,7 @@ fn a_halted_process_is_down_until_a_restart() {
             _ => {}
         }
     }
-    let restart = FaultKind::Restart { seats: vec![MachineId(0)] };
+    let restart = FaultKind::Restart { machines: vec![MachineId(0)] };
     let mut world = with_permanent(disk(ms(0)), 50, restart);
     world.nodes = 2;
     let (run, log) = simulate(test_setup(1, &world, halts));

@@ -22,28 +22,28 @@ fn two(until: u64) -> Plan {
     world(2, ms(1), until)
 }
 
-fn at_seat(seat: u32, kind: fn(Vec<MachineId>) -> FaultKind) -> FaultKind {
-    kind(vec![MachineId(seat)])
+fn at_machine(machine: u32, kind: fn(Vec<MachineId>) -> FaultKind) -> FaultKind {
+    kind(vec![MachineId(machine)])
 }
 
-fn pause(seats: Vec<MachineId>) -> FaultKind {
-    FaultKind::Pause { seats }
+fn pause(machines: Vec<MachineId>) -> FaultKind {
+    FaultKind::Pause { machines }
 }
 
-fn resume(seats: Vec<MachineId>) -> FaultKind {
-    FaultKind::Resume { seats }
+fn resume(machines: Vec<MachineId>) -> FaultKind {
+    FaultKind::Resume { machines }
 }
 
-fn restart(seats: Vec<MachineId>) -> FaultKind {
-    FaultKind::Restart { seats }
+fn restart(machines: Vec<MachineId>) -> FaultKind {
+    FaultKind::Restart { machines }
 }
 
-fn leave(seats: Vec<MachineId>) -> FaultKind {
-    FaultKind::Leave { seats }
+fn leave(machines: Vec<MachineId>) -> FaultKind {
+    FaultKind::Leave { machines }
 }
 
-fn start(seats: Vec<MachineId>) -> FaultKind {
-    FaultKind::Start { seats }
+fn start(machines: Vec<MachineId>) -> FaultKind {
+    FaultKind::Start { machines }
 }
 
 #[test]
@@ -78,15 +78,15 @@ fn overlapping_crashes_end_with_the_last_one() {
 
 #[test]
 fn overlapping_pauses_end_with_the_last_one() {
-    let world = with_fault(two(100), 25, 55, at_seat(0, pause));
+    let world = with_fault(two(100), 25, 55, at_machine(0, pause));
     let (_, log) =
-        simulate(test_setup(1, &with_fault(world, 45, 75, at_seat(0, pause)), heartbeats));
+        simulate(test_setup(1, &with_fault(world, 45, 75, at_machine(0, pause)), heartbeats));
     assert_eq!(log.when("s1 <- s0 3"), [76_000], "the beat that was due at 30 ms");
 }
 
 #[test]
 fn a_crash_without_an_end_lasts_until_a_restart() {
-    let world = with_permanent(with_permanent(two(100), 35, crash(0)), 71, at_seat(0, restart));
+    let world = with_permanent(with_permanent(two(100), 35, crash(0)), 71, at_machine(0, restart));
     let (run, log) = simulate(test_setup(1, &world, heartbeats));
     assert_eq!(log.when("s0! restarts"), [71_000]);
     assert_eq!(run.status(MachineId(0)), ProcessStatus::Up);
@@ -96,7 +96,7 @@ fn a_crash_without_an_end_lasts_until_a_restart() {
 #[test]
 fn restarting_a_running_process_changes_nothing() {
     let calm = log_of(1, &two(100), heartbeats);
-    for fault in [at_seat(0, restart), at_seat(0, start), at_seat(0, resume)] {
+    for fault in [at_machine(0, restart), at_machine(0, start), at_machine(0, resume)] {
         let (run, log) = simulate(test_setup(1, &with_permanent(two(100), 35, fault), heartbeats));
         assert_eq!(log.starting("s1 <- s0"), calm.starting("s1 <- s0"));
         assert_eq!(run.counters().faults.iter().sum::<u64>(), 0, "it did not count");
@@ -105,7 +105,7 @@ fn restarting_a_running_process_changes_nothing() {
 
 #[test]
 fn the_end_of_a_crash_does_not_restart_a_running_process() {
-    let world = with_permanent(with_fault(two(100), 35, 75, crash(0)), 45, at_seat(0, restart));
+    let world = with_permanent(with_fault(two(100), 35, 75, crash(0)), 45, at_machine(0, restart));
     let log = log_of(1, &world, heartbeats);
     assert_eq!(log.when("s0! restarts"), [45_000]);
 }
@@ -115,14 +115,14 @@ fn faults_at_time_zero_take_effect() {
     let (_, crashed) = simulate(test_setup(1, &with_fault(two(100), 0, 55, crash(0)), heartbeats));
     assert_eq!(crashed.when("s1 <- s0 1"), [66_000]);
     let (_, paused) =
-        simulate(test_setup(1, &with_fault(two(100), 0, 55, at_seat(0, pause)), heartbeats));
+        simulate(test_setup(1, &with_fault(two(100), 0, 55, at_machine(0, pause)), heartbeats));
     assert_eq!(paused.when("s1 <- s0 1"), [56_000]);
 }
 
 #[test]
 fn a_paused_process_does_nothing_and_its_inputs_wait_in_order() {
     let (run, log) =
-        simulate(test_setup(1, &with_fault(two(100), 15, 45, at_seat(0, pause)), heartbeats));
+        simulate(test_setup(1, &with_fault(two(100), 15, 45, at_machine(0, pause)), heartbeats));
     assert_eq!(log.when("s0 timer 1"), [10_000, 45_000, 55_000, 65_000, 75_000, 85_000, 95_000]);
     let waited: Vec<_> =
         log.timed("s0 <- s1").into_iter().filter(|beat| beat.0 == at(45).as_nanos()).collect();
@@ -140,10 +140,13 @@ fn a_paused_process_does_nothing_and_its_inputs_wait_in_order() {
 
 #[test]
 fn a_pause_without_an_end_lasts_until_it_is_resumed() {
-    let world =
-        with_permanent(with_permanent(two(100), 15, at_seat(0, pause)), 45, at_seat(0, resume));
+    let world = with_permanent(
+        with_permanent(two(100), 15, at_machine(0, pause)),
+        45,
+        at_machine(0, resume),
+    );
     assert_eq!(log_of(1, &world, heartbeats).when("s0 timer 1")[1], 45_000);
-    let forever = with_permanent(two(100), 15, at_seat(0, pause));
+    let forever = with_permanent(two(100), 15, at_machine(0, pause));
     let (run, log) = simulate(test_setup(1, &forever, heartbeats));
     assert_eq!(
         (log.when("s0 timer 1").len(), run.status(MachineId(0))),
@@ -153,7 +156,7 @@ fn a_pause_without_an_end_lasts_until_it_is_resumed() {
 
 #[test]
 fn a_crash_during_a_pause_drops_the_waiting_inputs_and_ends_the_pause() {
-    let world = with_fault(two(100), 15, 60, at_seat(0, pause));
+    let world = with_fault(two(100), 15, 60, at_machine(0, pause));
     let (_, log) = simulate(test_setup(1, &with_fault(world, 35, 75, crash(0)), heartbeats));
     assert_eq!(log.when("s0! crashes"), [35_000]);
     assert_eq!(log.when("s0! restarts"), [75_000]);
@@ -163,16 +166,16 @@ fn a_crash_during_a_pause_drops_the_waiting_inputs_and_ends_the_pause() {
 
 #[test]
 fn the_end_of_a_pause_cut_short_by_a_crash_does_not_end_a_later_pause() {
-    let world = with_fault(with_fault(two(100), 15, 60, at_seat(0, pause)), 20, 30, crash(0));
-    let log = log_of(1, &with_fault(world, 45, 85, at_seat(0, pause)), heartbeats);
+    let world = with_fault(with_fault(two(100), 15, 60, at_machine(0, pause)), 20, 30, crash(0));
+    let log = log_of(1, &with_fault(world, 45, 85, at_machine(0, pause)), heartbeats);
     assert_eq!(log.when("s0 timer 1"), [10_000, 40_000, 85_000, 95_000]);
 }
 
 #[test]
 fn a_node_that_left_never_returns() {
-    let world = with_permanent(two(100), 35, at_seat(0, leave));
+    let world = with_permanent(two(100), 35, at_machine(0, leave));
     let world =
-        with_permanent(with_permanent(world, 50, at_seat(0, restart)), 60, at_seat(0, start));
+        with_permanent(with_permanent(world, 50, at_machine(0, restart)), 60, at_machine(0, start));
     let (run, log) = simulate(test_setup(1, &with_fault(world, 70, 80, crash(0)), heartbeats));
     assert_eq!(run.status(MachineId(0)), ProcessStatus::Left);
     assert_eq!(log.timed("s1 <- s0").len(), 3);
@@ -181,7 +184,7 @@ fn a_node_that_left_never_returns() {
 
 #[test]
 fn a_crashed_node_can_leave_too() {
-    let world = with_permanent(with_fault(two(100), 35, 80, crash(0)), 50, at_seat(0, leave));
+    let world = with_permanent(with_fault(two(100), 35, 80, crash(0)), 50, at_machine(0, leave));
     let (run, log) = simulate(test_setup(1, &world, heartbeats));
     assert_eq!(run.status(MachineId(0)), ProcessStatus::Left);
     assert!(!log.has("s0! restarts"), "the end of the crash has no effect");
@@ -206,7 +209,7 @@ fn upgraded(world: &Plan) -> (TestSimulation, EventLog) {
 }
 
 fn upgrade() -> FaultKind {
-    FaultKind::Upgrade { seats: vec![MachineId(0)], configs: [(NodeId(0), 0)].into() }
+    FaultKind::Upgrade { machines: vec![MachineId(0)], configs: [(NodeId(0), 0)].into() }
 }
 
 #[test]
@@ -288,8 +291,8 @@ fn a_mid_step_crash_without_such_a_step_happens_at_the_end_of_the_fault() {
 }
 
 #[test]
-fn a_fault_of_several_seats_affects_all_of_them() {
-    let both = FaultKind::Crash { seats: vec![MachineId(0), MachineId(1)], mid_step: false };
+fn a_fault_of_several_machines_affects_all_of_them() {
+    let both = FaultKind::Crash { machines: vec![MachineId(0), MachineId(1)], mid_step: false };
     let (run, log) = simulate(test_setup(1, &with_fault(two(100), 35, 55, both), heartbeats));
     assert_eq!(log.when("s1! restarts"), log.when("s0! restarts"));
     assert_eq!(run.counters().faults[FaultCategory::Crash as usize], 2);

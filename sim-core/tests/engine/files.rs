@@ -81,7 +81,7 @@ fn found(seed: u64, syncs: &'static [&'static str], at: u64, faults: &[Fault]) -
     world.disk.fsync = Duration::from_millis(5).into();
     world.disk.lose_unsynced = Probability::from_percent(50);
     world.disk.torn_write = Probability::from_percent(20);
-    let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
+    let kind = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: false };
     world.faults = faults.to_vec();
     world.faults.push(Fault::new(ms(at), Some(ms(at + 1)), kind));
     let setup =
@@ -110,8 +110,9 @@ fn a_crash_keeps_any_part_of_the_unsynced_writes() {
 
 #[test]
 fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
-    let kill =
-        |until| Fault::new(ms(2), Some(ms(until)), FaultKind::Kill { seats: vec![MachineId(0)] });
+    let kill = |until| {
+        Fault::new(ms(2), Some(ms(until)), FaultKind::Kill { machines: vec![MachineId(0)] })
+    };
     // Schedule the machine crash after the end of the run, so that the process is killed but the machine stays up.
     assert_eq!(all_found(&[], 200, &[kill(3)]), [Some(28)].into());
     let any = all_found(&[], 50, &[]);
@@ -125,7 +126,7 @@ fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
 
 #[test]
 fn a_failing_disk_may_keep_some_of_the_writes() {
-    let kind = FaultKind::Disk { seats: vec![MachineId(0)], ails: DiskFault::Fails };
+    let kind = FaultKind::Disk { machines: vec![MachineId(0)], ails: DiskFault::Fails };
     let refuses = Fault::new(ms(1), Some(ms(10)), kind);
     let some = [None, Some(0), Some(14), Some(28)].into();
     assert_eq!(all_found(EVERYTHING, 50, &[refuses]), some, "but none of them torn");
@@ -134,7 +135,7 @@ fn a_failing_disk_may_keep_some_of_the_writes() {
 #[test]
 fn a_full_disk_accepts_no_write_and_bit_rot_changes_a_sector() {
     let disk = |at, until, ails| {
-        let kind = FaultKind::Disk { seats: vec![MachineId(0)], ails };
+        let kind = FaultKind::Disk { machines: vec![MachineId(0)], ails };
         Fault::new(ms(at), until, kind)
     };
     assert_eq!(all_found(EVERYTHING, 50, &[disk(1, Some(ms(60)), DiskFault::Full)]), [None].into());

@@ -141,7 +141,7 @@ fn a_reordered_message_takes_ten_times_as_long_and_others_overtake_it() {
 
 #[test]
 fn a_partition_separates_its_groups_and_no_other_node() {
-    let groups = vec![seats(&[0, 1]), seats(&[2]), seats(&[3])];
+    let groups = vec![machines(&[0, 1]), machines(&[2]), machines(&[3])];
     let world = with_fault(world(5, us(100), 60), 20, 40, FaultKind::Partition { groups });
     let separated = [(0, 2), (0, 3), (1, 2), (1, 3), (2, 3)];
     let both_ways: Vec<_> = separated.into_iter().flat_map(|(a, b)| [(a, b), (b, a)]).collect();
@@ -152,8 +152,8 @@ fn a_partition_separates_its_groups_and_no_other_node() {
 
 #[test]
 fn overlapping_partitions_add_up() {
-    let first = FaultKind::Partition { groups: vec![seats(&[0]), seats(&[1, 2])] };
-    let second = FaultKind::Partition { groups: vec![seats(&[0, 1]), seats(&[2])] };
+    let first = FaultKind::Partition { groups: vec![machines(&[0]), machines(&[1, 2])] };
+    let second = FaultKind::Partition { groups: vec![machines(&[0, 1]), machines(&[2])] };
     let world = with_fault(world(3, us(100), 60), 10, 30, first);
     let world = with_fault(world, 20, 40, second);
     let n0_alone = [(0, 1), (1, 0), (0, 2), (2, 0)];
@@ -165,14 +165,14 @@ fn overlapping_partitions_add_up() {
 
 #[test]
 fn a_cut_is_one_way() {
-    let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[1, 2]) };
+    let cut = FaultKind::Cut { from: machines(&[0]), to: machines(&[1, 2]) };
     let world = with_fault(world(3, us(100), 60), 20, 40, cut);
     assert_eq!(links(&world, 20, 40), all_but(3, &[(0, 1), (0, 2)]));
 }
 
 #[test]
 fn messages_in_flight_when_a_cut_begins_are_lost_too() {
-    let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[1]) };
+    let cut = FaultKind::Cut { from: machines(&[0]), to: machines(&[1]) };
     let world = with_fault(world(2, ms(5), 60), 20, 40, cut);
     let (run, log) = simulate(test_setup(1, &world, heartbeats));
     let arrivals = |from, to| {
@@ -191,7 +191,7 @@ fn messages_in_flight_when_a_cut_begins_are_lost_too() {
 
 #[test]
 fn a_clog_holds_messages_and_releases_them_in_order() {
-    let clog = FaultKind::Clog { from: seats(&[0]), to: seats(&[1]) };
+    let clog = FaultKind::Clog { from: machines(&[0]), to: machines(&[1]) };
     let world = with_fault(world(2, us(100), 60), 20, 40, clog);
     let (run, log) = simulate(test_setup(1, &world, heartbeats));
     let received = log.timed("s1 <- s0");
@@ -206,7 +206,7 @@ fn a_clog_holds_messages_and_releases_them_in_order() {
 
 #[test]
 fn overlapping_clogs_release_their_messages_with_the_last_one() {
-    let clog = || FaultKind::Clog { from: seats(&[0]), to: seats(&[1]) };
+    let clog = || FaultKind::Clog { from: machines(&[0]), to: machines(&[1]) };
     let world = with_fault(with_fault(world(2, us(100), 60), 20, 30, clog()), 25, 40, clog());
     let log = log_of(1, &world, heartbeats);
     let at_the_end =
@@ -217,7 +217,7 @@ fn overlapping_clogs_release_their_messages_with_the_last_one() {
 #[test]
 fn one_link_may_differ_from_all_others() {
     let mut world = world(3, ms(1), 50);
-    let ends = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
+    let ends = (Endpoint::Machine(MachineId(0)), Endpoint::Machine(MachineId(1)));
     let slow = LinkSettings { latency: ms(20).into(), ..LinkSettings::default() };
     world.network.overrides.insert(ends, slow);
     let log = log_of(1, &world, heartbeats);
@@ -244,7 +244,7 @@ fn latencies_between_regions_come_from_their_matrix() {
 fn a_link_fault_changes_how_messages_travel_and_ends() {
     let lossy = LinkSettings { loss: Probability::ALWAYS, ..LinkSettings::default() };
     let slow = LinkSettings { latency: us(700).into(), ..LinkSettings::default() };
-    let from_to = |link| FaultKind::Link { from: seats(&[0]), to: seats(&[1]), link };
+    let from_to = |link| FaultKind::Link { from: machines(&[0]), to: machines(&[1]), link };
     let world = with_fault(world(2, us(100), 60), 10, 40, from_to(slow));
     let world = with_fault(world, 20, 30, from_to(lossy));
     let log = log_of(1, &world, heartbeats);
@@ -260,12 +260,12 @@ fn a_link_fault_changes_how_messages_travel_and_ends() {
 #[test]
 fn healing_ends_every_fault_of_the_network() {
     let faults = [
-        FaultKind::Partition { groups: vec![seats(&[0]), seats(&[1, 2])] },
-        FaultKind::Cut { from: seats(&[0]), to: seats(&[2]) },
-        FaultKind::Clog { from: seats(&[1]), to: seats(&[2]) },
+        FaultKind::Partition { groups: vec![machines(&[0]), machines(&[1, 2])] },
+        FaultKind::Cut { from: machines(&[0]), to: machines(&[2]) },
+        FaultKind::Clog { from: machines(&[1]), to: machines(&[2]) },
         FaultKind::Link {
-            from: seats(&[2]),
-            to: seats(&[1]),
+            from: machines(&[2]),
+            to: machines(&[1]),
             link: LinkSettings { loss: Probability::ALWAYS, ..LinkSettings::default() },
         },
     ];
@@ -287,7 +287,7 @@ fn a_partition_may_name_clients() {
             cx.reply(id, asked);
         }
     }
-    let alone = vec![vec![Endpoint::Client(ClientId(0))], seats(&[0])];
+    let alone = vec![vec![Endpoint::Client(ClientId(0))], machines(&[0])];
     let world =
         with_fault(world(1, us(100), 2_000), 0, 500, FaultKind::Partition { groups: alone });
     let mut setup = test_setup(1, &world, answers);

@@ -78,8 +78,8 @@ fn play(seed: u64, world: Plan, act: fn(Node<TestProgram>) -> BoxedFuture) -> (R
     (run, log)
 }
 
-fn state(run: &Run, seat: u32) -> Vec<u64> {
-    run.process(MachineId(seat)).expect("the node is up").state().clone()
+fn state(run: &Run, machine: u32) -> Vec<u64> {
+    run.process(MachineId(machine)).expect("the node is up").state().clone()
 }
 
 /// Exercises most of the `Node` API.
@@ -347,7 +347,7 @@ fn a_panic_in_a_task_is_a_violation_of_its_node() {
         })
     }));
     let violation = run.violation().expect("a task panicked");
-    assert_eq!((violation.property, violation.seat), (builtin::NO_PANIC, Some(MachineId(2))));
+    assert_eq!((violation.property, violation.machine), (builtin::NO_PANIC, Some(MachineId(2))));
     assert_eq!(violation.time, at(10));
     assert!(violation.message.contains("no such file"), "{}", violation.message);
 }
@@ -370,7 +370,7 @@ fn a_busy_looping_task_is_reported() {
         })
     }));
     let violation = run.violation().expect("the task loops forever");
-    assert_eq!(violation.seat, Some(MachineId(0)));
+    assert_eq!(violation.machine, Some(MachineId(0)));
     assert!(
         violation.message.contains("a task is looping without waiting"),
         "{}",
@@ -394,7 +394,7 @@ fn a_node_that_acts_through_the_handle_of_another_is_reported() {
         })
     }));
     let violation = run.violation().expect("n1 used the handle of n0");
-    assert_eq!(violation.seat, Some(MachineId(1)));
+    assert_eq!(violation.machine, Some(MachineId(1)));
     assert!(violation.message.contains("the handle of n0"), "{}", violation.message);
 }
 

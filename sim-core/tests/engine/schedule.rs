@@ -53,7 +53,7 @@ fn scheduled(
 }
 
 fn message(nth: u64, fate: ScheduledDelivery) -> ScheduledDecision {
-    let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
+    let (from, to) = (Endpoint::Machine(MachineId(0)), Endpoint::Machine(MachineId(1)));
     ScheduledDecision::Message {
         sent: PacketHeader { from, to, what: PacketKind::Message(MessageKindId(0)) },
         nth,
@@ -107,7 +107,7 @@ fn a_decision_delivers_a_message_that_was_drawn_as_lost() {
 
 #[test]
 fn a_cut_link_stays_cut_and_the_decision_is_not_taken() {
-    let groups = vec![seats(&[0]), seats(&[1])];
+    let groups = vec![machines(&[0]), machines(&[1])];
     let world = with_fault(two(), 0, 200, FaultKind::Partition { groups });
     let late = ScheduledDelivery::Arrives { after: Some(ms(5)), copy: None };
     let (_, log, taken) = scheduled(&world, &[message(1, late)]);
@@ -117,8 +117,8 @@ fn a_cut_link_stays_cut_and_the_decision_is_not_taken() {
 #[test]
 fn the_nth_length_of_a_timer_and_the_nth_choice_are_as_chosen() {
     let timer =
-        |nth, is| ScheduledDecision::Timer { seat: MachineId(0), timer: "1".into(), nth, is };
-    let choice = |nth, is| ScheduledDecision::Choice { seat: MachineId(0), nth, is };
+        |nth, is| ScheduledDecision::Timer { machine: MachineId(0), timer: "1".into(), nth, is };
+    let choice = |nth, is| ScheduledDecision::Choice { machine: MachineId(0), nth, is };
     let decisions = [timer(2, ms(20)), choice(2, 7), choice(3, 1_000), timer(99, ms(1))];
     let (_, log, taken) = scheduled(&two(), &decisions);
     assert_eq!(log.when("s0 timer 1")[..2], [10_000, 30_000]);
@@ -132,7 +132,7 @@ fn the_nth_length_of_a_timer_and_the_nth_choice_are_as_chosen() {
 
 #[test]
 fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
-    let sync = |nth, is| ScheduledDecision::Sync { seat: MachineId(1), nth, is };
+    let sync = |nth, is| ScheduledDecision::Sync { machine: MachineId(1), nth, is };
     let mut world = two();
     world.disk.fsync = ms(1).into();
     let (_, log, taken) = scheduled(&world, &[sync(2, ms(5)), sync(99, ms(5))]);
@@ -158,7 +158,7 @@ fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
 #[test]
 fn a_crash_happens_between_the_chosen_effects() {
     let crash = |after, lasting| ScheduledDecision::Crash {
-        seat: MachineId(1),
+        machine: MachineId(1),
         step: StepKind::Message(MessageKindId(0)),
         nth: 3,
         crash: MidStepCrash { after, lasting },
@@ -184,10 +184,10 @@ fn a_chosen_crash_is_a_fault_after_which_goals_have_their_time() {
     let goal = |setup: &mut TestSetup| {
         let goal = StoredValueChecker { what: 5, since: None, lasting: false };
         setup.goals.push(("five", ms(30), Box::new(goal)));
-        let choice = ScheduledDecision::Choice { seat: MachineId(0), nth: 4, is: 5 };
+        let choice = ScheduledDecision::Choice { machine: MachineId(0), nth: 4, is: 5 };
         let step = StepKind::Message(MessageKindId(0));
         let crash = MidStepCrash { after: 1, lasting: Some(ms(1)) };
-        let crash = ScheduledDecision::Crash { seat: MachineId(1), step, nth: 2, crash };
+        let crash = ScheduledDecision::Crash { machine: MachineId(1), step, nth: 2, crash };
         let schedule = DecisionSchedule::new(&[choice, crash]);
         setup.decider = Some(Rc::new(RefCell::new(schedule)));
     };

@@ -82,7 +82,7 @@ impl TraceObserver<Ticker, SingleReplyClient<Ticker>> for SilentTrace {
 /// Returns what the last of `checkers` observes in a run with a request at 15 ns and a restart at 60 ns.
 fn observed(subscription: Subscription, checkers: usize, traced: bool) -> Vec<u64> {
     let mut world = Plan::calm(1, Time::from_nanos(75));
-    let kind = FaultKind::Restart { seats: vec![MachineId(0)] };
+    let kind = FaultKind::Restart { machines: vec![MachineId(0)] };
     world.faults.push(Fault::new(Time::from_nanos(60), None, kind));
     let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![()]));
     setup.script.push(ScriptedTask {

@@ -40,8 +40,8 @@ fn two() -> Plan {
     world
 }
 
-fn crash(seats: &[MachineId]) -> TriggeredAction {
-    TriggeredAction::Fault(FaultKind::Crash { seats: seats.to_vec(), mid_step: false })
+fn crash(machines: &[MachineId]) -> TriggeredAction {
+    TriggeredAction::Fault(FaultKind::Crash { machines: machines.to_vec(), mid_step: false })
 }
 
 fn trapped(traps: &[TriggeredFault]) -> (TestSimulation, EventLog) {
@@ -97,7 +97,7 @@ fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
         let mut world = two();
         world.traps = vec![TriggeredFault { nth, from: at(50), times: 1, ..set }];
         // Crash both nodes at 40 ms, and keep them down until the time given by `until`.
-        let down = FaultKind::Crash { seats: vec![MachineId(0), MachineId(1)], mid_step: false };
+        let down = FaultKind::Crash { machines: vec![MachineId(0), MachineId(1)], mid_step: false };
         let down = until.map(|until| Fault::new(at(40), Some(until), down));
         world.faults.extend(down);
         simulate(test_setup(3, &world, sends)).1.when_nanos("crash begins")
@@ -135,7 +135,7 @@ fn the_message_that_triggers_a_trap_can_be_lost_delayed_or_duplicated() {
 fn a_trap_respects_its_limit_cooldown_and_window() {
     let sprung =
         |trap: TriggeredFault| trapped(&[trap]).0.counters().sprung.first().copied().unwrap_or(0);
-    let pause = FaultKind::Pause { seats: vec![MachineId(1)] };
+    let pause = FaultKind::Pause { machines: vec![MachineId(1)] };
     let set = TriggeredFault::set(started(), TriggeredAction::Fault(pause), at(1_000));
     let set = TriggeredFault { lasting: Some(ms(1).into()), ..set };
     // The timer fires at 10, 20, …, 90 and 100 ms.
@@ -160,7 +160,7 @@ fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
     let cut = TriggeredFault::set(Trigger::Reached("kept"), TriggeredAction::CutStep, at(40));
     let mut world = two();
     world.traps = vec![TriggeredFault { lasting: Some(ms(500).into()), times: 1, ..cut }];
-    let kind = FaultKind::Pause { seats: vec![MachineId(1)] };
+    let kind = FaultKind::Pause { machines: vec![MachineId(1)] };
     world.faults = vec![Fault::new(at(40), None, kind)];
     let (run, log) = simulate(test_setup(3, &world, sends));
     assert_eq!(log.starting("s1! crashes").len(), 1);
@@ -169,7 +169,7 @@ fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
 
 #[test]
 fn a_trap_can_affect_the_receiver_of_the_message() {
-    let ends = |seat| vec![Endpoint::Seat(seat)];
+    let ends = |machine| vec![Endpoint::Machine(machine)];
     let cut = FaultKind::Cut { from: ends(RECEIVER), to: ends(IT) };
     let set = TriggeredFault::set(
         Trigger::Message(MessageKindId(0)),
@@ -193,7 +193,7 @@ fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
     let mut world = world(2, ms(1), 100);
     let latency = DelayDistribution::Uniform { from: ms(1), to: ms(7) };
     world.network.link.latency = latency;
-    let pause = FaultKind::Pause { seats: vec![IT] };
+    let pause = FaultKind::Pause { machines: vec![IT] };
     let set = TriggeredFault::set(
         Trigger::Message(MessageKindId(0)),
         TriggeredAction::Fault(pause),

@@ -128,7 +128,7 @@ mod tests {
         let mut world = Plan::calm(3, at(200));
         world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(20)).into();
         world.clocks.skew = (Duration::ZERO, Duration::from_millis(50));
-        let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: true };
+        let kind = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: true };
         world.faults.push(Fault::new(at(50), Some(at(60)), kind));
         let cluster = Cluster::new(vec![Config::default(); 3]);
         let mut setup =
@@ -142,7 +142,7 @@ mod tests {
         let mut run = Simulation::new(setup);
         run.run();
         let journal =
-            |seat| run.process(MachineId(seat)).expect("the node is up").journal().to_vec();
+            |machine| run.process(MachineId(machine)).expect("the node is up").journal().to_vec();
         (0..3).flat_map(journal).collect()
     }
 

@@ -36,8 +36,8 @@ struct NodeJournals<'a>(Vec<&'a [Rc<Event>]>);
 
 impl<'a> NodeJournals<'a> {
     fn of(run: &'a Run) -> Self {
-        let journal = |seat| run.process(MachineId(seat)).map_or(&[][..], ClockNode::journal);
-        Self((0..run.world().seats()).map(journal).collect())
+        let journal = |machine| run.process(MachineId(machine)).map_or(&[][..], ClockNode::journal);
+        Self((0..run.world().machines()).map(journal).collect())
     }
 
     fn events(&self) -> impl Iterator<Item = &'a Event> {

@@ -22,9 +22,9 @@ impl<I: Invariant<ReplicatedLogNode>> Invariant<KraftNode> for BrokerInvariant<I
     fn observe(&mut self, step: &Step<'_, KraftNode>) -> Result<(), String> {
         let Some(KraftNode::Broker(broker)) = step.state else { return Ok(()) };
 
-        let Step { time, seat, node, incarnation, .. } = *step;
+        let Step { time, machine, node, incarnation, .. } = *step;
         let state = Some(&broker.log);
-        let inner = Step { time, seat, node, incarnation, state, effects: &[] };
+        let inner = Step { time, machine, node, incarnation, state, effects: &[] };
         if step.replies().next().is_none() {
             return self.0.observe(&inner);
         }

@@ -29,10 +29,10 @@ impl Invariant<LockServiceNode> for LockTableAgreement {
     fn observe(&mut self, step: &Step<'_, LockServiceNode>) -> Result<(), String> {
         let Some((manager, applied)) = manager(step) else { return Ok(()) };
         let now = (step.incarnation, applied);
-        if self.seen.is_last(step.seat.index(), now) {
+        if self.seen.is_last(step.machine.index(), now) {
             return Ok(());
         }
-        self.seen.note(step.seat.index(), now);
+        self.seen.note(step.machine.index(), now);
         let Some(digest) = manager.raft().log().digest_at(manager.raft().commit()) else {
             return Ok(());
         };

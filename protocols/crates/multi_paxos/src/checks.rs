@@ -49,7 +49,7 @@ impl<C: Clone + Eq> AcceptanceTracker<C> {
                 Effect::Write { record: Record::Accepted(..) } | Effect::Checkpoint { .. }
             )
         };
-        !self.incarnations.is_last(step.seat.index(), step.incarnation)
+        !self.incarnations.is_last(step.machine.index(), step.incarnation)
             || step.effects.iter().any(accepts)
     }
 
@@ -64,7 +64,7 @@ impl<C: Clone + Eq> AcceptanceTracker<C> {
         // After a restart, also count the accepted proposals that the node recovered from disk. A record may survive a
         // crash even if it was never flushed, and the node will then act on it.
         let restarted =
-            self.incarnations.note(step.seat.index(), step.incarnation) != step.incarnation;
+            self.incarnations.note(step.machine.index(), step.incarnation) != step.incarnation;
         let found = step.state.filter(|_| restarted).map_or(&[][..], |state| &state.accepted);
         let found = (1..).map(Slot).zip(found);
         let found = found.filter_map(|(slot, proposal)| Some((slot, proposal.as_ref()?)));
@@ -123,10 +123,10 @@ impl<M: StateMachine> Invariant<MultiPaxos<M>> for LogAgreement {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let now = (step.incarnation, state.chosen);
-        if self.seen.is_last(step.seat.index(), now) {
+        if self.seen.is_last(step.machine.index(), now) {
             return Ok(());
         }
-        self.seen.note(step.seat.index(), now);
+        self.seen.note(step.machine.index(), now);
         // Compare the digests only at the highest slot that both lists contain. That is enough, because each digest is
         // a hash of all entries up to its slot.
         let known = self.digests.len().min(state.digests.len());

@@ -191,7 +191,7 @@ fn dishonest<'a>(
 /// builds on that block.
 fn tie_share(world: &Plan, cluster: &Cluster<Config>, selfish: NodeId) -> Option<f64> {
     let latency = |from: NodeId, to: NodeId| {
-        let ends = (Endpoint::Seat(MachineId(from.0)), Endpoint::Seat(MachineId(to.0)));
+        let ends = (Endpoint::Machine(MachineId(from.0)), Endpoint::Machine(MachineId(to.0)));
         world.network.overrides.get(&ends).unwrap_or(&world.network.link).latency
     };
     let honest = || (0..cluster.size()).map(NodeId).filter(|node| *node != selfish);

@@ -28,7 +28,7 @@ impl ExecutionCursor {
         let Some(state) = step.state else { return (0, &[]) };
         let executions = state.executions();
         let now = (step.incarnation, executions.after, executions.done.len());
-        let before = self.0.note(step.seat.index(), now);
+        let before = self.0.note(step.machine.index(), now);
         let known = if (before.0, before.1) == (now.0, now.1) { before.2 } else { 0 };
         (known, &executions.done[known..])
     }
@@ -205,10 +205,10 @@ impl<M: StateMachine> Invariant<Pbft<M>> for TimeoutResetCheck {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let now = (state.view, state.awaited);
-        if self.0.is_last(step.seat.index(), now) {
+        if self.0.is_last(step.machine.index(), now) {
             return Ok(());
         }
-        let (view, awaited) = self.0.note(step.seat.index(), now);
+        let (view, awaited) = self.0.note(step.machine.index(), now);
         let Some(AwaitedEvent::Execution(id)) = awaited.filter(|_| view == now.0) else {
             return Ok(());
         };

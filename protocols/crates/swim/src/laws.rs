@@ -32,13 +32,13 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<SwimSubject>] = &[Theore
     says: |world, cluster| {
         let config = ideal_config(world, cluster)?;
         let [fault] = &world.faults[..] else { return None };
-        let FaultKind::Crash { seats, .. } = &fault.kind else { return None };
+        let FaultKind::Crash { machines, .. } = &fault.kind else { return None };
         let periods = seconds(fault.at.since(Time::ZERO)) / seconds(config.period);
         // The formula for round-robin pings only applies if the crash is detected before the current pass through the
         // member list ends.
         let cycle = f64::from(cluster.size() - 1);
         let is_within = periods % cycle + 15.0 < cycle || config.targets == TargetSelection::Random;
-        (seats.len() == 1 && fault.until.is_none() && is_within)
+        (machines.len() == 1 && fault.until.is_none() && is_within)
             .then(|| detection(cluster.size(), config.targets) * seconds(config.period))
     },
 }];

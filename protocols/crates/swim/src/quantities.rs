@@ -28,7 +28,8 @@ type Run = RunOf<SwimSubject>;
 fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
     let permanent = run.world().faults.iter().filter(|fault| fault.until.is_none());
     let crashes = permanent.filter(|fault| fault.kind.family().is_crash_or_kill());
-    crashes.flat_map(|fault| fault.kind.seats().iter().map(|seat| (NodeId(seat.0), fault.at)))
+    crashes
+        .flat_map(|fault| fault.kind.machines().iter().map(|machine| (NodeId(machine.0), fault.at)))
 }
 
 /// For each running node, yields the time at which it stopped believing that `member` is alive, or `None` if it still

@@ -231,8 +231,8 @@ impl<G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> GuestInvarian
                 self.sent.push(Effect::Send { to: to.clone(), message: message.clone() });
             }
         }
-        let Step { time, seat, node, incarnation, .. } = *step;
-        let step = Step { time, seat, node, incarnation, state, effects: &self.sent };
+        let Step { time, machine, node, incarnation, .. } = *step;
+        let step = Step { time, machine, node, incarnation, state, effects: &self.sent };
         grow_to(&mut self.invariants, guest).observe(&step)
     }
 }
@@ -249,9 +249,9 @@ impl<H: HostProtocol<G>, G: Protocol, I: Invariant<G> + Default, const MESSAGES:
         if MESSAGES && step.messages().any(|message| H::unwrap_message(message).is_some()) {
             return self.observe_fully(step);
         }
-        let Step { time, seat, node, incarnation, .. } = *step;
+        let Step { time, machine, node, incarnation, .. } = *step;
         for (guest, state) in host.guests().enumerate() {
-            let step = Step { time, seat, node, incarnation, state: Some(state), effects: &[] };
+            let step = Step { time, machine, node, incarnation, state: Some(state), effects: &[] };
             grow_to(&mut self.invariants, guest).observe(&step)?;
         }
         Ok(())

@@ -19,8 +19,8 @@ pub const fn request(number: u32) -> RequestId {
 
 /// Builds a completed step of node `me` at time 1 ns, for passing to a checker.
 pub fn step<'a, P: Protocol>(me: u32, state: &'a P, effects: &'a [Effect<P>]) -> Step<'a, P> {
-    let (time, seat, node) = (Time::from_nanos(1), MachineId(me), NodeId(me));
-    Step { time, seat, node, incarnation: 0, state: Some(state), effects }
+    let (time, machine, node) = (Time::from_nanos(1), MachineId(me), NodeId(me));
+    Step { time, machine, node, incarnation: 0, state: Some(state), effects }
 }
 
 /// A node driven directly by a test, without the engine. Each method calls a handler and returns its formatted effects.

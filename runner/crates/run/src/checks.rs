@@ -124,7 +124,7 @@ impl<'a> PropertyChecks<'a> {
         if let Some((stop, result)) = simulation.violation().zip(simulation.stopped_by()) {
             let property = stop.property;
             let panic = panic.filter(|_| property == builtin::NO_PANIC);
-            run.origin = Origin { machine: stop.seat, panic };
+            run.origin = Origin { machine: stop.machine, panic };
             let result = self.interpret(result, &run.origin);
             let result = text_results::of_stop(result);
             let is_expected = matches!(result, PropertyResult::Violated(_))

@@ -96,7 +96,7 @@ impl RunReport {
     pub fn violation(&self) -> Option<Violation> {
         let (property, evidence) = self.violated()?;
         let DetectionPoint { time, event, machine } = self.detected;
-        Some(Violation { property, time, event, seat: machine, message: evidence.text.clone() })
+        Some(Violation { property, time, event, machine, message: evidence.text.clone() })
     }
 
     /// The assertions that the run's programs reported.

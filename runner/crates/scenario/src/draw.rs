@@ -155,7 +155,7 @@ impl CompiledScenario {
         let tactics = randomizer.zip(swarm).map(|(it, swarm)| it.tactics(swarm, base, seed));
         let inputs = Inputs { scenario: self, seed, keys: OnceCell::new(), tactics };
         let mut world = base.clone();
-        world.seat_twins();
+        world.add_twin_machines();
         let mut run = Case {
             world,
             actions: self.written_actions.clone(),
@@ -202,6 +202,6 @@ fn index_below(draw: &mut KeyedRng, length: usize) -> usize {
     usize::try_from(draw.below(length as u64)).expect("the index fits in usize")
 }
 
-fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
-    seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
+fn ends(machines: &[MachineId]) -> Vec<Endpoint> {
+    machines.iter().map(|&machine| Endpoint::Machine(machine)).collect()
 }

@@ -163,8 +163,8 @@ fn drawn(seed: u64) -> Plan {
     if seed.is_multiple_of(3) {
         world.twins = vec![NodeId(1)];
         world.late = vec![NodeId(2)];
-        world = with_permanent(world, 300, FaultKind::Start { seats: vec![MachineId(2)] });
-        let clog = FaultKind::Clog { from: seats(&[0]), to: seats(&[1, 2]) };
+        world = with_permanent(world, 300, FaultKind::Start { machines: vec![MachineId(2)] });
+        let clog = FaultKind::Clog { from: machines(&[0]), to: machines(&[1, 2]) };
         world = with_fault(world, 50, 700, clog);
     }
     world

@@ -86,12 +86,14 @@ impl NodeNames {
     /// Returns the name of a process, which is normally the name of its node. If a Byzantine node runs as two
     /// processes, the second process has `'` appended, as in `A'`.
     #[must_use]
-    pub fn seat(&self, seat: MachineId, world: &Plan) -> String {
-        if let Some((_, name)) = PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == seat) {
+    pub fn machine(&self, machine: MachineId, world: &Plan) -> String {
+        if let Some((_, name)) =
+            PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == machine)
+        {
             return (*name).into();
         }
-        let node = self.node(world.identity(seat));
-        if seat.0 < world.nodes { node } else { format!("{node}'") }
+        let node = self.node(world.identity(machine));
+        if machine.0 < world.nodes { node } else { format!("{node}'") }
     }
 
     /// The name of a client.
@@ -104,7 +106,7 @@ impl NodeNames {
     #[must_use]
     pub fn endpoint(&self, end: Endpoint, world: &Plan) -> String {
         match end {
-            Endpoint::Seat(seat) => self.seat(seat, world),
+            Endpoint::Machine(machine) => self.machine(machine, world),
             Endpoint::Client(client) => self.client(client),
         }
     }
@@ -235,7 +237,7 @@ mod tests {
     #[test]
     fn a_twin_has_a_prime() {
         let world = Plan { twins: vec![NodeId(1)], ..Plan::calm(3, Time::ZERO) };
-        assert_eq!(NodeNames::letters(3).seat(MachineId(3), &world), "B'");
+        assert_eq!(NodeNames::letters(3).machine(MachineId(3), &world), "B'");
         assert_eq!(NodeNames::letters(3).client(ClientId(0)), "c1");
     }
 }

@@ -34,7 +34,7 @@ impl<P: Protocol> Invariant<P> for TwinChecker<P> {
     }
 
     fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
-        let machine = step.seat.index();
+        let machine = step.machine.index();
         match step.cause {
             HandlerInput::Start { found } => {
                 while self.disks.len() <= machine {
@@ -56,7 +56,7 @@ impl<P: Protocol> Invariant<P> for TwinChecker<P> {
     }
 
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
-        let machine = step.seat.index();
+        let machine = step.machine.index();
         let (Some(process), Some(Some(disk))) = (step.state, self.disks.get_mut(machine)) else {
             return Ok(());
         };

@@ -25,8 +25,8 @@ use crate::values::time::Time;
 ///
 /// impl Observer for Writes {
 ///     fn happened(&mut self, time: Time, event: &Event<'_>) {
-///         if let Event::Effect { seat, effect: Effect::Write { record } } = event {
-///             self.0.push(format!("{time} {seat:?} {record:?}"));
+///         if let Event::Effect { machine, effect: Effect::Write { record } } = event {
+///             self.0.push(format!("{time} {machine:?} {record:?}"));
 ///         }
 ///     }
 /// }

@@ -83,32 +83,38 @@ impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAda
         self.0.happened(
             time,
             &match what {
-                TraceEvent::Input { seat, cause, state } => {
-                    Event::Input { seat: *seat, input: cause.into(), process: process(*state) }
-                }
-                TraceEvent::Effect { seat, effect } => {
-                    Event::Effect { seat: *seat, effect: (*effect).into() }
+                TraceEvent::Input { machine, cause, state } => Event::Input {
+                    machine: *machine,
+                    input: cause.into(),
+                    process: process(*state),
+                },
+                TraceEvent::Effect { machine, effect } => {
+                    Event::Effect { machine: *machine, effect: (*effect).into() }
                 }
                 TraceEvent::Fate { to, fate } => Event::Fate { to: *to, fate: *fate },
-                TraceEvent::Durable { seat } => Event::Durable { seat: *seat },
-                TraceEvent::Stepped { seat, state } => {
-                    Event::Stepped { seat: *seat, process: process(*state) }
+                TraceEvent::Durable { machine } => Event::Durable { machine: *machine },
+                TraceEvent::Stepped { machine, state } => {
+                    Event::Stepped { machine: *machine, process: process(*state) }
                 }
                 TraceEvent::Undelivered { to, from, why } => {
                     Event::Undelivered { to: *to, from: *from, why: *why }
                 }
                 TraceEvent::FaultBegins { fault } => Event::FaultBegins { fault },
                 TraceEvent::FaultEnds { fault } => Event::FaultEnds { fault },
-                TraceEvent::Sprung { seat, fault } => Event::Sprung { seat: *seat, fault },
+                TraceEvent::Sprung { machine, fault } => Event::Sprung { machine: *machine, fault },
                 TraceEvent::Tampered => Event::Tampered,
                 TraceEvent::Ending { phase } => Event::Ending { phase: *phase },
-                TraceEvent::Lied { seat, honest, lied } => {
+                TraceEvent::Lied { machine, honest, lied } => {
                     let (honest, forged) = (all(honest), all(lied));
-                    let event = Event::Lied { seat: *seat, honest: &honest, forged: &forged };
+                    let event = Event::Lied { machine: *machine, honest: &honest, forged: &forged };
                     return self.0.happened(time, &event);
                 }
-                TraceEvent::Crashed { seat, cut } => Event::Crashed { seat: *seat, cut: *cut },
-                TraceEvent::DiskLost { seat, writes } => Event::DiskLost { seat: *seat, writes },
+                TraceEvent::Crashed { machine, cut } => {
+                    Event::Crashed { machine: *machine, cut: *cut }
+                }
+                TraceEvent::DiskLost { machine, writes } => {
+                    Event::DiskLost { machine: *machine, writes }
+                }
                 TraceEvent::Invoked { id, asked } => Event::Invoked { id: *id, asked: *asked },
                 TraceEvent::Asked { id, request, to } => {
                     Event::Asked { id: *id, request: *request, to: *to }

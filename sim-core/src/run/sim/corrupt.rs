@@ -23,21 +23,21 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// # Panics
     ///
     /// Panics if the machine does not exist.
-    pub fn corrupt(&mut self, seat: MachineId, adversary: Box<dyn Adversary<P>>) {
-        self.add_adversary(seat, None, adversary, 0);
-        self.mark_byzantine(self.state.world.identity(seat));
+    pub fn corrupt(&mut self, machine: MachineId, adversary: Box<dyn Adversary<P>>) {
+        self.add_adversary(machine, None, adversary, 0);
+        self.mark_byzantine(self.state.world.identity(machine));
     }
 
     fn add_adversary(
         &mut self,
-        seat: MachineId,
+        machine: MachineId,
         fault: Option<u32>,
         adversary: Box<dyn Adversary<P>>,
         about: u64,
     ) {
-        let choices = ChoiceStream::new(self.adversary_key(seat).about(about));
+        let choices = ChoiceStream::new(self.adversary_key(machine).about(about));
         let corruption = ActiveAdversary { fault, about, adversary, choices };
-        self.nodes[seat.index()].adversaries.push(corruption);
+        self.nodes[machine.index()].adversaries.push(corruption);
         self.state.adversaries += 1;
         self.update_hooks();
     }
@@ -45,9 +45,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Marks a node as Byzantine, so that properties ignore it from now on.
     fn mark_byzantine(&mut self, node: NodeId) {
         let mut known = true;
-        for seat in &mut self.nodes {
-            if seat.identity == node {
-                known &= std::mem::replace(&mut seat.is_byzantine, true);
+        for machine in &mut self.nodes {
+            if machine.identity == node {
+                known &= std::mem::replace(&mut machine.is_byzantine, true);
             }
         }
         if !known {
@@ -58,14 +58,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn begin_corruption(
         &mut self,
         fault: u32,
-        seat: MachineId,
+        machine: MachineId,
         attack: &ByzantineAttack,
     ) {
-        if self.nodes[seat.index()].status == ProcessStatus::Left {
+        if self.nodes[machine.index()].status == ProcessStatus::Left {
             return;
         }
         self.state.counters.fault(FaultCategory::Byzantine);
-        let node = self.state.world.identity(seat);
+        let node = self.state.world.identity(machine);
         self.mark_byzantine(node);
         match attack.how {
             ByzantineBehaviour::Late(late) => {
@@ -78,10 +78,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 }
             }
             ByzantineBehaviour::Amnesia => {
-                self.nodes[seat.index()].wiped_by.hold(FaultCause::Fault(fault));
-                if self.nodes[seat.index()].status.is_alive() {
-                    self.crash(seat);
-                    self.start(seat);
+                self.nodes[machine.index()].wiped_by.hold(FaultCause::Fault(fault));
+                if self.nodes[machine.index()].status.is_alive() {
+                    self.crash(machine);
+                    self.start(machine);
                 }
             }
             ByzantineBehaviour::Mute
@@ -94,7 +94,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 // That way, removing another fault from the schedule does not change the key.
                 let about = RngKey::new(attack.how.word()).about(self.state.now.as_nanos()).word();
                 self.add_adversary(
-                    seat,
+                    machine,
                     Some(fault),
                     Box::new(GenericAdversary::new(attack.clone(), forge)),
                     about,
@@ -103,24 +103,29 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    pub(super) fn end_corruption(&mut self, fault: u32, seat: MachineId, attack: &ByzantineAttack) {
+    pub(super) fn end_corruption(
+        &mut self,
+        fault: u32,
+        machine: MachineId,
+        attack: &ByzantineAttack,
+    ) {
         match attack.how {
             ByzantineBehaviour::Late(_) => self.state.network.end(fault as usize),
             ByzantineBehaviour::Twins => {
-                let node = self.state.world.identity(seat);
+                let node = self.state.world.identity(machine);
                 if let Some(twin) = twin(&self.state.world, node) {
                     self.crash(twin);
                 }
             }
             ByzantineBehaviour::Amnesia => {
-                self.nodes[seat.index()].wiped_by.release(FaultCause::Fault(fault));
+                self.nodes[machine.index()].wiped_by.release(FaultCause::Fault(fault));
             }
             ByzantineBehaviour::Mute
             | ByzantineBehaviour::Replay
             | ByzantineBehaviour::Equivocate
             | ByzantineBehaviour::Parrot
             | ByzantineBehaviour::Forge(_) => {
-                let adversaries = &mut self.nodes[seat.index()].adversaries;
+                let adversaries = &mut self.nodes[machine.index()].adversaries;
                 self.state.adversaries -= adversaries
                     .extract_if(.., |corruption| corruption.fault == Some(fault))
                     .count();
@@ -145,10 +150,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Shows an incoming message to a node's adversaries before the process receives it.
-    pub(super) fn show_to_adversaries(&mut self, seat: MachineId, input: &Input<P>) {
+    pub(super) fn show_to_adversaries(&mut self, machine: MachineId, input: &Input<P>) {
         if let Input::Message { from, message } = input {
             let from = self.state.world.identity(*from);
-            for corruption in &mut self.nodes[seat.index()].adversaries {
+            for corruption in &mut self.nodes[machine.index()].adversaries {
                 corruption.adversary.hears(from, message);
             }
         }
@@ -156,12 +161,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Lets a machine's adversaries rewrite the effects that its process has just recorded.
     #[cold]
-    pub(super) fn rewrite(&mut self, cx: &mut Context<P>, seat: MachineId) {
+    pub(super) fn rewrite(&mut self, cx: &mut Context<P>, machine: MachineId) {
         let honest: Option<Vec<Effect<P>>> = self.trace.is_some().then(|| cx.effects().to_vec());
-        for corruption in &mut self.nodes[seat.index()].adversaries {
+        for corruption in &mut self.nodes[machine.index()].adversaries {
             // Detach the run's `DecisionHook` before the adversary runs. The hook may override the random choices of a
             // process, but not the choices of an adversary.
-            cx.choices_mut().decided_by(None, seat);
+            cx.choices_mut().decided_by(None, machine);
             cx.choices_mut().draw_from(corruption.choices);
             corruption.adversary.rewrite(cx);
             corruption.choices = cx.choices_mut().stream();
@@ -171,22 +176,25 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             let lied = cx.effects();
             // Messages need not implement `PartialEq`, so their `Debug` output is compared.
             if format!("{honest:?}") != format!("{lied:?}") {
-                trace.happened(self.state.now, &TraceEvent::Lied { seat, honest: &honest, lied });
+                trace
+                    .happened(self.state.now, &TraceEvent::Lied { machine, honest: &honest, lied });
             }
         }
     }
 }
 
 fn twin(world: &Plan, node: NodeId) -> Option<MachineId> {
-    world.seats_of(node).nth(1)
+    world.machines_of(node).nth(1)
 }
 
 /// Returns the source and destination endpoints of the links from a Byzantine node to the targets of its attack.
 fn links(world: &Plan, node: NodeId, attack: &ByzantineAttack) -> (Vec<Endpoint>, Vec<Endpoint>) {
-    let ends_of = |node| world.seats_of(node).map(Endpoint::Seat);
+    let ends_of = |node| world.machines_of(node).map(Endpoint::Machine);
     let targets = match &attack.towards {
         Some(nodes) => nodes.iter().flat_map(ends_of).collect(),
-        None => (0..world.seats()).map(|seat| Endpoint::Seat(MachineId(seat))).collect(),
+        None => {
+            (0..world.machines()).map(|machine| Endpoint::Machine(MachineId(machine))).collect()
+        }
     };
     (ends_of(node).collect(), targets)
 }

@@ -25,8 +25,8 @@ impl CrashLimit {
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Whether the limit, if there is one, allows this machine to crash now.
-    pub(super) fn may_crash(&self, seat: MachineId) -> bool {
-        self.allowance().is_none_or(|mut allowance| allowance.take(seat))
+    pub(super) fn may_crash(&self, machine: MachineId) -> bool {
+        self.allowance().is_none_or(|mut allowance| allowance.take(machine))
     }
 
     /// Whether the limit, if there is one, allows an action to stop the server on this machine now.
@@ -45,9 +45,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn allowance(&self) -> Option<Allowance> {
         let (limit, nodes) = (self.state.world.crash_limit.as_ref()?, self.state.world.nodes);
         let mut down = Vec::new();
-        for seat in 0..nodes {
-            if limit.counts(&self.nodes[seat as usize]) {
-                down.push(MachineId(seat));
+        for machine in 0..nodes {
+            if limit.counts(&self.nodes[machine as usize]) {
+                down.push(MachineId(machine));
             }
         }
         Some(Allowance { down, at_most: limit.at_most.of(nodes) })
@@ -58,9 +58,11 @@ impl RunState {
     /// Restricts a fault to the targets that fit in `allowance`, and skips it if none does.
     fn narrow_fault(&mut self, index: u32, mut allowance: Allowance) {
         let Fault { at, kind, origin, .. } = &mut self.world.faults[index as usize];
-        let (FaultKind::Crash { seats, .. } | FaultKind::Kill { seats }) = kind else { return };
-        seats.retain(|&seat| allowance.take(seat));
-        if !seats.is_empty() {
+        let (FaultKind::Crash { machines, .. } | FaultKind::Kill { machines }) = kind else {
+            return;
+        };
+        machines.retain(|&machine| allowance.take(machine));
+        if !machines.is_empty() {
             return;
         }
         self.cancelled_faults.insert(index);
@@ -79,11 +81,11 @@ struct Allowance {
 }
 
 impl Allowance {
-    /// Counts `seat` as down and returns `true`, unless that would exceed the limit.
-    fn take(&mut self, seat: MachineId) -> bool {
-        let is_new = !self.down.contains(&seat);
+    /// Counts `machine` as down and returns `true`, unless that would exceed the limit.
+    fn take(&mut self, machine: MachineId) -> bool {
+        let is_new = !self.down.contains(&machine);
         let fits = self.down.len() + usize::from(is_new) <= self.at_most;
-        self.down.extend((fits && is_new).then_some(seat));
+        self.down.extend((fits && is_new).then_some(machine));
         fits
     }
 }

@@ -24,23 +24,23 @@ pub(super) enum FlushStatus {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    pub(super) fn begin_flush(&mut self, seat: MachineId) -> FlushStatus {
-        if self.nodes[seat.index()].disk.is_clean() {
+    pub(super) fn begin_flush(&mut self, machine: MachineId) -> FlushStatus {
+        if self.nodes[machine.index()].disk.is_clean() {
             return FlushStatus::Over;
         }
-        let (latency, slowing_fault) = self.fsync_latency(seat);
-        let node = &mut self.nodes[seat.index()];
+        let (latency, slowing_fault) = self.fsync_latency(machine);
+        let node = &mut self.nodes[machine.index()];
         let upto = node.disk.written();
-        if !latency.is_zero() || self.state.sync_delays.stall_of(seat).is_some() {
+        if !latency.is_zero() || self.state.sync_delays.stall_of(machine).is_some() {
             let incarnation = node.incarnation;
             if let Some(fault) = slowing_fault {
                 self.slow_down_sync(
                     fault,
-                    HeldSync { seat, incarnation, upto, tag: None },
+                    HeldSync { machine, incarnation, upto, tag: None },
                     latency,
                 );
             } else {
-                let event = || Event::Durable { seat, incarnation, upto };
+                let event = || Event::Durable { machine, incarnation, upto };
                 self.queue.push(self.state.now.saturating_add(latency), event);
             }
             return FlushStatus::Waits;
@@ -49,103 +49,105 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return FlushStatus::Failed;
         }
         node.disk.settle(upto);
-        self.notice_persisted(seat);
+        self.notice_persisted(machine);
         FlushStatus::Over
     }
 
-    pub(super) fn begin_sync(&mut self, seat: MachineId, tag: Tag) {
-        let (latency, slowing_fault) = self.fsync_latency(seat);
-        let node = &self.nodes[seat.index()];
+    pub(super) fn begin_sync(&mut self, machine: MachineId, tag: Tag) {
+        let (latency, slowing_fault) = self.fsync_latency(machine);
+        let node = &self.nodes[machine.index()];
         let (incarnation, upto) = (node.incarnation, node.disk.written());
         if let Some(fault) = slowing_fault {
-            let sync = HeldSync { seat, incarnation, upto, tag: Some(tag) };
+            let sync = HeldSync { machine, incarnation, upto, tag: Some(tag) };
             return self.slow_down_sync(fault, sync, latency);
         }
-        let event = Event::Synced { seat, incarnation, upto, tag };
+        let event = Event::Synced { machine, incarnation, upto, tag };
         self.queue.push_rare(self.state.now.saturating_add(latency), event);
     }
 
     /// Draws the latency of the next sync. Also returns the index of the fault that slows the disk down, if there is one.
-    fn fsync_latency(&mut self, seat: MachineId) -> (Duration, Option<u32>) {
+    fn fsync_latency(&mut self, machine: MachineId) -> (Duration, Option<u32>) {
         self.state.counters.syncs += 1;
-        let node = &mut self.nodes[seat.index()];
+        let node = &mut self.nodes[machine.index()];
         node.syncs += 1;
         let usual = self.state.world.disk.fsync;
         let (slowing_fault, slow) = node.disk.slowdown().unzip();
         let drawn = match slow.unwrap_or(usual) {
             DelayDistribution::Fixed(length) => length,
             delay => {
-                let about = self.state.keys.disks.about(u64::from(seat.0));
+                let about = self.state.keys.disks.about(u64::from(machine.0));
                 delay.draw(&mut about.about(u64::from(node.incarnation)).about(node.syncs).draw())
             }
         };
-        let decide = |decider: &mut dyn DecisionHook, drawn| decider.fsync(seat, drawn);
+        let decide = |decider: &mut dyn DecisionHook, drawn| decider.fsync(machine, drawn);
         (ask(self.state.decider.as_ref(), drawn, decide), slowing_fault)
     }
 
     /// Completes a flush, and applies the effects that were waiting for it.
     #[inline]
-    pub(super) fn durable(&mut self, seat: MachineId, incarnation: u32, upto: u64) {
-        self.absorb(FingerprintTag::Durable, seat.0, upto);
-        let node = &mut self.nodes[seat.index()];
+    pub(super) fn durable(&mut self, machine: MachineId, incarnation: u32, upto: u64) {
+        self.absorb(FingerprintTag::Durable, machine.0, upto);
+        let node = &mut self.nodes[machine.index()];
         if node.incarnation != incarnation || !node.status.is_alive() {
             return;
         }
-        if let Some(fault) = self.state.sync_delays.stall_of(seat) {
-            self.state.sync_delays.hold(fault, HeldSync { seat, incarnation, upto, tag: None });
+        if let Some(fault) = self.state.sync_delays.stall_of(machine) {
+            self.state.sync_delays.hold(fault, HeldSync { machine, incarnation, upto, tag: None });
             return;
         }
         if node.disk.sync_fails(upto) {
-            return self.flush_failed(seat);
+            return self.flush_failed(machine);
         }
         node.disk.settle(upto);
         if let Some(step) = &mut node.suspended {
             step.durable = true;
         }
-        self.notice_persisted(seat);
-        let node = &self.nodes[seat.index()];
+        self.notice_persisted(machine);
+        let node = &self.nodes[machine.index()];
         // Resume the step only if the process is running. A flush can complete while the process is paused, and the
         // step must then wait for the pause to end.
         if node.status == ProcessStatus::Up {
-            self.resume_step(seat);
+            self.resume_step(machine);
         }
     }
 
     #[inline(never)]
-    pub(super) fn synced(&mut self, seat: MachineId, incarnation: u32, upto: u64, tag: Tag) {
-        self.absorb(FingerprintTag::Synced, seat.0, tag.0);
-        let node = &mut self.nodes[seat.index()];
+    pub(super) fn synced(&mut self, machine: MachineId, incarnation: u32, upto: u64, tag: Tag) {
+        self.absorb(FingerprintTag::Synced, machine.0, tag.0);
+        let node = &mut self.nodes[machine.index()];
         if node.incarnation != incarnation || !node.status.is_alive() {
             return;
         }
-        if let Some(fault) = self.state.sync_delays.stall_of(seat) {
+        if let Some(fault) = self.state.sync_delays.stall_of(machine) {
             self.state
                 .sync_delays
-                .hold(fault, HeldSync { seat, incarnation, upto, tag: Some(tag) });
+                .hold(fault, HeldSync { machine, incarnation, upto, tag: Some(tag) });
             return;
         }
         let failed = node.disk.sync_fails(upto);
         if !failed {
             node.disk.settle(upto);
-        } else if self.forget_unsynced(seat, upto) && self.nodes[seat.index()].suspended.is_some() {
+        } else if self.forget_unsynced(machine, upto)
+            && self.nodes[machine.index()].suspended.is_some()
+        {
             // The failed sync lost writes that a pending flush was waiting for, so the flush must fail too (rule 3 in
             // the crate docs).
-            return self.flush_failed(seat);
+            return self.flush_failed(machine);
         }
-        self.input(seat, || Input::Disk { done: done(tag, failed) });
+        self.input(machine, || Input::Disk { done: done(tag, failed) });
     }
 
     /// Discards some or all of the writes that a failed sync should have made durable. Returns `true` if there were any
     /// such writes, whether or not they were discarded.
     #[cold]
-    fn forget_unsynced(&mut self, seat: MachineId, upto: u64) -> bool {
-        let node = &mut self.nodes[seat.index()];
+    fn forget_unsynced(&mut self, machine: MachineId, upto: u64) -> bool {
+        let node = &mut self.nodes[machine.index()];
         let about =
-            self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
+            self.state.keys.disks.about(u64::from(machine.0)).about(u64::from(node.incarnation));
         // Use a different random key than crashes do, so that the writes that survive a failed sync are chosen
         // independently of the writes that survive a crash.
         let mut draw = about.about(0).about(upto).draw();
-        let decide = |decider: &mut dyn DecisionHook, drawn| decider.left(seat, drawn);
+        let decide = |decider: &mut dyn DecisionHook, drawn| decider.left(machine, drawn);
         let mut losses = Vec::new();
         let covers = node.disk.fail(
             upto,
@@ -158,21 +160,21 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             },
             self.trace.is_some().then_some(&mut losses),
         );
-        self.emit_losses(seat, &losses);
+        self.emit_losses(machine, &losses);
         covers
     }
 
-    pub(super) fn emit_losses(&mut self, seat: MachineId, writes: &[String]) {
+    pub(super) fn emit_losses(&mut self, machine: MachineId, writes: &[String]) {
         if !writes.is_empty() {
-            self.emit(|| TraceEvent::DiskLost { seat, writes });
+            self.emit(|| TraceEvent::DiskLost { machine, writes });
         }
     }
 
     /// Crashes a process whose flush has failed. It stays down until its disk works again.
-    pub(super) fn flush_failed(&mut self, seat: MachineId) {
+    pub(super) fn flush_failed(&mut self, machine: MachineId) {
         self.state.counters.fault(FaultCategory::Crash);
-        self.nodes[seat.index()].down_by.hold(FaultCause::Disk);
-        self.crash(seat);
+        self.nodes[machine.index()].down_by.hold(FaultCause::Disk);
+        self.crash(machine);
     }
 }
 

@@ -54,61 +54,61 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             FaultKind::Cut { from, to } => network.cut(id, from, to),
             FaultKind::Clog { from, to } => network.clog(id, from, to),
             FaultKind::Link { from, to, link } => network.change(id, from, to, *link),
-            FaultKind::BreakConnections { seats, how } => {
-                return seats.iter().for_each(|&seat| self.break_connections(seat, *how));
+            FaultKind::BreakConnections { machines, how } => {
+                return machines.iter().for_each(|&machine| self.break_connections(machine, *how));
             }
-            FaultKind::Crash { seats, mid_step } => {
-                for &seat in seats {
-                    self.begin_crash(number, seat, *mid_step, PageCacheRetention::Lost);
+            FaultKind::Crash { machines, mid_step } => {
+                for &machine in machines {
+                    self.begin_crash(number, machine, *mid_step, PageCacheRetention::Lost);
                 }
                 return;
             }
-            FaultKind::Kill { seats } => {
-                for &seat in seats {
-                    self.begin_crash(number, seat, false, PageCacheRetention::Kept);
+            FaultKind::Kill { machines } => {
+                for &machine in machines {
+                    self.begin_crash(number, machine, false, PageCacheRetention::Kept);
                 }
                 return;
             }
-            FaultKind::Restart { seats } | FaultKind::Start { seats } => {
-                return self.each(kind, seats, &|sim, seat| sim.restart_seat(seat));
+            FaultKind::Restart { machines } | FaultKind::Start { machines } => {
+                return self.each(kind, machines, &|sim, machine| sim.restart_machine(machine));
             }
-            FaultKind::Upgrade { seats, configs } => {
-                for &seat in seats {
-                    let config = configs[&self.nodes[seat.index()].identity];
-                    self.begin_upgrade(number, seat, config, until.is_none());
+            FaultKind::Upgrade { machines, configs } => {
+                for &machine in machines {
+                    let config = configs[&self.nodes[machine.index()].identity];
+                    self.begin_upgrade(number, machine, config, until.is_none());
                 }
                 return;
             }
-            FaultKind::Pause { seats } => {
-                return self.each(kind, seats, &|sim, seat| sim.pause(number, seat));
+            FaultKind::Pause { machines } => {
+                return self.each(kind, machines, &|sim, machine| sim.pause(number, machine));
             }
-            FaultKind::Resume { seats } => return self.each(kind, seats, &Self::resume),
-            FaultKind::Leave { seats } => return self.each(kind, seats, &Self::leave),
-            FaultKind::ClockJump { seats, by_nanos } => {
-                for seat in seats {
-                    self.nodes[seat.index()].clock.jump(*by_nanos);
+            FaultKind::Resume { machines } => return self.each(kind, machines, &Self::resume),
+            FaultKind::Leave { machines } => return self.each(kind, machines, &Self::leave),
+            FaultKind::ClockJump { machines, by_nanos } => {
+                for machine in machines {
+                    self.nodes[machine.index()].clock.jump(*by_nanos);
                 }
             }
-            FaultKind::ClockStops { seats } => {
+            FaultKind::ClockStops { machines } => {
                 let until = until.unwrap_or(Time::MAX);
-                for seat in seats {
-                    let node = &mut self.nodes[seat.index()];
+                for machine in machines {
+                    let node = &mut self.nodes[machine.index()];
                     let (after, by) = node.clock.stop(self.state.now, until);
                     node.timers.postpone(after, by);
                 }
             }
             FaultKind::Buggify { site } => self.context().arm(site),
-            FaultKind::Disk { seats, ails } => {
-                return self.each(kind, seats, &|sim, seat| {
-                    sim.nodes[seat.index()].disk.add_fault(number, *ails)
+            FaultKind::Disk { machines, ails } => {
+                return self.each(kind, machines, &|sim, machine| {
+                    sim.nodes[machine.index()].disk.add_fault(number, *ails)
                 });
             }
-            FaultKind::DiskStalls { seats } => {
-                return seats.iter().for_each(|&seat| self.begin_stall(number, seat));
+            FaultKind::DiskStalls { machines } => {
+                return machines.iter().for_each(|&machine| self.begin_stall(number, machine));
             }
-            FaultKind::Byzantine { seats, lie } => {
-                for &seat in seats {
-                    self.begin_corruption(number, seat, lie);
+            FaultKind::Byzantine { machines, lie } => {
+                for &machine in machines {
+                    self.begin_corruption(number, machine, lie);
                 }
                 return;
             }
@@ -129,41 +129,41 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 self.state.network.end(number as usize);
                 self.release_held();
             }
-            FaultKind::Crash { seats, mid_step } => {
-                for &seat in seats {
+            FaultKind::Crash { machines, mid_step } => {
+                for &machine in machines {
                     // A mid-step crash waits for a step that it can interrupt. If there has been no such step by the
                     // time the fault ends, crash the process now.
-                    if *mid_step && self.nodes[seat.index()].has_pending_crash() {
-                        self.crash(seat);
+                    if *mid_step && self.nodes[machine.index()].has_pending_crash() {
+                        self.crash(machine);
                     }
-                    self.release(seat, FaultCause::Fault(number));
+                    self.release(machine, FaultCause::Fault(number));
                 }
             }
-            FaultKind::Kill { seats } | FaultKind::Upgrade { seats, .. } => {
-                for &seat in seats {
-                    self.release(seat, FaultCause::Fault(number));
+            FaultKind::Kill { machines } | FaultKind::Upgrade { machines, .. } => {
+                for &machine in machines {
+                    self.release(machine, FaultCause::Fault(number));
                 }
             }
-            FaultKind::Pause { seats } => {
-                for &seat in seats {
-                    if self.nodes[seat.index()].paused_by.release(FaultCause::Fault(number)) {
-                        self.resume(seat);
+            FaultKind::Pause { machines } => {
+                for &machine in machines {
+                    if self.nodes[machine.index()].paused_by.release(FaultCause::Fault(number)) {
+                        self.resume(machine);
                     }
                 }
             }
             FaultKind::Buggify { site } => self.context().disarm(site),
-            FaultKind::Disk { seats, .. } => {
+            FaultKind::Disk { machines, .. } => {
                 self.end_sync_delay(number);
-                for &seat in seats {
-                    if self.nodes[seat.index()].disk.recover(number) {
-                        self.release(seat, FaultCause::Disk);
+                for &machine in machines {
+                    if self.nodes[machine.index()].disk.recover(number) {
+                        self.release(machine, FaultCause::Disk);
                     }
                 }
             }
             FaultKind::DiskStalls { .. } => self.end_sync_delay(number),
-            FaultKind::Byzantine { seats, lie } => {
-                for &seat in seats {
-                    self.end_corruption(number, seat, lie);
+            FaultKind::Byzantine { machines, lie } => {
+                for &machine in machines {
+                    self.end_corruption(number, machine, lie);
                 }
             }
             FaultKind::BreakConnections { .. }
@@ -186,11 +186,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn each(
         &mut self,
         kind: &FaultKind,
-        seats: &[MachineId],
+        machines: &[MachineId],
         act: &dyn Fn(&mut Self, MachineId) -> bool,
     ) {
-        for &seat in seats {
-            if act(self, seat) {
+        for &machine in machines {
+            if act(self, machine) {
                 self.state.counters.fault(kind.family());
             }
         }
@@ -199,11 +199,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn begin_crash(
         &mut self,
         fault: u32,
-        seat: MachineId,
+        machine: MachineId,
         mid_step: bool,
         cache: PageCacheRetention,
     ) {
-        let node = &mut self.nodes[seat.index()];
+        let node = &mut self.nodes[machine.index()];
         if matches!(node.status, ProcessStatus::Absent | ProcessStatus::Left) {
             return;
         }
@@ -213,8 +213,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             && cache == PageCacheRetention::Lost
             && node.disk.has_cache()
         {
-            let losses = self.discard_unsynced(seat, cache);
-            return self.emit_losses(seat, &losses);
+            let losses = self.discard_unsynced(machine, cache);
+            return self.emit_losses(machine, &losses);
         }
         if !node.status.is_alive() || (mid_step && node.has_pending_crash()) {
             return;
@@ -227,15 +227,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             // Derive the random key from the time and the node rather than from the fault's index. This keeps the crash
             // point the same if another fault is removed from the schedule.
             let about = self.state.keys.nemesis.about(MID_STEP).about(self.state.now.as_nanos());
-            self.nodes[seat.index()].pending_crash = Some(about.about(u64::from(seat.0)).draw());
+            self.nodes[machine.index()].pending_crash =
+                Some(about.about(u64::from(machine.0)).draw());
         } else {
-            self.end_process(seat, cache);
+            self.end_process(machine, cache);
         }
     }
 
     /// Upgrades a node. A process that is already down gets the new configuration when it starts.
-    fn begin_upgrade(&mut self, fault: u32, seat: MachineId, config: usize, at_once: bool) {
-        let node = &mut self.nodes[seat.index()];
+    fn begin_upgrade(&mut self, fault: u32, machine: MachineId, config: usize, at_once: bool) {
+        let node = &mut self.nodes[machine.index()];
         if node.status == ProcessStatus::Left {
             return;
         }
@@ -245,29 +246,31 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return;
         }
         node.down_by.hold(FaultCause::Fault(fault));
-        self.crash(seat);
+        self.crash(machine);
         if at_once {
-            self.release(seat, FaultCause::Fault(fault));
+            self.release(machine, FaultCause::Fault(fault));
         }
     }
 
     /// Removes `cause` from the reasons why a process is down. If no other reason remains, restarts the process.
-    pub(super) fn release(&mut self, seat: MachineId, cause: FaultCause) {
-        let node = &mut self.nodes[seat.index()];
+    pub(super) fn release(&mut self, machine: MachineId, cause: FaultCause) {
+        let node = &mut self.nodes[machine.index()];
         if node.down_by.release(cause) && node.status == ProcessStatus::Down {
-            self.start(seat);
+            self.start(machine);
         }
     }
 
-    fn restart_seat(&mut self, seat: MachineId) -> bool {
-        let stopped =
-            matches!(self.nodes[seat.index()].status, ProcessStatus::Down | ProcessStatus::Absent);
-        self.start(seat);
+    fn restart_machine(&mut self, machine: MachineId) -> bool {
+        let stopped = matches!(
+            self.nodes[machine.index()].status,
+            ProcessStatus::Down | ProcessStatus::Absent
+        );
+        self.start(machine);
         stopped
     }
 
-    fn pause(&mut self, fault: u32, seat: MachineId) -> bool {
-        let node = &mut self.nodes[seat.index()];
+    fn pause(&mut self, fault: u32, machine: MachineId) -> bool {
+        let node = &mut self.nodes[machine.index()];
         let up = node.status == ProcessStatus::Up;
         if node.status.is_alive() {
             node.paused_by.hold(FaultCause::Fault(fault));
@@ -279,8 +282,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         up
     }
 
-    fn resume(&mut self, seat: MachineId) -> bool {
-        let node = &mut self.nodes[seat.index()];
+    fn resume(&mut self, machine: MachineId) -> bool {
+        let node = &mut self.nodes[machine.index()];
         let paused = node.status == ProcessStatus::Paused;
         node.paused_by.clear();
         if paused {
@@ -288,20 +291,20 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             if let Some(hooks) = P::MACHINE
                 && let Some(timer) = node.process.as_mut().and_then(hooks.on_resume)
             {
-                self.fire_at_once(seat, timer);
+                self.fire_at_once(machine, timer);
             }
             if self.state.world.seeded_resume {
-                self.shuffle_sources(seat);
+                self.shuffle_sources(machine);
             }
-            self.resume_step(seat);
+            self.resume_step(machine);
         }
         paused
     }
 
-    fn leave(&mut self, seat: MachineId) -> bool {
-        let alive = self.nodes[seat.index()].status.is_alive();
-        self.crash(seat);
-        self.nodes[seat.index()].status = ProcessStatus::Left;
+    fn leave(&mut self, machine: MachineId) -> bool {
+        let alive = self.nodes[machine.index()].status.is_alive();
+        self.crash(machine);
+        self.nodes[machine.index()].status = ProcessStatus::Left;
         alive
     }
 

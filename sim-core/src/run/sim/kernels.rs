@@ -19,22 +19,22 @@ impl<P: Protocol> Node<P> {
 }
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    pub(super) fn break_connections(&mut self, seat: MachineId, how: ConnectionBreak) {
+    pub(super) fn break_connections(&mut self, machine: MachineId, how: ConnectionBreak) {
         let Some(hooks) = P::MACHINE else { return };
-        let process = self.nodes[seat.index()].process.as_mut();
+        let process = self.nodes[machine.index()].process.as_mut();
         if let Some(timer) = process.and_then(|process| (hooks.on_connection_break)(process, how)) {
             self.state.counters.fault(FaultCategory::BreakConnections);
-            self.fire_at_once(seat, timer);
+            self.fire_at_once(machine, timer);
         }
     }
 
     /// Moves a timer to the present. This gives its node an ordinary step, which traces and checkers see.
-    pub(super) fn fire_at_once(&mut self, seat: MachineId, timer: P::Timer) {
-        let node = &mut self.nodes[seat.index()];
+    pub(super) fn fire_at_once(&mut self, machine: MachineId, timer: P::Timer) {
+        let node = &mut self.nodes[machine.index()];
         let (slot, named) = node.timers.slot(timer, node.key);
         let (now, place) = (self.state.now, self.queue.arrive());
         if named.expiry.set((now, place)) {
-            self.queue.push_as(now, place, || Event::Timer { seat, slot });
+            self.queue.push_as(now, place, || Event::Timer { machine, slot });
         }
     }
 }

@@ -43,12 +43,12 @@ enum Phase {
     /// The request has begun. Some holders of a role may take no part in it, so the first one with an effect is counted.
     AwaitsHolder(&'static str),
     Counting {
-        seat: MachineId,
+        machine: MachineId,
         left: u32,
     },
     /// The effect is in the current step of this process, which may first have to wait for its disk.
     Due {
-        seat: MachineId,
+        machine: MachineId,
         incarnation: u32,
     },
     Over,
@@ -57,7 +57,7 @@ enum Phase {
 /// The process that has an effect.
 #[derive(Clone, Copy)]
 struct Process {
-    seat: MachineId,
+    machine: MachineId,
     incarnation: u32,
     role: &'static str,
 }
@@ -91,20 +91,20 @@ impl TimingState {
 
     /// Counts an effect, and returns whether a trigger has been waiting for it.
     fn count(&mut self, now: Time, process: Process, class: EffectClass) -> bool {
-        let Process { seat, incarnation, role } = process;
+        let Process { machine, incarnation, role } = process;
         if !self.log.requests.is_empty() {
-            self.log.effects.push((now, seat, class));
+            self.log.effects.push((now, machine, class));
         }
         let mut is_due = false;
         for Count { phase, number } in &mut self.counts {
             if *phase == Phase::AwaitsHolder(role) {
-                *phase = Phase::Counting { seat, left: *number };
+                *phase = Phase::Counting { machine, left: *number };
             }
             match phase {
-                Phase::Counting { seat: counted, left: 1 } if *counted == seat => {
-                    (*phase, is_due) = (Phase::Due { seat, incarnation }, true);
+                Phase::Counting { machine: counted, left: 1 } if *counted == machine => {
+                    (*phase, is_due) = (Phase::Due { machine, incarnation }, true);
                 }
-                Phase::Counting { seat: counted, left } if *counted == seat => *left -= 1,
+                Phase::Counting { machine: counted, left } if *counted == machine => *left -= 1,
                 _ => {}
             }
         }
@@ -123,7 +123,7 @@ impl RunState {
         };
         let mut holders = (0..).zip(roles).filter(|(_, own)| **own == Some(role));
         let place = self.timing.as_ref()?.pick.checked_rem(holders.clone().count() as u64)?;
-        holders.nth(place as usize).map(|(seat, _)| MachineId(seat))
+        holders.nth(place as usize).map(|(machine, _)| MachineId(machine))
     }
 
     /// Starts counting for the triggers that wait for a request. Returns those whose moment is now, with their nodes.
@@ -138,13 +138,13 @@ impl RunState {
         }
         let mut reached = Vec::new();
         for (index, trigger) in plan.triggers.iter().enumerate() {
-            let seat = self.counted_node(trigger.node, roles).filter(|_| trigger.from <= now);
+            let machine = self.counted_node(trigger.node, roles).filter(|_| trigger.from <= now);
             let count = &mut self.timing_mut().counts[index];
-            match (seat.filter(|_| count.phase == Phase::AwaitsRequest), count.number) {
-                (Some(seat), 0) => reached.push((index, seat)),
-                (Some(seat), left) => {
+            match (machine.filter(|_| count.phase == Phase::AwaitsRequest), count.number) {
+                (Some(machine), 0) => reached.push((index, machine)),
+                (Some(machine), left) => {
                     count.phase = match trigger.node {
-                        CountedNode::Named(_) => Phase::Counting { seat, left },
+                        CountedNode::Named(_) => Phase::Counting { machine, left },
                         CountedNode::Role(role) => Phase::AwaitsHolder(role),
                     };
                 }
@@ -228,8 +228,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn notice_request(&mut self) {
         let now = self.state.now;
         if self.state.timing_mut().is_watching(now) && !self.state.ending.has_begun {
-            for (index, seat) in self.state.on_request(&self.roles()) {
-                self.start_triggered(index, seat);
+            for (index, machine) in self.state.on_request(&self.roles()) {
+                self.start_triggered(index, machine);
             }
         }
     }
@@ -237,8 +237,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[cold]
     pub(super) fn expire_triggers(&mut self) {
         if !self.state.ending.has_begun {
-            for (index, seat) in self.state.expire_triggers(&self.roles()) {
-                self.start_triggered(index, seat);
+            for (index, machine) in self.state.expire_triggers(&self.roles()) {
+                self.start_triggered(index, machine);
             }
         }
     }
@@ -247,13 +247,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[cold]
     pub(super) fn count_effects(
         &mut self,
-        seat: MachineId,
+        machine: MachineId,
         cause: &StepCause<'_>,
         effects: &[Effect<P>],
     ) -> Option<usize> {
-        let node = &self.nodes[seat.index()];
+        let node = &self.nodes[machine.index()];
         let role = node.process.as_ref().map_or("", P::role);
-        let process = Process { seat, incarnation: node.incarnation, role };
+        let process = Process { machine, incarnation: node.incarnation, role };
         if let Some(hooks) = DividedSteps::<P>::HOOKS
             && node.process.as_ref().is_some_and(hooks.has_begun_request)
         {
@@ -292,10 +292,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn reach_moment(
         &mut self,
         cx: &mut Context<P>,
-        seat: MachineId,
+        machine: MachineId,
         applied: usize,
     ) -> bool {
-        let due = Phase::Due { seat, incarnation: self.nodes[seat.index()].incarnation };
+        let due = Phase::Due { machine, incarnation: self.nodes[machine.index()].incarnation };
         let counts = self.state.timing.iter().flat_map(|timing| &timing.counts);
         let reached =
             Vec::from_iter((0..).zip(counts).filter(|it| it.1.phase == due).map(|it| it.0));
@@ -303,24 +303,24 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return false;
         }
         let first = self.state.world.faults.len();
-        reached.into_iter().for_each(|index| self.start_triggered(index, seat));
+        reached.into_iter().for_each(|index| self.start_triggered(index, machine));
         let next = self.state.now.saturating_add(Duration::from_nanos(1));
         let crash = self.state.world.faults.iter().zip(0..).skip(first).find(|(fault, _)| {
             let is_crash = fault.kind.family().is_crash_or_kill();
-            is_crash && fault.at <= next && fault.kind.seats().contains(&seat)
+            is_crash && fault.at <= next && fault.kind.machines().contains(&machine)
         });
-        match crash.filter(|_| DividedSteps::<P>::HOOKS.is_none() && self.may_crash(seat)) {
+        match crash.filter(|_| DividedSteps::<P>::HOOKS.is_none() && self.may_crash(machine)) {
             Some((_, fault)) => {
                 // The node now counts as down, so the limit on crashes cannot skip the fault and leave it waiting.
-                self.nodes[seat.index()].down_by.hold(FaultCause::Fault(fault));
-                self.suspend(cx, seat, applied, None);
+                self.nodes[machine.index()].down_by.hold(FaultCause::Fault(fault));
+                self.suspend(cx, machine, applied, None);
             }
-            None => self.apply_rest(cx, seat, applied),
+            None => self.apply_rest(cx, machine, applied),
         }
         true
     }
 
-    fn start_triggered(&mut self, index: usize, seat: MachineId) {
+    fn start_triggered(&mut self, index: usize, machine: MachineId) {
         let (now, timing) = (self.state.now, self.state.timing_mut());
         timing.counts[index].phase = Phase::Over;
         let number = timing.counts[index].number;
@@ -333,18 +333,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 // replace the trigger. Without any latency, however, the rest of the request fits into that instant.
                 let is_instant =
                     number == 0 || self.state.world.network.link.latency.shortest().is_zero();
-                self.state.fire(trap, seat, is_instant);
+                self.state.fire(trap, machine, is_instant);
                 if self.state.world.faults.len() == first {
                     return;
                 }
-                self.queue_trap_faults(seat, first);
+                self.queue_trap_faults(machine, first);
                 self.count_limits_from_fault(trap, first);
             }
             // At its own time, the line is about to be sent anyway.
             Triggered::ScriptLine if until <= now => {}
             Triggered::ScriptLine => {
                 let mut lines = (0..).zip(&self.script);
-                let line = lines.find(|(_, it)| it.at == until && it.through.0 == seat.0);
+                let line = lines.find(|(_, it)| it.at == until && it.through.0 == machine.0);
                 if let Some((line, _)) = line {
                     self.state.timing_mut().early_lines.push(line);
                     self.queue.push_rare(now, Event::Scripted { line });

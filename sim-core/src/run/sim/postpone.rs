@@ -41,7 +41,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         });
         let Some(until) = turn else { return self.dispatch_message(from, to, hash, message) };
         self.absorb(FingerprintTag::PutOff, to.0, hash.wrapping_add(u64::from(from.0)));
-        self.emit_turn((Endpoint::Seat(from), Endpoint::Seat(to)), until);
+        self.emit_turn((Endpoint::Machine(from), Endpoint::Machine(to)), until);
         // Queue it as an ordinary `Event::Message`, so that it cannot be postponed a second time.
         self.queue.push_rare(until, Event::Message { from, to, hash, message });
     }
@@ -75,7 +75,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         ) {
             None => self.take_request(from, to, id, request),
             Some(until) => {
-                self.emit_turn((Endpoint::Client(from), Endpoint::Seat(to)), until);
+                self.emit_turn((Endpoint::Client(from), Endpoint::Machine(to)), until);
                 self.queue.push_rare(until, Event::Turn { from, to, id, request });
             }
         }
@@ -94,7 +94,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             swap.requested(id, &request);
         }
         if !self.input(to, || Input::Request { id, request }) {
-            self.receiver_down((Endpoint::Client(from), Endpoint::Seat(to)));
+            self.receiver_down((Endpoint::Client(from), Endpoint::Machine(to)));
         }
     }
 

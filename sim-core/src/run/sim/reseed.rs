@@ -24,18 +24,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let RootRngKeys { network, ties, clients, .. } = self.state.keys;
         self.state.network.draw_from(network);
         self.queue.draw_ties_from(ties);
-        for seat in (0..self.state.world.seats()).map(MachineId) {
-            self.reseed_seat(seat);
+        for machine in (0..self.state.world.machines()).map(MachineId) {
+            self.reseed_machine(machine);
         }
         for client in &mut self.clients {
             client.draw_from(clients);
         }
     }
 
-    fn reseed_seat(&mut self, seat: MachineId) {
-        let key = self.process_key(seat);
-        let corrupted = self.adversary_key(seat);
-        let node = &mut self.nodes[seat.index()];
+    fn reseed_machine(&mut self, machine: MachineId) {
+        let key = self.process_key(machine);
+        let corrupted = self.adversary_key(machine);
+        let node = &mut self.nodes[machine.index()];
         node.key = key;
         node.choices.draw_from(key);
         node.timers.draw_from(key);
@@ -44,14 +44,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Returns the key that seeds the random numbers of the process running on machine `seat`.
-    pub(super) fn process_key(&self, seat: MachineId) -> RngKey {
-        let incarnation = self.nodes[seat.index()].incarnation;
-        self.state.keys.nodes.about(u64::from(seat.0)).about(u64::from(incarnation))
+    /// Returns the key that seeds the random numbers of the process running on `machine`.
+    pub(super) fn process_key(&self, machine: MachineId) -> RngKey {
+        let incarnation = self.nodes[machine.index()].incarnation;
+        self.state.keys.nodes.about(u64::from(machine.0)).about(u64::from(incarnation))
     }
 
-    /// Returns the key that seeds the random choices of any Byzantine behaviour on machine `seat`.
-    pub(super) fn adversary_key(&self, seat: MachineId) -> RngKey {
-        self.state.keys.adversary.about(u64::from(seat.0))
+    /// Returns the key that seeds the random choices of any Byzantine behaviour on `machine`.
+    pub(super) fn adversary_key(&self, machine: MachineId) -> RngKey {
+        self.state.keys.adversary.about(u64::from(machine.0))
     }
 }

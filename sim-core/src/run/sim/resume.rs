@@ -19,16 +19,16 @@ enum Source {
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Groups the queued inputs of a process by their source, and puts the sources in a random order.
     #[cold]
-    pub(super) fn shuffle_sources(&mut self, seat: MachineId) {
-        let key = self.state.keys.ties.about_both(seat.0.into(), self.state.now.as_nanos());
-        let waiting = &mut self.nodes[seat.index()].waiting;
+    pub(super) fn shuffle_sources(&mut self, machine: MachineId) {
+        let key = self.state.keys.ties.about_both(machine.0.into(), self.state.now.as_nanos());
+        let waiting = &mut self.nodes[machine.index()].waiting;
         let source_of = |position: usize| {
             Some(match &waiting[position] {
                 // A process starts before it does anything else, and `None` sorts first.
                 Input::Start => return None,
                 Input::Timer { .. } => Source::Timers,
                 Input::Disk { .. } => Source::Disk,
-                Input::Message { from, .. } => Source::Connection(Endpoint::Seat(*from)),
+                Input::Message { from, .. } => Source::Connection(Endpoint::Machine(*from)),
                 Input::Request { id, .. } => Source::Connection(Endpoint::Client(id.client)),
             })
         };

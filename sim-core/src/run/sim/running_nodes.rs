@@ -9,31 +9,31 @@ use crate::values::id::MachineId;
 use crate::values::report::{Evidence, FailureKind};
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
-    /// Called when the process on `seat` has completed a step.
+    /// Called when the process on `machine` has completed a step.
     #[inline(never)]
-    pub(super) fn observe_cluster(&mut self, seat: MachineId) {
+    pub(super) fn observe_cluster(&mut self, machine: MachineId) {
         self.show_cluster_to_goals();
         if self.state.violation.is_none() {
-            self.check_invariants_and_points(seat);
+            self.check_invariants_and_points(machine);
         }
         if self.state.armed.watch_roles {
-            self.notice_role(seat);
+            self.notice_role(machine);
         }
     }
 
-    fn check_invariants_and_points(&mut self, seat: MachineId) {
+    fn check_invariants_and_points(&mut self, machine: MachineId) {
         let process = |index: usize| {
             let node = &self.nodes[index];
             self.state.clocks.switch_to(&node.clock, self.state.now);
             // A crash can still undo the state of a process that waits for a flush (rule 13 in the crate docs).
-            let is_settled = index == seat.index() || node.suspended.is_none();
+            let is_settled = index == machine.index() || node.suspended.is_none();
             (is_settled && !node.is_byzantine).then_some((node.identity, node.process.as_ref()?))
         };
         let nodes = RunningNodes::new(self.state.now, self.nodes.len(), &process);
         for &(name, condition) in &self.properties.cluster_invariants {
             let result = noting_panic(&mut self.state.has_checker_panicked, || condition(&nodes));
             if let Err(message) = result {
-                self.violate(name, Some(seat), Evidence::new(FailureKind::Invariant, message));
+                self.violate(name, Some(machine), Evidence::new(FailureKind::Invariant, message));
                 return;
             }
         }
@@ -45,7 +45,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         });
         for (point, _) in reached.collect::<Vec<_>>() {
             self.state.reach(point);
-            self.notice_point(seat, point);
+            self.notice_point(machine, point);
         }
     }
 

@@ -126,10 +126,10 @@ impl RunState {
         decider: Option<SharedDecider>,
     ) -> Self {
         assert_eq!(configs, world.nodes, "the cluster must have one config for each node");
-        world.seat_twins();
+        world.add_twin_machines();
         let keys = RootRngKeys::new(seed);
         let traps = TriggeredFaultStates::new(&world);
-        let mut network = Network::new(keys.network, world.seats(), &world.network);
+        let mut network = Network::new(keys.network, world.machines(), &world.network);
         network.limit(&world.traffic);
         let swap = world.swaps_a_reply.then(|| Box::new(ReplySwapper::new(&keys, &world)));
         Self {
@@ -199,9 +199,9 @@ impl RunState {
                 plan(until, InitialEvent::FaultEnds(number));
             }
         }
-        for seat in (0..self.world.seats()).map(MachineId) {
-            if starts_at_once(&self.world, seat) {
-                plan(Time::ZERO, InitialEvent::Start(seat));
+        for machine in (0..self.world.machines()).map(MachineId) {
+            if starts_at_once(&self.world, machine) {
+                plan(Time::ZERO, InitialEvent::Start(machine));
             }
         }
         for (number, fault) in (0..).zip(&self.world.faults) {
@@ -217,8 +217,8 @@ impl RunState {
     }
 
     /// Creates a machine's clock, with its initial offset and drift.
-    pub(super) fn clock(&self, seat: MachineId) -> Clock {
-        Clock::off_by(self.world.clock(seat, &self.keys))
+    pub(super) fn clock(&self, machine: MachineId) -> Clock {
+        Clock::off_by(self.world.clock(machine, &self.keys))
     }
 
     /// Returns the arrival time of an operation that had to wait before it was invoked, or `None` if the operation did
@@ -271,9 +271,9 @@ fn hits_process_at_start(fault: &Fault) -> bool {
 
 /// Returns whether a machine starts at time zero. Two kinds of machines are started by a fault instead: nodes that join
 /// late, and the duplicates of a node ("twins") that a Byzantine fault creates.
-fn starts_at_once(world: &Plan, seat: MachineId) -> bool {
-    let node = world.identity(seat);
+fn starts_at_once(world: &Plan, machine: MachineId) -> bool {
+    let node = world.identity(machine);
     let own = MachineId(node.0);
-    let creates = |kind: &FaultKind| seat != own && kind.doubles().contains(&own);
+    let creates = |kind: &FaultKind| machine != own && kind.doubles().contains(&own);
     !world.late.contains(&node) && !world.fault_kinds().any(creates)
 }

@@ -23,7 +23,7 @@ pub(super) struct SyncDelays {
 
 /// A sync that a fault is holding back.
 pub(super) struct HeldSync {
-    pub(super) seat: MachineId,
+    pub(super) machine: MachineId,
     pub(super) incarnation: u32,
     pub(super) upto: u64,
     /// This is `None` for a flush.
@@ -77,10 +77,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[cold]
     pub(super) fn complete_held_sync(&mut self, sync: HeldSync) {
-        let HeldSync { seat, incarnation, upto, tag } = sync;
+        let HeldSync { machine, incarnation, upto, tag } = sync;
         match tag {
-            Some(tag) => self.synced(seat, incarnation, upto, tag),
-            None => self.durable(seat, incarnation, upto),
+            Some(tag) => self.synced(machine, incarnation, upto, tag),
+            None => self.durable(machine, incarnation, upto),
         }
     }
 }

@@ -70,18 +70,18 @@ impl TriggerEvent<'_> {
 
 impl TriggeredFaultStates {
     pub(super) fn new(world: &Plan) -> Self {
-        let seats = if world.traps.is_empty() { 0 } else { world.seats() as usize };
+        let machines = if world.traps.is_empty() { 0 } else { world.machines() as usize };
         Self {
             states: vec![TriggeredFaultState::default(); world.traps.len()],
-            roles: vec![(u32::MAX, ""); seats],
+            roles: vec![(u32::MAX, ""); machines],
         }
     }
 
-    /// Returns the role of the process on machine `seat` if its role has changed or it has restarted since the last
+    /// Returns the role of the process on `machine` if its role has changed or it has restarted since the last
     /// check. Otherwise, returns `None`.
-    fn new_role<P: Protocol>(&self, seat: MachineId, node: &Node<P>) -> Option<&'static str> {
+    fn new_role<P: Protocol>(&self, machine: MachineId, node: &Node<P>) -> Option<&'static str> {
         let role = node.process.as_ref()?.role();
-        let (incarnation, last) = self.roles[seat.index()];
+        let (incarnation, last) = self.roles[machine.index()];
         // Compare addresses first, as a fast path. Roles are string literals, so equal roles usually have the same
         // address.
         let is_same = incarnation == node.incarnation && (std::ptr::eq(last, role) || last == role);
@@ -104,32 +104,33 @@ impl TriggeredFaultStates {
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Injects any faults that are triggered by a role change in the step that has just completed.
     #[inline]
-    pub(super) fn notice_role(&mut self, seat: MachineId) {
-        let node = &self.nodes[seat.index()];
-        let Some(role) = self.state.traps.new_role(seat, node) else { return };
-        self.state.traps.roles[seat.index()] = (node.incarnation, role);
-        self.notice(seat, None, TriggerEvent::Role(role));
+    pub(super) fn notice_role(&mut self, machine: MachineId) {
+        let node = &self.nodes[machine.index()];
+        let Some(role) = self.state.traps.new_role(machine, node) else { return };
+        self.state.traps.roles[machine.index()] = (node.incarnation, role);
+        self.notice(machine, None, TriggerEvent::Role(role));
     }
 
     /// Injects a role-triggered fault on the node that currently has the role. If several nodes have the role, one is
     /// chosen at random. If no node has it, the fault is triggered by the next node to take on the role.
     #[cold]
     pub(super) fn fire_for_current_role(&mut self, number: usize) {
-        let role_of = |seat: MachineId| self.nodes[seat.index()].process.as_ref().map(P::role);
+        let role_of =
+            |machine: MachineId| self.nodes[machine.index()].process.as_ref().map(P::role);
         let first = self.state.world.faults.len();
-        if let Some(seat) = self.state.fire_for_current_role(number, &role_of) {
-            self.queue_trap_faults(seat, first);
+        if let Some(machine) = self.state.fire_for_current_role(number, &role_of) {
+            self.queue_trap_faults(machine, first);
         }
     }
 
     #[inline(always)]
-    pub(super) fn notice_point(&mut self, seat: MachineId, point: &'static str) {
-        self.notice(seat, None, TriggerEvent::Reached(point));
+    pub(super) fn notice_point(&mut self, machine: MachineId, point: &'static str) {
+        self.notice(machine, None, TriggerEvent::Reached(point));
     }
 
     #[inline(always)]
-    pub(super) fn notice_persisted(&mut self, seat: MachineId) {
-        self.notice(seat, None, TriggerEvent::Persisted);
+    pub(super) fn notice_persisted(&mut self, machine: MachineId) {
+        self.notice(machine, None, TriggerEvent::Persisted);
     }
 
     /// Injects any faults that are triggered by sending this kind of message, and returns what happens to the message.
@@ -157,20 +158,22 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(always)]
     pub(super) fn notice_step(
         &mut self,
-        seat: MachineId,
+        machine: MachineId,
         cause: &StepCause<'_>,
         effects: &[Effect<P>],
     ) -> Option<(MidStepCrash, Time)> {
-        self.notice(seat, None, TriggerEvent::Step(cause));
+        self.notice(machine, None, TriggerEvent::Step(cause));
         if effects.is_empty() {
             return None;
         }
-        let node = &self.nodes[seat.index()];
+        let node = &self.nodes[machine.index()];
         let mut earliest: Option<(MidStepCrash, Time)> = None;
         for index in 0..self.state.armed.mid_step.len() {
             let number = self.state.armed.mid_step[index];
             let (is_triggered, after) = match &self.state.world.traps[number].when {
-                Trigger::Role(role) => (self.state.traps.new_role(seat, node) == Some(role), None),
+                Trigger::Role(role) => {
+                    (self.state.traps.new_role(machine, node) == Some(role), None)
+                }
                 Trigger::Step(step) => (is_step_named(step, cause), None),
                 when => {
                     let after = effects_until_trigger(when, effects, node.disk.is_clean());
@@ -189,25 +192,25 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Queues the faults that are triggered by a protocol event.
     #[inline(always)]
-    fn notice(&mut self, seat: MachineId, receiver: Option<MachineId>, what: TriggerEvent<'_>) {
+    fn notice(&mut self, machine: MachineId, receiver: Option<MachineId>, what: TriggerEvent<'_>) {
         if !self.state.armed.faults.may_match(what) {
             return;
         }
         let first = self.state.world.faults.len();
-        self.state.fire_all(seat, receiver, what);
+        self.state.fire_all(machine, receiver, what);
         if self.state.world.faults.len() > first {
-            self.queue_trap_faults(seat, first);
+            self.queue_trap_faults(machine, first);
         }
     }
 
     /// Queues the triggered faults that were just appended to the fault schedule, and reports them to the trace.
     /// `first` is the index of the first new fault.
     #[cold]
-    pub(super) fn queue_trap_faults(&mut self, seat: MachineId, first: usize) {
+    pub(super) fn queue_trap_faults(&mut self, machine: MachineId, first: usize) {
         for index in first..self.state.world.faults.len() {
             let fault = &self.state.world.faults[index];
             if let Some(trace) = &mut self.trace {
-                trace.happened(self.state.now, &TraceEvent::Sprung { seat, fault });
+                trace.happened(self.state.now, &TraceEvent::Sprung { machine, fault });
             }
             let number = u32::try_from(index).expect("fewer than 2³² faults");
             self.queue.push_first(fault.at, Event::FaultBegins { fault: number });
@@ -226,15 +229,17 @@ impl RunState {
         role_of: &dyn Fn(MachineId) -> Option<&'static str>,
     ) -> Option<MachineId> {
         let Trigger::Role(role) = self.world.traps[number].when else { return None };
-        let seats = self.world.seats();
-        let holders: Vec<MachineId> =
-            (0..seats).map(MachineId).filter(|&seat| role_of(seat) == Some(role)).collect();
+        let machines = self.world.machines();
+        let holders: Vec<MachineId> = (0..machines)
+            .map(MachineId)
+            .filter(|&machine| role_of(machine) == Some(role))
+            .collect();
         if holders.is_empty() {
             return None;
         }
         let mut draw = self.try_fire(number)?;
         let it = holders[draw.index(holders.len())];
-        self.inject_fault(number, TriggeredFaultTargets { it, receiver: None, seats }, draw);
+        self.inject_fault(number, TriggeredFaultTargets { it, receiver: None, machines }, draw);
         Some(it)
     }
 
@@ -242,7 +247,8 @@ impl RunState {
     /// the fault need not wait for the other events of this instant.
     pub(super) fn fire(&mut self, number: usize, it: MachineId, is_instant: bool) {
         if let Some(draw) = self.try_fire(number) {
-            let targets = TriggeredFaultTargets { it, receiver: None, seats: self.world.seats() };
+            let targets =
+                TriggeredFaultTargets { it, receiver: None, machines: self.world.machines() };
             self.inject_fault_after(
                 if is_instant { Duration::ZERO } else { NEXT },
                 number,
@@ -262,7 +268,7 @@ impl RunState {
             if let Some(draw) = self.try_fire(number) {
                 self.inject_fault(
                     number,
-                    TriggeredFaultTargets { it, receiver, seats: self.world.seats() },
+                    TriggeredFaultTargets { it, receiver, machines: self.world.machines() },
                     draw,
                 );
             }

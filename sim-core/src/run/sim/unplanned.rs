@@ -51,13 +51,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// happen earlier than that.
     pub(super) fn crash_in_this_step(
         &mut self,
-        seat: MachineId,
+        machine: MachineId,
         input: &InputKind<P::Timer>,
         effects: &[Effect<P>],
         planned: Option<usize>,
     ) -> Option<usize> {
         let cause = input.cause();
-        let trapped = self.notice_step(seat, &cause, effects);
+        let trapped = self.notice_step(machine, &cause, effects);
         if trapped.is_none() && self.state.decider.is_none() {
             return planned;
         }
@@ -66,17 +66,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let (trapped, over) = trapped.unzip();
         let over = over.unwrap_or(Time::MAX);
         let effects = effects.len();
-        let step = PendingStep { seat, cause, effects };
+        let step = PendingStep { machine, cause, effects };
         let wanted = ask(self.state.decider.as_ref(), trapped, |decider, trapped| {
             decider.crash(&step, trapped)
         });
-        let Some(crash) = wanted.filter(|crash| crash.after <= effects && self.may_crash(seat))
+        let Some(crash) = wanted.filter(|crash| crash.after <= effects && self.may_crash(machine))
         else {
             return planned;
         };
         let number = self.state.unplanned_crashes;
         self.state.unplanned_crashes += 1;
-        let node = &mut self.nodes[seat.index()];
+        let node = &mut self.nodes[machine.index()];
         node.down_by.hold(FaultCause::UnscheduledCrash(number));
         node.unplanned = Some(UnscheduledCrash { number, lasting: crash.lasting, over });
         self.state.counters.fault(FaultCategory::Crash);
@@ -85,8 +85,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Arranges to restart a process that halted because a disk sync failed. The process restarts as soon as its disk
     /// works again, which may be immediately.
-    pub(super) fn restart_when_disk_recovers(&mut self, seat: MachineId) {
-        let node = &mut self.nodes[seat.index()];
+    pub(super) fn restart_when_disk_recovers(&mut self, machine: MachineId) {
+        let node = &mut self.nodes[machine.index()];
         if node.disk.may_refuse() {
             node.down_by.hold(FaultCause::Disk);
         }
@@ -100,20 +100,20 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Restarts the liveness deadlines after an unscheduled crash, and schedules the restart of the process.
-    pub(super) fn begin_unplanned_crash(&mut self, seat: MachineId, crash: UnscheduledCrash) {
+    pub(super) fn begin_unplanned_crash(&mut self, machine: MachineId, crash: UnscheduledCrash) {
         self.state.deadlines.fault_changed(self.state.now);
         self.state.last_fault = self.state.now;
         let UnscheduledCrash { number: crash, lasting, over } = crash;
         if let Some(lasting) = lasting {
             let end = self.state.now.saturating_add(lasting).min(over.max(self.state.now));
-            self.queue.push_rare(end, Event::CrashOver { seat, crash });
+            self.queue.push_rare(end, Event::CrashOver { machine, crash });
         }
     }
 
     #[inline(never)]
-    pub(super) fn end_unplanned_crash(&mut self, seat: MachineId, crash: u32) {
+    pub(super) fn end_unplanned_crash(&mut self, machine: MachineId, crash: u32) {
         self.state.deadlines.fault_changed(self.state.now);
         self.state.last_fault = self.state.now;
-        self.release(seat, FaultCause::UnscheduledCrash(crash));
+        self.release(machine, FaultCause::UnscheduledCrash(crash));
     }
 }

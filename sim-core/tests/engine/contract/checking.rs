@@ -16,7 +16,7 @@ use crate::common::*;
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct ObservedStep {
     time: Time,
-    seat: u32,
+    machine: u32,
     incarnation: u32,
     memory: Option<Vec<u64>>,
     effects: Vec<String>,
@@ -29,7 +29,7 @@ fn observed_steps(seed: u64, world: &Plan, handler: Handler) -> Vec<ObservedStep
     let watch = InvariantFn(move |step: &Step<'_, TestNode>| {
         notes.borrow_mut().push(ObservedStep {
             time: step.time,
-            seat: step.seat.0,
+            machine: step.machine.0,
             incarnation: step.incarnation,
             memory: step.state.map(|node| node.memory.clone()),
             effects: step.effects.iter().map(|effect| format!("{effect:?}")).collect(),
@@ -62,7 +62,7 @@ fn slow_disk() -> Plan {
 #[test]
 fn rule_13_a_step_is_checked_after_its_barrier_and_not_before() {
     let seen = observed_steps(1, &slow_disk(), votes);
-    let of_n0: Vec<_> = seen.iter().filter(|step| step.seat == 0).collect();
+    let of_n0: Vec<_> = seen.iter().filter(|step| step.machine == 0).collect();
     assert_eq!(of_n0.len(), 1, "once");
     assert_eq!(of_n0[0].time, at(50));
     assert_eq!(of_n0[0].memory, Some(vec![7]));
@@ -72,7 +72,7 @@ fn rule_13_a_step_is_checked_after_its_barrier_and_not_before() {
 #[test]
 fn rule_13_a_step_that_a_crash_cut_is_checked_without_state_and_by_what_took_place() {
     let seen = observed_steps(1, &with_fault(slow_disk(), 30, 40, crash(0)), votes);
-    let first = seen.iter().find(|step| step.seat == 0).unwrap();
+    let first = seen.iter().find(|step| step.machine == 0).unwrap();
     assert_eq!(first.time, at(30));
     assert_eq!(first.memory, None, "the vote in memory never took effect");
     assert_eq!(first.effects, ["reached voted", "write 7"], "the barrier was not over");
@@ -133,7 +133,7 @@ fn rule_13_wherever_a_crash_falls_only_the_effects_before_it_are_checked() {
     let mut lengths = [0; 5];
     for seed in 0..200 {
         let seen = observed_steps(seed, &world, handler);
-        let cut = seen.iter().rfind(|step| step.seat == 0).unwrap();
+        let cut = seen.iter().rfind(|step| step.machine == 0).unwrap();
         assert_eq!(cut.memory, None, "even if all effects took place");
         assert_eq!(cut.effects, all[..cut.effects.len()]);
         // If the crash point comes after the flush in the step's effects, the crash does not happen until the flush has
@@ -154,7 +154,7 @@ fn rule_13_a_violation_names_the_step() {
     setup.invariants.push(("calm", Box::new(never)));
     let (run, log) = simulate(setup);
     let violation = run.violation().unwrap();
-    assert_eq!((violation.property, violation.seat), ("calm", Some(MachineId(0))));
+    assert_eq!((violation.property, violation.machine), ("calm", Some(MachineId(0))));
     assert_eq!((violation.time, violation.message.as_str()), (at(50), "something happened"));
     assert!(log.has("violated calm: something happened"));
     let last = log.events.borrow().last().map(|event| event.0);
@@ -173,7 +173,7 @@ fn rule_12_after_a_caught_panic_the_buffers_are_thrown_away() {
     let mut run: TestSimulation = Simulation::new(test_setup(1, &slow_disk(), panics));
     run.run();
     let violation = run.violation().unwrap();
-    assert_eq!((violation.property, violation.seat), (builtin::NO_PANIC, Some(MachineId(0))));
+    assert_eq!((violation.property, violation.machine), (builtin::NO_PANIC, Some(MachineId(0))));
     assert_eq!(violation.message, "a handler panicked: a message arrived");
     run.restart(test_setup(1, &slow_disk(), votes));
     run.run();

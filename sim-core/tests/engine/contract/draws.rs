@@ -129,18 +129,18 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
     let faults = [
         crash(2),
         crash_mid_step(2),
-        FaultKind::Pause { seats: vec![MachineId(2)] },
+        FaultKind::Pause { machines: vec![MachineId(2)] },
         disk_fault(2, DiskFault::Fails),
         disk_fault(2, DiskFault::Full),
         disk_fault(2, DiskFault::Slow { fsync: ms(9).into() }),
         disk_fault(2, DiskFault::Rots { place: Probability::ALWAYS }),
         disk_fault(2, DiskFault::Forgets),
-        FaultKind::ClockJump { seats: vec![MachineId(2)], by_nanos: 5 },
-        FaultKind::ClockStops { seats: vec![MachineId(2)] },
-        FaultKind::Partition { groups: vec![seats(&[0, 1]), seats(&[2])] },
-        FaultKind::Cut { from: seats(&[2]), to: seats(&[0]) },
-        FaultKind::Clog { from: seats(&[0]), to: seats(&[2]) },
-        FaultKind::Link { from: seats(&[1]), to: seats(&[2]), link: LinkSettings::default() },
+        FaultKind::ClockJump { machines: vec![MachineId(2)], by_nanos: 5 },
+        FaultKind::ClockStops { machines: vec![MachineId(2)] },
+        FaultKind::Partition { groups: vec![machines(&[0, 1]), machines(&[2])] },
+        FaultKind::Cut { from: machines(&[2]), to: machines(&[0]) },
+        FaultKind::Clog { from: machines(&[0]), to: machines(&[2]) },
+        FaultKind::Link { from: machines(&[1]), to: machines(&[2]), link: LinkSettings::default() },
     ];
     for (seed, fault) in (0..).zip(faults) {
         let calm = between(facts(&log_of(seed, &unreliable_world(), random_sender)));
@@ -157,7 +157,7 @@ fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
         |seed, world: &Plan| log_of(seed, world, random_sender).timed("s2! crashes after");
     for seed in 0..50 {
         let plan = with_fault(unreliable_world(), 30, 60, crash_mid_step(2));
-        let jump = FaultKind::ClockJump { seats: vec![MachineId(0)], by_nanos: 7 };
+        let jump = FaultKind::ClockJump { machines: vec![MachineId(0)], by_nanos: 7 };
         let mut behind_another = with_permanent(unreliable_world(), 10, jump);
         behind_another.faults.extend(plan.faults.clone());
         assert_eq!(crashes(seed, &plan).len(), 1);
@@ -205,7 +205,7 @@ fn rule_6_each_timer_of_each_node_has_lengths_of_its_own() {
     // Consider only timers that fired before the crash, so as to exclude those of the restarted process.
     let first = |&time: &u64| time < ms(95).as_nanos();
     let fired: BTreeSet<u64> = (0..3)
-        .flat_map(|seat| log.timed(&format!("s{seat} timer")))
+        .flat_map(|machine| log.timed(&format!("s{machine} timer")))
         .map(|fired| fired.0)
         .filter(first)
         .collect();

@@ -77,7 +77,7 @@ fn rule_7_the_seed_may_order_timers_and_connections_after_a_pause() {
         }
         all_at_once(me, cx, input);
     }
-    let pause = sim_core::internal::fault::FaultKind::Pause { seats: vec![MachineId(0)] };
+    let pause = sim_core::internal::fault::FaultKind::Pause { machines: vec![MachineId(0)] };
     let world = with_fault(world(3, ms(5), 10), 1, 8, pause);
     let order = |seed, seeded| {
         let mut setup = test_setup(seed, &world, handler);

@@ -227,7 +227,7 @@ fn rule_3_a_crash_at_a_barrier_drops_the_effects_behind_it() {
 
 #[test]
 fn rule_3_the_disk_works_on_while_the_process_is_paused() {
-    let pause = || FaultKind::Pause { seats: vec![MachineId(0)] };
+    let pause = || FaultKind::Pause { machines: vec![MachineId(0)] };
     let over_the_end = log_of(1, &with_fault(slow_disk(), 40, 70, pause()), persists);
     assert_eq!(over_the_end.when("s1 <- s0 2"), [71_000], "durable at 50 ms, resumed at 70 ms");
     assert_eq!(over_the_end.when("s0 <- s1 1"), [70_000]);

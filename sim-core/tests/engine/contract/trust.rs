@@ -13,7 +13,7 @@ use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, Effect, Never, Signed};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol};
 
-use crate::common::{EventLog, ms, seats, with_fault, world};
+use crate::common::{EventLog, machines, ms, with_fault, world};
 
 /// Each node broadcasts signed numbers, and forwards the ones it receives from n1.
 #[derive(Debug)]
@@ -74,7 +74,8 @@ fn unreliable_world() -> Plan {
         duplicate: Probability::from_percent(20),
         reorder: Probability::from_percent(20),
     };
-    let clog = sim_core::internal::fault::FaultKind::Clog { from: seats(&[1]), to: seats(&[0, 2]) };
+    let clog =
+        sim_core::internal::fault::FaultKind::Clog { from: machines(&[1]), to: machines(&[0, 2]) };
     with_fault(world, 50, 100, clog)
 }
 
@@ -82,12 +83,12 @@ fn unreliable_world() -> Plan {
 fn rule_9_the_network_alters_nothing() {
     let (run, log) = run_broadcasters(&unreliable_world(), false);
     let sent: BTreeSet<String> = (0..4)
-        .flat_map(|seat| log.starting(&format!("s{seat}: -> * ")))
+        .flat_map(|machine| log.starting(&format!("s{machine}: -> * ")))
         .map(|line| line.replace(": -> * ", " sends "))
         .collect();
     let mut received = 0;
-    for seat in 0..4 {
-        for (from, message) in &run.process(MachineId(seat)).unwrap().received {
+    for machine in 0..4 {
+        for (from, message) in &run.process(MachineId(machine)).unwrap().received {
             assert!(sent.contains(&format!("s{} sends {message:?}", from.0)), "{from} {message:?}");
             received += 1;
         }
@@ -149,8 +150,8 @@ fn rule_9_only_a_byzantine_node_changes_messages_and_only_its_own() {
 #[test]
 fn rule_9_a_signature_names_the_node_whose_context_made_it() {
     let (run, _) = run_broadcasters(&world(4, ms(1), 50), true);
-    for seat in 0..4 {
-        for (_, message) in &run.process(MachineId(seat)).unwrap().received {
+    for machine in 0..4 {
+        for (_, message) in &run.process(MachineId(machine)).unwrap().received {
             let forged = **message == 3_666;
             let by =
                 if forged { NodeId(1) } else { NodeId(u32::try_from(**message / 1_000).unwrap()) };

@@ -69,8 +69,8 @@ fn a_byzantine_node_sends_another_vote_to_each_node_and_delays_the_last() {
     assert_eq!(log.when("s2 <- s1 10002"), [1_000]);
     assert_eq!(log.when("s3 <- s1 10003"), [21_000], "delayed until the second heartbeat");
     let honest = log_of(1, &world(4, ms(1), 100), votes);
-    for seat in [0, 2, 3] {
-        let sends = format!("s{seat}: -> *");
+    for machine in [0, 2, 3] {
+        let sends = format!("s{machine}: -> *");
         assert_eq!(
             log.starting(&sends),
             honest.starting(&sends),
@@ -107,14 +107,14 @@ fn twins_are_two_processes_of_one_name_that_both_receive_and_both_send() {
     let of_n1: Vec<_> =
         received.chunks(2).filter(|pair| pair[0] == 1).map(|pair| pair[1]).collect();
     assert_eq!(of_n1.len(), 2, "two votes under one name: {received:?}");
-    assert_ne!(of_n1[0], of_n1[1], "each seat has its own draws");
+    assert_ne!(of_n1[0], of_n1[1], "each machine has its own draws");
     assert_eq!(log.starting("s0 <- s3").len(), 2, "a vote and a heartbeat");
 }
 
 #[test]
 fn a_partition_may_run_between_twins() {
     let apart = sim_core::internal::fault::FaultKind::Partition {
-        groups: vec![seats(&[0, 1]), seats(&[2, 3])],
+        groups: vec![machines(&[0, 1]), machines(&[2, 3])],
     };
     let mut world = with_permanent(world(3, ms(1), 15), 0, apart);
     world.twins = vec![NodeId(1)];

@@ -29,7 +29,7 @@ fn gossips(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 #[test]
 fn a_node_that_joins_later_is_down_before_and_then_catches_up() {
-    let start = FaultKind::Start { seats: vec![MachineId(2)] };
+    let start = FaultKind::Start { machines: vec![MachineId(2)] };
     let mut world = with_permanent(world(3, ms(1), 100), 50, start);
     world.late = vec![NodeId(2)];
     let (run, log) = simulate(test_setup(1, &world, gossips));

@@ -32,7 +32,7 @@ fn nothing(_: &mut TestNode, _: &mut Context<TestNode>, _: Input) {}
 fn a_panic_is_a_violation_that_names_the_node_and_the_message() {
     let (run, log) = simulate(test_setup(1, &world(3, ms(1), 100), breaks));
     let violation = run.violation().unwrap();
-    assert_eq!((violation.property, violation.seat), (builtin::NO_PANIC, Some(MachineId(1))));
+    assert_eq!((violation.property, violation.machine), (builtin::NO_PANIC, Some(MachineId(1))));
     assert_eq!(violation.message, "a handler panicked: it remembers nothing");
     assert_eq!(violation.time, at(10));
     assert!(log.has("violated no_panic: a handler panicked: it remembers nothing"));
@@ -45,7 +45,7 @@ fn a_message_to_a_node_that_does_not_exist_is_a_violation_of_its_sender() {
     world.twins = vec![NodeId(0)];
     let (run, _) = simulate(test_setup(1, &world, misses));
     let violation = run.violation().unwrap();
-    assert_eq!((violation.property, violation.seat), (builtin::NO_PANIC, Some(MachineId(2))));
+    assert_eq!((violation.property, violation.machine), (builtin::NO_PANIC, Some(MachineId(2))));
     assert_eq!(
         violation.message,
         "a handler panicked: a message was sent to n3, which does not exist"

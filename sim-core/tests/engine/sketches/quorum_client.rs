@@ -76,8 +76,8 @@ fn outcomes(up: u32) -> Vec<Outcome<u64>> {
     world.clients.pace = RequestPacing::Closed { think: ms(10).into() };
     world.clients.until = at(500);
     world.clients.timeout = ms(50);
-    for seat in up..3 {
-        world = with_permanent(world, 0, crash(seat));
+    for machine in up..3 {
+        world = with_permanent(world, 0, crash(machine));
     }
     let cluster = sim_core::protocol::Cluster::new(vec![doubles as Handler; 4]);
     let mut setup = SimulationSetup::<TestNode, QuorumClient>::new(1, world, cluster);

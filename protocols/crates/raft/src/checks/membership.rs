@@ -41,11 +41,11 @@ impl<M: StateMachine> Invariant<Raft<M>> for SerialMembershipChanges {
         let (incarnation, term) = (step.incarnation, state.term);
         let (latest, _) = state.configurations.latest();
         let now = state.is_leader().then_some(LeaderConfigIndex { incarnation, term, latest });
-        let seat = step.seat.index();
-        if self.led.is_last(seat, now) {
+        let machine = step.machine.index();
+        if self.led.is_last(machine, now) {
             return Ok(());
         }
-        match (self.led.note(seat, now), now) {
+        match (self.led.note(machine, now), now) {
             (Some(before), Some(now)) if before.was_followed_by(now) => {
                 check_change(step.node, state, before.latest)
             }

@@ -59,12 +59,12 @@ impl<M: StateMachine> Invariant<Raft<M>> for SnapshotConsistency<M> {
 impl<M: StateMachine> SnapshotConsistency<M> {
     #[inline(never)]
     fn check(&mut self, step: &Step<'_, Raft<M>>, state: &Raft<M>) -> Result<(), String> {
-        let applied = self.seen.row(step.seat.index()).get_or_insert_with(ReplayedState::empty);
+        let applied = self.seen.row(step.machine.index()).get_or_insert_with(ReplayedState::empty);
         if std::mem::replace(&mut applied.commit, state.commit) != state.commit {
             learn(&mut self.entries, &state.log, state.commit);
         }
         let end = state.log.last();
-        let before = self.log_ends.note(step.seat.index(), end);
+        let before = self.log_ends.note(step.machine.index(), end);
         let installs =
             |effect: &_| matches!(effect, Effect::Reached { point: "snapshot_installed" });
         if end.index < before.index

@@ -294,10 +294,10 @@ impl<P: DurableProtocol> Invariant<P> for DurabilityChecker<P> {
         match step.cause {
             HandlerInput::Start { found } => {
                 let disk = DiskModel::new(DiskMirror::new(step.node, step.cluster, found));
-                *grow_to(&mut self.disks, step.seat.index()) = Some(disk);
+                *grow_to(&mut self.disks, step.machine.index()) = Some(disk);
             }
             HandlerInput::Disk { done } => {
-                if let Some(Some(disk)) = self.disks.get_mut(step.seat.index()) {
+                if let Some(Some(disk)) = self.disks.get_mut(step.machine.index()) {
                     disk.on_sync(step.state, done);
                 }
             }
@@ -306,7 +306,8 @@ impl<P: DurableProtocol> Invariant<P> for DurabilityChecker<P> {
     }
 
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
-        let (Some(process), Some(Some(disk))) = (step.state, self.disks.get_mut(step.seat.index()))
+        let (Some(process), Some(Some(disk))) =
+            (step.state, self.disks.get_mut(step.machine.index()))
         else {
             return Ok(());
         };

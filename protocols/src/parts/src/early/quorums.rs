@@ -73,7 +73,7 @@ impl<P: QuorumProtocol> NoStaleQuorumReplies<P> {
     /// not counted towards a quorum.
     #[inline(never)]
     fn check(&mut self, step: &Step<'_, P>) -> Result<(), String> {
-        let input = self.inputs.get_mut(step.seat.index()).and_then(Option::take);
+        let input = self.inputs.get_mut(step.machine.index()).and_then(Option::take);
         for effect in step.effects {
             if let Effect::Send { to: Destination::One(to), message } = effect
                 && P::exchange(message) == Some(RoundMessageKind::Reply)
@@ -140,12 +140,12 @@ impl<P: QuorumProtocol> Invariant<P> for NoStaleQuorumReplies<P> {
             Some(RoundMessageKind::Reply) => self.stale(step, from, message),
             None => return,
         };
-        *grow_to(&mut self.inputs, step.seat.index()) = input;
+        *grow_to(&mut self.inputs, step.machine.index()) = input;
     }
 
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         let is_reply = |message| P::exchange(message) == Some(RoundMessageKind::Reply);
-        let has_input = matches!(self.inputs.get(step.seat.index()), Some(Some(_)));
+        let has_input = matches!(self.inputs.get(step.machine.index()), Some(Some(_)));
         if has_input || step.messages().any(is_reply) { self.check(step) } else { Ok(()) }
     }
 

@@ -29,9 +29,9 @@ impl<P: TimerRequirements> Invariant<P> for NoMissingTimers<P> {
 
     fn before_step(&mut self, step: &UpcomingStep<'_, P>) {
         match &step.cause {
-            HandlerInput::Start { .. } => grow_to(&mut self.set, step.seat.index()).clear(),
+            HandlerInput::Start { .. } => grow_to(&mut self.set, step.machine.index()).clear(),
             HandlerInput::Timer { timer } => {
-                grow_to(&mut self.set, step.seat.index()).remove(timer);
+                grow_to(&mut self.set, step.machine.index()).remove(timer);
             }
             _ => {}
         }
@@ -39,7 +39,7 @@ impl<P: TimerRequirements> Invariant<P> for NoMissingTimers<P> {
 
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
-        let set = grow_to(&mut self.set, step.seat.index());
+        let set = grow_to(&mut self.set, step.machine.index());
         for effect in step.effects {
             match effect {
                 Effect::SetTimer { timer, .. } => set.insert(*timer),

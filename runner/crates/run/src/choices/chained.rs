@@ -40,20 +40,20 @@ impl DecisionHook for ChainedDecider {
         self.decide_in_turn(drawn, |decider, drawn| decider.fate(sent, drawn))
     }
 
-    fn timer(&mut self, seat: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
-        self.decide_in_turn(drawn, |decider, drawn| decider.timer(seat, timer, drawn))
+    fn timer(&mut self, machine: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
+        self.decide_in_turn(drawn, |decider, drawn| decider.timer(machine, timer, drawn))
     }
 
-    fn fsync(&mut self, seat: MachineId, drawn: Duration) -> Duration {
-        self.decide_in_turn(drawn, |decider, drawn| decider.fsync(seat, drawn))
+    fn fsync(&mut self, machine: MachineId, drawn: Duration) -> Duration {
+        self.decide_in_turn(drawn, |decider, drawn| decider.fsync(machine, drawn))
     }
 
-    fn choice(&mut self, seat: MachineId, of: u64, drawn: u64) -> u64 {
-        self.decide_in_turn(drawn, |decider, drawn| decider.choice(seat, of, drawn))
+    fn choice(&mut self, machine: MachineId, of: u64, drawn: u64) -> u64 {
+        self.decide_in_turn(drawn, |decider, drawn| decider.choice(machine, of, drawn))
     }
 
-    fn entropy(&mut self, seat: MachineId, drawn: u64) -> u64 {
-        self.decide_in_turn(drawn, |decider, drawn| decider.entropy(seat, drawn))
+    fn entropy(&mut self, machine: MachineId, drawn: u64) -> u64 {
+        self.decide_in_turn(drawn, |decider, drawn| decider.entropy(machine, drawn))
     }
 
     fn crash(
@@ -68,12 +68,12 @@ impl DecisionHook for ChainedDecider {
         self.decide_in_turn(drawn, |decider, drawn| decider.trap(trap, drawn))
     }
 
-    fn crash_point(&mut self, seat: MachineId, effects: usize, drawn: usize) -> usize {
-        self.decide_in_turn(drawn, |decider, drawn| decider.crash_point(seat, effects, drawn))
+    fn crash_point(&mut self, machine: MachineId, effects: usize, drawn: usize) -> usize {
+        self.decide_in_turn(drawn, |decider, drawn| decider.crash_point(machine, effects, drawn))
     }
 
-    fn left(&mut self, seat: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
-        self.decide_in_turn(drawn, |decider, drawn| decider.left(seat, drawn))
+    fn left(&mut self, machine: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
+        self.decide_in_turn(drawn, |decider, drawn| decider.left(machine, drawn))
     }
 
     fn gap(&mut self, client: ClientId, drawn: Duration) -> Duration {

@@ -162,15 +162,15 @@ impl DecisionHook for ChoiceRecorder {
         drawn: Option<MidStepCrash>,
     ) -> Option<MidStepCrash> {
         let name = self.name(&step.cause);
-        let nth = next(&mut self.steps, (step.seat, name.clone()));
-        let node = self.names.node(NodeId(step.seat.0));
+        let nth = next(&mut self.steps, (step.machine, name.clone()));
+        let node = self.names.node(NodeId(step.machine.0));
         let step_name = format!("{name}#{nth}");
         self.begun.push((node.clone(), step_name.clone()));
         let cut = |after| InterruptedStep { node, step: step_name, after, at: Time::ZERO };
         if let Some(MidStepCrash { after, lasting }) = drawn {
             self.choices.trapped.push((cut(after), lasting));
         } else if let Some(after) = self.crash_after.take() {
-            self.cuts.insert(step.seat, cut(after));
+            self.cuts.insert(step.machine, cut(after));
         }
         drawn
     }
@@ -183,8 +183,8 @@ impl Observer for ChoiceRecorder {
             Event::Tampered => self.is_tampered = true,
             _ => {}
         }
-        if let Event::Crashed { seat, .. } = event
-            && let Some(cut) = self.cuts.remove(seat)
+        if let Event::Crashed { machine, .. } = event
+            && let Some(cut) = self.cuts.remove(machine)
         {
             self.choices.cuts.push(InterruptedStep { at, ..cut });
         }

@@ -95,22 +95,22 @@ impl DecisionHook for DecisionRecorder {
         is
     }
 
-    fn timer(&mut self, seat: MachineId, timer: &dyn fmt::Debug, is: Duration) -> Duration {
+    fn timer(&mut self, machine: MachineId, timer: &dyn fmt::Debug, is: Duration) -> Duration {
         let timer = format!("{timer:?}");
-        let nth = next(&mut self.timers, (seat, timer.clone()));
-        self.open.push((ScheduledDecision::Timer { seat, timer, nth, is }, 0));
+        let nth = next(&mut self.timers, (machine, timer.clone()));
+        self.open.push((ScheduledDecision::Timer { machine, timer, nth, is }, 0));
         is
     }
 
-    fn fsync(&mut self, seat: MachineId, is: Duration) -> Duration {
-        let nth = next(&mut self.syncs, seat);
-        self.open.push((ScheduledDecision::Sync { seat, nth, is }, 0));
+    fn fsync(&mut self, machine: MachineId, is: Duration) -> Duration {
+        let nth = next(&mut self.syncs, machine);
+        self.open.push((ScheduledDecision::Sync { machine, nth, is }, 0));
         is
     }
 
-    fn choice(&mut self, seat: MachineId, of: u64, is: u64) -> u64 {
-        let nth = next(&mut self.choices, seat);
-        self.open.push((ScheduledDecision::Choice { seat, nth, is }, of));
+    fn choice(&mut self, machine: MachineId, of: u64, is: u64) -> u64 {
+        let nth = next(&mut self.choices, machine);
+        self.open.push((ScheduledDecision::Choice { machine, nth, is }, of));
         is
     }
 }

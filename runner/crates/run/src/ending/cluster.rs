@@ -93,7 +93,7 @@ impl ClusterState {
         let missing = Vec::from_iter(self.missing());
         let active = active_faults(run).map(|(_, fault)| fault);
         let fault = active.filter(|fault| !is_degradation(&fault.kind)).max_by_key(|fault| {
-            let is_target = |node: &NodeId| fault.kind.seats().contains(&MachineId(node.0));
+            let is_target = |node: &NodeId| fault.kind.machines().contains(&MachineId(node.0));
             (missing.first().is_some_and(is_target), cuts_links(&fault.kind), fault.at)
         });
         let needed = match &rule.needs {
@@ -199,8 +199,8 @@ impl ClusterState {
         let restarts = with_status(ProcessStatus::Down).filter(|_| rule.tolerates_restarts);
         let injected = [
             self.has_cut_links.then_some(FaultKind::Heal),
-            with_status(ProcessStatus::Paused).map(|seats| FaultKind::Resume { seats }),
-            restarts.map(|seats| FaultKind::Restart { seats }),
+            with_status(ProcessStatus::Paused).map(|machines| FaultKind::Resume { machines }),
+            restarts.map(|machines| FaultKind::Restart { machines }),
         ];
         let disks = active_faults(run).filter(
             |(_, fault)| matches!(fault.kind, FaultKind::Disk { ails, .. } if ails.may_refuse()),
@@ -240,12 +240,12 @@ fn damaged_disks(run: &dyn Continuation) -> Vec<bool> {
     let by_action =
         |node| run.supervision(node).is_some_and(|it| RunLink::of(&it).report().is_damaged);
     let mut damaged = Vec::from_iter((0..run.world().nodes).map(NodeId).map(by_action));
-    damaged.resize(run.world().seats() as usize, false);
+    damaged.resize(run.world().machines() as usize, false);
     for fault in run.world().faults.iter().filter(|fault| fault.at <= run.now()) {
-        if let FaultKind::Disk { seats, ails: DiskFault::Rots { .. } | DiskFault::Forgets } =
+        if let FaultKind::Disk { machines, ails: DiskFault::Rots { .. } | DiskFault::Forgets } =
             &fault.kind
         {
-            seats.iter().for_each(|machine| damaged[machine.index()] = true);
+            machines.iter().for_each(|machine| damaged[machine.index()] = true);
         }
     }
     damaged

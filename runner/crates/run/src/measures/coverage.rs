@@ -110,15 +110,15 @@ impl CoverageRecorder {
 impl Observer for CoverageRecorder {
     fn happened(&mut self, _: Time, event: &Event<'_>) {
         match event {
-            Event::Input { seat, input, process } => {
+            Event::Input { machine, input, process } => {
                 let began = (process.role, input_name(self.messages, input));
                 self.coverage.handled.entry(began.clone()).or_default().times += 1;
-                self.under_way.insert(*seat, began);
+                self.under_way.insert(*machine, began);
             }
             // This event is only emitted for steps that complete, so a role change in a step that is interrupted by a
             // crash is not counted.
-            Event::Stepped { seat, process } => {
-                let Some((role, what)) = self.under_way.remove(seat) else { return };
+            Event::Stepped { machine, process } => {
+                let Some((role, what)) = self.under_way.remove(machine) else { return };
                 if role != process.role {
                     let turn = (role, process.role, what);
                     self.coverage.turns.entry(turn).or_default().times += 1;

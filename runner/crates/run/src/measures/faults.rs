@@ -11,11 +11,11 @@ pub(crate) const fn is_disruptive(category: FaultCategory) -> bool {
 /// Returns whether the fault `later` ends the fault `earlier`. For example, `heal` ends a partition.
 pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
     match (earlier, later) {
-        (FaultKind::Pause { seats }, FaultKind::Resume { seats: back }) => {
-            seats.iter().all(|seat| back.contains(seat))
+        (FaultKind::Pause { machines }, FaultKind::Resume { machines: back }) => {
+            machines.iter().all(|machine| back.contains(machine))
         }
-        (_, FaultKind::Restart { seats: back }) if earlier.family().is_crash_or_kill() => {
-            earlier.seats().iter().all(|seat| back.contains(seat))
+        (_, FaultKind::Restart { machines: back }) if earlier.family().is_crash_or_kill() => {
+            earlier.machines().iter().all(|machine| back.contains(machine))
         }
         (_, FaultKind::Heal) => {
             matches!(earlier.targets(), FaultTargets::Sides(_) | FaultTargets::Link { .. })

@@ -292,11 +292,11 @@ mod tests {
 
     #[test]
     fn overlapping_faults_count_once_and_a_restart_ends_a_crash() {
-        let crash = |seat, from, until: Option<u64>| {
-            let kind = FaultKind::Crash { seats: vec![MachineId(seat)], mid_step: false };
+        let crash = |machine, from, until: Option<u64>| {
+            let kind = FaultKind::Crash { machines: vec![MachineId(machine)], mid_step: false };
             Fault::new(at(from), until.map(at), kind)
         };
-        let kind = FaultKind::Restart { seats: vec![MachineId(1)] };
+        let kind = FaultKind::Restart { machines: vec![MachineId(1)] };
         let restart = Fault::new(at(40), None, kind);
         let faults = [crash(0, 10, Some(30)), crash(1, 20, None), restart, crash(2, 70, None)];
         let expected =

@@ -34,12 +34,13 @@ impl RoundTripRecorder {
 
     /// Counts the messages on the causal path from a request to this process's reply, including the request and the
     /// reply.
-    fn hops_to_reply(&self, id: RequestId, seat: MachineId) -> u64 {
+    fn hops_to_reply(&self, id: RequestId, machine: MachineId) -> u64 {
         // Follow the chain of messages back only as far as the request. Messages sent before the request are not on its
         // critical path.
         let since = self.requested_at.get(&id).copied().unwrap_or(0);
-        let back =
-            std::iter::successors(self.last.get(&seat).copied(), |step| self.caused_by_step[*step]);
+        let back = std::iter::successors(self.last.get(&machine).copied(), |step| {
+            self.caused_by_step[*step]
+        });
         1 + back.take_while(|step| *step >= since).count() as u64
     }
 }
@@ -50,7 +51,7 @@ impl Observer for RoundTripRecorder {
             Event::Asked { id, .. } => {
                 self.requested_at.entry(*id).or_insert(self.caused_by_step.len());
             }
-            Event::Input { seat, input, .. } => {
+            Event::Input { machine, input, .. } => {
                 let caused_by_step = match input {
                     Input::Message { from, message } => {
                         self.sent.get(&(*from, message.payload.content())).copied()
@@ -59,17 +60,17 @@ impl Observer for RoundTripRecorder {
                     Input::Disk { .. } => return,
                     _ => None,
                 };
-                self.last.insert(*seat, self.caused_by_step.len());
+                self.last.insert(*machine, self.caused_by_step.len());
                 self.caused_by_step.push(caused_by_step);
             }
-            Event::Effect { seat, effect: Effect::Send { message, .. } } => {
-                if let Some(&step) = self.last.get(seat) {
-                    self.sent.insert((*seat, message.payload.content()), step);
+            Event::Effect { machine, effect: Effect::Send { message, .. } } => {
+                if let Some(&step) = self.last.get(machine) {
+                    self.sent.insert((*machine, message.payload.content()), step);
                 }
             }
-            Event::Effect { seat, effect: Effect::Reply { request, .. } } => {
-                let hops = self.hops_to_reply(*request, *seat);
-                self.answers.insert((*request, NodeId(seat.0)), hops);
+            Event::Effect { machine, effect: Effect::Reply { request, .. } } => {
+                let hops = self.hops_to_reply(*request, *machine);
+                self.answers.insert((*request, NodeId(machine.0)), hops);
             }
             Event::Answered { id, from, .. } => {
                 if let Some(hops) = self.answers.remove(&(*id, *from)) {

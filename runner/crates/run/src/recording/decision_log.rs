@@ -194,9 +194,9 @@ impl DecisionLog {
 
     /// Returns the category and the name under which a sequence of decisions is stored.
     fn name(&self, lane: &DecisionStreamId) -> (&'static str, String) {
-        let node = |seat: &MachineId| self.names.node(NodeId(seat.0));
+        let node = |machine: &MachineId| self.names.node(NodeId(machine.0));
         let end = |end: Endpoint| match end {
-            Endpoint::Seat(seat) => node(&seat),
+            Endpoint::Machine(machine) => node(&machine),
             Endpoint::Client(client) => client.to_string(),
         };
         match lane {
@@ -208,13 +208,15 @@ impl DecisionLog {
                 };
                 ("messages", format!("{} -> {} {what}", end(*from), end(*to)))
             }
-            DecisionStreamId::Timer(seat, timer) => ("timers", format!("{} {timer}", node(seat))),
-            DecisionStreamId::Sync(seat) => ("syncs", node(seat)),
-            DecisionStreamId::Choice(seat) => ("choices", node(seat)),
-            DecisionStreamId::Entropy(seat) => ("entropy", node(seat)),
-            DecisionStreamId::CrashPoint(seat) => ("crash_points", node(seat)),
+            DecisionStreamId::Timer(machine, timer) => {
+                ("timers", format!("{} {timer}", node(machine)))
+            }
+            DecisionStreamId::Sync(machine) => ("syncs", node(machine)),
+            DecisionStreamId::Choice(machine) => ("choices", node(machine)),
+            DecisionStreamId::Entropy(machine) => ("entropy", node(machine)),
+            DecisionStreamId::CrashPoint(machine) => ("crash_points", node(machine)),
             DecisionStreamId::Trap(number) => ("triggered", number.to_string()),
-            DecisionStreamId::Left(seat) => ("left_by_crashes", node(seat)),
+            DecisionStreamId::Left(machine) => ("left_by_crashes", node(machine)),
             DecisionStreamId::Gap(client) => ("client_gaps", client.to_string()),
             DecisionStreamId::Stream(client) => ("client_streams", client.to_string()),
         }
@@ -239,10 +241,10 @@ impl DecisionHook for DecisionLog {
         if is == DeliveryOutcome::Cut || drawn == DeliveryOutcome::Cut { drawn } else { is }
     }
 
-    fn timer(&mut self, seat: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
+    fn timer(&mut self, machine: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {
         let timer = || format!("{timer:?}");
-        let chosen = |nth, is| Some(ScheduledDecision::Timer { seat, timer: timer(), nth, is });
-        let lane = DecisionStreamId::Timer(seat, timer());
+        let chosen = |nth, is| Some(ScheduledDecision::Timer { machine, timer: timer(), nth, is });
+        let lane = DecisionStreamId::Timer(machine, timer());
         let is = self.decide_as(&lane, drawn, chosen);
         if self.is_replaying && lane.is_task_delay() && is == drawn && is > Duration::ZERO {
             let delay = chosen(self.lanes[&lane].next as u64, is);
@@ -252,33 +254,33 @@ impl DecisionHook for DecisionLog {
         is
     }
 
-    fn fsync(&mut self, seat: MachineId, drawn: Duration) -> Duration {
-        self.decide_as(&DecisionStreamId::Sync(seat), drawn, |nth, is| {
-            Some(ScheduledDecision::Sync { seat, nth, is })
+    fn fsync(&mut self, machine: MachineId, drawn: Duration) -> Duration {
+        self.decide_as(&DecisionStreamId::Sync(machine), drawn, |nth, is| {
+            Some(ScheduledDecision::Sync { machine, nth, is })
         })
     }
 
-    fn choice(&mut self, seat: MachineId, _: u64, drawn: u64) -> u64 {
-        self.decide_as(&DecisionStreamId::Choice(seat), drawn, |nth, is| {
-            Some(ScheduledDecision::Choice { seat, nth, is })
+    fn choice(&mut self, machine: MachineId, _: u64, drawn: u64) -> u64 {
+        self.decide_as(&DecisionStreamId::Choice(machine), drawn, |nth, is| {
+            Some(ScheduledDecision::Choice { machine, nth, is })
         })
     }
 
-    fn entropy(&mut self, seat: MachineId, drawn: u64) -> u64 {
-        self.decide(&DecisionStreamId::Entropy(seat), drawn).is
+    fn entropy(&mut self, machine: MachineId, drawn: u64) -> u64 {
+        self.decide(&DecisionStreamId::Entropy(machine), drawn).is
     }
 
     fn trap(&mut self, trap: usize, drawn: RngKey) -> RngKey {
         self.decide(&DecisionStreamId::Trap(trap), drawn).is
     }
 
-    fn crash_point(&mut self, seat: MachineId, _: usize, drawn: usize) -> usize {
-        self.decide(&DecisionStreamId::CrashPoint(seat), drawn).is
+    fn crash_point(&mut self, machine: MachineId, _: usize, drawn: usize) -> usize {
+        self.decide(&DecisionStreamId::CrashPoint(machine), drawn).is
     }
 
-    fn left(&mut self, seat: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
-        self.decide_as(&DecisionStreamId::Left(seat), drawn, |nth, is| {
-            Some(ScheduledDecision::Left { seat, nth, is })
+    fn left(&mut self, machine: MachineId, drawn: SurvivingWrites) -> SurvivingWrites {
+        self.decide_as(&DecisionStreamId::Left(machine), drawn, |nth, is| {
+            Some(ScheduledDecision::Left { machine, nth, is })
         })
     }
 

@@ -135,13 +135,13 @@ impl EventLogRecorder {
         self.label.push_str(text);
     }
 
-    fn node(&self, seat: MachineId) -> String {
-        self.names.node(NodeId(seat.0))
+    fn node(&self, machine: MachineId) -> String {
+        self.names.node(NodeId(machine.0))
     }
 
     fn end(&self, end: Endpoint) -> String {
         match end {
-            Endpoint::Seat(seat) => self.node(seat),
+            Endpoint::Machine(machine) => self.node(machine),
             Endpoint::Client(client) => client.to_string(),
         }
     }
@@ -200,8 +200,8 @@ impl Observer for EventLogRecorder {
             return;
         }
         match what {
-            EngineEvent::Input { seat, input, .. } => {
-                let text = format!("{} {}", self.node(*seat), self.input(input));
+            EngineEvent::Input { machine, input, .. } => {
+                let text = format!("{} {}", self.node(*machine), self.input(input));
                 self.cause(&text);
             }
             EngineEvent::Effect { effect, .. } => {
@@ -209,7 +209,9 @@ impl Observer for EventLogRecorder {
                     self.effect(&text);
                 }
             }
-            EngineEvent::Durable { seat } => self.cause(&format!("{} durable", self.node(*seat))),
+            EngineEvent::Durable { machine } => {
+                self.cause(&format!("{} durable", self.node(*machine)))
+            }
             EngineEvent::Undelivered { to, from, why } => {
                 let why = match why {
                     NonDeliveryReason::Cut => "cut",
@@ -225,9 +227,9 @@ impl Observer for EventLogRecorder {
             EngineEvent::FaultEnds { fault } => {
                 self.cause(&format!("{} ends", fault.kind.name()));
             }
-            EngineEvent::Crashed { seat, cut } => {
+            EngineEvent::Crashed { machine, cut } => {
                 let cut = cut.map(|(done, of)| format!(" after {done} of {of}"));
-                let text = format!("{} crashes{}", self.node(*seat), cut.unwrap_or_default());
+                let text = format!("{} crashes{}", self.node(*machine), cut.unwrap_or_default());
                 self.cause(&text);
             }
             EngineEvent::Invoked { id, .. } => self.cause(&format!("{} asks", id.client)),

@@ -71,13 +71,13 @@ impl FailureGroupKey {
 
     /// Creates a signature from the sorted, distinct roles at the end of a run.
     pub(crate) fn of_the_end(
-        seats: impl Iterator<Item = (ProcessStatus, Option<&'static str>)>,
+        machines: impl Iterator<Item = (ProcessStatus, Option<&'static str>)>,
     ) -> Self {
         let role = |(status, role): (ProcessStatus, Option<&'static str>)| match status {
             ProcessStatus::Paused => "paused",
             _ => role.unwrap_or("down"),
         };
-        let mut roles: Vec<&'static str> = seats.map(role).collect();
+        let mut roles: Vec<&'static str> = machines.map(role).collect();
         roles.sort_unstable();
         roles.dedup();
         Self::Roles(roles)
@@ -120,7 +120,7 @@ impl CausalStepRecorder {
 
     /// Builds the signature from the steps that led to the violation. It is empty if there was no violation.
     pub(crate) fn signature(&self) -> FailureGroupKey {
-        let last = self.culprit.and_then(|seat| self.last.get(&seat).copied());
+        let last = self.culprit.and_then(|machine| self.last.get(&machine).copied());
         let back = std::iter::successors(last, |step| self.steps[*step].caused_by_step);
         let mut steps: Vec<String> =
             back.take(STEPS).map(|step| self.steps[step].handled.clone()).collect();
@@ -131,16 +131,16 @@ impl CausalStepRecorder {
         FailureGroupKey::Steps(steps)
     }
 
-    fn begin(&mut self, seat: MachineId, role: &'static str, input: &Input<'_>) {
+    fn begin(&mut self, machine: MachineId, role: &'static str, input: &Input<'_>) {
         let handled = input_name(self.messages, input);
         let caused_by_step = match input {
             Input::Message { from, message } => {
                 self.sent.get(&(*from, message.payload.content())).copied()
             }
-            Input::Disk { .. } => self.last.get(&seat).copied(),
+            Input::Disk { .. } => self.last.get(&machine).copied(),
             _ => None,
         };
-        self.last.insert(seat, self.steps.len());
+        self.last.insert(machine, self.steps.len());
         self.steps.push(CausalStep { role, handled, caused_by_step });
     }
 }
@@ -148,13 +148,13 @@ impl CausalStepRecorder {
 impl Observer for CausalStepRecorder {
     fn happened(&mut self, _: Time, event: &Event<'_>) {
         match event {
-            Event::Input { seat, input, process } => self.begin(*seat, process.role, input),
-            Event::Effect { seat, effect: Effect::Send { message, .. } } => {
-                if let Some(&step) = self.last.get(seat) {
-                    self.sent.insert((*seat, message.payload.content()), step);
+            Event::Input { machine, input, process } => self.begin(*machine, process.role, input),
+            Event::Effect { machine, effect: Effect::Send { message, .. } } => {
+                if let Some(&step) = self.last.get(machine) {
+                    self.sent.insert((*machine, message.payload.content()), step);
                 }
             }
-            Event::Violated { violation } => self.culprit = violation.seat,
+            Event::Violated { violation } => self.culprit = violation.machine,
             _ => {}
         }
     }
@@ -176,8 +176,8 @@ mod tests {
         assert_eq!(shown(steps), "by Election > follower RequestVote");
         assert_eq!(shown(FailureGroupKey::Steps(Vec::new())), "not reproduced by a second run");
         let (up, down) = (ProcessStatus::Up, ProcessStatus::Down);
-        let seats = [(up, Some("leader")), (up, Some("follower")), (down, None), (down, None)];
-        let end = FailureGroupKey::of_the_end(seats.into_iter());
+        let machines = [(up, Some("leader")), (up, Some("follower")), (down, None), (down, None)];
+        let end = FailureGroupKey::of_the_end(machines.into_iter());
         assert_eq!(end.in_words(), "final node states: down, follower, leader");
         assert_eq!(shown(end), "with down, follower and leader at the end");
     }

@@ -182,7 +182,7 @@ impl<'a> RunChecker<'a> {
             report.warnings.extend(outage.map(|outage| long_outage_context(seed, outage, runs)));
         }
         let culprit = report.violated().and(origin.machine);
-        report.culprit = culprit.map(|machine| runs.names().seat(machine, simulation.world()));
+        report.culprit = culprit.map(|machine| runs.names().machine(machine, simulation.world()));
         measured
     }
 }

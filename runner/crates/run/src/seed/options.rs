@@ -165,8 +165,8 @@ impl PendingRun<'_> {
     fn attach_probes(&self, setup: &mut RunSetup) -> Vec<Probe> {
         let Some(listener) = &self.changes.listener else { return Vec::new() };
         let environment = self.scenario.named_environment(self.seed);
-        let machines = (0..environment.world.seats()).map(MachineId);
-        let names: Vec<String> = machines.map(|machine| environment.seat(machine)).collect();
+        let machines = (0..environment.world.machines()).map(MachineId);
+        let names: Vec<String> = machines.map(|machine| environment.machine(machine)).collect();
         let probes = Probe::for_machines(listener, names.iter().map(String::as_str));
         setup.add_observer(Box::new(ProbeSelector(probes.clone())));
         probes
@@ -190,8 +190,8 @@ struct ProbeSelector(Vec<Probe>);
 
 impl Observer for ProbeSelector {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
-        if let Event::Input { seat, .. } | Event::DiskLost { seat, .. } = event {
-            self.0[seat.index()].enter(time);
+        if let Event::Input { machine, .. } | Event::DiskLost { machine, .. } = event {
+            self.0[machine.index()].enter(time);
         }
     }
 }

@@ -146,9 +146,10 @@ impl<'a> SeedRunner<'a> {
         }
         if machine.is_none() {
             let simulation = &*self.simulation;
-            let seats = (0..simulation.world().seats()).map(MachineId);
-            let seats = seats.map(|seat| (simulation.status(seat), simulation.role(seat)));
-            return FailureGroupKey::of_the_end(seats);
+            let machines = (0..simulation.world().machines()).map(MachineId);
+            let machines =
+                machines.map(|machine| (simulation.status(machine), simulation.role(machine)));
+            return FailureGroupKey::of_the_end(machines);
         }
         let messages = self.runs.facts.messages;
         let recorder = recorded.unwrap_or_else(|| {

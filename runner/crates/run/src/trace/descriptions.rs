@@ -32,7 +32,7 @@ pub(crate) fn cause(environment: &EnvironmentWithNames, input: &Input<'_>) -> Tr
         .with_topic(LineTopic::Restart),
         Input::Message { from, message } => {
             let (op, sort) =
-                (format!("<- {}", environment.seat(*from)), LineKind::Message(message.kind));
+                (format!("<- {}", environment.machine(*from)), LineKind::Message(message.kind));
             TraceLine::new(op, environment.print(&message.payload), sort, LineStyle::Plain)
         }
         Input::Timer { timer } => TraceLine::new(
@@ -194,7 +194,7 @@ fn fill_template(environment: &EnvironmentWithNames, kind: &FaultKind, words: &s
         FaultTargets::Link { from, to } => {
             format!("{} -> {}", environment.group(from), environment.group(to))
         }
-        FaultTargets::Nodes(seats) => environment.seats(seats),
+        FaultTargets::Nodes(machines) => environment.machines(machines),
         FaultTargets::Site(site) => site.into(),
         FaultTargets::All => "everything".into(),
     };
@@ -305,16 +305,16 @@ pub fn headline(event: &Event<'_>) -> String {
     let environment = EnvironmentWithNames::anonymous().in_full();
     let line = |who: String, line: &TraceLine| format!("{who} {} {}", line.op, line.text);
     match event {
-        Event::Input { seat, input, .. } => {
-            line(environment.seat(*seat), &cause(&environment, input))
+        Event::Input { machine, input, .. } => {
+            line(environment.machine(*machine), &cause(&environment, input))
         }
-        Event::Effect { seat, effect: done } => {
-            line(environment.seat(*seat), &effect(&environment, done))
+        Event::Effect { machine, effect: done } => {
+            line(environment.machine(*machine), &effect(&environment, done))
         }
         Event::Fate { to, fate } => format!("to {}: {fate:?}", environment.endpoint(*to)),
-        Event::Durable { seat } => format!("{} disk durable", environment.seat(*seat)),
-        Event::Stepped { seat, process } => {
-            format!("{} is {}", environment.seat(*seat), process.role)
+        Event::Durable { machine } => format!("{} disk durable", environment.machine(*machine)),
+        Event::Stepped { machine, process } => {
+            format!("{} is {}", environment.machine(*machine), process.role)
         }
         Event::Undelivered { to, from, why } => {
             let (to, from) = (environment.endpoint(*to), environment.endpoint(*from));
@@ -324,10 +324,10 @@ pub fn headline(event: &Event<'_>) -> String {
         Event::FaultEnds { fault } => fault_ends(&environment, &fault.kind),
         Event::Sprung { fault, .. } => triggered_fault(&environment, fault),
         Event::Tampered => "a trap tampers with the message".into(),
-        Event::Lied { seat, .. } => format!("{} deviates", environment.seat(*seat)),
-        Event::Crashed { seat, .. } => format!("{} crash", environment.seat(*seat)),
-        Event::DiskLost { seat, writes } => {
-            format!("{} disk {}", environment.seat(*seat), lost(&environment, writes))
+        Event::Lied { machine, .. } => format!("{} deviates", environment.machine(*machine)),
+        Event::Crashed { machine, .. } => format!("{} crash", environment.machine(*machine)),
+        Event::DiskLost { machine, writes } => {
+            format!("{} disk {}", environment.machine(*machine), lost(&environment, writes))
         }
         Event::Invoked { id, asked } => format!("{} invokes {id} {asked:?}", id.client),
         Event::Asked { id, request, to } => {

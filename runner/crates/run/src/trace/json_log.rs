@@ -31,11 +31,11 @@ impl JsonLogRecorder {
 impl Observer for JsonLogRecorder {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
         match event {
-            Event::Input { seat, input: Input::Start { found: Some(_) }, .. } => {
-                self.restarted.insert(*seat);
+            Event::Input { machine, input: Input::Start { found: Some(_) }, .. } => {
+                self.restarted.insert(*machine);
             }
-            Event::Stepped { seat, process } => {
-                let node = NodeId(seat.0);
+            Event::Stepped { machine, process } => {
+                let node = NodeId(machine.0);
                 let (names, text) = (&self.names, &mut self.text);
                 let begins = json!(names.node(node));
                 let begins = format!("{{\"time_ns\":{},\"node\":{begins},", time.as_nanos());
@@ -43,7 +43,7 @@ impl Observer for JsonLogRecorder {
                 self.tracer.write(
                     node,
                     process,
-                    self.restarted.remove(seat),
+                    self.restarted.remove(machine),
                     &name,
                     &mut |event| {
                         let event = serde_json::to_string(event).expect("an event can be written");

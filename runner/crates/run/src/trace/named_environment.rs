@@ -47,8 +47,8 @@ impl EnvironmentWithNames {
     }
 
     /// The name of a machine.
-    pub fn seat(&self, seat: MachineId) -> String {
-        self.names.seat(seat, &self.world)
+    pub fn machine(&self, machine: MachineId) -> String {
+        self.names.machine(machine, &self.world)
     }
 
     pub(crate) fn node(&self, node: NodeId) -> String {
@@ -85,8 +85,8 @@ impl EnvironmentWithNames {
     }
 
     /// Formats the names of the given processes as a comma-separated list, such as `A,B`.
-    pub fn seats(&self, seats: &[MachineId]) -> String {
-        joined(seats.iter().map(|&seat| self.seat(seat)))
+    pub fn machines(&self, machines: &[MachineId]) -> String {
+        joined(machines.iter().map(|&machine| self.machine(machine)))
     }
 
     /// Formats the names of the given nodes as a comma-separated list, such as `A,B`.
@@ -96,7 +96,8 @@ impl EnvironmentWithNames {
 
     /// Whether `ends` includes every node.
     pub(crate) fn has_all_nodes(&self, ends: &[Endpoint]) -> bool {
-        (0..self.world.seats()).all(|seat| ends.contains(&Endpoint::Seat(MachineId(seat))))
+        (0..self.world.machines())
+            .all(|machine| ends.contains(&Endpoint::Machine(MachineId(machine))))
     }
 
     /// Returns the names of all nodes, separated by commas.
@@ -111,10 +112,11 @@ impl EnvironmentWithNames {
             return vec![Endpoint::Client(client)];
         }
         let node = find_node(&self.names, name);
-        let seats = (0..self.world.seats()).map(MachineId);
-        let called = seats
-            .filter(|&seat| Some(self.world.identity(seat)) == node || self.seat(seat) == name);
-        called.map(Endpoint::Seat).collect()
+        let machines = (0..self.world.machines()).map(MachineId);
+        let called = machines.filter(|&machine| {
+            Some(self.world.identity(machine)) == node || self.machine(machine) == name
+        });
+        called.map(Endpoint::Machine).collect()
     }
 }
 

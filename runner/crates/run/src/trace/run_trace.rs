@@ -331,8 +331,8 @@ impl RunTrace {
     #[must_use]
     pub fn index(&self, place: Endpoint) -> Option<usize> {
         let index = match place {
-            Endpoint::Seat(seat) => seat.index(),
-            Endpoint::Client(client) => self.world.seats() as usize + client.index(),
+            Endpoint::Machine(machine) => machine.index(),
+            Endpoint::Client(client) => self.world.machines() as usize + client.index(),
         };
         (self.places.get(index) == Some(&place)).then_some(index)
     }

@@ -137,9 +137,9 @@ impl TextTraceOptions {
     pub(crate) fn shows_state_of(
         &self,
         environment: &EnvironmentWithNames,
-        seat: MachineId,
+        machine: MachineId,
     ) -> bool {
-        let end = Endpoint::Seat(seat);
+        let end = Endpoint::Machine(machine);
         match &self.states {
             StateFilter::None => false,
             StateFilter::All => true,

@@ -64,11 +64,11 @@ impl TraceBuffer {
     /// Creates an empty buffer. `options` determines which period of the run is recorded, and for which nodes the state
     /// is recorded as well.
     pub fn new(environment: &EnvironmentWithNames, options: &TextTraceOptions) -> Self {
-        let seats = (0..environment.world.seats()).map(MachineId);
-        let seats = seats.filter(|seat| options.shows_state_of(environment, *seat));
+        let machines = (0..environment.world.machines()).map(MachineId);
+        let machines = machines.filter(|machine| options.shows_state_of(environment, *machine));
         Self {
             times: Some(options.from.unwrap_or(Time::ZERO)..=options.until.unwrap_or(Time::MAX)),
-            states: seats.map(|seat| (seat, Rc::default())).collect(),
+            states: machines.map(|machine| (machine, Rc::default())).collect(),
             ..Self::default()
         }
     }
@@ -186,13 +186,13 @@ impl TraceBuffer {
     }
 
     /// Records that the last line shows this process waiting for a flush.
-    pub(super) const fn mark_flush(&mut self, seat: MachineId) {
-        self.flushing = Some(seat);
+    pub(super) const fn mark_flush(&mut self, machine: MachineId) {
+        self.flushing = Some(machine);
     }
 
     /// If the process's flush finished without any delay, replaces the text of its "waiting" line with `instead`.
-    pub(super) fn replace_flush_line(&mut self, seat: MachineId, instead: &str) {
-        if self.flushing.take() == Some(seat)
+    pub(super) fn replace_flush_line(&mut self, machine: MachineId, instead: &str) {
+        if self.flushing.take() == Some(machine)
             && let Some(line) = self.open().and_then(|block| block.lines.last_mut())
         {
             line.text = instead.into();
@@ -203,12 +203,12 @@ impl TraceBuffer {
     /// so that the trace shows what the process lost or recovered incorrectly.
     pub(super) fn state_before(
         &mut self,
-        seat: MachineId,
+        machine: MachineId,
         process: &ProcessView<'_>,
         environment: &EnvironmentWithNames,
         is_restart: bool,
     ) {
-        if let Some(before) = self.states.get_mut(&seat)
+        if let Some(before) = self.states.get_mut(&machine)
             && (!is_restart || before.is_empty())
         {
             *before = environment.state(process).into();
@@ -218,15 +218,15 @@ impl TraceBuffer {
     /// Records a process's state at the end of a step.
     pub(super) fn state_after(
         &mut self,
-        seat: MachineId,
+        machine: MachineId,
         process: &ProcessView<'_>,
         environment: &EnvironmentWithNames,
     ) {
-        let Some(before) = self.states.get(&seat).cloned() else { return };
+        let Some(before) = self.states.get(&machine).cloned() else { return };
         let after = environment.state(process);
         // Many steps leave the state unchanged. In that case, reuse the existing string instead of storing a copy.
         let after = if *before == after { Rc::clone(&before) } else { after.into() };
-        self.states.insert(seat, Rc::clone(&after));
+        self.states.insert(machine, Rc::clone(&after));
         let Some(block) = self.open() else { return };
         block.state = Some(StateTransition { before, after });
         self.lines += EventLines::STATE_LINES;

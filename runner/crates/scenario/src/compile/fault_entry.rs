@@ -45,20 +45,24 @@ impl FaultEntryCompiler<'_, '_> {
             FaultCategory::Link => return self.changed_links(),
             FaultCategory::BreakConnections => return self.connection_breaks(),
             FaultCategory::Crash => self.crash(),
-            FaultCategory::Kill => return self.per_node(|seats| FaultKind::Kill { seats }),
-            FaultCategory::Restart => self.seats().map(|seats| FaultKind::Restart { seats }),
+            FaultCategory::Kill => return self.per_node(|machines| FaultKind::Kill { machines }),
+            FaultCategory::Restart => {
+                self.machines().map(|machines| FaultKind::Restart { machines })
+            }
             FaultCategory::Upgrade => return self.upgrades(),
-            FaultCategory::Pause => self.seats().map(|seats| FaultKind::Pause { seats }),
-            FaultCategory::Resume => self.seats().map(|seats| FaultKind::Resume { seats }),
-            FaultCategory::Start => self.seats().map(|seats| FaultKind::Start { seats }),
-            FaultCategory::Leave => self.seats().map(|seats| FaultKind::Leave { seats }),
+            FaultCategory::Pause => self.machines().map(|machines| FaultKind::Pause { machines }),
+            FaultCategory::Resume => self.machines().map(|machines| FaultKind::Resume { machines }),
+            FaultCategory::Start => self.machines().map(|machines| FaultKind::Start { machines }),
+            FaultCategory::Leave => self.machines().map(|machines| FaultKind::Leave { machines }),
             FaultCategory::ClockJump => self.jump(),
-            FaultCategory::ClockStops => self.seats().map(|seats| FaultKind::ClockStops { seats }),
+            FaultCategory::ClockStops => {
+                self.machines().map(|machines| FaultKind::ClockStops { machines })
+            }
             FaultCategory::DiskFails => self.disks(|_| Some(DiskFault::Fails)),
             FaultCategory::DiskFull => self.disks(|_| Some(DiskFault::Full)),
             FaultCategory::DiskSlow => self.disks(Self::slow_disk),
             FaultCategory::DiskStalls => {
-                return self.per_node(|seats| FaultKind::DiskStalls { seats });
+                return self.per_node(|machines| FaultKind::DiskStalls { machines });
             }
             FaultCategory::DiskCorruption => self.disks(Self::disk_corruption),
             FaultCategory::DiskWipe => self.disks(|_| Some(DiskFault::Forgets)),
@@ -85,10 +89,10 @@ impl FaultEntryCompiler<'_, '_> {
     /// Converts a fault into the action to perform when its trigger fires. If the fault is a crash with `mid_step` set,
     /// the node crashes partway through the step that fired the trigger.
     fn triggered_action(&mut self, fault: FaultKind) -> TriggeredAction {
-        let FaultKind::Crash { seats, mid_step: true } = &fault else {
+        let FaultKind::Crash { machines, mid_step: true } = &fault else {
             return TriggeredAction::Fault(fault);
         };
-        if seats[..] != [trap::IT] {
+        if machines[..] != [trap::IT] {
             let what = "with `mid_step`, only the node that triggers the fault can be crashed";
             self.error(what, set("crash", "it").or(remove("mid_step")));
         }
@@ -114,13 +118,13 @@ impl FaultEntryCompiler<'_, '_> {
         }
     }
 
-    fn seats(&mut self) -> Option<Vec<MachineId>> {
+    fn machines(&mut self) -> Option<Vec<MachineId>> {
         let FaultOperand::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
         let nodes = self.resolve(list, Topology::faulty_nodes)?;
         Some(nodes.into_iter().map(|node| MachineId(node.0)).collect())
     }
 
-    /// Like [`seats`](Self::seats), but also accepts clients.
+    /// Like [`machines`](Self::machines), but also accepts clients.
     fn endpoints(&mut self) -> Option<Vec<Endpoint>> {
         let FaultOperand::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
         self.resolve(list, Topology::nodes_and_clients)
@@ -151,10 +155,10 @@ impl FaultEntryCompiler<'_, '_> {
     /// Builds a partition that puts each selected node or client on its own side, and all remaining nodes on another.
     fn isolation(&mut self) -> Option<FaultKind> {
         let (ends, topology) = (self.endpoints()?, self.topology);
-        let is_placeholder = |end: &Endpoint| matches!(end, Endpoint::Seat(seat) if seat.index() >= topology.names.len());
+        let is_placeholder = |end: &Endpoint| matches!(end, Endpoint::Machine(machine) if machine.index() >= topology.names.len());
         let named = ends.iter().filter(|end| !is_placeholder(end)).count();
         let others = match topology.sizes[..] {
-            _ if ends.contains(&Endpoint::Seat(trap::REST)) => {
+            _ if ends.contains(&Endpoint::Machine(trap::REST)) => {
                 Err(("`rest` cannot be used with `isolate`", write("it")))
             }
             // The placeholder `rest` does not include the node that triggered the fault (`it`), so list both placeholders.
@@ -173,7 +177,7 @@ impl FaultEntryCompiler<'_, '_> {
         };
         let others = others.map_err(|(what, help)| self.error(what, help)).ok()?;
         let others =
-            others.into_iter().map(Endpoint::Seat).filter(|end| !ends.contains(end)).collect();
+            others.into_iter().map(Endpoint::Machine).filter(|end| !ends.contains(end)).collect();
         let sides = ends.iter().map(|end| vec![*end]).chain([others]);
         let groups: Vec<Vec<Endpoint>> = sides.filter(|side| !side.is_empty()).collect();
         if groups.len() < 2 {
@@ -300,8 +304,7 @@ impl FaultEntryCompiler<'_, '_> {
         };
         let Some((from, to)) = ends else { return Vec::new() };
         let link = changed(network.link, &change);
-        let is_open =
-            |end: &Endpoint| matches!(end, Endpoint::Seat(seat) if seat.0 >= topology.count);
+        let is_open = |end: &Endpoint| matches!(end, Endpoint::Machine(machine) if machine.0 >= topology.count);
         let differs = !(network.overrides.is_empty() && network.regions.latency.is_empty());
         if differs && change.latency.is_none() && from.iter().chain(&to).any(is_open) {
             let what = "this fault would also reset the link's latency to `network.latency`";
@@ -335,17 +338,17 @@ impl FaultEntryCompiler<'_, '_> {
 
     fn crash(&mut self) -> Option<FaultKind> {
         let mid_step = given(&self.keys.mid_step).unwrap_or(false);
-        Some(FaultKind::Crash { seats: self.seats()?, mid_step })
+        Some(FaultKind::Crash { machines: self.machines()?, mid_step })
     }
 
     /// Builds one fault for each node. If the entry has a trigger or a role, it builds a single fault for all of them,
     /// because several faults would be triggered independently.
     fn per_node(&mut self, kind: impl Fn(Vec<MachineId>) -> FaultKind) -> Vec<FaultKind> {
-        let Some(seats) = self.seats() else { return Vec::new() };
-        if self.keys.when.is_some() || seats.iter().copied().any(trap::is_placeholder) {
-            return vec![kind(seats)];
+        let Some(machines) = self.machines() else { return Vec::new() };
+        if self.keys.when.is_some() || machines.iter().copied().any(trap::is_placeholder) {
+            return vec![kind(machines)];
         }
-        seats.into_iter().map(|seat| kind(vec![seat])).collect()
+        machines.into_iter().map(|machine| kind(vec![machine])).collect()
     }
 
     fn connection_breaks(&mut self) -> Vec<FaultKind> {
@@ -360,12 +363,13 @@ impl FaultEntryCompiler<'_, '_> {
         }
         let is_silent = given(&self.keys.silently).unwrap_or(false);
         let how = if is_silent { ConnectionBreak::Silent } else { ConnectionBreak::Reset };
-        self.per_node(|seats| FaultKind::BreakConnections { seats, how })
+        self.per_node(|machines| FaultKind::BreakConnections { machines, how })
     }
 
     /// Builds `upgrade` faults without their configs, which the caller adds.
     fn upgrades(&mut self) -> Vec<FaultKind> {
-        let faults = self.per_node(|seats| FaultKind::Upgrade { seats, configs: BTreeMap::new() });
+        let faults =
+            self.per_node(|machines| FaultKind::Upgrade { machines, configs: BTreeMap::new() });
         self.needs(
             "config",
             &self.keys.config,
@@ -375,7 +379,7 @@ impl FaultEntryCompiler<'_, '_> {
     }
 
     fn jump(&mut self) -> Option<FaultKind> {
-        let seats = self.seats();
+        let machines = self.machines();
         self.needs("by", &self.keys.by, set("by", "+2s").or(set("by", "-500ms")));
         let by = self.keys.by.as_ref()?;
         let by_nanos = by.value?.0;
@@ -384,12 +388,12 @@ impl FaultEntryCompiler<'_, '_> {
             let help = limit(format!("{sign}{MAX_DURATION_TEXT}"));
             self.diagnostics.error(&by.span, "this clock jump is too large", help);
         }
-        Some(FaultKind::ClockJump { seats: seats?, by_nanos })
+        Some(FaultKind::ClockJump { machines: machines?, by_nanos })
     }
 
     fn disks(&mut self, ails: fn(&mut Self) -> Option<DiskFault>) -> Option<FaultKind> {
-        let (seats, ails) = (self.seats(), ails(self));
-        Some(FaultKind::Disk { seats: seats?, ails: ails? })
+        let (machines, ails) = (self.machines(), ails(self));
+        Some(FaultKind::Disk { machines: machines?, ails: ails? })
     }
 
     fn slow_disk(&mut self) -> Option<DiskFault> {
@@ -423,13 +427,13 @@ impl FaultEntryCompiler<'_, '_> {
     /// Builds a `byzantine` fault, which specifies which nodes become Byzantine, how they misbehave, and whom they
     /// target.
     fn corruption(&mut self) -> Option<FaultKind> {
-        let (seats, keys) = (self.seats(), self.keys);
+        let (machines, keys) = (self.machines(), self.keys);
         let how =
             byzantine::how(self.diagnostics, &self.vocabulary.forgeries, &self.named.span, keys);
         let towards = self.towards();
         let all = how?;
         if all.contains(&ByzantineBehaviour::Twins)
-            && seats.iter().flatten().copied().any(trap::is_placeholder)
+            && machines.iter().flatten().copied().any(trap::is_placeholder)
         {
             let help = write(self.topology.first())
                 .because("the machine of a twin is added before the run begins");
@@ -445,13 +449,16 @@ impl FaultEntryCompiler<'_, '_> {
                 remove("towards").because("this behaviour affects all nodes in the same way"),
             );
         }
-        Some(FaultKind::Byzantine { seats: seats?, lie: ByzantineAttack { how: all[0], towards } })
+        Some(FaultKind::Byzantine {
+            machines: machines?,
+            lie: ByzantineAttack { how: all[0], towards },
+        })
     }
 }
 
 /// Returns the network endpoints of all nodes, and of all clients that have their own endpoint.
 fn all_endpoints(topology: &Topology) -> Vec<Endpoint> {
-    let nodes = (0..topology.count).map(|node| Endpoint::Seat(MachineId(node)));
+    let nodes = (0..topology.count).map(|node| Endpoint::Machine(MachineId(node)));
     let clients = (0..topology.workload).map(|client| Endpoint::Client(ClientId(client)));
     nodes.chain(clients).collect()
 }

@@ -108,7 +108,7 @@ pub(super) fn usual(network: &NetworkSettings, from: Endpoint, to: Endpoint) -> 
 /// The region of a node, if it has one.
 pub(super) fn region(network: &NetworkSettings, end: Endpoint) -> Option<u16> {
     match end {
-        Endpoint::Seat(seat) => network.regions.of.get(seat.index()).copied().flatten(),
+        Endpoint::Machine(machine) => network.regions.of.get(machine.index()).copied().flatten(),
         Endpoint::Client(_) => None,
     }
 }

@@ -178,8 +178,8 @@ impl<'a> Connectivity<'a> {
             (family, _) => {
                 let Some(outage) = family.outage() else { return };
                 let is_over_at_once = family == FaultCategory::Upgrade && until.is_none();
-                for seat in kind.seats() {
-                    if let Some(up) = self.up.get_mut(seat.index()) {
+                for machine in kind.machines() {
+                    if let Some(up) = self.up.get_mut(machine.index()) {
                         *up = outage == AvailabilityChange::Ends || !begins || is_over_at_once;
                     }
                 }
@@ -190,17 +190,22 @@ impl<'a> Connectivity<'a> {
     /// Splits the running nodes into groups that can communicate, either directly or through other nodes.
     fn groups(&self) -> Vec<Vec<NodeId>> {
         let mut left: Vec<MachineId> = (0..).map(MachineId).take(self.up.len()).collect();
-        left.retain(|seat| self.up[seat.index()]);
+        left.retain(|machine| self.up[machine.index()]);
         if self.apart.is_empty() {
-            return vec![left.into_iter().map(|seat| NodeId(seat.0)).collect()];
+            return vec![left.into_iter().map(|machine| NodeId(machine.0)).collect()];
         }
         let mut groups = Vec::new();
         while let Some(&first) = left.first() {
             let there = self.reached(first, &left, |from, to| self.passes(from, to));
             let back = self.reached(first, &left, |from, to| self.passes(to, from));
-            let both = |seat: &MachineId| there.contains(seat) && back.contains(seat);
-            groups.push(left.iter().filter(|seat| both(seat)).map(|seat| NodeId(seat.0)).collect());
-            left.retain(|seat| !both(seat));
+            let both = |machine: &MachineId| there.contains(machine) && back.contains(machine);
+            groups.push(
+                left.iter()
+                    .filter(|machine| both(machine))
+                    .map(|machine| NodeId(machine.0))
+                    .collect(),
+            );
+            left.retain(|machine| !both(machine));
         }
         groups
     }
@@ -214,7 +219,7 @@ impl<'a> Connectivity<'a> {
     ) -> Vec<MachineId> {
         let mut reached = vec![first];
         let mut left: Vec<MachineId> =
-            among.iter().copied().filter(|seat| *seat != first).collect();
+            among.iter().copied().filter(|machine| *machine != first).collect();
         let mut next = 0;
         while let Some(&from) = reached.get(next) {
             let (new, rest) = left.into_iter().partition(|to| passes(from, *to));
@@ -227,7 +232,7 @@ impl<'a> Connectivity<'a> {
     }
 
     fn passes(&self, from: MachineId, to: MachineId) -> bool {
-        let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));
+        let (from, to) = (Endpoint::Machine(from), Endpoint::Machine(to));
         !self.apart.iter().any(|(_, links)| match links {
             FaultTargets::Sides(sides) => {
                 let side = |end| sides.iter().position(|side| side.contains(end));

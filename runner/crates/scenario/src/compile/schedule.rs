@@ -143,11 +143,13 @@ fn message(
     let numbered = numbered(diagnostics, &kind);
     let (from, to, (kind, nth)) = (from?, to?, numbered?);
     let what = match (from, to) {
-        (Endpoint::Seat(_), Endpoint::Seat(_)) => {
+        (Endpoint::Machine(_), Endpoint::Machine(_)) => {
             PacketKind::Message(message_kind(diagnostics, vocabulary, &kind)?)
         }
-        (Endpoint::Client(_), Endpoint::Seat(_)) if kind.text == "request" => PacketKind::Request,
-        (Endpoint::Seat(_), Endpoint::Client(_)) if kind.text == "reply" => PacketKind::Reply,
+        (Endpoint::Client(_), Endpoint::Machine(_)) if kind.text == "request" => {
+            PacketKind::Request
+        }
+        (Endpoint::Machine(_), Endpoint::Client(_)) if kind.text == "reply" => PacketKind::Reply,
         (Endpoint::Client(_), Endpoint::Client(_)) => {
             let help = suggest_message(topology, vocabulary);
             return diagnostics.reject(
@@ -156,7 +158,7 @@ fn message(
                 help,
             );
         }
-        (Endpoint::Client(_), Endpoint::Seat(_)) => {
+        (Endpoint::Client(_), Endpoint::Machine(_)) => {
             let what = format!("a client cannot send `{}`", kind.text);
             return diagnostics.reject(
                 &kind.span,
@@ -164,7 +166,7 @@ fn message(
                 write("request").because("clients only send requests"),
             );
         }
-        (Endpoint::Seat(_), Endpoint::Client(_)) => {
+        (Endpoint::Machine(_), Endpoint::Client(_)) => {
             let what = format!("a client cannot receive `{}`", kind.text);
             return diagnostics.reject(
                 &kind.span,
@@ -226,7 +228,7 @@ fn choice(
     };
     let Some((node, timer)) = word.split_once(" ") else {
         let (node, nth) = numbered(diagnostics, &word)?;
-        let seat = seat(diagnostics, topology, &node)?;
+        let machine = machine(diagnostics, topology, &node)?;
         let ChoiceValue::Pick(is) = required_value(diagnostics, is, "0")? else {
             let help = write("1")
                 .because("options are numbered from 0; for a yes-or-no choice, 1 means yes");
@@ -236,14 +238,14 @@ fn choice(
                 help,
             );
         };
-        return Some(ScheduledDecision::Choice { seat, nth, is });
+        return Some(ScheduledDecision::Choice { machine, nth, is });
     };
-    let seat = seat(diagnostics, topology, &node);
+    let machine = machine(diagnostics, topology, &node);
     let (timer, nth) = numbered(diagnostics, &timer)?;
     check_timer(diagnostics, vocabulary, &timer)?;
     match required_value(diagnostics, is, "180ms")? {
         ChoiceValue::Length(is) => {
-            Some(ScheduledDecision::Timer { seat: seat?, timer: timer.text.into(), nth, is })
+            Some(ScheduledDecision::Timer { machine: machine?, timer: timer.text.into(), nth, is })
         }
         ChoiceValue::Pick(_) => diagnostics.reject(
             &is.span,
@@ -263,9 +265,9 @@ fn sync(
         return diagnostics.reject(at, "this `sync` entry needs a duration (the key `is`)", help);
     };
     let (node, nth) = numbered(diagnostics, &word)?;
-    let seat = seat(diagnostics, topology, &node)?;
+    let machine = machine(diagnostics, topology, &node)?;
     match required_value(diagnostics, is, "20ms")? {
-        ChoiceValue::Length(is) => Some(ScheduledDecision::Sync { seat, nth, is }),
+        ChoiceValue::Length(is) => Some(ScheduledDecision::Sync { machine, nth, is }),
         ChoiceValue::Pick(_) => diagnostics.reject(
             &is.span,
             "the duration of a sync must include a unit",
@@ -293,10 +295,10 @@ fn left(
         );
     };
     let (node, nth) = numbered(diagnostics, &word)?;
-    let seat = seat(diagnostics, topology, &node)?;
+    let machine = machine(diagnostics, topology, &node)?;
     let torn = given(&spec.torn) == Some(true);
     Some(ScheduledDecision::Left {
-        seat,
+        machine,
         nth,
         is: SurvivingWrites { kept: kept.value?.into(), torn },
     })
@@ -307,7 +309,7 @@ fn crash(
     entry: ScheduleEntryCompiler<'_>,
 ) -> Option<ScheduledDecision> {
     let ScheduleEntryCompiler { topology, vocabulary, spec, at, word } = entry;
-    let seat = seat(diagnostics, topology, &word);
+    let machine = machine(diagnostics, topology, &word);
     let lasting = diagnostics.length(&spec.lasting);
     let Some(when) = &spec.when else {
         let step = vocabulary.messages.first().copied().unwrap_or("start");
@@ -326,7 +328,7 @@ fn crash(
     };
     let after = usize::try_from(after.value?).ok()?;
     Some(ScheduledDecision::Crash {
-        seat: seat?,
+        machine: machine?,
         step,
         nth,
         crash: MidStepCrash { after, lasting },
@@ -435,7 +437,7 @@ fn one_end(
     }
 }
 
-fn seat(
+fn machine(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
     word: &SpannedStr<'_>,
@@ -497,24 +499,24 @@ fn is_same_decision(one: &ScheduledDecision, other: &ScheduledDecision) -> bool 
             ScheduledDecision::Message { sent: b, nth: j, .. },
         ) => (a, i) == (b, j),
         (
-            ScheduledDecision::Timer { seat: a, timer: s, nth: i, .. },
-            ScheduledDecision::Timer { seat: b, timer: t, nth: j, .. },
+            ScheduledDecision::Timer { machine: a, timer: s, nth: i, .. },
+            ScheduledDecision::Timer { machine: b, timer: t, nth: j, .. },
         ) => (a, s, i) == (b, t, j),
         (
-            ScheduledDecision::Choice { seat: a, nth: i, .. },
-            ScheduledDecision::Choice { seat: b, nth: j, .. },
+            ScheduledDecision::Choice { machine: a, nth: i, .. },
+            ScheduledDecision::Choice { machine: b, nth: j, .. },
         )
         | (
-            ScheduledDecision::Sync { seat: a, nth: i, .. },
-            ScheduledDecision::Sync { seat: b, nth: j, .. },
+            ScheduledDecision::Sync { machine: a, nth: i, .. },
+            ScheduledDecision::Sync { machine: b, nth: j, .. },
         )
         | (
-            ScheduledDecision::Left { seat: a, nth: i, .. },
-            ScheduledDecision::Left { seat: b, nth: j, .. },
+            ScheduledDecision::Left { machine: a, nth: i, .. },
+            ScheduledDecision::Left { machine: b, nth: j, .. },
         ) => (a, i) == (b, j),
         (
-            ScheduledDecision::Crash { seat: a, step: s, nth: i, .. },
-            ScheduledDecision::Crash { seat: b, step: t, nth: j, .. },
+            ScheduledDecision::Crash { machine: a, step: s, nth: i, .. },
+            ScheduledDecision::Crash { machine: b, step: t, nth: j, .. },
         ) => (a, s, i) == (b, t, j),
         _ => false,
     }

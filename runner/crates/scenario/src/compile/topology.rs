@@ -337,7 +337,7 @@ impl Topology {
     ) -> Option<NodeId> {
         let ends = if word.text.contains(',') { Vec::new() } else { self.ends(diagnostics, word)? };
         match ends[..] {
-            [Endpoint::Seat(seat)] => Some(NodeId(seat.0)),
+            [Endpoint::Machine(machine)] => Some(NodeId(machine.0)),
             _ => {
                 let what = format!("expected a single node, found `{}`", word.text);
                 diagnostics.reject(&word.span, what, self.known())
@@ -432,8 +432,8 @@ impl Topology {
         if word.text.is_empty() {
             return diagnostics.reject(&word.span, "expected a node name here", self.known());
         }
-        if let Some(seat) = self.placeholder(word.text) {
-            return Some(vec![Endpoint::Seat(seat)]);
+        if let Some(machine) = self.placeholder(word.text) {
+            return Some(vec![Endpoint::Machine(machine)]);
         }
         if let Some(first) = self.placeholders.as_ref().and_then(|known| known.role)
             && self.roles.contains(&word.text)
@@ -447,12 +447,12 @@ impl Topology {
         }
         if let Some(group) = self.groups.get(word.text) {
             let exists = group.iter().all(|&node| self.check_exists(diagnostics, word, node));
-            let seats = group.iter().map(|node| Endpoint::Seat(MachineId(node.0)));
-            return exists.then(|| seats.collect());
+            let machines = group.iter().map(|node| Endpoint::Machine(MachineId(node.0)));
+            return exists.then(|| machines.collect());
         }
         if let Some(node) = self.names.find(word.text) {
             let exists = self.check_exists(diagnostics, word, node);
-            return exists.then(|| vec![Endpoint::Seat(MachineId(node.0))]);
+            return exists.then(|| vec![Endpoint::Machine(MachineId(node.0))]);
         }
         if let Some(number) = client_number(word.text) {
             if (1..=self.clients).contains(&number) {
@@ -496,10 +496,10 @@ impl Topology {
     /// The name of a node or client.
     pub(super) fn name(&self, end: Endpoint) -> String {
         match end {
-            Endpoint::Seat(trap::IT) => "it".into(),
-            Endpoint::Seat(trap::RECEIVER) => "receiver".into(),
-            Endpoint::Seat(trap::REST) => "rest".into(),
-            Endpoint::Seat(seat) => self.names.node(NodeId(seat.0)),
+            Endpoint::Machine(trap::IT) => "it".into(),
+            Endpoint::Machine(trap::RECEIVER) => "receiver".into(),
+            Endpoint::Machine(trap::REST) => "rest".into(),
+            Endpoint::Machine(machine) => self.names.node(NodeId(machine.0)),
             Endpoint::Client(client) => self.names.client(client),
         }
     }
@@ -678,7 +678,7 @@ const LONGEST_NAME: usize = 20;
 
 fn only_nodes(endpoints: Vec<Endpoint>) -> Vec<NodeId> {
     let node = |end| match end {
-        Endpoint::Seat(seat) => Some(NodeId(seat.0)),
+        Endpoint::Machine(machine) => Some(NodeId(machine.0)),
         Endpoint::Client(_) => None,
     };
     endpoints.into_iter().filter_map(node).collect()

@@ -30,11 +30,11 @@ pub(super) fn add(
     (entry, span): (usize, &Range<usize>),
     at: Option<Time>,
 ) {
-    let FaultKind::Upgrade { seats, configs } = kind else { return };
-    let nodes: Vec<NodeId> = if seats.iter().copied().any(is_placeholder) {
+    let FaultKind::Upgrade { machines, configs } = kind else { return };
+    let nodes: Vec<NodeId> = if machines.iter().copied().any(is_placeholder) {
         (0..topology.sizes.iter().copied().fold(topology.count, u32::max)).map(NodeId).collect()
     } else {
-        seats.iter().map(|seat| NodeId(seat.0)).collect()
+        machines.iter().map(|machine| NodeId(machine.0)).collect()
     };
     for node in nodes {
         configs.insert(node, upgrades.len());

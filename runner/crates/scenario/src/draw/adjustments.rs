@@ -23,7 +23,7 @@ pub(super) fn close_the_loop(inputs: &Inputs<'_>, run: &mut Case) {
 
 /// Exempts twins from drawn skew and drift. A scenario cannot name a twin, so that of the run could not state its clock.
 pub(super) fn keep_twins_on_time(_: &Inputs<'_>, run: &mut Case) {
-    let twins = (run.world.nodes..run.world.seats()).map(MachineId);
+    let twins = (run.world.nodes..run.world.machines()).map(MachineId);
     run.world.clocks.fixed.extend(twins.map(|twin| (twin, ClockDeviation::default())));
 }
 
@@ -41,13 +41,13 @@ pub(super) fn keep_written_links(inputs: &Inputs<'_>, run: &mut Case) {
     let (at, until, nodes) = (faults[index].at, faults[index].until, run.world.nodes);
     let members = |region| -> Vec<Endpoint> {
         let members = (0..nodes).zip(&base.network.regions.of).filter(|it| *it.1 == Some(region));
-        members.map(|(node, _)| Endpoint::Seat(MachineId(node))).collect()
+        members.map(|(node, _)| Endpoint::Machine(MachineId(node))).collect()
     };
     let regions = base.network.regions.latency.iter().map(|(&(from, to), &latency)| {
         (members(from), members(to), LinkSettings { latency, ..drawn })
     });
     let present = |end| match end {
-        Endpoint::Seat(MachineId(node)) if node >= nodes => Vec::new(),
+        Endpoint::Machine(MachineId(node)) if node >= nodes => Vec::new(),
         _ => vec![end],
     };
     let links = base.network.overrides.iter();

@@ -15,7 +15,7 @@ pub(super) fn extend(inputs: &Inputs<'_>, run: &mut Case) {
     if written.is_empty() {
         return;
     }
-    let machines = (0..run.world.seats()).map(|machine| Endpoint::Seat(MachineId(machine)));
+    let machines = (0..run.world.machines()).map(|machine| Endpoint::Machine(MachineId(machine)));
     let clients = (0..run.world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
     let all = Vec::from_iter(machines.chain(clients));
 

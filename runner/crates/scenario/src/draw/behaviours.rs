@@ -51,6 +51,6 @@ pub(super) fn take_turns(inputs: &Inputs<'_>, run: &mut Case) {
         }
         // Only some behaviours need a second machine.
         run.world.twins.clear();
-        run.world.seat_twins();
+        run.world.add_twin_machines();
     }
 }

@@ -44,7 +44,7 @@ impl JumpSettings {
             let size = i64::try_from(size.as_nanos()).unwrap_or(i64::MAX).max(1);
             let by = if draw.below(2) == 0 { size } else { -size };
             for (at, by_nanos) in [(at, by), (corrected, -by)] {
-                let kind = FaultKind::ClockJump { seats: vec![MachineId(node)], by_nanos };
+                let kind = FaultKind::ClockJump { machines: vec![MachineId(node)], by_nanos };
                 run.add(at, None, kind);
             }
         }

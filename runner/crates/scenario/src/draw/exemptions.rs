@@ -29,7 +29,7 @@ fn spare(world: &mut Plan, spared: &[MachineId]) {
         remove_exempt_targets(kind, &spared)
     });
     if disables_minority {
-        world.core.extend(spared.iter().map(|seat| NodeId(seat.0)));
+        world.core.extend(spared.iter().map(|machine| NodeId(machine.0)));
         world.core.sort_unstable();
         world.core.dedup();
     }
@@ -46,7 +46,7 @@ fn spare_from_permanent_fault(kind: &mut FaultKind, spared: &[MachineId]) -> boo
         }
         _ => return remove_exempt_targets(kind, spared),
     };
-    for end in spared.iter().map(|&seat| Endpoint::Seat(seat)) {
+    for end in spared.iter().map(|&machine| Endpoint::Machine(machine)) {
         failed.retain(|other| *other != end);
         if !working.contains(&end) {
             working.push(end);
@@ -61,14 +61,16 @@ fn remove_exempt_targets(kind: &mut FaultKind, spared: &[MachineId]) -> bool {
     if matches!(kind, FaultKind::Link { .. }) {
         return true;
     }
-    kind.replace_seats(&mut |seat| if spared.contains(&seat) { Vec::new() } else { vec![seat] });
+    kind.replace_machines(&mut |machine| {
+        if spared.contains(&machine) { Vec::new() } else { vec![machine] }
+    });
     if let FaultKind::Partition { groups } = kind {
         groups.retain(|group| !group.is_empty());
     }
     match kind.targets() {
         FaultTargets::Sides(sides) => sides.len() > 1,
         FaultTargets::Link { from, to } => !from.is_empty() && !to.is_empty(),
-        FaultTargets::Nodes(seats) => !seats.is_empty(),
+        FaultTargets::Nodes(machines) => !machines.is_empty(),
         FaultTargets::Site(_) | FaultTargets::All => true,
     }
 }
@@ -84,12 +86,12 @@ mod tests {
         let origin = FaultOrigin::Drawn("test");
         let drawn = |kind| Fault { at: Time::ZERO, until: None, kind, origin };
         let crash = |machines: &[u32]| {
-            let seats = machines.iter().copied().map(MachineId).collect();
-            drawn(FaultKind::Crash { seats, mid_step: false })
+            let machine_ids = machines.iter().copied().map(MachineId).collect();
+            drawn(FaultKind::Crash { machines: machine_ids, mid_step: false })
         };
-        let kill = |machine| drawn(FaultKind::Kill { seats: vec![MachineId(machine)] });
-        let halves =
-            [[0, 1], [2, 3]].map(|side| side.map(|seat| Endpoint::Seat(MachineId(seat))).to_vec());
+        let kill = |machine| drawn(FaultKind::Kill { machines: vec![MachineId(machine)] });
+        let halves = [[0, 1], [2, 3]]
+            .map(|side| side.map(|machine| Endpoint::Machine(MachineId(machine))).to_vec());
         let partition = |groups| drawn(FaultKind::Partition { groups });
         let written = Fault { origin: FaultOrigin::Written, ..crash(&[3]) };
         let mut world = Plan::calm(4, Time::ZERO);

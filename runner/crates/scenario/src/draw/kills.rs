@@ -13,13 +13,13 @@ pub(super) fn replace_crashes(inputs: &Inputs<'_>, run: &mut Case) {
     let mut draw = inputs.keys().nemesis.about(content("kill")).draw();
     for fault in &mut run.world.faults {
         // A written crash also consumes a random number. Testing the origin first would change the runs of existing seeds.
-        if let FaultKind::Crash { seats, .. } = &fault.kind
-            && let [machine] = seats[..]
+        if let FaultKind::Crash { machines, .. } = &fault.kind
+            && let [machine] = machines[..]
             && fault.until.is_some()
             && draw.chance(inputs.scenario.generators.kill_share)
             && fault.origin.is_drawn()
         {
-            fault.kind = FaultKind::Kill { seats: vec![machine] };
+            fault.kind = FaultKind::Kill { machines: vec![machine] };
             fault.origin = run.origin;
         }
     }

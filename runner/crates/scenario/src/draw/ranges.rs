@@ -79,7 +79,7 @@ impl SwarmSettings {
         if let Some(mut draw) = self.keeps(SwarmFeature::Corrupt, keys) {
             self.draw_byzantine(&mut world, &mut draw);
         }
-        world.seat_twins();
+        world.add_twin_machines();
         let link = self.draw_severities(&mut world, keys.swarm);
         self.draw_workload(&mut world, keys.swarm);
         world.safety_only = happens(SwarmFeature::Excess, self.excess, keys.swarm);
@@ -182,9 +182,9 @@ impl SwarmSettings {
     /// Adds a fault that applies the degraded link settings. Using a fault ensures that the links return to normal when
     /// the fault phase ends.
     fn draw_network(&self, world: &mut Plan, link: LinkSettings) {
-        let seats = (0..world.seats()).map(|seat| Endpoint::Seat(MachineId(seat)));
+        let machines = (0..world.machines()).map(|machine| Endpoint::Machine(MachineId(machine)));
         let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
-        let all: Vec<Endpoint> = seats.chain(clients).collect();
+        let all: Vec<Endpoint> = machines.chain(clients).collect();
         let kind = FaultKind::Link { from: all.clone(), to: all, link };
         world.faults.push(drawn_fault(Time::ZERO, Some(self.chaos), kind));
     }
@@ -357,8 +357,8 @@ mod tests {
         for seed in 0..1_000 {
             let world = swarm.draw(&base, &RootRngKeys::new(seed));
             let wakes_alone = |pause: &Fault| {
-                let FaultKind::Pause { seats } = &pause.kind else { return false };
-                let it = ends(seats);
+                let FaultKind::Pause { machines } = &pause.kind else { return false };
+                let it = ends(machines);
                 world.faults.iter().any(|fault| {
                     let is_cut = matches!(&fault.kind, FaultKind::Cut { to, .. } if *to == it);
                     is_cut

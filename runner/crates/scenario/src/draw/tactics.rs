@@ -546,7 +546,7 @@ fn healthy(swarm: &SwarmSettings, draw: &mut KeyedRng) -> SwarmSettings {
     SwarmSettings { latency: None, loss: None, duplicate: None, reorder: None, ..swarm }
 }
 
-/// Builds a triggered partition between `seats` and the other nodes.
-fn apart(seats: &[MachineId]) -> FaultKind {
-    FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] }
+/// Builds a triggered partition between `machines` and the other nodes.
+fn apart(machines: &[MachineId]) -> FaultKind {
+    FaultKind::Partition { groups: vec![ends(machines), ends(&[REST])] }
 }

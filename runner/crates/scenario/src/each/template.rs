@@ -367,7 +367,7 @@ impl System {
         let network = &world.network;
         let is_special = |node: &NodeId| {
             let machine = MachineId(node.0);
-            let is_end = |end| end == Endpoint::Seat(machine);
+            let is_end = |end| end == Endpoint::Machine(machine);
             scenario.configs.own.iter().any(|(owner, _)| owner == node)
                 || world.clocks.fixed.contains_key(&machine)
                 || network.regions.of.get(node.index()).is_some_and(Option::is_some)

@@ -186,9 +186,9 @@ impl ScenarioBuilder<'_> {
         self.set("nodes", Some(list(nodes)));
     }
 
-    fn with_clock(&self, node: Node, name: &str, seat: MachineId, keys: &RootRngKeys) -> Node {
-        let error = self.world.clock(seat, keys);
-        if self.world.clocks.fixed.contains_key(&seat)
+    fn with_clock(&self, node: Node, name: &str, machine: MachineId, keys: &RootRngKeys) -> Node {
+        let error = self.world.clock(machine, keys);
+        if self.world.clocks.fixed.contains_key(&machine)
             || (error.offset_nanos, error.drift_ppm) == (0, 0)
         {
             return node;

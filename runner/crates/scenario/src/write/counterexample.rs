@@ -76,16 +76,17 @@ fn script(tree: &Node, found: &Counterexample) -> Vec<Node> {
 }
 
 fn crash(fault: &Fault, names: &NodeNames) -> Node {
-    let seats = fault.kind.seats();
-    let node = seats.iter().map(|seat| names.node(NodeId(seat.0))).collect::<Vec<_>>().join(",");
+    let machines = fault.kind.machines();
+    let node =
+        machines.iter().map(|machine| names.node(NodeId(machine.0))).collect::<Vec<_>>().join(",");
     let until = fault.until.map(|until| ("until", since_start(until)));
     map([("crash", scalar(node)), ("at", since_start(fault.at))].into_iter().chain(until))
 }
 
 fn decision(chosen: &ScheduledDecision, names: &NodeNames, messages: &[&'static str]) -> Node {
-    if let ScheduledDecision::Crash { seat: MachineId(seat), step, nth, crash } = chosen {
+    if let ScheduledDecision::Crash { machine: MachineId(machine), step, nth, crash } = chosen {
         let step = format!("{}#{nth}", step_name(step, messages));
-        let node = names.node(NodeId(*seat));
+        let node = names.node(NodeId(*machine));
         return mid_step_crash(&node, &step, crash.after, crash.lasting);
     }
     as_node(&entry_of(chosen, names, messages))

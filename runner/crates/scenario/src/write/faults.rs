@@ -117,7 +117,7 @@ impl FaultWriter<'_> {
                 scalar(sides.join(" | "))
             }
             FaultTargets::Link { from, to } => self.arrow(from, to),
-            FaultTargets::Nodes(seats) => self.seats(seats),
+            FaultTargets::Nodes(machines) => self.machines(machines),
             FaultTargets::Site(site) => scalar(site),
             FaultTargets::All => scalar("all"),
         };
@@ -144,9 +144,9 @@ impl FaultWriter<'_> {
                     extra_keys.push(("late", scalar(late.to_string())));
                 }
                 if let Some(nodes) = &lie.towards {
-                    let seats: Vec<MachineId> =
+                    let machines: Vec<MachineId> =
                         nodes.iter().map(|node| MachineId(node.0)).collect();
-                    extra_keys.push(("towards", self.seats(&seats)));
+                    extra_keys.push(("towards", self.machines(&machines)));
                 }
                 extra_keys
             }
@@ -178,25 +178,26 @@ impl FaultWriter<'_> {
     /// Whether any target may already be down, paused, removed or not yet started when this fault occurs.
     fn may_overlap(&self, fault: &Fault) -> bool {
         let end = |fault: &Fault| fault.until.unwrap_or(Time::MAX);
-        outages(fault).iter().any(|seat| {
+        outages(fault).iter().any(|machine| {
             let meets = |other: &Fault| {
                 let overlaps = other.at <= end(fault) && fault.at <= end(other);
                 let leaves = other.kind.family() == FaultCategory::Leave;
-                (overlaps && outages(other).contains(seat))
-                    || (leaves && other.kind.seats().contains(seat))
+                (overlaps && outages(other).contains(machine))
+                    || (leaves && other.kind.machines().contains(machine))
             };
-            let late = self.world.late.contains(&self.world.identity(*seat));
+            let late = self.world.late.contains(&self.world.identity(*machine));
             late || self.world.faults.iter().filter(|other| *other != fault).any(meets)
         })
     }
 
-    fn seats(&self, seats: &[MachineId]) -> Node {
-        let ends: Vec<Endpoint> = seats.iter().map(|&seat| Endpoint::Seat(seat)).collect();
+    fn machines(&self, machines: &[MachineId]) -> Node {
+        let ends: Vec<Endpoint> =
+            machines.iter().map(|&machine| Endpoint::Machine(machine)).collect();
         scalar(self.ends(&ends))
     }
 
     fn arrow(&self, from: &[Endpoint], to: &[Endpoint]) -> Node {
-        let all = (self.world.seats() + self.world.clients.count) as usize;
+        let all = (self.world.machines() + self.world.clients.count) as usize;
         if from.len() == all && to.len() == all {
             return scalar("all");
         }
@@ -212,7 +213,7 @@ impl FaultWriter<'_> {
 /// Returns the machines whose processes stop running because of `fault`.
 pub(super) fn outages(fault: &Fault) -> &[MachineId] {
     if fault.kind.family().outage() == Some(AvailabilityChange::Begins) {
-        fault.kind.seats()
+        fault.kind.machines()
     } else {
         &[]
     }
@@ -233,13 +234,13 @@ mod tests {
 
     #[test]
     fn kills_stalls_and_broken_connections_keep_their_names_and_keys() {
-        let seats = || vec![MachineId(1)];
+        let machines = || vec![MachineId(1)];
         let (at, until) = (Time::from_nanos(1_000_000_000), Some(Time::from_nanos(2_000_000_000)));
         let broken =
-            |how| Fault::new(at, None, FaultKind::BreakConnections { seats: seats(), how });
+            |how| Fault::new(at, None, FaultKind::BreakConnections { machines: machines(), how });
         let faults = [
-            Fault::new(at, until, FaultKind::Kill { seats: seats() }),
-            Fault::new(at, until, FaultKind::DiskStalls { seats: seats() }),
+            Fault::new(at, until, FaultKind::Kill { machines: machines() }),
+            Fault::new(at, until, FaultKind::DiskStalls { machines: machines() }),
             broken(ConnectionBreak::Reset),
             broken(ConnectionBreak::Silent),
         ];

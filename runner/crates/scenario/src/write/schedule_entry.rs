@@ -23,9 +23,9 @@ pub fn entry_of(
     names: &NodeNames,
     messages: &[&'static str],
 ) -> ScheduleEntryFields {
-    let node = |seat: &MachineId| names.node(NodeId(seat.0));
+    let node = |machine: &MachineId| names.node(NodeId(machine.0));
     let end = |end: Endpoint| match end {
-        Endpoint::Seat(seat) => node(&seat),
+        Endpoint::Machine(machine) => node(&machine),
         Endpoint::Client(client) => client.to_string(),
     };
     match chosen {
@@ -46,22 +46,22 @@ pub fn entry_of(
             }
             entry
         }
-        ScheduledDecision::Timer { seat, timer, nth, is } => {
-            vec![("choice", format!("{} {timer}#{nth}", node(seat))), ("is", is.to_string())]
+        ScheduledDecision::Timer { machine, timer, nth, is } => {
+            vec![("choice", format!("{} {timer}#{nth}", node(machine))), ("is", is.to_string())]
         }
-        ScheduledDecision::Choice { seat, nth, is } => {
-            vec![("choice", format!("{}#{nth}", node(seat))), ("is", is.to_string())]
+        ScheduledDecision::Choice { machine, nth, is } => {
+            vec![("choice", format!("{}#{nth}", node(machine))), ("is", is.to_string())]
         }
-        ScheduledDecision::Sync { seat, nth, is } => {
-            vec![("sync", format!("{}#{nth}", node(seat))), ("is", is.to_string())]
+        ScheduledDecision::Sync { machine, nth, is } => {
+            vec![("sync", format!("{}#{nth}", node(machine))), ("is", is.to_string())]
         }
-        ScheduledDecision::Left { seat, nth, is } => {
-            let mut entry = vec![("left", format!("{}#{nth}", node(seat)))];
+        ScheduledDecision::Left { machine, nth, is } => {
+            let mut entry = vec![("left", format!("{}#{nth}", node(machine)))];
             entry.extend(left(is));
             entry
         }
-        ScheduledDecision::Crash { seat, nth, crash, .. } => {
-            vec![("crash", node(seat)), ("when", format!("#{nth}, after {}", crash.after))]
+        ScheduledDecision::Crash { machine, nth, crash, .. } => {
+            vec![("crash", node(machine)), ("when", format!("#{nth}, after {}", crash.after))]
         }
         ScheduledDecision::Gap { client, nth, is } => {
             vec![("gap", format!("{client}#{nth}")), ("is", is.to_string())]

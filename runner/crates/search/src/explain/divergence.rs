@@ -46,7 +46,7 @@ pub(super) fn first_difference(failing: &RecordedRun, correct: &RecordedRun) -> 
 /// Returns the fields that already differ when the nodes start. They hold the setting that switches the bug on.
 fn initial_differences(failing: &RecordedRun, correct: &RecordedRun) -> Vec<StateChange> {
     let of_node = |place: &Endpoint| {
-        let Endpoint::Seat(node) = *place else { return None };
+        let Endpoint::Machine(node) = *place else { return None };
         let [one, other] = [failing, correct].map(|run| run.states.first_and_last(node));
         Some(differing_leaves(one?.0, other?.0))
     };

@@ -134,7 +134,7 @@ fn final_states(
     let (mut nodes, mut changed) = (Vec::new(), BTreeSet::new());
     let mut holders: BTreeMap<(String, String), usize> = BTreeMap::new();
     for (place, role) in roles {
-        let Endpoint::Seat(node) = place else { continue };
+        let Endpoint::Machine(node) = place else { continue };
         let known = states.first_and_last(node).filter(|_| role != "down");
         let (first, last) = known.map(|it| (outline(it.0), outline(it.1))).unwrap_or_default();
         let first = BTreeSet::from_iter(first);

@@ -113,7 +113,7 @@ fn is_fair(search: &Shrinker<'_>, found: &Counterexample) -> bool {
     let (nodes, length) = (search.best.nodes(), found.end.since(Time::ZERO));
     found.decisions.iter().all(|decision| match decision {
         ScheduledDecision::Message { sent, .. } => match (sent.from, sent.to) {
-            (Endpoint::Seat(from), Endpoint::Seat(to)) => {
+            (Endpoint::Machine(from), Endpoint::Machine(to)) => {
                 let link = nodes.get(from.index()).zip(nodes.get(to.index()));
                 link.is_some_and(|(from, to)| limits.allow_cut(from, to, length))
             }

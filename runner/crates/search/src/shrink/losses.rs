@@ -61,7 +61,7 @@ fn losses(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<LostMessage> 
     let Some(scenario) = search.oracle.load(draft) else { return Vec::new() };
     let nodes = draft.nodes();
     let name = |place: Endpoint| match place {
-        Endpoint::Seat(seat) => nodes.get(seat.index()).cloned(),
+        Endpoint::Machine(machine) => nodes.get(machine.index()).cloned(),
         Endpoint::Client(_) => None,
     };
     let decisions = scenario.decisions(draft.seed, &RunVariation::default());

@@ -99,7 +99,7 @@ fn first_roles(
         .captured;
     let names = draft.nodes();
     let started = run.events.iter().filter_map(|event| match event.place {
-        Some(Endpoint::Seat(seat)) => Some((names.get(seat.index())?.clone(), event.role)),
+        Some(Endpoint::Machine(machine)) => Some((names.get(machine.index())?.clone(), event.role)),
         _ => None,
     });
     started.collect()

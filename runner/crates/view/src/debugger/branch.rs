@@ -35,16 +35,19 @@ pub(super) fn parse(decision: &RandomDecision, typed: &str) -> Result<ScheduledD
             };
             ScheduledDecision::Message { sent: *sent, nth: *nth, fate }
         }
-        ScheduledDecision::Timer { seat, timer, nth, .. } => {
-            ScheduledDecision::Timer { seat: *seat, timer: timer.clone(), nth: *nth, is: length()? }
+        ScheduledDecision::Timer { machine, timer, nth, .. } => ScheduledDecision::Timer {
+            machine: *machine,
+            timer: timer.clone(),
+            nth: *nth,
+            is: length()?,
+        },
+        ScheduledDecision::Sync { machine, nth, .. } => {
+            ScheduledDecision::Sync { machine: *machine, nth: *nth, is: length()? }
         }
-        ScheduledDecision::Sync { seat, nth, .. } => {
-            ScheduledDecision::Sync { seat: *seat, nth: *nth, is: length()? }
-        }
-        ScheduledDecision::Choice { seat, nth, .. } => {
+        ScheduledDecision::Choice { machine, nth, .. } => {
             let is = typed.parse().ok().filter(|is| *is < decision.of);
             let is = is.ok_or_else(|| format!("enter {}", hint(decision)))?;
-            ScheduledDecision::Choice { seat: *seat, nth: *nth, is }
+            ScheduledDecision::Choice { machine: *machine, nth: *nth, is }
         }
         ScheduledDecision::Left { .. }
         | ScheduledDecision::Crash { .. }

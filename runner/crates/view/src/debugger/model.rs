@@ -140,7 +140,7 @@ impl<'a> DebuggerSession<'a> {
 
     /// Returns the name of the selected node. If a client is selected, returns the name of the first node instead.
     pub(super) fn node_or_first(&self) -> String {
-        let is_node = |place: &&Endpoint| matches!(place, Endpoint::Seat(_));
+        let is_node = |place: &&Endpoint| matches!(place, Endpoint::Machine(_));
         let selected = self.run.places.get(self.selected).filter(is_node);
         let node = selected.or_else(|| self.run.places.iter().find(is_node));
         node.map_or_else(String::new, |node| self.run.name(*node))

@@ -35,7 +35,7 @@ pub(super) fn text(run: &RunTrace, extent: DiagramExtent, notes: &mut Vec<String
     let mut text = String::from("sequenceDiagram\n");
     for (number, place) in run.places.iter().enumerate() {
         let (kind, name) = match place {
-            Endpoint::Seat(_) => ("participant", run.name(*place)),
+            Endpoint::Machine(_) => ("participant", run.name(*place)),
             Endpoint::Client(_) => ("actor", run.name(*place)),
         };
         writeln!(text, "    {kind} {} as {}", lane(number), plain(&name)).expect(INFALLIBLE);

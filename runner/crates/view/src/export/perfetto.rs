@@ -83,7 +83,7 @@ fn names(run: &RunTrace, events: &mut EventWriter<'_>) {
         events.push(about("process_sort_index", 0, json!({ "sort_index": pid })));
         let lanes: &[(u32, &str)] = match pid.checked_sub(1).map(|place| run.places[place]) {
             None => &[],
-            Some(Endpoint::Seat(_)) => &[(STEPS, "steps"), (ROLES, "role")],
+            Some(Endpoint::Machine(_)) => &[(STEPS, "steps"), (ROLES, "role")],
             Some(Endpoint::Client(_)) => &[(STEPS, "steps"), (OPERATIONS, "operations")],
         };
         for (tid, name) in lanes {
@@ -181,7 +181,7 @@ fn roles(run: &RunTrace, events: &mut EventWriter<'_>) {
         }
     };
     for event in &run.events {
-        let Some(place @ Endpoint::Seat(_)) = event.place else { continue };
+        let Some(place @ Endpoint::Machine(_)) = event.place else { continue };
         let (role, since) = *now.entry(place).or_insert((event.role, event.time));
         if role != event.role {
             over(place, role, since, event.time);

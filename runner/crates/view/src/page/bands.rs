@@ -107,7 +107,9 @@ fn groups(run: &RunTrace, fault: &Fault) -> Vec<Vec<usize>> {
             let both: BTreeSet<Endpoint> = from.iter().chain(to).copied().collect();
             vec![both.into_iter().collect()]
         }
-        FaultTargets::Nodes(seats) => vec![seats.iter().copied().map(Endpoint::Seat).collect()],
+        FaultTargets::Nodes(machines) => {
+            vec![machines.iter().copied().map(Endpoint::Machine).collect()]
+        }
         FaultTargets::Site(_) | FaultTargets::All => Vec::new(),
     };
     groups.iter().map(|group| places(run, group)).collect()

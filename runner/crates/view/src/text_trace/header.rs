@@ -125,7 +125,7 @@ fn faults(environment: &EnvironmentWithNames) -> Vec<(Time, String)> {
         (fault.at, format!("{what}{until}"))
     });
     let actions = environment.actions.iter().map(|action| {
-        let place = action.machine.map(|machine| format!(" on {}", environment.seat(machine)));
+        let place = action.machine.map(|machine| format!(" on {}", environment.machine(machine)));
         (action.at, format!("action {}{}", action.name, place.unwrap_or_default()))
     });
     let mut all: Vec<(Time, String)> = faults.chain(actions).collect();
@@ -176,11 +176,11 @@ fn describe_liveness_scope(environment: &EnvironmentWithNames) -> Option<String>
     if world.safety_only {
         return Some("  checks  safety only: this run need not make progress".into());
     }
-    let seats: Vec<MachineId> = world.core.iter().map(|node| MachineId(node.0)).collect();
-    (!seats.is_empty()).then(|| {
+    let machines: Vec<MachineId> = world.core.iter().map(|node| MachineId(node.0)).collect();
+    (!machines.is_empty()).then(|| {
         format!(
             "  checks  {} must make progress without the other nodes",
-            environment.seats(&seats)
+            environment.machines(&machines)
         )
     })
 }

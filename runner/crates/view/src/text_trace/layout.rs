@@ -51,9 +51,10 @@ impl ColumnLayout {
         });
         let actors: Vec<(String, usize)> = actors.collect();
         let (widest_who, widest_op) = (width / 4, width / 6);
-        let seats = (0..environment.world.seats()).map(|seat| environment.seat(MachineId(seat)));
+        let machines = (0..environment.world.machines())
+            .map(|machine| environment.machine(MachineId(machine)));
         let names: BTreeSet<String> =
-            seats.chain(actors.iter().map(|(name, _)| name.clone())).collect();
+            machines.chain(actors.iter().map(|(name, _)| name.clone())).collect();
         let longest = names.iter().map(|name| chars(name)).max().unwrap_or(0);
         let is_wide = actors.iter().any(|(name, role)| chars(name) + role > widest_who);
         let labels = if is_wide || longest + ARROW_WIDTH > widest_op {

@@ -58,7 +58,7 @@ impl<'a> Summary<'a> {
         } else {
             blocks.iter().position(EventLines::is_ending_phase).unwrap_or(blocks.len())
         };
-        let suspect = violation.and_then(|violation| violation.seat).map(Endpoint::Seat);
+        let suspect = violation.and_then(|violation| violation.machine).map(Endpoint::Machine);
         let shown = BTreeMap::new();
         let mut summary =
             Self { trace, blocks, shown, end, has_failed, suspect, is_truncated: false };

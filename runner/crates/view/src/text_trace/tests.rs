@@ -11,8 +11,8 @@ fn everything() -> TextTraceOptions {
 
 /// An environment with a temporary partition, followed by a crash and restart of node B.
 fn with_faults() -> Plan {
-    let groups = vec![seats(&[0, 1]), seats(&[2])];
-    let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: false };
+    let groups = vec![machines(&[0, 1]), machines(&[2])];
+    let crash = FaultKind::Crash { machines: vec![MachineId(1)], mid_step: false };
     let faults =
         vec![fault(20, Some(60), FaultKind::Partition { groups }), fault(71, Some(90), crash)];
     Plan { faults, ..world() }
@@ -27,7 +27,7 @@ fn lossy() -> Plan {
         reorder: Probability::NEVER,
     };
     let fault = |to, link| {
-        let kind = FaultKind::Link { from: seats(&[0]), to: seats(&[to]), link };
+        let kind = FaultKind::Link { from: machines(&[0]), to: machines(&[to]), link };
         fault(1, Some(50), kind)
     };
     Plan { faults: vec![fault(1, link(100, 0)), fault(2, link(0, 100))], ..world() }
@@ -45,8 +45,8 @@ fn network_faults_are_shown_at_the_send() {
 
 #[test]
 fn undelivered_messages_are_shown_at_their_delivery_time() {
-    let clog = FaultKind::Clog { from: seats(&[0]), to: seats(&[1]) };
-    let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[2]) };
+    let clog = FaultKind::Clog { from: machines(&[0]), to: machines(&[1]) };
+    let cut = FaultKind::Cut { from: machines(&[0]), to: machines(&[2]) };
     let faults = vec![fault(4, Some(20), clog), fault(7, Some(20), cut)];
     let output = run(
         Plan { faults, ..world() },
@@ -66,8 +66,8 @@ fn undelivered_messages_are_shown_at_their_delivery_time() {
 
 #[test]
 fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
-    let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: true };
-    let refuses = FaultKind::Disk { seats: vec![MachineId(0)], ails: DiskFault::Fails };
+    let crash = FaultKind::Crash { machines: vec![MachineId(1)], mid_step: true };
+    let refuses = FaultKind::Disk { machines: vec![MachineId(0)], ails: DiskFault::Fails };
     let faults = vec![fault(2, Some(20), crash), fault(30, Some(40), refuses)];
     let script =
         vec![scripted_request(5, 0, Request::Put(1)), scripted_request(31, 0, Request::Put(2))];
@@ -89,7 +89,7 @@ fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
 
 #[test]
 fn an_operation_without_a_reply_may_still_take_effect() {
-    let faults = vec![fault(1, None, FaultKind::Leave { seats: vec![MachineId(0)] })];
+    let faults = vec![fault(1, None, FaultKind::Leave { machines: vec![MachineId(0)] })];
     let mut world = Plan { faults, ..world() };
     world.clients.timeout = Duration::from_millis(40);
     world.clients.retry = Duration::from_millis(15);
@@ -169,7 +169,7 @@ fn a_long_failing_run_shows_its_requests_and_faults() {
 
 #[test]
 fn early_lost_writes_are_shown() {
-    let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: false };
+    let crash = FaultKind::Crash { machines: vec![MachineId(1)], mid_step: false };
     let mut world = Plan { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
     world.disk.fsync = DelayDistribution::Fixed(Duration::from_millis(2));
     let mut script: Vec<_> =
@@ -414,7 +414,7 @@ fn only_log_messages_are_kept_on_one_line() {
         let environment = EnvironmentWithNames::new(NodeNames::letters(3), world());
         let mut buffer = TraceBuffer::new(&environment, &everything());
         let line = TraceLine::new("note", "word ".repeat(14), kind, LineStyle::Plain);
-        buffer.begin(ms(1), Some(seats(&[0])[0]), "", line);
+        buffer.begin(ms(1), Some(machines(&[0])[0]), "", line);
         let columns = ColumnLayout::of(&buffer.blocks, &environment, 80);
         let mut output = Vec::new();
         TracePrinter { color: false, width: 80, log_layout }

@@ -75,9 +75,9 @@ fn violated(
     let property = violation.property;
     printer.bold_rule(out, &format!("VIOLATED: {property}{wanted}"))?;
     let Violation { time, event, .. } = violation;
-    let place = match violation.seat {
-        Some(seat) => {
-            let who = text_trace.environment.seat(seat);
+    let place = match violation.machine {
+        Some(machine) => {
+            let who = text_trace.environment.machine(machine);
             format!("Detected on node {who} at {time} (event {event} of the run).")
         }
         None if *time == text_trace.environment.world.end => {

@@ -54,7 +54,7 @@ fn simulate(seed: u64) {
     let mut world = Plan::calm(NODES as u32, Time::from_nanos(LENGTH));
     world.network.link.latency =
         (Duration::from_nanos(MIN_LATENCY)..=Duration::from_nanos(MAX_LATENCY)).into();
-    let endpoint = |node: usize| Endpoint::Seat(MachineId(node as u32));
+    let endpoint = |node: usize| Endpoint::Machine(MachineId(node as u32));
     for outage in register::outages(seed) {
         let (at, until) = (Time::from_nanos(outage.from), Some(Time::from_nanos(outage.until)));
         let groups = vec![
@@ -62,7 +62,7 @@ fn simulate(seed: u64) {
             register::others(outage.isolated).map(endpoint).collect(),
         ];
         let crash =
-            FaultKind::Crash { seats: vec![MachineId(outage.crashed as u32)], mid_step: false };
+            FaultKind::Crash { machines: vec![MachineId(outage.crashed as u32)], mid_step: false };
         world.faults.extend(
             [crash, FaultKind::Partition { groups }].map(|kind| Fault::new(at, until, kind)),
         );

@@ -62,7 +62,7 @@ fn end_faults(Ending { prober, machines, rule, .. }: &mut Ending<'_>) -> Result<
     let late = prober.run.world().late.iter().map(|node| MachineId(node.0));
     let absent = late.filter(|machine| prober.run.status(*machine) == ProcessStatus::Absent);
     let starts =
-        absent.map(|it| EndingStep::Inject(FaultKind::Start { seats: vec![it] })).collect();
+        absent.map(|it| EndingStep::Inject(FaultKind::Start { machines: vec![it] })).collect();
     prober.begin()?;
     prober.take_steps(starts)?;
     prober.end_all_faults(rule)?;

@@ -96,7 +96,7 @@ pub const WORLD: &str = "(world)";
 
 const fn arrow(message: &Message) -> &'static str {
     match (message.from, message.to) {
-        (Endpoint::Seat(_), Endpoint::Seat(_)) => "<-",
+        (Endpoint::Machine(_), Endpoint::Machine(_)) => "<-",
         _ => "<=",
     }
 }

@@ -126,7 +126,7 @@ impl DeliveryTracker {
     /// held messages. It may still be in the network rather than in the receiver's queue, in which case it survives the
     /// crash.
     pub(super) fn take_queued_at(&mut self, to: Endpoint, before: Time) -> Vec<(Time, MessageId)> {
-        let to_it = (to, Endpoint::Seat(sim_core::MachineId(0)))..;
+        let to_it = (to, Endpoint::Machine(sim_core::MachineId(0)))..;
         let links = self.links.range_mut(to_it).take_while(|((end, _), _)| *end == to);
         let mut forgotten = Vec::new();
         for (_, LinkQueue { in_flight, held, .. }) in links {

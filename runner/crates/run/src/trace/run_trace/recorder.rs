@@ -49,7 +49,7 @@ pub struct TraceRecorder {
     violation: Option<EventId>,
     trace_buffer: TraceBuffer,
     in_flight: DeliveryTracker,
-    seats: Vec<ProcessTraceState>,
+    machines: Vec<ProcessTraceState>,
     /// The most recent event of each client.
     clients: Vec<Option<EventId>>,
     /// The number of the last completed engine event.
@@ -134,7 +134,9 @@ impl TraceRecorder {
             violation: None,
             trace_buffer: trace_buffer.unwrap_or_default(),
             in_flight: DeliveryTracker::default(),
-            seats: (0..environment.world.seats()).map(|_| ProcessTraceState::default()).collect(),
+            machines: (0..environment.world.machines())
+                .map(|_| ProcessTraceState::default())
+                .collect(),
             environment,
             clients: Vec::new(),
             number: 0,
@@ -193,10 +195,11 @@ impl TraceRecorder {
                 self.violated(violation.time, violation);
             }
         }
-        let seats = (0..self.environment.world.seats()).map(|seat| Endpoint::Seat(MachineId(seat)));
+        let machines = (0..self.environment.world.machines())
+            .map(|machine| Endpoint::Machine(MachineId(machine)));
         let clients = (0..).map(ClientId).zip(&self.clients).map(|(id, _)| Endpoint::Client(id));
         let trace = RunTrace {
-            places: seats.chain(clients).collect(),
+            places: machines.chain(clients).collect(),
             names: self.environment.names,
             world: self.environment.world,
             kinds: self.kinds,
@@ -226,23 +229,27 @@ impl TraceRecorder {
     fn record(&mut self, time: Time, what: &EngineEvent<'_>) {
         let unread = self.unread.take();
         match what {
-            EngineEvent::Input { seat, input, process } => self.input(time, *seat, input, process),
-            EngineEvent::Effect { seat, effect } => {
+            EngineEvent::Input { machine, input, process } => {
+                self.input(time, *machine, input, process)
+            }
+            EngineEvent::Effect { machine, effect } => {
                 if let Some(delivery) = unread {
-                    self.delivered(time, Endpoint::Seat(*seat), &delivery);
+                    self.delivered(time, Endpoint::Machine(*machine), &delivery);
                 }
-                self.effect(*seat, effect);
+                self.effect(*machine, effect);
             }
             EngineEvent::Fate { to, fate } => self.fate(time, *to, *fate),
-            EngineEvent::Durable { seat } => self.durable(time, *seat),
-            EngineEvent::Stepped { seat, process } => self.stepped(time, *seat, process),
+            EngineEvent::Durable { machine } => self.durable(time, *machine),
+            EngineEvent::Stepped { machine, process } => self.stepped(time, *machine, process),
             EngineEvent::Undelivered { to, from, why } => self.undelivered(time, *from, *to, *why),
             EngineEvent::FaultBegins { fault } => self.fault(time, fault, true),
             EngineEvent::FaultEnds { fault } => self.fault(time, fault, false),
-            EngineEvent::Sprung { seat, fault } => self.fault_triggered(time, *seat, fault),
-            EngineEvent::Lied { seat, honest, forged } => self.deviated(*seat, honest, forged),
-            EngineEvent::Crashed { seat, cut } => self.crashed(time, *seat, *cut),
-            EngineEvent::DiskLost { seat, writes } => self.disk_lost(time, *seat, writes),
+            EngineEvent::Sprung { machine, fault } => self.fault_triggered(time, *machine, fault),
+            EngineEvent::Lied { machine, honest, forged } => {
+                self.deviated(*machine, honest, forged)
+            }
+            EngineEvent::Crashed { machine, cut } => self.crashed(time, *machine, *cut),
+            EngineEvent::DiskLost { machine, writes } => self.disk_lost(time, *machine, writes),
             EngineEvent::Invoked { id, asked } => self.invoked(time, *id, *asked),
             EngineEvent::Asked { id, request, to } => self.request_sent(time, *id, *request, *to),
             EngineEvent::Answered { from, id, answer, .. } => {
@@ -317,7 +324,7 @@ impl TraceRecorder {
 
     fn role(&self, place: Option<Endpoint>) -> &'static str {
         match place {
-            Some(Endpoint::Seat(seat)) => self.seats[seat.index()].role,
+            Some(Endpoint::Machine(machine)) => self.machines[machine.index()].role,
             Some(Endpoint::Client(_)) | None => "",
         }
     }
@@ -325,7 +332,7 @@ impl TraceRecorder {
     /// The most recent event at a node or client.
     fn last(&mut self, place: Endpoint) -> &mut Option<EventId> {
         match place {
-            Endpoint::Seat(seat) => &mut self.seats[seat.index()].last,
+            Endpoint::Machine(machine) => &mut self.machines[machine.index()].last,
             Endpoint::Client(client) => {
                 if self.clients.len() <= client.index() {
                     self.clients.resize(client.index() + 1, None);
@@ -337,7 +344,7 @@ impl TraceRecorder {
     }
 
     fn violated(&mut self, time: Time, violation: &Violation) {
-        let (place, property) = (violation.seat.map(Endpoint::Seat), violation.property);
+        let (place, property) = (violation.machine.map(Endpoint::Machine), violation.property);
         self.write(
             time,
             place,
@@ -382,10 +389,10 @@ impl Observer for TraceRecorder {
     fn happened(&mut self, time: Time, what: &EngineEvent<'_>) {
         self.lines.record_event(what);
         if !self.is_wanted(time, what) {
-            if let EngineEvent::Input { seat, process, .. }
-            | EngineEvent::Stepped { seat, process } = what
+            if let EngineEvent::Input { machine, process, .. }
+            | EngineEvent::Stepped { machine, process } = what
             {
-                self.seats[seat.index()].role = process.role;
+                self.machines[machine.index()].role = process.role;
             }
         } else if log_capture::logs_precede(what) {
             self.record(time, what);

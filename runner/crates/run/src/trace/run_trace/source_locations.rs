@@ -55,15 +55,15 @@ impl SourceLocationRecorder {
 
     pub(super) fn record_event(&mut self, what: &EngineEvent<'_>) {
         let place = match what {
-            EngineEvent::Effect { seat, .. } => Endpoint::Seat(*seat),
+            EngineEvent::Effect { machine, .. } => Endpoint::Machine(*machine),
             EngineEvent::Invoked { id, .. }
             | EngineEvent::Asked { id, .. }
             | EngineEvent::Completed { id, .. } => Endpoint::Client(id.client),
             // Leave the current source location unchanged, because these events refer to the message that was just
             // sent.
             EngineEvent::Fate { .. } | EngineEvent::Sprung { .. } | EngineEvent::Tampered => return,
-            EngineEvent::Lied { seat, .. } => {
-                self.due.remove(&Endpoint::Seat(*seat));
+            EngineEvent::Lied { machine, .. } => {
+                self.due.remove(&Endpoint::Machine(*machine));
                 self.now = None;
                 return;
             }

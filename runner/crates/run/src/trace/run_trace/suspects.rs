@@ -65,7 +65,7 @@ impl RunTrace {
         let others = self
             .places
             .iter()
-            .filter(|place| matches!(place, Endpoint::Seat(_)) && seen.place != Some(**place));
+            .filter(|place| matches!(place, Endpoint::Machine(_)) && seen.place != Some(**place));
         let named = others.filter_map(|place| {
             let name = self.name(*place);
             let last =

@@ -17,7 +17,7 @@ impl RunTrace {
             return Vec::new();
         }
         let requests = self.messages.iter().filter(|message| {
-            message.request == Some(operation.id) && matches!(message.to, Endpoint::Seat(_))
+            message.request == Some(operation.id) && matches!(message.to, Endpoint::Machine(_))
         });
         let mut deliveries: Vec<EventId> = requests
             .map(|message| match message.end {
@@ -26,7 +26,7 @@ impl RunTrace {
             })
             .filter(|event| *event < end)
             .collect();
-        let is_node = |id: &EventId| matches!(self.event(*id).place, Some(Endpoint::Seat(_)));
+        let is_node = |id: &EventId| matches!(self.event(*id).place, Some(Endpoint::Machine(_)));
         // The last node to receive the request may have been waiting for other nodes, so look for messages that it sent
         // but that never arrived.
         let got = deliveries.iter().rev().copied().find(is_node);

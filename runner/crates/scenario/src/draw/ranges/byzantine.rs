@@ -47,7 +47,7 @@ impl SwarmSettings {
                 _ => Time::ZERO,
             };
             let kind = FaultKind::Byzantine {
-                seats: vec![MachineId(node)],
+                machines: vec![MachineId(node)],
                 lie: ByzantineAttack { how, towards },
             };
             world.faults.push(drawn_fault(at, None, kind));

@@ -27,7 +27,7 @@ impl SwarmSettings {
                 return;
             }
             let middle = Duration::from_nanos(until.since(at).as_nanos() / 2);
-            for (place, &seat) in half.iter().enumerate() {
+            for (place, &machine) in half.iter().enumerate() {
                 let (from, to) = if swizzle {
                     let early = between(draw, (Duration::ZERO, middle));
                     let late = between(draw, (middle, until.since(at)));
@@ -38,7 +38,7 @@ impl SwarmSettings {
                 let others: Vec<MachineId> =
                     half[..place].iter().chain(&half[place + 1..]).chain(&rest).copied().collect();
                 if from < to {
-                    world.faults.extend(clog(seat, &others, from, to));
+                    world.faults.extend(clog(machine, &others, from, to));
                 }
             }
             at = until;
@@ -46,9 +46,9 @@ impl SwarmSettings {
     }
 }
 
-/// Returns two faults that hold back the messages between `seat` and `others`, one for each direction.
-fn clog(seat: MachineId, others: &[MachineId], at: Time, until: Time) -> [Fault; 2] {
-    let (one, rest) = (ends(&[seat]), ends(others));
+/// Returns two faults that hold back the messages between `machine` and `others`, one for each direction.
+fn clog(machine: MachineId, others: &[MachineId], at: Time, until: Time) -> [Fault; 2] {
+    let (one, rest) = (ends(&[machine]), ends(others));
     let (out, into) = ((one.clone(), rest.clone()), (rest, one));
     [out, into].map(|(from, to)| drawn_fault(at, Some(until), FaultKind::Clog { from, to }))
 }

@@ -25,14 +25,14 @@ impl SwarmSettings {
             if let Some(outages) = outages
                 && let Some(mut draw) = self.keeps(feature, keys)
             {
-                self.draw_outages(world, outages, &mut draw, |seat, draw| {
+                self.draw_outages(world, outages, &mut draw, |machine, draw| {
                     let ails = match ails {
                         DiskFault::Slow { .. } => {
                             DiskFault::Slow { fsync: between(draw, disks.slow_fsync).into() }
                         }
                         ails => ails,
                     };
-                    FaultKind::Disk { seats: vec![seat], ails }
+                    FaultKind::Disk { machines: vec![machine], ails }
                 });
             }
         }
@@ -60,17 +60,17 @@ impl SwarmSettings {
             if at >= self.chaos {
                 return;
             }
-            let seat = MachineId(u32_below(draw, world.nodes));
+            let machine = MachineId(u32_below(draw, world.nodes));
             let ails = match feature {
                 SwarmFeature::DiskCorruption => DiskFault::Rots {
                     place: chance_between(draw, Probability::NEVER, Probability::ALWAYS),
                 },
                 _ => DiskFault::Forgets,
             };
-            let others = (0..world.nodes).map(MachineId).filter(|&other| other != seat);
+            let others = (0..world.nodes).map(MachineId).filter(|&other| other != machine);
             let damaged = others.filter(|&other| is_damaged(world, other)).count();
             if damaged < at_most.of(world.nodes) {
-                let kind = FaultKind::Disk { seats: vec![seat], ails };
+                let kind = FaultKind::Disk { machines: vec![machine], ails };
                 world.faults.push(drawn_fault(at, None, kind));
             }
         }
@@ -78,12 +78,12 @@ impl SwarmSettings {
 }
 
 /// Whether a node is permanently down or has lost data.
-pub(super) fn is_damaged(world: &Plan, seat: MachineId) -> bool {
+pub(super) fn is_damaged(world: &Plan, machine: MachineId) -> bool {
     world.faults.iter().any(|fault| match &fault.kind {
-        FaultKind::Crash { seats, .. } | FaultKind::Pause { seats } => {
-            fault.until.is_none() && seats.contains(&seat)
+        FaultKind::Crash { machines, .. } | FaultKind::Pause { machines } => {
+            fault.until.is_none() && machines.contains(&machine)
         }
-        FaultKind::Disk { seats, ails } => !ails.passes() && seats.contains(&seat),
+        FaultKind::Disk { machines, ails } => !ails.passes() && machines.contains(&machine),
         _ => false,
     })
 }
@@ -135,7 +135,7 @@ mod tests {
         for seed in 0..200 {
             let world = swarm.draw(&base, &RootRngKeys::new(seed));
             let damaged: Vec<u32> =
-                (0..5).filter(|&seat| is_damaged(&world, MachineId(seat))).collect();
+                (0..5).filter(|&machine| is_damaged(&world, MachineId(machine))).collect();
             assert!(damaged.len() <= 2, "seed {seed}: {damaged:?}");
             assert!(world.core.iter().all(|node| !damaged.contains(&node.0)), "seed {seed}");
             let rots = |fault: &Fault| matches!(fault.kind, FaultKind::Disk { .. });

@@ -11,7 +11,7 @@ use crate::model::swarm::{OutageSettings, OutageTarget, SwarmSettings};
 
 /// An interval during which one node is affected by a fault.
 struct NodeOutage {
-    seat: MachineId,
+    machine: MachineId,
     at: Time,
     until: Time,
 }
@@ -19,15 +19,17 @@ struct NodeOutage {
 impl SwarmSettings {
     pub(super) fn draw_crashes(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(crashes) = &self.crash else { return };
-        self.draw_outages(world, crashes, draw, |seat, draw| {
+        self.draw_outages(world, crashes, draw, |machine, draw| {
             let mid_step = draw.chance(crashes.mid_step);
-            FaultKind::Crash { seats: vec![seat], mid_step }
+            FaultKind::Crash { machines: vec![machine], mid_step }
         });
     }
 
     pub(super) fn draw_pauses(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(pauses) = &self.pause else { return };
-        self.draw_outages(world, pauses, draw, |seat, _| FaultKind::Pause { seats: vec![seat] });
+        self.draw_outages(world, pauses, draw, |machine, _| FaultKind::Pause {
+            machines: vec![machine],
+        });
     }
 
     /// Picks some of the paused nodes and cuts their incoming links until after they have resumed. When such a node
@@ -37,7 +39,7 @@ impl SwarmSettings {
         let Some(partitions) = self.partition.as_ref().filter(|_| world.nodes > 1) else { return };
         let mut cuts = Vec::new();
         for fault in &world.faults {
-            let (FaultKind::Pause { seats }, Some(resumes)) = (&fault.kind, fault.until) else {
+            let (FaultKind::Pause { machines }, Some(resumes)) = (&fault.kind, fault.until) else {
                 continue;
             };
             let asleep = resumes.since(fault.at);
@@ -45,8 +47,9 @@ impl SwarmSettings {
             let until = resumes.saturating_add(between(draw, partitions.lasting)).min(self.chaos);
             if draw.below(2) == 0 && at < until {
                 let all = (0..world.nodes).map(MachineId);
-                let rest: Vec<MachineId> = all.filter(|seat| !seats.contains(seat)).collect();
-                let kind = FaultKind::Cut { from: ends(&rest), to: ends(seats) };
+                let rest: Vec<MachineId> =
+                    all.filter(|machine| !machines.contains(machine)).collect();
+                let kind = FaultKind::Cut { from: ends(&rest), to: ends(machines) };
                 cuts.push(drawn_fault(at, Some(until), kind));
             }
         }
@@ -55,8 +58,8 @@ impl SwarmSettings {
 
     pub(super) fn draw_clock_stops(&self, world: &mut Plan, draw: &mut KeyedRng) {
         let Some(stops) = &self.clock_stops else { return };
-        self.draw_outages(world, stops, draw, |seat, _| FaultKind::ClockStops {
-            seats: vec![seat],
+        self.draw_outages(world, stops, draw, |machine, _| FaultKind::ClockStops {
+            machines: vec![machine],
         });
     }
 
@@ -77,22 +80,22 @@ impl SwarmSettings {
             at = at.saturating_add(between(draw, outages.every));
             let until = at.saturating_add(between(draw, outages.lasting));
             for outage in outages.targets(nodes, (at, until), draw) {
-                let NodeOutage { seat, at, until } = outage;
-                let kind = kind(seat, draw);
+                let NodeOutage { machine, at, until } = outage;
+                let kind = kind(machine, draw);
                 if until > self.chaos {
                     // Skip an outage if it would end after the fault injection phase. This can happen to the last few
                     // nodes of a rolling restart.
                     continue;
                 }
                 let out = back.iter().filter(|&&back| back > at).count();
-                if back[seat.index()] > at || out >= bound {
+                if back[machine.index()] > at || out >= bound {
                     continue;
                 }
                 let most_gone = AffectedNodeLimit::Minority.of(nodes).min(bound);
                 let never = !outages.permanent.is_never() && draw.chance(outages.permanent);
                 let until = if never && gone < most_gone { None } else { Some(until) };
                 gone += usize::from(until.is_none());
-                back[seat.index()] = until.unwrap_or(Time::MAX);
+                back[machine.index()] = until.unwrap_or(Time::MAX);
                 world.faults.push(drawn_fault(at, until, kind));
             }
             if until > self.chaos {
@@ -115,8 +118,11 @@ impl OutageSettings {
             [one] => *one,
             several => pick(several, draw),
         };
-        let at_once = |seats: &[MachineId]| {
-            seats.iter().map(|&seat| NodeOutage { seat, at, until }).collect::<Vec<NodeOutage>>()
+        let at_once = |machines: &[MachineId]| {
+            machines
+                .iter()
+                .map(|&machine| NodeOutage { machine, at, until })
+                .collect::<Vec<NodeOutage>>()
         };
         match aim {
             OutageTarget::Any => at_once(&[MachineId(u32_below(draw, nodes))]),
@@ -132,9 +138,9 @@ impl OutageSettings {
                 let lasting = until.since(at);
                 let mut begins = at;
                 let mut rolling = Vec::new();
-                for seat in shuffled(nodes, draw) {
+                for machine in shuffled(nodes, draw) {
                     let until = begins.saturating_add(lasting);
-                    rolling.push(NodeOutage { seat, at: begins, until });
+                    rolling.push(NodeOutage { machine, at: begins, until });
                     begins = until;
                 }
                 rolling

@@ -78,8 +78,8 @@ fn divide(shape: PartitionShape, mut order: Vec<MachineId>, draw: &mut KeyedRng)
         PartitionShape::Random => {
             let groups = 2 + usize::from(draw.below(2) == 1);
             let mut divided = vec![Vec::new(); groups];
-            for seat in order {
-                divided[index_below(draw, groups)].push(seat);
+            for machine in order {
+                divided[index_below(draw, groups)].push(machine);
             }
             let divided: Vec<&[MachineId]> =
                 divided.iter().filter(|group| !group.is_empty()).map(Vec::as_slice).collect();
@@ -134,15 +134,15 @@ mod tests {
                 let passes = |to: &MachineId| {
                     !cuts.iter().any(|cut| match cut {
                         FaultKind::Cut { from: one, to: other } => {
-                            one.contains(&Endpoint::Seat(from))
-                                && other.contains(&Endpoint::Seat(*to))
+                            one.contains(&Endpoint::Machine(from))
+                                && other.contains(&Endpoint::Machine(*to))
                         }
                         _ => panic!("only cuts make a ring"),
                     })
                 };
                 order.iter().copied().filter(passes).collect::<Vec<MachineId>>()
             };
-            let all: Vec<Vec<MachineId>> = order.iter().map(|&seat| reached(seat)).collect();
+            let all: Vec<Vec<MachineId>> = order.iter().map(|&machine| reached(machine)).collect();
             for (place, one) in all.iter().enumerate() {
                 assert!(one.len() > order.len() / 2, "{one:?} of {nodes}");
                 assert!(!all[..place].contains(one), "{one:?} twice");

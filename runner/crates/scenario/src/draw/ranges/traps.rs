@@ -71,13 +71,13 @@ impl SwarmSettings {
 /// partition. A partition isolates either that node alone, or that node and one other.
 fn blow(draw: &mut KeyedRng) -> TriggeredAction {
     let partition = |with: &[MachineId]| {
-        let group = with.iter().map(|&seat| Endpoint::Seat(seat)).collect();
-        FaultKind::Partition { groups: vec![group, vec![Endpoint::Seat(REST)]] }
+        let group = with.iter().map(|&machine| Endpoint::Machine(machine)).collect();
+        FaultKind::Partition { groups: vec![group, vec![Endpoint::Machine(REST)]] }
     };
     TriggeredAction::Fault(match draw.below(5) {
-        0 => FaultKind::Crash { seats: vec![IT], mid_step: false },
+        0 => FaultKind::Crash { machines: vec![IT], mid_step: false },
         1 => return TriggeredAction::CutStep,
-        2 => FaultKind::Pause { seats: vec![IT] },
+        2 => FaultKind::Pause { machines: vec![IT] },
         3 => partition(&[IT]),
         _ => partition(&[IT, another(0)]),
     })

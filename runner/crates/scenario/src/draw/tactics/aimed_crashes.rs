@@ -26,8 +26,8 @@ pub(super) fn trap(
     draw: &mut KeyedRng,
 ) -> Option<TriggeredFault> {
     let kind = match draw.chance(kill_share) {
-        true => FaultKind::Kill { seats: vec![IT] },
-        false => FaultKind::Crash { seats: vec![IT], mid_step: false },
+        true => FaultKind::Kill { machines: vec![IT] },
+        false => FaultKind::Crash { machines: vec![IT], mid_step: false },
     };
     let action = TriggeredAction::Fault(kind);
     (!period.is_empty()).then(|| TriggeredFault {

@@ -34,7 +34,7 @@ pub(super) fn trap(
         2 if world.nodes > 1 && swarm.clog.is_some() => {
             FaultKind::Clog { from: ends(&[IT]), to: ends(&[REST]) }
         }
-        _ => FaultKind::Pause { seats: vec![IT] },
+        _ => FaultKind::Pause { machines: vec![IT] },
     };
     let range = |from, to| DelayDistribution::Uniform {
         from: percent(latency, from),

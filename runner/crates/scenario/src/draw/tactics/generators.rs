@@ -87,10 +87,10 @@ pub(crate) fn crash_permanently(tactics: &Tactics<'_>, run: &mut Case) {
     if swarm.crash.is_none() || ordinary < 2 || draw.below(4) > 0 {
         return;
     }
-    let seats = vec![pick(&(special..world.nodes).map(MachineId).collect::<Vec<_>>(), draw)];
+    let machines = vec![pick(&(special..world.nodes).map(MachineId).collect::<Vec<_>>(), draw)];
     let at = Time::ZERO + draw.between(Duration::ZERO, world.chaos.since(Time::ZERO));
     let place = run.world.faults.partition_point(|fault| fault.at <= at);
-    let kind = FaultKind::Crash { seats, mid_step: false };
+    let kind = FaultKind::Crash { machines, mid_step: false };
     run.world.faults.insert(place, Fault { at, until: None, kind, origin: run.origin });
 }
 
@@ -207,7 +207,8 @@ pub(crate) fn add_final_reads(tactics: &Tactics<'_>, run: &mut Case) {
 
 /// Picks a random action for a triggered fault.
 fn random_action(nodes: u32, draw: &mut KeyedRng) -> TriggeredAction {
-    let crash = |seats: &[MachineId]| FaultKind::Crash { seats: seats.to_vec(), mid_step: false };
+    let crash =
+        |machines: &[MachineId]| FaultKind::Crash { machines: machines.to_vec(), mid_step: false };
     // Small clusters only use the first few cases below, because the later ones need two or three nodes.
     let kinds = match nodes {
         1 => 4,
@@ -217,7 +218,7 @@ fn random_action(nodes: u32, draw: &mut KeyedRng) -> TriggeredAction {
     TriggeredAction::Fault(match draw.below(kinds) {
         0 | 1 => return TriggeredAction::CutStep,
         2 => crash(&[IT]),
-        3 => FaultKind::Pause { seats: vec![IT] },
+        3 => FaultKind::Pause { machines: vec![IT] },
         4 => crash(&[another(0)]),
         5 => crash(&[IT, REST]),
         6 => apart(&[IT]),

@@ -104,12 +104,12 @@ fn length(longest: Duration, draw: &mut KeyedRng) -> Duration {
 /// Chooses a node, and one of the ways in which the swarm may take it away.
 fn outage(swarm: &SwarmSettings, nodes: u32, draw: &mut KeyedRng) -> Option<FaultKind> {
     let mut others = Vec::from_iter((0..nodes).map(MachineId));
-    let seats = vec![others.remove(draw.below(nodes.into()) as usize)];
-    let groups = vec![ends(&seats), ends(&others)];
+    let machines = vec![others.remove(draw.below(nodes.into()) as usize)];
+    let groups = vec![ends(&machines), ends(&others)];
     let kinds = [
         (swarm.partition.is_some() && nodes > 1).then_some(FaultKind::Partition { groups }),
-        swarm.pause.is_some().then(|| FaultKind::Pause { seats: seats.clone() }),
-        swarm.crash.is_some().then_some(FaultKind::Crash { seats, mid_step: false }),
+        swarm.pause.is_some().then(|| FaultKind::Pause { machines: machines.clone() }),
+        swarm.crash.is_some().then_some(FaultKind::Crash { machines, mid_step: false }),
     ];
     let kinds = Vec::from_iter(kinds.into_iter().flatten());
     (!kinds.is_empty()).then(|| pick(&kinds, draw))

@@ -93,16 +93,16 @@ impl CalmFault {
         let others = Vec::from_iter(targets.iter().copied().filter(|other| *other != node));
         let (alone, others) = (ends(&[node]), ends(&others));
         match self {
-            Self::Kill => FaultKind::Kill { seats: vec![node] },
-            Self::PowerCut => FaultKind::Crash { seats: vec![node], mid_step: false },
-            Self::PowerCutOfAll => FaultKind::Crash { seats: targets.into(), mid_step: false },
-            Self::Pause => FaultKind::Pause { seats: vec![node] },
+            Self::Kill => FaultKind::Kill { machines: vec![node] },
+            Self::PowerCut => FaultKind::Crash { machines: vec![node], mid_step: false },
+            Self::PowerCutOfAll => FaultKind::Crash { machines: targets.into(), mid_step: false },
+            Self::Pause => FaultKind::Pause { machines: vec![node] },
             Self::Isolation => FaultKind::Partition { groups: vec![alone, others] },
             Self::HeldMessages => FaultKind::Clog { from: alone, to: others },
             Self::ConnectionReset => {
-                FaultKind::BreakConnections { seats: vec![node], how: ConnectionBreak::Reset }
+                FaultKind::BreakConnections { machines: vec![node], how: ConnectionBreak::Reset }
             }
-            Self::StalledDisk => FaultKind::DiskStalls { seats: vec![node] },
+            Self::StalledDisk => FaultKind::DiskStalls { machines: vec![node] },
         }
     }
 }

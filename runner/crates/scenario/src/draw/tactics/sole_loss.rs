@@ -115,8 +115,8 @@ pub(super) fn replace_faults(run: &mut Case, clusters: &[Losses], draw: &mut Key
     let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
     let (alone, rest) = (ends(&[lost]), ends(&others).into_iter().chain(clients).collect());
     let kind = match draw.below(8) {
-        0 | 1 => FaultKind::Crash { seats: vec![lost], mid_step: false },
-        2 => FaultKind::Pause { seats: vec![lost] },
+        0 | 1 => FaultKind::Crash { machines: vec![lost], mid_step: false },
+        2 => FaultKind::Pause { machines: vec![lost] },
         3 => FaultKind::Partition { groups: vec![alone, rest] },
         4 => FaultKind::Cut { from: alone, to: rest },
         // This loss is the hardest to notice, because the node still sends its heartbeats.

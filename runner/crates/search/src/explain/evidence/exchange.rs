@@ -58,7 +58,7 @@ fn lagging(run: &RunTrace, violation: &str) -> Option<Endpoint> {
 
 /// Returns the nodes that a text mentions, in order of appearance.
 fn nodes_in<'a>(run: &RunTrace, text: &'a str) -> impl Iterator<Item = Endpoint> + 'a {
-    let nodes = run.places.iter().copied().filter(|end| matches!(end, Endpoint::Seat(_)));
+    let nodes = run.places.iter().copied().filter(|end| matches!(end, Endpoint::Machine(_)));
     let nodes: BTreeMap<String, Endpoint> = nodes.map(|node| (run.name(node), node)).collect();
     words(text).filter_map(move |word| nodes.get(word).copied())
 }

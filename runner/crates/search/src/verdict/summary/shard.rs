@@ -343,7 +343,7 @@ fn failure(property: &'static str, violation: StoredViolation) -> anyhow::Result
             property,
             time: Time::from_nanos(violation.time_ns),
             event: violation.event,
-            seat: None,
+            machine: None,
             message: violation.message,
         },
     })

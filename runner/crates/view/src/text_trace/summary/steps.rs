@@ -98,7 +98,7 @@ impl Summary<'_> {
 
 /// Returns the request that a node receives in this step.
 fn receives_request(block: &EventLines) -> Option<RequestId> {
-    block.lines[0].request.filter(|_| matches!(block.actor, Some(Endpoint::Seat(_))))
+    block.lines[0].request.filter(|_| matches!(block.actor, Some(Endpoint::Machine(_))))
 }
 
 fn is_redirect(line: &TraceLine) -> bool {
@@ -116,5 +116,5 @@ fn is_protocol_step(block: &EventLines) -> bool {
             && line.topic != LineTopic::Crash
             && !matches!(line.sort, LineKind::Timer | LineKind::Client | LineKind::Start)
     };
-    matches!(block.actor, Some(Endpoint::Seat(_))) && block.lines.iter().any(matters)
+    matches!(block.actor, Some(Endpoint::Machine(_))) && block.lines.iter().any(matters)
 }

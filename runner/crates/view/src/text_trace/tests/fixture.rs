@@ -158,8 +158,8 @@ pub(super) fn fault(at: u64, until: Option<u64>, kind: FaultKind) -> Fault {
     Fault::new(ms(at), until.map(ms), kind)
 }
 
-pub(super) fn seats(numbers: &[u32]) -> Vec<Endpoint> {
-    numbers.iter().map(|&number| Endpoint::Seat(MachineId(number))).collect()
+pub(super) fn machines(numbers: &[u32]) -> Vec<Endpoint> {
+    numbers.iter().map(|&number| Endpoint::Machine(MachineId(number))).collect()
 }
 
 pub(super) fn scripted_request(at: u64, through: u32, task: Request) -> ScriptedTask<Request, u64> {
@@ -214,8 +214,8 @@ pub(super) fn render(
         counters: simulation.counters().clone(),
         ..RunReport::example(&[], None)
     };
-    if let Some(Violation { property, time, event, seat, message }) = violation {
-        report.detected = DetectionPoint { time, event, machine: seat };
+    if let Some(Violation { property, time, event, machine, message }) = violation {
+        report.detected = DetectionPoint { time, event, machine };
         report.results.push((property, Evidence::new(FailureKind::WrongReply, message).into()));
     }
     let mut output = Vec::new();

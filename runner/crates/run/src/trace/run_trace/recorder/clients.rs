@@ -105,12 +105,12 @@ impl TraceRecorder {
             NodeResponse::Redirect(_) => "redirect",
         };
         // Consider every process with the sender's identity, because a Byzantine node can run as two processes.
-        let seats = (0..self.environment.world.seats()).map(MachineId);
-        let seats = seats.filter(|seat| self.environment.world.identity(*seat) == from);
-        let seats: Vec<Endpoint> = seats.map(Endpoint::Seat).collect();
-        let sent = OutgoingMessage::of(seats[0], kind, &line);
+        let machines = (0..self.environment.world.machines()).map(MachineId);
+        let machines = machines.filter(|machine| self.environment.world.identity(*machine) == from);
+        let machines: Vec<Endpoint> = machines.map(Endpoint::Machine).collect();
+        let sent = OutgoingMessage::of(machines[0], kind, &line);
         self.write_cause(time, Some(me), TraceLine { text: format!("{id} {}", line.text), ..line });
-        self.received(time, me, &seats, &sent);
+        self.received(time, me, &machines, &sent);
     }
 
     pub(super) fn completed(

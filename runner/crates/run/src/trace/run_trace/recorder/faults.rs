@@ -16,10 +16,10 @@ use crate::trace::run_trace::{DeliveryStatus, Effect, EventKind};
 
 impl TraceRecorder {
     pub(super) fn fault(&mut self, time: Time, fault: &Fault, begins: bool) {
-        if let FaultKind::Disk { seats, ails } = &fault.kind
+        if let FaultKind::Disk { machines, ails } = &fault.kind
             && ails.may_refuse()
         {
-            seats.iter().for_each(|seat| self.seats[seat.index()].refuses = begins);
+            machines.iter().for_each(|machine| self.machines[machine.index()].refuses = begins);
         }
         if !begins || fault.kind == FaultKind::Heal {
             self.in_flight.release_held(time);
@@ -39,14 +39,14 @@ impl TraceRecorder {
 
     /// Notes in the text trace that a protocol event has triggered a fault. The structured trace records the fault
     /// later, when it takes effect.
-    pub(super) fn fault_triggered(&mut self, time: Time, seat: MachineId, fault: &Fault) {
+    pub(super) fn fault_triggered(&mut self, time: Time, machine: MachineId, fault: &Fault) {
         let text = descriptions::triggered_fault(&self.environment, fault);
-        self.write(time, Some(Endpoint::Seat(seat)), line("triggers", &text));
+        self.write(time, Some(Endpoint::Machine(machine)), line("triggers", &text));
     }
 
     pub(super) fn deviated(
         &mut self,
-        seat: MachineId,
+        machine: MachineId,
         honest: &[EngineEffect<'_>],
         forged: &[EngineEffect<'_>],
     ) {
@@ -65,12 +65,12 @@ impl TraceRecorder {
                 );
             }
         }
-        self.seats[seat.index()].honest = Some(would);
+        self.machines[machine.index()].honest = Some(would);
     }
 
-    pub(super) fn disk_lost(&mut self, time: Time, seat: MachineId, writes: &[String]) {
+    pub(super) fn disk_lost(&mut self, time: Time, machine: MachineId, writes: &[String]) {
         let (me, text) =
-            (Some(Endpoint::Seat(seat)), descriptions::lost(&self.environment, writes));
+            (Some(Endpoint::Machine(machine)), descriptions::lost(&self.environment, writes));
         self.write(time, me, line("disk", &text));
         if self.now.is_some() {
             self.add(Effect::Loses { text });
@@ -79,12 +79,12 @@ impl TraceRecorder {
         }
     }
 
-    pub(super) fn crashed(&mut self, time: Time, seat: MachineId, cut: Option<(usize, usize)>) {
-        let me = Some(Endpoint::Seat(seat));
-        let ProcessTraceState { since, refuses, .. } = self.seats[seat.index()];
+    pub(super) fn crashed(&mut self, time: Time, machine: MachineId, cut: Option<(usize, usize)>) {
+        let me = Some(Endpoint::Machine(machine));
+        let ProcessTraceState { since, refuses, .. } = self.machines[machine.index()];
         let in_step = self.trace_buffer.open().is_some_and(|block| block.actor == me);
         if refuses {
-            self.trace_buffer.replace_flush_line(seat, "write failed");
+            self.trace_buffer.replace_flush_line(machine, "write failed");
         }
         let text = match cut {
             None => "volatile state lost".into(),
@@ -98,17 +98,17 @@ impl TraceRecorder {
             let topic = if cut.is_none() { LineTopic::Crash } else { LineTopic::Other };
             self.write_cause(time, me, line("crash", &text).with_topic(topic));
         }
-        self.forget(seat, time, Some(time));
-        self.seats[seat.index()].role = "down";
+        self.forget(machine, time, Some(time));
+        self.machines[machine.index()].role = "down";
         self.record_event(time, me, EventKind::Crash { cut }, self.now);
     }
 
     /// Discards everything that a process loses when it stops: queued messages, timers, pending syncs and state.
-    pub(super) fn forget(&mut self, seat: MachineId, before: Time, at: Option<Time>) {
-        for (due, id) in self.in_flight.take_queued_at(Endpoint::Seat(seat), before) {
+    pub(super) fn forget(&mut self, machine: MachineId, before: Time, at: Option<Time>) {
+        for (due, id) in self.in_flight.take_queued_at(Endpoint::Machine(machine), before) {
             self.update_delivery(id, |_| DeliveryStatus::Forgotten(at.unwrap_or(due)));
         }
-        let state = &mut self.seats[seat.index()];
+        let state = &mut self.machines[machine.index()];
         *state = ProcessTraceState {
             last: state.last,
             refuses: state.refuses,

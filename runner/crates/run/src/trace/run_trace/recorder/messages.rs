@@ -41,8 +41,8 @@ impl TraceRecorder {
     /// If `sent` was forged by a Byzantine node, returns the text of the message that an honest node would have sent
     /// instead.
     fn honest_text(&self, sent: &OutgoingMessage, to: Endpoint) -> Option<Rc<str>> {
-        let (Endpoint::Seat(from), Endpoint::Seat(to)) = (sent.from, to) else { return None };
-        let honest = self.seats[from.index()].honest.as_ref()?;
+        let (Endpoint::Machine(from), Endpoint::Machine(to)) = (sent.from, to) else { return None };
+        let honest = self.machines[from.index()].honest.as_ref()?;
         honest.replaced_message(self.environment.world.identity(to), sent.kind, &sent.text)
     }
 

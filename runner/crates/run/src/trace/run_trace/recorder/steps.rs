@@ -20,15 +20,15 @@ impl TraceRecorder {
     pub(super) fn input(
         &mut self,
         time: Time,
-        seat: MachineId,
+        machine: MachineId,
         input: &Input<'_>,
         process: &ProcessView<'_>,
     ) {
-        let me = Endpoint::Seat(seat);
+        let me = Endpoint::Machine(machine);
         if matches!(input, Input::Start { .. }) {
-            self.forget(seat, time, None);
+            self.forget(machine, time, None);
         }
-        let now = &mut self.seats[seat.index()];
+        let now = &mut self.machines[machine.index()];
         (now.role, now.since, now.honest) = (process.role, time, None);
         let line = descriptions::cause(&self.environment, input);
         let sender = match input {
@@ -39,7 +39,7 @@ impl TraceRecorder {
             }
             Input::Message { from, message } => {
                 let kind = names::message(self.kinds, message.kind);
-                Some(OutgoingMessage::of(Endpoint::Seat(*from), kind, &line))
+                Some(OutgoingMessage::of(Endpoint::Machine(*from), kind, &line))
             }
             Input::Request { id, .. } => {
                 Some(OutgoingMessage::of(Endpoint::Client(id.client), "request", &line))
@@ -67,37 +67,42 @@ impl TraceRecorder {
         };
         self.write_cause(time, Some(me), line);
         let is_restart = matches!(input, Input::Start { found: Some(_) });
-        self.trace_buffer.state_before(seat, process, &self.environment, is_restart);
+        self.trace_buffer.state_before(machine, process, &self.environment, is_restart);
         if let Some(sent) = sender {
             self.received(time, me, &[sent.from], &sent);
         }
     }
 
-    pub(super) fn effect(&mut self, seat: MachineId, effect: &EngineEffect<'_>) {
-        self.trace_buffer.replace_flush_line(seat, "synced with no delay");
+    pub(super) fn effect(&mut self, machine: MachineId, effect: &EngineEffect<'_>) {
+        self.trace_buffer.replace_flush_line(machine, "synced with no delay");
         let line = descriptions::effect(&self.environment, effect);
         let kind = match effect {
             EngineEffect::Send { message, .. } => names::message(self.kinds, message.kind),
             EngineEffect::Reply { request, .. } => {
-                self.allowance.note_reply(&mut self.seats[seat.index()].unrecorded, *request);
+                self.allowance.note_reply(&mut self.machines[machine.index()].unrecorded, *request);
                 "reply"
             }
             EngineEffect::Redirect { .. } => "redirect",
             _ => {
-                let effect = self.local_effect(seat, effect, &line.text);
+                let effect = self.local_effect(machine, effect, &line.text);
                 self.add(effect);
                 return self.trace_buffer.add(line);
             }
         };
-        self.sent = Some(OutgoingMessage::of(Endpoint::Seat(seat), kind, &line));
+        self.sent = Some(OutgoingMessage::of(Endpoint::Machine(machine), kind, &line));
         self.trace_buffer.add(line);
         self.trace_buffer.mark_send(None);
     }
 
     /// Converts an effect that is local to one node, such as setting a timer or writing to disk, from the engine's
     /// representation to the trace's.
-    fn local_effect(&mut self, seat: MachineId, effect: &EngineEffect<'_>, text: &str) -> Effect {
-        let (now, state) = (self.now, &mut self.seats[seat.index()]);
+    fn local_effect(
+        &mut self,
+        machine: MachineId,
+        effect: &EngineEffect<'_>,
+        text: &str,
+    ) -> Effect {
+        let (now, state) = (self.now, &mut self.machines[machine.index()]);
         match effect {
             EngineEffect::SetTimer { timer, delay } => {
                 let timer: Rc<str> = self.environment.print(timer).into();
@@ -117,7 +122,7 @@ impl TraceRecorder {
             }
             EngineEffect::Flush => {
                 state.waiting = now;
-                self.trace_buffer.mark_flush(seat);
+                self.trace_buffer.mark_flush(machine);
                 Effect::Flush
             }
             EngineEffect::Reached { point } => Effect::Reached(point),
@@ -126,24 +131,24 @@ impl TraceRecorder {
         }
     }
 
-    pub(super) fn durable(&mut self, time: Time, seat: MachineId) {
-        let (me, state) = (Some(Endpoint::Seat(seat)), &mut self.seats[seat.index()]);
+    pub(super) fn durable(&mut self, time: Time, machine: MachineId) {
+        let (me, state) = (Some(Endpoint::Machine(machine)), &mut self.machines[machine.index()]);
         let text = format!("synced; the node was waiting since {}", state.since);
         let step = state.waiting.take();
         self.record_event(time, me, EventKind::Durable, step);
         self.write_cause(time, me, TraceLine::new("disk", text, LineKind::Disk, LineStyle::Plain));
     }
 
-    pub(super) fn stepped(&mut self, time: Time, seat: MachineId, process: &ProcessView<'_>) {
-        self.trace_buffer.replace_flush_line(seat, "synced with no delay");
-        let (role, state) = (process.role, &mut self.seats[seat.index()]);
+    pub(super) fn stepped(&mut self, time: Time, machine: MachineId, process: &ProcessView<'_>) {
+        self.trace_buffer.replace_flush_line(machine, "synced with no delay");
+        let (role, state) = (process.role, &mut self.machines[machine.index()]);
         let format = || self.environment.state(process);
         let printed = match self.excerpt.has_states {
             true => self.allowance.spend(&mut state.unrecorded, self.number + 1, format),
             false => None,
         };
         if let Some((states, now)) = self.states.as_mut().zip(self.now) {
-            states.record(seat, now, printed.as_deref());
+            states.record(machine, now, printed.as_deref());
         }
         let mut changed = match printed {
             Some(printed) => state.state.becomes(printed, time),
@@ -173,7 +178,7 @@ impl TraceRecorder {
             ));
             self.add(Effect::Becomes(role));
         }
-        self.trace_buffer.state_after(seat, process, &self.environment);
+        self.trace_buffer.state_after(machine, process, &self.environment);
         if let Some(event) = self.now.and_then(|now| self.events.get(now.0)) {
             event.role = role;
             event.changed = changed;
