@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use sim_core::chance::Probability;
 use sim_core::client::SingleReplyClient;
 use sim_core::internal::client::ScriptedTask;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::Cluster;
 use sim_core::{Duration, MachineId, NodeId, Protocol, Time};

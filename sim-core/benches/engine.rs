@@ -12,8 +12,8 @@ use std::time::Instant;
 
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::internal::hash::{Fingerprint, content};
+use sim_core::internal::plan::{LinkSettings, Plan};
 use sim_core::internal::rng::RngKey;
-use sim_core::internal::world::{LinkSettings, Plan};
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::process::{Node as Handle, Process, Program};
 use sim_core::protocol::{Cluster, Never};
@@ -175,11 +175,11 @@ fn run(nodes: u32, workload: Workload, link: LinkSettings) -> f64 {
 }
 
 fn run_as<P: Protocol>(nodes: u32, config: P::Config, link: LinkSettings) -> f64 {
-    let mut world = Plan::calm(nodes, Time::MAX);
-    world.network.link = link;
-    world.limits.events_at_one_instant = u32::MAX;
+    let mut plan = Plan::calm(nodes, Time::MAX);
+    plan.network.link = link;
+    plan.limits.events_at_one_instant = u32::MAX;
     let cluster = Cluster::new(vec![config; nodes as usize]);
-    let mut simulation = Simulation::<P>::new(SimulationSetup::new(1, world, cluster));
+    let mut simulation = Simulation::<P>::new(SimulationSetup::new(1, plan, cluster));
     let mut events = |count: u64| (0..count).filter(|_| simulation.next_event()).count();
     // Warm up the buffers and let the queue reach its steady-state size.
     events(EVENTS);

@@ -10,7 +10,7 @@ pub use self::max_register::MaxRegister;
 use sim_core::client::SingleReplyClient;
 use sim_core::internal::SimulationSetup;
 use sim_core::internal::client::ScriptedTask;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::protocol::Cluster;
 use sim_core::{Duration, NodeId, Time};
 
@@ -19,9 +19,9 @@ use sim_core::{Duration, NodeId, Time};
 #[must_use]
 pub fn asking(numbers: &[u64]) -> SimulationSetup<MaxGossipNode, SingleReplyClient<MaxGossipNode>> {
     let ms = Duration::from_millis;
-    let mut world = Plan::calm(3, Time::ZERO + ms(100));
-    world.network.link.latency = ms(1).into();
-    let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![ms(10); 3]));
+    let mut plan = Plan::calm(3, Time::ZERO + ms(100));
+    plan.network.link.latency = ms(1).into();
+    let mut setup = SimulationSetup::new(1, plan, Cluster::new(vec![ms(10); 3]));
     for (turn, &task) in (0..).zip(numbers) {
         let (at, through) = (Time::ZERO + ms(u64::from(turn)), NodeId(turn % 3));
         setup.script.push(ScriptedTask { at, through, task, expect: None });

@@ -10,7 +10,7 @@ use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::client::SingleReplyClient;
 use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::internal::fault::{DiskFault, Fault, FaultKind};
-use sim_core::internal::world::{Endpoint, LinkSettings, Plan, RequestPacing};
+use sim_core::internal::plan::{Endpoint, LinkSettings, Plan, RequestPacing};
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, SyncOutcome, Tag};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol, RequestId, Time};
@@ -122,8 +122,8 @@ const GAP: DelayDistribution =
     DelayDistribution::Uniform { from: Duration::from_millis(2), to: Duration::from_millis(4) };
 
 fn setup(nodes: u32, load: Workload) -> SimulationSetup<Node, SingleReplyClient<Node>> {
-    let mut world = Plan::calm(nodes, Time::ZERO + Duration::from_secs(2));
-    world.network.link = LinkSettings {
+    let mut plan = Plan::calm(nodes, Time::ZERO + Duration::from_secs(2));
+    plan.network.link = LinkSettings {
         latency: DelayDistribution::Uniform {
             from: Duration::from_micros(100),
             to: Duration::from_millis(1),
@@ -134,13 +134,13 @@ fn setup(nodes: u32, load: Workload) -> SimulationSetup<Node, SingleReplyClient<
     };
     if let Workload::PingPong = load {
         // Disable duplication, because each duplicate would start another endless exchange of messages.
-        world.network.link.duplicate = Probability::NEVER;
+        plan.network.link.duplicate = Probability::NEVER;
     }
-    world.disk.fsync = Duration::from_micros(200).into();
-    let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![load; nodes as usize]));
+    plan.disk.fsync = Duration::from_micros(200).into();
+    let mut setup = SimulationSetup::new(1, plan, Cluster::new(vec![load; nodes as usize]));
     if let Workload::Serving = load {
-        setup.world.clients.count = 3;
-        setup.world.clients.pace = RequestPacing::Closed { think: Duration::from_millis(1).into() };
+        setup.plan.clients.count = 3;
+        setup.plan.clients.pace = RequestPacing::Closed { think: Duration::from_millis(1).into() };
         setup.workload = Some(std::rc::Rc::new(|_, draw| draw.below(10)));
     }
     setup
@@ -224,7 +224,7 @@ fn rule_12_warm_clients_do_not_allocate() {
 fn rule_12_lasting_faults_do_not_allocate() {
     let faulty = || {
         let mut setup = setup(5, Workload::Gossip);
-        setup.world.faults = lasting_faults();
+        setup.plan.faults = lasting_faults();
         setup
     };
     let (allocations, events) = allocations_of_warm(faulty, 5_000);

@@ -8,8 +8,8 @@ fn suite() -> Sandbox {
     let sandbox = Sandbox::new();
     let config = "config: { flaw: keeps_a_copy }\nnetwork:";
     let expect = "expect:\n  always:\n    - one_holder\n";
-    let (world, _) = RING.split_once("expect:").expect("the scenario has `expect`");
-    let broken = world.replace("network:", config) + expect;
+    let (plan, _) = RING.split_once("expect:").expect("the scenario has `expect`");
+    let broken = plan.replace("network:", config) + expect;
     sandbox.write("scenarios/small/agree.yaml", &broken);
     sandbox
 }

@@ -8,7 +8,7 @@ use std::path::Path;
 
 use sim_core::chance::DelayDistribution;
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::world::{Endpoint, LinkSettings};
+use sim_core::internal::plan::{Endpoint, LinkSettings};
 use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_scenario::{ScenarioErrors, ScenarioSource, protocol_of};
 
@@ -61,8 +61,8 @@ fn overrides_change_what_is_loaded() {
     let source = source.with_overrides(&overrides).expect("the overrides are valid");
     let scenario =
         compiled::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
-    assert_eq!(scenario.plan.outline.world.network.link.loss.ppm(), 70_000);
-    assert_eq!(scenario.plan.outline.world.end, Time::ZERO + Duration::from_secs(30));
+    assert_eq!(scenario.plan.outline.plan.network.link.loss.ppm(), 70_000);
+    assert_eq!(scenario.plan.outline.plan.end, Time::ZERO + Duration::from_secs(30));
     assert_eq!(scenario.config_of(NodeId(0)).flaw, Some(RegisterFlaw::Forgets));
 }
 
@@ -108,7 +108,7 @@ fn distant(network: &str, faults: &str) -> Compiled<StubRegisterSubject> {
 #[test]
 fn latency_between_regions_is_symmetric_by_default() {
     let regions = "regions: { us -> eu: 45ms, eu -> asia: 120ms, asia -> eu: 130ms }";
-    let latency = distant(regions, "").plan.outline.world.network.regions.latency;
+    let latency = distant(regions, "").plan.outline.plan.network.regions.latency;
     let between = |from, to| latency.get(&(from, to)).copied();
     let ms = |length| Some(DelayDistribution::Fixed(Duration::from_millis(length)));
     assert_eq!([between(0, 1), between(1, 0)], [ms(45), ms(45)]);
@@ -122,15 +122,15 @@ fn a_link_that_becomes_lossy_keeps_its_latency() {
     let network =
         format!("{regions}, links: {{ A -> B: {{ loss: 1% }}, B -> D: {{ latency: 7ms }} }}");
     let faults = "{ link: all, at: 1s, loss: 5% }, { link: A -> B, at: 2s, latency: 3ms }";
-    let world = distant(&network, faults).plan.outline.world;
+    let plan = distant(&network, faults).plan.outline.plan;
     let [a, b, c, d] = [0, 1, 2, 3].map(|machine| Endpoint::Machine(MachineId(machine)));
     let ms = |length| DelayDistribution::Fixed(Duration::from_millis(length));
-    assert_eq!(world.network.overrides[&(a, b)].latency, ms(45));
+    assert_eq!(plan.network.overrides[&(a, b)].latency, ms(45));
     // Returns a link's settings `at` seconds into the run. If several faults change the link, the most recent fault
     // takes precedence.
     let during = |at: u64, ends: (Endpoint, Endpoint)| -> LinkSettings {
         let at = Time::ZERO + Duration::from_secs(at);
-        let links = world.faults.iter().rev().filter(|fault| fault.at <= at);
+        let links = plan.faults.iter().rev().filter(|fault| fault.at <= at);
         let mut links = links.filter_map(|fault| match &fault.kind {
             FaultKind::Link { from, to, link } => {
                 (from.contains(&ends.0) && to.contains(&ends.1)).then_some(*link)

@@ -95,21 +95,21 @@ fn a_written_calm_phase_is_used_or_refused() {
     let refusal = error(&source("raft", &["run.calm=1s"]));
     assert!(refusal.contains("write `20s`") && refusal.matches("help:").count() == 1, "{refusal}");
     for calm in [20, 25, 30, 60] {
-        let world = raft(&[&format!("run.calm={calm}s")]).world;
-        assert_eq!(world.end.since(world.chaos), Duration::from_secs(calm));
+        let plan = raft(&[&format!("run.calm={calm}s")]).plan;
+        assert_eq!(plan.end.since(plan.chaos), Duration::from_secs(calm));
     }
     // The limits that would suit this phase need a longer one, whereas the usual limits fit.
-    let world = raft(&["clients.until=30s", "run.calm=40s"]).world;
-    assert_eq!(world.end.since(world.chaos), Duration::from_secs(40));
+    let plan = raft(&["clients.until=30s", "run.calm=40s"]).plan;
+    assert_eq!(plan.end.since(plan.chaos), Duration::from_secs(40));
 }
 
 #[test]
 fn clients_outlast_the_reply_limit() {
     let own = ["expect={ always: [linearizable], eventually: { reply: 4s } }", "run.calm=8s"];
     for (overrides, limit) in [(&own[..], 4), (&["expect.eventually.reply=60s"], 60)] {
-        let world = raft(overrides).world;
-        let last = world.chaos + Duration::from_secs(limit) + world.clients.timeout;
-        assert!((last..world.end).contains(&world.clients.until), "{overrides:?}");
+        let plan = raft(overrides).plan;
+        let last = plan.chaos + Duration::from_secs(limit) + plan.clients.timeout;
+        assert!((last..plan.end).contains(&plan.clients.until), "{overrides:?}");
     }
 }
 
@@ -119,9 +119,9 @@ fn times_grow_with_timers_and_latency() {
     for given in
         ["config.election_timeout=3s..6s", "network.latency=80ms..150ms", "disk.fsync=120ms"]
     {
-        let ScenarioSettings { expect, world, .. } = raft(&[patient, given]);
+        let ScenarioSettings { expect, plan, .. } = raft(&[patient, given]);
         assert_eq!(expect.within("reply"), Some(Duration::from_secs(30)), "{given}");
-        assert_eq!(world.chaos, Time::ZERO + Duration::from_secs(60), "{given}");
+        assert_eq!(plan.chaos, Time::ZERO + Duration::from_secs(60), "{given}");
     }
 }
 

@@ -41,9 +41,9 @@ use std::time::Duration;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::files::FileOperation;
 use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::internal::process::host::HostEnvironment;
 use sim_core::internal::report::collect_warnings;
-use sim_core::internal::world::{Endpoint, Plan};
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{Cluster, Never, StorageFormat};
@@ -214,12 +214,12 @@ impl Sim {
     /// Panics if a host panics, or a fault names an unknown host.
     pub fn run(&mut self) -> Result {
         let nodes = u32::try_from(self.hosts.len())?;
-        let mut world = Plan::calm(nodes, at(self.settings.length));
-        let link = &mut world.network.link;
+        let mut plan = Plan::calm(nodes, at(self.settings.length));
+        let link = &mut plan.network.link;
         link.latency = drawn_from(&self.settings.latency);
         link.loss = self.settings.loss;
-        world.disk.fsync = drawn_from(&self.settings.fsync);
-        world.faults =
+        plan.disk.fsync = drawn_from(&self.settings.fsync);
+        plan.faults =
             self.faults.iter().map(|(during, planned)| self.fault(during, planned)).collect();
         let names: Rc<[String]> = self.hosts.iter().map(|(name, _)| name.clone()).collect();
         let config = |(_, software): &(String, HostFutureFactory)| HostConfig {
@@ -228,7 +228,7 @@ impl Sim {
             progress: Rc::clone(&self.progress),
         };
         let cluster = Cluster::new(self.hosts.iter().map(config).collect());
-        let mut run = Simulation::new(SimulationSetup::new(self.settings.seed, world, cluster));
+        let mut run = Simulation::new(SimulationSetup::new(self.settings.seed, plan, cluster));
         let mut result = Ok(Ok(()));
         let mut caveats = Vec::new();
         crate::system::run_on_new_thread(&mut || {

@@ -10,7 +10,7 @@
 //!
 //! ```
 //! use sim_core::files::FileOperation;
-//! # use sim_core::internal::world::Plan;
+//! # use sim_core::internal::plan::Plan;
 //! # use sim_core::internal::{Simulation, SimulationSetup};
 //! use sim_core::process::{Node, Process, Program};
 //! # use sim_core::protocol::Cluster;

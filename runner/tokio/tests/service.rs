@@ -12,7 +12,7 @@ use fingerprints::print_fingerprints;
 use sim_core::chance::Probability;
 use sim_core::files::FileOperation;
 use sim_core::internal::fault::{Fault, FaultKind};
-use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{Cluster, Never, StorageFormat};
@@ -70,21 +70,21 @@ fn at(length: u64) -> Time {
 }
 
 /// Returns an environment with two nodes and up to 5 ms of network latency. The run ends after `end` milliseconds.
-fn world(end: u64) -> Plan {
-    let mut world = Plan::calm(2, at(end));
-    world.network.link.latency = (ms(1)..=ms(5)).into();
-    world
+fn plan(end: u64) -> Plan {
+    let mut plan = Plan::calm(2, at(end));
+    plan.network.link.latency = (ms(1)..=ms(5)).into();
+    plan
 }
 
 fn simulate(
     seed: u64,
-    world: Plan,
+    plan: Plan,
     server: fn(Node<TestProgram>) -> BoxedFuture,
     client: fn(Node<TestProgram>) -> BoxedFuture,
 ) -> Run {
     let mut run = Simulation::new(SimulationSetup::new(
         seed,
-        world,
+        plan,
         Cluster::new(vec![NodeFn(server), NodeFn(client)]),
     ));
     run.run();
@@ -156,13 +156,13 @@ fn writes_the_pattern(node: Node<TestProgram>) -> BoxedFuture {
 fn a_stream_keeps_every_byte_in_order_under_loss_and_partitions() {
     let mut fingerprints = std::collections::BTreeSet::new();
     for seed in 0..20 {
-        let mut world = world(600_000);
-        world.network.link.loss = Probability::from_percent(5);
-        world.network.link.duplicate = Probability::from_percent(5);
-        world.network.link.reorder = Probability::from_percent(20);
+        let mut plan = plan(600_000);
+        plan.network.link.loss = Probability::from_percent(5);
+        plan.network.link.duplicate = Probability::from_percent(5);
+        plan.network.link.reorder = Probability::from_percent(20);
         let groups = [0, 1].map(|machine| vec![Endpoint::Machine(MachineId(machine))]).into();
-        world.faults.push(Fault::new(at(100), Some(at(2_000)), FaultKind::Partition { groups }));
-        let run = simulate(seed, world, reads_the_pattern, writes_the_pattern);
+        plan.faults.push(Fault::new(at(100), Some(at(2_000)), FaultKind::Partition { groups }));
+        let run = simulate(seed, plan, reads_the_pattern, writes_the_pattern);
         assert!(log(&run, 0)[0].ends_with("300000 end"), "{:?}", log(&run, 0));
         fingerprints.insert(run.fingerprint());
     }
@@ -172,10 +172,10 @@ fn a_stream_keeps_every_byte_in_order_under_loss_and_partitions() {
 
 #[test]
 fn a_restarted_node_resets_the_streams_of_its_predecessor() {
-    let mut world = world(60_000);
+    let mut plan = plan(60_000);
     let crash = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: false };
-    world.faults.push(Fault::new(at(15), Some(at(500)), crash));
-    let run = simulate(3, world, reads_the_pattern, writes_the_pattern);
+    plan.faults.push(Fault::new(at(15), Some(at(500)), crash));
+    let run = simulate(3, plan, reads_the_pattern, writes_the_pattern);
     let end = &log(&run, 1)[0];
     assert!(end.ends_with("connection reset"), "{end}");
     print_fingerprints("stream/crash", [run.fingerprint()]);
@@ -220,7 +220,7 @@ fn the_program_sees_what_tcp_would_show_it() {
             note(&node, text);
         })
     };
-    let run = simulate(1, world(60_000), server, client);
+    let run = simulate(1, plan(60_000), server, client);
     assert!(log(&run, 0)[0].ends_with("hello") && log(&run, 1)[0].ends_with("HELLO"));
 }
 
@@ -235,7 +235,7 @@ fn a_reader_that_does_not_read_stops_the_writer() {
             note(&node, read.expect("the stream ends cleanly"));
         })
     };
-    let run = simulate(1, world(60_000), server, writes_the_pattern);
+    let run = simulate(1, plan(60_000), server, writes_the_pattern);
     let written: u64 =
         log(&run, 1)[0].split(' ').next().and_then(|at| at.parse().ok()).expect("a time");
     assert!(written >= 10_000, "it wrote all within {written} ms");
@@ -261,7 +261,7 @@ fn a_node_talks_to_itself_without_the_network() {
             note(&node, format!("{text} {}", echo.await.expect("the task completes")));
         })
     };
-    let run = simulate(1, world(1_000), server, idle);
+    let run = simulate(1, plan(1_000), server, idle);
     assert_eq!(log(&run, 0), ["0 hello 5"]);
 }
 
@@ -285,7 +285,7 @@ fn a_loopback_listener_refuses_other_nodes() {
             note(&node, refused.kind());
         })
     };
-    let run = simulate(1, world(1_000), server, client);
+    let run = simulate(1, plan(1_000), server, client);
     assert!(log(&run, 1)[0].ends_with("connection refused"), "{:?}", log(&run, 1));
 }
 
@@ -316,7 +316,7 @@ fn a_message_may_arrive_in_several_reads() {
             }
         })
     };
-    let notes = log(&simulate(1, world(60_000), server, client), 0);
+    let notes = log(&simulate(1, plan(60_000), server, client), 0);
     let parts = notes.iter().filter(|note| !note.ends_with(" 100")).count();
     assert!((3..30).contains(&parts), "{parts} of 100 messages came in parts");
 }
@@ -345,7 +345,7 @@ fn datagrams_arrive_from_the_connected_peer_alone() {
             note(&node, String::from_utf8_lossy(&bytes[..length]));
         })
     };
-    let run = simulate(1, world(1_000), server, client);
+    let run = simulate(1, plan(1_000), server, client);
     assert!(log(&run, 1)[0].ends_with("hel"), "{:?}", log(&run, 1));
     print_fingerprints("datagrams", [run.fingerprint()]);
 }
@@ -399,7 +399,7 @@ fn time_tasks_and_select_are_simulated() {
         })
     };
     let lefts: Vec<Log> =
-        [1, 1, 2, 3, 4].map(|seed| log(&simulate(seed, world(1_000), program, idle), 0)).into();
+        [1, 1, 2, 3, 4].map(|seed| log(&simulate(seed, plan(1_000), program, idle), 0)).into();
     assert_eq!(lefts[0], lefts[1]);
     assert!(lefts.iter().any(|log| *log != lefts[0]), "the seed decides: {lefts:?}");
 }
@@ -431,11 +431,11 @@ fn a_crash_keeps_the_files_that_were_synced() {
             std::future::pending().await
         })
     };
-    let mut world = world(1_000);
-    world.disk.lose_unsynced = Probability::from_percent(100);
+    let mut plan = plan(1_000);
+    plan.disk.lose_unsynced = Probability::from_percent(100);
     let crash = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: false };
-    world.faults.push(Fault::new(at(500), Some(at(600)), crash));
-    let run = simulate(1, world, program, idle);
+    plan.faults.push(Fault::new(at(500), Some(at(600)), crash));
+    let run = simulate(1, plan, program, idle);
     assert_eq!(log(&run, 0), ["600 hello false"]);
     print_fingerprints("files/crash", [run.fingerprint()]);
 }
@@ -462,10 +462,10 @@ fn o_sync_makes_a_write_durable_and_a_kill_loses_nothing() {
         writes_with_o_sync(node)
     };
     let found = |program: fn(Node<TestProgram>) -> BoxedFuture, kind: FaultKind| {
-        let mut world = world(1_000);
+        let mut plan = plan(1_000);
         let fault = |start| Fault::new(at(start), Some(at(start + 1)), kind.clone());
-        world.faults.extend([100, 200].map(fault));
-        log(&simulate(1, world, program, idle), 0)
+        plan.faults.extend([100, 200].map(fault));
+        log(&simulate(1, plan, program, idle), 0)
     };
     let crash = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: false };
     assert_eq!(found(ext4, crash.clone()), ["201 x"]);

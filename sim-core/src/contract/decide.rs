@@ -170,10 +170,10 @@ pub struct MidStepCrash {
 /// # use sim_core::internal::fault::{Fault, FaultKind};
 /// # use sim_core::{Duration, Time};
 /// # let mut setup = sim_core::internal::example::asking(&[7]);
-/// # setup.world.disk.fsync = Duration::from_millis(20).into();
+/// # setup.plan.disk.fsync = Duration::from_millis(20).into();
 /// # let at = |millis| Time::ZERO + Duration::from_millis(millis);
 /// # let crash = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: false };
-/// # setup.world.faults.push(Fault::new(at(5), Some(at(6)), crash));
+/// # setup.plan.faults.push(Fault::new(at(5), Some(at(6)), crash));
 ///
 /// /// Makes every write survive a crash, even if it was not synced.
 /// struct LosslessDisks;

@@ -37,16 +37,16 @@
 //! }
 //! #
 //! # use sim_core::chance::Probability;
-//! # use sim_core::internal::world::Plan;
+//! # use sim_core::internal::plan::Plan;
 //! # use sim_core::internal::{Simulation, SimulationSetup};
 //! # use sim_core::protocol::Cluster;
 //! # use sim_core::{MachineId, Time};
 //! #
 //! # // Half of the messages are lost.
-//! # let mut world = Plan::calm(2, Time::ZERO + Duration::from_secs(10));
-//! # world.network.link.latency = Duration::from_millis(10).into();
-//! # world.network.link.loss = Probability::from_percent(50);
-//! # let mut run = Simulation::<Process<Echo>>::new(SimulationSetup::new(1, world, Cluster::new(vec![(); 2])));
+//! # let mut plan = Plan::calm(2, Time::ZERO + Duration::from_secs(10));
+//! # plan.network.link.latency = Duration::from_millis(10).into();
+//! # plan.network.link.loss = Probability::from_percent(50);
+//! # let mut run = Simulation::<Process<Echo>>::new(SimulationSetup::new(1, plan, Cluster::new(vec![(); 2])));
 //! # run.run();
 //! # assert!(*run.process(MachineId(1)).expect("no node crashed").state() > 50);
 //! ```

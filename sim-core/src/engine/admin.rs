@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use super::drawn::RequestGeneratorArgs;
 use super::inputs::RunInputs;
-use crate::environment::world::AdminRequests;
+use crate::environment::plan::AdminRequests;
 use crate::run::sim::AdminTasks;
 
 impl AdminRequests {
@@ -34,7 +34,7 @@ pub(super) struct AdminWorkload {
 impl AdminWorkload {
     /// Takes the settings out of the plan. Clients that have nothing else to send stop with the administrative requests.
     pub(super) fn take_from(inputs: &mut RunInputs) -> Option<Self> {
-        let (requests, clients) = (inputs.world.admin.take()?, &mut inputs.world.clients);
+        let (requests, clients) = (inputs.plan.admin.take()?, &mut inputs.plan.clients);
         let mut later_mix = clients.mix.clone();
         requests.operations.iter().for_each(|&kind| later_mix[kind] = 0);
         if later_mix.iter().all(|weight| *weight == 0) {

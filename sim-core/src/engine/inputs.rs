@@ -8,7 +8,7 @@ use crate::check::durability::Exemption;
 use crate::contract::client::{Expectation, ScriptedTask};
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
-use crate::environment::world::Plan;
+use crate::environment::plan::Plan;
 use crate::values::id::{RequestId, TaskId};
 use crate::values::time::Duration;
 
@@ -26,7 +26,7 @@ pub struct RunInputs {
     /// The seed from which all randomness is derived.
     pub seed: u64,
     /// The settings and the faults.
-    pub world: Plan,
+    pub plan: Plan,
     /// The config of each node.
     pub cluster: Cluster<ConfigId>,
     /// The configs that nodes can be upgraded to. Upgrade faults refer to them by index.
@@ -80,10 +80,10 @@ pub struct RequiredProperty {
 impl RunInputs {
     /// Creates a run that checks only the built-in properties.
     #[must_use]
-    pub fn new(seed: u64, world: Plan, cluster: Cluster<ConfigId>) -> Self {
+    pub fn new(seed: u64, plan: Plan, cluster: Cluster<ConfigId>) -> Self {
         Self {
             seed,
-            world,
+            plan,
             cluster,
             upgrades: Vec::new(),
             load: TaskSource::Drawn,
@@ -102,7 +102,7 @@ impl Debug for RunInputs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("RunInputs")
             .field("seed", &self.seed)
-            .field("world", &self.world)
+            .field("plan", &self.plan)
             .field("load", &self.load)
             .finish_non_exhaustive()
     }

@@ -18,8 +18,8 @@ use crate::check::{CheckLimits, Verified, builtin};
 use crate::contract::client::{ErrorReply, ScriptPosition};
 use crate::contract::protocol::Protocol;
 use crate::contract::supervision::SleepSites;
+use crate::environment::plan::Plan;
 use crate::environment::timing::TimingLog;
-use crate::environment::world::Plan;
 use crate::observe::events::{Observer, ObserverAdapter};
 use crate::observe::history::{DataFlow, GenericOperation, HistoryTimestamp, Outcome};
 use crate::observe::violation::Violation;
@@ -60,7 +60,7 @@ pub trait Simulator {
     fn continuation(&mut self) -> Option<&mut dyn Continuation>;
 
     /// Returns the environment of the run.
-    fn world(&self) -> &Plan;
+    fn plan(&self) -> &Plan;
     /// Returns the current simulated time. This is the time of the most recent event, or the run's end time if that has
     /// been reached.
     fn now(&self) -> Time;
@@ -247,12 +247,12 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         inputs: RunInputs,
         admin: Option<AdminWorkload>,
     ) -> SimulationSetup<S::Protocol, S::Client> {
-        let safety_only = inputs.world.safety_only;
+        let safety_only = inputs.plan.safety_only;
         let cluster = self.terms.cluster(&inputs.cluster);
         let admin_tasks = admin.as_ref().map(|admin| Rc::clone(&admin.tasks));
         let workload =
-            self.workload(inputs.load, inputs.on_task, inputs.on_draw, &inputs.world, admin);
-        let mut setup = SimulationSetup::new(inputs.seed, inputs.world, cluster);
+            self.workload(inputs.load, inputs.on_task, inputs.on_draw, &inputs.plan, admin);
+        let mut setup = SimulationSetup::new(inputs.seed, inputs.plan, cluster);
         setup.workload = workload;
         setup.admin_tasks = admin_tasks;
         setup.is_failure = S::is_failure;
@@ -285,7 +285,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
             setup.invariants.push((builtin::NO_PANIC, Box::new(MissingMethods::<S>::new())));
         }
         if safety_only {
-            setup.world.reply_within = None;
+            setup.plan.reply_within = None;
         }
         setup.decider = inputs.decider;
         setup
@@ -295,13 +295,13 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
     fn extended_workload(
         &self,
         on_draw: Option<ScriptLineCallback>,
-        world: &Plan,
+        plan: &Plan,
         admin: Option<AdminWorkload>,
     ) -> Option<Rc<Workload<TaskOf<S>>>> {
         let (extension, declared) = (S::EXTENSION?, self.terms.declared.clone());
         let names = declared.all_operations(S::OPERATIONS.names);
-        let mix = OperationMix::new(&world.clients.mix, admin);
-        let limits = ArgumentLimits { keys: world.clients.keys, nodes: world.nodes };
+        let mix = OperationMix::new(&plan.clients.mix, admin);
+        let limits = ArgumentLimits { keys: plan.clients.keys, nodes: plan.nodes };
         let tasks = Rc::clone(&self.drawn);
         Some(Rc::new(move |id, draw| {
             let (kind, position) = (mix.draw(draw), tasks.borrow().len());
@@ -320,7 +320,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         load: TaskSource,
         on_task: Option<TaskCallback>,
         on_draw: Option<ScriptLineCallback>,
-        world: &Plan,
+        plan: &Plan,
         admin: Option<AdminWorkload>,
     ) -> Option<Rc<Workload<TaskOf<S>>>> {
         self.drawn.borrow_mut().clear();
@@ -337,13 +337,13 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
                     tasks[client][index].clone()
                 })
             }
-            TaskSource::Drawn if world.clients.count == 0 => return None,
+            TaskSource::Drawn if plan.clients.count == 0 => return None,
             TaskSource::Drawn if const { S::EXTENSION.is_some() } => {
-                self.extended_workload(on_draw, world, admin)?
+                self.extended_workload(on_draw, plan, admin)?
             }
             TaskSource::Drawn => {
-                let mix = OperationMix::new(&world.clients.mix, admin);
-                let scope = ArgumentLimits { keys: world.clients.keys, nodes: world.nodes };
+                let mix = OperationMix::new(&plan.clients.mix, admin);
+                let scope = ArgumentLimits { keys: plan.clients.keys, nodes: plan.nodes };
                 let tasks = Rc::clone(&self.drawn);
                 Rc::new(move |id, draw| {
                     let kind = mix.draw(draw);
@@ -383,7 +383,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
     }
 
     fn begin(&mut self, mut inputs: RunInputs) {
-        self.hash_seed = inputs.world.seeds_hash_maps.then_some(inputs.seed);
+        self.hash_seed = inputs.plan.seeds_hash_maps.then_some(inputs.seed);
         let client_expectations = std::mem::take(&mut inputs.client_expectations);
         let admin = AdminWorkload::take_from(&mut inputs);
         let restore_check = inputs.restore_check.take();
@@ -427,8 +427,8 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         self.simulation.as_mut().expect("`begin` must be called first").run_some(events)
     }
 
-    fn world(&self) -> &Plan {
-        self.simulation().world()
+    fn plan(&self) -> &Plan {
+        self.simulation().plan()
     }
 
     fn now(&self) -> Time {

@@ -9,7 +9,7 @@ use super::simulator::{Simulator, TypedSimulator};
 use crate::check::builtin;
 use crate::contract::client::{Expectation, ScriptedTask};
 use crate::contract::protocol::{Cluster, Protocol};
-use crate::environment::world::Plan;
+use crate::environment::plan::Plan;
 use crate::explore::Exploration;
 use crate::explore::budget::StateSpaceBounds;
 use crate::explore::model::ExplorationModel;
@@ -120,7 +120,7 @@ pub trait ValueStore {
     fn law(
         &self,
         of: &str,
-        world: &Plan,
+        plan: &Plan,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)>;
     /// Prepares an exhaustive search that checks the named properties, which can be invariants, history properties or
@@ -329,13 +329,13 @@ where
     fn law(
         &self,
         of: &str,
-        world: &Plan,
+        plan: &Plan,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)> {
         // If several predictions have this name, use only the last. Do not fall back to an earlier prediction if the
         // last does not apply to this run.
         let law = S::THEORETICAL_VALUES.iter().rfind(|law| law.of == of)?;
-        Some(((law.says)(world, &self.cluster(cluster))?, law.source))
+        Some(((law.says)(plan, &self.cluster(cluster))?, law.source))
     }
 
     fn exploration(

@@ -155,7 +155,7 @@ fn nanos_since_zero(nanos: i128) -> Time {
 /// use sim_core::Duration;
 /// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
-/// let clocks = &mut setup.world.clocks;
+/// let clocks = &mut setup.plan.clocks;
 /// clocks.skew = (Duration::ZERO, Duration::from_millis(500));
 /// clocks.drift_ppm = (150_000, 150_000);
 /// let mut run = Simulation::new(setup);

@@ -1,10 +1,10 @@
 //! The environment of a run: its network, disks and clocks, and the faults that affect them.
 
 pub mod fault;
+pub mod plan;
 pub mod schedule;
 pub mod timing;
 pub mod trap;
-pub mod world;
 
 pub(crate) mod adversary;
 pub(crate) mod clock;

@@ -97,7 +97,7 @@ pub enum ScheduledDecision {
 /// ```
 /// use sim_core::internal::decide::{PacketHeader, PacketKind};
 /// use sim_core::internal::schedule::{ScheduledDecision, ScheduledDelivery};
-/// use sim_core::internal::world::Endpoint;
+/// use sim_core::internal::plan::Endpoint;
 /// use sim_core::protocol::MessageKindId;
 /// use sim_core::{Duration, MachineId};
 /// # use sim_core::internal::schedule::DecisionSchedule;

@@ -167,7 +167,7 @@ pub const REST: MachineId = MachineId(u32::MAX - 2);
 /// // The two nodes that did not send the first message crash.
 /// let crash = FaultKind::Crash { machines: vec![another(0), another(1)], mid_step: false };
 /// let trap = TriggeredFault::set(Trigger::Message(MessageKindId(0)), TriggeredAction::Fault(crash), Time::MAX);
-/// setup.world.traps.push(TriggeredFault { nth: Some(1), ..trap });
+/// setup.plan.traps.push(TriggeredFault { nth: Some(1), ..trap });
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// let down = (0..3).filter(|&machine| run.status(MachineId(machine)) == ProcessStatus::Down);

@@ -36,7 +36,7 @@ pub trait TraceObserver<P: Protocol, C: Client<P>> {
     ///
     /// use sim_core::client::Client;
     /// use sim_core::internal::trace::{TraceEvent, TraceObserver};
-    /// use sim_core::internal::world::Endpoint;
+    /// use sim_core::internal::plan::Endpoint;
     /// use sim_core::internal::Simulation;
     /// use sim_core::{Protocol, Time};
     /// # use sim_core::internal::example::asking;

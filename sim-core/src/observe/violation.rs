@@ -11,7 +11,7 @@ use crate::values::time::Time;
 /// use sim_core::Time;
 /// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
-/// setup.world.limits.events = 10;
+/// setup.plan.limits.events = 10;
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// let violation = run.violation().expect("the run would go on for longer");

@@ -46,7 +46,7 @@ pub struct RunCounters {
     /// The number of disk syncs and flushes.
     pub syncs: u64,
     /// How many times each event-triggered fault fired, indexed like
-    /// [`Plan::traps`](crate::internal::world::Plan::traps). Trailing zeros are omitted.
+    /// [`Plan::traps`](crate::internal::plan::Plan::traps). Trailing zeros are omitted.
     pub sprung: Vec<u64>,
     /// The number of faults that occurred in each category, indexed by [`FaultCategory`].
     pub faults: [u64; FaultCategory::ALL.len()],

@@ -30,7 +30,7 @@ pub type DelayPredicate<P> = fn(&DueMessage<'_, P>) -> bool;
 /// #
 /// # let late = Duration::from_millis(20);
 /// # setup.schedulers = vec![("keep_in_the_dark", keep_in_the_dark as DelayPredicate<MaxGossipNode>)];
-/// # setup.world.network.scheduler = Some(("keep_in_the_dark", late));
+/// # setup.plan.network.scheduler = Some(("keep_in_the_dark", late));
 /// # let mut run = Simulation::new(setup);
 /// # while run.process(MachineId(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
 /// # // Without the delay it would arrive after 11 ms: `n0` broadcasts at 10 ms, and a message takes

@@ -2,7 +2,7 @@
 
 use super::{ConfigOf, Subject};
 use crate::contract::protocol::Cluster;
-use crate::environment::world::Plan;
+use crate::environment::plan::Plan;
 use crate::run::sim::Simulation;
 use crate::values::time::Duration;
 

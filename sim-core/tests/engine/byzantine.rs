@@ -5,7 +5,7 @@ use sim_core::check::Invariant;
 use sim_core::internal::Simulation;
 use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::internal::fault::{FaultCategory, FaultKind};
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::{Context, MachineId, NodeId};
 
 /// A handler that persists a record and broadcasts a number every 10 ms. The number combines the node's ID with a
@@ -32,8 +32,8 @@ fn corrupt(how: ByzantineBehaviour, towards: Option<&[u32]>) -> FaultKind {
 }
 
 /// Returns an environment in which n1 is Byzantine from 25 ms to 65 ms.
-fn byzantine_world(how: ByzantineBehaviour, towards: Option<&[u32]>) -> Plan {
-    with_fault(world(3, ms(1), 100), 25, 65, corrupt(how, towards))
+fn byzantine_plan(how: ByzantineBehaviour, towards: Option<&[u32]>) -> Plan {
+    with_fault(plan(3, ms(1), 100), 25, 65, corrupt(how, towards))
 }
 
 /// Returns the numbers that the given node received from n1, in order of arrival.
@@ -49,7 +49,7 @@ fn sent() -> Vec<u64> {
 #[test]
 fn a_mute_node_sends_nothing_to_its_targets_for_the_duration_of_the_fault() {
     let (run, log) =
-        simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Mute, None), counts));
+        simulate(test_setup(1, &byzantine_plan(ByzantineBehaviour::Mute, None), counts));
     let left = [1_001, 1_002, 1_007, 1_008, 1_009];
     assert_eq!((received(&run, 0), received(&run, 2)), (left.to_vec(), left.to_vec()));
     assert_eq!(run.counters().faults[FaultCategory::Byzantine as usize], 1);
@@ -58,7 +58,7 @@ fn a_mute_node_sends_nothing_to_its_targets_for_the_duration_of_the_fault() {
                        [write 1, flush, -> * 1003, timer 1 in 10ms]"
     ));
     let (run, _) =
-        simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Mute, Some(&[2])), counts));
+        simulate(test_setup(1, &byzantine_plan(ByzantineBehaviour::Mute, Some(&[2])), counts));
     assert_eq!((received(&run, 0), received(&run, 2)), (sent(), left.to_vec()));
 }
 
@@ -66,7 +66,7 @@ fn a_mute_node_sends_nothing_to_its_targets_for_the_duration_of_the_fault() {
 fn a_late_node_delays_its_messages_and_drops_none() {
     let (run, log) = simulate(test_setup(
         1,
-        &byzantine_world(ByzantineBehaviour::Late(ms(7)), Some(&[0])),
+        &byzantine_plan(ByzantineBehaviour::Late(ms(7)), Some(&[0])),
         counts,
     ));
     assert_eq!((received(&run, 0), received(&run, 2)), (sent(), sent()));
@@ -78,7 +78,7 @@ fn a_late_node_delays_its_messages_and_drops_none() {
 #[test]
 fn healing_the_network_does_not_end_byzantine_behaviour() {
     let healed =
-        with_permanent(byzantine_world(ByzantineBehaviour::Late(ms(7)), None), 27, FaultKind::Heal);
+        with_permanent(byzantine_plan(ByzantineBehaviour::Late(ms(7)), None), 27, FaultKind::Heal);
     let log = log_of(1, &healed, counts);
     assert_eq!(log.when("s0 <- s1 1003"), [38_000]);
 }
@@ -86,7 +86,7 @@ fn healing_the_network_does_not_end_byzantine_behaviour() {
 #[test]
 fn a_replaying_node_repeats_only_messages_that_it_has_sent() {
     let (run, _) =
-        simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Replay, None), counts));
+        simulate(test_setup(1, &byzantine_plan(ByzantineBehaviour::Replay, None), counts));
     let received = received(&run, 0);
     assert!(received.len() > sent().len(), "{received:?}");
     for (place, message) in received.iter().enumerate() {
@@ -99,7 +99,7 @@ fn a_replaying_node_repeats_only_messages_that_it_has_sent() {
 #[test]
 fn an_equivocating_node_sends_an_older_message_to_some_nodes() {
     let (run, _) =
-        simulate(test_setup(3, &byzantine_world(ByzantineBehaviour::Equivocate, None), counts));
+        simulate(test_setup(3, &byzantine_plan(ByzantineBehaviour::Equivocate, None), counts));
     let (one, other) = (received(&run, 0), received(&run, 2));
     assert_ne!(one, other);
     assert_eq!((one.len(), other.len()), (9, 9), "each node receives one message at a time");
@@ -109,14 +109,14 @@ fn an_equivocating_node_sends_an_older_message_to_some_nodes() {
 #[test]
 fn the_forgeries_of_a_protocol_are_chosen_by_name() {
     let mut setup =
-        test_setup(1, &byzantine_world(ByzantineBehaviour::Forge("more"), Some(&[2])), counts);
+        test_setup(1, &byzantine_plan(ByzantineBehaviour::Forge("more"), Some(&[2])), counts);
     setup.forgeries = vec![("less", |_, it| Some(it - 1)), ("more", |_, it| Some(it + 500))];
     let (run, _) = simulate(setup);
     assert_eq!(received(&run, 0), sent());
     assert_eq!(received(&run, 2)[2..6], [1_503, 1_504, 1_505, 1_506]);
     // If several forgery functions are configured, an equivocating node uses the first.
     let mut setup =
-        test_setup(1, &byzantine_world(ByzantineBehaviour::Equivocate, Some(&[2])), counts);
+        test_setup(1, &byzantine_plan(ByzantineBehaviour::Equivocate, Some(&[2])), counts);
     setup.forgeries = vec![("less", |_, it| Some(it - 1)), ("more", |_, it| Some(it + 500))];
     assert_eq!(received(&simulate(setup).0, 2)[2..6], [1_002, 1_003, 1_004, 1_005]);
 }
@@ -124,7 +124,7 @@ fn the_forgeries_of_a_protocol_are_chosen_by_name() {
 #[test]
 fn a_parroting_node_sends_the_messages_of_others_under_its_own_name() {
     let (run, _) =
-        simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Parrot, None), counts));
+        simulate(test_setup(1, &byzantine_plan(ByzantineBehaviour::Parrot, None), counts));
     let foreign: Vec<u64> = received(&run, 0).into_iter().filter(|it| it / 1_000 != 1).collect();
     assert!(!foreign.is_empty());
     assert!(foreign.iter().all(|&it| it < 1_000 || it / 1_000 == 2), "of n0 and n2: {foreign:?}");
@@ -133,8 +133,8 @@ fn a_parroting_node_sends_the_messages_of_others_under_its_own_name() {
 #[test]
 fn a_twin_starts_and_stops_and_both_processes_send_under_one_name() {
     let (run, log) =
-        simulate(test_setup(1, &byzantine_world(ByzantineBehaviour::Twins, None), counts));
-    assert_eq!(run.world().twins, [NodeId(1)]);
+        simulate(test_setup(1, &byzantine_plan(ByzantineBehaviour::Twins, None), counts));
+    assert_eq!(run.plan().twins, [NodeId(1)]);
     assert_eq!(log.when("s3! starts"), [25_000]);
     assert_eq!(log.when("s3! crashes"), [65_000]);
     assert_eq!(log.when("s0 <- s3 1001"), [36_000]);
@@ -148,13 +148,13 @@ fn a_twin_starts_and_stops_and_both_processes_send_under_one_name() {
 
 #[test]
 fn a_node_with_amnesia_restarts_with_an_empty_disk() {
-    let mut world = byzantine_world(ByzantineBehaviour::Amnesia, None);
-    world = with_fault(world, 45, 46, crash(1));
-    let (run, log) = simulate(test_setup(1, &world, counts));
+    let mut plan = byzantine_plan(ByzantineBehaviour::Amnesia, None);
+    plan = with_fault(plan, 45, 46, crash(1));
+    let (run, log) = simulate(test_setup(1, &plan, counts));
     assert_eq!(log.when("s1! restarts"), [25_000, 46_000]);
     assert_eq!(received(&run, 0)[..4], [1_001, 1_002, 1_001, 1_001], "twice from the beginning");
     // Once the fault has ended, the disk survives crashes again.
-    let (run, _) = simulate(test_setup(1, &with_fault(world, 85, 86, crash(1)), counts));
+    let (run, _) = simulate(test_setup(1, &with_fault(plan, 85, 86, crash(1)), counts));
     assert_eq!(run.process(MachineId(1)).unwrap().found.len(), 3);
 }
 
@@ -180,7 +180,7 @@ impl Invariant<TestNode> for NoByzantineSteps {
 #[test]
 fn steps_of_byzantine_nodes_are_not_checked_and_invariants_are_told_once() {
     let again = with_fault(
-        byzantine_world(ByzantineBehaviour::Twins, None),
+        byzantine_plan(ByzantineBehaviour::Twins, None),
         70,
         90,
         corrupt(ByzantineBehaviour::Mute, None),
@@ -206,7 +206,7 @@ fn byzantine_behaviour_changes_no_draw_of_other_nodes_and_faults() {
             cx.set_timer(1, ms(1)..=ms(10));
         }
     }
-    let base = world(3, ms(1), 200);
+    let base = plan(3, ms(1), 200);
     let replays = with_permanent(base.clone(), 20, corrupt(ByzantineBehaviour::Replay, None));
     let both = with_permanent(replays.clone(), 60, corrupt(ByzantineBehaviour::Mute, Some(&[2])));
     let (calm, one, two) =

@@ -10,7 +10,7 @@ use sim_core::history::{Operation, Outcome};
 use sim_core::internal::check::{Violation, builtin};
 use sim_core::internal::client::{Expectation, ScriptedTask};
 use sim_core::internal::fault::{DiskFault, FaultKind};
-use sim_core::internal::world::{Endpoint, Plan, RequestPacing};
+use sim_core::internal::plan::{Endpoint, Plan, RequestPacing};
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::{ClientId, Context, Duration, NodeId, RequestId, Time};
 
@@ -40,20 +40,20 @@ fn only_one_redirects(me: &mut TestNode, cx: &mut Context<TestNode>, input: Inpu
 fn silent(_: &mut TestNode, _: &mut Context<TestNode>, _: Input) {}
 
 /// Returns a test setup with `count` clients, whose requests are timed according to `pace`.
-fn with_clients(mut world: Plan, count: u32, pace: RequestPacing, handler: Handler) -> TestSetup {
-    world.clients.count = count;
-    world.clients.pace = pace;
-    let mut setup = test_setup(1, &world, handler);
+fn with_clients(mut plan: Plan, count: u32, pace: RequestPacing, handler: Handler) -> TestSetup {
+    plan.clients.count = count;
+    plan.clients.pace = pace;
+    let mut setup = test_setup(1, &plan, handler);
     setup.workload = Some(Rc::new(|id, _| u64::from(id.number)));
     setup
 }
 
 fn scripted(
-    world: &Plan,
+    plan: &Plan,
     handler: Handler,
     script: Vec<ScriptedTask<u64, u64>>,
 ) -> (TestSimulation, EventLog) {
-    let mut setup = test_setup(1, world, handler);
+    let mut setup = test_setup(1, plan, handler);
     setup.script = script;
     simulate(setup)
 }
@@ -68,7 +68,7 @@ const CLOSED: RequestPacing =
 #[test]
 fn in_an_open_loop_operations_arrive_at_the_configured_rate_whatever_the_answers() {
     let pace = RequestPacing::Open { every: ms(20) };
-    let (run, _) = simulate(with_clients(world(1, us(10), 100_000), 4, pace, answers));
+    let (run, _) = simulate(with_clients(plan(1, us(10), 100_000), 4, pace, answers));
     // Four clients each send a request every 20 ms on average for 100 s, so expect 20,000 requests. Allow five standard
     // deviations (σ = 141).
     let count = run.history().operations().len();
@@ -82,7 +82,7 @@ fn in_an_open_loop_operations_arrive_at_the_configured_rate_whatever_the_answers
 
 #[test]
 fn in_a_closed_loop_the_next_operation_follows_the_last_answer() {
-    let (run, _) = simulate(with_clients(world(1, ms(1), 1_000), 1, CLOSED, answers));
+    let (run, _) = simulate(with_clients(plan(1, ms(1), 1_000), 1, CLOSED, answers));
     let times: Vec<u64> =
         operations(&run).iter().map(|one| one.invoked.time.as_nanos() / 1_000_000).collect();
     // Each cycle is 10 ms of think time plus a 2 ms round trip.
@@ -92,9 +92,9 @@ fn in_a_closed_loop_the_next_operation_follows_the_last_answer() {
 
 #[test]
 fn clients_start_and_stop_at_their_configured_times() {
-    let mut setup = with_clients(world(1, ms(1), 1_000), 3, CLOSED, answers);
-    setup.world.clients.from = at(300);
-    setup.world.clients.until = at(500);
+    let mut setup = with_clients(plan(1, ms(1), 1_000), 3, CLOSED, answers);
+    setup.plan.clients.from = at(300);
+    setup.plan.clients.until = at(500);
     let (run, _) = simulate(setup);
     let operations = operations(&run);
     assert_eq!(operations.first().unwrap().invoked.time, at(310));
@@ -105,7 +105,7 @@ fn clients_start_and_stop_at_their_configured_times() {
 #[test]
 fn operations_of_a_busy_client_wait_and_run_in_order() {
     let script = (0..4).map(|line| request(10 + line, 1, 100 + line)).collect();
-    let mut slow = world(2, ms(1), 1_000);
+    let mut slow = plan(2, ms(1), 1_000);
     slow.clients.timeout = ms(200);
     // The client is co-located with n1. Both nodes are down, so every operation times out.
     let (run, _) = scripted(
@@ -129,7 +129,7 @@ fn operations_of_a_busy_client_wait_and_run_in_order() {
 
 #[test]
 fn an_unanswered_operation_ends_unknown_at_its_timeout() {
-    let (run, log) = simulate(with_clients(world(3, ms(1), 2_000), 1, CLOSED, silent));
+    let (run, log) = simulate(with_clients(plan(3, ms(1), 2_000), 1, CLOSED, silent));
     let first = &operations(&run)[0];
     assert_eq!(first.outcome, Outcome::Unknown);
     assert_eq!(first.ended.unwrap().time, at(10) + ms(1_000));
@@ -140,7 +140,7 @@ fn an_unanswered_operation_ends_unknown_at_its_timeout() {
 
 #[test]
 fn every_attempt_carries_the_same_id() {
-    let (_, log) = simulate(with_clients(world(3, ms(1), 1_000), 1, CLOSED, silent));
+    let (_, log) = simulate(with_clients(plan(3, ms(1), 1_000), 1, CLOSED, silent));
     let reached: Vec<String> =
         (0..3).flat_map(|machine| log.starting(&format!("s{machine} <= "))).collect();
     let expected = ["s0 <= c1#1 1", "s0 <= c1#1 1", "s1 <= c1#1 1", "s2 <= c1#1 1"];
@@ -150,12 +150,12 @@ fn every_attempt_carries_the_same_id() {
 #[test]
 fn an_answer_to_a_finished_operation_is_ignored() {
     let late = DelayDistribution::Fixed(ms(600));
-    let mut world = world(2, ms(1), 5_000);
-    world.network.overrides.insert(
+    let mut plan = plan(2, ms(1), 5_000);
+    plan.network.overrides.insert(
         (Endpoint::Machine(sim_core::MachineId(0)), Endpoint::Client(ClientId(0))),
-        sim_core::internal::world::LinkSettings { latency: late, ..world.network.link },
+        sim_core::internal::plan::LinkSettings { latency: late, ..plan.network.link },
     );
-    let (run, log) = simulate(with_clients(world, 1, CLOSED, answers));
+    let (run, log) = simulate(with_clients(plan, 1, CLOSED, answers));
     // The client retries at n1 after 250 ms, so n1's reply arrives before n0's.
     assert_eq!(log.when("c1#1 ends 2"), [262_000]);
     assert_eq!(log.starting("c1#1 <- ").len(), 2);
@@ -169,7 +169,7 @@ fn an_answer_to_a_finished_operation_is_ignored() {
 #[test]
 fn an_operation_is_refused_only_if_every_attempt_was_redirected() {
     let outcome = |handler| {
-        operations(&simulate(with_clients(world(3, ms(1), 1_100), 1, CLOSED, handler)).0)[0]
+        operations(&simulate(with_clients(plan(3, ms(1), 1_100), 1, CLOSED, handler)).0)[0]
             .outcome
             .clone()
     };
@@ -179,14 +179,14 @@ fn an_operation_is_refused_only_if_every_attempt_was_redirected() {
         Outcome::Unknown,
         "the other nodes may have executed it"
     );
-    let mut asked_once = with_clients(world(3, ms(1), 1_100), 1, CLOSED, silent);
-    asked_once.world.clients.timeout = ms(100);
+    let mut asked_once = with_clients(plan(3, ms(1), 1_100), 1, CLOSED, silent);
+    asked_once.plan.clients.timeout = ms(100);
     assert_eq!(
         operations(&simulate(asked_once).0)[0].outcome,
         Outcome::Unknown,
         "and so may a single node"
     );
-    let run = simulate(with_clients(world(3, ms(1), 1_100), 1, CLOSED, redirects)).0;
+    let run = simulate(with_clients(plan(3, ms(1), 1_100), 1, CLOSED, redirects)).0;
     assert!(
         run.counters().events < 2_000,
         "a client pauses between redirections: {:?}",
@@ -201,7 +201,7 @@ fn a_client_follows_a_redirection_and_keeps_to_the_node_that_answered() {
             if me.me == NodeId(2) { cx.reply(id, asked) } else { cx.redirect(id, Some(NodeId(2))) }
         }
     }
-    let (_, log) = simulate(with_clients(world(3, ms(1), 100), 1, CLOSED, n2_leads));
+    let (_, log) = simulate(with_clients(plan(3, ms(1), 100), 1, CLOSED, n2_leads));
     assert_eq!(log.starting("c1#1 -> "), ["c1#1 -> n0", "c1#1 -> n2"]);
     assert_eq!(log.when("c1#1 ends 1"), [14_000]);
     assert_eq!(log.starting("c1#2 -> "), ["c1#2 -> n2"]);
@@ -229,10 +229,10 @@ fn a_scripted_request_must_end_as_expected() {
         (silent, Expectation::Success, Some(builtin::SCRIPT)),
     ];
     for (number, (handler, expect, violation)) in cases.into_iter().enumerate() {
-        let (run, _) = scripted(&world(3, ms(1), 2_000), handler, line(expect));
+        let (run, _) = scripted(&plan(3, ms(1), 2_000), handler, line(expect));
         assert_eq!(violated(&run), violation, "case {number}: {:?}", run.violation());
     }
-    let (run, _) = scripted(&world(3, ms(1), 2_000), silent, line(Expectation::Success));
+    let (run, _) = scripted(&plan(3, ms(1), 2_000), silent, line(Expectation::Success));
     let Violation { message, .. } = run.violation().unwrap();
     assert_eq!(message, "c1#1 7: expected ok, got no reply");
 }
@@ -241,7 +241,7 @@ fn a_scripted_request_must_end_as_expected() {
 fn a_scripted_request_that_has_not_ended_violates_the_script() {
     let run = |at, expect, handler| {
         let line = ScriptedTask { expect: Some(expect), ..request(at, 0, 7) };
-        scripted(&world(3, ms(1), 500), handler, vec![request(5, 0, 1), line]).0
+        scripted(&plan(3, ms(1), 500), handler, vec![request(5, 0, 1), line]).0
     };
     let under_way = run(10, Expectation::Success, silent);
     assert_eq!(violated(&under_way), Some(builtin::SCRIPT));
@@ -258,7 +258,7 @@ fn a_scripted_request_that_has_not_ended_violates_the_script() {
 #[test]
 fn a_co_located_client_reaches_its_node_at_once_and_shares_its_partitions() {
     let alone = FaultKind::Partition { groups: vec![machines(&[0]), machines(&[1, 2])] };
-    let apart = with_permanent(world(3, ms(5), 2_000), 0, alone);
+    let apart = with_permanent(plan(3, ms(5), 2_000), 0, alone);
     let script = || vec![request(10, 0, 1), request(10, 1, 2)];
     let (_, log) = scripted(&apart, answers, script());
     assert_eq!(log.when("c1#1 ends 2"), [10_000], "no network between them");
@@ -277,7 +277,7 @@ fn a_co_located_client_reaches_its_node_at_once_and_shares_its_partitions() {
     assert!(log.starting("s1 <= c1#1").is_empty() && log.starting("s2 <= c1#1").is_empty());
     assert_eq!(log.when("c2#1 ends 3"), [10_000]);
     let (_, together) = scripted(
-        &world(3, ms(5), 2_000),
+        &plan(3, ms(5), 2_000),
         |me, cx, input| {
             if me.me != NodeId(0) {
                 answers(me, cx, input)
@@ -291,7 +291,7 @@ fn a_co_located_client_reaches_its_node_at_once_and_shares_its_partitions() {
 #[test]
 fn one_client_sends_all_scripted_requests_of_its_node() {
     let (run, _) = scripted(
-        &world(3, ms(1), 100),
+        &plan(3, ms(1), 100),
         answers,
         vec![request(1, 2, 1), request(2, 0, 2), request(3, 2, 3)],
     );
@@ -303,14 +303,11 @@ fn one_client_sends_all_scripted_requests_of_its_node() {
 fn outage(permanent: bool, within: u64) -> TestSimulation {
     let down =
         FaultKind::Crash { machines: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
-    let mut world = world(3, ms(1), 4_000);
-    world = if permanent {
-        with_permanent(world, 100, down)
-    } else {
-        with_fault(world, 100, 500, down)
-    };
-    let mut setup = with_clients(world, 2, CLOSED, answers);
-    setup.world.reply_within = Some(ms(within));
+    let mut plan = plan(3, ms(1), 4_000);
+    plan =
+        if permanent { with_permanent(plan, 100, down) } else { with_fault(plan, 100, 500, down) };
+    let mut setup = with_clients(plan, 2, CLOSED, answers);
+    setup.plan.reply_within = Some(ms(within));
     simulate(setup).0
 }
 
@@ -336,9 +333,9 @@ fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
     let down =
         FaultKind::Crash { machines: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
     let mut setup =
-        with_clients(with_permanent(world(3, ms(1), 1_900), 100, down), 2, CLOSED, answers);
-    setup.world.clients.timeout = ms(1_500);
-    setup.world.reply_within = Some(ms(1_000));
+        with_clients(with_permanent(plan(3, ms(1), 1_900), 100, down), 2, CLOSED, answers);
+    setup.plan.clients.timeout = ms(1_500);
+    setup.plan.reply_within = Some(ms(1_000));
     let violation = simulate(setup).0.violation().cloned().unwrap();
     assert_eq!((violation.property, violation.time), (builtin::REPLY, at(1_900)), "{violation:?}");
     assert!(
@@ -353,9 +350,9 @@ fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
 fn an_answer_before_the_last_fault_does_not_count() {
     let down =
         FaultKind::Crash { machines: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
-    let mut setup = test_setup(1, &with_permanent(world(3, ms(1), 4_000), 100, down), answers);
+    let mut setup = test_setup(1, &with_permanent(plan(3, ms(1), 4_000), 100, down), answers);
     setup.script = vec![request(1, 0, 7)];
-    setup.world.reply_within = Some(ms(1_000));
+    setup.plan.reply_within = Some(ms(1_000));
     let run = simulate(setup).0;
     assert!(operations(&run)[0].ended.is_some(), "it is answered");
     assert_eq!((run.violation(), run.judged_goals().count()), (None, 0));
@@ -363,9 +360,9 @@ fn an_answer_before_the_last_fault_does_not_count() {
 
 #[test]
 fn a_request_still_open_at_the_end_is_a_violation() {
-    let mut setup = with_clients(world(3, ms(1), 4_000), 1, CLOSED, silent);
-    setup.world.clients.timeout = Duration::from_secs(100);
-    setup.world.reply_within = Some(ms(1_000));
+    let mut setup = with_clients(plan(3, ms(1), 4_000), 1, CLOSED, silent);
+    setup.plan.clients.timeout = Duration::from_secs(100);
+    setup.plan.reply_within = Some(ms(1_000));
     let (run, _) = simulate(setup);
     let violation = run.violation().unwrap();
     assert_eq!((violation.property, violation.time), (builtin::REPLY, at(4_000)));
@@ -378,10 +375,10 @@ fn a_request_still_open_at_the_end_is_a_violation() {
 #[test]
 fn an_answer_after_it_was_due_is_a_violation() {
     let late = |within| {
-        let mut setup = with_clients(world(3, ms(700), 8_000), 1, CLOSED, answers);
-        setup.world.clients.timeout = Duration::from_secs(100);
-        setup.world.clients.retry = Duration::from_secs(100);
-        setup.world.reply_within = Some(ms(within));
+        let mut setup = with_clients(plan(3, ms(700), 8_000), 1, CLOSED, answers);
+        setup.plan.clients.timeout = Duration::from_secs(100);
+        setup.plan.clients.retry = Duration::from_secs(100);
+        setup.plan.reply_within = Some(ms(within));
         simulate(setup).0.violation().cloned()
     };
     assert_eq!(late(1_500), None, "a round trip takes 1,400 ms");
@@ -399,9 +396,9 @@ fn replies_are_not_checked_if_the_run_ends_before_they_are_due() {
 
 #[test]
 fn a_request_that_is_expected_to_fail_needs_no_answer() {
-    let mut setup = test_setup(1, &world(3, ms(1), 4_000), silent);
+    let mut setup = test_setup(1, &plan(3, ms(1), 4_000), silent);
     setup.script = vec![ScriptedTask { expect: Some(Expectation::NotOk), ..request(1_500, 0, 7) }];
-    setup.world.reply_within = Some(ms(1_000));
+    setup.plan.reply_within = Some(ms(1_000));
     assert_eq!(simulate(setup).0.violation(), None);
 }
 
@@ -416,9 +413,9 @@ fn remembers(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 }
 
 fn goal(within: u64, lasting: bool, until: u64) -> (Option<Violation>, usize) {
-    let mut world = world(1, ms(1), until);
-    world = with_permanent(world, 200, FaultKind::Heal);
-    let mut setup = test_setup(1, &world, remembers);
+    let mut plan = plan(1, ms(1), until);
+    plan = with_permanent(plan, 200, FaultKind::Heal);
+    let mut setup = test_setup(1, &plan, remembers);
     let goal = StoredValueChecker { what: 1, since: None, lasting };
     setup.goals.push(("remembered", ms(within), Box::new(goal)));
     let run = simulate(setup).0;
@@ -447,9 +444,9 @@ fn a_goal_must_be_reached_in_time_after_the_last_fault() {
 fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
     let cut = FaultKind::Cut { from: machines(&[0]), to: machines(&[1]) };
     let checked = |kind: &FaultKind, heals_at: Option<u64>, within, until| {
-        let mut world = with_permanent(world(2, ms(1), until), 200, kind.clone());
-        world.faults[0].until = heals_at.map(at);
-        let mut setup = test_setup(1, &world, remembers);
+        let mut plan = with_permanent(plan(2, ms(1), until), 200, kind.clone());
+        plan.faults[0].until = heals_at.map(at);
+        let mut setup = test_setup(1, &plan, remembers);
         let goal = StoredValueChecker { what: 1, since: None, lasting: false };
         setup.goals.push(("remembered", ms(within), Box::new(goal)));
         simulate(setup).0.violation().map(|violation| violation.message.clone())
@@ -487,8 +484,8 @@ fn a_goal_that_must_last_is_checked_at_the_end() {
 #[test]
 fn a_goal_is_notified_of_crashes() {
     let lost = |crashes_at| {
-        let world = with_permanent(world(1, ms(1), 850), crashes_at, crash(0));
-        let mut setup = test_setup(1, &world, remembers);
+        let plan = with_permanent(plan(1, ms(1), 850), crashes_at, crash(0));
+        let mut setup = test_setup(1, &plan, remembers);
         let goal = StoredValueChecker { what: 1, since: None, lasting: true };
         setup.goals.push(("remembered", ms(100), Box::new(goal)));
         simulate(setup).0.violation().map(|violation| violation.property)
@@ -501,8 +498,8 @@ fn a_goal_is_notified_of_crashes() {
 fn messages_between_clients_and_nodes_are_never_duplicated() {
     // Requests must not be duplicated. Otherwise, one copy could take effect while the other was redirected, which
     // tells the client that the request was not executed.
-    let mut setup = with_clients(world(3, ms(1), 1_000), 3, CLOSED, answers);
-    setup.world.network.link.duplicate = Probability::ALWAYS;
+    let mut setup = with_clients(plan(3, ms(1), 1_000), 3, CLOSED, answers);
+    setup.plan.network.link.duplicate = Probability::ALWAYS;
     let (run, log) = simulate(setup);
     let asked = run.history().operations().len();
     let handled: usize = (0..3).map(|machine| log.starting(&format!("s{machine} <= ")).len()).sum();
@@ -515,7 +512,7 @@ fn a_workload_is_drawn_for_each_client_and_operation() {
     let drawn = Rc::new(RefCell::new(Vec::new()));
     let notes = Rc::clone(&drawn);
     let mut setup: SimulationSetup<TestNode, SingleReplyClient<TestNode>> =
-        with_clients(world(1, ms(1), 300), 2, CLOSED, answers);
+        with_clients(plan(1, ms(1), 300), 2, CLOSED, answers);
     setup.workload = Some(Rc::new(move |id: RequestId, draw| {
         let task = draw.below(1 << 30);
         notes.borrow_mut().push((id.to_string(), task));
@@ -533,7 +530,7 @@ fn a_workload_is_drawn_for_each_client_and_operation() {
 
 #[test]
 fn retries_make_up_for_lost_requests_and_answers() {
-    let mut lossy = world(3, ms(1), 10_000);
+    let mut lossy = plan(3, ms(1), 10_000);
     lossy.network.link.loss = Probability::from_percent(20);
     let (run, _) = simulate(with_clients(lossy, 3, CLOSED, answers));
     let operations = operations(&run);

@@ -3,7 +3,7 @@
 use crate::common::*;
 use sim_core::internal::Simulation;
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::world::{ClockDeviation, Plan};
+use sim_core::internal::plan::{ClockDeviation, Plan};
 use sim_core::{Context, Duration, MachineId};
 
 /// A handler that records the node's monotonic and wall clocks every 100 ms.
@@ -15,15 +15,15 @@ fn records_clocks(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 }
 
 fn with_clock(drift_ppm: i32, offset_nanos: i64) -> Plan {
-    let mut world = world(1, ms(1), 1_050);
-    world.clocks.fixed.insert(MachineId(0), ClockDeviation { offset_nanos, drift_ppm });
-    world
+    let mut plan = plan(1, ms(1), 1_050);
+    plan.clocks.fixed.insert(MachineId(0), ClockDeviation { offset_nanos, drift_ppm });
+    plan
 }
 
 /// Runs the simulation and returns a tuple for each time that the node read its clocks: the true simulated time, the
 /// value of `now` and the value of `wall`. All three are in microseconds.
-fn readings(world: &Plan) -> Vec<(u64, u64, u64)> {
-    let (run, log) = simulate(test_setup(1, world, records_clocks));
+fn readings(plan: &Plan) -> Vec<(u64, u64, u64)> {
+    let (run, log) = simulate(test_setup(1, plan, records_clocks));
     let times = std::iter::once(0).chain(log.when_nanos("s0 timer 1"));
     let shown = run.process(MachineId(0)).unwrap().memory.chunks(2);
     times
@@ -34,7 +34,7 @@ fn readings(world: &Plan) -> Vec<(u64, u64, u64)> {
 
 #[test]
 fn a_clock_without_error_shows_the_time() {
-    let readings = readings(&world(1, ms(1), 1_050));
+    let readings = readings(&plan(1, ms(1), 1_050));
     assert_eq!(readings.len(), 11);
     assert!(readings.iter().all(|(time, now, wall)| time == now && time == wall));
 }
@@ -66,8 +66,8 @@ fn an_offset_moves_the_wall_clock_only() {
 #[test]
 fn a_jump_moves_the_wall_clock_but_no_timer() {
     let jump = |by_nanos| FaultKind::ClockJump { machines: vec![MachineId(0)], by_nanos };
-    let world = with_permanent(world(1, ms(1), 1_050), 250, jump(1_000_000_000));
-    let readings = readings(&with_permanent(world, 550, jump(-1_300_000_000)));
+    let plan = with_permanent(plan(1, ms(1), 1_050), 250, jump(1_000_000_000));
+    let readings = readings(&with_permanent(plan, 550, jump(-1_300_000_000)));
     let expected = |time: u64| match time {
         0..250_000 => time,
         250_000..550_000 => time + 1_000_000,
@@ -83,7 +83,7 @@ fn a_jump_moves_the_wall_clock_but_no_timer() {
 #[test]
 fn timers_wait_while_their_clock_is_stopped() {
     let stops = || FaultKind::ClockStops { machines: vec![MachineId(0)] };
-    let readings = readings(&with_fault(world(1, ms(1), 640), 250, 300, stops()));
+    let readings = readings(&with_fault(plan(1, ms(1), 640), 250, 300, stops()));
     let expected = [0, 100, 200, 350, 450, 550].map(|time| {
         let shown = if time > 250 { time - 50 } else { time };
         (time * 1_000, shown * 1_000, shown * 1_000)
@@ -96,7 +96,7 @@ fn timers_wait_while_their_clock_is_stopped() {
             cx.set_timer(1, ms(20));
         }
     }
-    let down = with_fault(world(1, ms(1), 650), 110, 120, crash(0));
+    let down = with_fault(plan(1, ms(1), 650), 110, 120, crash(0));
     let log = log_of(1, &with_fault(down.clone(), 100, 200, stops()), restarts);
     assert_eq!(log.when("s0 timer 1"), [20_000, 220_000]);
     let log = log_of(1, &with_permanent(down, 100, stops()), restarts);
@@ -107,7 +107,7 @@ fn timers_wait_while_their_clock_is_stopped() {
 fn a_clock_runs_on_while_its_process_is_down_or_paused() {
     let (run, _) = simulate(test_setup(
         1,
-        &with_fault(world(1, ms(1), 450), 250, 400, crash(0)),
+        &with_fault(plan(1, ms(1), 450), 250, 400, crash(0)),
         records_clocks,
     ));
     assert_eq!(
@@ -117,7 +117,7 @@ fn a_clock_runs_on_while_its_process_is_down_or_paused() {
     );
     let pause = FaultKind::Pause { machines: vec![MachineId(0)] };
     let (run, log) =
-        simulate(test_setup(1, &with_fault(world(1, ms(1), 450), 250, 380, pause), records_clocks));
+        simulate(test_setup(1, &with_fault(plan(1, ms(1), 450), 250, 380, pause), records_clocks));
     assert_eq!(log.when("s0 timer 1"), [100_000, 200_000, 380_000]);
     assert_eq!(
         run.process(MachineId(0)).unwrap().memory[6],
@@ -128,11 +128,11 @@ fn a_clock_runs_on_while_its_process_is_down_or_paused() {
 
 #[test]
 fn skews_and_drifts_are_drawn_for_each_machine_and_stay_constant() {
-    let mut world = world(50, ms(1), 250);
-    world.clocks.skew = (ms(1), ms(30));
-    world.clocks.drift_ppm = (100, 10_000);
+    let mut plan = plan(50, ms(1), 250);
+    plan.clocks.skew = (ms(1), ms(30));
+    plan.clocks.drift_ppm = (100, 10_000);
     let errors = |seed| -> Vec<(i64, i64)> {
-        let mut run: TestSimulation = Simulation::new(test_setup(seed, &world, records_clocks));
+        let mut run: TestSimulation = Simulation::new(test_setup(seed, &plan, records_clocks));
         run.run();
         let error = |machine| {
             let memory = &run.process(MachineId(machine)).unwrap().memory;
@@ -151,7 +151,7 @@ fn skews_and_drifts_are_drawn_for_each_machine_and_stay_constant() {
     assert!((11..=39).contains(&ahead), "{ahead} of 50 are ahead");
     assert_eq!(drawn, errors(1));
     assert_ne!(drawn, errors(2));
-    let log = log_of(1, &world, records_clocks);
+    let log = log_of(1, &plan, records_clocks);
     let first: Vec<u64> =
         (0..50).map(|machine| log.when_nanos(&format!("s{machine} timer 1"))[0]).collect();
     let longest = Duration::from_millis(100).as_nanos();

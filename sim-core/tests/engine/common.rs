@@ -8,8 +8,8 @@ use sim_core::check::{HandlerInput, Invariant, LivenessChecker, Step};
 use sim_core::client::{Client, SingleReplyClient};
 use sim_core::internal::client::ScriptedTask;
 use sim_core::internal::fault::{DiskFault, Fault, FaultKind};
+use sim_core::internal::plan::{Endpoint, LinkSettings, Plan};
 use sim_core::internal::trace::{TraceEvent, TraceObserver};
-use sim_core::internal::world::{Endpoint, LinkSettings, Plan};
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, RecoveredEntry, RecoveredRecords, SyncOutcome};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol, RequestId, Time};
@@ -85,13 +85,13 @@ pub(crate) type TestSetup = SimulationSetup<TestNode, SingleReplyClient<TestNode
 
 /// Returns a setup in which every node runs `handler`. The handler can use `TestNode::me` to find out which node it is
 /// running on.
-pub(crate) fn test_setup(seed: u64, world: &Plan, handler: Handler) -> TestSetup {
-    SimulationSetup::new(seed, world.clone(), Cluster::new(vec![handler; world.nodes as usize]))
+pub(crate) fn test_setup(seed: u64, plan: &Plan, handler: Handler) -> TestSetup {
+    SimulationSetup::new(seed, plan.clone(), Cluster::new(vec![handler; plan.nodes as usize]))
 }
 
 /// Runs a simulation to completion and returns its log.
-pub(crate) fn log_of(seed: u64, world: &Plan, handler: Handler) -> EventLog {
-    simulate(test_setup(seed, world, handler)).1
+pub(crate) fn log_of(seed: u64, plan: &Plan, handler: Handler) -> EventLog {
+    simulate(test_setup(seed, plan, handler)).1
 }
 
 /// Runs a setup to completion and returns the simulation and its log.
@@ -264,27 +264,27 @@ pub(crate) const fn at(millis: u64) -> Time {
 }
 
 /// Returns an environment with no faults and a fixed network latency. The run ends after `until` milliseconds.
-pub(crate) fn world(nodes: u32, latency: Duration, until: u64) -> Plan {
-    let mut world = Plan::calm(nodes, at(until));
-    world.network.link.latency = latency.into();
-    world
+pub(crate) fn plan(nodes: u32, latency: Duration, until: u64) -> Plan {
+    let mut plan = Plan::calm(nodes, at(until));
+    plan.network.link.latency = latency.into();
+    plan
 }
 
-pub(crate) fn with_link(mut world: Plan, link: LinkSettings) -> Plan {
-    world.network.link = link;
-    world
+pub(crate) fn with_link(mut plan: Plan, link: LinkSettings) -> Plan {
+    plan.network.link = link;
+    plan
 }
 
 /// Adds a temporary fault. The times are in milliseconds.
-pub(crate) fn with_fault(mut world: Plan, from: u64, until: u64, kind: FaultKind) -> Plan {
-    world.faults.push(Fault::new(at(from), Some(at(until)), kind));
-    world
+pub(crate) fn with_fault(mut plan: Plan, from: u64, until: u64, kind: FaultKind) -> Plan {
+    plan.faults.push(Fault::new(at(from), Some(at(until)), kind));
+    plan
 }
 
 /// Adds a permanent fault that starts at `from` milliseconds.
-pub(crate) fn with_permanent(mut world: Plan, from: u64, kind: FaultKind) -> Plan {
-    world.faults.push(Fault::new(at(from), None, kind));
-    world
+pub(crate) fn with_permanent(mut plan: Plan, from: u64, kind: FaultKind) -> Plan {
+    plan.faults.push(Fault::new(at(from), None, kind));
+    plan
 }
 
 pub(crate) fn crash(machine: u32) -> FaultKind {

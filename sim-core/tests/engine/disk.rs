@@ -3,14 +3,14 @@
 use crate::common::*;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::internal::fault::{DiskFault, FaultKind};
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::protocol::{RecoveredEntry, Tag};
 use sim_core::{Context, MachineId, NodeId};
 
 fn disk(fsync: impl Into<DelayDistribution>) -> Plan {
-    let mut world = world(1, ms(1), 1_000);
-    world.disk.fsync = fsync.into();
-    world
+    let mut plan = plan(1, ms(1), 1_000);
+    plan.disk.fsync = fsync.into();
+    plan
 }
 
 /// A handler that writes a record each time a timer fires. It syncs asynchronously for timers 1 and 2, writes a
@@ -35,8 +35,8 @@ fn saves(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 /// Returns the records that are recovered after a crash at `at` milliseconds.
 fn found_after_a_crash(seed: u64, at: u64) -> Vec<u64> {
-    let world = with_fault(disk(ms(5)), at, at + 1, crash(0));
-    let (run, _) = simulate(test_setup(seed, &world, saves));
+    let plan = with_fault(disk(ms(5)), at, at + 1, crash(0));
+    let (run, _) = simulate(test_setup(seed, &plan, saves));
     let found = run.process(MachineId(0)).unwrap().found.iter();
     found
         .map(|found| if let RecoveredEntry::Record(record) = found { *record } else { 0 })
@@ -100,10 +100,10 @@ fn each_fsync_draws_its_own_duration() {
 
 #[test]
 fn a_torn_record_is_found_in_its_share_of_crashes() {
-    let mut world = with_fault(disk(ms(50)), 15, 16, crash(0));
-    world.disk.torn_write = Probability::from_percent(30);
+    let mut plan = with_fault(disk(ms(50)), 15, 16, crash(0));
+    plan.disk.torn_write = Probability::from_percent(30);
     let torn = |seed: &u64| {
-        let (run, _) = simulate(test_setup(*seed, &world, saves));
+        let (run, _) = simulate(test_setup(*seed, &plan, saves));
         run.process(MachineId(0)).unwrap().found == [RecoveredEntry::Torn]
     };
     let torn = (0..1_000).filter(torn).count();
@@ -115,8 +115,8 @@ fn a_torn_record_is_found_in_its_share_of_crashes() {
 #[test]
 fn a_failing_disk_reports_the_failed_sync_and_drops_its_writes() {
     let broken = disk_fault(0, DiskFault::Fails);
-    let world = with_fault(disk(ms(5)), 12, 18, broken);
-    let (run, log) = simulate(test_setup(1, &with_fault(world, 50, 51, crash(0)), saves));
+    let plan = with_fault(disk(ms(5)), 12, 18, broken);
+    let (run, log) = simulate(test_setup(1, &with_fault(plan, 50, 51, crash(0)), saves));
     assert_eq!(log.when("s0 disk Failed(Tag(1))"), [15_000]);
     assert_eq!(log.when("s0 disk Synced(Tag(2))"), [25_000], "it works again");
     assert!(!log.has("s0! crashes after 1 of 2"));
@@ -143,29 +143,29 @@ fn a_process_that_crashed_on_a_failing_disk_restarts_when_the_disk_works_again()
 #[test]
 fn overlapping_disk_failures_end_with_the_last_one() {
     let broken = || disk_fault(0, DiskFault::Fails);
-    let world = with_fault(disk(ms(5)), 38, 60, broken());
-    let log = log_of(1, &with_fault(world, 50, 90, broken()), saves);
+    let plan = with_fault(disk(ms(5)), 38, 60, broken());
+    let log = log_of(1, &with_fault(plan, 50, 90, broken()), saves);
     assert_eq!(log.when("s0! restarts"), [90_000]);
 }
 
 #[test]
 fn a_disk_belongs_to_its_machine() {
-    let mut world = with_fault(disk(ms(0)), 50, 51, crash(0));
-    world.nodes = 2;
-    world.twins = vec![NodeId(0)];
+    let mut plan = with_fault(disk(ms(0)), 50, 51, crash(0));
+    plan.nodes = 2;
+    plan.twins = vec![NodeId(0)];
     fn saves_its_draw(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
         if matches!(input, Input::Start) && me.found.is_empty() {
             let record = cx.choose(1 << 40);
             cx.persist(record);
         }
     }
-    world = with_fault(
-        world,
+    plan = with_fault(
+        plan,
         50,
         51,
         FaultKind::Crash { machines: vec![MachineId(1), MachineId(2)], mid_step: false },
     );
-    let (run, _) = simulate(test_setup(1, &world, saves_its_draw));
+    let (run, _) = simulate(test_setup(1, &plan, saves_its_draw));
     let found: Vec<_> =
         (0..3).map(|machine| run.process(MachineId(machine)).unwrap().found.clone()).collect();
     assert!(found.iter().all(|found| found.len() == 1), "{found:?}");
@@ -207,8 +207,8 @@ fn a_full_disk_accepts_a_checkpoint_that_needs_no_more_room() {
 #[test]
 fn bit_rot_leaves_a_corrupt_record_and_a_lost_disk_is_found_empty() {
     let found = |ails| {
-        let world = with_permanent(disk(ms(5)), 50, disk_fault(0, ails));
-        let (run, _) = simulate(test_setup(1, &with_fault(world, 60, 61, crash(0)), saves));
+        let plan = with_permanent(disk(ms(5)), 50, disk_fault(0, ails));
+        let (run, _) = simulate(test_setup(1, &with_fault(plan, 60, 61, crash(0)), saves));
         run.process(MachineId(0)).unwrap().found.clone()
     };
     let rotten = found(DiskFault::Rots { place: Probability::from_percent(50) });
@@ -228,11 +228,11 @@ fn writes_of_a_failed_sync_may_still_reach_the_disk() {
             cx.sync(Tag(1));
         }
     }
-    let mut world = with_fault(disk(ms(5)), 1, 9, disk_fault(0, DiskFault::Fails));
-    world.disk.lose_unsynced = Probability::NEVER;
-    let world = with_fault(world, 20, 21, crash(0));
+    let mut plan = with_fault(disk(ms(5)), 1, 9, disk_fault(0, DiskFault::Fails));
+    plan.disk.lose_unsynced = Probability::NEVER;
+    let plan = with_fault(plan, 20, 21, crash(0));
     let found = |seed| {
-        let (run, log) = simulate(test_setup(seed, &world, writes_two));
+        let (run, log) = simulate(test_setup(seed, &plan, writes_two));
         assert!(log.has("s0 disk Failed(Tag(1))"));
         run.process(MachineId(0)).unwrap().found.len()
     };
@@ -259,9 +259,9 @@ fn a_halted_process_is_down_until_a_restart() {
         }
     }
     let restart = FaultKind::Restart { machines: vec![MachineId(0)] };
-    let mut world = with_permanent(disk(ms(0)), 50, restart);
-    world.nodes = 2;
-    let (run, log) = simulate(test_setup(1, &world, halts));
+    let mut plan = with_permanent(disk(ms(0)), 50, restart);
+    plan.nodes = 2;
+    let (run, log) = simulate(test_setup(1, &plan, halts));
     assert!(log.has("s0: -> * 1") && !log.has("s0: -> * 2"));
     assert_eq!(log.when("s0! restarts"), [50_000]);
     assert_eq!(run.process(MachineId(0)).unwrap().found, [RecoveredEntry::Record(1)]);

@@ -18,8 +18,8 @@ use sim_core::internal::explore::{
     Counterexample, ExplorationError, ExplorationModel, SearchLimits, SearchResult,
     SingleThreadedPool, StateSpaceBounds, StopReason, WorkerPool,
 };
+use sim_core::internal::plan::Plan;
 use sim_core::internal::schedule::DecisionSchedule;
-use sim_core::internal::world::Plan;
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, Effect, Never, RecoveredRecords, Tag};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId, Time};
@@ -267,10 +267,10 @@ fn assert_replays(
 ) {
     let Counterexample { decisions, crashes, asked, end, message, .. } = example;
     let property = example.property;
-    let mut world = Plan::calm(cluster.size(), *end);
-    world.network.link.latency = Counterexample::BEAT.into();
-    world.faults.clone_from(crashes);
-    let mut setup = SimulationSetup::<Node, SingleReplyClient<Node>>::new(1, world, cluster);
+    let mut plan = Plan::calm(cluster.size(), *end);
+    plan.network.link.latency = Counterexample::BEAT.into();
+    plan.faults.clone_from(crashes);
+    let mut setup = SimulationSetup::<Node, SingleReplyClient<Node>>::new(1, plan, cluster);
     setup.script =
         asked.iter().map(|&(line, at)| ScriptedTask { at, ..script[line].clone() }).collect();
     setup.invariants.push((property, make_invariant()));

@@ -4,7 +4,7 @@ use crate::common::*;
 use sim_core::internal::ProcessStatus;
 use sim_core::internal::check::builtin;
 use sim_core::internal::fault::{DiskFault, FaultCategory, FaultKind};
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::{Context, MachineId, NodeId};
 
 /// Broadcasts a heartbeat every ten milliseconds, and counts them in memory.
@@ -19,7 +19,7 @@ fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 }
 
 fn two(until: u64) -> Plan {
-    world(2, ms(1), until)
+    plan(2, ms(1), until)
 }
 
 fn at_machine(machine: u32, kind: fn(Vec<MachineId>) -> FaultKind) -> FaultKind {
@@ -58,9 +58,9 @@ fn a_crashed_process_sends_and_receives_nothing_until_it_restarts() {
 #[test]
 fn the_end_of_one_outage_does_not_end_another() {
     let disk = disk_fault(0, DiskFault::Fails);
-    let world = with_fault(two(100), 35, 75, crash(0));
-    let world = with_fault(with_fault(world, 40, 50, crash(0)), 45, 60, disk);
-    let (run, log) = simulate(test_setup(1, &world, heartbeats));
+    let plan = with_fault(two(100), 35, 75, crash(0));
+    let plan = with_fault(with_fault(plan, 40, 50, crash(0)), 45, 60, disk);
+    let (run, log) = simulate(test_setup(1, &plan, heartbeats));
     assert_eq!(log.when("s0! restarts"), [75_000]);
     assert_eq!(
         run.counters().faults[FaultCategory::Crash as usize],
@@ -71,23 +71,23 @@ fn the_end_of_one_outage_does_not_end_another() {
 
 #[test]
 fn overlapping_crashes_end_with_the_last_one() {
-    let world = with_fault(with_fault(two(100), 35, 55, crash(0)), 45, 75, crash(0));
-    let (_, log) = simulate(test_setup(1, &world, heartbeats));
+    let plan = with_fault(with_fault(two(100), 35, 55, crash(0)), 45, 75, crash(0));
+    let (_, log) = simulate(test_setup(1, &plan, heartbeats));
     assert_eq!(log.when("s0! restarts"), [75_000]);
 }
 
 #[test]
 fn overlapping_pauses_end_with_the_last_one() {
-    let world = with_fault(two(100), 25, 55, at_machine(0, pause));
+    let plan = with_fault(two(100), 25, 55, at_machine(0, pause));
     let (_, log) =
-        simulate(test_setup(1, &with_fault(world, 45, 75, at_machine(0, pause)), heartbeats));
+        simulate(test_setup(1, &with_fault(plan, 45, 75, at_machine(0, pause)), heartbeats));
     assert_eq!(log.when("s1 <- s0 3"), [76_000], "the beat that was due at 30 ms");
 }
 
 #[test]
 fn a_crash_without_an_end_lasts_until_a_restart() {
-    let world = with_permanent(with_permanent(two(100), 35, crash(0)), 71, at_machine(0, restart));
-    let (run, log) = simulate(test_setup(1, &world, heartbeats));
+    let plan = with_permanent(with_permanent(two(100), 35, crash(0)), 71, at_machine(0, restart));
+    let (run, log) = simulate(test_setup(1, &plan, heartbeats));
     assert_eq!(log.when("s0! restarts"), [71_000]);
     assert_eq!(run.status(MachineId(0)), ProcessStatus::Up);
     assert_eq!(run.counters().faults[FaultCategory::Restart as usize], 1);
@@ -105,8 +105,8 @@ fn restarting_a_running_process_changes_nothing() {
 
 #[test]
 fn the_end_of_a_crash_does_not_restart_a_running_process() {
-    let world = with_permanent(with_fault(two(100), 35, 75, crash(0)), 45, at_machine(0, restart));
-    let log = log_of(1, &world, heartbeats);
+    let plan = with_permanent(with_fault(two(100), 35, 75, crash(0)), 45, at_machine(0, restart));
+    let log = log_of(1, &plan, heartbeats);
     assert_eq!(log.when("s0! restarts"), [45_000]);
 }
 
@@ -140,12 +140,12 @@ fn a_paused_process_does_nothing_and_its_inputs_wait_in_order() {
 
 #[test]
 fn a_pause_without_an_end_lasts_until_it_is_resumed() {
-    let world = with_permanent(
+    let plan = with_permanent(
         with_permanent(two(100), 15, at_machine(0, pause)),
         45,
         at_machine(0, resume),
     );
-    assert_eq!(log_of(1, &world, heartbeats).when("s0 timer 1")[1], 45_000);
+    assert_eq!(log_of(1, &plan, heartbeats).when("s0 timer 1")[1], 45_000);
     let forever = with_permanent(two(100), 15, at_machine(0, pause));
     let (run, log) = simulate(test_setup(1, &forever, heartbeats));
     assert_eq!(
@@ -156,8 +156,8 @@ fn a_pause_without_an_end_lasts_until_it_is_resumed() {
 
 #[test]
 fn a_crash_during_a_pause_drops_the_waiting_inputs_and_ends_the_pause() {
-    let world = with_fault(two(100), 15, 60, at_machine(0, pause));
-    let (_, log) = simulate(test_setup(1, &with_fault(world, 35, 75, crash(0)), heartbeats));
+    let plan = with_fault(two(100), 15, 60, at_machine(0, pause));
+    let (_, log) = simulate(test_setup(1, &with_fault(plan, 35, 75, crash(0)), heartbeats));
     assert_eq!(log.when("s0! crashes"), [35_000]);
     assert_eq!(log.when("s0! restarts"), [75_000]);
     let heard: Vec<u64> = log.timed("s0 <- s1").iter().map(|beat| beat.0 / 1_000_000).collect();
@@ -166,17 +166,17 @@ fn a_crash_during_a_pause_drops_the_waiting_inputs_and_ends_the_pause() {
 
 #[test]
 fn the_end_of_a_pause_cut_short_by_a_crash_does_not_end_a_later_pause() {
-    let world = with_fault(with_fault(two(100), 15, 60, at_machine(0, pause)), 20, 30, crash(0));
-    let log = log_of(1, &with_fault(world, 45, 85, at_machine(0, pause)), heartbeats);
+    let plan = with_fault(with_fault(two(100), 15, 60, at_machine(0, pause)), 20, 30, crash(0));
+    let log = log_of(1, &with_fault(plan, 45, 85, at_machine(0, pause)), heartbeats);
     assert_eq!(log.when("s0 timer 1"), [10_000, 40_000, 85_000, 95_000]);
 }
 
 #[test]
 fn a_node_that_left_never_returns() {
-    let world = with_permanent(two(100), 35, at_machine(0, leave));
-    let world =
-        with_permanent(with_permanent(world, 50, at_machine(0, restart)), 60, at_machine(0, start));
-    let (run, log) = simulate(test_setup(1, &with_fault(world, 70, 80, crash(0)), heartbeats));
+    let plan = with_permanent(two(100), 35, at_machine(0, leave));
+    let plan =
+        with_permanent(with_permanent(plan, 50, at_machine(0, restart)), 60, at_machine(0, start));
+    let (run, log) = simulate(test_setup(1, &with_fault(plan, 70, 80, crash(0)), heartbeats));
     assert_eq!(run.status(MachineId(0)), ProcessStatus::Left);
     assert_eq!(log.timed("s1 <- s0").len(), 3);
     assert!(!log.has("s0! restarts"));
@@ -184,8 +184,8 @@ fn a_node_that_left_never_returns() {
 
 #[test]
 fn a_crashed_node_can_leave_too() {
-    let world = with_permanent(with_fault(two(100), 35, 80, crash(0)), 50, at_machine(0, leave));
-    let (run, log) = simulate(test_setup(1, &world, heartbeats));
+    let plan = with_permanent(with_fault(two(100), 35, 80, crash(0)), 50, at_machine(0, leave));
+    let (run, log) = simulate(test_setup(1, &plan, heartbeats));
     assert_eq!(run.status(MachineId(0)), ProcessStatus::Left);
     assert!(!log.has("s0! restarts"), "the end of the crash has no effect");
 }
@@ -202,8 +202,8 @@ fn upgraded_heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Inp
 }
 
 /// Simulates two nodes that start with the `heartbeats` handler and can be upgraded to `upgraded_heartbeats`.
-fn upgraded(world: &Plan) -> (TestSimulation, EventLog) {
-    let mut setup = test_setup(1, world, heartbeats);
+fn upgraded(plan: &Plan) -> (TestSimulation, EventLog) {
+    let mut setup = test_setup(1, plan, heartbeats);
     setup.upgrades = vec![upgraded_heartbeats];
     simulate(setup)
 }
@@ -214,8 +214,8 @@ fn upgrade() -> FaultKind {
 
 #[test]
 fn an_upgraded_node_restarts_with_the_new_version_and_keeps_it() {
-    let world = with_fault(with_fault(two(100), 35, 45, upgrade()), 61, 65, crash(0));
-    let (run, log) = upgraded(&world);
+    let plan = with_fault(with_fault(two(100), 35, 45, upgrade()), 61, 65, crash(0));
+    let (run, log) = upgraded(&plan);
     assert_eq!(log.when("s0! crashes"), [35_000, 61_000]);
     assert_eq!(log.when("s0! restarts"), [45_000, 65_000]);
     assert_eq!(log.when("s1 <- s0 101"), [56_000, 76_000], "after the crash too");
@@ -238,17 +238,17 @@ fn an_upgrade_without_an_end_is_over_at_once() {
 
 #[test]
 fn an_upgrade_of_a_crashed_node_takes_effect_at_its_restart() {
-    let world = with_fault(two(100), 15, 45, crash(0));
-    let (_, log) = upgraded(&with_permanent(world, 25, upgrade()));
+    let plan = with_fault(two(100), 15, 45, crash(0));
+    let (_, log) = upgraded(&with_permanent(plan, 25, upgrade()));
     assert_eq!(log.when("s0! restarts"), [45_000]);
     assert_eq!(log.when("s1 <- s0 101"), [56_000]);
 }
 
 #[test]
 fn the_next_run_starts_with_the_old_version_again() {
-    let world = with_permanent(two(100), 35, upgrade());
+    let plan = with_permanent(two(100), 35, upgrade());
     let setup = || {
-        let mut setup = test_setup(1, &world, heartbeats);
+        let mut setup = test_setup(1, &plan, heartbeats);
         setup.upgrades = vec![upgraded_heartbeats];
         setup
     };
@@ -307,9 +307,9 @@ fn more_events_at_one_instant_than_allowed_are_a_runaway() {
             _ => {}
         }
     }
-    let mut world = two(100);
-    world.limits.events_at_one_instant = 1_000;
-    let (run, _) = simulate(test_setup(1, &world, forever));
+    let mut plan = two(100);
+    plan.limits.events_at_one_instant = 1_000;
+    let (run, _) = simulate(test_setup(1, &plan, forever));
     let violation = run.violation().unwrap();
     assert_eq!((violation.property, violation.time), (builtin::NO_RUNAWAY, at(5)));
     let remedy = "if this is expected, raise limits.events_at_one_instant";
@@ -321,13 +321,13 @@ fn more_events_at_one_instant_than_allowed_are_a_runaway() {
 
 #[test]
 fn more_events_than_a_run_may_have_are_a_runaway() {
-    let mut world = two(10_000);
-    world.limits.events = 500;
-    let (run, _) = simulate(test_setup(1, &world, heartbeats));
+    let mut plan = two(10_000);
+    plan.limits.events = 500;
+    let (run, _) = simulate(test_setup(1, &plan, heartbeats));
     let violation = run.violation().unwrap();
     assert_eq!(violation.property, builtin::NO_RUNAWAY);
     let remedy = "if this is expected, raise limits.events";
     assert_eq!(violation.message, format!("more than 500 events in one run; {remedy}"));
-    world.limits.events = 5_000;
-    assert_eq!(simulate(test_setup(1, &world, heartbeats)).0.violation(), None, "within the limit");
+    plan.limits.events = 5_000;
+    assert_eq!(simulate(test_setup(1, &plan, heartbeats)).0.violation(), None, "within the limit");
 }

@@ -13,7 +13,7 @@ use sim_core::internal::explore::{
     ExplorationModel, SearchLimits, SingleThreadedPool, StateSpaceBounds, StopReason,
 };
 use sim_core::internal::fault::{DiskFault, Fault, FaultKind};
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, Never, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Time};
@@ -77,15 +77,15 @@ fn ms(millis: u64) -> Time {
 
 /// Returns the file's contents after a crash at `at` milliseconds. A sync takes 5 ms.
 fn found(seed: u64, syncs: &'static [&'static str], at: u64, faults: &[Fault]) -> Option<Vec<u8>> {
-    let mut world = Plan::calm(1, ms(100));
-    world.disk.fsync = Duration::from_millis(5).into();
-    world.disk.lose_unsynced = Probability::from_percent(50);
-    world.disk.torn_write = Probability::from_percent(20);
+    let mut plan = Plan::calm(1, ms(100));
+    plan.disk.fsync = Duration::from_millis(5).into();
+    plan.disk.lose_unsynced = Probability::from_percent(50);
+    plan.disk.torn_write = Probability::from_percent(20);
     let kind = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: false };
-    world.faults = faults.to_vec();
-    world.faults.push(Fault::new(ms(at), Some(ms(at + 1)), kind));
+    plan.faults = faults.to_vec();
+    plan.faults.push(Fault::new(ms(at), Some(ms(at + 1)), kind));
     let setup =
-        SimulationSetup::<TwoSectorWriter, NoClient>::new(seed, world, Cluster::new(vec![syncs]));
+        SimulationSetup::<TwoSectorWriter, NoClient>::new(seed, plan, Cluster::new(vec![syncs]));
     let mut run = Simulation::new(setup);
     run.run();
     assert_eq!(run.violation(), None);
@@ -174,12 +174,12 @@ fn an_exploration_tries_every_disk_content_after_a_crash() {
     };
     assert_eq!(example.message, "the second sector alone");
 
-    let mut world = Plan::calm(1, example.end);
-    world.network.link.latency = Duration::from_millis(1).into();
-    world.faults = example.crashes;
+    let mut plan = Plan::calm(1, example.end);
+    plan.network.link.latency = Duration::from_millis(1).into();
+    plan.faults = example.crashes;
     let schedule = sim_core::internal::schedule::DecisionSchedule::new(&example.decisions);
     let mut setup =
-        SimulationSetup::<TwoSectorWriter, NoClient>::new(1, world, Cluster::new(vec![EVERYTHING]));
+        SimulationSetup::<TwoSectorWriter, NoClient>::new(1, plan, Cluster::new(vec![EVERYTHING]));
     setup.decider = Some(std::rc::Rc::new(std::cell::RefCell::new(schedule)));
     setup.invariants.push(("in_order", Box::new(SectorOrderInvariant)));
     setup.script = Vec::<ScriptedTask<_, _>>::new();

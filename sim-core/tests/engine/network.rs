@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::common::*;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::world::{Endpoint, LinkSettings, Plan};
+use sim_core::internal::plan::{Endpoint, LinkSettings, Plan};
 use sim_core::{ClientId, Context, Duration, MachineId, NodeId};
 
 /// A handler that increments a counter and broadcasts its value every millisecond.
@@ -35,26 +35,26 @@ fn streams(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 /// Runs the `streams` handler with the given link settings. Returns the numbers that node 1 received, in order of
 /// arrival, together with the run's counters.
 fn stream(link: LinkSettings) -> (Vec<u64>, sim_core::internal::counters::RunCounters) {
-    let world = with_link(world(2, Duration::ZERO, 1_000), link);
-    let (run, _) = simulate(test_setup(1, &world, streams));
+    let plan = with_link(plan(2, Duration::ZERO, 1_000), link);
+    let (run, _) = simulate(test_setup(1, &plan, streams));
     (run.process(MachineId(1)).unwrap().memory.clone(), run.counters().clone())
 }
 
 /// Runs `streams`, and returns each message's latency in nanoseconds.
 fn latencies(latency: DelayDistribution) -> Vec<u64> {
-    let world = with_link(
-        world(2, Duration::ZERO, 1_000),
+    let plan = with_link(
+        plan(2, Duration::ZERO, 1_000),
         LinkSettings { latency, ..LinkSettings::default() },
     );
-    let log = log_of(1, &world, streams);
+    let log = log_of(1, &plan, streams);
     let arrived = log.timed("s1 <- s0 ");
     let number = |line: &str| line.rsplit(' ').next().unwrap().parse::<u64>().unwrap();
     arrived.iter().map(|(time, line)| time - (number(line) - 1) * 1_000).collect()
 }
 
 /// Returns the (sender, receiver) pairs for which a message arrives between `from` and `to` milliseconds.
-fn links(world: &Plan, from: u64, to: u64) -> BTreeSet<(u32, u32)> {
-    let log = log_of(1, world, heartbeats);
+fn links(plan: &Plan, from: u64, to: u64) -> BTreeSet<(u32, u32)> {
+    let log = log_of(1, plan, heartbeats);
     let mut seen = BTreeSet::new();
     for (time, line) in log.lines() {
         if time <= at(from) || time > at(to) {
@@ -142,39 +142,39 @@ fn a_reordered_message_takes_ten_times_as_long_and_others_overtake_it() {
 #[test]
 fn a_partition_separates_its_groups_and_no_other_node() {
     let groups = vec![machines(&[0, 1]), machines(&[2]), machines(&[3])];
-    let world = with_fault(world(5, us(100), 60), 20, 40, FaultKind::Partition { groups });
+    let plan = with_fault(plan(5, us(100), 60), 20, 40, FaultKind::Partition { groups });
     let separated = [(0, 2), (0, 3), (1, 2), (1, 3), (2, 3)];
     let both_ways: Vec<_> = separated.into_iter().flat_map(|(a, b)| [(a, b), (b, a)]).collect();
-    assert_eq!(links(&world, 0, 19), all_but(5, &[]));
-    assert_eq!(links(&world, 20, 40), all_but(5, &both_ways), "n4 is in no group");
-    assert_eq!(links(&world, 41, 60), all_but(5, &[]));
+    assert_eq!(links(&plan, 0, 19), all_but(5, &[]));
+    assert_eq!(links(&plan, 20, 40), all_but(5, &both_ways), "n4 is in no group");
+    assert_eq!(links(&plan, 41, 60), all_but(5, &[]));
 }
 
 #[test]
 fn overlapping_partitions_add_up() {
     let first = FaultKind::Partition { groups: vec![machines(&[0]), machines(&[1, 2])] };
     let second = FaultKind::Partition { groups: vec![machines(&[0, 1]), machines(&[2])] };
-    let world = with_fault(world(3, us(100), 60), 10, 30, first);
-    let world = with_fault(world, 20, 40, second);
+    let plan = with_fault(plan(3, us(100), 60), 10, 30, first);
+    let plan = with_fault(plan, 20, 40, second);
     let n0_alone = [(0, 1), (1, 0), (0, 2), (2, 0)];
     let n2_alone = [(0, 2), (2, 0), (1, 2), (2, 1)];
-    assert_eq!(links(&world, 10, 19), all_but(3, &n0_alone));
-    assert_eq!(links(&world, 20, 29), all_but(3, &[n0_alone, n2_alone].concat()));
-    assert_eq!(links(&world, 31, 39), all_but(3, &n2_alone), "the second outlasts the first");
+    assert_eq!(links(&plan, 10, 19), all_but(3, &n0_alone));
+    assert_eq!(links(&plan, 20, 29), all_but(3, &[n0_alone, n2_alone].concat()));
+    assert_eq!(links(&plan, 31, 39), all_but(3, &n2_alone), "the second outlasts the first");
 }
 
 #[test]
 fn a_cut_is_one_way() {
     let cut = FaultKind::Cut { from: machines(&[0]), to: machines(&[1, 2]) };
-    let world = with_fault(world(3, us(100), 60), 20, 40, cut);
-    assert_eq!(links(&world, 20, 40), all_but(3, &[(0, 1), (0, 2)]));
+    let plan = with_fault(plan(3, us(100), 60), 20, 40, cut);
+    assert_eq!(links(&plan, 20, 40), all_but(3, &[(0, 1), (0, 2)]));
 }
 
 #[test]
 fn messages_in_flight_when_a_cut_begins_are_lost_too() {
     let cut = FaultKind::Cut { from: machines(&[0]), to: machines(&[1]) };
-    let world = with_fault(world(2, ms(5), 60), 20, 40, cut);
-    let (run, log) = simulate(test_setup(1, &world, heartbeats));
+    let plan = with_fault(plan(2, ms(5), 60), 20, 40, cut);
+    let (run, log) = simulate(test_setup(1, &plan, heartbeats));
     let arrivals = |from, to| {
         let heartbeats = log.timed("s1 <- s0");
         heartbeats
@@ -192,8 +192,8 @@ fn messages_in_flight_when_a_cut_begins_are_lost_too() {
 #[test]
 fn a_clog_holds_messages_and_releases_them_in_order() {
     let clog = FaultKind::Clog { from: machines(&[0]), to: machines(&[1]) };
-    let world = with_fault(world(2, us(100), 60), 20, 40, clog);
-    let (run, log) = simulate(test_setup(1, &world, heartbeats));
+    let plan = with_fault(plan(2, us(100), 60), 20, 40, clog);
+    let (run, log) = simulate(test_setup(1, &plan, heartbeats));
     let received = log.timed("s1 <- s0");
     let numbers: Vec<String> = received.iter().map(|beat| beat.1.clone()).collect();
     let expected: Vec<String> = (1..=59).map(|beat| format!("s1 <- s0 {beat}")).collect();
@@ -207,8 +207,8 @@ fn a_clog_holds_messages_and_releases_them_in_order() {
 #[test]
 fn overlapping_clogs_release_their_messages_with_the_last_one() {
     let clog = || FaultKind::Clog { from: machines(&[0]), to: machines(&[1]) };
-    let world = with_fault(with_fault(world(2, us(100), 60), 20, 30, clog()), 25, 40, clog());
-    let log = log_of(1, &world, heartbeats);
+    let plan = with_fault(with_fault(plan(2, us(100), 60), 20, 30, clog()), 25, 40, clog());
+    let log = log_of(1, &plan, heartbeats);
     let at_the_end =
         log.timed("s1 <- s0").iter().filter(|beat| beat.0 == at(40).as_nanos()).count();
     assert_eq!(at_the_end, 20);
@@ -216,11 +216,11 @@ fn overlapping_clogs_release_their_messages_with_the_last_one() {
 
 #[test]
 fn one_link_may_differ_from_all_others() {
-    let mut world = world(3, ms(1), 50);
+    let mut plan = plan(3, ms(1), 50);
     let ends = (Endpoint::Machine(MachineId(0)), Endpoint::Machine(MachineId(1)));
     let slow = LinkSettings { latency: ms(20).into(), ..LinkSettings::default() };
-    world.network.overrides.insert(ends, slow);
-    let log = log_of(1, &world, heartbeats);
+    plan.network.overrides.insert(ends, slow);
+    let log = log_of(1, &plan, heartbeats);
     let first = |line| log.when(line)[0];
     assert_eq!(first("s1 <- s0 1"), 21_000);
     assert_eq!([first("s0 <- s1 1"), first("s2 <- s0 1"), first("s1 <- s2 1")], [2_000; 3]);
@@ -228,11 +228,11 @@ fn one_link_may_differ_from_all_others() {
 
 #[test]
 fn latencies_between_regions_come_from_their_matrix() {
-    let mut world = world(4, ms(1), 100);
-    world.network.regions.of = vec![Some(0), Some(0), Some(1)];
-    world.network.regions.latency =
+    let mut plan = plan(4, ms(1), 100);
+    plan.network.regions.of = vec![Some(0), Some(0), Some(1)];
+    plan.network.regions.latency =
         [((0, 0), ms(2).into()), ((0, 1), ms(30).into()), ((1, 0), ms(40).into())].into();
-    let log = log_of(1, &world, heartbeats);
+    let log = log_of(1, &plan, heartbeats);
     let first = |line| log.when(line)[0];
     assert_eq!(first("s1 <- s0 1"), 3_000, "within a region");
     assert_eq!(first("s2 <- s0 1"), 31_000, "to the other region");
@@ -245,9 +245,9 @@ fn a_link_fault_changes_how_messages_travel_and_ends() {
     let lossy = LinkSettings { loss: Probability::ALWAYS, ..LinkSettings::default() };
     let slow = LinkSettings { latency: us(700).into(), ..LinkSettings::default() };
     let from_to = |link| FaultKind::Link { from: machines(&[0]), to: machines(&[1]), link };
-    let world = with_fault(world(2, us(100), 60), 10, 40, from_to(slow));
-    let world = with_fault(world, 20, 30, from_to(lossy));
-    let log = log_of(1, &world, heartbeats);
+    let plan = with_fault(plan(2, us(100), 60), 10, 40, from_to(slow));
+    let plan = with_fault(plan, 20, 30, from_to(lossy));
+    let log = log_of(1, &plan, heartbeats);
     let sent_at = |millis: u64| log.when(&format!("s1 <- s0 {millis}"));
     assert_eq!(sent_at(5), [5_100]);
     assert_eq!(sent_at(15), [15_700]);
@@ -271,7 +271,7 @@ fn healing_ends_every_fault_of_the_network() {
     ];
     let faulty = faults
         .into_iter()
-        .fold(world(3, us(100), 60), |world, fault| with_permanent(world, 10, fault));
+        .fold(plan(3, us(100), 60), |plan, fault| with_permanent(plan, 10, fault));
     assert_eq!(links(&faulty, 10, 60), BTreeSet::new());
     let healed = with_permanent(faulty, 30, FaultKind::Heal);
     assert_eq!(links(&healed, 11, 29), BTreeSet::new());
@@ -288,11 +288,10 @@ fn a_partition_may_name_clients() {
         }
     }
     let alone = vec![vec![Endpoint::Client(ClientId(0))], machines(&[0])];
-    let world =
-        with_fault(world(1, us(100), 2_000), 0, 500, FaultKind::Partition { groups: alone });
-    let mut setup = test_setup(1, &world, answers);
-    setup.world.clients.count = 2;
-    setup.world.clients.until = at(1);
+    let plan = with_fault(plan(1, us(100), 2_000), 0, 500, FaultKind::Partition { groups: alone });
+    let mut setup = test_setup(1, &plan, answers);
+    setup.plan.clients.count = 2;
+    setup.plan.clients.until = at(1);
     setup.workload = Some(std::rc::Rc::new(|id, _| u64::from(id.number)));
     let (run, _) = simulate(setup);
     let first =
@@ -309,6 +308,6 @@ fn a_node_reaches_itself_over_the_network() {
             cx.send(cx.me(), 1);
         }
     }
-    let log = log_of(1, &world(2, ms(3), 60), sends_to_itself);
+    let log = log_of(1, &plan(2, ms(3), 60), sends_to_itself);
     assert_eq!(log.when("s0 <- s0 1"), [3_000]);
 }

@@ -6,7 +6,7 @@ use crate::common::*;
 use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse, SingleReplyClient};
 use sim_core::history::Outcome;
 use sim_core::internal::check::builtin;
-use sim_core::internal::world::{Plan, RequestPacing};
+use sim_core::internal::plan::{Plan, RequestPacing};
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::{Context, NodeId, RequestId, Time};
 
@@ -53,13 +53,13 @@ impl Client<TestNode> for SequentialClient {
 /// Sets up one node and one client, with a latency of 50 ms between them. The client gets a new request every 10 ms on
 /// average.
 fn busy<C: Client<TestNode, Task = u64>>() -> SimulationSetup<TestNode, C> {
-    let mut far: Plan = world(1, ms(50), 10_000);
+    let mut far: Plan = plan(1, ms(50), 10_000);
     far.clients.count = 1;
     far.clients.pace = RequestPacing::Open { every: ms(10) };
     far.clients.timeout = ms(5_000);
     far.clients.retry = ms(5_000);
     let like = test_setup(1, &far, answers);
-    let mut setup = SimulationSetup::new(1, like.world, like.cluster);
+    let mut setup = SimulationSetup::new(1, like.plan, like.cluster);
     setup.workload = Some(Rc::new(|id, _| u64::from(id.number)));
     setup
 }
@@ -91,7 +91,7 @@ fn an_extra_client_sends_the_request_as_soon_as_it_arrives() {
 #[test]
 fn a_request_that_waits_for_its_client_counts_from_its_arrival() {
     let mut setup = busy::<SequentialClient>();
-    setup.world.reply_within = Some(ms(1_000));
+    setup.plan.reply_within = Some(ms(1_000));
     let run = ran(setup);
     let violation = run.violation().expect("one request in 100 ms is answered, and ten arrive");
     assert_eq!(violation.property, builtin::REPLY);
@@ -111,7 +111,7 @@ fn a_request_that_waits_for_its_client_counts_from_its_arrival() {
 #[test]
 fn a_recorded_run_begins_each_request_when_its_client_is_free() {
     let mut setup = busy::<SingleReplyClient<TestNode>>();
-    setup.world.begins_when_free = true;
+    setup.plan.begins_when_free = true;
     let mut run = Simulation::new(setup);
     run.run();
     let operations = run.history().operations();

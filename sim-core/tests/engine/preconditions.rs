@@ -55,7 +55,7 @@ impl LivenessChecker<TestNode> for QuiescenceChecker {
 
 /// Runs a 1000 ms simulation with one request, in which `goal` has a deadline of 100 ms. Returns the verdict as text.
 fn result(goal: QuiescenceChecker, sent_at: u64, takes: u64) -> String {
-    let mut setup = test_setup(0, &world(1, ms(1), 1_000), works);
+    let mut setup = test_setup(0, &plan(1, ms(1), 1_000), works);
     setup.script.push(request(sent_at, 0, takes));
     setup.goals.push(("idle", ms(100), Box::new(goal)));
     let (run, _) = simulate(setup);
@@ -93,8 +93,8 @@ fn a_goal_that_cannot_be_reached_is_not_checked() {
 
 #[test]
 fn a_history_knows_when_the_faults_ended() {
-    let ended = |world| simulate(test_setup(0, &world, works)).0.history().faults_ended();
-    let calm = || world(1, ms(1), 1_000);
+    let ended = |plan| simulate(test_setup(0, &plan, works)).0.history().faults_ended();
+    let calm = || plan(1, ms(1), 1_000);
     assert_eq!(ended(calm()), Some(Time::ZERO));
     assert_eq!(ended(with_fault(calm(), 100, 300, crash(0))), Some(at(300)));
     assert_eq!(ended(with_permanent(calm(), 100, crash(0))), None);

@@ -7,7 +7,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 
 use crate::common::{
-    EventLog, at, crash, crash_mid_step, disk_fault, ms, us, with_fault, with_permanent, world,
+    EventLog, at, crash, crash_mid_step, disk_fault, ms, plan, us, with_fault, with_permanent,
 };
 use futures_util::future::{join, join_all};
 use futures_util::{FutureExt, join, select, select_biased};
@@ -16,7 +16,7 @@ use sim_core::client::SingleReplyClient;
 use sim_core::internal::check::builtin;
 use sim_core::internal::client::ScriptedTask;
 use sim_core::internal::fault::DiskFault;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::process::{Either, Node, Process, Program, SyncError, channel, race};
 use sim_core::protocol::Cluster;
@@ -54,11 +54,11 @@ type Run = Simulation<Process<TestProgram>, SingleReplyClient<Process<TestProgra
 
 fn setup(
     seed: u64,
-    world: Plan,
+    plan: Plan,
     act: fn(Node<TestProgram>) -> BoxedFuture,
 ) -> SimulationSetup<Process<TestProgram>, SingleReplyClient<Process<TestProgram>>> {
-    let cluster = Cluster::new(vec![ProgramFn(act); world.nodes as usize]);
-    SimulationSetup::new(seed, world, cluster)
+    let cluster = Cluster::new(vec![ProgramFn(act); plan.nodes as usize]);
+    SimulationSetup::new(seed, plan, cluster)
 }
 
 fn finished(
@@ -72,8 +72,8 @@ fn finished(
 }
 
 /// Runs a program and asserts that there is no violation.
-fn play(seed: u64, world: Plan, act: fn(Node<TestProgram>) -> BoxedFuture) -> (Run, EventLog) {
-    let (run, log) = finished(setup(seed, world, act));
+fn play(seed: u64, plan: Plan, act: fn(Node<TestProgram>) -> BoxedFuture) -> (Run, EventLog) {
+    let (run, log) = finished(setup(seed, plan, act));
     assert_eq!(run.violation(), None, "{log:?}");
     (run, log)
 }
@@ -127,13 +127,13 @@ fn everything(node: Node<TestProgram>) -> BoxedFuture {
 #[test]
 fn a_run_of_one_seed_is_the_same_twice() {
     let staged = |seed| {
-        let mut world = world(3, ms(2), 500);
-        world.network.link.loss = Probability::from_percent(5);
-        world.disk.fsync = (ms(0)..=ms(10)).into();
-        world.disk.lose_unsynced = Probability::from_percent(50);
-        world.clocks.drift_ppm = (0, 10_000);
-        let world = with_fault(world, 100, 150, crash_mid_step(1));
-        let mut setup = setup(seed, with_fault(world, 200, 210, crash(0)), everything);
+        let mut plan = plan(3, ms(2), 500);
+        plan.network.link.loss = Probability::from_percent(5);
+        plan.disk.fsync = (ms(0)..=ms(10)).into();
+        plan.disk.lose_unsynced = Probability::from_percent(50);
+        plan.clocks.drift_ppm = (0, 10_000);
+        let plan = with_fault(plan, 100, 150, crash_mid_step(1));
+        let mut setup = setup(seed, with_fault(plan, 200, 210, crash(0)), everything);
         for turn in 0..20 {
             let (at, through) = (at(turn * 20), NodeId(turn as u32 % 3));
             setup.script.push(ScriptedTask { at, through, task: turn, expect: None });
@@ -200,12 +200,12 @@ fn durable_log(node: Node<TestProgram>) -> BoxedFuture {
 fn a_crash_at_any_await_drops_the_program_and_keeps_only_what_was_durable() {
     let mut in_a_sync = 0;
     for micros in 0..200 {
-        let mut world = world(2, ms(1), 40);
-        world.disk.fsync = us(700).into();
-        world.disk.lose_unsynced = Probability::ALWAYS;
-        let mut world = with_fault(world, 5, 20, crash(0));
-        world.faults[0].at = at(5) + us(micros * 17);
-        let mut run: Run = Simulation::new(setup(micros, world, durable_log));
+        let mut plan = plan(2, ms(1), 40);
+        plan.disk.fsync = us(700).into();
+        plan.disk.lose_unsynced = Probability::ALWAYS;
+        let mut plan = with_fault(plan, 5, 20, crash(0));
+        plan.faults[0].at = at(5) + us(micros * 17);
+        let mut run: Run = Simulation::new(setup(micros, plan, durable_log));
         while run.process(MachineId(0)).is_none() {
             assert!(run.next_event());
         }
@@ -235,7 +235,7 @@ fn a_crash_at_any_await_drops_the_program_and_keeps_only_what_was_durable() {
 
 #[test]
 fn receive_is_cancel_safe() {
-    let (run, _) = play(1, world(2, ms(1), 300), |node| {
+    let (run, _) = play(1, plan(2, ms(1), 300), |node| {
         Box::pin(async move {
             if node.me() == NodeId(0) {
                 for number in 0..1_000 {
@@ -268,7 +268,7 @@ fn receive_is_cancel_safe() {
 
 #[test]
 fn select_and_join_of_futures_wait_for_messages_and_sleeps() {
-    let (run, _) = play(1, world(2, ms(1), 50), |node| {
+    let (run, _) = play(1, plan(2, ms(1), 50), |node| {
         Box::pin(async move {
             node.broadcast(7);
             let (mut receive, mut sleep) = (node.receive().fuse(), node.sleep(ms(10)).fuse());
@@ -288,7 +288,7 @@ fn select_and_join_of_futures_wait_for_messages_and_sleeps() {
 
 #[test]
 fn sleeps_end_in_deadline_order_and_then_in_creation_order() {
-    let (run, log) = play(1, world(1, ms(1), 100), |node| {
+    let (run, log) = play(1, plan(1, ms(1), 100), |node| {
         Box::pin(async move {
             for (number, millis) in (0..).zip([30, 10, 20, 10, 30, 0, 10]) {
                 let own = node.clone();
@@ -312,7 +312,7 @@ thread_local! {
 #[test]
 fn ten_thousand_sleeping_tasks_are_one_timer_and_two_polls_each() {
     POLLS.set(0);
-    let (run, log) = play(1, world(1, ms(1), 100), |node| {
+    let (run, log) = play(1, plan(1, ms(1), 100), |node| {
         Box::pin(async move {
             let sleepers = (0..10_000).map(|number| {
                 let own = node.clone();
@@ -338,7 +338,7 @@ fn ten_thousand_sleeping_tasks_are_one_timer_and_two_polls_each() {
 
 #[test]
 fn a_panic_in_a_task_is_a_violation_of_its_node() {
-    let (run, _) = finished(setup(1, world(3, ms(1), 100), |node| {
+    let (run, _) = finished(setup(1, plan(3, ms(1), 100), |node| {
         Box::pin(async move {
             node.sleep(ms(10)).await;
             if node.me() == NodeId(2) {
@@ -354,7 +354,7 @@ fn a_panic_in_a_task_is_a_violation_of_its_node() {
 
 #[test]
 fn a_busy_looping_task_is_reported() {
-    let (run, _) = finished(setup(1, world(1, ms(1), 100), |node| {
+    let (run, _) = finished(setup(1, plan(1, ms(1), 100), |node| {
         Box::pin(async move {
             let waker = std::future::poll_fn(|cx| std::task::Poll::Ready(cx.waker().clone())).await;
             node.sleep(ms(10)).await;
@@ -384,7 +384,7 @@ thread_local! {
 
 #[test]
 fn a_node_that_acts_through_the_handle_of_another_is_reported() {
-    let (run, _) = finished(setup(1, world(2, ms(1), 100), |node| {
+    let (run, _) = finished(setup(1, plan(2, ms(1), 100), |node| {
         Box::pin(async move {
             if node.me() == NodeId(0) {
                 LEFT_BEHIND.set(Some(node));
@@ -400,7 +400,7 @@ fn a_node_that_acts_through_the_handle_of_another_is_reported() {
 
 #[test]
 fn a_task_can_be_awaited_cancelled_and_left_alone() {
-    let (run, _) = play(1, world(1, ms(1), 100), |node| {
+    let (run, _) = play(1, plan(1, ms(1), 100), |node| {
         Box::pin(async move {
             let beat = |number: u64| {
                 let node = node.clone();
@@ -425,8 +425,8 @@ fn a_task_can_be_awaited_cancelled_and_left_alone() {
 
 #[test]
 fn on_a_failing_disk_sync_returns_an_error_and_persist_crashes() {
-    let world = with_permanent(world(2, ms(1), 50), 5, disk_fault(0, DiskFault::Fails));
-    let (run, log) = play(1, with_permanent(world, 5, disk_fault(1, DiskFault::Fails)), |node| {
+    let plan = with_permanent(plan(2, ms(1), 50), 5, disk_fault(0, DiskFault::Fails));
+    let (run, log) = play(1, with_permanent(plan, 5, disk_fault(1, DiskFault::Fails)), |node| {
         Box::pin(async move {
             node.persist(1).await;
             node.sleep(ms(10)).await;
@@ -447,11 +447,11 @@ fn on_a_failing_disk_sync_returns_an_error_and_persist_crashes() {
 
 #[test]
 fn a_process_whose_persist_failed_restarts_when_its_disk_works_again() {
-    let mut world = world(1, ms(1), 50);
+    let mut plan = plan(1, ms(1), 50);
     let at = |millis| sim_core::Time::ZERO + ms(millis);
     let kind = disk_fault(0, DiskFault::Fails);
-    world.faults.push(sim_core::internal::fault::Fault::new(at(5), Some(at(20)), kind));
-    let (run, log) = play(1, world, |node| {
+    plan.faults.push(sim_core::internal::fault::Fault::new(at(5), Some(at(20)), kind));
+    let (run, log) = play(1, plan, |node| {
         Box::pin(async move {
             node.sleep(ms(10)).await;
             node.persist(1).await;
@@ -467,7 +467,7 @@ fn tasks_that_share_a_channel_across_nodes_are_reported() {
     thread_local! {
         static SHARED: Rc<RefCell<Option<sim_core::process::Sender<u64>>>> = Rc::default();
     }
-    let (run, _) = finished(setup(1, world(2, ms(1), 100), |node| {
+    let (run, _) = finished(setup(1, plan(2, ms(1), 100), |node| {
         Box::pin(async move {
             if node.me() == NodeId(0) {
                 let (sender, receiver) = channel();

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use crate::common::*;
 use sim_core::history::Outcome;
 use sim_core::internal::Simulation;
-use sim_core::internal::world::RequestPacing;
+use sim_core::internal::plan::RequestPacing;
 use sim_core::{Context, Duration, NodeId};
 
 /// The entries of a table other than redirects, which are the number of the node that they name.
@@ -46,12 +46,12 @@ fn tables(nodes: u32) -> Vec<Vec<u32>> {
 
 /// Returns a setup in which a client repeats a request for 3 s, and retries every 100 ms.
 fn repeating(table: &[u32], timeout: Duration) -> TestSetup {
-    let mut world = world(u32::try_from(table.len()).unwrap(), us(10), 3_000);
-    world.clients.count = 1;
-    world.clients.pace = RequestPacing::Closed { think: ms(100).into() };
-    world.clients.retry = ms(100);
-    world.clients.timeout = timeout;
-    let mut setup = test_setup(1, &world, follows_table);
+    let mut plan = plan(u32::try_from(table.len()).unwrap(), us(10), 3_000);
+    plan.clients.count = 1;
+    plan.clients.pace = RequestPacing::Closed { think: ms(100).into() };
+    plan.clients.retry = ms(100);
+    plan.clients.timeout = timeout;
+    let mut setup = test_setup(1, &plan, follows_table);
     let request = encode(table);
     setup.workload = Some(Rc::new(move |_, _| request));
     setup
@@ -81,7 +81,7 @@ fn operations_with_time_for_one_retry_together_reach_every_node() {
 
         // A co-located client starts each operation at its own node.
         let mut setup = repeating(&table, ms(150));
-        setup.world.clients.count = 0;
+        setup.plan.clients.count = 0;
         setup.script = (0..8).map(|line| request(line, 0, encode(&table))).collect();
         assert!(failures_before_a_reply(setup).is_some(), "co-located, {table:?}");
     }

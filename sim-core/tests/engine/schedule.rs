@@ -10,10 +10,10 @@ use sim_core::internal::decide::{
     DecisionHook, MidStepCrash, PacketHeader, PacketKind, SurvivingWrites,
 };
 use sim_core::internal::fault::FaultKind;
+use sim_core::internal::plan::{Endpoint, LinkSettings, Plan, RequestPacing};
 use sim_core::internal::schedule::{
     DecisionSchedule, ScheduledDecision, ScheduledDelivery, StepKind,
 };
-use sim_core::internal::world::{Endpoint, LinkSettings, Plan, RequestPacing};
 use sim_core::protocol::MessageKindId;
 use sim_core::{ClientId, Context, Duration, MachineId, NodeId};
 
@@ -37,15 +37,15 @@ fn beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 fn two() -> Plan {
     let latency = DelayDistribution::Uniform { from: ms(1), to: ms(2) };
-    with_link(world(2, ms(1), 100), LinkSettings { latency, ..LinkSettings::default() })
+    with_link(plan(2, ms(1), 100), LinkSettings { latency, ..LinkSettings::default() })
 }
 
 fn scheduled(
-    world: &Plan,
+    plan: &Plan,
     decisions: &[ScheduledDecision],
 ) -> (TestSimulation, EventLog, Vec<bool>) {
     let schedule = Rc::new(RefCell::new(DecisionSchedule::new(decisions)));
-    let mut setup = test_setup(3, world, beats);
+    let mut setup = test_setup(3, plan, beats);
     setup.decider = Some(schedule.clone());
     let (run, log) = simulate(setup);
     let taken = schedule.borrow().taken().to_vec();
@@ -97,20 +97,20 @@ fn a_decision_loses_delays_or_duplicates_one_message_and_no_other() {
 
 #[test]
 fn a_decision_delivers_a_message_that_was_drawn_as_lost() {
-    let mut world = two();
-    world.network.link.loss = Probability::ALWAYS;
+    let mut plan = two();
+    plan.network.link.loss = Probability::ALWAYS;
     let arrives = ScheduledDelivery::Arrives { after: Some(ms(3)), copy: None };
     let copied = ScheduledDelivery::Arrives { after: None, copy: Some(ms(4)) };
-    let (_, log, taken) = scheduled(&world, &[message(1, arrives), message(2, copied)]);
+    let (_, log, taken) = scheduled(&plan, &[message(1, arrives), message(2, copied)]);
     assert_eq!((received(&log).len(), taken), (2, vec![true, true]));
 }
 
 #[test]
 fn a_cut_link_stays_cut_and_the_decision_is_not_taken() {
     let groups = vec![machines(&[0]), machines(&[1])];
-    let world = with_fault(two(), 0, 200, FaultKind::Partition { groups });
+    let plan = with_fault(two(), 0, 200, FaultKind::Partition { groups });
     let late = ScheduledDelivery::Arrives { after: Some(ms(5)), copy: None };
-    let (_, log, taken) = scheduled(&world, &[message(1, late)]);
+    let (_, log, taken) = scheduled(&plan, &[message(1, late)]);
     assert_eq!((received(&log).len(), taken), (0, vec![false]));
 }
 
@@ -133,20 +133,20 @@ fn the_nth_length_of_a_timer_and_the_nth_choice_are_as_chosen() {
 #[test]
 fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
     let sync = |nth, is| ScheduledDecision::Sync { machine: MachineId(1), nth, is };
-    let mut world = two();
-    world.disk.fsync = ms(1).into();
-    let (_, log, taken) = scheduled(&world, &[sync(2, ms(5)), sync(99, ms(5))]);
+    let mut plan = two();
+    plan.disk.fsync = ms(1).into();
+    let (_, log, taken) = scheduled(&plan, &[sync(2, ms(5)), sync(99, ms(5))]);
     let durable = log.when("s1! durable");
     let written: Vec<u64> = received(&log).iter().map(|(at, _)| at / 1_000).collect();
     assert_eq!([durable[0] - written[0], durable[1] - written[1]], [1_000, 5_000]);
     assert_eq!(taken, [true, false]);
 
-    world.clients.count = 1;
-    world.clients.pace = RequestPacing::Open { every: ms(10) };
+    plan.clients.count = 1;
+    plan.clients.pace = RequestPacing::Open { every: ms(10) };
     let gap = |nth, is| ScheduledDecision::Gap { client: ClientId(0), nth, is };
     let decisions = [gap(1, ms(30)), gap(2, ms(7)), gap(3, Duration::MAX)];
     let schedule = Rc::new(RefCell::new(DecisionSchedule::new(&decisions)));
-    let mut setup = test_setup(3, &world, beats);
+    let mut setup = test_setup(3, &plan, beats);
     setup.workload = Some(Rc::new(|_, draw| draw.below(100)));
     setup.decider = Some(schedule.clone());
     let (_, log) = simulate(setup);
@@ -163,19 +163,19 @@ fn a_crash_happens_between_the_chosen_effects() {
         nth: 3,
         crash: MidStepCrash { after, lasting },
     };
-    let mut world = two();
-    world.disk.fsync = ms(1).into();
-    let (_, log, taken) = scheduled(&world, &[crash(2, Some(ms(15)))]);
+    let mut plan = two();
+    plan.disk.fsync = ms(1).into();
+    let (_, log, taken) = scheduled(&plan, &[crash(2, Some(ms(15)))]);
     assert_eq!(taken, [true]);
     let crashed = log.when("s1! crashes after 2 of 3");
     assert_eq!(crashed.len(), 1, "after the barrier and before the answer: {log:?}");
     assert_eq!(log.when("s1! restarts"), [crashed[0] + 15_000]);
     assert_eq!(log.starting("s0 <- s1").len(), received(&log).len() - 1);
 
-    let (_, log, _) = scheduled(&world, &[crash(0, None)]);
+    let (_, log, _) = scheduled(&plan, &[crash(0, None)]);
     assert_eq!(log.when("s1! crashes after 0 of 3").len(), 1);
     assert!(!log.has("s1! restarts"), "the fault is permanent");
-    let (_, log, taken) = scheduled(&world, &[crash(4, None)]);
+    let (_, log, taken) = scheduled(&plan, &[crash(4, None)]);
     assert_eq!((taken, log.starting("s1! crashes").len()), (vec![false], 0));
 }
 
@@ -251,11 +251,11 @@ fn disks_clients_and_the_point_of_a_crash_can_be_decided_too() {
         Input::Request(id, _) => cx.reply(id, 1),
         _ => {}
     };
-    let mut world = with_fault(world(1, ms(1), 100), 45, 60, crash_mid_step(0));
-    world.clients.count = 1;
-    world.clients.mix = vec![1];
+    let mut plan = with_fault(plan(1, ms(1), 100), 45, 60, crash_mid_step(0));
+    plan.clients.count = 1;
+    plan.clients.mix = vec![1];
     let decider = Rc::new(RefCell::new(FixedDecisionHook::default()));
-    let mut setup = test_setup(3, &world, handler);
+    let mut setup = test_setup(3, &plan, handler);
     setup.workload = Some(Rc::new(|_, draw| draw.below(100)));
     setup.decider = Some(decider.clone());
     let (_, log) = simulate(setup);

@@ -7,8 +7,8 @@ use sim_core::check::{Aspect, Invariant, Step, Subscription};
 use sim_core::client::SingleReplyClient;
 use sim_core::internal::client::ScriptedTask;
 use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::plan::Plan;
 use sim_core::internal::trace::{TraceEvent, TraceObserver};
-use sim_core::internal::world::Plan;
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, Never};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol, RequestId, Time};
@@ -81,10 +81,10 @@ impl TraceObserver<Ticker, SingleReplyClient<Ticker>> for SilentTrace {
 
 /// Returns what the last of `checkers` observes in a run with a request at 15 ns and a restart at 60 ns.
 fn observed(subscription: Subscription, checkers: usize, traced: bool) -> Vec<u64> {
-    let mut world = Plan::calm(1, Time::from_nanos(75));
+    let mut plan = Plan::calm(1, Time::from_nanos(75));
     let kind = FaultKind::Restart { machines: vec![MachineId(0)] };
-    world.faults.push(Fault::new(Time::from_nanos(60), None, kind));
-    let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![()]));
+    plan.faults.push(Fault::new(Time::from_nanos(60), None, kind));
+    let mut setup = SimulationSetup::new(1, plan, Cluster::new(vec![()]));
     setup.script.push(ScriptedTask {
         at: Time::from_nanos(15),
         through: NodeId(0),

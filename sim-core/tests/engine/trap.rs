@@ -8,12 +8,12 @@ use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::internal::ProcessStatus;
 use sim_core::internal::decide::DecisionHook;
 use sim_core::internal::fault::{Fault, FaultCategory, FaultKind};
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::internal::rng::RngKey;
 use sim_core::internal::schedule::StepKind;
 use sim_core::internal::trap::{
     IT, MessageTampering, RECEIVER, Trigger, TriggeredAction, TriggeredFault,
 };
-use sim_core::internal::world::{Endpoint, Plan};
 use sim_core::protocol::MessageKindId;
 use sim_core::{Context, MachineId, NodeId, Time};
 
@@ -35,9 +35,9 @@ fn sends(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 }
 
 fn two() -> Plan {
-    let mut world = world(2, ms(1), 100);
-    world.disk.fsync = ms(2).into();
-    world
+    let mut plan = plan(2, ms(1), 100);
+    plan.disk.fsync = ms(2).into();
+    plan
 }
 
 fn crash(machines: &[MachineId]) -> TriggeredAction {
@@ -45,9 +45,9 @@ fn crash(machines: &[MachineId]) -> TriggeredAction {
 }
 
 fn trapped(traps: &[TriggeredFault]) -> (TestSimulation, EventLog) {
-    let mut world = two();
-    world.traps = traps.to_vec();
-    simulate(test_setup(3, &world, sends))
+    let mut plan = two();
+    plan.traps = traps.to_vec();
+    simulate(test_setup(3, &plan, sends))
 }
 
 fn started() -> Trigger {
@@ -94,13 +94,13 @@ fn a_mid_step_crash_comes_right_after_the_effect_that_triggered_it() {
 fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
     let crashes = |nth, until: Option<Time>| {
         let set = TriggeredFault::set(Trigger::Role("node"), crash(&[IT]), at(90));
-        let mut world = two();
-        world.traps = vec![TriggeredFault { nth, from: at(50), times: 1, ..set }];
+        let mut plan = two();
+        plan.traps = vec![TriggeredFault { nth, from: at(50), times: 1, ..set }];
         // Crash both nodes at 40 ms, and keep them down until the time given by `until`.
         let down = FaultKind::Crash { machines: vec![MachineId(0), MachineId(1)], mid_step: false };
         let down = until.map(|until| Fault::new(at(40), Some(until), down));
-        world.faults.extend(down);
-        simulate(test_setup(3, &world, sends)).1.when_nanos("crash begins")
+        plan.faults.extend(down);
+        simulate(test_setup(3, &plan, sends)).1.when_nanos("crash begins")
     };
     assert_eq!(crashes(None, None), [], "no node takes the role after 50 ms");
     assert_eq!(crashes(Some(0), None), [50_000_001]);
@@ -158,11 +158,11 @@ fn the_faults_of_a_trap_end_with_it() {
 #[test]
 fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
     let cut = TriggeredFault::set(Trigger::Reached("kept"), TriggeredAction::CutStep, at(40));
-    let mut world = two();
-    world.traps = vec![TriggeredFault { lasting: Some(ms(500).into()), times: 1, ..cut }];
+    let mut plan = two();
+    plan.traps = vec![TriggeredFault { lasting: Some(ms(500).into()), times: 1, ..cut }];
     let kind = FaultKind::Pause { machines: vec![MachineId(1)] };
-    world.faults = vec![Fault::new(at(40), None, kind)];
-    let (run, log) = simulate(test_setup(3, &world, sends));
+    plan.faults = vec![Fault::new(at(40), None, kind)];
+    let (run, log) = simulate(test_setup(3, &plan, sends));
     assert_eq!(log.starting("s1! crashes").len(), 1);
     assert_eq!(run.status(MachineId(1)), ProcessStatus::Paused, "the fault is permanent");
 }
@@ -190,9 +190,9 @@ fn a_trap_changes_nothing_that_it_does_not_touch() {
 
 #[test]
 fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
-    let mut world = world(2, ms(1), 100);
+    let mut plan = plan(2, ms(1), 100);
     let latency = DelayDistribution::Uniform { from: ms(1), to: ms(7) };
-    world.network.link.latency = latency;
+    plan.network.link.latency = latency;
     let pause = FaultKind::Pause { machines: vec![IT] };
     let set = TriggeredFault::set(
         Trigger::Message(MessageKindId(0)),
@@ -201,15 +201,15 @@ fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
     );
     let (after, lasting) =
         (DelayDistribution::Uniform { from: ms(0), to: ms(9) }, Some(ms(3).into()));
-    world.traps =
+    plan.traps =
         vec![TriggeredFault { after, lasting, chance: Probability::from_percent(60), ..set }];
-    let (run, trapped) = simulate(test_setup(3, &world, sends));
-    let faults: Vec<Fault> = run.world().faults.clone();
+    let (run, trapped) = simulate(test_setup(3, &plan, sends));
+    let faults: Vec<Fault> = run.plan().faults.clone();
     assert!(faults.len() > 1, "{faults:?}");
-    world.traps.clear();
-    world.faults = faults;
-    world.faults.sort_by_key(|fault| fault.at);
-    let planned = simulate(test_setup(3, &world, sends)).1;
+    plan.traps.clear();
+    plan.faults = faults;
+    plan.faults.sort_by_key(|fault| fault.at);
+    let planned = simulate(test_setup(3, &plan, sends)).1;
     let without = |log: &EventLog| {
         let lines = log.lines();
         let sprung = |line: &String| line.ends_with("springs a trap");
@@ -231,10 +231,10 @@ fn a_decider_sees_and_replaces_the_draws_of_a_trap() {
         }
     }
 
-    let mut world = two();
+    let mut plan = two();
     let set = TriggeredFault::set(started(), crash(&[MachineId(1)]), at(90));
-    world.traps = vec![TriggeredFault { chance: Probability::from_percent(50), ..set }];
-    let mut setup = test_setup(3, &world, sends);
+    plan.traps = vec![TriggeredFault { chance: Probability::from_percent(50), ..set }];
+    let mut setup = test_setup(3, &plan, sends);
     let decider = Rc::new(RefCell::new(FixedRngKeyHook(Vec::new())));
     setup.decider = Some(decider.clone());
     let (run, _) = simulate(setup);

@@ -56,7 +56,7 @@ fn keep_undecided(due: &DueMessage<'_, BenOrNode>) -> bool {
 mod tests {
     use sim_core::client::SingleReplyClient;
     use sim_core::internal::client::ScriptedTask;
-    use sim_core::internal::world::Plan;
+    use sim_core::internal::plan::Plan;
     use sim_core::internal::{Simulation, SimulationSetup};
     use sim_core::protocol::Cluster;
     use sim_core::{Duration, MachineId, Time};
@@ -70,12 +70,12 @@ mod tests {
     fn decides(nodes: u32, termination: TerminationStrategy, seed: u64) -> bool {
         let ms = Duration::from_millis;
         let config = Config { termination, timeout: ms(5), ..Config::default() };
-        let world = Plan::calm(nodes, Time::ZERO + ms(500));
+        let plan = Plan::calm(nodes, Time::ZERO + ms(500));
         let cluster = Cluster::new(vec![config; nodes as usize]);
         let mut setup =
-            SimulationSetup::<BenOrNode, SingleReplyClient<BenOrNode>>::new(seed, world, cluster);
-        setup.world.network.link.latency = (ms(1)..=ms(2)).into();
-        setup.world.network.scheduler = Some(("keep_undecided", ms(10)));
+            SimulationSetup::<BenOrNode, SingleReplyClient<BenOrNode>>::new(seed, plan, cluster);
+        setup.plan.network.link.latency = (ms(1)..=ms(2)).into();
+        setup.plan.network.scheduler = Some(("keep_undecided", ms(10)));
         setup.schedulers = vec![("keep_undecided", keep_undecided)];
         let proposal = |node| if node <= nodes / 2 { BinaryValue::Zero } else { BinaryValue::One };
         let lines = (0..nodes).map(|node| {

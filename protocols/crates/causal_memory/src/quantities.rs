@@ -82,7 +82,7 @@ fn lost_to_earlier(run: &Run, node: &CausalMemoryNode) -> u64 {
 #[cfg(test)]
 mod tests {
     use sim_core::internal::client::ScriptedTask;
-    use sim_core::internal::world::{ClockDeviation, Plan};
+    use sim_core::internal::plan::{ClockDeviation, Plan};
     use sim_core::internal::{Simulation, SimulationSetup};
     use sim_core::protocol::Cluster;
     use sim_core::{Duration, NodeId};
@@ -95,12 +95,12 @@ mod tests {
     /// milliseconds. Returns the `lost` and `lost_to_earlier` metrics.
     fn lost(resolve: ConflictResolution, ahead: i64) -> [(u64, u64); 2] {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
-        let mut world = Plan::calm(2, at(200));
-        world.network.link.latency = Duration::from_millis(10).into();
+        let mut plan = Plan::calm(2, at(200));
+        plan.network.link.latency = Duration::from_millis(10).into();
         let fast = ClockDeviation { offset_nanos: ahead * 1_000_000, drift_ppm: 0 };
-        world.clocks.fixed.insert(MachineId(0), fast);
+        plan.clocks.fixed.insert(MachineId(0), fast);
         let cluster = Cluster::new(vec![Config { resolve, ..Config::default() }; 2]);
-        let mut setup = SimulationSetup::new(1, world, cluster);
+        let mut setup = SimulationSetup::new(1, plan, cluster);
         for (millis, through, write) in [(100, 0, "put x 1"), (105, 1, "put x 2")] {
             let (at, through) = (at(millis), NodeId(through));
             setup.script.push(ScriptedTask { at, through, task: parsed(write), expect: None });

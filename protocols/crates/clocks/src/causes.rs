@@ -108,8 +108,8 @@ mod tests {
 
     use sim_core::internal::client::ScriptedTask;
     use sim_core::internal::fault::{Fault, FaultKind};
+    use sim_core::internal::plan::Plan;
     use sim_core::internal::rng::RngKey;
-    use sim_core::internal::world::Plan;
     use sim_core::internal::{Simulation, SimulationSetup};
     use sim_core::protocol::{Cluster, RecoveredRecords};
     use sim_core::{Duration, MachineId, Protocol, Time};
@@ -125,14 +125,14 @@ mod tests {
 
     /// Runs three nodes with skewed clocks, one of which crashes, and returns all their events.
     fn journals(seed: u64) -> Vec<Rc<Event>> {
-        let mut world = Plan::calm(3, at(200));
-        world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(20)).into();
-        world.clocks.skew = (Duration::ZERO, Duration::from_millis(50));
+        let mut plan = Plan::calm(3, at(200));
+        plan.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(20)).into();
+        plan.clocks.skew = (Duration::ZERO, Duration::from_millis(50));
         let kind = FaultKind::Crash { machines: vec![MachineId(0)], mid_step: true };
-        world.faults.push(Fault::new(at(50), Some(at(60)), kind));
+        plan.faults.push(Fault::new(at(50), Some(at(60)), kind));
         let cluster = Cluster::new(vec![Config::default(); 3]);
         let mut setup =
-            SimulationSetup::<ClockNode, StickyClient<Request>>::new(seed, world, cluster);
+            SimulationSetup::<ClockNode, StickyClient<Request>>::new(seed, plan, cluster);
         let mut draw = RngKey::new(seed).draw();
         let mut node = || NodeId([0, 1, 2][draw.below(3) as usize]);
         for step in 0..25 {

@@ -2,7 +2,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -12,14 +12,14 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<LogicalClocksSubject>] =
     &[TheoreticalValue {
         of: "effect_before_cause",
         source: "the difference of two uniform errors is triangular",
-        says: |world, cluster| {
-            let delays = match world.network.link.latency {
+        says: |plan, cluster| {
+            let delays = match plan.network.link.latency {
                 DelayDistribution::Fixed(delay) => [delay, delay],
                 DelayDistribution::Uniform { from, to } => [from, to],
                 _ => return None,
             };
-            let (_, skew) = world.clocks.skew;
-            assumptions_hold(world, cluster)
+            let (_, skew) = plan.clocks.skew;
+            assumptions_hold(plan, cluster)
                 .then(|| effect_before_cause(seconds(skew), delays.map(seconds)))
         },
     }];
@@ -46,8 +46,8 @@ pub fn effect_before_cause(skew: f64, [from, to]: [f64; 2]) -> f64 {
 
 /// Returns whether a scenario meets the assumptions of `effect_before_cause`. In particular, skew must be the only
 /// clock error, nodes must accept every message, and disks must add no delay.
-fn assumptions_hold(world: &Plan, cluster: &Cluster<Config>) -> bool {
-    let (clocks, network) = (&world.clocks, &world.network);
+fn assumptions_hold(plan: &Plan, cluster: &Cluster<Config>) -> bool {
+    let (clocks, network) = (&plan.clocks, &plan.network);
     let (least, skew) = clocks.skew;
     let accepts_all = |node| {
         let config = cluster.config(NodeId(node));
@@ -59,12 +59,12 @@ fn assumptions_hold(world: &Plan, cluster: &Cluster<Config>) -> bool {
         && network.overrides.is_empty()
         && network.regions.latency.is_empty()
         && network.link.reorder.is_never()
-        && world.disk.fsync.longest().is_zero()
-        && world.faults.is_empty()
-        && world.traps.is_empty()
+        && plan.disk.fsync.longest().is_zero()
+        && plan.faults.is_empty()
+        && plan.traps.is_empty()
         // A wall clock that is behind reads zero at the start of a run, which would distort the skew. Require the
         // clients to start after every clock has moved past zero.
-        && world.clients.from >= Time::ZERO + skew
+        && plan.clients.from >= Time::ZERO + skew
         && (0..cluster.size()).all(accepts_all)
 }
 

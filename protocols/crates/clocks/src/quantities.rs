@@ -37,7 +37,7 @@ struct NodeJournals<'a>(Vec<&'a [Rc<Event>]>);
 impl<'a> NodeJournals<'a> {
     fn of(run: &'a Run) -> Self {
         let journal = |machine| run.process(MachineId(machine)).map_or(&[][..], ClockNode::journal);
-        Self((0..run.world().machines()).map(journal).collect())
+        Self((0..run.plan().machines()).map(journal).collect())
     }
 
     fn events(&self) -> impl Iterator<Item = &'a Event> {

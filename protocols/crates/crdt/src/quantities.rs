@@ -2,7 +2,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -85,10 +85,10 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<CrdtSubject>] =
 ///
 /// When `k` of the `n` replicas have the update, it takes `(n - 1) / (λ k (n - k))` on average to reach one more
 /// replica. Summing over `k` gives `2 (n - 1) H(n - 1) / (λ n)`, where `H` is the harmonic number.
-fn epidemic(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
-    let link = &world.network.link;
+fn epidemic(plan: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
+    let link = &plan.network.link;
     let is_ideal =
-        link.latency == DelayDistribution::NONE && link.loss.is_never() && world.faults.is_empty();
+        link.latency == DelayDistribution::NONE && link.loss.is_never() && plan.faults.is_empty();
     let DelayDistribution::Exponential { mean, max } = cluster.config(NodeId(0)).anti_entropy
     else {
         return None;
@@ -112,17 +112,17 @@ mod tests {
         let cluster = |nodes, anti_entropy| {
             Cluster::new(vec![Config { anti_entropy, ..Config::default() }; nodes])
         };
-        let mut world = Plan::calm(3, Time::MAX);
-        let millis = |world: &Plan, cluster: &Cluster<Config>| {
-            epidemic(world, cluster).map(|seconds| (seconds * 1e3).round())
+        let mut plan = Plan::calm(3, Time::MAX);
+        let millis = |plan: &Plan, cluster: &Cluster<Config>| {
+            epidemic(plan, cluster).map(|seconds| (seconds * 1e3).round())
         };
         // On average, the update reaches a second replica after 100 ms, because it is new to whichever peer is
         // contacted first. Reaching the third replica takes another 100 ms: there are now two senders, but each picks
         // that replica only half of the time.
-        assert_eq!(millis(&world, &cluster(3, DelayDistribution::exponential(mean))), Some(200.0));
-        assert_eq!(millis(&world, &cluster(2, DelayDistribution::exponential(mean))), Some(100.0));
-        assert_eq!(millis(&world, &cluster(3, mean.into())), None);
-        world.network.link.latency = mean.into();
-        assert_eq!(millis(&world, &cluster(3, DelayDistribution::exponential(mean))), None);
+        assert_eq!(millis(&plan, &cluster(3, DelayDistribution::exponential(mean))), Some(200.0));
+        assert_eq!(millis(&plan, &cluster(2, DelayDistribution::exponential(mean))), Some(100.0));
+        assert_eq!(millis(&plan, &cluster(3, mean.into())), None);
+        plan.network.link.latency = mean.into();
+        assert_eq!(millis(&plan, &cluster(3, DelayDistribution::exponential(mean))), None);
     }
 }

@@ -4,7 +4,7 @@
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
 use sim_core::history::Outcome;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::HashRing;
@@ -165,14 +165,14 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<DynamoSubject>] = &[
     TheoreticalValue {
         of: "moved",
         source: "Karger et al. 1997",
-        says: |world, cluster| size_for_single_change(world, cluster).map(|nodes| 1.0 / nodes),
+        says: |plan, cluster| size_for_single_change(plan, cluster).map(|nodes| 1.0 / nodes),
     },
     TheoreticalValue {
         of: "affected",
         source: "Karger et al. 1997",
-        says: |world, cluster| {
+        says: |plan, cluster| {
             let replicas = f64::from(cluster.config(NodeId(0)).replicas.get());
-            size_for_single_change(world, cluster).map(|nodes| (replicas / nodes).min(1.0))
+            size_for_single_change(plan, cluster).map(|nodes| (replicas / nodes).min(1.0))
         },
     },
 ];
@@ -187,10 +187,10 @@ fn random(cluster: &Cluster<Config>) -> Option<impl Iterator<Item = &Config>> {
 
 /// Returns the cluster size if all nodes have equal weight and only one node can join or leave the ring. The size
 /// includes that node. Returns `None` for any other scenario.
-fn size_for_single_change(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
+fn size_for_single_change(plan: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
     let are_equal = random(cluster)?.map(Config::virtual_nodes_by_weight).all_equal();
     let outside = random(cluster)?.filter(|config| !config.member).count();
-    (are_equal && outside <= 1 && world.faults.is_empty()).then(|| f64::from(cluster.size()))
+    (are_equal && outside <= 1 && plan.faults.is_empty()).then(|| f64::from(cluster.size()))
 }
 
 /// Returns the expected fraction of the ring owned by the node that owns the most, assuming that virtual nodes are

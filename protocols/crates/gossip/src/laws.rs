@@ -3,7 +3,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -150,8 +150,8 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<GossipSubject>] = &[
     TheoreticalValue {
         of: "time_to_all",
         source: "Janson 1999",
-        says: |world, cluster| {
-            let config = ideal_config(world, cluster)?;
+        says: |plan, cluster| {
+            let config = ideal_config(plan, cluster)?;
             let DelayDistribution::Exponential { mean, max } = config.round else { return None };
             let [push, pull] = config.spread.directions()?;
             let is_cut = seconds(max) < 20.0 * seconds(mean);
@@ -162,8 +162,8 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<GossipSubject>] = &[
     TheoreticalValue {
         of: "rounds_to_all",
         source: "Karp et al. 2000",
-        says: |world, cluster| {
-            let config = ideal_config(world, cluster)?;
+        says: |plan, cluster| {
+            let config = ideal_config(plan, cluster)?;
             let DelayDistribution::Fixed(_) = config.round else { return None };
             let [push, pull] = config.spread.directions()?;
             Some(rounds_together(cluster.size(), config.fanout.get(), push, pull))
@@ -175,13 +175,13 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<GossipSubject>] = &[
         source: "Demers et al. 1987",
         // If `n` nodes send `m` messages each, and every message misses a given node with probability `1 − 1/n`, the
         // fraction of nodes missed (the residue) is about `e^(−m)`. Solve this for `m`.
-        says: |world, cluster| predicted_residue(world, cluster).map(|residue| -libm::log(residue)),
+        says: |plan, cluster| predicted_residue(plan, cluster).map(|residue| -libm::log(residue)),
     },
 ];
 
 /// Predicts the fraction of nodes that never receive an update, provided that updates spread only as rumours.
-fn predicted_residue(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
-    let config = ideal_config(world, cluster)?;
+fn predicted_residue(plan: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
+    let config = ideal_config(plan, cluster)?;
     let has_formula = match config.stop_rule {
         StoppingRule::Coin | StoppingRule::BlindCoin | StoppingRule::BlindCounter => {
             config.spread == GossipStrategy::Rumours
@@ -189,7 +189,7 @@ fn predicted_residue(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
         // There is no formula for this rule: Demers et al. (1987) give only simulation results.
         StoppingRule::Counter => false,
     };
-    let is_alone = config.anti_entropy.shortest().as_nanos() > world.end.as_nanos();
+    let is_alone = config.anti_entropy.shortest().as_nanos() > plan.end.as_nanos();
     // Require a large cluster, because the formula is asymptotic: its error is up to `1 / n` for `n` nodes.
     let are_many = cluster.size() >= 300;
     (has_formula && is_alone && are_many && config.fanout.get() == 1)
@@ -201,18 +201,18 @@ fn predicted_residue(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
 
 /// Returns the configuration that all nodes share, if the run meets the assumptions of the formulas: there are no
 /// faults, and the latency is negligible compared with the length of a gossip round.
-fn ideal_config<'a>(world: &Plan, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
+fn ideal_config<'a>(plan: &Plan, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
     let round = match config.round {
         DelayDistribution::Exponential { mean, .. } => mean,
         other => other.shortest(),
     };
-    let link = &world.network.link;
-    let slowest = seconds(link.latency.longest()) + seconds(world.disk.fsync.longest());
-    let is_ideal = world.faults.is_empty()
-        && world.traps.is_empty()
-        && world.late.is_empty()
-        && world.network.overrides.is_empty()
+    let link = &plan.network.link;
+    let slowest = seconds(link.latency.longest()) + seconds(plan.disk.fsync.longest());
+    let is_ideal = plan.faults.is_empty()
+        && plan.traps.is_empty()
+        && plan.late.is_empty()
+        && plan.network.overrides.is_empty()
         && link.loss.is_never()
         && link.reorder.is_never()
         && config.member

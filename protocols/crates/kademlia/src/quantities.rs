@@ -2,7 +2,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_protocol_parts::prelude::*;
 
 use super::{Config, Document, KademliaId, KademliaSubject};
@@ -39,9 +39,9 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<KademliaSubject>] =
     &[TheoreticalValue { of: "hops", source: "Cai and Devroye 2013", says: predicted_hops }];
 
 /// Predicts the number of hops, provided that lookups send one request at a time and buckets hold random contacts.
-fn predicted_hops(world: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
+fn predicted_hops(plan: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
     let config = cluster.config(NodeId(0));
-    let is_fault_free = world.faults.is_empty() && world.traps.is_empty() && world.late.is_empty();
+    let is_fault_free = plan.faults.is_empty() && plan.traps.is_empty() && plan.late.is_empty();
     let matches_model =
         config.alpha.get() == 1 && config.prefilled_buckets && config.flaw.is_none();
     (is_fault_free && matches_model).then(|| expected_hops(cluster.size(), config.k(), 2_000))

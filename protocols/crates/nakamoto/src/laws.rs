@@ -6,7 +6,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -111,8 +111,8 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<NakamotoSubject>] = &[
     TheoreticalValue {
         of: "payment_reversed",
         source: "Rosenfeld 2012 (no head start)",
-        says: |world, cluster| {
-            let (attacker, _) = dishonest(world, cluster, MiningStrategy::DoubleSpend)?;
+        says: |plan, cluster| {
+            let (attacker, _) = dishonest(plan, cluster, MiningStrategy::DoubleSpend)?;
             let formula_applies =
                 attacker.publish_delay.is_zero() && attacker.max_deficit > attacker.confirmations;
             let alike = |node: &Config| node.confirmations == attacker.confirmations;
@@ -124,21 +124,21 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<NakamotoSubject>] = &[
     TheoreticalValue {
         of: "revenue",
         source: "Eyal and Sirer 2014",
-        says: |world, cluster| {
-            let (selfish, me) = dishonest(world, cluster, MiningStrategy::Selfish)?;
-            Some(selfish_revenue(share(selfish), tie_share(world, cluster, me)?))
+        says: |plan, cluster| {
+            let (selfish, me) = dishonest(plan, cluster, MiningStrategy::Selfish)?;
+            Some(selfish_revenue(share(selfish), tie_share(plan, cluster, me)?))
         },
     },
     TheoreticalValue {
         of: "stale_blocks",
         source: "Sompolinsky and Zohar 2015",
-        says: |world, cluster| {
+        says: |plan, cluster| {
             let [one, other] = [0, 1].map(|node| cluster.config(NodeId(node)));
             let alike = cluster.size() == 2 && one.hash_power == other.hash_power;
             let honest = nodes(cluster).all(|node| node.strategy == MiningStrategy::Honest);
-            let latency = world.network.link.latency;
+            let latency = plan.network.link.latency;
             let is_fixed = latency.shortest() == latency.longest();
-            let formula_applies = alike && honest && is_fixed && matches_model(world, cluster);
+            let formula_applies = alike && honest && is_fixed && matches_model(plan, cluster);
             formula_applies
                 .then(|| stale_of_two(seconds(latency.longest()) / seconds(one.interval)))
         },
@@ -155,7 +155,7 @@ fn share(node: &Config) -> f64 {
 
 /// Returns whether the run matches the basic model: the hash power adds up to 100%, all nodes are connected, and there
 /// are no faults.
-fn matches_model(world: &Plan, cluster: &Cluster<Config>) -> bool {
+fn matches_model(plan: &Plan, cluster: &Cluster<Config>) -> bool {
     let all: u32 = nodes(cluster).map(|node| node.hash_power.ppm()).sum();
     let usual = |node: &Config| {
         let plain = node.flaw.is_none() && node.retarget.is_none() && node.peers.is_none();
@@ -165,34 +165,34 @@ fn matches_model(world: &Plan, cluster: &Cluster<Config>) -> bool {
     };
     all == Probability::ALWAYS.ppm()
         && nodes(cluster).all(usual)
-        && world.faults.is_empty()
-        && world.traps.is_empty()
-        && world.network.link.loss.is_never()
+        && plan.faults.is_empty()
+        && plan.traps.is_empty()
+        && plan.network.link.loss.is_never()
 }
 
 /// Returns the cluster's dishonest node. Returns `None` unless there is exactly one such node, it uses the strategy
 /// `how`, and the block interval is at least 1,000 times the network latency.
 fn dishonest<'a>(
-    world: &Plan,
+    plan: &Plan,
     cluster: &'a Cluster<Config>,
     how: MiningStrategy,
 ) -> Option<(&'a Config, NodeId)> {
     let is_dishonest = |(_, node): &(u32, &Config)| node.strategy != MiningStrategy::Honest;
     let mut all_dishonest = (0..).zip(nodes(cluster)).filter(is_dishonest);
     let (place, dishonest) = all_dishonest.next().filter(|(_, node)| node.strategy == how)?;
-    let latency = seconds(world.network.link.latency.longest());
+    let latency = seconds(plan.network.link.latency.longest());
     let at_once = latency * 1_000.0 <= seconds(dishonest.interval);
-    (all_dishonest.next().is_none() && at_once && matches_model(world, cluster))
+    (all_dishonest.next().is_none() && at_once && matches_model(plan, cluster))
         .then_some((dishonest, NodeId(place)))
 }
 
 /// Returns the share of the honest hash power that builds on the selfish miner's block when it is tied with an honest
 /// block. Each miner builds on whichever block it receives first, so the miner that found the honest block always
 /// builds on that block.
-fn tie_share(world: &Plan, cluster: &Cluster<Config>, selfish: NodeId) -> Option<f64> {
+fn tie_share(plan: &Plan, cluster: &Cluster<Config>, selfish: NodeId) -> Option<f64> {
     let latency = |from: NodeId, to: NodeId| {
         let ends = (Endpoint::Machine(MachineId(from.0)), Endpoint::Machine(MachineId(to.0)));
-        world.network.overrides.get(&ends).unwrap_or(&world.network.link).latency
+        plan.network.overrides.get(&ends).unwrap_or(&plan.network.link).latency
     };
     let honest = || (0..cluster.size()).map(NodeId).filter(|node| *node != selfish);
     let power = |node| share(cluster.config(node)) / (1.0 - share(cluster.config(selfish)));

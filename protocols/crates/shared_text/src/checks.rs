@@ -270,18 +270,18 @@ mod tests {
         let mut nodes = [0, 1, 2].map(|me| node(me, flaw));
         let words = [typed(&mut nodes[0], 1, "Hello", 0), typed(&mut nodes[1], 1, "World", 0)];
         let [.., mut third] = nodes;
-        let [hello, world] = words;
+        let [hello, plan] = words;
         third.deliver_message(0, hello);
-        third.deliver_message(1, world.clone());
-        (third, world)
+        third.deliver_message(1, plan.clone());
+        (third, plan)
     }
 
     #[test]
     fn two_words_are_not_mixed() {
-        let (correct, world) = two_words(None);
-        assert_eq!(NoInterleaving.observe(&step(2, &correct, &writes(&world))), Ok(()));
-        let (flawed, world) = two_words(Some(Flaw::InterleavesWords));
-        let error = NoInterleaving.observe(&step(2, &flawed, &writes(&world)));
+        let (correct, plan) = two_words(None);
+        assert_eq!(NoInterleaving.observe(&step(2, &correct, &writes(&plan))), Ok(()));
+        let (flawed, plan) = two_words(Some(Flaw::InterleavesWords));
+        let error = NoInterleaving.observe(&step(2, &flawed, &writes(&plan)));
         assert_eq!(
             error.expect_err("mixed"),
             "n2 interleaved the letters of different words: \"HWeolrllod\""

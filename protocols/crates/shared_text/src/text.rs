@@ -400,23 +400,23 @@ mod tests {
 
     #[test]
     fn two_words_at_one_place_do_not_interleave_in_any_order_of_arrival() {
-        let (hello, world) =
+        let (hello, plan) =
             (word(&empty(), "Hello", 0, (1, 0)), word(&empty(), "World", 0, (1, 1)));
-        let one = with(with(empty(), &hello), &world);
-        let other = with(with(empty(), &world), &hello);
+        let one = with(with(empty(), &hello), &plan);
+        let other = with(with(empty(), &plan), &hello);
         assert_eq!((one.shown().as_str(), one), ("HelloWorld", other));
-        let flawed = with(with(Text::new(false, Some(Flaw::InterleavesWords)), &hello), &world);
+        let flawed = with(with(Text::new(false, Some(Flaw::InterleavesWords)), &hello), &plan);
         assert_eq!(flawed.shown(), "HWeolrllod");
     }
 
     #[test]
     fn by_position_paths_words_interleave_and_without_sites_letters_have_no_room_between_them() {
         let by_paths = |flaw| Text::new(false, Some(flaw));
-        let [hello, world] =
+        let [hello, plan] =
             [("Hello", 0), ("World", 1)].map(|(letters, by)| word(&empty(), letters, 0, (1, by)));
         for flaw in [Flaw::LogootInterleaving, Flaw::PositionsWithoutSiteId] {
-            let one = with(with(by_paths(flaw), &hello), &world);
-            let other = with(with(by_paths(flaw), &world), &hello);
+            let one = with(with(by_paths(flaw), &hello), &plan);
+            let other = with(with(by_paths(flaw), &plan), &hello);
             assert_eq!((one.shown().as_str(), one), ("HWeolrllod", other));
         }
         let [a, b] = [("a", 0), ("b", 1)].map(|(letters, by)| word(&empty(), letters, 0, (1, by)));

@@ -4,7 +4,7 @@
 #![expect(clippy::float_arithmetic, reason = "the formulas compute probabilities")]
 
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -29,9 +29,9 @@ pub fn detection(n: u32, targets: TargetSelection) -> f64 {
 pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<SwimSubject>] = &[TheoreticalValue {
     of: "detection_time",
     source: "Das, Gupta and Motivala 2002",
-    says: |world, cluster| {
-        let config = ideal_config(world, cluster)?;
-        let [fault] = &world.faults[..] else { return None };
+    says: |plan, cluster| {
+        let config = ideal_config(plan, cluster)?;
+        let [fault] = &plan.faults[..] else { return None };
         let FaultKind::Crash { machines, .. } = &fault.kind else { return None };
         let periods = seconds(fault.at.since(Time::ZERO)) / seconds(config.period);
         // The formula for round-robin pings only applies if the crash is detected before the current pass through the
@@ -45,12 +45,12 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<SwimSubject>] = &[Theore
 
 /// Returns the members' shared configuration if the scenario meets the assumptions of the detection-time formula: all
 /// members are configured alike, no message is lost, and every acknowledgement arrives in time.
-fn ideal_config<'a>(world: &Plan, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
+fn ideal_config<'a>(plan: &Plan, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
-    let link = &world.network.link;
-    let is_ideal = world.traps.is_empty()
-        && world.late.is_empty()
-        && world.network.overrides.is_empty()
+    let link = &plan.network.link;
+    let is_ideal = plan.traps.is_empty()
+        && plan.late.is_empty()
+        && plan.network.overrides.is_empty()
         && link.loss.is_never()
         && link.reorder.is_never()
         && config.flaw.is_none()

@@ -11,7 +11,7 @@ use sim_core::MachineId;
 use sim_core::check::{CheckLimits, Verified};
 use sim_core::internal::check::builtin;
 use sim_core::internal::engine::Simulator;
-use sim_core::internal::world::RunLimits;
+use sim_core::internal::plan::RunLimits;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 use sim_scenario::required_point;
 
@@ -184,7 +184,7 @@ impl<'a> PropertyChecks<'a> {
                 (simulation.judged_goals(), !self.scenario.ended_before_script_finished(simulation))
             }
             Some(stop)
-                if stop.time == simulation.world().end
+                if stop.time == simulation.plan().end
                     && self.liveness().any(|property| property == stop.property) =>
             {
                 (Vec::new(), false)
@@ -305,7 +305,7 @@ impl<'a> PropertyChecks<'a> {
     /// Otherwise it only protects the simulator.
     fn is_event_limit_required(&self) -> bool {
         let settings = self.scenario.outline();
-        settings.world.limits.events < RunLimits::default().events
+        settings.plan.limits.events < RunLimits::default().events
             || settings.expect.judges(builtin::NO_RUNAWAY)
     }
 }

@@ -69,7 +69,7 @@ pub(crate) fn run(
     let mut ending = Ending::new(scenario, rule, (run, machines), results);
     ending.outcome.has_missed_write = missed.is_some();
     // With one node, no other can have had the write.
-    if let Some((write, read)) = missed.filter(|_| ending.prober.run.world().nodes == 1) {
+    if let Some((write, read)) = missed.filter(|_| ending.prober.run.plan().nodes == 1) {
         ending.findings.loss = Some(ending.lost_write(write, read, false));
     } else if let Err(Stopped { panic }) = ending.conduct(&cluster) {
         // Only the engine's own violations are not among the results yet.
@@ -460,11 +460,11 @@ impl<'a> Ending<'a> {
         // An outage may have cut off the workload's clients, or the nodes that they insist on.
         if miss.is_none() && !cluster.has_outage() {
             // The ending's clients run beside their nodes, whereas those of the workload also need a round trip.
-            let one_way = sim_scenario::slow_case(self.prober.run.world().network.link.latency);
+            let one_way = sim_scenario::slow_case(self.prober.run.plan().network.link.latency);
             let slowest =
                 self.prober.slowest_success().saturating_add(one_way).saturating_add(one_way);
             let is_in_time =
-                slowest.saturating_add(slowest) < self.prober.run.world().clients.timeout;
+                slowest.saturating_add(slowest) < self.prober.run.plan().clients.timeout;
             let routes = [
                 (*was_silent && is_in_time).then_some(Route::WorkloadClient),
                 self.survey.has_lost_reply.then_some(Route::LosingReply),

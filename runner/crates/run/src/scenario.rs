@@ -25,9 +25,9 @@ use sim_core::internal::engine::{
     PropertyKind, ProtocolMetadata, RequiredProperty, RunInputs, Simulator, TaskSource, ValueStore,
 };
 use sim_core::internal::id::TaskId;
+use sim_core::internal::plan::RequestPacing;
 use sim_core::internal::report::Warning;
 use sim_core::internal::schedule::{DecisionSchedule, ScheduledDecision};
-use sim_core::internal::world::RequestPacing;
 use tracing::Level;
 
 pub(crate) use self::start::RunSetup;
@@ -97,7 +97,7 @@ impl RunnableScenario {
     /// Returns the environment and the faults of a seed, with the names of the nodes.
     pub(crate) fn named_environment(&self, seed: u64) -> EnvironmentWithNames {
         let drawn = self.scenario.draw(seed);
-        EnvironmentWithNames::drawn(self.names(), drawn.world).with_actions(drawn.actions)
+        EnvironmentWithNames::drawn(self.names(), drawn.plan).with_actions(drawn.actions)
     }
 
     /// Creates a simulator for this scenario's protocol.
@@ -140,16 +140,16 @@ impl RunnableScenario {
         let generated = self.scenario.generated_requests(&drawn, seed);
         let grace = drawn.grace;
         let limit = |property| Some(expect.within(property)?.saturating_add(grace));
-        let world = drawn.world;
+        let plan = drawn.plan;
         let configs = self.scenario.configs_of(seed);
-        let cluster = configs.cluster(world.nodes).with_regions(&world.network.regions.of);
-        let mut inputs = RunInputs::new(seed, world, cluster);
+        let cluster = configs.cluster(plan.nodes).with_regions(&plan.network.regions.of);
+        let mut inputs = RunInputs::new(seed, plan, cluster);
         inputs.upgrades = configs.upgrades().to_vec();
         inputs.script.clone_from(&self.scenario.script);
         inputs.script.extend(generated.into_iter().map(|(line, _)| line));
         inputs.script.sort_by_key(|line| line.at);
         inputs.client_expectations.clone_from(&self.scenario.client_expectations);
-        inputs.world.seeds_hash_maps = self.seeds_hash_maps;
+        inputs.plan.seeds_hash_maps = self.seeds_hash_maps;
         if !self.listed.is_empty() {
             inputs.load = TaskSource::Listed(self.listed.clone().into());
         }
@@ -165,8 +165,8 @@ impl RunnableScenario {
             }
         }
         let must_serve =
-            !drawn.skips_liveness && !sim_scenario::may_stop_serving(&inputs.world, &self.facts);
-        inputs.world.reply_within = limit(builtin::REPLY).filter(|_| must_serve);
+            !drawn.skips_liveness && !sim_scenario::may_stop_serving(&inputs.plan, &self.facts);
+        inputs.plan.reply_within = limit(builtin::REPLY).filter(|_| must_serve);
         inputs.restore_check.clone_from(&self.scenario.restore_check);
         inputs
     }
@@ -203,7 +203,7 @@ impl RunnableScenario {
     /// A recording calls a twin by its number. It must not get the name of a node that only other seeds have, because the
     /// run's own scenario lacks that name.
     fn names_in_recording(&self, inputs: &RunInputs) -> NodeNames {
-        let names = self.names().iter().take(inputs.world.nodes as usize);
+        let names = self.names().iter().take(inputs.plan.nodes as usize);
         NodeNames::new(names.map(String::from).collect())
     }
 
@@ -228,7 +228,7 @@ impl RunnableScenario {
             scheduled: faults.kinds.clone(),
             fault_windows: fault_windows::of(self),
             required_actions: faults.actions.iter().copied().collect(),
-            may_end_early: !self.outline().world.until.is_empty(),
+            may_end_early: !self.outline().plan.until.is_empty(),
             awaits_requests: !self.facts.runs_programs
                 && !self.facts.operations.is_empty()
                 && evidence.work != RequiredWork::Nothing,
@@ -291,7 +291,7 @@ impl RunnableScenario {
     /// Returns whether the `run.until` condition stopped the run early, while a scripted request with an expected
     /// result was still unfinished.
     pub(crate) fn ended_before_script_finished(&self, simulation: &dyn Simulator) -> bool {
-        if self.scripted() == 0 || simulation.world().end == self.outline().world.end {
+        if self.scripted() == 0 || simulation.plan().end == self.outline().plan.end {
             return false;
         }
         let mut completed = 0;
@@ -304,20 +304,20 @@ impl RunnableScenario {
     /// The number of clients, including one for each node that the script submits requests to.
     pub(crate) fn clients(&self) -> u32 {
         let beside = u32::try_from(self.nodes_with_local_client().len()).unwrap_or(u32::MAX);
-        self.outline().world.clients.count.saturating_add(beside)
+        self.outline().plan.clients.count.saturating_add(beside)
     }
 
     /// The IDs of the clients whose requests come from the script.
     pub fn scripted_clients(&self) -> Range<u32> {
-        let first = self.outline().world.clients.count;
+        let first = self.outline().plan.clients.count;
         if self.scenario.asks.is_empty() { first..self.clients() } else { 0..u32::MAX }
     }
 
     /// Returns the maximum number of clients in a run. This can be unbounded, because an open-loop workload adds a
     /// client whenever all existing clients are busy.
     pub fn most_clients(&self) -> u32 {
-        let is_open = matches!(self.outline().world.clients.pace, RequestPacing::Open { .. });
-        if is_open && !self.scenario.outline.world.begins_when_free {
+        let is_open = matches!(self.outline().plan.clients.pace, RequestPacing::Open { .. });
+        if is_open && !self.scenario.outline.plan.begins_when_free {
             u32::MAX
         } else {
             self.clients()
@@ -335,11 +335,11 @@ impl RunnableScenario {
     /// Returns the quantities to measure. Their theoretical values are omitted if the scenario randomises its
     /// environment, because the predictions would not apply.
     pub(crate) fn measures(&self) -> Vec<MeasuredQuantity> {
-        let world = &self.outline().world;
-        let cluster = self.scenario.configs.cluster(world.nodes);
+        let plan = &self.outline().plan;
+        let cluster = self.scenario.configs.cluster(plan.nodes);
         let measure = |&name: &&'static str| {
             let is_drawn = self.outline().swarm.is_some();
-            let law = if is_drawn { None } else { self.terms.law(name, world, &cluster) };
+            let law = if is_drawn { None } else { self.terms.law(name, plan, &cluster) };
             MeasuredQuantity { name, sort: QuantityKind::of(name, &self.facts), law }
         };
         self.outline().measure.iter().map(measure).collect()

@@ -23,9 +23,9 @@ use sim_core::internal::client::ScriptedTask;
 use sim_core::internal::engine::{ProtocolMetadata, ResultId};
 use sim_core::internal::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::internal::id::TaskId;
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::internal::rng::RootRngKeys;
 use sim_core::internal::timing::TimingPlan;
-use sim_core::internal::world::{Endpoint, Plan};
 use sim_core::{Duration, MachineId, Time};
 
 use self::Generator::{Always, Swarm, SwarmAll};
@@ -114,7 +114,7 @@ pub(crate) type GeneratedRequest<'a> = (ScriptedTask<TaskId, ResultId>, &'a str)
 /// What a seed has drawn: the plan of its run, and how the rules of the scenario apply to it.
 pub struct Case {
     /// The settings, with the written and drawn faults.
-    pub world: Plan,
+    pub plan: Plan,
     /// The written and drawn actions of operators.
     pub actions: Vec<PlannedAction>,
     /// Whether the run has an ending, but no liveness properties.
@@ -132,32 +132,32 @@ impl Case {
     }
 
     fn timing_mut(&mut self) -> &mut TimingPlan {
-        Arc::make_mut(self.world.timing.get_or_insert_default())
+        Arc::make_mut(self.plan.timing.get_or_insert_default())
     }
 
     /// Appends a fault of the current generator.
     fn add(&mut self, at: Time, until: Option<Time>, kind: FaultKind) {
-        self.world.faults.push(Fault { at, until, kind, origin: self.origin });
+        self.plan.faults.push(Fault { at, until, kind, origin: self.origin });
     }
 }
 
 /// Whether a run's administrative requests may leave no node to serve clients. It then has neither `reply` nor an ending.
-pub fn may_stop_serving(world: &Plan, facts: &ProtocolMetadata) -> bool {
-    let mut operations = world.admin.iter().flat_map(|admin| &admin.operations);
+pub fn may_stop_serving(plan: &Plan, facts: &ProtocolMetadata) -> bool {
+    let mut operations = plan.admin.iter().flat_map(|admin| &admin.operations);
     operations.any(|&index| facts.fault_model.terminal.contains(&facts.operations[index]))
 }
 
 impl CompiledScenario {
     /// Draws the environment and the faults of a seed.
     pub fn draw(&self, seed: u64) -> Case {
-        let (base, swarm) = (&self.outline.world, self.outline.swarm.as_ref());
+        let (base, swarm) = (&self.outline.plan, self.outline.swarm.as_ref());
         let randomizer = self.generators.tactics.as_ref();
         let tactics = randomizer.zip(swarm).map(|(it, swarm)| it.tactics(swarm, base, seed));
         let inputs = Inputs { scenario: self, seed, keys: OnceCell::new(), tactics };
-        let mut world = base.clone();
-        world.add_twin_machines();
+        let mut plan = base.clone();
+        plan.add_twin_machines();
         let mut run = Case {
-            world,
+            plan,
             actions: self.written_actions.clone(),
             skips_liveness: false,
             grace: Duration::ZERO,
@@ -178,7 +178,7 @@ impl CompiledScenario {
     /// Returns the requests that `run`, which was drawn from `seed`, adds to the script.
     pub fn generated_requests(&self, run: &Case, seed: u64) -> Vec<GeneratedRequest<'_>> {
         let GeneratorSettings { tactics, actions, .. } = &self.generators;
-        let reads = tactics.iter().flat_map(|it| it.script(&self.outline.world, &run.world, seed));
+        let reads = tactics.iter().flat_map(|it| it.script(&self.outline.plan, &run.plan, seed));
         run.drawn_actions().map(|action| actions.request(action)).chain(reads).collect()
     }
 }
@@ -186,8 +186,8 @@ impl CompiledScenario {
 /// Draws the cluster, its settings and the faults for which [`SwarmSettings`] has ranges. This replaces the environment,
 /// so it comes first.
 fn draw_from_ranges(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut Case) {
-    let base = &inputs.scenario.outline.world;
-    run.world = match &inputs.tactics {
+    let base = &inputs.scenario.outline.plan;
+    run.plan = match &inputs.tactics {
         Some(tactics) => tactics.draw_from_ranges(),
         None => swarm.draw(base, inputs.keys()),
     };

@@ -18,9 +18,9 @@ use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::internal::Simulation;
 use sim_core::internal::adversary::ByzantineBehaviour;
 use sim_core::internal::fault::FaultKind;
+use sim_core::internal::plan::{AffectedNodeLimit, Plan, RequestPacing, SeedChange};
 use sim_core::internal::rng::RootRngKeys;
 use sim_core::internal::trap::Trigger;
-use sim_core::internal::world::{AffectedNodeLimit, Plan, RequestPacing, SeedChange};
 use sim_core::protocol::{Cluster, SyncOutcome, Tag};
 use sim_core::{Context, MachineId, NodeId};
 use sim_scenario::swarm::{
@@ -153,27 +153,27 @@ fn drawn(seed: u64) -> Plan {
         excess: Probability::from_percent(10),
         chaos: at(1_000),
     };
-    let mut base = world(3, ms(1), 1_500);
+    let mut base = plan(3, ms(1), 1_500);
     base.clients.count = 2;
     base.clients.pace = RequestPacing::Open { every: ms(20) };
     base.seeded_ties = seed.is_multiple_of(2);
     base.disk.lose_unsynced = Probability::from_percent(50);
     base.disk.torn_write = Probability::from_percent(50);
-    let mut world = swarm.draw(&base, &RootRngKeys::new(seed));
+    let mut plan = swarm.draw(&base, &RootRngKeys::new(seed));
     if seed.is_multiple_of(3) {
-        world.twins = vec![NodeId(1)];
-        world.late = vec![NodeId(2)];
-        world = with_permanent(world, 300, FaultKind::Start { machines: vec![MachineId(2)] });
+        plan.twins = vec![NodeId(1)];
+        plan.late = vec![NodeId(2)];
+        plan = with_permanent(plan, 300, FaultKind::Start { machines: vec![MachineId(2)] });
         let clog = FaultKind::Clog { from: machines(&[0]), to: machines(&[1, 2]) };
-        world = with_fault(world, 50, 700, clog);
+        plan = with_fault(plan, 50, 700, clog);
     }
-    world
+    plan
 }
 
 fn drawn_setup(seed: u64) -> TestSetup {
-    let world = drawn(seed);
-    let cluster = Cluster::new(vec![everything as Handler; world.nodes as usize]);
-    let mut setup = TestSetup::new(seed, world, cluster);
+    let plan = drawn(seed);
+    let cluster = Cluster::new(vec![everything as Handler; plan.nodes as usize]);
+    let mut setup = TestSetup::new(seed, plan, cluster);
     setup.workload = Some(Rc::new(|_, draw| draw.below(1_000)));
     setup.script = vec![request(100, 0, 1), request(200, 2, 2)];
     setup
@@ -188,7 +188,7 @@ fn run(seed: u64) -> TestSimulation {
 }
 
 #[test]
-fn a_run_of_one_seed_is_the_same_twice_in_many_worlds() {
+fn a_run_of_one_seed_is_the_same_twice_in_many_plans() {
     let mut different = std::collections::BTreeSet::new();
     for seed in 0..50 {
         let (first, second) = (run(seed), run(seed));
@@ -201,7 +201,7 @@ fn a_run_of_one_seed_is_the_same_twice_in_many_worlds() {
 }
 
 #[test]
-fn the_worlds_of_these_tests_contain_every_kind_of_event() {
+fn the_plans_of_these_tests_contain_every_kind_of_event() {
     let mut sum = [0; 8];
     for seed in 0..60 {
         let run = run(seed);
@@ -231,7 +231,7 @@ fn a_reused_simulation_runs_like_a_new_one() {
         served.restart(drawn_setup(seed + 500));
         (0..left_after).for_each(|_| assert!(served.next_event()));
         if seed % 30 == 0 {
-            served.restart(test_setup(1, &world(2, ms(1), 10), |_, _, _| panic!("on purpose")));
+            served.restart(test_setup(1, &plan(2, ms(1), 10), |_, _, _| panic!("on purpose")));
             served.run();
         }
         served.restart(drawn_setup(seed));
@@ -246,7 +246,7 @@ fn a_reused_simulation_runs_like_a_new_one() {
 /// Runs a simulation that starts with `seed` and switches to a new seed at each of the times in `reseeds`.
 fn reseeded(seed: u64, reseeds: &[SeedChange]) -> (TestSimulation, EventLog) {
     let mut setup = drawn_setup(seed);
-    setup.world.reseeds = reseeds.to_vec();
+    setup.plan.reseeds = reseeds.to_vec();
     simulate(setup)
 }
 
@@ -260,12 +260,12 @@ fn reseeding_changes_nothing_before_its_time_and_much_after_it() {
         assert_ne!(other.fingerprint(), straight.fingerprint(), "seed {seed}");
         // Compare only the faults that were scheduled in advance, since triggered faults are appended during the run.
         let planned = drawn(seed).faults.len();
-        let worlds = [&other, &straight].map(|run| {
-            let mut world = run.world().clone();
-            world.faults.truncate(planned);
-            format!("{world:?}")
+        let plans = [&other, &straight].map(|run| {
+            let mut plan = run.plan().clone();
+            plan.faults.truncate(planned);
+            format!("{plan:?}")
         });
-        assert_eq!(worlds[0], worlds[1], "seed {seed}: the world stays the same");
+        assert_eq!(plans[0], plans[1], "seed {seed}: the plan stays the same");
         let (as_drawn, otherwise) = (as_drawn.events.borrow(), otherwise.events.borrow());
         let same = as_drawn.iter().zip(&*otherwise).take_while(|(one, other)| one == other);
         let diverged_at = otherwise[same.count()].1;
@@ -321,7 +321,7 @@ fn fingerprints_differ_from_the_first_different_event_on() {
 }
 
 #[test]
-fn the_fingerprints_of_these_worlds_never_change() {
+fn the_fingerprints_of_these_plans_never_change() {
     let prints = [0, 1, 2, 3].map(|seed| run(seed).fingerprint());
     assert_eq!(prints, GOLDEN, "update them only for an intended change of the engine");
 }

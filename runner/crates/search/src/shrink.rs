@@ -58,7 +58,7 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::Duration;
 use sim_core::internal::check::builtin;
-use sim_core::internal::world::ClientSettings;
+use sim_core::internal::plan::ClientSettings;
 use sim_run::catalogue::Catalogue;
 use sim_run::report::RunReport;
 use sim_scenario::NodeKind;
@@ -597,7 +597,7 @@ fn with_explicit_retry(draft: CandidateScenario, catalogue: &Catalogue) -> Candi
     let is_default = draft.at(&path).is_none() && !draft.has("swarm");
     let prepared = is_default.then(|| draft.prepare(catalogue)).flatten();
     let retry =
-        prepared.filter(|it| !it.facts.runs_programs).map(|it| it.outline().world.clients.retry);
+        prepared.filter(|it| !it.facts.runs_programs).map(|it| it.outline().plan.clients.retry);
     match retry.filter(is_lowered) {
         Some(retry) => draft.with_text(&path, retry.to_string()),
         None => draft,

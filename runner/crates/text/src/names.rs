@@ -4,8 +4,8 @@ use std::fmt;
 use std::ops::Range;
 
 use sim_core::internal::id::TextWithNodeIds;
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::internal::trap;
-use sim_core::internal::world::{Endpoint, Plan};
 use sim_core::protocol::MessageKindId;
 use sim_core::{ClientId, MachineId, NodeId};
 
@@ -86,14 +86,14 @@ impl NodeNames {
     /// Returns the name of a process, which is normally the name of its node. If a Byzantine node runs as two
     /// processes, the second process has `'` appended, as in `A'`.
     #[must_use]
-    pub fn machine(&self, machine: MachineId, world: &Plan) -> String {
+    pub fn machine(&self, machine: MachineId, plan: &Plan) -> String {
         if let Some((_, name)) =
             PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == machine)
         {
             return (*name).into();
         }
-        let node = self.node(world.identity(machine));
-        if machine.0 < world.nodes { node } else { format!("{node}'") }
+        let node = self.node(plan.identity(machine));
+        if machine.0 < plan.nodes { node } else { format!("{node}'") }
     }
 
     /// The name of a client.
@@ -104,9 +104,9 @@ impl NodeNames {
 
     /// The name of a network endpoint, which is either a node or a client.
     #[must_use]
-    pub fn endpoint(&self, end: Endpoint, world: &Plan) -> String {
+    pub fn endpoint(&self, end: Endpoint, plan: &Plan) -> String {
         match end {
-            Endpoint::Machine(machine) => self.machine(machine, world),
+            Endpoint::Machine(machine) => self.machine(machine, plan),
             Endpoint::Client(client) => self.client(client),
         }
     }
@@ -236,8 +236,8 @@ mod tests {
 
     #[test]
     fn a_twin_has_a_prime() {
-        let world = Plan { twins: vec![NodeId(1)], ..Plan::calm(3, Time::ZERO) };
-        assert_eq!(NodeNames::letters(3).machine(MachineId(3), &world), "B'");
+        let plan = Plan { twins: vec![NodeId(1)], ..Plan::calm(3, Time::ZERO) };
+        assert_eq!(NodeNames::letters(3).machine(MachineId(3), &plan), "B'");
         assert_eq!(NodeNames::letters(3).client(ClientId(0)), "c1");
     }
 }

@@ -74,7 +74,7 @@ pub fn write(
         opening: build_header(
             seed,
             &environment,
-            &outline.world,
+            &outline.plan,
             (&constants, scenario.facts.operations),
         ),
         messages: scenario.facts.messages,
@@ -152,7 +152,7 @@ impl TextTrace<'_> {
     /// Returns the ID of the first client that was added during the run, if any. A fixed-rate workload adds clients
     /// when all of the configured clients are busy.
     fn first_added_client(&self) -> Option<ClientId> {
-        let known = self.environment.world.clients.count.max(self.scripted.end);
+        let known = self.environment.plan.clients.count.max(self.scripted.end);
         (known > 0 && self.trace_buffer.clients > known).then_some(ClientId(known))
     }
 }

@@ -10,8 +10,8 @@ use sim_core::internal::engine::{
 };
 use sim_core::internal::explore::StateSpaceBounds;
 use sim_core::internal::id::TaskId;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::subject::Declarations;
-use sim_core::internal::world::Plan;
 use sim_core::protocol::Cluster;
 use sim_core::subject::{FaultModel, NodeByName};
 
@@ -80,10 +80,10 @@ impl ValueStore for Uninstalled<Box<dyn ValueStore + Send + Sync>> {
     fn law(
         &self,
         of: &str,
-        world: &Plan,
+        plan: &Plan,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)> {
-        self.0.law(of, world, cluster)
+        self.0.law(of, plan, cluster)
     }
 
     fn exploration(

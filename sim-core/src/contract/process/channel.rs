@@ -12,7 +12,7 @@ use super::mailbox::Mailbox;
 ///
 /// ```
 /// use sim_core::process::channel;
-/// # use sim_core::internal::world::Plan;
+/// # use sim_core::internal::plan::Plan;
 /// # use sim_core::internal::{Simulation, SimulationSetup};
 /// # use sim_core::process::{Node, Process, Program};
 /// # use sim_core::protocol::{Cluster, Never};

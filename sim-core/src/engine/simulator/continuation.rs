@@ -106,8 +106,8 @@ impl<S: Subject> TypedSimulator<'_, S> {
             ProbeRequest::Closing => return simulation.closing_task(id.client),
             ProbeRequest::Written(task) => return Some(self.terms.task_of(task).clone()),
         };
-        let world = simulation.world();
-        let limits = ArgumentLimits { keys: world.clients.keys, nodes: world.nodes };
+        let plan = simulation.plan();
+        let limits = ArgumentLimits { keys: plan.clients.keys, nodes: plan.nodes };
         let Some(extension) = S::EXTENSION else {
             return Some((S::OPERATIONS.draw)(kind, limits, id, &mut random.draw()));
         };

@@ -47,14 +47,14 @@ impl Default for LinkSettings {
 /// The geographic region of each machine, and the latencies between regions.
 ///
 /// ```
-/// use sim_core::internal::world::RegionTopology;
+/// use sim_core::internal::plan::RegionTopology;
 /// use sim_core::internal::Simulation;
 /// use sim_core::{Duration, MachineId, Time};
 /// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
 /// // Two nodes in Europe, one in America.
 /// let ms = |millis| Duration::from_millis(millis).into();
-/// setup.world.network.regions = RegionTopology {
+/// setup.plan.network.regions = RegionTopology {
 ///     of: vec![Some(0), Some(0), Some(1)],
 ///     latency: [((0, 0), ms(1)), ((0, 1), ms(40)), ((1, 0), ms(40))].into(),
 /// };

@@ -16,7 +16,7 @@ use crate::values::units::Bandwidth;
 /// use sim_core::{Duration, MachineId, Time};
 /// # let mut setup = sim_core::internal::example::asking(&[7]);
 ///
-/// setup.world.traffic.processing = Duration::from_millis(3).into();
+/// setup.plan.traffic.processing = Duration::from_millis(3).into();
 /// let mut run = Simulation::new(setup);
 /// while run.process(MachineId(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}
 /// // `n0` broadcasts after 10 ms. The message takes 1 ms to arrive, and 3 ms to process.

@@ -9,7 +9,7 @@ use crate::contract::protocol::Protocol;
 use crate::contract::supervision::Supervision;
 use crate::environment::fault::{Fault, FaultKind, FaultOrigin};
 use crate::environment::network::{EndpointIndex, Link};
-use crate::environment::world::RunLimits;
+use crate::environment::plan::RunLimits;
 use crate::observe::trace::{EndingPhase, TraceEvent};
 use crate::run::node::Node;
 use crate::values::id::{ClientId, MachineId, NodeId};
@@ -77,7 +77,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     pub(crate) const fn set_end(&mut self, end: Time) {
-        self.state.world.end = end;
+        self.state.plan.end = end;
     }
 
     pub(crate) const fn activity(&self) -> &Activity {
@@ -114,7 +114,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 self.state.last_fault = self.state.now;
             }
             EndingStep::SetDelays(delay) => {
-                self.state.world.disk.fsync = delay.into();
+                self.state.plan.disk.fsync = delay.into();
                 self.state.network.set_latency(delay.into());
             }
             EndingStep::StartTask(client) => self.start_queued_tasks(client),
@@ -140,26 +140,25 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 impl RunState {
     fn begin_ending(&mut self) {
         self.ending.has_begun = true;
-        self.ending.activity.last_message.resize(self.world.nodes as usize, None);
-        self.world.until.clear();
+        self.ending.activity.last_message.resize(self.plan.nodes as usize, None);
+        self.plan.until.clear();
         // A scenario's own limit on events is meant for its scheduled length.
-        let allowed = self.world.limits.events.max(RunLimits::default().events);
-        self.world.limits.events = self.counters.events.saturating_add(allowed);
+        let allowed = self.plan.limits.events.max(RunLimits::default().events);
+        self.plan.limits.events = self.counters.events.saturating_add(allowed);
         self.deadlines.stop();
         self.network.stop_losses();
         self.swap = self.swap.take().filter(|swap| swap.done().is_some());
         self.armed = ArmedTraps::default();
         self.armed.expires = Time::MAX;
-        let pending = (0..).zip(&self.world.faults).filter(|(_, fault)| fault.at > self.now);
+        let pending = (0..).zip(&self.plan.faults).filter(|(_, fault)| fault.at > self.now);
         self.cancelled_faults.extend(pending.map(|(index, _)| index));
     }
 
     /// Adds a fault that begins now, and returns its index.
     fn add_fault(&mut self, kind: FaultKind) -> u32 {
-        let index =
-            u32::try_from(self.world.faults.len()).expect("a run has fewer than 2³² faults");
+        let index = u32::try_from(self.plan.faults.len()).expect("a run has fewer than 2³² faults");
         let origin = FaultOrigin::Triggered;
-        self.world.faults.push(Fault { at: self.now, until: None, kind, origin });
+        self.plan.faults.push(Fault { at: self.now, until: None, kind, origin });
         self.last_fault = self.now;
         index
     }
@@ -168,7 +167,7 @@ impl RunState {
     #[inline]
     pub(super) const fn pause_ending(&mut self) {
         if self.ending.has_begun {
-            self.world.end = self.now;
+            self.plan.end = self.now;
         }
     }
 }

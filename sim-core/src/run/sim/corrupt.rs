@@ -9,7 +9,7 @@ use crate::environment::adversary::{
     Adversary, ByzantineAttack, ByzantineBehaviour, GenericAdversary,
 };
 use crate::environment::fault::FaultCategory;
-use crate::environment::world::Plan;
+use crate::environment::plan::Plan;
 use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
 use crate::run::node::{ActiveAdversary, Input, ProcessStatus};
@@ -25,7 +25,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Panics if the machine does not exist.
     pub fn corrupt(&mut self, machine: MachineId, adversary: Box<dyn Adversary<P>>) {
         self.add_adversary(machine, None, adversary, 0);
-        self.mark_byzantine(self.state.world.identity(machine));
+        self.mark_byzantine(self.state.plan.identity(machine));
     }
 
     fn add_adversary(
@@ -65,15 +65,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return;
         }
         self.state.counters.fault(FaultCategory::Byzantine);
-        let node = self.state.world.identity(machine);
+        let node = self.state.plan.identity(machine);
         self.mark_byzantine(node);
         match attack.how {
             ByzantineBehaviour::Late(late) => {
-                let (from, to) = links(&self.state.world, node, attack);
+                let (from, to) = links(&self.state.plan, node, attack);
                 self.state.network.delay(fault as usize, &from, &to, late);
             }
             ByzantineBehaviour::Twins => {
-                if let Some(twin) = twin(&self.state.world, node) {
+                if let Some(twin) = twin(&self.state.plan, node) {
                     self.start(twin);
                 }
             }
@@ -112,8 +112,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         match attack.how {
             ByzantineBehaviour::Late(_) => self.state.network.end(fault as usize),
             ByzantineBehaviour::Twins => {
-                let node = self.state.world.identity(machine);
-                if let Some(twin) = twin(&self.state.world, node) {
+                let node = self.state.plan.identity(machine);
+                if let Some(twin) = twin(&self.state.plan, node) {
                     self.crash(twin);
                 }
             }
@@ -152,7 +152,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Shows an incoming message to a node's adversaries before the process receives it.
     pub(super) fn show_to_adversaries(&mut self, machine: MachineId, input: &Input<P>) {
         if let Input::Message { from, message } = input {
-            let from = self.state.world.identity(*from);
+            let from = self.state.plan.identity(*from);
             for corruption in &mut self.nodes[machine.index()].adversaries {
                 corruption.adversary.hears(from, message);
             }
@@ -183,18 +183,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 }
 
-fn twin(world: &Plan, node: NodeId) -> Option<MachineId> {
-    world.machines_of(node).nth(1)
+fn twin(plan: &Plan, node: NodeId) -> Option<MachineId> {
+    plan.machines_of(node).nth(1)
 }
 
 /// Returns the source and destination endpoints of the links from a Byzantine node to the targets of its attack.
-fn links(world: &Plan, node: NodeId, attack: &ByzantineAttack) -> (Vec<Endpoint>, Vec<Endpoint>) {
-    let ends_of = |node| world.machines_of(node).map(Endpoint::Machine);
+fn links(plan: &Plan, node: NodeId, attack: &ByzantineAttack) -> (Vec<Endpoint>, Vec<Endpoint>) {
+    let ends_of = |node| plan.machines_of(node).map(Endpoint::Machine);
     let targets = match &attack.towards {
         Some(nodes) => nodes.iter().flat_map(ends_of).collect(),
-        None => {
-            (0..world.machines()).map(|machine| Endpoint::Machine(MachineId(machine))).collect()
-        }
+        None => (0..plan.machines()).map(|machine| Endpoint::Machine(MachineId(machine))).collect(),
     };
     (ends_of(node).collect(), targets)
 }

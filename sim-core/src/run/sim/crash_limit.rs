@@ -6,7 +6,7 @@ use super::{RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::fault::{Fault, FaultKind, FaultOrigin};
-use crate::environment::world::CrashLimit;
+use crate::environment::plan::CrashLimit;
 use crate::run::node::Node;
 use crate::values::id::MachineId;
 use crate::values::report::{Warning, warn};
@@ -31,7 +31,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Whether the limit, if there is one, allows an action to stop the server on this machine now.
     pub(super) fn may_stop_server(&self, machine: MachineId) -> bool {
-        let limit = self.state.world.crash_limit.as_ref();
+        let limit = self.state.plan.crash_limit.as_ref();
         limit.is_none_or(|limit| !limit.includes_actions || self.may_crash(machine))
     }
 
@@ -43,7 +43,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     fn allowance(&self) -> Option<Allowance> {
-        let (limit, nodes) = (self.state.world.crash_limit.as_ref()?, self.state.world.nodes);
+        let (limit, nodes) = (self.state.plan.crash_limit.as_ref()?, self.state.plan.nodes);
         let mut down = Vec::new();
         for machine in 0..nodes {
             if limit.counts(&self.nodes[machine as usize]) {
@@ -57,7 +57,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 impl RunState {
     /// Restricts a fault to the targets that fit in `allowance`, and skips it if none does.
     fn narrow_fault(&mut self, index: u32, mut allowance: Allowance) {
-        let Fault { at, kind, origin, .. } = &mut self.world.faults[index as usize];
+        let Fault { at, kind, origin, .. } = &mut self.plan.faults[index as usize];
         let (FaultKind::Crash { machines, .. } | FaultKind::Kill { machines }) = kind else {
             return;
         };

@@ -2,7 +2,7 @@
 //! and requests must be answered. This module is not generic over the protocol, so it is compiled only once.
 
 use crate::check::builtin;
-use crate::environment::world::Plan;
+use crate::environment::plan::Plan;
 use crate::values::id::RequestId;
 use crate::values::report::{Evidence, FailureKind};
 use crate::values::time::{Duration, Time};
@@ -72,9 +72,9 @@ enum LivenessWindow {
 
 impl Deadlines {
     /// Creates the deadline tracker for a run. Liveness properties are added afterwards, by calling `watch`.
-    pub(super) fn new(world: &Plan) -> Self {
-        let reply_within = world.reply_within;
-        let (last_fault, end) = (world.calm_from(), world.end);
+    pub(super) fn new(plan: &Plan) -> Self {
+        let reply_within = plan.reply_within;
+        let (last_fault, end) = (plan.calm_from(), plan.end);
         let mut deadlines = Self { reply_within, last_fault, end, ..Self::default() };
         deadlines.open_goals();
         deadlines

@@ -70,7 +70,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.counters.syncs += 1;
         let node = &mut self.nodes[machine.index()];
         node.syncs += 1;
-        let usual = self.state.world.disk.fsync;
+        let usual = self.state.plan.disk.fsync;
         let (slowing_fault, slow) = node.disk.slowdown().unzip();
         let drawn = match slow.unwrap_or(usual) {
             DelayDistribution::Fixed(length) => length,
@@ -154,7 +154,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             |lost| {
                 ask(
                     self.state.decider.as_ref(),
-                    lost.left(&self.state.world.disk, &mut draw),
+                    lost.left(&self.state.plan.disk, &mut draw),
                     decide,
                 )
             },

@@ -38,8 +38,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Ends the load early if the service has resumed, and otherwise looks again later.
     #[cold]
     pub(super) fn watch_recovery(&mut self) {
-        let (now, clients) = (self.state.now, self.state.world.clients.count);
-        if self.state.ending.has_begun || clients > 0 && now >= self.state.world.clients.until {
+        let (now, clients) = (self.state.now, self.state.plan.clients.count);
+        if self.state.ending.has_begun || clients > 0 && now >= self.state.plan.clients.until {
             return;
         }
         let operations = self.history.operations();
@@ -80,10 +80,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if state.timing_mut().plan.early_end.is_none() {
             return;
         }
-        let fault = &state.world.faults[index];
+        let fault = &state.plan.faults[index];
         let over = fault.until.unwrap_or(fault.at).saturating_add(Duration::from_nanos(1));
-        state.world.traps[trap].until = over;
-        state.deadlines.count_from(state.world.calm_from());
+        state.plan.traps[trap].until = over;
+        state.deadlines.count_from(state.plan.calm_from());
         if let Some(end) = state.node_workload_end() {
             self.queue.push_before_all(end, Event::WorkloadEnds);
         }
@@ -93,7 +93,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 impl RunState {
     fn end_early(&mut self) {
         let EarlyEnd { load, tail } = self.timing_mut().plan.early_end.expect("the run is watched");
-        let clients = &mut self.world.clients;
+        let clients = &mut self.plan.clients;
         clients.until = clients.until.min(self.now.saturating_add(load));
         self.end_run_at(self.now.saturating_add(load).saturating_add(tail));
     }
@@ -101,8 +101,8 @@ impl RunState {
     /// Brings the end of the run forward, as far as its time limits allow.
     pub(super) fn end_run_at(&mut self, end: Time) {
         let end = end.max(self.deadlines.last());
-        if end < self.world.end {
-            self.world.end = end;
+        if end < self.plan.end {
+            self.plan.end = end;
             self.deadlines.end_at(end);
             self.timing_mut().log.early_end = Some(end);
         }

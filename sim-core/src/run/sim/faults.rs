@@ -22,7 +22,7 @@ impl RunState {
     /// further faults, which are appended to the same list.
     fn fault_in_force(&self, number: u32) -> Option<Fault> {
         let is_cancelled = self.cancelled_faults.contains(&number);
-        (!is_cancelled).then(|| self.world.faults[number as usize].clone())
+        (!is_cancelled).then(|| self.plan.faults[number as usize].clone())
     }
 }
 
@@ -293,7 +293,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             {
                 self.fire_at_once(machine, timer);
             }
-            if self.state.world.seeded_resume {
+            if self.state.plan.seeded_resume {
                 self.shuffle_sources(machine);
             }
             self.resume_step(machine);

@@ -32,7 +32,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn count_request(&mut self, client: ClientId, outcome: &Outcome<C::Told>) {
         let now = self.state.now;
         let is_load = !self.state.ending.has_begun
-            && now < self.state.world.clients.until
+            && now < self.state.plan.clients.until
             && !self.clients[client.index()].is_on_script_line();
         let timing = self.state.timing_mut();
         let Some(limit) = timing.plan.load_limit.filter(|_| is_load) else { return };
@@ -53,13 +53,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 impl RunState {
     fn end_load(&mut self, limit: LoadLimit, last_line: Time) {
         let now = self.now;
-        self.world.clients.until = now;
+        self.plan.clients.until = now;
         // A fault that has already been triggered is in the schedule, and so keeps its length.
-        for trap in &mut self.world.traps {
+        for trap in &mut self.plan.traps {
             trap.until = trap.until.min(now.saturating_add(Duration::from_nanos(1)));
         }
         self.armed.expires = now;
-        let calm = self.world.calm_from();
+        let calm = self.plan.calm_from();
         if calm < self.deadlines.last_fault() && now < self.deadlines.last_fault() {
             self.deadlines.count_from(calm.max(now));
         }

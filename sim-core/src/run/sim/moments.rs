@@ -117,7 +117,7 @@ impl RunState {
     fn counted_node(&self, node: CountedNode, roles: &[Option<&str>]) -> Option<MachineId> {
         let role = match node {
             CountedNode::Named(node) => {
-                return (node.0 < self.world.nodes).then_some(MachineId(node.0));
+                return (node.0 < self.plan.nodes).then_some(MachineId(node.0));
             }
             CountedNode::Role(role) => role,
         };
@@ -219,7 +219,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     fn roles(&self) -> Vec<Option<&'static str>> {
-        let nodes = &self.nodes[..self.state.world.nodes as usize];
+        let nodes = &self.nodes[..self.state.plan.nodes as usize];
         nodes.iter().map(|node| node.process.as_ref().map(P::role)).collect()
     }
 
@@ -302,10 +302,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if reached.is_empty() {
             return false;
         }
-        let first = self.state.world.faults.len();
+        let first = self.state.plan.faults.len();
         reached.into_iter().for_each(|index| self.start_triggered(index, machine));
         let next = self.state.now.saturating_add(Duration::from_nanos(1));
-        let crash = self.state.world.faults.iter().zip(0..).skip(first).find(|(fault, _)| {
+        let crash = self.state.plan.faults.iter().zip(0..).skip(first).find(|(fault, _)| {
             let is_crash = fault.kind.family().is_crash_or_kill();
             is_crash && fault.at <= next && fault.kind.machines().contains(&machine)
         });
@@ -328,13 +328,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.armed.expires = now;
         match starts {
             Triggered::Fault(trap) => {
-                let first = self.state.world.faults.len();
+                let first = self.state.plan.faults.len();
                 // A nanosecond later, the fault follows its whole instant, as one with a fixed time would. That lets shrinking
                 // replace the trigger. Without any latency, however, the rest of the request fits into that instant.
                 let is_instant =
-                    number == 0 || self.state.world.network.link.latency.shortest().is_zero();
+                    number == 0 || self.state.plan.network.link.latency.shortest().is_zero();
                 self.state.fire(trap, machine, is_instant);
-                if self.state.world.faults.len() == first {
+                if self.state.plan.faults.len() == first {
                     return;
                 }
                 self.queue_trap_faults(machine, first);

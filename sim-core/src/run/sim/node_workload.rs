@@ -31,7 +31,7 @@ impl RunState {
     /// run has no such phase, and must behave the same. It does have the same last fault and the same deadlines.
     pub(super) fn node_workload_end(&self) -> Option<Time> {
         let deadlines = self.deadlines.goals.iter().map(|goal| goal.deadline);
-        let first = deadlines.min().filter(|deadline| *deadline <= self.world.end)?;
-        Some(self.world.last_fault().max(Time::from_nanos(first.as_nanos() / 2)))
+        let first = deadlines.min().filter(|deadline| *deadline <= self.plan.end)?;
+        Some(self.plan.last_fault().max(Time::from_nanos(first.as_nanos() / 2)))
     }
 }

@@ -5,7 +5,7 @@ use super::{Event, FingerprintTag, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::network::EndpointIndex;
-use crate::environment::world::Plan;
+use crate::environment::plan::Plan;
 use crate::observe::trace::{NonDeliveryReason, TraceEvent};
 use crate::run::node::Input;
 use crate::run::scheduler::{DelayPredicate, DueMessage};
@@ -15,10 +15,10 @@ use crate::values::time::{Duration, Time};
 /// Looks up the adversarial scheduler named in the network settings. Returns its predicate for selecting messages, and
 /// how long it delays them.
 pub(super) fn scheduler_of<P: Protocol>(
-    world: &Plan,
+    plan: &Plan,
     known: &[(&'static str, DelayPredicate<P>)],
 ) -> Option<(DelayPredicate<P>, Duration)> {
-    let (wanted, late) = world.network.scheduler?;
+    let (wanted, late) = plan.network.scheduler?;
     let found = known.iter().find(|(name, _)| *name == wanted);
     let (_, puts_off) = found.unwrap_or_else(|| panic!("there is no scheduler `{wanted}`"));
     Some((*puts_off, late))
@@ -54,7 +54,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         message: &P::Message,
     ) -> Option<Time> {
         let (puts_off, late) = self.scheduler?;
-        let (sender, receiver) = (self.state.world.identity(from), self.state.world.identity(to));
+        let (sender, receiver) = (self.state.plan.identity(from), self.state.plan.identity(to));
         let due = DueMessage { from: sender, to: receiver, message, nodes: &self.nodes };
         puts_off(&due).then(|| self.state.now.saturating_add(late))
     }

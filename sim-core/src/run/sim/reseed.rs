@@ -3,7 +3,7 @@
 use super::Simulation;
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
-use crate::environment::world::SeedChange;
+use crate::environment::plan::SeedChange;
 use crate::values::id::MachineId;
 use crate::values::rng::{RngKey, RootRngKeys};
 
@@ -13,7 +13,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn plan_reseeds(&mut self) {
         // Reseeds scheduled for the same instant are applied in the order given. The queue breaks such ties by slot
         // index, and at this point slots are allocated in insertion order.
-        for &SeedChange { at, seed } in &self.state.world.reseeds {
+        for &SeedChange { at, seed } in &self.state.plan.reseeds {
             self.queue.push_before_all(at, super::Event::Reseed { seed });
         }
     }
@@ -24,7 +24,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let RootRngKeys { network, ties, clients, .. } = self.state.keys;
         self.state.network.draw_from(network);
         self.queue.draw_ties_from(ties);
-        for machine in (0..self.state.world.machines()).map(MachineId) {
+        for machine in (0..self.state.plan.machines()).map(MachineId) {
             self.reseed_machine(machine);
         }
         for client in &mut self.clients {

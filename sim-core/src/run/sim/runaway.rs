@@ -58,7 +58,7 @@ impl<'a> PendingWork<'a> {
     }
 
     fn evidence(&self, run: &RunState) -> Evidence {
-        let limits = run.world.limits;
+        let limits = run.plan.limits;
         let exceeded = |limit: u64, when, key| {
             format!("more than {limit} events {when}; if this is expected, raise limits.{key}")
         };
@@ -114,7 +114,7 @@ impl<'a> PendingWork<'a> {
     }
 
     fn messages_per_link(&self, run: &RunState) -> u64 {
-        self.in_flight() / u64::from(run.world.nodes).pow(2).max(1)
+        self.in_flight() / u64::from(run.plan.nodes).pow(2).max(1)
     }
 }
 

@@ -50,7 +50,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     pub(super) fn show_cluster_to_goals(&mut self) {
-        let core = &self.state.world.core;
+        let core = &self.state.plan.core;
         let process = |index: usize| {
             let node = &self.nodes[index];
             self.state.clocks.switch_to(&node.clock, self.state.now);

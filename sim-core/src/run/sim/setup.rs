@@ -8,7 +8,7 @@ use crate::contract::client::{Client, ScriptedTask};
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::adversary::ForgeFn;
-use crate::environment::world::Plan;
+use crate::environment::plan::Plan;
 use crate::run::scheduler::DelayPredicate;
 use crate::values::id::RequestId;
 use crate::values::rng::KeyedRng;
@@ -22,7 +22,7 @@ pub struct SimulationSetup<P: Protocol, C: Client<P>> {
     /// The source of all randomness.
     pub seed: u64,
     /// The settings and the faults.
-    pub world: Plan,
+    pub plan: Plan,
     /// The config of each node.
     pub cluster: Cluster<P::Config>,
     /// The configs that nodes can be upgraded to. Upgrade faults refer to them by index.
@@ -51,10 +51,10 @@ pub struct SimulationSetup<P: Protocol, C: Client<P>> {
 
 impl<P: Protocol, C: Client<P>> SimulationSetup<P, C> {
     /// Creates a setup without clients, in which only the built-in properties are checked.
-    pub fn new(seed: u64, world: Plan, cluster: Cluster<P::Config>) -> Self {
+    pub fn new(seed: u64, plan: Plan, cluster: Cluster<P::Config>) -> Self {
         Self {
             seed,
-            world,
+            plan,
             cluster,
             upgrades: Vec::new(),
             workload: None,

@@ -24,7 +24,7 @@ use crate::contract::supervision::Supervision;
 use crate::environment::clock::Clock;
 use crate::environment::fault::{AvailabilityChange, Fault, FaultKind};
 use crate::environment::network::{LinkCounters, Network};
-use crate::environment::world::Plan;
+use crate::environment::plan::Plan;
 use crate::observe::violation::Violation;
 use crate::run::counters::RunCounters;
 use crate::run::panics::panic_message;
@@ -37,7 +37,7 @@ use crate::values::time::Time;
 /// The protocol-independent state of a run, including the current time, the network and the statistics.
 pub(super) struct RunState {
     pub(super) keys: RootRngKeys,
-    pub(super) world: Plan,
+    pub(super) plan: Plan,
     /// The indices of the faults whose remaining events have no effect, because the limit on crashes has skipped them, or
     /// the ending has cancelled or ended them.
     pub(super) cancelled_faults: BTreeSet<u32>,
@@ -120,18 +120,18 @@ impl RunState {
     /// nodes.
     pub(super) fn new(
         seed: u64,
-        mut world: Plan,
+        mut plan: Plan,
         configs: u32,
         admin_tasks: Option<Rc<AdminTasks>>,
         decider: Option<SharedDecider>,
     ) -> Self {
-        assert_eq!(configs, world.nodes, "the cluster must have one config for each node");
-        world.add_twin_machines();
+        assert_eq!(configs, plan.nodes, "the cluster must have one config for each node");
+        plan.add_twin_machines();
         let keys = RootRngKeys::new(seed);
-        let traps = TriggeredFaultStates::new(&world);
-        let mut network = Network::new(keys.network, world.machines(), &world.network);
-        network.limit(&world.traffic);
-        let swap = world.swaps_a_reply.then(|| Box::new(ReplySwapper::new(&keys, &world)));
+        let traps = TriggeredFaultStates::new(&plan);
+        let mut network = Network::new(keys.network, plan.machines(), &plan.network);
+        network.limit(&plan.traffic);
+        let swap = plan.swaps_a_reply.then(|| Box::new(ReplySwapper::new(&keys, &plan)));
         Self {
             keys,
             cancelled_faults: BTreeSet::new(),
@@ -141,10 +141,10 @@ impl RunState {
             positions: LinkCounters::new(),
             late: Vec::new(),
             requests: RequestLog::default(),
-            ending: EndingState::new(world.nodes),
-            spare_clients: world.spare_clients,
+            ending: EndingState::new(plan.nodes),
+            spare_clients: plan.spare_clients,
             sync_delays: SyncDelays::default(),
-            deadlines: Deadlines::new(&world),
+            deadlines: Deadlines::new(&plan),
             last_fault: Time::ZERO,
             counters: RunCounters::default(),
             firsts: Vec::new(),
@@ -166,7 +166,7 @@ impl RunState {
             unplanned_crashes: 0,
             running: None,
             poisoned: false,
-            world,
+            plan,
             traps,
             decider,
         }
@@ -191,7 +191,7 @@ impl RunState {
     /// Events with the same time are ordered as follows: faults first, then process start-ups, then client events. The
     /// exception is a fault that affects a process at time zero, which is queued after that process has started.
     pub(super) fn queue_initial_events(&self, plan: &mut dyn FnMut(Time, InitialEvent)) {
-        for (number, fault) in (0..).zip(&self.world.faults) {
+        for (number, fault) in (0..).zip(&self.plan.faults) {
             if !hits_process_at_start(fault) {
                 plan(fault.at, InitialEvent::FaultBegins(number));
             }
@@ -199,17 +199,17 @@ impl RunState {
                 plan(until, InitialEvent::FaultEnds(number));
             }
         }
-        for machine in (0..self.world.machines()).map(MachineId) {
-            if starts_at_once(&self.world, machine) {
+        for machine in (0..self.plan.machines()).map(MachineId) {
+            if starts_at_once(&self.plan, machine) {
                 plan(Time::ZERO, InitialEvent::Start(machine));
             }
         }
-        for (number, fault) in (0..).zip(&self.world.faults) {
+        for (number, fault) in (0..).zip(&self.plan.faults) {
             if hits_process_at_start(fault) {
                 plan(fault.at, InitialEvent::FaultBegins(number));
             }
         }
-        for (number, trap) in (0..).zip(&self.world.traps) {
+        for (number, trap) in (0..).zip(&self.plan.traps) {
             if trap.targets_current_role() {
                 plan(trap.from, InitialEvent::TrapSet(number));
             }
@@ -218,7 +218,7 @@ impl RunState {
 
     /// Creates a machine's clock, with its initial offset and drift.
     pub(super) fn clock(&self, machine: MachineId) -> Clock {
-        Clock::off_by(self.world.clock(machine, &self.keys))
+        Clock::off_by(self.plan.clock(machine, &self.keys))
     }
 
     /// Returns the arrival time of an operation that had to wait before it was invoked, or `None` if the operation did
@@ -242,8 +242,8 @@ impl RunState {
     /// point.
     fn reached_first(&mut self, point: &'static str) {
         self.firsts.push(self.now);
-        if self.world.until.contains(&point) {
-            self.world.end = self.now;
+        if self.plan.until.contains(&point) {
+            self.plan.end = self.now;
         }
     }
 
@@ -271,9 +271,9 @@ fn hits_process_at_start(fault: &Fault) -> bool {
 
 /// Returns whether a machine starts at time zero. Two kinds of machines are started by a fault instead: nodes that join
 /// late, and the duplicates of a node ("twins") that a Byzantine fault creates.
-fn starts_at_once(world: &Plan, machine: MachineId) -> bool {
-    let node = world.identity(machine);
+fn starts_at_once(plan: &Plan, machine: MachineId) -> bool {
+    let node = plan.identity(machine);
     let own = MachineId(node.0);
     let creates = |kind: &FaultKind| machine != own && kind.doubles().contains(&own);
-    !world.late.contains(&node) && !world.fault_kinds().any(creates)
+    !plan.late.contains(&node) && !plan.fault_kinds().any(creates)
 }

@@ -6,7 +6,7 @@ use std::fmt::Debug;
 
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;
-use crate::environment::world::Plan;
+use crate::environment::plan::Plan;
 use crate::values::hash::content;
 use crate::values::id::{ClientId, RequestId};
 use crate::values::rng::{KeyedRng, RootRngKeys};
@@ -38,9 +38,9 @@ struct RecordedReplies {
 const MEMORY: usize = 64;
 
 impl ReplySwapper {
-    pub(super) fn new(keys: &RootRngKeys, world: &Plan) -> Self {
+    pub(super) fn new(keys: &RootRngKeys, plan: &Plan) -> Self {
         let mut draw = keys.swarm.about(content("a reply is swapped")).draw();
-        let served = world.clients.until.min(world.end).since(Time::ZERO);
+        let served = plan.clients.until.min(plan.end).since(Time::ZERO);
         let after = Time::ZERO + draw.between(Duration::ZERO, served);
         let (asked, kinds) = (SmallMap::default(), Vec::new());
         Self { draw, after, asked, kinds, chosen: None, is_done: false }

@@ -12,11 +12,11 @@ use crate::contract::context::Effect;
 use crate::contract::decide::{MidStepCrash, StepCause, ask};
 use crate::contract::protocol::{MessageKindId, Protocol};
 use crate::environment::fault::{Fault, FaultOrigin};
+use crate::environment::plan::Plan;
 use crate::environment::schedule::StepKind;
 use crate::environment::trap::{
     MessageTampering, Trigger, TriggeredAction, TriggeredFault, TriggeredFaultTargets,
 };
-use crate::environment::world::Plan;
 use crate::observe::trace::TraceEvent;
 use crate::run::node::Node;
 use crate::values::fate::DeliveryOutcome;
@@ -69,10 +69,10 @@ impl TriggerEvent<'_> {
 }
 
 impl TriggeredFaultStates {
-    pub(super) fn new(world: &Plan) -> Self {
-        let machines = if world.traps.is_empty() { 0 } else { world.machines() as usize };
+    pub(super) fn new(plan: &Plan) -> Self {
+        let machines = if plan.traps.is_empty() { 0 } else { plan.machines() as usize };
         Self {
-            states: vec![TriggeredFaultState::default(); world.traps.len()],
+            states: vec![TriggeredFaultState::default(); plan.traps.len()],
             roles: vec![(u32::MAX, ""); machines],
         }
     }
@@ -117,7 +117,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn fire_for_current_role(&mut self, number: usize) {
         let role_of =
             |machine: MachineId| self.nodes[machine.index()].process.as_ref().map(P::role);
-        let first = self.state.world.faults.len();
+        let first = self.state.plan.faults.len();
         if let Some(machine) = self.state.fire_for_current_role(number, &role_of) {
             self.queue_trap_faults(machine, first);
         }
@@ -170,7 +170,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let mut earliest: Option<(MidStepCrash, Time)> = None;
         for index in 0..self.state.armed.mid_step.len() {
             let number = self.state.armed.mid_step[index];
-            let (is_triggered, after) = match &self.state.world.traps[number].when {
+            let (is_triggered, after) = match &self.state.plan.traps[number].when {
                 Trigger::Role(role) => {
                     (self.state.traps.new_role(machine, node) == Some(role), None)
                 }
@@ -196,9 +196,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if !self.state.armed.faults.may_match(what) {
             return;
         }
-        let first = self.state.world.faults.len();
+        let first = self.state.plan.faults.len();
         self.state.fire_all(machine, receiver, what);
-        if self.state.world.faults.len() > first {
+        if self.state.plan.faults.len() > first {
             self.queue_trap_faults(machine, first);
         }
     }
@@ -207,8 +207,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// `first` is the index of the first new fault.
     #[cold]
     pub(super) fn queue_trap_faults(&mut self, machine: MachineId, first: usize) {
-        for index in first..self.state.world.faults.len() {
-            let fault = &self.state.world.faults[index];
+        for index in first..self.state.plan.faults.len() {
+            let fault = &self.state.plan.faults[index];
             if let Some(trace) = &mut self.trace {
                 trace.happened(self.state.now, &TraceEvent::Sprung { machine, fault });
             }
@@ -228,8 +228,8 @@ impl RunState {
         number: usize,
         role_of: &dyn Fn(MachineId) -> Option<&'static str>,
     ) -> Option<MachineId> {
-        let Trigger::Role(role) = self.world.traps[number].when else { return None };
-        let machines = self.world.machines();
+        let Trigger::Role(role) = self.plan.traps[number].when else { return None };
+        let machines = self.plan.machines();
         let holders: Vec<MachineId> = (0..machines)
             .map(MachineId)
             .filter(|&machine| role_of(machine) == Some(role))
@@ -248,7 +248,7 @@ impl RunState {
     pub(super) fn fire(&mut self, number: usize, it: MachineId, is_instant: bool) {
         if let Some(draw) = self.try_fire(number) {
             let targets =
-                TriggeredFaultTargets { it, receiver: None, machines: self.world.machines() };
+                TriggeredFaultTargets { it, receiver: None, machines: self.plan.machines() };
             self.inject_fault_after(
                 if is_instant { Duration::ZERO } else { NEXT },
                 number,
@@ -260,15 +260,15 @@ impl RunState {
 
     /// Appends all faults that are triggered by a protocol event to the fault schedule.
     fn fire_all(&mut self, it: MachineId, receiver: Option<MachineId>, what: TriggerEvent<'_>) {
-        for number in 0..self.world.traps.len() {
-            let trap = &self.world.traps[number];
+        for number in 0..self.plan.traps.len() {
+            let trap = &self.plan.traps[number];
             if !matches!(trap.blow, TriggeredAction::Fault(_)) || !what.matches(&trap.when) {
                 continue;
             }
             if let Some(draw) = self.try_fire(number) {
                 self.inject_fault(
                     number,
-                    TriggeredFaultTargets { it, receiver, machines: self.world.machines() },
+                    TriggeredFaultTargets { it, receiver, machines: self.plan.machines() },
                     draw,
                 );
             }
@@ -279,8 +279,8 @@ impl RunState {
     /// how many faults were applied.
     fn tamper(&mut self, kind: MessageKindId, drawn: DeliveryOutcome) -> (DeliveryOutcome, usize) {
         let (mut fate, mut times) = (drawn, 0);
-        for number in 0..self.world.traps.len() {
-            let trap = &self.world.traps[number];
+        for number in 0..self.plan.traps.len() {
+            let trap = &self.plan.traps[number];
             let TriggeredAction::Tamper(tampering) = trap.blow else { continue };
             if !TriggerEvent::Message(kind).matches(&trap.when) || drawn == DeliveryOutcome::Cut {
                 continue;
@@ -305,7 +305,7 @@ impl RunState {
     ) -> Option<(MidStepCrash, Time)> {
         let mut draw = self.try_fire(number)?;
         self.record_firing(number);
-        let trap = &self.world.traps[number];
+        let trap = &self.plan.traps[number];
         let after = after.unwrap_or_else(|| draw.index(effects + 1));
         let lasting = trap.lasting.map(|lasting| lasting.draw(&mut draw));
         Some((MidStepCrash { after, lasting }, last_moment(trap)))
@@ -314,7 +314,7 @@ impl RunState {
     /// Records that a fault's trigger has occurred, and decides whether the fault fires. If it does, returns the random
     /// number generator for choosing the fault's details.
     fn try_fire(&mut self, number: usize) -> Option<KeyedRng> {
-        let trap = &self.world.traps[number];
+        let trap = &self.plan.traps[number];
         let seen = self.traps.count(number, trap, self.now)?;
         let key = self.keys.nemesis.about(TRAPS).about(number as u64).about(seen);
         let key = ask(self.decider.as_ref(), key, |decider, key| decider.trap(number, key));
@@ -323,7 +323,7 @@ impl RunState {
     }
 
     fn record_firing(&mut self, number: usize) {
-        let TriggeredFault { rest, ref blow, .. } = self.world.traps[number];
+        let TriggeredFault { rest, ref blow, .. } = self.plan.traps[number];
         if let TriggeredAction::Tamper(_) = blow {
             self.counters.fault(blow.family());
         }
@@ -332,7 +332,7 @@ impl RunState {
         let state = &mut self.traps.states[number];
         state.sprung += 1;
         state.ready = self.now.saturating_add(rest);
-        if state.is_finished(&self.world.traps[number], self.now) {
+        if state.is_finished(&self.plan.traps[number], self.now) {
             self.armed.expires = self.now;
         }
     }
@@ -349,12 +349,12 @@ impl RunState {
         targets: TriggeredFaultTargets,
         mut draw: KeyedRng,
     ) {
-        let trap = &self.world.traps[number];
+        let trap = &self.plan.traps[number];
         let TriggeredAction::Fault(kind) = &trap.blow else { return };
         let Some((at, until)) = interval(trap, self.now, least, &mut draw) else { return };
         let Some(kind) = targets.resolve(kind, &mut draw) else { return };
         self.record_firing(number);
-        self.world.faults.push(Fault { at, until, kind, origin: FaultOrigin::Triggered });
+        self.plan.faults.push(Fault { at, until, kind, origin: FaultOrigin::Triggered });
     }
 }
 

@@ -43,7 +43,7 @@ impl From<RunStop> for PropertyResult {
 ///
 /// let reason = || Reason::new(ReasonKind::Unsupported, "multicast is not simulated");
 /// setup.workload = Some(std::rc::Rc::new(move |_, _| stop_run(reason())));
-/// setup.world.clients.count = 1;
+/// setup.plan.clients.count = 1;
 /// let mut run = sim_core::internal::Simulation::new(setup);
 /// run.run();
 /// assert_eq!(run.stopped_by(), Some(&PropertyResult::NotChecked(reason())));

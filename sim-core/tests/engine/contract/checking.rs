@@ -7,7 +7,7 @@ use std::rc::Rc;
 use sim_core::check::Step;
 use sim_core::internal::Simulation;
 use sim_core::internal::check::builtin;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::{Context, MachineId, NodeId, Time};
 
 use crate::common::*;
@@ -23,7 +23,7 @@ struct ObservedStep {
 }
 
 /// Runs a simulation and returns every step that was passed to the invariants.
-fn observed_steps(seed: u64, world: &Plan, handler: Handler) -> Vec<ObservedStep> {
+fn observed_steps(seed: u64, plan: &Plan, handler: Handler) -> Vec<ObservedStep> {
     let seen = Rc::new(RefCell::new(Vec::new()));
     let notes = Rc::clone(&seen);
     let watch = InvariantFn(move |step: &Step<'_, TestNode>| {
@@ -36,7 +36,7 @@ fn observed_steps(seed: u64, world: &Plan, handler: Handler) -> Vec<ObservedStep
         });
         Ok(())
     });
-    let mut setup = test_setup(seed, world, handler);
+    let mut setup = test_setup(seed, plan, handler);
     setup.invariants.push(("watch", Box::new(watch)));
     let _ = simulate(setup);
     seen.take()
@@ -54,9 +54,9 @@ fn votes(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 }
 
 fn slow_disk() -> Plan {
-    let mut world = world(2, ms(1), 100);
-    world.disk.fsync = ms(50).into();
-    world
+    let mut plan = plan(2, ms(1), 100);
+    plan.disk.fsync = ms(50).into();
+    plan
 }
 
 #[test]
@@ -129,10 +129,10 @@ fn rule_13_wherever_a_crash_falls_only_the_effects_before_it_are_checked() {
         }
     }
     let all = ["-> * 1", "write 2", "flush", "-> * 3"];
-    let world = with_permanent(slow_disk(), 5, crash_mid_step(0));
+    let plan = with_permanent(slow_disk(), 5, crash_mid_step(0));
     let mut lengths = [0; 5];
     for seed in 0..200 {
-        let seen = observed_steps(seed, &world, handler);
+        let seen = observed_steps(seed, &plan, handler);
         let cut = seen.iter().rfind(|step| step.machine == 0).unwrap();
         assert_eq!(cut.memory, None, "even if all effects took place");
         assert_eq!(cut.effects, all[..cut.effects.len()]);

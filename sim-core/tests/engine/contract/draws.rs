@@ -11,8 +11,8 @@ use sim_core::internal::Simulation;
 use sim_core::internal::adversary::Adversary;
 use sim_core::internal::client::ScriptedTask;
 use sim_core::internal::fault::{DiskFault, FaultKind};
+use sim_core::internal::plan::{LinkSettings, Plan, RequestPacing};
 use sim_core::internal::rng::RngKey;
-use sim_core::internal::world::{LinkSettings, Plan, RequestPacing};
 use sim_core::protocol::Tag;
 use sim_core::{ClientId, Context, MachineId, NodeId, RequestId};
 
@@ -62,16 +62,16 @@ fn random_sender_with_second_timer(me: &mut TestNode, cx: &mut Context<TestNode>
     }
 }
 
-fn unreliable_world() -> Plan {
-    let mut world = world(3, ms(0), 100);
-    world.network.link = LinkSettings {
+fn unreliable_plan() -> Plan {
+    let mut plan = plan(3, ms(0), 100);
+    plan.network.link = LinkSettings {
         latency: DelayDistribution::Uniform { from: ms(1), to: ms(20) },
         loss: Probability::from_percent(10),
         duplicate: Probability::from_percent(10),
         reorder: Probability::from_percent(10),
     };
-    world.disk.fsync = DelayDistribution::Uniform { from: ms(1), to: ms(5) };
-    world
+    plan.disk.fsync = DelayDistribution::Uniform { from: ms(1), to: ms(5) };
+    plan
 }
 
 /// Extracts the timestamped events that depend on randomness: message arrivals, timers, fsyncs and chosen destinations.
@@ -86,9 +86,9 @@ fn facts(log: &EventLog) -> BTreeSet<(u64, String)> {
 #[test]
 fn rule_6_taking_a_message_away_changes_no_other() {
     for seed in 0..20 {
-        let all = facts(&log_of(seed, &unreliable_world(), random_sender));
+        let all = facts(&log_of(seed, &unreliable_plan(), random_sender));
         UNSENT.set(91);
-        let fewer = facts(&log_of(seed, &unreliable_world(), random_sender));
+        let fewer = facts(&log_of(seed, &unreliable_plan(), random_sender));
         UNSENT.set(0);
         assert!(fewer.is_subset(&all), "seed {seed}");
         let gone: Vec<_> = all.difference(&fewer).collect();
@@ -110,9 +110,9 @@ fn rule_6_taking_a_message_away_changes_none_of_the_same_step() {
     }
     for seed in 0..20 {
         TO_N1_TOO.set(true);
-        let both = facts(&log_of(seed, &unreliable_world(), sends));
+        let both = facts(&log_of(seed, &unreliable_plan(), sends));
         TO_N1_TOO.set(false);
-        let one = facts(&log_of(seed, &unreliable_world(), sends));
+        let one = facts(&log_of(seed, &unreliable_plan(), sends));
         assert!(
             one.is_subset(&both),
             "seed {seed}: the message to n2 is as it was with the one to n1"
@@ -143,9 +143,9 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
         FaultKind::Link { from: machines(&[1]), to: machines(&[2]), link: LinkSettings::default() },
     ];
     for (seed, fault) in (0..).zip(faults) {
-        let calm = between(facts(&log_of(seed, &unreliable_world(), random_sender)));
-        let world = with_fault(unreliable_world(), 30, 60, fault.clone());
-        let faulty = between(facts(&log_of(seed, &world, random_sender)));
+        let calm = between(facts(&log_of(seed, &unreliable_plan(), random_sender)));
+        let plan = with_fault(unreliable_plan(), 30, 60, fault.clone());
+        let faulty = between(facts(&log_of(seed, &plan, random_sender)));
         assert!(calm.len() > 200, "{} facts", calm.len());
         assert_eq!(calm, faulty, "{fault:?}");
     }
@@ -153,12 +153,11 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
 
 #[test]
 fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
-    let crashes =
-        |seed, world: &Plan| log_of(seed, world, random_sender).timed("s2! crashes after");
+    let crashes = |seed, plan: &Plan| log_of(seed, plan, random_sender).timed("s2! crashes after");
     for seed in 0..50 {
-        let plan = with_fault(unreliable_world(), 30, 60, crash_mid_step(2));
+        let plan = with_fault(unreliable_plan(), 30, 60, crash_mid_step(2));
         let jump = FaultKind::ClockJump { machines: vec![MachineId(0)], by_nanos: 7 };
-        let mut behind_another = with_permanent(unreliable_world(), 10, jump);
+        let mut behind_another = with_permanent(unreliable_plan(), 10, jump);
         behind_another.faults.extend(plan.faults.clone());
         assert_eq!(crashes(seed, &plan).len(), 1);
         assert_eq!(crashes(seed, &plan), crashes(seed, &behind_another), "seed {seed}");
@@ -168,8 +167,8 @@ fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
 #[test]
 fn rule_6_an_extra_draw_does_not_affect_other_nodes_timers_or_fsyncs() {
     for seed in 0..20 {
-        let few = facts(&log_of(seed, &unreliable_world(), random_sender));
-        let many = facts(&log_of(seed, &unreliable_world(), random_sender_with_extra_choice));
+        let few = facts(&log_of(seed, &unreliable_plan(), random_sender));
+        let many = facts(&log_of(seed, &unreliable_plan(), random_sender_with_extra_choice));
         assert_ne!(few, many, "n0 chooses other receivers");
         let untouched = |facts: &BTreeSet<(u64, String)>| -> BTreeSet<(u64, String)> {
             let by_n0 = |line: &str| line.contains("<- s0") || line.contains("s0: ->");
@@ -184,8 +183,8 @@ fn rule_6_an_extra_draw_does_not_affect_other_nodes_timers_or_fsyncs() {
 #[test]
 fn rule_6_an_extra_timer_does_not_affect_other_timers() {
     for seed in 0..20 {
-        let one = facts(&log_of(seed, &unreliable_world(), random_sender));
-        let mut two = facts(&log_of(seed, &unreliable_world(), random_sender_with_second_timer));
+        let one = facts(&log_of(seed, &unreliable_plan(), random_sender));
+        let mut two = facts(&log_of(seed, &unreliable_plan(), random_sender_with_second_timer));
         let before = two.len();
         two.retain(|(_, line)| line != "s0 timer 2");
         assert!(before > two.len(), "the second timer fired");
@@ -201,7 +200,7 @@ fn rule_6_each_timer_of_each_node_has_lengths_of_its_own() {
             (0..10).for_each(|timer| cx.set_timer(timer, delay));
         }
     }
-    let log = log_of(1, &with_fault(unreliable_world(), 95, 96, crash(0)), handler);
+    let log = log_of(1, &with_fault(unreliable_plan(), 95, 96, crash(0)), handler);
     // Consider only timers that fired before the crash, so as to exclude those of the restarted process.
     let first = |&time: &u64| time < ms(95).as_nanos();
     let fired: BTreeSet<u64> = (0..3)
@@ -219,7 +218,7 @@ fn rule_6_an_absent_fault_draws_nothing() {
         ..LinkSettings::default()
     };
     let some = Probability::from_percent(20);
-    let arrivals = |link| facts(&log_of(3, &with_link(unreliable_world(), link), random_sender));
+    let arrivals = |link| facts(&log_of(3, &with_link(unreliable_plan(), link), random_sender));
     let all = arrivals(calm);
     let lossy = arrivals(LinkSettings { loss: some, ..calm });
     assert!(
@@ -237,7 +236,7 @@ fn rule_6_an_absent_fault_draws_nothing() {
 
 #[test]
 fn rule_6_no_two_messages_share_a_draw() {
-    let log = log_of(1, &unreliable_world(), random_sender);
+    let log = log_of(1, &unreliable_plan(), random_sender);
     let fates = log.starting("fate to");
     let after = fates.iter().filter_map(|fate| fate.split("after: ").nth(1)?.split(',').next());
     let latencies: Vec<&str> = after.collect();
@@ -258,8 +257,8 @@ impl Adversary<TestNode> for PassiveAdversary {
 
 #[test]
 fn rule_6_an_adversary_draws_from_a_stream_of_its_own() {
-    let without = log_of(7, &unreliable_world(), random_sender);
-    let mut simulation = Simulation::new(test_setup(7, &unreliable_world(), random_sender));
+    let without = log_of(7, &unreliable_plan(), random_sender);
+    let mut simulation = Simulation::new(test_setup(7, &unreliable_plan(), random_sender));
     let log = EventLog::default();
     simulation.follow(Box::new(log.clone()));
     simulation.corrupt(MachineId(1), Box::new(PassiveAdversary));
@@ -275,11 +274,11 @@ fn rule_6_an_extra_client_does_not_affect_other_clients() {
         }
     }
     let told = |count| {
-        let mut world = world(3, ms(0), 200);
-        world.network.link.latency = DelayDistribution::Uniform { from: us(100), to: ms(2) };
-        let mut setup = test_setup(5, &world, answers);
-        setup.world.clients.count = count;
-        setup.world.clients.pace = RequestPacing::Open { every: ms(5) };
+        let mut plan = plan(3, ms(0), 200);
+        plan.network.link.latency = DelayDistribution::Uniform { from: us(100), to: ms(2) };
+        let mut setup = test_setup(5, &plan, answers);
+        setup.plan.clients.count = count;
+        setup.plan.clients.pace = RequestPacing::Open { every: ms(5) };
         setup.workload =
             Some(Rc::new(|id: RequestId, draw| u64::from(id.number) << 32 | draw.below(1 << 20)));
         setup.script = vec![ScriptedTask { at: at(50), through: NodeId(0), task: 1, expect: None }];
@@ -322,7 +321,7 @@ fn rule_8_distributions_give_the_same_draws_on_every_platform() {
 #[test]
 fn rule_11_the_same_seed_has_the_same_fingerprint_on_any_thread() {
     let fingerprint =
-        |seed| simulate(test_setup(seed, &unreliable_world(), random_sender)).0.fingerprint();
+        |seed| simulate(test_setup(seed, &unreliable_plan(), random_sender)).0.fingerprint();
     let here: Vec<u64> = (0..8).map(fingerprint).collect();
     let there = std::thread::scope(|scope| {
         let threads: Vec<_> = (0..8).map(|seed| scope.spawn(move || fingerprint(seed))).collect();
@@ -363,16 +362,16 @@ fn rule_11_a_fingerprint_covers_sender_receiver_and_content_of_lost_messages() {
         sends(2, 1, 7)(cx, input);
     }
     let nothing_arrives = LinkSettings { loss: Probability::ALWAYS, ..LinkSettings::default() };
-    let world = with_link(world(3, ms(1), 50), nothing_arrives);
+    let plan = with_link(plan(3, ms(1), 50), nothing_arrives);
     let acts: [Handler; 4] = [first, another_message, another_receiver, another_sender];
-    let prints = acts.map(|handler| simulate(test_setup(1, &world, handler)).0.fingerprint());
+    let prints = acts.map(|handler| simulate(test_setup(1, &plan, handler)).0.fingerprint());
     assert_eq!(prints.iter().collect::<BTreeSet<_>>().len(), 4);
 }
 
 #[test]
 fn rule_11_the_fingerprints_of_these_runs_never_change() {
     let prints = [0, 1, 2]
-        .map(|seed| simulate(test_setup(seed, &unreliable_world(), random_sender)).0.fingerprint());
+        .map(|seed| simulate(test_setup(seed, &unreliable_plan(), random_sender)).0.fingerprint());
     assert_eq!(
         prints, GOLDEN_FINGERPRINTS,
         "update them only for an intended change of the engine"

@@ -16,9 +16,9 @@ fn all_at_once(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 }
 
 fn order(seed: u64, seeded: bool) -> Vec<u64> {
-    let mut world = world(3, ms(1), 10);
-    world.seeded_ties = seeded;
-    let (run, _) = simulate(test_setup(seed, &world, all_at_once));
+    let mut plan = plan(3, ms(1), 10);
+    plan.seeded_ties = seeded;
+    let (run, _) = simulate(test_setup(seed, &plan, all_at_once));
     run.process(MachineId(0)).unwrap().memory.clone()
 }
 
@@ -52,7 +52,7 @@ fn rule_7_earlier_times_come_first_whatever_was_planned_first() {
             (1..=50u8).rev().for_each(|timer| cx.set_timer(timer, us(u64::from(timer) * 37 % 53)));
         }
     }
-    let log = log_of(1, &world(3, ms(1), 10), handler);
+    let log = log_of(1, &plan(3, ms(1), 10), handler);
     let times: Vec<_> = log.lines().into_iter().map(|(time, _)| time).collect();
     assert!(times.is_sorted());
     assert_eq!(log.starting("s2 timer").len(), 50);
@@ -61,8 +61,8 @@ fn rule_7_earlier_times_come_first_whatever_was_planned_first() {
 #[test]
 fn rule_7_at_one_instant_faults_come_before_events_planned_later() {
     // The messages would arrive at 1 ms, the instant at which their receiver crashes.
-    let world = with_permanent(world(3, ms(1), 10), 1, crash(0));
-    let (run, log) = simulate(test_setup(1, &world, all_at_once));
+    let plan = with_permanent(plan(3, ms(1), 10), 1, crash(0));
+    let (run, log) = simulate(test_setup(1, &plan, all_at_once));
     assert_eq!(run.counters().to_the_down, 6);
     assert!(log.starting("s0 <- ").is_empty());
 }
@@ -78,10 +78,10 @@ fn rule_7_the_seed_may_order_timers_and_connections_after_a_pause() {
         all_at_once(me, cx, input);
     }
     let pause = sim_core::internal::fault::FaultKind::Pause { machines: vec![MachineId(0)] };
-    let world = with_fault(world(3, ms(5), 10), 1, 8, pause);
+    let plan = with_fault(plan(3, ms(5), 10), 1, 8, pause);
     let order = |seed, seeded| {
-        let mut setup = test_setup(seed, &world, handler);
-        setup.world.seeded_resume = seeded;
+        let mut setup = test_setup(seed, &plan, handler);
+        setup.plan.seeded_resume = seeded;
         let mut run = sim_core::internal::Simulation::new(setup);
         run.run();
         run.process(MachineId(0)).unwrap().memory.clone()

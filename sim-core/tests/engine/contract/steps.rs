@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::internal::ProcessStatus;
 use sim_core::internal::fault::{DiskFault, FaultKind};
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::protocol::{RecoveredEntry, SyncOutcome, Tag};
 use sim_core::{Context, MachineId, NodeId, Time};
 
@@ -34,7 +34,7 @@ fn rule_1_a_handler_runs_alone_and_to_completion() {
         INSIDE.set(false);
     }
     // With zero latency everything happens at the same time, but the steps must still not overlap.
-    let log = log_of(1, &world(2, ms(0), 10), handler);
+    let log = log_of(1, &plan(2, ms(0), 10), handler);
     assert_eq!(log.when("s0! stepped").last(), Some(&0), "no time passed");
     let mut open = false;
     for (_, line) in log.lines() {
@@ -63,7 +63,7 @@ fn rule_2_effects_take_place_in_the_order_recorded() {
             cx.multicast([N0].into_iter().collect(), 9);
         }
     }
-    let mut slow = world(1, ms(1), 100);
+    let mut slow = plan(1, ms(1), 100);
     slow.disk.fsync = ms(5).into();
     let log = log_of(1, &slow, handler);
     let expected = [
@@ -92,10 +92,10 @@ fn rule_2_a_crash_may_fall_between_any_two_effects() {
             _ => {}
         }
     }
-    let world = with_permanent(world(2, ms(1), 100), 5, crash_mid_step(0));
+    let plan = with_permanent(plan(2, ms(1), 100), 5, crash_mid_step(0));
     let mut seen = [0; 5];
     for seed in 0..500 {
-        let (run, log) = simulate(test_setup(seed, &world, handler));
+        let (run, log) = simulate(test_setup(seed, &plan, handler));
         let arrived = log.starting("s1 <- s0");
         let prefix: Vec<_> =
             (1..=arrived.len()).map(|number| format!("s1 <- s0 {number}")).collect();
@@ -126,9 +126,9 @@ fn persists(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 }
 
 fn slow_disk() -> Plan {
-    let mut world = world(2, ms(1), 100);
-    world.disk.fsync = ms(50).into();
-    world
+    let mut plan = plan(2, ms(1), 100);
+    plan.disk.fsync = ms(50).into();
+    plan
 }
 
 #[test]
@@ -159,11 +159,11 @@ fn rule_3_a_timer_counts_from_when_its_effect_takes_place() {
 #[test]
 fn rule_3_if_the_disk_fails_at_a_barrier_the_process_crashes() {
     for fsync in [0, 50] {
-        let mut world = slow_disk();
-        world.disk.fsync = ms(fsync).into();
+        let mut plan = slow_disk();
+        plan.disk.fsync = ms(fsync).into();
         let broken = disk_fault(0, DiskFault::Fails);
-        let world = with_fault(world, 0, 80, broken);
-        let (run, log) = simulate(test_setup(1, &world, persists));
+        let plan = with_fault(plan, 0, 80, broken);
+        let (run, log) = simulate(test_setup(1, &plan, persists));
         assert_eq!(log.when("s1 <- s0 1"), [1_000, 81_000], "of both processes");
         let crashes = log.when("s0! crashes after 2 of 5");
         assert_eq!(crashes, [fsync * 1_000], "after the message and the write: {log:?}");
@@ -194,8 +194,8 @@ fn rule_3_a_sync_that_fails_during_a_barrier_crashes_the_process() {
     }
     // The sync fails at 50 ms. The flush would complete at 52 ms, after the disk has recovered.
     let broken = disk_fault(0, DiskFault::Fails);
-    let world = with_fault(slow_disk(), 49, 51, broken);
-    let log = log_of(1, &world, handler);
+    let plan = with_fault(slow_disk(), 49, 51, broken);
+    let log = log_of(1, &plan, handler);
     assert_eq!(log.when("s0! crashes after 0 of 2"), [50_000], "{log:?}");
     assert!(log.when("s1 <- s0 2").iter().all(|&when| when > 100_000), "{log:?}");
 }
@@ -215,8 +215,8 @@ fn rule_3_a_barrier_over_nothing_written_takes_no_time() {
 
 #[test]
 fn rule_3_a_crash_at_a_barrier_drops_the_effects_behind_it() {
-    let world = with_fault(slow_disk(), 30, 60, crash(0));
-    let (run, log) = simulate(test_setup(1, &world, persists));
+    let plan = with_fault(slow_disk(), 30, 60, crash(0));
+    let (run, log) = simulate(test_setup(1, &plan, persists));
     assert_eq!(log.when("s0! crashes after 2 of 5"), [30_000], "{log:?}");
     assert_eq!(run.process(MachineId(0)).unwrap().found, []);
     // The new process repeats the step, but its flush would only complete at 110 ms, after the run ends.
@@ -261,11 +261,11 @@ fn rule_3_write_and_sync_do_not_wait() {
 
 #[test]
 fn rule_3_a_crash_may_lose_tear_or_keep_unsynced_writes() {
-    let mut world = with_fault(slow_disk(), 60, 70, crash(0));
-    world.disk.lose_unsynced = Probability::from_percent(50);
-    world.disk.torn_write = Probability::from_percent(50);
+    let mut plan = with_fault(slow_disk(), 60, 70, crash(0));
+    plan.disk.lose_unsynced = Probability::from_percent(50);
+    plan.disk.torn_write = Probability::from_percent(50);
     let found = |seed| {
-        let (run, _) = simulate(test_setup(seed, &world, writes));
+        let (run, _) = simulate(test_setup(seed, &plan, writes));
         format!("{:?}", run.process(MachineId(0)).unwrap().found)
     };
     let seen: BTreeSet<String> = (0..200).map(found).collect();
@@ -297,8 +297,8 @@ fn lives_once(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 #[test]
 fn rule_4_only_what_reached_the_disk_survives_a_crash() {
     for seed in 0..10 {
-        let world = with_fault(world(1, ms(1), 100), 5, 10, crash(0));
-        let (run, log) = simulate(test_setup(seed, &world, lives_once));
+        let plan = with_fault(plan(1, ms(1), 100), 5, 10, crash(0));
+        let (run, log) = simulate(test_setup(seed, &plan, lives_once));
         let process = run.process(MachineId(0)).unwrap();
         assert_eq!(process.memory, [], "its memory is gone");
         assert_eq!(process.found, [RecoveredEntry::Record(2)], "and so is what it did not sync");
@@ -310,17 +310,17 @@ fn rule_4_only_what_reached_the_disk_survives_a_crash() {
 #[test]
 fn rule_4_a_crashed_node_has_no_process() {
     let (run, _) =
-        simulate(test_setup(1, &with_permanent(world(1, ms(1), 100), 5, crash(0)), lives_once));
+        simulate(test_setup(1, &with_permanent(plan(1, ms(1), 100), 5, crash(0)), lives_once));
     assert!(run.process(MachineId(0)).is_none());
     assert_eq!(run.status(MachineId(0)), ProcessStatus::Down);
 }
 
 #[test]
 fn rule_5_timers_die_with_the_process() {
-    let world = world(1, ms(1), 100);
-    let alive = log_of(1, &world, lives_once);
+    let plan = plan(1, ms(1), 100);
+    let alive = log_of(1, &plan, lives_once);
     assert_eq!(alive.when("s0 timer 4"), [50_000]);
-    let restarted = log_of(1, &with_fault(world, 5, 10, crash(0)), lives_once);
+    let restarted = log_of(1, &with_fault(plan, 5, 10, crash(0)), lives_once);
     assert!(!restarted.has("s0 timer 4"), "{restarted:?}");
 }
 
@@ -343,7 +343,7 @@ fn rule_5_setting_a_timer_again_replaces_it() {
             _ => {}
         }
     }
-    let (run, log) = simulate(test_setup(1, &world(1, ms(1), 100), handler));
+    let (run, log) = simulate(test_setup(1, &plan(1, ms(1), 100), handler));
     assert_eq!(log.when("s0 timer 1"), [25_000], "later");
     assert_eq!(log.when("s0 timer 2"), [7_000], "earlier");
     assert!(!log.has("s0 timer 3"), "cancelled");
@@ -371,7 +371,7 @@ fn rule_5_timers_of_one_instant_fire_in_the_order_in_which_they_were_last_set() 
             _ => {}
         }
     }
-    let log = log_of(1, &world(1, ms(1), 100), handler);
+    let log = log_of(1, &plan(1, ms(1), 100), handler);
     let order = ["s0 timer 9", "s0 timer 1", "s0 timer 3", "s0 timer 2"];
     assert_eq!(log.starting("s0 timer"), order);
 }
@@ -398,7 +398,7 @@ fn a_delay_of_a_timer_is_drawn_within_its_range() {
             cx.set_timer(1, DelayDistribution::Uniform { from: ms(1), to: ms(3) });
         }
     }
-    let log = log_of(1, &world(1, ms(1), 10_000), handler);
+    let log = log_of(1, &plan(1, ms(1), 10_000), handler);
     let fired = log.when_nanos("s0 timer 1");
     let gaps: Vec<u64> = fired.windows(2).map(|pair| pair[1] - pair[0]).collect();
     assert!(gaps.iter().all(|gap| (1_000_000..=3_000_000).contains(gap)));

@@ -8,12 +8,12 @@ use std::path::Path;
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::client::NoClient;
 use sim_core::internal::adversary::Adversary;
-use sim_core::internal::world::{LinkSettings, Plan};
+use sim_core::internal::plan::{LinkSettings, Plan};
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, Effect, Never, Signed};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol};
 
-use crate::common::{EventLog, machines, ms, with_fault, world};
+use crate::common::{EventLog, machines, ms, plan, with_fault};
 
 /// Each node broadcasts signed numbers, and forwards the ones it receives from n1.
 #[derive(Debug)]
@@ -52,10 +52,10 @@ impl Protocol for Broadcaster {
     }
 }
 
-fn run_broadcasters(world: &Plan, forges: bool) -> (Simulation<Broadcaster>, EventLog) {
+fn run_broadcasters(plan: &Plan, forges: bool) -> (Simulation<Broadcaster>, EventLog) {
     let cluster = Cluster::new(vec![(); 4]);
     let mut simulation =
-        Simulation::<_, NoClient>::new(SimulationSetup::new(1, world.clone(), cluster));
+        Simulation::<_, NoClient>::new(SimulationSetup::new(1, plan.clone(), cluster));
     let log = EventLog::default();
     simulation.follow(Box::new(log.clone()));
     if forges {
@@ -66,9 +66,9 @@ fn run_broadcasters(world: &Plan, forges: bool) -> (Simulation<Broadcaster>, Eve
     (simulation, log)
 }
 
-fn unreliable_world() -> Plan {
-    let mut world = world(4, Duration::ZERO, 200);
-    world.network.link = LinkSettings {
+fn unreliable_plan() -> Plan {
+    let mut plan = plan(4, Duration::ZERO, 200);
+    plan.network.link = LinkSettings {
         latency: DelayDistribution::Uniform { from: ms(1), to: ms(20) },
         loss: Probability::from_percent(10),
         duplicate: Probability::from_percent(20),
@@ -76,12 +76,12 @@ fn unreliable_world() -> Plan {
     };
     let clog =
         sim_core::internal::fault::FaultKind::Clog { from: machines(&[1]), to: machines(&[0, 2]) };
-    with_fault(world, 50, 100, clog)
+    with_fault(plan, 50, 100, clog)
 }
 
 #[test]
 fn rule_9_the_network_alters_nothing() {
-    let (run, log) = run_broadcasters(&unreliable_world(), false);
+    let (run, log) = run_broadcasters(&unreliable_plan(), false);
     let sent: BTreeSet<String> = (0..4)
         .flat_map(|machine| log.starting(&format!("s{machine}: -> * ")))
         .map(|line| line.replace(": -> * ", " sends "))
@@ -100,10 +100,10 @@ fn rule_9_the_network_alters_nothing() {
 
 #[test]
 fn rule_9_a_scheduler_delays_messages_and_does_nothing_else() {
-    let mut world = world(4, ms(1), 100);
-    world.network.scheduler = Some(("everything_late", ms(30)));
+    let mut plan = plan(4, ms(1), 100);
+    plan.network.scheduler = Some(("everything_late", ms(30)));
     let mut setup =
-        SimulationSetup::<Broadcaster, NoClient>::new(1, world, Cluster::new(vec![(); 4]));
+        SimulationSetup::<Broadcaster, NoClient>::new(1, plan, Cluster::new(vec![(); 4]));
     setup.schedulers.push(("everything_late", |_| true));
     let mut run = Simulation::new(setup);
     run.run();
@@ -131,7 +131,7 @@ impl Adversary<Broadcaster> for Forger {
 
 #[test]
 fn rule_9_only_a_byzantine_node_changes_messages_and_only_its_own() {
-    let (run, _) = run_broadcasters(&world(4, ms(1), 50), true);
+    let (run, _) = run_broadcasters(&plan(4, ms(1), 50), true);
     let received = &run.process(MachineId(0)).unwrap().received;
     let (forged, others): (Vec<_>, Vec<_>) =
         received.iter().partition(|(_, message)| **message == 3_666);
@@ -149,7 +149,7 @@ fn rule_9_only_a_byzantine_node_changes_messages_and_only_its_own() {
 
 #[test]
 fn rule_9_a_signature_names_the_node_whose_context_made_it() {
-    let (run, _) = run_broadcasters(&world(4, ms(1), 50), true);
+    let (run, _) = run_broadcasters(&plan(4, ms(1), 50), true);
     for machine in 0..4 {
         for (_, message) in &run.process(MachineId(machine)).unwrap().received {
             let forged = **message == 3_666;

@@ -60,7 +60,7 @@ impl Adversary<TestNode> for Equivocator {
 
 #[test]
 fn a_byzantine_node_sends_another_vote_to_each_node_and_delays_the_last() {
-    let mut run: TestSimulation = Simulation::new(test_setup(1, &world(4, ms(1), 100), votes));
+    let mut run: TestSimulation = Simulation::new(test_setup(1, &plan(4, ms(1), 100), votes));
     let log = EventLog::default();
     run.follow(Box::new(log.clone()));
     run.corrupt(MachineId(1), Box::new(Equivocator::default()));
@@ -68,7 +68,7 @@ fn a_byzantine_node_sends_another_vote_to_each_node_and_delays_the_last() {
     assert_eq!(log.when("s0 <- s1 10000"), [1_000]);
     assert_eq!(log.when("s2 <- s1 10002"), [1_000]);
     assert_eq!(log.when("s3 <- s1 10003"), [21_000], "delayed until the second heartbeat");
-    let honest = log_of(1, &world(4, ms(1), 100), votes);
+    let honest = log_of(1, &plan(4, ms(1), 100), votes);
     for machine in [0, 2, 3] {
         let sends = format!("s{machine}: -> *");
         assert_eq!(
@@ -81,24 +81,24 @@ fn a_byzantine_node_sends_another_vote_to_each_node_and_delays_the_last() {
 
 #[test]
 fn the_next_run_has_no_byzantine_node() {
-    let mut run: TestSimulation = Simulation::new(test_setup(1, &world(4, ms(1), 100), votes));
+    let mut run: TestSimulation = Simulation::new(test_setup(1, &plan(4, ms(1), 100), votes));
     run.corrupt(MachineId(1), Box::new(Equivocator::default()));
     run.run();
     let byzantine = run.fingerprint();
-    run.restart(test_setup(1, &world(4, ms(1), 100), votes));
+    run.restart(test_setup(1, &plan(4, ms(1), 100), votes));
     run.run();
     assert_ne!(run.fingerprint(), byzantine);
     assert_eq!(
         run.fingerprint(),
-        simulate(test_setup(1, &world(4, ms(1), 100), votes)).0.fingerprint()
+        simulate(test_setup(1, &plan(4, ms(1), 100), votes)).0.fingerprint()
     );
 }
 
 #[test]
 fn twins_are_two_processes_of_one_name_that_both_receive_and_both_send() {
-    let mut world = world(3, ms(1), 15);
-    world.twins = vec![NodeId(1)];
-    let (run, log) = simulate(test_setup(1, &world, votes));
+    let mut plan = plan(3, ms(1), 15);
+    plan.twins = vec![NodeId(1)];
+    let (run, log) = simulate(test_setup(1, &plan, votes));
     let (one, other) = (run.process(MachineId(1)).unwrap(), run.process(MachineId(3)).unwrap());
     assert_eq!((one.me, other.me), (NodeId(1), NodeId(1)));
     assert_eq!(one.memory, other.memory, "both receive the messages to n1");
@@ -116,9 +116,9 @@ fn a_partition_may_run_between_twins() {
     let apart = sim_core::internal::fault::FaultKind::Partition {
         groups: vec![machines(&[0, 1]), machines(&[2, 3])],
     };
-    let mut world = with_permanent(world(3, ms(1), 15), 0, apart);
-    world.twins = vec![NodeId(1)];
-    let log = log_of(1, &world, votes);
+    let mut plan = with_permanent(plan(3, ms(1), 15), 0, apart);
+    plan.twins = vec![NodeId(1)];
+    let log = log_of(1, &plan, votes);
     assert_eq!(log.starting("s0 <- s1").len(), 2);
     assert_eq!(log.starting("s0 <- s3").len(), 0);
     assert_eq!(log.starting("s2 <- s3").len(), 2);

@@ -103,7 +103,7 @@ thread_local! {
 fn a_foreign_state_machine_runs_and_is_reproducible() {
     let run = |seed| {
         HEARD.set(0);
-        let setup = SimulationSetup::new(seed, world(6, ms(1), 200), Cluster::new(vec![(); 6]));
+        let setup = SimulationSetup::new(seed, plan(6, ms(1), 200), Cluster::new(vec![(); 6]));
         let mut run = Simulation::<GossiperAdapter, NoClient>::new(setup);
         run.run();
         assert_eq!(run.violation(), None);

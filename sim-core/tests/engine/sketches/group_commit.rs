@@ -83,11 +83,11 @@ fn request(
 }
 
 fn ledger(
-    mut world: sim_core::internal::world::Plan,
+    mut plan: sim_core::internal::plan::Plan,
     script: Vec<ScriptedTask<u64, usize>>,
 ) -> (Simulation<Ledger, SingleReplyClient<Ledger>>, EventLog) {
-    world.disk.fsync = ms(10).into();
-    let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![()]));
+    plan.disk.fsync = ms(10).into();
+    let mut setup = SimulationSetup::new(1, plan, Cluster::new(vec![()]));
     setup.script = script;
     let mut run = Simulation::new(setup);
     let log = EventLog::default();
@@ -99,11 +99,11 @@ fn ledger(
 
 #[test]
 fn many_requests_share_one_fsync() {
-    let mut world = world(1, us(10), 100);
-    world.clients.count = 20;
-    world.disk.fsync = ms(10).into();
+    let mut plan = plan(1, us(10), 100);
+    plan.clients.count = 20;
+    plan.disk.fsync = ms(10).into();
     let mut setup =
-        SimulationSetup::<Ledger, SingleReplyClient<Ledger>>::new(1, world, Cluster::new(vec![()]));
+        SimulationSetup::<Ledger, SingleReplyClient<Ledger>>::new(1, plan, Cluster::new(vec![()]));
     setup.workload = Some(std::rc::Rc::new(|id, _| u64::from(id.number)));
     let mut run = Simulation::new(setup);
     run.run();
@@ -115,13 +115,13 @@ fn many_requests_share_one_fsync() {
 #[test]
 fn writes_lost_by_a_failed_fsync_are_not_acknowledged() {
     let broken = disk_fault(0, DiskFault::Fails);
-    let world = with_fault(world(1, us(10), 5_000), 25, 40, broken);
+    let plan = with_fault(plan(1, us(10), 5_000), 25, 40, broken);
     let script = vec![
         request(5, 0, 100, Expectation::Reply(1)),
         // This request's fsync ends at 30 ms, while the disk is failing. The client retries until the disk works again.
         request(20, 0, 200, Expectation::Reply(2)),
     ];
-    let (run, log) = ledger(with_fault(world, 100, 110, crash(0)), script);
+    let (run, log) = ledger(with_fault(plan, 100, 110, crash(0)), script);
     assert!(log.has("s0 disk Failed(Tag(2))"), "{log:?}");
     assert_eq!(
         run.process(MachineId(0)).unwrap().saved,
@@ -132,7 +132,7 @@ fn writes_lost_by_a_failed_fsync_are_not_acknowledged() {
 
 #[test]
 fn a_crash_before_the_fsync_is_done_loses_the_group_without_an_answer() {
-    let world = with_permanent(world(1, us(10), 100), 8, crash(0));
-    let (_, log) = ledger(world, vec![request(5, 0, 100, Expectation::NotOk)]);
+    let plan = with_permanent(plan(1, us(10), 100), 8, crash(0));
+    let (_, log) = ledger(plan, vec![request(5, 0, 100, Expectation::NotOk)]);
     assert!(!log.has("c1#1 ends 1"));
 }

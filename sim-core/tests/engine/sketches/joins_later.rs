@@ -30,9 +30,9 @@ fn gossips(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 #[test]
 fn a_node_that_joins_later_is_down_before_and_then_catches_up() {
     let start = FaultKind::Start { machines: vec![MachineId(2)] };
-    let mut world = with_permanent(world(3, ms(1), 100), 50, start);
-    world.late = vec![NodeId(2)];
-    let (run, log) = simulate(test_setup(1, &world, gossips));
+    let mut plan = with_permanent(plan(3, ms(1), 100), 50, start);
+    plan.late = vec![NodeId(2)];
+    let (run, log) = simulate(test_setup(1, &plan, gossips));
     assert_eq!(log.when("s2! starts"), [50_000], "for the first time, so nothing is restored");
     assert_eq!(run.counters().to_the_down, 2 + 3, "two requests and three numbers");
     let mut known = run.process(MachineId(2)).unwrap().memory.clone();
@@ -42,9 +42,9 @@ fn a_node_that_joins_later_is_down_before_and_then_catches_up() {
 
 #[test]
 fn a_node_that_never_joins_is_absent_and_no_crash_starts_it() {
-    let mut world = with_fault(world(3, ms(1), 100), 10, 20, crash(2));
-    world = with_fault(world, 30, 40, disk_fault(2, DiskFault::Fails));
-    world.late = vec![NodeId(2)];
-    let (run, _) = simulate(test_setup(1, &world, gossips));
+    let mut plan = with_fault(plan(3, ms(1), 100), 10, 20, crash(2));
+    plan = with_fault(plan, 30, 40, disk_fault(2, DiskFault::Fails));
+    plan.late = vec![NodeId(2)];
+    let (run, _) = simulate(test_setup(1, &plan, gossips));
     assert_eq!(run.status(MachineId(2)), ProcessStatus::Absent);
 }

@@ -142,8 +142,8 @@ impl EffectAdapter<FailureDetector> for DetectorEffectAdapter {
 
 #[test]
 fn an_inner_protocol_sends_persists_and_sets_timers_through_the_outer_one() {
-    let world = with_fault(world(3, ms(1), 99), 40, 90, crash(2));
-    let setup = SimulationSetup::new(1, world, Cluster::new(vec![(); 3]));
+    let plan = with_fault(plan(3, ms(1), 99), 40, 90, crash(2));
+    let setup = SimulationSetup::new(1, plan, Cluster::new(vec![(); 3]));
     let mut run = Simulation::<Greeter, NoClient>::new(setup);
     let log = EventLog::default();
     run.follow(Box::new(log.clone()));

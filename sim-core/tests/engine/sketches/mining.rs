@@ -4,7 +4,7 @@
 
 use sim_core::chance::DelayDistribution;
 use sim_core::client::NoClient;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, Never};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Time};
@@ -63,12 +63,9 @@ impl Miner {
 fn height(seed: u64, means: &[u64], seconds: u64) -> u64 {
     let end = Time::ZERO + Duration::from_secs(seconds);
     let configs = means.iter().map(|&mean| Duration::from_secs(mean)).collect();
-    let world = Plan::calm(u32::try_from(means.len()).unwrap(), end);
-    let mut run = Simulation::<Miner, NoClient>::new(SimulationSetup::new(
-        seed,
-        world,
-        Cluster::new(configs),
-    ));
+    let plan = Plan::calm(u32::try_from(means.len()).unwrap(), end);
+    let mut run =
+        Simulation::<Miner, NoClient>::new(SimulationSetup::new(seed, plan, Cluster::new(configs)));
     run.run();
     assert_eq!(run.violation(), None);
     run.process(MachineId(0)).unwrap().height

@@ -30,7 +30,7 @@ fn nothing(_: &mut TestNode, _: &mut Context<TestNode>, _: Input) {}
 
 #[test]
 fn a_panic_is_a_violation_that_names_the_node_and_the_message() {
-    let (run, log) = simulate(test_setup(1, &world(3, ms(1), 100), breaks));
+    let (run, log) = simulate(test_setup(1, &plan(3, ms(1), 100), breaks));
     let violation = run.violation().unwrap();
     assert_eq!((violation.property, violation.machine), (builtin::NO_PANIC, Some(MachineId(1))));
     assert_eq!(violation.message, "a handler panicked: it remembers nothing");
@@ -41,9 +41,9 @@ fn a_panic_is_a_violation_that_names_the_node_and_the_message() {
 
 #[test]
 fn a_message_to_a_node_that_does_not_exist_is_a_violation_of_its_sender() {
-    let mut world = world(3, ms(1), 100);
-    world.twins = vec![NodeId(0)];
-    let (run, _) = simulate(test_setup(1, &world, misses));
+    let mut plan = plan(3, ms(1), 100);
+    plan.twins = vec![NodeId(0)];
+    let (run, _) = simulate(test_setup(1, &plan, misses));
     let violation = run.violation().unwrap();
     assert_eq!((violation.property, violation.machine), (builtin::NO_PANIC, Some(MachineId(2))));
     assert_eq!(
@@ -54,14 +54,14 @@ fn a_message_to_a_node_that_does_not_exist_is_a_violation_of_its_sender() {
 
 #[test]
 fn after_a_panic_the_simulation_serves_the_next_run() {
-    let mut run: TestSimulation = Simulation::new(test_setup(1, &world(3, ms(1), 100), breaks));
+    let mut run: TestSimulation = Simulation::new(test_setup(1, &plan(3, ms(1), 100), breaks));
     for _ in 0..3 {
         run.run();
         assert_eq!(run.violation().map(|violation| violation.property), Some(builtin::NO_PANIC));
-        run.restart(test_setup(2, &world(5, ms(1), 100), nothing));
+        run.restart(test_setup(2, &plan(5, ms(1), 100), nothing));
         run.run();
         assert_eq!(run.violation(), None);
         assert_eq!(run.counters().events, 5);
-        run.restart(test_setup(1, &world(3, ms(1), 100), breaks));
+        run.restart(test_setup(1, &plan(3, ms(1), 100), breaks));
     }
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse};
 use sim_core::history::Outcome;
-use sim_core::internal::world::RequestPacing;
+use sim_core::internal::plan::RequestPacing;
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::{Context, NodeId, NodeSet, RequestId};
 
@@ -71,16 +71,16 @@ fn doubles(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 }
 
 fn outcomes(up: u32) -> Vec<Outcome<u64>> {
-    let mut world = world(4, ms(1), 1_000);
-    world.clients.count = 2;
-    world.clients.pace = RequestPacing::Closed { think: ms(10).into() };
-    world.clients.until = at(500);
-    world.clients.timeout = ms(50);
+    let mut plan = plan(4, ms(1), 1_000);
+    plan.clients.count = 2;
+    plan.clients.pace = RequestPacing::Closed { think: ms(10).into() };
+    plan.clients.until = at(500);
+    plan.clients.timeout = ms(50);
     for machine in up..3 {
-        world = with_permanent(world, 0, crash(machine));
+        plan = with_permanent(plan, 0, crash(machine));
     }
     let cluster = sim_core::protocol::Cluster::new(vec![doubles as Handler; 4]);
-    let mut setup = SimulationSetup::<TestNode, QuorumClient>::new(1, world, cluster);
+    let mut setup = SimulationSetup::<TestNode, QuorumClient>::new(1, plan, cluster);
     setup.workload = Some(Rc::new(|id, _| u64::from(id.number)));
     let mut run = Simulation::new(setup);
     run.run();

@@ -3,7 +3,7 @@
 
 use sim_core::client::NoClient;
 use sim_core::internal::check::builtin::EARLY_WARNINGS;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{SyncOutcome, Tag};
 
@@ -125,10 +125,10 @@ impl TimerRequirements for PollingNode {
 }
 
 fn violation(bug: Bug) -> Option<String> {
-    let mut world = Plan::calm(2, Time::ZERO + Duration::from_millis(100));
-    world.network.link.latency = Duration::from_millis(7).into();
+    let mut plan = Plan::calm(2, Time::ZERO + Duration::from_millis(100));
+    plan.network.link.latency = Duration::from_millis(7).into();
     let mut setup =
-        SimulationSetup::<PollingNode, NoClient>::new(1, world, Cluster::new(vec![bug; 2]));
+        SimulationSetup::<PollingNode, NoClient>::new(1, plan, Cluster::new(vec![bug; 2]));
     setup.invariants = vec![
         (DurabilityChecker::<PollingNode>::NAME, Box::new(DurabilityChecker::default())),
         (NoStaleQuorumReplies::<PollingNode>::NAME, Box::new(NoStaleQuorumReplies::default())),

@@ -7,8 +7,8 @@ use std::fmt;
 use sim_core::internal::DeliveryOutcome;
 use sim_core::internal::decide::{DecisionHook, PacketHeader};
 use sim_core::internal::events::{Event, Observer};
+use sim_core::internal::plan::SeedChange;
 use sim_core::internal::schedule::{ScheduledDecision, ScheduledDelivery};
-use sim_core::internal::world::SeedChange;
 use sim_core::{Duration, MachineId, Time};
 
 /// Changes to apply when a seed is run again, in order to see how the outcome differs.

@@ -18,11 +18,11 @@ use crate::scenario::{RunSetup, RunnableScenario};
 /// actions.
 pub(crate) fn lasting_faults(run: &dyn Continuation, rule: &EndingRule) -> Option<Vec<Fault>> {
     let active = active_faults(run).map(|(_, fault)| fault);
-    let changes = run.world().faults.iter().filter(|fault| changes_cluster(fault));
+    let changes = run.plan().faults.iter().filter(|fault| changes_cluster(fault));
     let lasting: Vec<Fault> =
         active.filter(|fault| !changes_cluster(fault)).chain(changes).cloned().collect();
     // Crashes in the middle of a step, and tampered messages, are not in the list.
-    let has_others = lasting.len() < run.world().faults.len() || !run.world().traps.is_empty();
+    let has_others = lasting.len() < run.plan().faults.len() || !run.plan().traps.is_empty();
     (has_others || rule.has_actions).then_some(lasting)
 }
 
@@ -44,10 +44,10 @@ pub(crate) fn replace_faults(
     if !actions.is_empty() {
         inputs.script.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
     }
-    inputs.world.faults = faults;
-    inputs.world.traps.clear();
+    inputs.plan.faults = faults;
+    inputs.plan.traps.clear();
     // The load stays the same.
-    if let Some(timing) = inputs.world.timing.as_mut().map(Arc::make_mut) {
+    if let Some(timing) = inputs.plan.timing.as_mut().map(Arc::make_mut) {
         timing.triggers.clear();
         timing.early_end = None;
     }

@@ -39,7 +39,7 @@ pub(crate) struct ClusterState {
 
 impl ClusterState {
     pub(crate) fn of(run: &dyn Continuation, rule: &EndingRule) -> Self {
-        let ids = (0..run.world().nodes).map(NodeId);
+        let ids = (0..run.plan().nodes).map(NodeId);
         let nodes = Vec::from_iter(ids.clone().map(|node| run.node(node)));
         let mut state = Self {
             damaged: damaged_disks(run),
@@ -51,7 +51,7 @@ impl ClusterState {
         };
         let working: Vec<NodeId> =
             ids.filter(|node| is_working(&state.nodes[node.index()])).collect();
-        let network = &run.world().network;
+        let network = &run.plan().network;
         let may_be_split =
             !network.overrides.is_empty() || network.link.loss == Probability::ALWAYS;
         let groups = match state.has_cut_links || may_be_split {
@@ -192,7 +192,7 @@ impl ClusterState {
     /// Returns the steps that end the crashes, pauses and outages.
     pub(crate) fn repairs(&self, run: &dyn Continuation, rule: &EndingRule) -> Vec<EndingStep> {
         let with_status = |status: ProcessStatus| {
-            let machines = (0..run.world().nodes).map(MachineId);
+            let machines = (0..run.plan().nodes).map(MachineId);
             let found: Vec<_> = machines.filter(|machine| run.status(*machine) == status).collect();
             Some(found).filter(|found| !found.is_empty())
         };
@@ -212,21 +212,21 @@ impl ClusterState {
 
 /// Returns a node whose clock is stopped. No repair ends that fault.
 pub(crate) fn stopped_clock(run: &dyn Continuation) -> Option<NodeId> {
-    (0..run.world().nodes).map(NodeId).find(|node| run.node(*node).is_clock_stopped)
+    (0..run.plan().nodes).map(NodeId).find(|node| run.node(*node).is_clock_stopped)
 }
 
 /// Returns the time of the first fault that has happened. The late start of a node is not one.
 pub(crate) fn first_fault(run: &dyn Simulator) -> Option<Time> {
-    let faults = run.world().faults.iter().filter(|it| !matches!(it.kind, FaultKind::Start { .. }));
+    let faults = run.plan().faults.iter().filter(|it| !matches!(it.kind, FaultKind::Start { .. }));
     faults.map(|fault| fault.at).min().filter(|time| *time <= run.now())
 }
 
 /// Returns the fault of a run that has had exactly one. A lost message counts as a fault too.
 fn only_fault(run: &dyn Continuation) -> Option<&Fault> {
-    let (world, counters) = (run.world(), run.counters());
-    let mut faults = world.faults.iter().filter(|fault| fault.at <= run.now());
+    let (plan, counters) = (run.plan(), run.counters());
+    let mut faults = plan.faults.iter().filter(|fault| fault.at <= run.now());
     let has_unlisted = counters.lost + counters.cut_steps > 0
-        || world.traps.iter().any(|trap| matches!(trap.blow, TriggeredAction::Tamper(_)));
+        || plan.traps.iter().any(|trap| matches!(trap.blow, TriggeredAction::Tamper(_)));
     faults.next().filter(|_| !has_unlisted && faults.next().is_none())
 }
 
@@ -239,9 +239,9 @@ fn is_working(node: &NodeView) -> bool {
 fn damaged_disks(run: &dyn Continuation) -> Vec<bool> {
     let by_action =
         |node| run.supervision(node).is_some_and(|it| RunLink::of(&it).report().is_damaged);
-    let mut damaged = Vec::from_iter((0..run.world().nodes).map(NodeId).map(by_action));
-    damaged.resize(run.world().machines() as usize, false);
-    for fault in run.world().faults.iter().filter(|fault| fault.at <= run.now()) {
+    let mut damaged = Vec::from_iter((0..run.plan().nodes).map(NodeId).map(by_action));
+    damaged.resize(run.plan().machines() as usize, false);
+    for fault in run.plan().faults.iter().filter(|fault| fault.at <= run.now()) {
         if let FaultKind::Disk { machines, ails: DiskFault::Rots { .. } | DiskFault::Forgets } =
             &fault.kind
         {
@@ -253,7 +253,7 @@ fn damaged_disks(run: &dyn Continuation) -> Vec<bool> {
 
 /// Returns the faults that have begun and that nothing has ended, with their indexes.
 pub(crate) fn active_faults(run: &dyn Simulator) -> impl Iterator<Item = (u32, &Fault)> {
-    let (faults, now) = (&run.world().faults, run.now());
+    let (faults, now) = (&run.plan().faults, run.now());
     (0..).zip(faults).filter(move |&(index, fault): &(u32, &Fault)| {
         let ends_it = |(other, later): (u32, &Fault)| {
             (later.at, other) > (fault.at, index)

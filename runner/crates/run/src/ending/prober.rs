@@ -371,7 +371,7 @@ impl<'a> Prober<'a> {
     ) -> Result<Vec<Miss>, Stopped> {
         let (mut misses, mut pursuits, mut waiting) = (Vec::new(), Vec::new(), 0..probes.len());
         // A system that is tested with a single client need not cope with concurrent requests.
-        let concurrency = if self.run.world().clients.count == 1 { 1 } else { CONCURRENCY };
+        let concurrency = if self.run.plan().clients.count == 1 { 1 } else { CONCURRENCY };
         if !probes.is_empty() {
             self.announce(phase)?;
         }
@@ -432,7 +432,7 @@ impl<'a> Prober<'a> {
         match route {
             Route::Pinned(_) | Route::PinnedRequest(_) | Route::PinnedSuccess(_) => 1,
             Route::AnyNode | Route::LosingReply => self.nodes.len(),
-            Route::WorkloadClient => self.run.world().clients.count as usize,
+            Route::WorkloadClient => self.run.plan().clients.count as usize,
         }
     }
 
@@ -479,7 +479,7 @@ impl<'a> Prober<'a> {
             return *idle;
         }
         // A longer timeout must not make clients retry if the scenario's clients never do.
-        let usual = &self.run.world().clients;
+        let usual = &self.run.plan().clients;
         let retry = if is_pinned || usual.retry >= usual.timeout { timeout } else { usual.retry };
         let client = self.run.add_client(node, timeout, retry);
         clients.push(client);

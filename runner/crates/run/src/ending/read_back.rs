@@ -140,7 +140,7 @@ fn objects_read(run: &dyn Continuation, request: &ProbeRequest) -> Vec<Value> {
 }
 
 fn sample_reads(run: &dyn Continuation, kinds: &[usize]) -> BTreeMap<Value, ProbeRequest> {
-    let draws = (u64::from(run.world().clients.keys) * DRAWS_PER_KEY).min(MAX_DRAWS);
+    let draws = (u64::from(run.plan().clients.keys) * DRAWS_PER_KEY).min(MAX_DRAWS);
     let mut reads = BTreeMap::new();
     for &kind in kinds {
         for request in (0..draws).map(|draw| ProbeRequest::Drawn(kind, RngKey::new(0).about(draw)))

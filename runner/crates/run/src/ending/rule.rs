@@ -80,11 +80,11 @@ impl EndingRule {
     ) -> Option<Box<Self>> {
         let (inputs, rules) = (&setup.inputs, setup.ending.as_ref()?);
         let may_end_early = inputs
-            .world
+            .plan
             .timing
             .as_ref()
             .is_some_and(|it| it.early_end.is_some() || it.load_limit.is_some());
-        if cutoff <= inputs.world.end && !may_end_early {
+        if cutoff <= inputs.plan.end && !may_end_early {
             return None;
         }
         let facts = &scenario.facts;
@@ -95,7 +95,7 @@ impl EndingRule {
         let may_lose_data = rules.allows_data_loss
             || model.unguaranteed.contains(&builtin::DURABLE)
             || facts.properties.iter().any(|own| own.name == builtin::DURABLE);
-        let generates = inputs.world.clients.count > 0 && rules.generates_requests;
+        let generates = inputs.plan.clients.count > 0 && rules.generates_requests;
         // After a membership change, a majority of the nodes need not be a majority of the members.
         let (needs, origin) = match rules.needs.as_ref() {
             Some(written) => (Some(written), NeedsOrigin::Scenario),
@@ -110,7 +110,7 @@ impl EndingRule {
         let reads_back = lists_durable || keeps_data && checks_history;
         Some(Box::new(Self {
             seed: inputs.seed,
-            end: inputs.world.end,
+            end: inputs.plan.end,
             has_actions: !setup.actions.is_empty(),
             cutoff,
             limit,
@@ -118,15 +118,15 @@ impl EndingRule {
             delay,
             fallback_delay: (facts.runs_programs && has_long_delays(inputs))
                 .then_some(FALLBACK_DELAY),
-            timeout: inputs.world.clients.timeout.max(model.timeout_or_default()),
+            timeout: inputs.plan.clients.timeout.max(model.timeout_or_default()),
             kinds: if generates { required_kinds(scenario, inputs, &model) } else { Vec::new() },
             ignored: rules.ignore.clone(),
-            needs: Needs::of(needs, origin, &model, inputs.world.nodes),
+            needs: Needs::of(needs, origin, &model, inputs.plan.nodes),
             // With such delays, the system may have been changing roles all along.
             sole_loss: (needs.is_none() && delay.is_none())
                 .then(|| SoleLoss::of(scenario, inputs, &model))
                 .flatten(),
-            nodes: inputs.world.nodes,
+            nodes: inputs.plan.nodes,
             quorum: if rules.needs.is_some() { 0 } else { scenario.terms.quorum(&inputs.cluster) },
             tolerates_restarts: model.tolerates(FaultClass::Restarts),
             runs_programs: facts.runs_programs,
@@ -134,7 +134,7 @@ impl EndingRule {
             reads_back,
             // A program need not implement reads unless its history is checked.
             reads_each_node: keeps_data && (reads_back || !facts.runs_programs),
-            orders_by_real_time: lists_durable || inputs.world.nodes == 1,
+            orders_by_real_time: lists_durable || inputs.plan.nodes == 1,
             lists_durable,
             lists_still_works,
             may_be_stuck: rules.is_only_listed && !lists_still_works,
@@ -157,7 +157,7 @@ impl EndingRule {
 
 impl SoleLoss {
     fn of(scenario: &RunnableScenario, inputs: &RunInputs, model: &FaultModel) -> Option<Self> {
-        let nodes = (0..inputs.world.nodes).map(NodeId).filter(|node| model.can_lose(*node));
+        let nodes = (0..inputs.plan.nodes).map(NodeId).filter(|node| model.can_lose(*node));
         let nodes = Some(Vec::from_iter(nodes)).filter(|nodes| !nodes.is_empty())?;
         let operations = scenario.facts.operations.iter().enumerate();
         let exempt = operations.filter(|(_, name)| model.needing_every_node.contains(name));
@@ -167,7 +167,7 @@ impl SoleLoss {
 }
 
 fn mix_changes_members(scenario: &RunnableScenario, inputs: &RunInputs) -> bool {
-    let (facts, clients) = (&scenario.facts, &inputs.world.clients);
+    let (facts, clients) = (&scenario.facts, &inputs.plan.clients);
     let mut mix = facts.operations.iter().zip(&clients.mix);
     clients.count > 0
         && mix.any(|(name, weight)| *weight > 0 && facts.fault_model.changes_members(name))
@@ -176,19 +176,14 @@ fn mix_changes_members(scenario: &RunnableScenario, inputs: &RunInputs) -> bool 
 /// If a round trip with a sync at each end can exceed the protocol's shortest timeout, returns a delay that is well below
 /// it. A correct system need not make progress otherwise, so the ending could not tell it from a stuck one.
 fn workable_delay(inputs: &RunInputs, model: &FaultModel) -> Option<Duration> {
-    let one_way = inputs
-        .world
-        .network
-        .link
-        .latency
-        .longest()
-        .saturating_add(inputs.world.disk.fsync.longest());
+    let one_way =
+        inputs.plan.network.link.latency.longest().saturating_add(inputs.plan.disk.fsync.longest());
     (one_way.saturating_add(one_way) > model.shortest_timeout)
         .then(|| Duration::from_nanos(model.shortest_timeout.as_nanos() / 16))
 }
 
 fn has_long_delays(inputs: &RunInputs) -> bool {
-    inputs.world.network.link.latency.longest().max(inputs.world.disk.fsync.longest())
+    inputs.plan.network.link.latency.longest().max(inputs.plan.disk.fsync.longest())
         > ORDINARY_DELAY
 }
 
@@ -201,7 +196,7 @@ fn required_kinds(
     let facts = &scenario.facts;
     // Without a default workload, the operations that are not in it are ordinary ones.
     let ordinary = if model.needs_workload { usize::MAX } else { facts.usual_operations };
-    let mix = facts.operations.iter().zip(&inputs.world.clients.mix).enumerate();
+    let mix = facts.operations.iter().zip(&inputs.plan.clients.mix).enumerate();
     let mix = mix.filter(|(kind, (name, _))| *kind < ordinary || model.is_substitute(name));
     let required = mix.filter(|(_, (name, weight))| {
         **weight > 0 && !model.unanswered.contains(name) && !model.unsupported.contains(name)

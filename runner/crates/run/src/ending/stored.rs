@@ -272,7 +272,7 @@ fn contents(writes: Vec<Write>, is_real_time: bool) -> Contents {
 
 /// Returns the times at which a crash or a kill has begun.
 pub(super) fn crash_times(run: &dyn Continuation) -> BTreeSet<Time> {
-    let crashes = run.world().faults.iter().filter(|it| it.kind.family().is_crash_or_kill());
+    let crashes = run.plan().faults.iter().filter(|it| it.kind.family().is_crash_or_kill());
     crashes.map(|fault| fault.at).filter(|at| *at <= run.now()).collect()
 }
 
@@ -306,7 +306,7 @@ pub(super) fn name_lost_write(run: &dyn Continuation, evidence: &mut Evidence) {
         let Contents::Elements(mut missing) = contents(writes, true) else { return None };
         let returned = if let Value::List(elements) = found { elements } else { Vec::new() };
         let newest = returned.iter().filter_map(|element| missing.remove(element)).max();
-        let until = if run.world().nodes == 1 { read } else { run.operation(newest?).invoked };
+        let until = if run.plan().nodes == 1 { read } else { run.operation(newest?).invoked };
         missing.into_values().find_map(|index| {
             let crash = *crashes.range(run.operation(index).ended?.time..).next()?;
             (crash < until.time && involves(index)).then(|| (run.operation(index).id, crash))

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use sim_core::history::Outcome;
 use sim_core::internal::engine::{Continuation, OperationView, ProbeRequest, Simulator};
-use sim_core::internal::world::RequestPacing;
+use sim_core::internal::plan::RequestPacing;
 use sim_core::subject::{DataAccess, DataEffect};
 use sim_core::{Duration, NodeId, Time};
 
@@ -58,7 +58,7 @@ pub(crate) struct Survey {
 impl Survey {
     /// With `reads_all`, objects are read back even if the run has read them already.
     pub(crate) fn of(run: &dyn Continuation, rule: &EndingRule, reads_all: bool) -> Self {
-        let (end, clients) = (run.now().as_nanos(), &run.world().clients);
+        let (end, clients) = (run.now().as_nanos(), &run.plan().clients);
         let recent = Time::from_nanos(end - end / PARTS).max(run.last_fault());
         let mut survey = Self {
             recent,
@@ -158,7 +158,7 @@ impl Survey {
             self.is_partial |= !(rule.lists_durable || rule.runs_programs)
                 && scanned >= MIN_SCANNED
                 && scanned.is_power_of_two()
-                && stored.written_registers() == Some(run.world().clients.keys as usize);
+                && stored.written_registers() == Some(run.plan().clients.keys as usize);
         }
         stored
     }
@@ -220,7 +220,7 @@ pub(crate) fn served_after(time: Time, run: &dyn Continuation) -> bool {
 /// Estimates how long the system may need for the requests that an open-loop workload has given up on. They can wait in
 /// queues of its own, which the engine does not see. The estimate has it serve them one by one, at its median latency.
 pub(crate) fn abandoned_work(run: &dyn Continuation, rule: &EndingRule) -> Duration {
-    if !matches!(run.world().clients.pace, RequestPacing::Open { .. }) || rule.runs_programs {
+    if !matches!(run.plan().clients.pace, RequestPacing::Open { .. }) || rule.runs_programs {
         return Duration::ZERO;
     }
     let required = newest_first(run).filter(|(_, it)| is_required(it, rule));

@@ -27,7 +27,7 @@ impl Extent {
         use FaultCategory::{Clog, Crash, Cut, DiskSlow, DiskStalls, Kill, Partition, Pause};
         let end = simulation.now();
         let longest_ns = |families: &[FaultCategory]| {
-            let faults = simulation.world().faults.iter();
+            let faults = simulation.plan().faults.iter();
             let faults = faults.filter(|fault| families.contains(&fault.kind.family()));
             // Nothing shows what a node would do on its return from a fault that never ends.
             let lengths =

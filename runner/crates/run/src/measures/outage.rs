@@ -128,7 +128,7 @@ impl OutageMeter {
         let Some(timing) = run.timing() else { return Self::default() };
         let rests = timing.rests.iter().map(|it| it.start.as_nanos()..it.end.as_nanos());
         // The other half of the margin allows for the time until a request meets the fault.
-        let side = rest_margin(run.world().clients.timeout).as_nanos() / 2;
+        let side = rest_margin(run.plan().clients.timeout).as_nanos() / 2;
         Self { rests: rests.collect(), side, ..Self::default() }
     }
 

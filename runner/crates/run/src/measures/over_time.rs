@@ -71,7 +71,7 @@ impl RunTimeSeries {
             let latency = ended.time.since(operation.arrived);
             requests.extend(RequestClass::of(operation).map(|class| (ended.time, class, latency)));
         });
-        Self { ended: end, requests, faults: periods(&run.world().faults, end) }
+        Self { ended: end, requests, faults: periods(&run.plan().faults, end) }
     }
 }
 

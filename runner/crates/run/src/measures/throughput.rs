@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 use sim_core::Time;
-use sim_core::internal::world::ClientSettings;
+use sim_core::internal::plan::ClientSettings;
 
 /// The totals from which the throughput of one or more runs is computed.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]

@@ -36,7 +36,7 @@ impl RunProgress {
     fn of(simulation: &dyn Simulator) -> Self {
         let counters = simulation.counters();
         let gone = counters.delivered + counters.lost + counters.cut + counters.to_the_down;
-        let (now, end) = (simulation.now(), simulation.world().end);
+        let (now, end) = (simulation.now(), simulation.plan().end);
         Self { now, end, events: counters.events, in_flight: counters.sent.saturating_sub(gone) }
     }
 }

@@ -14,7 +14,7 @@ use sim_core::history::Outcome as OperationOutcome;
 use sim_core::internal::events::{
     Effect, Event as EngineEvent, Input, Message, NonDeliveryReason, Observer,
 };
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::protocol::{Destination, SyncOutcome};
 use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_text::names::{self, NodeNames};

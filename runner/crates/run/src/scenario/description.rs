@@ -38,9 +38,9 @@ impl RunnableScenario {
         if self.facts.roles.len() < 2 {
             return None;
         }
-        let world = &self.outline().world;
-        let cluster = self.scenario.configs.cluster(world.nodes);
-        let cluster = cluster.with_regions(&world.network.regions.of);
+        let plan = &self.outline().plan;
+        let cluster = self.scenario.configs.cluster(plan.nodes);
+        let cluster = cluster.with_regions(&plan.network.regions.of);
         let mut roles = None;
         // If a node panics while starting, ignore the panic here. Every run of the scenario will report it as a
         // violation.
@@ -54,7 +54,7 @@ impl RunnableScenario {
     /// The clients' timeout, if they give up before the limit of `reply`. A request that a fault leaves stuck then never
     /// becomes overdue.
     pub fn timeout_below_reply_limit(&self) -> Option<Duration> {
-        let timeout = self.outline().world.clients.timeout;
+        let timeout = self.outline().plan.clients.timeout;
         (timeout <= self.outline().expect.within(builtin::REPLY)?).then_some(timeout)
     }
 
@@ -76,7 +76,7 @@ impl RunnableScenario {
 
     /// The fault model of the written cluster.
     pub fn configured_fault_model(&self) -> FaultModel {
-        let cluster = self.scenario.configs.cluster(self.outline().world.nodes);
+        let cluster = self.scenario.configs.cluster(self.outline().plan.nodes);
         self.terms.fault_model(&cluster).unwrap_or(self.facts.fault_model)
     }
 
@@ -88,7 +88,7 @@ impl RunnableScenario {
     /// Describes the cluster size and the protocol settings that a seed draws, if they vary.
     pub fn drawn(&self, seed: u64) -> Option<String> {
         let sizes = &self.outline().swarm.as_ref()?.node_count;
-        let size = sim_text::words::many(self.scenario.draw(seed).world.nodes.into(), "node");
+        let size = sim_text::words::many(self.scenario.draw(seed).plan.nodes.into(), "node");
         match self.outline().knobs.describe(seed).as_str() {
             "" => (sizes.len() > 1).then_some(size),
             settings => Some(format!("{size}, {settings}")),
@@ -97,7 +97,7 @@ impl RunnableScenario {
 
     /// The IDs of the clients that send the script's requests `through` a node.
     pub fn local_clients(&self) -> Range<u32> {
-        self.outline().world.clients.count..self.clients()
+        self.outline().plan.clients.count..self.clients()
     }
 
     /// Whether any node runs a program directly on the host's processor.

@@ -43,23 +43,23 @@ impl RunnableScenario {
         let properties: Vec<_> =
             self.checked_properties(PropertyKind::History).chain(assertions).collect();
         if self.is_exempt_from_evidence()
-            || outline.world.clients.count == 0
+            || outline.plan.clients.count == 0
             || properties.is_empty()
         {
             return None;
         }
-        let cluster = scenario.configs.cluster(outline.world.nodes);
+        let cluster = scenario.configs.cluster(outline.plan.nodes);
         let model = self.terms.fault_model(&cluster).unwrap_or(self.facts.fault_model);
         let mut unanswered = [model.unanswered, model.unsupported].concat();
         // A swarm may never draw the written config. Where a drawn one supports an operation, the ending requires it.
-        let drawn = self.terms.fault_model(&scenario.configs_of(0).cluster(outline.world.nodes));
+        let drawn = self.terms.fault_model(&scenario.configs_of(0).cluster(outline.plan.nodes));
         unanswered.extend(drawn.iter().flat_map(|model| model.unsupported));
         Some(EvidenceRule { properties, unanswered })
     }
 
     /// Returns whether the nodes must communicate. Without clients, nothing else shows that they worked.
     pub(crate) fn message_rule(&self) -> MessageRule {
-        let is_exempt = self.is_exempt_from_evidence() || self.outline().world.nodes < 2;
+        let is_exempt = self.is_exempt_from_evidence() || self.outline().plan.nodes < 2;
         match (is_exempt, self.rules().evidence.needs_messages) {
             (true, _) => MessageRule::Exempt,
             (false, false) => MessageRule::Expected,

@@ -64,8 +64,8 @@ fn exploration(
     if !scenario.client_expectations.is_empty() {
         return Err("an exhaustive search has no `clients`, so it cannot check the `expect` of a request with `by`: use `through`".into());
     }
-    let world = &scenario.outline.world;
-    let cluster = scenario.configs.cluster(world.nodes).with_regions(&world.network.regions.of);
+    let plan = &scenario.outline.plan;
+    let cluster = scenario.configs.cluster(plan.nodes).with_regions(&plan.network.regions.of);
     if let Some(name) = properties.iter().find(|name| terms.is_cluster_invariant(name, &cluster)) {
         return Err(format!(
             "`{name}` looks at all nodes at once, which an exhaustive search cannot do.\n\

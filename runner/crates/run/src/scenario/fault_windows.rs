@@ -21,9 +21,9 @@ pub(crate) fn of(scenario: &RunnableScenario) -> Vec<FaultWindow> {
     if scenario.clients() == 0 {
         return Vec::new();
     }
-    let (outline, world) = (scenario.outline(), &scenario.outline().world);
+    let (outline, plan) = (scenario.outline(), &scenario.outline().plan);
     let (faults, repairs): (Vec<&Fault>, Vec<&Fault>) =
-        world.faults.iter().partition(|fault| is_disruptive(fault.kind.family()));
+        plan.faults.iter().partition(|fault| is_disruptive(fault.kind.family()));
     let timed = faults.iter().map(|fault| {
         let later = &repairs[repairs.partition_point(|repair| repair.at < fault.at)..];
         let repaired = || Some(later.iter().find(|it| is_ended_by(&fault.kind, &it.kind))?.at);
@@ -34,7 +34,7 @@ pub(crate) fn of(scenario: &RunnableScenario) -> Vec<FaultWindow> {
         }
     });
     // The engine does not record when a trigger fired, so this is the whole period in which its fault can be active.
-    let triggered = world.traps.iter().zip(&outline.traps).map(|(trap, (line, _))| FaultWindow {
+    let triggered = plan.traps.iter().zip(&outline.traps).map(|(trap, (line, _))| FaultWindow {
         from: trap.from,
         until: if trap.lasting.is_some() { trap.until } else { Time::MAX },
         name: format!("the fault on line {line}"),

@@ -19,7 +19,7 @@ impl RunnableScenario {
         let adjust = |setup: &mut RunSetup| {
             adjust(setup);
             setup.inputs.demands.clear();
-            setup.inputs.world.reply_within = None;
+            setup.inputs.plan.reply_within = None;
             setup.inputs.script.iter_mut().for_each(|line| line.expect = None);
             setup.inputs.client_expectations.clear();
         };

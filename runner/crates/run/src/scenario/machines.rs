@@ -18,7 +18,7 @@ pub(crate) struct Machines(Vec<RunLink>);
 
 impl Machines {
     pub(crate) fn of(run: &dyn Continuation) -> Self {
-        let supervisions = (0..run.world().nodes).map_while(|node| run.supervision(NodeId(node)));
+        let supervisions = (0..run.plan().nodes).map_while(|node| run.supervision(NodeId(node)));
         Self(supervisions.map(|it| RunLink::of(&it)).collect())
     }
 

@@ -58,7 +58,7 @@ impl RunSetup {
     /// Applies the changes in `variation`.
     pub(crate) fn vary(&mut self, scenario: &RunnableScenario, variation: &RunVariation) {
         self.schedule = scenario.schedule_with(&variation.chosen);
-        self.inputs.world.reseeds.clone_from(&variation.reseeds);
+        self.inputs.plan.reseeds.clone_from(&variation.reseeds);
         self.cutoff = variation.until.unwrap_or(Time::MAX);
     }
 }
@@ -91,8 +91,8 @@ impl RunnableScenario {
             let attached = adjust(&mut setup);
             let schedule = setup.schedule.map(|schedule| schedule as SharedDecider);
             setup.inputs.decider = chained(schedule, setup.decider);
-            setup.inputs.world.end = setup.inputs.world.end.min(setup.cutoff);
-            let timing = setup.inputs.world.timing.clone().filter(|_| self.facts.runs_programs);
+            setup.inputs.plan.end = setup.inputs.plan.end.min(setup.cutoff);
+            let timing = setup.inputs.plan.timing.clone().filter(|_| self.facts.runs_programs);
             simulation.begin(setup.inputs);
             if let Some(timing) = timing
                 && let Some(run) = simulation.continuation()

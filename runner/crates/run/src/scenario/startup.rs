@@ -26,24 +26,24 @@ const INTERVAL: Duration = Duration::from_millis(100);
 /// only get `patience` to follow the first.
 pub(crate) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<MeasuredStartup> {
     let adjust = |RunSetup { inputs, actions, schedule, .. }: &mut RunSetup| {
-        let world = &mut inputs.world;
+        let plan = &mut inputs.plan;
         if let Some((_, slowest)) = runs.outline().swarm.as_ref().and_then(|swarm| swarm.fsync) {
-            world.disk.fsync = DelayDistribution::Fixed(slowest);
+            plan.disk.fsync = DelayDistribution::Fixed(slowest);
         }
-        world.end = world.clients.from.saturating_add(LONGEST_WAIT).saturating_add(patience);
-        world.clients.until = world.end;
-        world.faults.clear();
-        world.traps.clear();
-        world.until.clear();
+        plan.end = plan.clients.from.saturating_add(LONGEST_WAIT).saturating_add(patience);
+        plan.clients.until = plan.end;
+        plan.faults.clear();
+        plan.traps.clear();
+        plan.until.clear();
         actions.clear();
-        inputs.world.timing = None;
+        inputs.plan.timing = None;
         inputs.script.clear();
         *schedule = None;
     };
     runs.hidden_session(SEED, adjust, |run, _| {
-        let world = run.world();
-        let kinds = world.clients.mix.iter().filter(|weight| **weight > 0).count();
-        let expected = kinds * world.clients.count.min(world.nodes) as usize;
+        let plan = run.plan();
+        let kinds = plan.clients.mix.iter().filter(|weight| **weight > 0).count();
+        let expected = kinds * plan.clients.count.min(plan.nodes) as usize;
         let mut examined = Time::ZERO;
         while watch::step(run).0 {
             if run.now() < examined + INTERVAL {

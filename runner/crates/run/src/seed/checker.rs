@@ -57,7 +57,7 @@ impl BegunRun {
             seed: inputs.seed,
             schedule: schedule.clone(),
             ending: EndingRule::of(runs, setup, *cutoff),
-            long_outage: LongOutage::of(&inputs.world.faults),
+            long_outage: LongOutage::of(&inputs.plan.faults),
         }
     }
 }
@@ -140,7 +140,7 @@ impl<'a> RunChecker<'a> {
 
         let (rule, (outcome, findings)) = (begun.ending.as_deref(), ending.unzip());
         let mut findings = findings.unwrap_or_default();
-        if runs.outline().world.clients.count == 0 {
+        if runs.outline().plan.clients.count == 0 {
             match period.zip(SmokeRequests::of(simulation, &machines)) {
                 Some((period, smoke)) => smoke.measure_fault(&period, &mut report.service),
                 None => recovery::continue_into_ending(report, findings.readiness),
@@ -182,7 +182,7 @@ impl<'a> RunChecker<'a> {
             report.warnings.extend(outage.map(|outage| long_outage_context(seed, outage, runs)));
         }
         let culprit = report.violated().and(origin.machine);
-        report.culprit = culprit.map(|machine| runs.names().machine(machine, simulation.world()));
+        report.culprit = culprit.map(|machine| runs.names().machine(machine, simulation.plan()));
         measured
     }
 }

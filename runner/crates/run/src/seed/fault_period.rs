@@ -54,12 +54,12 @@ impl FaultPeriod {
 /// Returns the time at which the last fault ended, or a server that an action had stopped started again.
 fn end(run: &dyn Simulator, machines: &Machines) -> Option<Time> {
     let restarts = machines.reports().filter_map(|(_, report)| report.server.restarted);
-    Some(restarts.fold(run.world().last_fault(), Time::max)).filter(|end| *end > Time::ZERO)
+    Some(restarts.fold(run.plan().last_fault(), Time::max)).filter(|end| *end > Time::ZERO)
 }
 
 /// Returns the time of the first fault. In a row of a table, a line of the script is an action that stops a server.
 fn start(run: &dyn Simulator) -> Option<Time> {
-    let mut first = run.world().faults.iter().map(|fault| fault.at).min();
+    let mut first = run.plan().faults.iter().map(|fault| fault.at).min();
     run.operations(&mut |operation| {
         if operation.script_line.is_some() {
             first = first.into_iter().chain([operation.invoked.time]).min();

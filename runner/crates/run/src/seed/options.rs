@@ -165,7 +165,7 @@ impl PendingRun<'_> {
     fn attach_probes(&self, setup: &mut RunSetup) -> Vec<Probe> {
         let Some(listener) = &self.changes.listener else { return Vec::new() };
         let environment = self.scenario.named_environment(self.seed);
-        let machines = (0..environment.world.machines()).map(MachineId);
+        let machines = (0..environment.plan.machines()).map(MachineId);
         let names: Vec<String> = machines.map(|machine| environment.machine(machine)).collect();
         let probes = Probe::for_machines(listener, names.iter().map(String::as_str));
         setup.add_observer(Box::new(ProbeSelector(probes.clone())));

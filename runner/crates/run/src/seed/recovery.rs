@@ -10,7 +10,7 @@ use crate::scenario::machines::Machines;
 /// Measures from `calm`, the end of the last fault. With clients, the service resumes with the first success. Otherwise, it
 /// resumes when all servers are ready, which only JSON and CSV report.
 pub(super) fn measure(run: &dyn Simulator, machines: &Machines, calm: Time) -> Recovery {
-    let resumed = match run.world().clients.count {
+    let resumed = match run.plan().clients.count {
         0 => all_ready(machines),
         _ => first_success(run, calm),
     };

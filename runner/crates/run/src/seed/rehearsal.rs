@@ -22,7 +22,7 @@ impl RunnableScenario {
             setup.cutoff = period.end;
             let mut timing = sim_scenario::empty_timing(&self.facts);
             timing.survey_from = Some(period.start);
-            setup.inputs.world.timing = Some(Arc::new(timing));
+            setup.inputs.plan.timing = Some(Arc::new(timing));
             EndingRule::of(self, setup, Time::MAX)
         };
         self.run_unchecked(seed, survey, |run, ending| {
@@ -64,7 +64,7 @@ impl RunnableScenario {
                 has_stopped: run.violation().is_some(),
                 smoke_length: machines.load().and_then(|load| load.smoke_length),
                 serving: startup::serving(run).unwrap_or(Time::ZERO),
-                nodes: (0..run.world().nodes).map(NodeId).map(observed).collect(),
+                nodes: (0..run.plan().nodes).map(NodeId).map(observed).collect(),
             }
         })
     }

@@ -94,7 +94,7 @@ impl<'a> SeedRunner<'a> {
     /// Runs the scenario with the given seed, but injects one wrong reply by substituting an earlier reply to the same
     /// type of request. Returns the report and, if a reply was replaced, the type of its request.
     pub fn run_swapped(&mut self, seed: u64) -> (RunReport, Option<String>) {
-        let (report, ()) = self.run_with(seed, |setup| setup.inputs.world.swaps_a_reply = true);
+        let (report, ()) = self.run_with(seed, |setup| setup.inputs.plan.swaps_a_reply = true);
         (report, self.simulation.swapped().map(str::to_owned))
     }
 
@@ -146,7 +146,7 @@ impl<'a> SeedRunner<'a> {
         }
         if machine.is_none() {
             let simulation = &*self.simulation;
-            let machines = (0..simulation.world().machines()).map(MachineId);
+            let machines = (0..simulation.plan().machines()).map(MachineId);
             let machines =
                 machines.map(|machine| (simulation.status(machine), simulation.role(machine)));
             return FailureGroupKey::of_the_end(machines);

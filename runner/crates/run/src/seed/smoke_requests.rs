@@ -21,7 +21,7 @@ impl SmokeRequests {
     /// Returns `None` if the run has clients, or no smoke test.
     pub(super) fn of(run: &dyn Simulator, machines: &Machines) -> Option<Self> {
         let load = machines.load().filter(|load| load.smoke_length.is_some())?;
-        (run.world().clients.count == 0).then(|| Self {
+        (run.plan().clients.count == 0).then(|| Self {
             runs: load.smoke_runs.clone(),
             now: run.now(),
             meter: OutageMeter::of_run(run),

@@ -148,7 +148,7 @@ impl Meters {
         Self {
             operations: OperationStats::default(),
             availability: AvailabilityMeter::default(),
-            throughput: ThroughputMeter::new(&simulation.world().clients, simulation.now()),
+            throughput: ThroughputMeter::new(&simulation.plan().clients, simulation.now()),
         }
     }
 
@@ -165,7 +165,7 @@ impl Meters {
     }
 
     fn finish(mut self, simulation: &dyn Simulator) -> (OperationStats, Throughput) {
-        let (latencies, load_end) = (&self.operations.latencies, simulation.world().clients.until);
+        let (latencies, load_end) = (&self.operations.latencies, simulation.plan().clients.until);
         self.operations.served = self.availability.finish(latencies, load_end, simulation.now());
         (self.operations, self.throughput.finish())
     }

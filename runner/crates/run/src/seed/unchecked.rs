@@ -51,7 +51,7 @@ impl RunnableScenario {
                 let mut recorder = recorder.borrow_mut();
                 let mut choices = recorder.take_choices();
                 choices.sprung =
-                    sim_scenario::fault_entries(self.names(), run.world(), &recorder.sprung);
+                    sim_scenario::fault_entries(self.names(), run.plan(), &recorder.sprung);
                 (choices, shown.take(), generated.take())
             });
         choices.asked = choices.asked.and_then(|requests| {

@@ -8,7 +8,7 @@ use sim_core::client::NodeResponse;
 use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::internal::events::{Effect, ErasedRecords, Event, Input, NonDeliveryReason};
 use sim_core::internal::fault::{ConnectionBreak, DiskFault, Fault, FaultKind, FaultTargets};
-use sim_core::internal::world::LinkSettings;
+use sim_core::internal::plan::LinkSettings;
 use sim_core::protocol::{Destination, RecoveredEntry, SyncOutcome};
 use sim_scenario::FaultTypeDefinition;
 use sim_text::durations::{delay, length};

@@ -1,7 +1,7 @@
 //! The lines of a text trace, before layout and colouring.
 
 use sim_core::RequestId;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::protocol::MessageKindId;
 
 /// One line of a text trace.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use sim_core::internal::events::ProcessView;
-use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::{ClientId, MachineId, NodeId, NodeSet, Time};
 use sim_scenario::PlannedAction;
 use sim_text::names::NodeNames;
@@ -13,7 +13,7 @@ use sim_text::names::NodeNames;
 pub struct EnvironmentWithNames {
     pub(crate) names: NodeNames,
     /// The settings and faults of the run.
-    pub world: Plan,
+    pub plan: Plan,
     /// The operators' actions.
     pub actions: Vec<PlannedAction>,
     /// Whether long values are printed in full rather than abbreviated.
@@ -22,8 +22,8 @@ pub struct EnvironmentWithNames {
 
 impl EnvironmentWithNames {
     /// Combines an environment with the names of all its nodes.
-    pub fn new(names: NodeNames, world: Plan) -> Self {
-        Self { names, world, actions: Vec::new(), in_full: false }
+    pub fn new(names: NodeNames, plan: Plan) -> Self {
+        Self { names, plan, actions: Vec::new(), in_full: false }
     }
 
     pub(crate) fn with_actions(self, actions: Vec<PlannedAction>) -> Self {
@@ -32,8 +32,8 @@ impl EnvironmentWithNames {
 
     /// Combines the environment generated for a seed with the scenario's node names. If there are more nodes than
     /// names, the missing names are generated.
-    pub fn drawn(names: &NodeNames, world: Plan) -> Self {
-        Self::new(names.clone().continued(world.nodes), world)
+    pub fn drawn(names: &NodeNames, plan: Plan) -> Self {
+        Self::new(names.clone().continued(plan.nodes), plan)
     }
 
     /// Creates an environment without names, in which nodes print as their IDs.
@@ -48,7 +48,7 @@ impl EnvironmentWithNames {
 
     /// The name of a machine.
     pub fn machine(&self, machine: MachineId) -> String {
-        self.names.machine(machine, &self.world)
+        self.names.machine(machine, &self.plan)
     }
 
     pub(crate) fn node(&self, node: NodeId) -> String {
@@ -57,7 +57,7 @@ impl EnvironmentWithNames {
 
     /// The name of a machine or a client.
     pub fn endpoint(&self, end: Endpoint) -> String {
-        self.names.endpoint(end, &self.world)
+        self.names.endpoint(end, &self.plan)
     }
 
     /// Formats a protocol value using the node names.
@@ -96,13 +96,13 @@ impl EnvironmentWithNames {
 
     /// Whether `ends` includes every node.
     pub(crate) fn has_all_nodes(&self, ends: &[Endpoint]) -> bool {
-        (0..self.world.machines())
+        (0..self.plan.machines())
             .all(|machine| ends.contains(&Endpoint::Machine(MachineId(machine))))
     }
 
     /// Returns the names of all nodes, separated by commas.
     pub fn node_list(&self) -> String {
-        let nodes = (0..self.world.nodes).map(|node| self.node(NodeId(node)));
+        let nodes = (0..self.plan.nodes).map(|node| self.node(NodeId(node)));
         nodes.collect::<Vec<_>>().join(", ")
     }
 
@@ -112,9 +112,9 @@ impl EnvironmentWithNames {
             return vec![Endpoint::Client(client)];
         }
         let node = find_node(&self.names, name);
-        let machines = (0..self.world.machines()).map(MachineId);
+        let machines = (0..self.plan.machines()).map(MachineId);
         let called = machines.filter(|&machine| {
-            Some(self.world.identity(machine)) == node || self.machine(machine) == name
+            Some(self.plan.identity(machine)) == node || self.machine(machine) == name
         });
         called.map(Endpoint::Machine).collect()
     }

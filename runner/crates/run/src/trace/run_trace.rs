@@ -27,7 +27,7 @@ mod tests;
 use std::rc::Rc;
 
 use sim_core::internal::fault::Fault;
-use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::{Duration, RequestId, Time};
 use sim_text::names::NodeNames;
 
@@ -35,7 +35,7 @@ use crate::report::RunReport;
 
 pub use chain::CausalEventChain;
 pub use chain::ChainTarget;
-pub use headline::WORLD;
+pub use headline::ENVIRONMENT;
 pub use recorder::TraceRecorder;
 pub use source_locations::EffectSourceLocations;
 pub(crate) use state_allowance::StateAllowance;
@@ -47,7 +47,7 @@ pub struct RunTrace {
     /// The names of the nodes.
     pub names: NodeNames,
     /// The environment and fault schedule of the run.
-    pub world: Plan,
+    pub plan: Plan,
     /// The names of the protocol's message types.
     pub kinds: &'static [&'static str],
     /// All endpoints: first the processes, then the clients.
@@ -332,7 +332,7 @@ impl RunTrace {
     pub fn index(&self, place: Endpoint) -> Option<usize> {
         let index = match place {
             Endpoint::Machine(machine) => machine.index(),
-            Endpoint::Client(client) => self.world.machines() as usize + client.index(),
+            Endpoint::Client(client) => self.plan.machines() as usize + client.index(),
         };
         (self.places.get(index) == Some(&place)).then_some(index)
     }
@@ -340,7 +340,7 @@ impl RunTrace {
     /// The name of a node or client.
     #[must_use]
     pub fn name(&self, place: Endpoint) -> String {
-        self.names.endpoint(place, &self.world)
+        self.names.endpoint(place, &self.plan)
     }
 
     /// Returns the events that event `id` directly depends on: its cause, and the previous event on the same node or

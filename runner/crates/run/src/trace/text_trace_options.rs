@@ -1,6 +1,6 @@
 //! Options for text traces.
 
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::{Duration, MachineId, Time};
 use sim_text::names::NodeNames;
 use sim_text::suggest;

@@ -11,7 +11,7 @@ use std::rc::Rc;
 
 use sim_core::internal::DeliveryOutcome;
 use sim_core::internal::events::ProcessView;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::{ClientId, MachineId, RequestId, Time};
 
 use crate::trace::line::{NetworkFault, TraceLine};
@@ -64,7 +64,7 @@ impl TraceBuffer {
     /// Creates an empty buffer. `options` determines which period of the run is recorded, and for which nodes the state
     /// is recorded as well.
     pub fn new(environment: &EnvironmentWithNames, options: &TextTraceOptions) -> Self {
-        let machines = (0..environment.world.machines()).map(MachineId);
+        let machines = (0..environment.plan.machines()).map(MachineId);
         let machines = machines.filter(|machine| options.shows_state_of(environment, *machine));
         Self {
             times: Some(options.from.unwrap_or(Time::ZERO)..=options.until.unwrap_or(Time::MAX)),

@@ -1,7 +1,7 @@
 //! Compiles the operators' actions under `swarm.faults.actions`.
 
 use sim_core::internal::engine::ValueStore;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::{Duration, Time};
 
 use super::diagnostics::{Diagnostics, given, section};
@@ -17,7 +17,7 @@ const TARGETS: [(&str, Target); 3] =
 pub(super) fn actions(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &Plan,
+    plan: &Plan,
     startup: Duration,
     terms: &mut dyn ValueStore,
 ) -> Actions {
@@ -34,13 +34,13 @@ pub(super) fn actions(
             };
             return diagnostics.reject(&key.span, format!("unknown action `{written}`"), help);
         };
-        let earliest_end = end_of(Time::ZERO.saturating_add(startup), disruption, world);
-        if earliest_end >= world.chaos {
+        let earliest_end = end_of(Time::ZERO.saturating_add(startup), disruption, plan);
+        if earliest_end >= plan.chaos {
             let what = format!("`{name}` cannot be over before the chaos phase ends");
             let help = format!("raise `run.chaos` well above {earliest_end:?}");
             return diagnostics.reject(&key.span, what, help);
         }
-        let every = interval(diagnostics, name, at, &spec.every, world.chaos);
+        let every = interval(diagnostics, name, at, &spec.every, plan.chaos);
         let target = target(diagnostics, spec);
         let task =
             terms.task(name, &|_| None).expect("a protocol parses the actions that it declares");

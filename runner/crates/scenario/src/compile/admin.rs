@@ -1,7 +1,7 @@
 //! Compiles `clients.admin`, which names the operations that stop early and need not be answered.
 
 use sim_core::Time;
-use sim_core::internal::world::AdminRequests;
+use sim_core::internal::plan::AdminRequests;
 
 use super::clients::operation;
 use super::diagnostics::{Diagnostics, section};

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use sim_core::internal::engine::{ConfigId, RunInputs, ValueStore};
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::protocol::Cluster;
 use sim_core::{MachineId, NodeId, Time};
 

@@ -8,8 +8,8 @@ use sim_core::internal::client::{Expectation, ScriptedTask};
 use sim_core::internal::engine::{ProtocolMetadata, ResultId, ValueStore};
 use sim_core::internal::fault::FaultOrigin;
 use sim_core::internal::id::TaskId;
+use sim_core::internal::plan::{AdminRequests, ClientSettings, Plan, RequestPacing, RunLimits};
 use sim_core::internal::units::Rate;
-use sim_core::internal::world::{AdminRequests, ClientSettings, Plan, RequestPacing, RunLimits};
 use sim_core::{ClientId, Duration, MachineId, NodeId, RequestId, Time};
 
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
@@ -225,17 +225,17 @@ fn pace(
 pub(super) fn check_rate(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &Plan,
+    plan: &Plan,
 ) {
     let ClientSettings { count, pace: RequestPacing::Open { every }, from, until, .. } =
-        world.clients
+        plan.clients
     else {
         return;
     };
     let Some(rate) = section(&document.clients).and_then(|spec| span(&spec.rate)) else { return };
-    let window = until.min(world.end).max(from).since(from).min(Duration::from_secs(1));
+    let window = until.min(plan.end).max(from).since(from).min(Duration::from_secs(1));
     let requests = window.as_nanos() / every.as_nanos().max(1) * u64::from(count);
-    if requests > world.limits.events.max(RunLimits::default().events) {
+    if requests > plan.limits.events.max(RunLimits::default().events) {
         let what = "at this rate, a run exceeds `limits.events` within a second";
         diagnostics.error(
             &rate,

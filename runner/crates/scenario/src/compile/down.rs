@@ -1,6 +1,6 @@
 //! Compiles the `down` section, which limits how many nodes crashes and actions may take down.
 
-use sim_core::internal::world::{AffectedNodeLimit, CrashLimit};
+use sim_core::internal::plan::{AffectedNodeLimit, CrashLimit};
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::swarm::named;

@@ -1,7 +1,7 @@
 //! Compiles a scenario's `explore` section, which sets the limits for an exhaustive search.
 
 use sim_core::internal::explore::StateSpaceBounds;
-use sim_core::internal::world::NetworkSettings;
+use sim_core::internal::plan::NetworkSettings;
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use super::topology::Topology;

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use sim_core::chance::DelayDistribution;
 use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::internal::fault::{ConnectionBreak, DiskFault, FaultCategory, FaultKind};
+use sim_core::internal::plan::{Endpoint, LinkSettings, NetworkSettings};
 use sim_core::internal::process::host::PACKET_KINDS;
 use sim_core::internal::trap::{self, MessageTampering, TriggeredAction};
-use sim_core::internal::world::{Endpoint, LinkSettings, NetworkSettings};
 use sim_core::{ClientId, MachineId, NodeId, NodeSet};
 
 use super::diagnostics::{Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, given, section, span};

@@ -4,9 +4,9 @@ use std::ops::Range;
 
 use sim_core::chance::DelayDistribution;
 use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::plan::{Endpoint, NetworkSettings};
 use sim_core::internal::timing::{EffectTrigger, Triggered};
 use sim_core::internal::trap::{TriggeredAction, TriggeredFault};
-use sim_core::internal::world::{Endpoint, NetworkSettings};
 use sim_core::{Duration, Time};
 use sim_yaml::Node;
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use sim_core::Duration;
-use sim_core::internal::world::{
+use sim_core::internal::plan::{
     ClockSettings, DiskSettings, Endpoint, LinkSettings, NetworkSettings, RegionTopology,
 };
 

@@ -9,8 +9,8 @@ use std::ops::Range;
 use sim_core::internal::check::builtin;
 use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::internal::fault::{AvailabilityChange, Fault, FaultCategory, FaultTargets};
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::internal::trap::TriggeredFault;
-use sim_core::internal::world::{Endpoint, Plan};
 use sim_core::{MachineId, NodeId, Time};
 
 use super::diagnostics::{Diagnostics, section};
@@ -29,16 +29,16 @@ pub(super) fn quorum(
     facts: &ProtocolMetadata,
     document: &ScenarioDocument,
     names: &NodeNames,
-    world: &Plan,
+    plan: &Plan,
     expect: &ExpectedProperties,
     (needed, roles): (usize, &dyn Fn() -> InitialRoles),
 ) {
-    let unplanned = document.swarm.is_some() || !world.traps.is_empty();
-    if needed <= 1 || unplanned || may_change_members(facts, document, world) {
+    let unplanned = document.swarm.is_some() || !plan.traps.is_empty();
+    if needed <= 1 || unplanned || may_change_members(facts, document, plan) {
         return;
     }
-    let plan = QuorumChecker { world, needed };
-    let nodes = world.nodes;
+    let checker = QuorumChecker { plan, needed };
+    let nodes = plan.nodes;
     let who = facts.name;
     let help = || {
         let roles = (facts.roles.len() > 1).then(|| roles().describe(names)).flatten();
@@ -58,19 +58,19 @@ pub(super) fn quorum(
         }
     };
     let expects_violation = expect.violated.contains(&builtin::REPLY);
-    let calm = world.last_fault();
+    let calm = plan.last_fault();
     if let Some(span) = reply(document).filter(|_| !expects_violation)
-        && let Some(group) = plan.shortfall(calm, world.end, None)
+        && let Some(group) = checker.shortfall(calm, plan.end, None)
     {
         let what = format!("no request can be answered: from {calm:?} onwards, {}", shown(&group));
         diagnostics.error(&span, what, help());
     }
     for line in section(&document.script).map_or(&[][..], |lines| lines) {
         let Some((span, at)) = wants_an_answer(line) else { continue };
-        let until = at.saturating_add(world.clients.timeout).min(world.end);
+        let until = at.saturating_add(plan.clients.timeout).min(plan.end);
         let through = line.value.as_ref().and_then(|line| line.through.as_ref()?.value.as_ref());
         let through = through.and_then(|name| names.find(name));
-        if let Some(group) = plan.shortfall(at, until, through) {
+        if let Some(group) = checker.shortfall(at, until, through) {
             let what = format!(
                 "this request cannot get the expected reply: from {at:?} to {until:?}, {}",
                 shown(&group)
@@ -82,16 +82,16 @@ pub(super) fn quorum(
 
 /// Whether `needed` nodes are up and connected at some time after the last planned fault. They may be if a trigger can
 /// bring a node back.
-pub(super) fn remains(world: &Plan, needed: usize) -> bool {
+pub(super) fn remains(plan: &Plan, needed: usize) -> bool {
     let repairs =
         |trap: &TriggeredFault| trap.blow.family().outage() == Some(AvailabilityChange::Ends);
-    world.traps.iter().any(repairs)
-        || QuorumChecker { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
+    plan.traps.iter().any(repairs)
+        || QuorumChecker { plan, needed }.shortfall(plan.last_fault(), plan.end, None).is_none()
 }
 
 /// Returns whether the cluster membership may change during a run. This is the case if nodes join or leave, or if the
 /// scenario uses an administrative operation.
-fn may_change_members(facts: &ProtocolMetadata, document: &ScenarioDocument, world: &Plan) -> bool {
+fn may_change_members(facts: &ProtocolMetadata, document: &ScenarioDocument, plan: &Plan) -> bool {
     let is_order =
         |text: &str| facts.is_special_operation(text.split(' ').next().unwrap_or_default());
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
@@ -100,7 +100,7 @@ fn may_change_members(facts: &ProtocolMetadata, document: &ScenarioDocument, wor
     let mix = section(&document.clients).and_then(|clients| section(&clients.mix));
     let mix = mix.into_iter().flat_map(|mix| &mix.0).filter_map(|(name, _)| name.value.as_deref());
     let leaves = |fault: &Fault| fault.kind.family() == FaultCategory::Leave;
-    !world.late.is_empty() || world.faults.iter().any(leaves) || tasks.chain(mix).any(is_order)
+    !plan.late.is_empty() || plan.faults.iter().any(leaves) || tasks.chain(mix).any(is_order)
 }
 
 /// Returns the byte range at which the scenario lists the `reply` property, if it does.
@@ -122,7 +122,7 @@ fn wants_an_answer(line: &Spanned<ScriptedRequestSpec>) -> Option<(Range<usize>,
 
 /// Determines whether the planned faults leave `needed` nodes up and connected.
 struct QuorumChecker<'a> {
-    world: &'a Plan,
+    plan: &'a Plan,
     needed: usize,
 }
 
@@ -132,7 +132,7 @@ impl QuorumChecker<'_> {
     /// If there is never a quorum, returns the largest group of connected nodes for use in the error message. A group
     /// that contains the node `of` is preferred, because a client on that node cannot reach any other group.
     fn shortfall(&self, from: Time, until: Time, of: Option<NodeId>) -> Option<Vec<NodeId>> {
-        let changes = self.world.faults.iter().flat_map(|fault| [Some(fault.at), fault.until]);
+        let changes = self.plan.faults.iter().flat_map(|fault| [Some(fault.at), fault.until]);
         let changes = changes.flatten().filter(|&change| from < change && change < until);
         let groups: Vec<_> = changes.chain([from]).flat_map(|time| self.groups(time)).collect();
         if groups.iter().any(|group| group.len() >= self.needed) {
@@ -150,8 +150,8 @@ impl QuorumChecker<'_> {
     /// that time.
     fn groups(&self, time: Time) -> Vec<Vec<NodeId>> {
         let mut state =
-            Connectivity { up: vec![true; self.world.nodes as usize], apart: Vec::new() };
-        for change in changes(&self.world.faults).iter().take_while(|change| change.time <= time) {
+            Connectivity { up: vec![true; self.plan.nodes as usize], apart: Vec::new() };
+        for change in changes(&self.plan.faults).iter().take_while(|change| change.time <= time) {
             state.apply(change);
         }
         state.groups()

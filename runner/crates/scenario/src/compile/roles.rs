@@ -3,7 +3,7 @@
 //! to a position that has that role.
 
 use sim_core::internal::engine::{ConfigId, RunInputs, ValueStore};
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::protocol::Cluster;
 use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_yaml::{Node, Value};
@@ -42,10 +42,10 @@ impl InitialRoles {
         terms: &dyn ValueStore,
         cluster: &Cluster<ConfigId>,
     ) -> Self {
-        let mut world = Plan::calm(cluster.size(), time);
-        world.network.link.latency = latency.into();
+        let mut plan = Plan::calm(cluster.size(), time);
+        plan.network.link.latency = latency.into();
         let mut start = terms.simulator();
-        start.begin(RunInputs::new(0, world, cluster.clone()));
+        start.begin(RunInputs::new(0, plan, cluster.clone()));
         start.run();
         Self((0..cluster.size()).map(|node| start.role(MachineId(node))).collect())
     }

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use sim_core::internal::world::RunLimits;
+use sim_core::internal::plan::RunLimits;
 use sim_core::{Duration, Time};
 
 use super::diagnostics::{Diagnostics, given, section};

@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use sim_core::MachineId;
 use sim_core::internal::decide::{MidStepCrash, PacketHeader, PacketKind, SurvivingWrites};
+use sim_core::internal::plan::Endpoint;
 use sim_core::internal::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
-use sim_core::internal::world::Endpoint;
 use sim_core::protocol::MessageKindId;
 
 use super::diagnostics::{Diagnostics, SpannedStr, given, section, span};

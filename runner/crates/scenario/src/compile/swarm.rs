@@ -1,8 +1,8 @@
 //! Compiles the `swarm` section, which defines the ranges from which each run's settings are randomly chosen.
 
 use sim_core::chance::Probability;
+use sim_core::internal::plan::AffectedNodeLimit;
 use sim_core::internal::units::InclusiveRange;
-use sim_core::internal::world::AffectedNodeLimit;
 use sim_core::{Duration, Time};
 use sim_yaml::Node;
 

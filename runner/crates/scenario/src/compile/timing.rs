@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use sim_core::chance::DelayDistribution;
 use sim_core::internal::engine::{ProtocolMetadata, ValueStore};
+use sim_core::internal::plan::Plan;
 use sim_core::internal::process::host::PACKET_KINDS;
 use sim_core::internal::timing::{
     CountedNode, EarlyEnd, EffectTrigger, LoadLimit, TimingPlan, Triggered,
 };
 use sim_core::internal::trap::TriggeredFault;
-use sim_core::internal::world::Plan;
 use sim_core::protocol::MessageKindId;
 use sim_core::{Duration, Time};
 
@@ -48,15 +48,15 @@ pub(super) fn timing(
     diagnostics: &mut Diagnostics<'_>,
     (topology, facts, terms): (&Topology, &ProtocolMetadata, &dyn ValueStore),
     document: &ScenarioDocument,
-    world: &Plan,
+    plan: &Plan,
     mut triggers: Vec<EffectTrigger>,
 ) -> Option<Arc<TimingPlan>> {
     let lines = section(&document.script).into_iter().flatten().filter_map(|it| it.value.as_ref());
     triggers.extend(lines.filter_map(|line| of_action(diagnostics, topology, terms, line)));
-    let early_end = early_end(diagnostics, document, world);
+    let early_end = early_end(diagnostics, document, plan);
     let rests = section(&document.run).and_then(|run| section(&run.rests)).into_iter().flatten();
     let rests = Vec::from_iter(rests.filter_map(|entry| rest(diagnostics, entry)));
-    let load_limit = load_limit(diagnostics, document, world);
+    let load_limit = load_limit(diagnostics, document, plan);
     let ends_early = early_end.is_some() || load_limit.is_some();
     (!triggers.is_empty() || ends_early || !rests.is_empty()).then(|| {
         let mut plan = empty_timing(facts);
@@ -191,7 +191,7 @@ fn rest(diagnostics: &mut Diagnostics<'_>, entry: &Spanned<RestSpec>) -> Option<
 fn early_end(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &Plan,
+    plan: &Plan,
 ) -> Option<EarlyEnd> {
     let field = &section(&document.run)?.after_recovery;
     if let Some(span) = span(field).filter(|_| document.swarm.is_some()) {
@@ -199,13 +199,13 @@ fn early_end(
         return diagnostics.reject(&span, "`after_recovery` cannot be used with a `swarm`", help);
     }
     let load = diagnostics.positive(field, "`after_recovery`", write("2s"))?;
-    Some(EarlyEnd::new(load, time_after_load(world)))
+    Some(EarlyEnd::new(load, time_after_load(plan)))
 }
 
 fn load_limit(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &Plan,
+    plan: &Plan,
 ) -> Option<LoadLimit> {
     let at = section(&document.run)?.load_limit.as_ref()?;
     let LoadLimitSpec { successes, attempts, back_off } = at.value.as_ref()?;
@@ -224,5 +224,5 @@ fn load_limit(
         given(field).unwrap_or(u32::MAX)
     });
     let back_off = diagnostics.length(back_off).unwrap_or(Duration::ZERO);
-    Some(LoadLimit::new(counts.into(), back_off, time_after_load(world)))
+    Some(LoadLimit::new(counts.into(), back_off, time_after_load(plan)))
 }

@@ -4,8 +4,8 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use sim_core::internal::plan::{ClockDeviation, Endpoint};
 use sim_core::internal::trap;
-use sim_core::internal::world::{ClockDeviation, Endpoint};
 use sim_core::{ClientId, MachineId, NodeId};
 
 use super::diagnostics::{Diagnostics, SpannedStr, given, section, span};

@@ -2,7 +2,7 @@
 
 use sim_core::chance::Probability;
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::world::{Plan, TrafficLimits};
+use sim_core::internal::plan::{Plan, TrafficLimits};
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use crate::error::suggestion::{remove, set, write};
@@ -11,7 +11,7 @@ use crate::read::schema::ScenarioDocument;
 pub(super) fn traffic(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &Plan,
+    plan: &Plan,
 ) -> TrafficLimits {
     let mut traffic = TrafficLimits::default();
     let Some(spec) = section(&document.network) else { return traffic };
@@ -22,13 +22,13 @@ pub(super) fn traffic(
     traffic.resets = positive(&spec.resets, "`resets`");
     traffic.processing = given(&spec.processing).unwrap_or(traffic.processing);
     if let (Some(at), Some(_)) = (span(&spec.bursts), traffic.bursts)
-        && !may_lose(document, world)
+        && !may_lose(document, plan)
     {
         let help =
             set("loss", "5%").because("`bursts` only controls how lost messages are grouped");
         diagnostics.error(&at, "`bursts` has no effect, because no message is lost", help);
     }
-    if let (Some(at), Some(_)) = (span(&spec.processing), &world.network.scheduler) {
+    if let (Some(at), Some(_)) = (span(&spec.processing), &plan.network.scheduler) {
         let help = remove("processing").or(remove("scheduler"));
         diagnostics.error(
             &at,
@@ -41,10 +41,10 @@ pub(super) fn traffic(
 }
 
 /// Whether any link can drop messages at random.
-fn may_lose(document: &ScenarioDocument, world: &Plan) -> bool {
-    let network = &world.network;
+fn may_lose(document: &ScenarioDocument, plan: &Plan) -> bool {
+    let network = &plan.network;
     let loses = |loss: Probability| loss > Probability::NEVER;
-    let by_fault = world.faults.iter().any(|fault| match &fault.kind {
+    let by_fault = plan.faults.iter().any(|fault| match &fault.kind {
         FaultKind::Link { link, .. } => loses(link.loss),
         _ => false,
     });

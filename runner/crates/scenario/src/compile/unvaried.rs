@@ -19,17 +19,17 @@ pub(crate) fn unvaried(
     outline: &ScenarioSettings,
     generators: &GeneratorSettings,
 ) -> Vec<String> {
-    let ScenarioSettings { swarm: Some(swarm), world, knobs, .. } = outline else {
+    let ScenarioSettings { swarm: Some(swarm), plan, knobs, .. } = outline else {
         return Vec::new();
     };
     let tactics = generators.tactics.as_ref();
     let mut fixed = Vec::new();
-    let size = swarm.node_count.first().copied().unwrap_or(world.nodes);
+    let size = swarm.node_count.first().copied().unwrap_or(plan.nodes);
     if swarm.node_count.iter().all(|other| *other == size) {
         fixed.push(format!("cluster size ({})", many(size.into(), "node")));
     }
-    let planned = world.faults.iter().map(|Fault { kind, .. }| kind.family());
-    let trapped = world.traps.iter().map(|trap| trap.blow.family());
+    let planned = plan.faults.iter().map(|Fault { kind, .. }| kind.family());
+    let trapped = plan.traps.iter().map(|trap| trap.blow.family());
     let jumps = generators.clock_jumps.as_ref().map(|_| FaultCategory::ClockJump);
     let kills = (!generators.kill_share.is_never()).then_some(FaultCategory::Kill);
     let mut families: Vec<FaultCategory> =
@@ -40,7 +40,7 @@ pub(crate) fn unvaried(
         families.extend((disables_minority || tactics.is_some()).then_some(FaultCategory::Cut));
     }
     let has_any = |wanted: &[FaultCategory]| wanted.iter().any(|family| families.contains(family));
-    let (network, clocks) = (&world.network, &world.clocks);
+    let (network, clocks) = (&plan.network, &plan.clocks);
     let latencies = network.overrides.values().map(|link| &link.latency);
     let latency_varies = swarm.latency.is_some()
         || swarm.priorities.is_some()
@@ -53,9 +53,9 @@ pub(crate) fn unvaried(
         || !(clocks.skew.1.is_zero() && clocks.drift_ppm.1 == 0 && clocks.fixed.is_empty());
     // With their defaults, these two settings hide a program's classic bugs, such as renaming a file before syncing it.
     let cuts_power = facts.runs_programs && has_any(&[FaultCategory::Crash]);
-    let syncs_at_once = swarm.fsync.is_none() && world.disk.fsync.longest().is_zero();
+    let syncs_at_once = swarm.fsync.is_none() && plan.disk.fsync.longest().is_zero();
     let loses_all =
-        swarm.disks.lose_unsynced.is_none() && world.disk.lose_unsynced == Probability::ALWAYS;
+        swarm.disks.lose_unsynced.is_none() && plan.disk.lose_unsynced == Probability::ALWAYS;
     let conditions = [
         ("disk.fsync (0s)", !(cuts_power && syncs_at_once)),
         ("disk.lose_unsynced (100%)", !(cuts_power && loses_all)),
@@ -69,10 +69,10 @@ pub(crate) fn unvaried(
         let mut tasks = lines.iter().filter_map(|line| line.get("do")?.text());
         tasks.any(|task| name.split(' ').all(|word| task.split(' ').any(|part| part == word)))
     };
-    let is_random = world.clients.count > 0 && lines.iter().all(|line| line.get("by").is_none());
+    let is_random = plan.clients.count > 0 && lines.iter().all(|line| line.get("by").is_none());
     let mut unsent = Vec::new();
     for (index, name) in facts.operations.iter().enumerate() {
-        let is_mixed = world.clients.mix.get(index).is_some_and(|weight| *weight > 0)
+        let is_mixed = plan.clients.mix.get(index).is_some_and(|weight| *weight > 0)
             || tactics.is_some_and(|tactics| tactics.sends(index));
         // A substitute takes the same paths through a protocol as the operation that it replaces.
         if !(is_random && is_mixed || is_scripted(name) || facts.fault_model.is_substitute(name)) {

@@ -9,8 +9,8 @@ use sim_core::internal::client::ScriptedTask;
 use sim_core::internal::fault::FaultOrigin;
 use sim_core::internal::hash::content;
 use sim_core::internal::id::TaskId;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::subject::Disruption;
-use sim_core::internal::world::Plan;
 use sim_core::{Duration, MachineId, NodeId, Time};
 
 use super::{Case, GeneratedRequest, Inputs};
@@ -60,17 +60,17 @@ pub(crate) enum Target {
 }
 
 /// Returns when an action is over, and its request has been answered or has timed out.
-pub(crate) fn end_of(at: Time, disruption: Disruption, world: &Plan) -> Time {
-    at.saturating_add(disruption.lasting.max(world.clients.timeout))
+pub(crate) fn end_of(at: Time, disruption: Disruption, plan: &Plan) -> Time {
+    at.saturating_add(disruption.lasting.max(plan.clients.timeout))
 }
 
 pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut Case) {
-    let (scenario, world) = (inputs.scenario, &run.world);
+    let (scenario, plan) = (inputs.scenario, &run.plan);
     let actions = &scenario.generators.actions;
-    let chaos = world.chaos.min(scenario.outline.world.chaos);
+    let chaos = plan.chaos.min(scenario.outline.plan.chaos);
     let mut drawn = Vec::new();
     for action in &actions.random {
-        let nodes = (0..world.nodes).filter(|node| !scenario.spared.contains(&MachineId(*node)));
+        let nodes = (0..plan.nodes).filter(|node| !scenario.spared.contains(&MachineId(*node)));
         let nodes: Vec<MachineId> = nodes.map(MachineId).collect();
         let mut draw = inputs.keys().nemesis.about(content(&("action", action.name))).draw();
         if nodes.is_empty() || !draw.chance(swarm.enable_chance) {
@@ -80,7 +80,7 @@ pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut Case) {
         let mut turn = draw.below(nodes.len() as u64) as usize;
         let first = actions.startup.saturating_add(draw.between(Duration::ZERO, longest));
         let mut at = Time::ZERO.saturating_add(first);
-        while end_of(at, actions.declared[action.name], world) <= chaos {
+        while end_of(at, actions.declared[action.name], plan) <= chaos {
             drawn.push((at, nodes[turn], action.name));
             at = at.saturating_add(draw.between(shortest, longest));
             turn = match action.target {
@@ -99,8 +99,8 @@ pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut Case) {
 /// Extends the fault phase to the end of the last action. After permanent damage, a run need not make progress at all.
 pub(super) fn allow_for_recovery(inputs: &Inputs<'_>, run: &mut Case) {
     let (end, is_permanent) = inputs.scenario.generators.actions.disruption(run);
-    run.world.chaos = run.world.chaos.max(end);
-    run.world.safety_only |= is_permanent;
+    run.plan.chaos = run.plan.chaos.max(end);
+    run.plan.safety_only |= is_permanent;
 }
 
 impl Actions {
@@ -118,9 +118,9 @@ impl Actions {
         let (mut end, mut is_permanent) = (Time::ZERO, false);
         for action in &run.actions {
             let disruption = self.declared[action.name];
-            end = end.max(end_of(action.at, disruption, &run.world));
+            end = end.max(end_of(action.at, disruption, &run.plan));
             is_permanent |= disruption.is_permanent;
         }
-        (end.min(run.world.end), is_permanent)
+        (end.min(run.plan.end), is_permanent)
     }
 }

@@ -2,7 +2,7 @@
 
 use sim_core::chance::DelayDistribution;
 use sim_core::internal::fault::{Fault, FaultKind};
-use sim_core::internal::world::{ClockDeviation, Endpoint, LinkSettings, RequestPacing};
+use sim_core::internal::plan::{ClockDeviation, Endpoint, LinkSettings, RequestPacing};
 use sim_core::{Duration, MachineId};
 
 use super::{Case, Inputs};
@@ -13,18 +13,18 @@ pub(super) fn close_the_loop(inputs: &Inputs<'_>, run: &mut Case) {
     if !inputs.scenario.preset.as_ref().is_some_and(|preset| preset.closes_the_loop) {
         return;
     }
-    let world = &mut run.world;
-    if let (RequestPacing::Open { every }, false) = (world.clients.pace, world.safety_only) {
+    let plan = &mut run.plan;
+    if let (RequestPacing::Open { every }, false) = (plan.clients.pace, plan.safety_only) {
         let (from, to) = (Duration::ZERO, every.saturating_add(every));
-        world.clients.pace =
+        plan.clients.pace =
             RequestPacing::Closed { think: DelayDistribution::Uniform { from, to } };
     }
 }
 
 /// Exempts twins from drawn skew and drift. A scenario cannot name a twin, so that of the run could not state its clock.
 pub(super) fn keep_twins_on_time(_: &Inputs<'_>, run: &mut Case) {
-    let twins = (run.world.nodes..run.world.machines()).map(MachineId);
-    run.world.clocks.fixed.extend(twins.map(|twin| (twin, ClockDeviation::default())));
+    let twins = (run.plan.nodes..run.plan.machines()).map(MachineId);
+    run.plan.clocks.fixed.extend(twins.map(|twin| (twin, ClockDeviation::default())));
 }
 
 /// Restores `network.regions` and `network.links` after the fault that applies the drawn network settings to all links.
@@ -32,13 +32,13 @@ pub(super) fn keep_written_links(inputs: &Inputs<'_>, run: &mut Case) {
     if !inputs.scenario.preset.as_ref().is_some_and(|preset| preset.keeps_written_links) {
         return;
     }
-    let (base, faults) = (&inputs.scenario.outline.world, &mut run.world.faults);
+    let (base, faults) = (&inputs.scenario.outline.plan, &mut run.plan.faults);
     let drawn = faults.iter().enumerate().find_map(|(index, fault)| match fault.kind {
         FaultKind::Link { link, .. } if fault.origin.is_drawn() => Some((index, link)),
         _ => None,
     });
     let Some((index, drawn)) = drawn else { return };
-    let (at, until, nodes) = (faults[index].at, faults[index].until, run.world.nodes);
+    let (at, until, nodes) = (faults[index].at, faults[index].until, run.plan.nodes);
     let members = |region| -> Vec<Endpoint> {
         let members = (0..nodes).zip(&base.network.regions.of).filter(|it| *it.1 == Some(region));
         members.map(|(node, _)| Endpoint::Machine(MachineId(node))).collect()

@@ -4,8 +4,8 @@
 //! have a twin.
 
 use sim_core::internal::fault::FaultKind;
+use sim_core::internal::plan::Endpoint;
 use sim_core::internal::trap::TriggeredAction;
-use sim_core::internal::world::Endpoint;
 use sim_core::{ClientId, MachineId};
 
 use super::{Case, Inputs};
@@ -15,13 +15,13 @@ pub(super) fn extend(inputs: &Inputs<'_>, run: &mut Case) {
     if written.is_empty() {
         return;
     }
-    let machines = (0..run.world.machines()).map(|machine| Endpoint::Machine(MachineId(machine)));
-    let clients = (0..run.world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
+    let machines = (0..run.plan.machines()).map(|machine| Endpoint::Machine(MachineId(machine)));
+    let clients = (0..run.plan.clients.count).map(|client| Endpoint::Client(ClientId(client)));
     let all = Vec::from_iter(machines.chain(clients));
 
-    let timed = run.world.faults.iter_mut().filter(|fault| !fault.origin.is_drawn());
+    let timed = run.plan.faults.iter_mut().filter(|fault| !fault.origin.is_drawn());
     let timed = timed.map(|fault| &mut fault.kind);
-    let triggered = run.world.traps.iter_mut().filter_map(|trap| match &mut trap.blow {
+    let triggered = run.plan.traps.iter_mut().filter_map(|trap| match &mut trap.blow {
         TriggeredAction::Fault(kind) => Some(kind),
         _ => None,
     });

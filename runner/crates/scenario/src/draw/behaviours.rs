@@ -2,8 +2,8 @@
 
 use sim_core::internal::adversary::ByzantineBehaviour;
 use sim_core::internal::fault::{Fault, FaultKind};
+use sim_core::internal::plan::Plan;
 use sim_core::internal::trap::TriggeredAction;
-use sim_core::internal::world::Plan;
 
 use super::{Case, Inputs};
 
@@ -31,12 +31,12 @@ impl BehaviourCycle {
 }
 
 impl WrittenFault {
-    fn find_in<'a>(&self, world: &'a mut Plan) -> Option<&'a mut FaultKind> {
+    fn find_in<'a>(&self, plan: &'a mut Plan) -> Option<&'a mut FaultKind> {
         match self {
             Self::Timed(written) => {
-                Some(&mut world.faults.iter_mut().find(|fault| *fault == written)?.kind)
+                Some(&mut plan.faults.iter_mut().find(|fault| *fault == written)?.kind)
             }
-            Self::Triggered(index) => match &mut world.traps.get_mut(*index)?.blow {
+            Self::Triggered(index) => match &mut plan.traps.get_mut(*index)?.blow {
                 TriggeredAction::Fault(kind) => Some(kind),
                 TriggeredAction::CutStep | TriggeredAction::Tamper(_) => None,
             },
@@ -46,11 +46,11 @@ impl WrittenFault {
 
 pub(super) fn take_turns(inputs: &Inputs<'_>, run: &mut Case) {
     for BehaviourCycle { written, behaviours } in &inputs.scenario.generators.behaviours {
-        if let Some(FaultKind::Byzantine { lie, .. }) = written.find_in(&mut run.world) {
+        if let Some(FaultKind::Byzantine { lie, .. }) = written.find_in(&mut run.plan) {
             lie.how = behaviours[(inputs.seed % behaviours.len() as u64) as usize];
         }
         // Only some behaviours need a second machine.
-        run.world.twins.clear();
-        run.world.add_twin_machines();
+        run.plan.twins.clear();
+        run.plan.add_twin_machines();
     }
 }

@@ -24,7 +24,7 @@ pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut Case) {
     let mut draw = inputs.keys().nemesis.about(content("jump")).draw();
     if draw.chance(swarm.enable_chance) {
         jumps.add(run, &mut draw);
-        run.world.sort_faults();
+        run.plan.sort_faults();
     }
 }
 
@@ -36,11 +36,11 @@ impl JumpSettings {
                 [self.every, self.lasting, self.by].map(|(from, to)| draw.between(from, to));
             let at = corrected.saturating_add(gap);
             corrected = at.saturating_add(lasting);
-            if corrected > run.world.chaos {
+            if corrected > run.plan.chaos {
                 return;
             }
             let node =
-                u32::try_from(draw.below(run.world.nodes.into())).expect("the bound is a u32");
+                u32::try_from(draw.below(run.plan.nodes.into())).expect("the bound is a u32");
             let size = i64::try_from(size.as_nanos()).unwrap_or(i64::MAX).max(1);
             let by = if draw.below(2) == 0 { size } else { -size };
             for (at, by_nanos) in [(at, by), (corrected, -by)] {

@@ -92,7 +92,7 @@ impl CompiledScenario {
     /// Returns which seeds have each kind of run.
     pub fn run_kinds(&self) -> RunKinds {
         let tactics = self.generators.tactics.as_ref();
-        tactics.map_or_else(RunKinds::default, |it| it.run_kinds(&self.outline.world))
+        tactics.map_or_else(RunKinds::default, |it| it.run_kinds(&self.outline.plan))
     }
 
     /// Whether `swarm: all` sends administrative requests before it checks liveness, to a cluster that they can change. One
@@ -131,7 +131,7 @@ impl CompiledScenario {
         let (outline, required) = (&self.outline, &self.rules.faults);
         let drawn = outline.swarm.iter().flat_map(|swarm| swarm.families());
         let drawn = drawn.flat_map(|family| [Some(family), substitute(family)]).flatten();
-        let triggered = outline.world.traps.iter().take(required.triggers);
+        let triggered = outline.plan.traps.iter().take(required.triggers);
         let triggered = triggered.map(|trap| trap.blow.family());
         required.kinds.iter().copied().chain(drawn).chain(triggered).collect()
     }

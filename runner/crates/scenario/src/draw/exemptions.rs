@@ -2,36 +2,36 @@
 //! test.
 
 use sim_core::internal::fault::{FaultKind, FaultTargets};
-use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::{MachineId, NodeId};
 
 use super::{Case, Inputs};
 
 pub(super) fn apply(inputs: &Inputs<'_>, run: &mut Case) {
     if !inputs.scenario.spared.is_empty() {
-        spare(&mut run.world, &inputs.scenario.spared);
+        spare(&mut run.plan, &inputs.scenario.spared);
     }
 }
 
 /// Removes the `spared` nodes from all generated faults, and drops any fault that has no targets left.
-fn spare(world: &mut Plan, spared: &[MachineId]) {
-    let spared: Vec<MachineId> = spared.iter().copied().filter(|it| it.0 < world.nodes).collect();
+fn spare(plan: &mut Plan, spared: &[MachineId]) {
+    let spared: Vec<MachineId> = spared.iter().copied().filter(|it| it.0 < plan.nodes).collect();
     let mut disables_minority = false;
-    world.faults.retain_mut(|fault| {
+    plan.faults.retain_mut(|fault| {
         if !fault.origin.is_drawn() {
             return true;
         }
         let kind = &mut fault.kind;
-        if !world.core.is_empty() && fault.until.is_none() && fault.at == world.chaos {
+        if !plan.core.is_empty() && fault.until.is_none() && fault.at == plan.chaos {
             disables_minority = true;
             return spare_from_permanent_fault(kind, &spared);
         }
         remove_exempt_targets(kind, &spared)
     });
     if disables_minority {
-        world.core.extend(spared.iter().map(|machine| NodeId(machine.0)));
-        world.core.sort_unstable();
-        world.core.dedup();
+        plan.core.extend(spared.iter().map(|machine| NodeId(machine.0)));
+        plan.core.sort_unstable();
+        plan.core.dedup();
     }
 }
 
@@ -94,12 +94,12 @@ mod tests {
             .map(|side| side.map(|machine| Endpoint::Machine(MachineId(machine))).to_vec());
         let partition = |groups| drawn(FaultKind::Partition { groups });
         let written = Fault { origin: FaultOrigin::Written, ..crash(&[3]) };
-        let mut world = Plan::calm(4, Time::ZERO);
-        world.faults.extend([crash(&[3]), crash(&[0, 3]), written.clone()]);
-        world.faults.extend([partition(halves.to_vec()), kill(3), kill(1)]);
-        spare(&mut world, &[MachineId(3)]);
+        let mut plan = Plan::calm(4, Time::ZERO);
+        plan.faults.extend([crash(&[3]), crash(&[0, 3]), written.clone()]);
+        plan.faults.extend([partition(halves.to_vec()), kill(3), kill(1)]);
+        spare(&mut plan, &[MachineId(3)]);
         let [one, mut other] = halves;
         other.pop();
-        assert_eq!(world.faults, [crash(&[0]), written, partition(vec![one, other]), kill(1)]);
+        assert_eq!(plan.faults, [crash(&[0]), written, partition(vec![one, other]), kill(1)]);
     }
 }

@@ -7,11 +7,11 @@ use super::{Case, Inputs};
 
 /// Turns a share of the drawn, temporary crashes of single nodes into kills.
 pub(super) fn replace_crashes(inputs: &Inputs<'_>, run: &mut Case) {
-    if run.world.drawn_faults().next().is_none() {
+    if run.plan.drawn_faults().next().is_none() {
         return;
     }
     let mut draw = inputs.keys().nemesis.about(content("kill")).draw();
-    for fault in &mut run.world.faults {
+    for fault in &mut run.plan.faults {
         // A written crash also consumes a random number. Testing the origin first would change the runs of existing seeds.
         if let FaultKind::Crash { machines, .. } = &fault.kind
             && let [machine] = machines[..]

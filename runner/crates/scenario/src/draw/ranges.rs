@@ -15,8 +15,8 @@ mod traps;
 use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 use sim_core::internal::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::internal::hash::content;
+use sim_core::internal::plan::{Endpoint, LinkSettings, Plan, RequestPacing};
 use sim_core::internal::rng::{RngKey, RootRngKeys};
-use sim_core::internal::world::{Endpoint, LinkSettings, Plan, RequestPacing};
 use sim_core::{ClientId, Duration, MachineId, Time};
 
 use crate::draw::pick;
@@ -70,21 +70,21 @@ impl SwarmSettings {
     /// Panics if a range's lower bound exceeds its upper bound, or if the list of partition shapes is empty.
     #[must_use]
     pub fn draw(&self, base: &Plan, keys: &RootRngKeys) -> Plan {
-        let mut world = base.clone();
-        world.chaos = self.chaos;
+        let mut plan = base.clone();
+        plan.chaos = self.chaos;
         if !self.node_count.is_empty() {
             let mut draw = keys.swarm.about(SwarmFeature::NodeCount as u64).draw();
-            world.nodes = pick(&self.node_count, &mut draw);
+            plan.nodes = pick(&self.node_count, &mut draw);
         }
         if let Some(mut draw) = self.keeps(SwarmFeature::Corrupt, keys) {
-            self.draw_byzantine(&mut world, &mut draw);
+            self.draw_byzantine(&mut plan, &mut draw);
         }
-        world.add_twin_machines();
-        let link = self.draw_severities(&mut world, keys.swarm);
-        self.draw_workload(&mut world, keys.swarm);
-        world.safety_only = happens(SwarmFeature::Excess, self.excess, keys.swarm);
+        plan.add_twin_machines();
+        let link = self.draw_severities(&mut plan, keys.swarm);
+        self.draw_workload(&mut plan, keys.swarm);
+        plan.safety_only = happens(SwarmFeature::Excess, self.excess, keys.swarm);
         if let Some(mut draw) = self.keeps(SwarmFeature::Priorities, keys) {
-            self.draw_priorities(&mut world, link, &mut draw);
+            self.draw_priorities(&mut plan, link, &mut draw);
         }
         let schedules: [(SwarmFeature, bool, FaultGenerator); 8] = [
             (SwarmFeature::Partition, self.partition.is_some(), Self::draw_partitions),
@@ -98,24 +98,24 @@ impl SwarmSettings {
         ];
         for (feature, is_configured, draw_faults) in schedules {
             if is_configured && let Some(mut draw) = self.keeps(feature, keys) {
-                draw_faults(self, &mut world, &mut draw);
+                draw_faults(self, &mut plan, &mut draw);
             }
         }
-        self.draw_disks(&mut world, keys);
-        self.draw_sites(&mut world, keys.swarm.about(SwarmFeature::Site as u64));
+        self.draw_disks(&mut plan, keys);
+        self.draw_sites(&mut plan, keys.swarm.about(SwarmFeature::Site as u64));
         if happens(SwarmFeature::PermanentFailures, self.remains, keys.swarm) {
             self.draw_permanent_failures(
-                &mut world,
+                &mut plan,
                 &mut keys.nemesis.about(SwarmFeature::PermanentFailures as u64).draw(),
             );
         }
-        world.sort_faults();
-        world
+        plan.sort_faults();
+        plan
     }
 
     /// Chooses the severity of network, disk and clock faults, and returns the resulting link settings.
-    fn draw_severities(&self, world: &mut Plan, key: RngKey) -> LinkSettings {
-        let mut link = world.network.link;
+    fn draw_severities(&self, plan: &mut Plan, key: RngKey) -> LinkSettings {
+        let mut link = plan.network.link;
         if let Some(longest) =
             self.severity(SwarmFeature::Latency, self.latency, key, KeyedRng::between)
         {
@@ -128,65 +128,65 @@ impl SwarmSettings {
         link.loss = chance(SwarmFeature::Loss, self.loss, link.loss);
         link.duplicate = chance(SwarmFeature::Duplicate, self.duplicate, link.duplicate);
         link.reorder = chance(SwarmFeature::Reorder, self.reorder, link.reorder);
-        if link != world.network.link {
-            self.draw_network(world, link);
+        if link != plan.network.link {
+            self.draw_network(plan, link);
         }
         if let Some(fsync) = self.severity(SwarmFeature::Fsync, self.fsync, key, KeyedRng::between)
         {
-            world.disk.fsync = DelayDistribution::Fixed(fsync);
+            plan.disk.fsync = DelayDistribution::Fixed(fsync);
         }
-        let (spans, disk) = (&self.disks, &mut world.disk);
+        let (spans, disk) = (&self.disks, &mut plan.disk);
         disk.torn_write = chance(SwarmFeature::TornWrite, spans.torn_write, disk.torn_write);
         disk.lose_unsynced =
             chance(SwarmFeature::LoseUnsynced, spans.lose_unsynced, disk.lose_unsynced);
         if let Some(skew) = self.severity(SwarmFeature::Skew, self.skew, key, KeyedRng::between) {
-            world.clocks.skew = (Duration::ZERO, skew);
+            plan.clocks.skew = (Duration::ZERO, skew);
         }
         if let Some(drift) = self.severity(SwarmFeature::Drift, self.drift_ppm, key, ppm_between) {
-            world.clocks.drift_ppm = (0, drift);
+            plan.clocks.drift_ppm = (0, drift);
         }
         link
     }
 
-    fn draw_workload(&self, world: &mut Plan, key: RngKey) {
+    fn draw_workload(&self, plan: &mut Plan, key: RngKey) {
         if let Some(drawn) = self.severity(SwarmFeature::Think, self.think, key, KeyedRng::between)
-            && let RequestPacing::Closed { think } = &mut world.clients.pace
+            && let RequestPacing::Closed { think } = &mut plan.clients.pace
         {
             *think = drawn.into();
         }
         if !self.keys.is_empty() {
-            world.clients.keys = pick(&self.keys, &mut key.about(SwarmFeature::Keys as u64).draw());
+            plan.clients.keys = pick(&self.keys, &mut key.about(SwarmFeature::Keys as u64).draw());
         }
         if self.some_operations {
             let key = key.about(SwarmFeature::Operations as u64);
             let is_kept = |operation| key.about(operation).draw().chance(self.enable_chance);
-            let mix = (0..).zip(&world.clients.mix);
+            let mix = (0..).zip(&plan.clients.mix);
             let kept = mix.map(|(operation, &weight)| if is_kept(operation) { weight } else { 0 });
             let kept: Vec<u32> = kept.collect();
             if kept.iter().any(|&weight| weight > 0) {
-                world.clients.mix = kept;
+                plan.clients.mix = kept;
             }
         }
     }
 
     /// Enables each `buggify` site with probability 1/4, for the whole fault phase.
-    fn draw_sites(&self, world: &mut Plan, key: RngKey) {
+    fn draw_sites(&self, plan: &mut Plan, key: RngKey) {
         for &site in &self.sites {
             if key.about(content(site)).draw().below(4) == 0 {
                 let kind = FaultKind::Buggify { site };
-                world.faults.push(drawn_fault(Time::ZERO, Some(self.chaos), kind));
+                plan.faults.push(drawn_fault(Time::ZERO, Some(self.chaos), kind));
             }
         }
     }
 
     /// Adds a fault that applies the degraded link settings. Using a fault ensures that the links return to normal when
     /// the fault phase ends.
-    fn draw_network(&self, world: &mut Plan, link: LinkSettings) {
-        let machines = (0..world.machines()).map(|machine| Endpoint::Machine(MachineId(machine)));
-        let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
+    fn draw_network(&self, plan: &mut Plan, link: LinkSettings) {
+        let machines = (0..plan.machines()).map(|machine| Endpoint::Machine(MachineId(machine)));
+        let clients = (0..plan.clients.count).map(|client| Endpoint::Client(ClientId(client)));
         let all: Vec<Endpoint> = machines.chain(clients).collect();
         let kind = FaultKind::Link { from: all.clone(), to: all, link };
-        world.faults.push(drawn_fault(Time::ZERO, Some(self.chaos), kind));
+        plan.faults.push(drawn_fault(Time::ZERO, Some(self.chaos), kind));
     }
 
     /// Chooses a random value from `span` to use for a feature, such as the message loss rate. Returns `None` if the
@@ -249,8 +249,8 @@ const fn drawn_fault(at: Time, until: Option<Time>, kind: FaultKind) -> Fault {
 #[cfg(test)]
 mod tests {
     use sim_core::internal::fault::FaultCategory;
+    use sim_core::internal::plan::AffectedNodeLimit;
     use sim_core::internal::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
-    use sim_core::internal::world::AffectedNodeLimit;
     use sim_core::protocol::MessageKindId;
 
     use super::*;
@@ -290,8 +290,8 @@ mod tests {
         let base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
         let (mut both, mut crashes, mut none) = (0, 0, 0);
         for seed in 0..1_000 {
-            let world = swarm().draw(&base, &RootRngKeys::new(seed));
-            let has = |family| world.faults.iter().any(|fault| fault.kind.family() == family);
+            let plan = swarm().draw(&base, &RootRngKeys::new(seed));
+            let has = |family| plan.faults.iter().any(|fault| fault.kind.family() == family);
             let crash = has(FaultCategory::Crash);
             let parted = has(FaultCategory::Partition) || has(FaultCategory::Cut);
             crashes += u32::from(crash);
@@ -308,14 +308,14 @@ mod tests {
     fn faults_end_in_time_and_respect_the_node_limit() {
         let base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
         for seed in 0..200 {
-            let world = swarm().draw(&base, &RootRngKeys::new(seed));
+            let plan = swarm().draw(&base, &RootRngKeys::new(seed));
             let mut out: Vec<(Time, Time)> = Vec::new();
-            for fault in &world.faults {
+            for fault in &plan.faults {
                 let until = fault.until.expect("every fault of a swarm ends");
                 assert!(until <= swarm().chaos);
                 if let FaultKind::Crash { .. } = fault.kind {
                     let at_once = out.iter().filter(|(_, back)| *back > fault.at).count();
-                    assert!(at_once < AffectedNodeLimit::Minority.of(world.nodes));
+                    assert!(at_once < AffectedNodeLimit::Minority.of(plan.nodes));
                     out.push((fault.at, until));
                 }
             }
@@ -325,17 +325,17 @@ mod tests {
     #[test]
     fn disabling_one_family_does_not_affect_the_others() {
         let base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
-        let crashes_of = |world: &Plan| -> Vec<Fault> {
+        let crashes_of = |plan: &Plan| -> Vec<Fault> {
             let crash = |fault: &&Fault| matches!(fault.kind, FaultKind::Crash { .. });
-            world.faults.iter().filter(crash).cloned().collect()
+            plan.faults.iter().filter(crash).cloned().collect()
         };
         for seed in 0..100 {
             let keys = RootRngKeys::new(seed);
             let without = SwarmSettings { partition: None, loss: None, ..swarm() };
             let (all, fewer) = (swarm().draw(&base, &keys), without.draw(&base, &keys));
             assert_eq!(crashes_of(&all), crashes_of(&fewer), "seed {seed}");
-            let latency = |world: &Plan| {
-                world.faults.iter().find_map(|fault| match &fault.kind {
+            let latency = |plan: &Plan| {
+                plan.faults.iter().find_map(|fault| match &fault.kind {
                     FaultKind::Link { link, .. } => Some(link.latency),
                     _ => None,
                 })
@@ -355,11 +355,11 @@ mod tests {
         let swarm = SwarmSettings { pause, traps, duplicate, crash: None, ..swarm() };
         let (mut alone, mut copies) = (0, 0);
         for seed in 0..1_000 {
-            let world = swarm.draw(&base, &RootRngKeys::new(seed));
+            let plan = swarm.draw(&base, &RootRngKeys::new(seed));
             let wakes_alone = |pause: &Fault| {
                 let FaultKind::Pause { machines } = &pause.kind else { return false };
                 let it = ends(machines);
-                world.faults.iter().any(|fault| {
+                plan.faults.iter().any(|fault| {
                     let is_cut = matches!(&fault.kind, FaultKind::Cut { to, .. } if *to == it);
                     is_cut
                         && pause.at < fault.at
@@ -367,11 +367,11 @@ mod tests {
                         && fault.until > pause.until
                 })
             };
-            alone += u32::from(world.faults.iter().any(wakes_alone));
+            alone += u32::from(plan.faults.iter().any(wakes_alone));
             let is_copy = |trap: &TriggeredFault| {
                 matches!(trap.blow, TriggeredAction::Tamper(MessageTampering::Copy(_)))
             };
-            copies += u32::from(world.traps.iter().any(is_copy));
+            copies += u32::from(plan.traps.iter().any(is_copy));
         }
         assert!(alone > 150 && copies > 150, "{alone} and {copies} of 1,000 seeds");
     }
@@ -399,18 +399,18 @@ mod tests {
         let remaining = SwarmSettings { remains: Probability::from_percent(30), ..swarm() };
         let mut seeds = 0;
         for seed in 0..1_000 {
-            let world = remaining.draw(&base, &RootRngKeys::new(seed));
+            let plan = remaining.draw(&base, &RootRngKeys::new(seed));
             let whole = swarm().draw(&base, &RootRngKeys::new(seed));
             let late = |fault: &&Fault| fault.at == remaining.chaos;
-            let broken = world.faults.iter().filter(late).count();
-            if world.core.is_empty() {
-                assert_eq!((broken, &world.faults), (0, &whole.faults));
+            let broken = plan.faults.iter().filter(late).count();
+            if plan.core.is_empty() {
+                assert_eq!((broken, &plan.faults), (0, &whole.faults));
                 continue;
             }
             seeds += 1;
-            assert_eq!((broken, world.core.len()), (world.nodes as usize / 2, broken + 1));
-            assert!(world.faults.iter().filter(late).all(|fault| fault.until.is_none()));
-            let early: Vec<&Fault> = world.faults.iter().filter(|fault| !late(fault)).collect();
+            assert_eq!((broken, plan.core.len()), (plan.nodes as usize / 2, broken + 1));
+            assert!(plan.faults.iter().filter(late).all(|fault| fault.until.is_none()));
+            let early: Vec<&Fault> = plan.faults.iter().filter(|fault| !late(fault)).collect();
             assert_eq!(early, whole.faults.iter().collect::<Vec<_>>(), "nothing else changes");
         }
         // The expected count is 300, with a standard deviation of 14.
@@ -429,9 +429,9 @@ mod tests {
         let crashing = SwarmSettings { crash, node_count: vec![5], partition: None, ..swarm() };
         let (mut gone, mut at_once) = (0, 0);
         for seed in 0..300 {
-            let world = crashing.draw(&base, &RootRngKeys::new(seed));
+            let plan = crashing.draw(&base, &RootRngKeys::new(seed));
             let crashes =
-                world.faults.iter().filter(|it| matches!(it.kind, FaultKind::Crash { .. }));
+                plan.faults.iter().filter(|it| matches!(it.kind, FaultKind::Crash { .. }));
             let permanent = crashes.clone().filter(|fault| fault.until.is_none()).count();
             assert!(permanent <= 2);
             gone += usize::from(permanent > 0);
@@ -447,9 +447,9 @@ mod tests {
         let beyond = SwarmSettings { excess: Probability::ALWAYS, node_count: vec![3], ..swarm() };
         let mut most = 0;
         for seed in 0..200 {
-            let world = beyond.draw(&base, &RootRngKeys::new(seed));
-            assert!(world.safety_only);
-            let crashes: Vec<&Fault> = world
+            let plan = beyond.draw(&base, &RootRngKeys::new(seed));
+            assert!(plan.safety_only);
+            let crashes: Vec<&Fault> = plan
                 .faults
                 .iter()
                 .filter(|it| matches!(it.kind, FaultKind::Crash { .. }))

@@ -16,10 +16,10 @@ impl CompiledScenario {
     pub fn ending_of(&self, case: &Case, facts: &ProtocolMetadata) -> Option<EndingRules> {
         let mut ending = self.rules.ending.clone()?;
         ending.is_only_listed |=
-            may_stop_serving(&case.world, facts) || case.world.safety_only && !facts.runs_programs;
+            may_stop_serving(&case.plan, facts) || case.plan.safety_only && !facts.runs_programs;
         ending.limit = ending.limit.saturating_add(case.grace);
         for nodes in ending.served_by.iter_mut().flat_map(|it| it.values_mut()) {
-            nodes.retain(|node| node.0 < case.world.nodes);
+            nodes.retain(|node| node.0 < case.plan.nodes);
         }
         ending.has_task(self.kind()).then_some(ending)
     }

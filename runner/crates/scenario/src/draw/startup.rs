@@ -85,13 +85,13 @@ impl CompiledScenario {
         else {
             unreachable!("only `swarm: all` measures its start-up");
         };
-        let (world, delay) = (&mut self.outline.world, measured.first_fault());
-        for time in [&mut swarm.chaos, &mut world.chaos, &mut world.end] {
+        let (plan, delay) = (&mut self.outline.plan, measured.first_fault());
+        for time in [&mut swarm.chaos, &mut plan.chaos, &mut plan.end] {
             *time = time.saturating_add(delay);
         }
         if pending.has_default_until {
-            world.clients.until = world.clients.until.saturating_add(delay);
-            let until = scalar(world.clients.until.since(Time::ZERO).to_string());
+            plan.clients.until = plan.clients.until.saturating_add(delay);
+            let until = scalar(plan.clients.until.since(Time::ZERO).to_string());
             let clients = preset.tree.get_mut("clients").expect("the scenario has clients");
             clients.set("until", Some(until));
         }

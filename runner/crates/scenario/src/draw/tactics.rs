@@ -22,9 +22,9 @@ use sim_core::chance::{KeyedRng, Probability};
 use sim_core::internal::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 use sim_core::internal::fault::FaultKind;
 use sim_core::internal::hash::content;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::rng::RootRngKeys;
 use sim_core::internal::trap::{REST, Trigger};
-use sim_core::internal::world::Plan;
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
 use sim_core::{Duration, MachineId, Time};
 use sim_yaml::Node;
@@ -160,7 +160,7 @@ impl SwarmRandomizer {
         terms: &mut dyn ValueStore,
         (spares_nodes, wants_final_reads): (bool, bool),
     ) -> Self {
-        let ScenarioSettings { expect, swarm, world, .. } = outline;
+        let ScenarioSettings { expect, swarm, plan, .. } = outline;
         let model = &facts.fault_model;
         let lacks = |path: &[&str]| at(written, path).is_none();
         let roles = facts.roles.iter().map(|role| Trigger::Role(role));
@@ -199,7 +199,7 @@ impl SwarmRandomizer {
             workload: WorkloadVariations::new(written, facts, swarm.as_ref()),
             leading_role: failovers::leading_role(facts).filter(|_| may_focus),
             final_reads: (swarm.as_ref().filter(|_| may_read))
-                .and_then(|swarm| FinalReads::new(facts, swarm, world, &substitutes, terms)),
+                .and_then(|swarm| FinalReads::new(facts, swarm, plan, &substitutes, terms)),
             substitutes,
             latency: model.latency,
             startup,
@@ -287,9 +287,9 @@ impl SwarmRandomizer {
         self.final_reads.is_some()
     }
 
-    /// Returns the scripted requests for the environment `world`, which this seed has drawn from `base`.
-    pub(crate) fn script(&self, base: &Plan, world: &Plan, seed: u64) -> Vec<GeneratedRequest<'_>> {
-        self.run_kind(base, seed).final_reads.map_or_else(Vec::new, |reads| reads.script(world))
+    /// Returns the scripted requests for `plan`, which this seed has drawn from `base`.
+    pub(crate) fn script(&self, base: &Plan, plan: &Plan, seed: u64) -> Vec<GeneratedRequest<'_>> {
+        self.run_kind(base, seed).final_reads.map_or_else(Vec::new, |reads| reads.script(plan))
     }
 
     /// Chooses the kind of run. Where the scenario allows them, a quarter of the safety runs have [`failovers`], and a
@@ -459,12 +459,12 @@ impl Tactics<'_> {
     pub(super) fn draw_from_ranges(&self) -> Plan {
         let healthy = (self.kind.faults != FaultStrategy::Mixed)
             .then(|| healthy(&self.swarm, &mut self.stream("network")));
-        let mut world = healthy.as_ref().unwrap_or(&self.swarm).draw(&self.base, &self.keys);
+        let mut plan = healthy.as_ref().unwrap_or(&self.swarm).draw(&self.base, &self.keys);
         // Set this flag only after generating the faults, because `SwarmSettings::draw` would take it as permission to
         // inject more faults than the protocol tolerates.
-        world.safety_only |= self.kind.safety_only;
-        self.randomizer.substitutes.apply(&mut world, &mut self.stream("substitutes"));
-        world
+        plan.safety_only |= self.kind.safety_only;
+        self.randomizer.substitutes.apply(&mut plan, &mut self.stream("substitutes"));
+        plan
     }
 
     fn stream(&self, purpose: &str) -> KeyedRng {
@@ -480,8 +480,8 @@ const INSTANT: Duration = Duration::from_nanos(1);
 /// Checking liveness needs a long fault-free phase, which is expensive to simulate and finds few safety bugs. `n`
 /// therefore ranges from 8 to 32, and is larger the longer that phase is. The seeds are evenly spaced rather than
 /// chosen at random, so that a short sweep cannot miss the liveness checks by chance.
-fn liveness_period(world: &Plan) -> u64 {
-    let times_the_chaos = world.end.as_nanos() / world.chaos.as_nanos().max(1);
+fn liveness_period(plan: &Plan) -> u64 {
+    let times_the_chaos = plan.end.as_nanos() / plan.chaos.as_nanos().max(1);
     times_the_chaos.saturating_mul(2).clamp(8, 32)
 }
 

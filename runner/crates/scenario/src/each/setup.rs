@@ -3,7 +3,7 @@
 
 use sim_core::Duration;
 use sim_core::internal::engine::ProtocolMetadata;
-use sim_core::internal::world::RequestPacing;
+use sim_core::internal::plan::RequestPacing;
 use sim_text::durations::{delay, length};
 use sim_text::words::{listed, many};
 
@@ -15,16 +15,16 @@ pub(super) fn describe(
     facts: &ProtocolMetadata,
     load: Duration,
 ) -> String {
-    let world = &scenario.outline.world;
-    let mut parts = vec![many(world.nodes.into(), "node"), network(scenario)];
-    if world.clients.count > 0 {
+    let plan = &scenario.outline.plan;
+    let mut parts = vec![many(plan.nodes.into(), "node"), network(scenario)];
+    if plan.clients.count > 0 {
         parts.push(format!(
             "{} until {} after the recovery",
             clients(scenario, facts),
             length(load)
         ));
-        parts.push(pace(world.clients.pace));
-        parts.push(format!("timeout {}", length(world.clients.timeout)));
+        parts.push(pace(plan.clients.pace));
+        parts.push(format!("timeout {}", length(plan.clients.timeout)));
     }
     let programs = scenario.kind().programs();
     if programs.has_scheduled_tests || programs.has_awaited_test {
@@ -34,7 +34,7 @@ pub(super) fn describe(
 }
 
 fn network(scenario: &CompiledScenario) -> String {
-    let network = &scenario.outline.world.network;
+    let network = &scenario.outline.plan.network;
     let mut text = format!("latency {}", delay(network.link.latency));
     if !network.link.loss.is_never() {
         text += &format!(" and loss {}", network.link.loss);
@@ -46,7 +46,7 @@ fn network(scenario: &CompiledScenario) -> String {
 }
 
 fn clients(scenario: &CompiledScenario, facts: &ProtocolMetadata) -> String {
-    let clients = &scenario.outline.world.clients;
+    let clients = &scenario.outline.plan.clients;
     let sent = facts.operations.iter().zip(&clients.mix).filter(|(_, weight)| **weight > 0);
     let sent = Vec::from_iter(sent.map(|(name, _)| (*name).to_owned()));
     format!("{} sending {}", many(clients.count.into(), "client"), listed(&sent))

@@ -12,7 +12,7 @@ use std::ops::Range;
 
 use sim_core::internal::check::builtin;
 use sim_core::internal::engine::ProtocolMetadata;
-use sim_core::internal::world::{ClientSettings, Endpoint, RequestPacing};
+use sim_core::internal::plan::{ClientSettings, Endpoint, RequestPacing};
 use sim_core::subject::FaultModel;
 use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_text::names::NodeNames;
@@ -153,10 +153,10 @@ impl RowTemplate {
     ) -> Result<Self, ScenarioErrors> {
         let preset = scenario.preset.as_ref().expect("the base has `swarm: all`");
         let (outline, programs) = (&scenario.outline, scenario.kind().programs());
-        let (world, clients) = (&outline.world, &outline.world.clients);
+        let (plan, clients) = (&outline.plan, &outline.plan.clients);
         let has_tests = programs.has_scheduled_tests || programs.has_awaited_test;
         let timeout = (clients.count > 0).then_some(clients.timeout);
-        let load = timeout.map_or(RECOVERY_OF_TESTS, |_| clients.until.since(world.chaos));
+        let load = timeout.map_or(RECOVERY_OF_TESTS, |_| clients.until.since(plan.chaos));
         let usual_length = match timeout {
             _ if has_tests => FAULT_OF_TESTS.max(percent(timeout.unwrap_or_default(), 200)),
             Some(timeout) => percent(timeout, 200),
@@ -180,7 +180,7 @@ impl RowTemplate {
         }
         let interval = interval.unwrap_or(INTERVAL_OF_TESTS);
         let limits = || outline.expect.eventually.iter().map(|(name, _)| *name);
-        let tail = match world.end.since(world.chaos) {
+        let tail = match plan.end.since(plan.chaos) {
             calm if limits().any(is_written) => calm.saturating_add(load),
             calm if limits().any(|name| name != builtin::REPLY) => calm,
             _ => load.saturating_add(timeout.unwrap_or_default()),
@@ -363,13 +363,13 @@ impl RowTemplate {
 
 impl System {
     fn new(scenario: &CompiledScenario, facts: &ProtocolMetadata, preset: &Preset) -> Self {
-        let (world, names) = (&scenario.outline.world, &scenario.outline.names);
-        let network = &world.network;
+        let (plan, names) = (&scenario.outline.plan, &scenario.outline.names);
+        let network = &plan.network;
         let is_special = |node: &NodeId| {
             let machine = MachineId(node.0);
             let is_end = |end| end == Endpoint::Machine(machine);
             scenario.configs.own.iter().any(|(owner, _)| owner == node)
-                || world.clocks.fixed.contains_key(&machine)
+                || plan.clocks.fixed.contains_key(&machine)
                 || network.regions.of.get(node.index()).is_some_and(Option::is_some)
                 || network.overrides.keys().any(|(from, to)| is_end(*from) || is_end(*to))
         };
@@ -383,14 +383,14 @@ impl System {
         let spared = scenario.spared.iter().map(|machine| NodeId(machine.0));
         Self {
             names: names.clone(),
-            clients: (1..=world.clients.count).map(|number| format!("c{number}")).collect(),
+            clients: (1..=plan.clients.count).map(|number| format!("c{number}")).collect(),
             model: preset.model,
             kind: scenario.kind(),
             has_disk: facts.has_disk,
             grace_periods: scenario.config_usage.grace_periods.clone(),
-            has_crash_limit: scenario.outline.world.crash_limit.is_some(),
+            has_crash_limit: scenario.outline.plan.crash_limit.is_some(),
             spared: spared.chain(scenario.config_usage.test_nodes.iter().copied()).collect(),
-            special: (0..world.nodes).map(NodeId).filter(is_special).collect(),
+            special: (0..plan.nodes).map(NodeId).filter(is_special).collect(),
             roles: roles.filter(|role| has_roles && !is_shadowed(role)).collect(),
             tolerates_byzantine_node: scenario.tolerated_byzantine_nodes > 0,
             forgeries: facts.forgeries.iter().map(|[name, _]| *name).collect(),
@@ -429,13 +429,13 @@ fn shared_tree(
     facts: &ProtocolMetadata,
     preset: &Preset,
 ) -> Node {
-    let (mut tree, world) = (preset.tree.clone(), &scenario.outline.world);
+    let (mut tree, plan) = (preset.tree.clone(), &scenario.outline.plan);
     tree.set("swarm", None);
     if tree.get("nodes").is_none() {
-        tree.set("nodes", Some(scalar(world.nodes.to_string())));
+        tree.set("nodes", Some(scalar(plan.nodes.to_string())));
     }
-    set(&mut tree, &["disk", "fsync"], case::delay(world.disk.fsync));
-    if scenario.outline.world.seeded_resume {
+    set(&mut tree, &["disk", "fsync"], case::delay(plan.disk.fsync));
+    if scenario.outline.plan.seeded_resume {
         tree.set("resume", Some(scalar("seeded")));
     }
 

@@ -2,7 +2,7 @@
 
 use sim_core::Duration;
 use sim_core::chance::DelayDistribution;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 
 /// Scales a duration by a percentage.
 pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {
@@ -20,8 +20,8 @@ pub fn slow_case(delay: DelayDistribution) -> Duration {
 }
 
 /// Returns how long a run continues after its clients have stopped.
-pub(crate) fn time_after_load(world: &Plan) -> Duration {
-    world.end.since(world.clients.until.min(world.end))
+pub(crate) fn time_after_load(plan: &Plan) -> Duration {
+    plan.end.since(plan.clients.until.min(plan.end))
 }
 
 /// Returns how long the load of Linux programs continues on each side of a rest. `gap` is the longest time between two

@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use sim_core::Time;
 use sim_core::internal::explore::StateSpaceBounds;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::schedule::ScheduledDecision;
-use sim_core::internal::world::Plan;
 use sim_text::names::NodeNames;
 
 use super::config_variations::ConfigVariations;
@@ -20,7 +20,7 @@ pub struct ScenarioSettings {
     /// The node names. If the cluster size varies by seed, there are enough names for the largest size.
     pub names: NodeNames,
     /// The base environment, before any randomly generated faults or settings are added.
-    pub world: Plan,
+    pub plan: Plan,
     /// The ranges from which each run's random faults and settings are chosen, if the scenario has a `swarm` section.
     pub swarm: Option<SwarmSettings>,
     /// The config values that vary by seed.

@@ -4,8 +4,8 @@
 use sim_core::chance::Probability;
 use sim_core::internal::adversary::ByzantineBehaviour;
 use sim_core::internal::fault::FaultCategory;
+use sim_core::internal::plan::AffectedNodeLimit;
 use sim_core::internal::trap::Trigger;
-use sim_core::internal::world::AffectedNodeLimit;
 use sim_core::{Duration, Time};
 
 /// A range from which one value is drawn for each run. Both ends are included.

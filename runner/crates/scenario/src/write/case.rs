@@ -4,10 +4,10 @@
 use sim_core::chance::DelayDistribution;
 use sim_core::internal::check::builtin;
 use sim_core::internal::engine::ProtocolMetadata;
+use sim_core::internal::plan::{AdminRequests, ClientSettings, DiskSettings, Plan, RequestPacing};
 use sim_core::internal::rng::RootRngKeys;
 use sim_core::internal::timing::TimingPlan;
 use sim_core::internal::trap::TriggeredFault;
-use sim_core::internal::world::{AdminRequests, ClientSettings, DiskSettings, Plan, RequestPacing};
 use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, Value, document, list, map, scalar};
@@ -34,7 +34,7 @@ pub fn standalone_scenario(
     let drawn = &scenario.draw(seed);
     let rules = &scenario.rules_of(drawn, facts);
     // The drawn actions are among the generated requests.
-    let Case { world, actions: _, skips_liveness, grace, origin: _ } = drawn;
+    let Case { plan, actions: _, skips_liveness, grace, origin: _ } = drawn;
     let Plan {
         // `ScenarioBuilder::nodes` writes these.
         nodes: _,
@@ -70,14 +70,14 @@ pub fn standalone_scenario(
         seeded_resume,
         timing,
         admin,
-    } = world;
+    } = plan;
 
-    let (names, base) = (&scenario.outline.names, &scenario.outline.world);
+    let (names, base) = (&scenario.outline.names, &scenario.outline.plan);
     let tree = match &scenario.preset {
         Some(preset) => preset.tree.clone(),
         None => yaml::parse(text).expect("the text has been parsed before"),
     };
-    let mut builder = ScenarioBuilder { tree, names, world };
+    let mut builder = ScenarioBuilder { tree, names, plan };
     let about = builder.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
     builder.set("about", about);
     builder.nodes(&RootRngKeys::new(seed));
@@ -152,7 +152,7 @@ const ORDER: [&str; 22] = [
 struct ScenarioBuilder<'a> {
     tree: Node,
     names: &'a NodeNames,
-    world: &'a Plan,
+    plan: &'a Plan,
 }
 
 impl ScenarioBuilder<'_> {
@@ -172,7 +172,7 @@ impl ScenarioBuilder<'_> {
     /// Lists every node by name, with any clock skew and drift that the seed generated for it.
     fn nodes(&mut self, keys: &RootRngKeys) {
         let written = self.written("nodes");
-        let nodes = (0..self.world.nodes).map(|index| {
+        let nodes = (0..self.plan.nodes).map(|index| {
             let name = self.names.node(NodeId(index));
             // Find the node's entry by name. Nodes that have a `role` may be reordered, so a node's ID is not always
             // its index in the list.
@@ -187,8 +187,8 @@ impl ScenarioBuilder<'_> {
     }
 
     fn with_clock(&self, node: Node, name: &str, machine: MachineId, keys: &RootRngKeys) -> Node {
-        let error = self.world.clock(machine, keys);
-        if self.world.clocks.fixed.contains_key(&machine)
+        let error = self.plan.clock(machine, keys);
+        if self.plan.clocks.fixed.contains_key(&machine)
             || (error.offset_nanos, error.drift_ppm) == (0, 0)
         {
             return node;
@@ -286,11 +286,11 @@ impl ScenarioBuilder<'_> {
     /// Writes the scenario's original faults, followed by the timed and triggered faults that the seed generated.
     fn faults(&mut self, traps: &[TriggeredFault], facts: &ProtocolMetadata) {
         let mut faults = self.written("faults");
-        if self.world.drawn_faults().any(|fault| !outages(fault).is_empty()) {
+        if self.plan.drawn_faults().any(|fault| !outages(fault).is_empty()) {
             allow_overlapping_outages(&mut faults);
         }
-        let writer = FaultWriter { names: self.names, world: self.world };
-        faults.extend(self.world.drawn_faults().map(|fault| writer.fault(fault)));
+        let writer = FaultWriter { names: self.names, plan: self.plan };
+        faults.extend(self.plan.drawn_faults().map(|fault| writer.fault(fault)));
         faults.extend(traps.iter().map(|trap| writer.trap(trap, facts)));
         self.set("faults", (!faults.is_empty()).then(|| list(faults)));
     }
@@ -352,7 +352,7 @@ impl ScenarioBuilder<'_> {
             clients.set("admin", Some(section));
         }
         let limits = self.tree.get_mut("expect").and_then(|expect| expect.get_mut("eventually"));
-        if let Some(limits) = limits.filter(|_| may_stop_serving(self.world, facts)) {
+        if let Some(limits) = limits.filter(|_| may_stop_serving(self.plan, facts)) {
             limits.set(builtin::REPLY, None);
         }
     }
@@ -374,7 +374,7 @@ impl ScenarioBuilder<'_> {
     /// deadlines. With a `swarm` section, a limit is measured from the end of the random-fault phase. Without it, the
     /// limit is measured from the last fault, which may be earlier. `grace` is the time that long faults add.
     fn deadlines(&mut self, actions_end: Time, grace: Duration) {
-        let more = self.world.calm_from().since(self.world.last_fault().max(actions_end));
+        let more = self.plan.calm_from().since(self.plan.last_fault().max(actions_end));
         lengthen_limits(&mut self.tree, more.saturating_add(grace), |_| true);
     }
 }

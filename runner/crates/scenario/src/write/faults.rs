@@ -6,8 +6,8 @@ use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::internal::fault::{
     AvailabilityChange, ConnectionBreak, DiskFault, Fault, FaultCategory, FaultKind, FaultTargets,
 };
+use sim_core::internal::plan::{Endpoint, LinkSettings, Plan};
 use sim_core::internal::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
-use sim_core::internal::world::{Endpoint, LinkSettings, Plan};
 use sim_core::{MachineId, Time};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, map, scalar};
@@ -17,8 +17,8 @@ use super::schedule_entry::step_name;
 use crate::model::fault_types::FaultTypeDefinition;
 
 /// Converts the faults of a run into scenario entries. Upgrades are left out, because only the scenario has their configs.
-pub fn fault_entries(names: &NodeNames, world: &Plan, faults: &[Fault]) -> Vec<Node> {
-    let writer = FaultWriter { names, world };
+pub fn fault_entries(names: &NodeNames, plan: &Plan, faults: &[Fault]) -> Vec<Node> {
+    let writer = FaultWriter { names, plan };
     let spell = |fault: &Fault| {
         let mut node = writer.fault(fault);
         node.set("allow_overlap", fault.kind.family().outage().map(|_| scalar("true")));
@@ -45,7 +45,7 @@ pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
 /// Writes the faults of one run.
 pub(super) struct FaultWriter<'a> {
     pub(super) names: &'a NodeNames,
-    pub(super) world: &'a Plan,
+    pub(super) plan: &'a Plan,
 }
 
 /// A key and value in a YAML map.
@@ -185,8 +185,8 @@ impl FaultWriter<'_> {
                 (overlaps && outages(other).contains(machine))
                     || (leaves && other.kind.machines().contains(machine))
             };
-            let late = self.world.late.contains(&self.world.identity(*machine));
-            late || self.world.faults.iter().filter(|other| *other != fault).any(meets)
+            let late = self.plan.late.contains(&self.plan.identity(*machine));
+            late || self.plan.faults.iter().filter(|other| *other != fault).any(meets)
         })
     }
 
@@ -197,7 +197,7 @@ impl FaultWriter<'_> {
     }
 
     fn arrow(&self, from: &[Endpoint], to: &[Endpoint]) -> Node {
-        let all = (self.world.machines() + self.world.clients.count) as usize;
+        let all = (self.plan.machines() + self.plan.clients.count) as usize;
         if from.len() == all && to.len() == all {
             return scalar("all");
         }
@@ -205,7 +205,7 @@ impl FaultWriter<'_> {
     }
 
     fn ends(&self, ends: &[Endpoint]) -> String {
-        let names = ends.iter().map(|&end| self.names.endpoint(end, self.world));
+        let names = ends.iter().map(|&end| self.names.endpoint(end, self.plan));
         names.collect::<Vec<_>>().join(",")
     }
 }
@@ -244,8 +244,8 @@ mod tests {
             broken(ConnectionBreak::Reset),
             broken(ConnectionBreak::Silent),
         ];
-        let world = Plan::calm(2, Time::MAX);
-        let entries = fault_entries(&NodeNames::letters(2), &world, &faults);
+        let plan = Plan::calm(2, Time::MAX);
+        let entries = fault_entries(&NodeNames::letters(2), &plan, &faults);
         assert_eq!(
             Vec::from_iter(entries.iter().map(sim_yaml::in_brackets)),
             [

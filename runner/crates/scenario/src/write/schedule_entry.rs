@@ -1,8 +1,8 @@
 //! Formats decisions as entries of a scenario's `schedule`.
 
 use sim_core::internal::decide::{PacketHeader, PacketKind, SurvivingWrites};
+use sim_core::internal::plan::Endpoint;
 use sim_core::internal::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
-use sim_core::internal::world::Endpoint;
 use sim_core::{Duration, MachineId, NodeId};
 use sim_yaml::{Node, map, scalar};
 

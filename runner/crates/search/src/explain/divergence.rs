@@ -4,7 +4,7 @@
 //! If the control is the same code with the bug switched off, the two runs are identical until the buggy code first has
 //! a visible effect.
 
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::trace::run_trace::{Effect, Event, EventId, RunTrace};
 use sim_run::trace::state::{StateChange, differing_leaves};
 

@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sim_core::internal::plan::SeedChange;
 use sim_core::internal::rng::RngKey;
-use sim_core::internal::world::SeedChange;
 use sim_core::{Duration, Time};
 use sim_run::choices::variation::RunVariation;
 use sim_run::trace::run_trace::EventId;
@@ -37,7 +37,7 @@ pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureRateCurve> {
     let last = drawn.len().checked_sub(1)?;
     // Let the reruns continue 10% longer than the original, so that a slightly later violation counts too.
     let slack = Duration::from_nanos(violated_at.as_nanos() / 10);
-    let until = violated_at.saturating_add(slack).min(run.world.end.max(violated_at));
+    let until = violated_at.saturating_add(slack).min(run.plan.end.max(violated_at));
     let mut shares: BTreeMap<usize, u64> = BTreeMap::new();
     let mut places: BTreeSet<usize> = BTreeSet::from([0, last]);
     for turn in 0..EVEN_POINTS {

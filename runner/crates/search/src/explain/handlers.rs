@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::process::source_paths::SourceLocation;
 use sim_run::process::{source_paths, watch};
 use sim_run::trace::run_trace::{Effect, EventId, EventKind, RunTrace};

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 use sim_core::Time;
 use sim_core::history::Outcome;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::report::FailureKind;
 use sim_run::report::RunReport;
 use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use sim_core::RequestId;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 
 /// The description of a part of a step. JSON contains only the notation.

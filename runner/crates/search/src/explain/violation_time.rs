@@ -10,7 +10,7 @@ use super::workers::{RerunOutcome, VariationRunner};
 /// history, however, is only checked at the end of the run, so this function uses binary search to find the first reply
 /// that makes the history invalid.
 pub(super) fn violated_at(workers: &VariationRunner<'_>, run: &RunTrace, seen: Time) -> Time {
-    let is_at_the_end = run.violation.is_some_and(|id| run.event(id).time == run.world.end);
+    let is_at_the_end = run.violation.is_some_and(|id| run.event(id).time == run.plan.end);
     if !is_at_the_end || workers.needs_ending {
         return seen;
     }

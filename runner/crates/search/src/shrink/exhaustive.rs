@@ -11,9 +11,9 @@ use std::ops::ControlFlow;
 
 use sim_core::Time;
 use sim_core::internal::explore::{Counterexample, LinkOrder, SearchLimits, StopReason};
+use sim_core::internal::plan::Endpoint;
 use sim_core::internal::rng::RngKey;
 use sim_core::internal::schedule::ScheduledDecision;
-use sim_core::internal::world::Endpoint;
 use sim_run::process::panics;
 use sim_scenario::schedule_entry::as_node;
 use sim_yaml::{Node, map, scalar};

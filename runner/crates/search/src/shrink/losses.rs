@@ -2,8 +2,8 @@
 //! understand than a list of drops, and it keeps working if the protocol's messages change.
 
 use sim_core::internal::decide::PacketHeader;
+use sim_core::internal::plan::Endpoint;
 use sim_core::internal::schedule::{ScheduledDecision, ScheduledDelivery};
-use sim_core::internal::world::Endpoint;
 use sim_core::{Duration, Time};
 use sim_run::choices::variation::RunVariation;
 use sim_scenario::schedule_entry::as_node;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use sim_core::Duration;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::seed::options::RunOptions;
 use sim_run::trace::run_trace::TraceCaptureOptions;
 use sim_scenario::{FaultOperandKind, FaultTypeDefinition};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use sim_core::Time;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::choices::variation::{RandomDecision, RunVariation};
 use sim_run::editable::{EditableRun, EditedScenario};
 use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};

@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::trace::run_trace::{Effect, EventId, EventKind, MessageId, RunTrace};
 use sim_text::words::clipped;
 

@@ -15,7 +15,7 @@ use std::io;
 
 use serde_json::{Value as Json, json};
 use sim_core::Time;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, MessageId, RunTrace};
 
 /// The track IDs within a process.

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::rc::Rc;
 
-use sim_core::internal::world::Endpoint;
-use sim_run::trace::run_trace::{EventId, RunTrace, WORLD};
+use sim_core::internal::plan::Endpoint;
+use sim_run::trace::run_trace::{ENVIRONMENT, EventId, RunTrace};
 
 /// The regular expression that ShiViz uses to parse the log.
 const EXPRESSION: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
@@ -24,7 +24,7 @@ struct VectorClockIndices {
 
 impl VectorClockIndices {
     fn of(run: &RunTrace) -> Self {
-        let names = run.places.iter().map(|place| run.name(*place)).chain([WORLD.into()]);
+        let names = run.places.iter().map(|place| run.name(*place)).chain([ENVIRONMENT.into()]);
         let names: Vec<String> = names.collect();
         let sorted = names.iter().cloned().collect::<BTreeSet<String>>().into_iter().zip(0..);
         let sorted: BTreeMap<String, usize> = sorted.collect();

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 use sim_core::internal::fault::{Fault, FaultKind, FaultTargets};
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::measures::faults::is_ended_by;
 use sim_run::trace::run_trace::{EventId, EventKind, RunTrace};
 

@@ -47,7 +47,7 @@ impl<'a> RunOrigin<'a> {
             is_liveness: liveness.any(|property| Some(property) == violated),
             flaw: catalogue.flaw_of(scenario, &source.text).map(|flaw| (flaw.name, flaw.about)),
             points: expected_points(catalogue, scenario),
-            has_clients: run.world.clients.count > 0,
+            has_clients: run.plan.clients.count > 0,
             replay: CommandPrefix::portable().replay(&path, run.outcome.seed, &source.overrides),
             scenario: path,
             build: BuildInfo::this().to_string(),

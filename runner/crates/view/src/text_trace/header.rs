@@ -1,8 +1,8 @@
 //! The header of a text trace, which lists the nodes, clients and randomly chosen settings.
 
 use sim_core::chance::Probability;
+use sim_core::internal::plan::{Plan, RequestPacing};
 use sim_core::internal::trap::{Trigger, TriggeredAction};
-use sim_core::internal::world::{Plan, RequestPacing};
 use sim_core::{Duration, MachineId, Time};
 use sim_run::trace::descriptions;
 use sim_run::trace::named_environment::EnvironmentWithNames;
@@ -58,15 +58,15 @@ pub(crate) fn build_header(
     base: &Plan,
     (constants, operations): (&str, &[&str]),
 ) -> TraceHeader {
-    let world = &environment.world;
-    let duration = durations::length(world.end.since(Time::ZERO));
-    let nodes = if world.nodes == 1 { "node" } else { "nodes" };
+    let plan = &environment.plan;
+    let duration = durations::length(plan.end.since(Time::ZERO));
+    let nodes = if plan.nodes == 1 { "node" } else { "nodes" };
     let title = format!("seed {seed}: {nodes} {}", environment.node_list());
     let mut opening = TraceHeader { title, duration, lines: Vec::new(), faults: Vec::new() };
     let has_drawn_actions = environment.actions.iter().any(|action| action.origin.is_drawn());
-    if differs(world, base) || has_drawn_actions || !constants.is_empty() {
-        let asked = operations.iter().zip(&world.clients.mix).filter(|(_, weight)| **weight > 0);
-        let asked = (world.clients.mix != base.clients.mix)
+    if differs(plan, base) || has_drawn_actions || !constants.is_empty() {
+        let asked = operations.iter().zip(&plan.clients.mix).filter(|(_, weight)| **weight > 0);
+        let asked = (plan.clients.mix != base.clients.mix)
             .then(|| suggest::list(asked.map(|(name, _)| *name), "and"));
         opening.lines.extend(describe_random_settings(environment, constants, asked.as_deref()));
         opening.faults = faults(environment);
@@ -74,17 +74,17 @@ pub(crate) fn build_header(
     opening
 }
 
-fn differs(world: &Plan, base: &Plan) -> bool {
-    let clocks = |world: &Plan| (world.clocks.skew, world.clocks.drift_ppm);
-    world.nodes != base.nodes
-        || world.network.link != base.network.link
-        || world.disk != base.disk
-        || clocks(world) != clocks(base)
-        || world.faults != base.faults
-        || world.traps != base.traps
-        || (world.core != base.core || world.safety_only)
-        || (world.clients.keys, world.clients.pace) != (base.clients.keys, base.clients.pace)
-        || world.clients.mix != base.clients.mix
+fn differs(plan: &Plan, base: &Plan) -> bool {
+    let clocks = |plan: &Plan| (plan.clocks.skew, plan.clocks.drift_ppm);
+    plan.nodes != base.nodes
+        || plan.network.link != base.network.link
+        || plan.disk != base.disk
+        || clocks(plan) != clocks(base)
+        || plan.faults != base.faults
+        || plan.traps != base.traps
+        || (plan.core != base.core || plan.safety_only)
+        || (plan.clients.keys, plan.clients.pace) != (base.clients.keys, base.clients.pace)
+        || plan.clients.mix != base.clients.mix
 }
 
 /// Describes the settings that were chosen at random for this seed. If the clients only use a subset of the operations,
@@ -94,28 +94,28 @@ fn describe_random_settings(
     constants: &str,
     asked: Option<&str>,
 ) -> Vec<String> {
-    let world = &environment.world;
+    let plan = &environment.plan;
     let mut lines = vec![
         String::new(),
         "randomly chosen for this seed:".into(),
-        format!("  nodes   {}", world.nodes),
-        format!("  links   {}", descriptions::link_settings(&world.network.link)),
-        format!("  disks   {}", disks(world)),
+        format!("  nodes   {}", plan.nodes),
+        format!("  links   {}", descriptions::link_settings(&plan.network.link)),
+        format!("  disks   {}", disks(plan)),
     ];
     lines.extend((!constants.is_empty()).then(|| format!("  config  {constants}")));
-    lines.extend(clocks(world).map(|clocks| format!("  clocks  {clocks}")));
-    lines.extend(clients(world, asked).map(|clients| format!("  clients {clients}")));
+    lines.extend(clocks(plan).map(|clocks| format!("  clocks  {clocks}")));
+    lines.extend(clients(plan, asked).map(|clients| format!("  clients {clients}")));
     lines.extend(traps(environment));
     lines.extend(describe_liveness_scope(environment));
     let is_fault_free =
-        world.faults.is_empty() && world.traps.is_empty() && environment.actions.is_empty();
+        plan.faults.is_empty() && plan.traps.is_empty() && environment.actions.is_empty();
     lines.extend(is_fault_free.then(|| "  no faults".into()));
     lines
 }
 
 /// Returns the start time and a description of each fault and action that is scheduled for this run.
 fn faults(environment: &EnvironmentWithNames) -> Vec<(Time, String)> {
-    let faults = environment.world.faults.iter().map(|fault| {
+    let faults = environment.plan.faults.iter().map(|fault| {
         let what = descriptions::fault_begins(environment, &fault.kind);
         let until = match fault.until {
             Some(until) => format!(", until {until}"),
@@ -138,10 +138,10 @@ fn faults(environment: &EnvironmentWithNames) -> Vec<(Time, String)> {
     all.into_iter().map(line).collect()
 }
 
-fn clients(world: &Plan, asked: Option<&str>) -> Option<String> {
-    let RequestPacing::Closed { think } = world.clients.pace else { return None };
-    let keys = world.clients.keys;
-    (world.clients.count > 0).then(|| {
+fn clients(plan: &Plan, asked: Option<&str>) -> Option<String> {
+    let RequestPacing::Closed { think } = plan.clients.pace else { return None };
+    let keys = plan.clients.keys;
+    (plan.clients.count > 0).then(|| {
         let asked = asked.map_or_else(String::new, |asked| format!(", {asked}"));
         format!("think time {}{asked}, {}", durations::delay(think), many(keys.into(), "key"))
     })
@@ -149,7 +149,7 @@ fn clients(world: &Plan, asked: Option<&str>) -> Option<String> {
 
 /// Describes the faults that are triggered when a node takes on a role or reaches a coverage point.
 fn traps(environment: &EnvironmentWithNames) -> impl Iterator<Item = String> + '_ {
-    environment.world.traps.iter().filter_map(|trap| {
+    environment.plan.traps.iter().filter_map(|trap| {
         let moment = match &trap.when {
             Trigger::Role(role) => format!("becomes {role}"),
             Trigger::Reached(point) => format!("reaches {point}"),
@@ -172,11 +172,11 @@ fn traps(environment: &EnvironmentWithNames) -> impl Iterator<Item = String> + '
 }
 
 fn describe_liveness_scope(environment: &EnvironmentWithNames) -> Option<String> {
-    let world = &environment.world;
-    if world.safety_only {
+    let plan = &environment.plan;
+    if plan.safety_only {
         return Some("  checks  safety only: this run need not make progress".into());
     }
-    let machines: Vec<MachineId> = world.core.iter().map(|node| MachineId(node.0)).collect();
+    let machines: Vec<MachineId> = plan.core.iter().map(|node| MachineId(node.0)).collect();
     (!machines.is_empty()).then(|| {
         format!(
             "  checks  {} must make progress without the other nodes",
@@ -185,8 +185,8 @@ fn describe_liveness_scope(environment: &EnvironmentWithNames) -> Option<String>
     })
 }
 
-fn disks(world: &Plan) -> String {
-    let disk = &world.disk;
+fn disks(plan: &Plan) -> String {
+    let disk = &plan.disk;
     let torn =
         (!disk.torn_write.is_never()).then(|| format!(", torn writes {}", share(disk.torn_write)));
     let kept = (disk.lose_unsynced != Probability::ALWAYS)
@@ -195,9 +195,9 @@ fn disks(world: &Plan) -> String {
     format!("fsync {fsync}{}{}", kept.unwrap_or_default(), torn.unwrap_or_default())
 }
 
-fn clocks(world: &Plan) -> Option<String> {
-    let (_, skew) = world.clocks.skew;
-    let (_, drift) = world.clocks.drift_ppm;
+fn clocks(plan: &Plan) -> Option<String> {
+    let (_, skew) = plan.clocks.skew;
+    let (_, drift) = plan.clocks.drift_ppm;
     let skew = (skew != Duration::ZERO).then(|| format!("skew up to {}", durations::length(skew)));
     let drift = (drift > 0).then(|| format!("drift up to {drift}ppm"));
     let both: Vec<String> = [skew, drift].into_iter().flatten().collect();

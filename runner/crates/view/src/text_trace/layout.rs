@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, VecDeque};
 use std::io;
 
 use anstyle::{AnsiColor, Style};
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::{MachineId, Time};
 use sim_run::trace::line::{LineKind, LineStyle, NetworkFault, TraceLine};
 use sim_run::trace::named_environment::EnvironmentWithNames;
@@ -51,8 +51,8 @@ impl ColumnLayout {
         });
         let actors: Vec<(String, usize)> = actors.collect();
         let (widest_who, widest_op) = (width / 4, width / 6);
-        let machines = (0..environment.world.machines())
-            .map(|machine| environment.machine(MachineId(machine)));
+        let machines =
+            (0..environment.plan.machines()).map(|machine| environment.machine(MachineId(machine)));
         let names: BTreeSet<String> =
             machines.chain(actors.iter().map(|(name, _)| name.clone())).collect();
         let longest = names.iter().map(|name| chars(name)).max().unwrap_or(0);
@@ -75,7 +75,7 @@ impl ColumnLayout {
         let one = if longest > 0 { labels.longest().unwrap_or(longest) + ARROW_WIDTH } else { 0 };
         // The ending continues past the scheduled end.
         let latest = blocks.back().map_or(Time::ZERO, |block| block.time);
-        let last = latest.max(environment.world.end);
+        let last = latest.max(environment.plan.end);
         Self {
             time: chars(&last.to_string()).max("time".len()),
             latest,

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io;
 
 use sim_core::internal::check::Violation;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::{RequestId, Time};
 use sim_run::trace::line::{LineKind, LineStyle, TraceLine};
 use sim_run::trace::trace_buffer::EventLines;

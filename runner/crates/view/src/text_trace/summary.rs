@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io;
 
 use sim_core::RequestId;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::report::RunReport;
 use sim_run::trace::line::{LineKind, LineStyle, LineTopic, TraceLine};
 use sim_run::trace::saved_file;

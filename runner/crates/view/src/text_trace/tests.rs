@@ -15,7 +15,7 @@ fn with_faults() -> Plan {
     let crash = FaultKind::Crash { machines: vec![MachineId(1)], mid_step: false };
     let faults =
         vec![fault(20, Some(60), FaultKind::Partition { groups }), fault(71, Some(90), crash)];
-    Plan { faults, ..world() }
+    Plan { faults, ..plan() }
 }
 
 /// Returns an environment that drops messages from A to B and duplicates messages from A to C.
@@ -30,7 +30,7 @@ fn lossy() -> Plan {
         let kind = FaultKind::Link { from: machines(&[0]), to: machines(&[to]), link };
         fault(1, Some(50), kind)
     };
-    Plan { faults: vec![fault(1, link(100, 0)), fault(2, link(0, 100))], ..world() }
+    Plan { faults: vec![fault(1, link(100, 0)), fault(2, link(0, 100))], ..plan() }
 }
 
 #[test]
@@ -48,11 +48,8 @@ fn undelivered_messages_are_shown_at_their_delivery_time() {
     let clog = FaultKind::Clog { from: machines(&[0]), to: machines(&[1]) };
     let cut = FaultKind::Cut { from: machines(&[0]), to: machines(&[2]) };
     let faults = vec![fault(4, Some(20), clog), fault(7, Some(20), cut)];
-    let output = run(
-        Plan { faults, ..world() },
-        vec![scripted_request(5, 0, Request::Put(1))],
-        everything(),
-    );
+    let output =
+        run(Plan { faults, ..plan() }, vec![scripted_request(5, 0, Request::Put(1))], everything());
     let lines = [
         "  8.000ms  B backup   x  A      Copy { value: 1 }: held by the clogged link\n",
         "  8.000ms  C backup   x  A      Copy { value: 1 }: link cut while in flight\n",
@@ -71,7 +68,7 @@ fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
     let faults = vec![fault(2, Some(20), crash), fault(30, Some(40), refuses)];
     let script =
         vec![scripted_request(5, 0, Request::Put(1)), scripted_request(31, 0, Request::Put(2))];
-    let output = run(Plan { faults, ..world() }, script, everything());
+    let output = run(Plan { faults, ..plan() }, script, everything());
     let lines = [
         "───── 2.000ms  crash B during its next step ───",
         "                      crash     after ",
@@ -90,10 +87,10 @@ fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
 #[test]
 fn an_operation_without_a_reply_may_still_take_effect() {
     let faults = vec![fault(1, None, FaultKind::Leave { machines: vec![MachineId(0)] })];
-    let mut world = Plan { faults, ..world() };
-    world.clients.timeout = Duration::from_millis(40);
-    world.clients.retry = Duration::from_millis(15);
-    let output = run(world, vec![scripted_request(5, 0, Request::Get)], everything());
+    let mut plan = Plan { faults, ..plan() };
+    plan.clients.timeout = Duration::from_millis(40);
+    plan.clients.retry = Duration::from_millis(15);
+    let output = run(plan, vec![scripted_request(5, 0, Request::Get)], everything());
     assert!(output.contains("  5.000ms  A down     x  c1     c1#1 Get: A is down\n"), "{output}");
     assert!(output.contains(" 20.000ms  c1         => B      c1#1 retry\n"), "{output}");
     assert!(output.contains("no reply  c1#1 Get after 40ms; it may still take"), "{output}");
@@ -104,9 +101,9 @@ fn colours_change_nothing_but_colours() {
     let script = || {
         vec![scripted_request(5, 0, Request::Put(41)), scripted_request(68, 0, Request::Put(13))]
     };
-    for world in [with_faults(), lossy()] {
-        let plain = run(world.clone(), script(), everything());
-        let colored = run(world, script(), TextTraceOptions { color: true, ..everything() });
+    for plan in [with_faults(), lossy()] {
+        let plain = run(plan.clone(), script(), everything());
+        let colored = run(plan, script(), TextTraceOptions { color: true, ..everything() });
         assert!(colored.contains("\x1b[33m"), "faults are yellow");
         assert!(colored.contains("\x1b[31m"), "violations are red");
         let output = without_colors(&colored);
@@ -128,9 +125,9 @@ fn no_line_is_wider_than_the_page_whatever_the_names() {
     };
     for names in &names {
         for width in [50, 80, 120] {
-            for world in [with_faults(), lossy()] {
+            for plan in [with_faults(), lossy()] {
                 let options = TextTraceOptions { width, ..everything() };
-                let output = run_as(names, world, script(), options);
+                let output = run_as(names, plan, script(), options);
                 let longest = output.lines().map(|line| line.chars().count()).max();
                 assert!(longest <= Some(width), "{longest:?} columns of {width}:\n{output}");
                 assert!(output.lines().all(|line| line.trim_end() == line), "no blanks at an end");
@@ -170,12 +167,12 @@ fn a_long_failing_run_shows_its_requests_and_faults() {
 #[test]
 fn early_lost_writes_are_shown() {
     let crash = FaultKind::Crash { machines: vec![MachineId(1)], mid_step: false };
-    let mut world = Plan { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
-    world.disk.fsync = DelayDistribution::Fixed(Duration::from_millis(2));
+    let mut plan = Plan { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..plan() };
+    plan.disk.fsync = DelayDistribution::Fixed(Duration::from_millis(2));
     let mut script: Vec<_> =
         (0..11).map(|n| scripted_request(2 + 8 * n, 0, Request::Put(n))).collect();
     script.push(scripted_request(90, 0, Request::Put(13)));
-    let output = run(world, script, TextTraceOptions::default());
+    let output = run(plan, script, TextTraceOptions::default());
     let (_, later) = output.split_once("loses Value(0)").unwrap_or_else(|| panic!("{output}"));
     assert!(later.contains('⋮'), "the events after it are left out: {output}");
 }
@@ -185,14 +182,13 @@ fn a_history_violation_shows_the_offending_operations() {
     let script = (0..9).map(|n| scripted_request(2 + 11 * n, 0, Request::Put(n))).collect();
     let says = "key x is not linearizable: these 2 fit in no order (ms)\n  c1#2  13.000..19.000  \
                 put 1  told   1\nno order lets c1#2 be told 1:\n";
-    let output =
-        render(&NodeNames::letters(3), world(), &world(), script, everything(), Some(says));
+    let output = render(&NodeNames::letters(3), plan(), &plan(), script, everything(), Some(says));
     assert!(output.contains("━━ VIOLATED: linearizable ━━━"), "{output}");
     assert!(output.contains("Detected at the end of the run.\n\nkey x"), "{output}");
     assert!(output.contains("\n  c1#2  13.000..19.000  put 1  told   1\n"), "as it was printed");
     let script = (0..9).map(|n| scripted_request(2 + 11 * n, 0, Request::Put(n))).collect();
     let options = TextTraceOptions::default();
-    let output = render(&NodeNames::letters(3), world(), &world(), script, options, Some(says));
+    let output = render(&NodeNames::letters(3), plan(), &plan(), script, options, Some(says));
     assert!(output.contains("<= c1#2") && output.contains("c1#2 Put(1) = 1 after"), "{output}");
     assert!(!output.contains("<= c1#5"), "later steps of the nodes are omitted\n{output}");
 }
@@ -306,7 +302,7 @@ fn a_passing_run_is_summarised() {
 fn states_are_shown_for_each_step() {
     let script = || vec![scripted_request(5, 0, Request::Put(41))];
     let output =
-        run(world(), script(), TextTraceOptions { states: StateFilter::All, ..everything() });
+        run(plan(), script(), TextTraceOptions { states: StateFilter::All, ..everything() });
     let lines = [
         "\
   0.000ms  A primary  start
@@ -333,10 +329,10 @@ fn states_are_shown_for_each_step() {
         assert!(output.contains(part), "{part} is not in\n{output}");
     }
     let only_b = StateFilter::Of(vec!["B".into()]);
-    let output = run(world(), script(), TextTraceOptions { states: only_b, ..everything() });
+    let output = run(plan(), script(), TextTraceOptions { states: only_b, ..everything() });
     assert_eq!(output.matches("state  ").count(), 1, "{output}");
     assert_eq!(output.matches("changed").count(), 1, "{output}");
-    let output = run(world(), script(), everything());
+    let output = run(plan(), script(), everything());
     assert!(!output.contains("state  ") && !output.contains("changed"), "{output}");
     let wrong = TextTraceOptions { states: StateFilter::Of(vec!["c1".into()]), ..everything() };
     let why =
@@ -372,7 +368,7 @@ fn a_swarm_begins_with_what_its_seed_drew() {
     let mut drawn = with_faults();
     drawn.nodes = 5;
     drawn.disk.fsync = DelayDistribution::Fixed(Duration::from_nanos(2_345_678));
-    let output = render(&NodeNames::letters(3), drawn, &world(), Vec::new(), everything(), None);
+    let output = render(&NodeNames::letters(3), drawn, &plan(), Vec::new(), everything(), None);
     let expected = "\
 seed 7: nodes A, B, C, D, E; duration 100ms
 
@@ -389,7 +385,7 @@ randomly chosen for this seed:
 
 #[test]
 fn headlines_name_nodes_as_protocols_do() {
-    let headlines = headlines(world(), vec![scripted_request(5, 0, Request::Put(41))]);
+    let headlines = headlines(plan(), vec![scripted_request(5, 0, Request::Put(41))]);
     let expected = [
         "n0 start",
         "c1 invokes c1#1 Put(41)",
@@ -411,7 +407,7 @@ fn only_log_messages_are_kept_on_one_line() {
     use sim_run::trace::trace_buffer::TraceBuffer;
 
     let rows = |kind, log_layout| {
-        let environment = EnvironmentWithNames::new(NodeNames::letters(3), world());
+        let environment = EnvironmentWithNames::new(NodeNames::letters(3), plan());
         let mut buffer = TraceBuffer::new(&environment, &everything());
         let line = TraceLine::new("note", "word ".repeat(14), kind, LineStyle::Plain);
         buffer.begin(ms(1), Some(machines(&[0])[0]), "", line);

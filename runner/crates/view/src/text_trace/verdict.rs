@@ -80,7 +80,7 @@ fn violated(
             let who = text_trace.environment.machine(machine);
             format!("Detected on node {who} at {time} (event {event} of the run).")
         }
-        None if *time == text_trace.environment.world.end => {
+        None if *time == text_trace.environment.plan.end => {
             "Detected at the end of the run.".into()
         }
         None if text_trace.trace_buffer.ending_began.is_some() => {

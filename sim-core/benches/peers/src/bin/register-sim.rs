@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use sim_core::internal::fault::{Fault, FaultKind};
-use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::{Cluster, Never};
 use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Time};
@@ -51,8 +51,8 @@ impl Protocol for Node {
 }
 
 fn simulate(seed: u64) {
-    let mut world = Plan::calm(NODES as u32, Time::from_nanos(LENGTH));
-    world.network.link.latency =
+    let mut plan = Plan::calm(NODES as u32, Time::from_nanos(LENGTH));
+    plan.network.link.latency =
         (Duration::from_nanos(MIN_LATENCY)..=Duration::from_nanos(MAX_LATENCY)).into();
     let endpoint = |node: usize| Endpoint::Machine(MachineId(node as u32));
     for outage in register::outages(seed) {
@@ -63,12 +63,12 @@ fn simulate(seed: u64) {
         ];
         let crash =
             FaultKind::Crash { machines: vec![MachineId(outage.crashed as u32)], mid_step: false };
-        world.faults.extend(
+        plan.faults.extend(
             [crash, FaultKind::Partition { groups }].map(|kind| Fault::new(at, until, kind)),
         );
     }
     let mut simulation =
-        Simulation::<Node>::new(SimulationSetup::new(seed, world, Cluster::new(vec![(); NODES])));
+        Simulation::<Node>::new(SimulationSetup::new(seed, plan, Cluster::new(vec![(); NODES])));
     simulation.run();
     assert_eq!(simulation.violation(), None);
 }

@@ -70,7 +70,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         timeout: Duration,
         retry: Duration,
     ) -> ClientState<P, C> {
-        let (me, nodes) = (ClientId(self.client_count()), self.state.world.nodes);
+        let (me, nodes) = (ClientId(self.client_count()), self.state.plan.nodes);
         let setup = ClientSetup { me, nodes, beside: Some(node), timeout, retry };
         let location = ClientLocation::Beside(MachineId(node.0));
         ClientState::new(setup, location, EndpointIndex(node.0), key(self.state.keys.clients, me))
@@ -78,7 +78,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Returns the operation that a new client would invoke for `task`.
     pub(crate) fn invocation_of(&self, task: C::Task) -> Option<C::Asked> {
-        let settings = &self.state.world.clients;
+        let settings = &self.state.plan.clients;
         let mut client = self.new_probe_client(NodeId(0), settings.timeout, settings.retry);
         client.machine.next(&mut client.cx, task);
         client.cx.acts.iter().find_map(|action| match action {

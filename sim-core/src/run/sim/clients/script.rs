@@ -12,7 +12,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Reports an unfinished request, unless the script expects it to go unacknowledged. The check is skipped if the run
     /// stopped early at a coverage point, because the requests may not have had time to finish.
     pub(in crate::run::sim) fn check_unfinished_script(&mut self) {
-        let (expected, until) = (&self.script_checker.expected, &self.state.world.until);
+        let (expected, until) = (&self.script_checker.expected, &self.state.plan.until);
         if expected.is_empty()
             || self.state.counters.reached.iter().any(|(point, _)| until.contains(point))
         {

@@ -44,7 +44,7 @@ impl RunState {
         let mut mid_step = std::mem::take(&mut self.armed.mid_step);
         mid_step.clear();
         let mut armed = ArmedTraps { mid_step, expires: Time::MAX, ..ArmedTraps::default() };
-        for (number, (trap, state)) in self.world.traps.iter().zip(&self.traps.states).enumerate() {
+        for (number, (trap, state)) in self.plan.traps.iter().zip(&self.traps.states).enumerate() {
             if trap.when == Trigger::Effect || state.is_finished(trap, self.now) {
                 continue;
             }

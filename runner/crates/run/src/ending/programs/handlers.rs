@@ -70,7 +70,7 @@ impl Ending<'_> {
             return Ok(());
         }
         let mut requests = self.timed_out_requests();
-        let all = Vec::from_iter((0..self.prober.run.world().nodes).map(NodeId));
+        let all = Vec::from_iter((0..self.prober.run.plan().nodes).map(NodeId));
         self.forget_replies(&requests, &all);
         // If the history has every request and none has timed out, an open connection has merely been leaked.
         let has_hidden_requests = !self.scenario.scenario.kind().programs().has_client
@@ -105,7 +105,7 @@ impl Ending<'_> {
         };
         let all = (0..run.operation_count()).map(|index| (index, run.operation(index)));
         let found = all.filter(|(_, it)| is_required(it, rule) && !has_response(it) && is_slow(it));
-        let home = |it: &OperationView<'_>| home_node(it.id.client, run.world().nodes);
+        let home = |it: &OperationView<'_>| home_node(it.id.client, run.plan().nodes);
         found.map(|(index, it)| OpenRequest::new(index, &it, home(&it), self.machines)).collect()
     }
 

@@ -50,11 +50,11 @@ fn services(
 ) -> Vec<BTreeMap<NodeId, Service>> {
     let served_by = rule.served_by.as_ref();
     let listed_nodes = |kind: usize| served_by?.get(scenario.facts.operations[kind]);
-    let (world, first_fault) = (run.world(), first_fault(run).unwrap_or(Time::MAX));
+    let (plan, first_fault) = (run.plan(), first_fault(run).unwrap_or(Time::MAX));
     let mut kinds = BTreeMap::<_, BTreeMap<NodeId, Service>>::new();
     for (index, request) in (0..run.operation_count()).map(|it| (it, run.operation(it))) {
         let is_of_workload =
-            is_required(&request, rule) && request.id.client.0 < world.clients.count;
+            is_required(&request, rule) && request.id.client.0 < plan.clients.count;
         // A node can break after the load has stopped, and then only the ending sees it fail.
         if let Some(node) = request.node.filter(|_| request.invoked.time >= rule.end)
             && !request.is_success()
@@ -63,7 +63,7 @@ fn services(
             services.for_each(|service| service.since_failure = Some(0));
         }
         let Some(ended) = request.ended.filter(|_| is_of_workload) else { continue };
-        let node = home_node(request.id.client, world.nodes);
+        let node = home_node(request.id.client, plan.nodes);
         let service = kinds.entry(request.kind).or_default().entry(node).or_default();
         service.is_listed =
             request.kind.and_then(listed_nodes).is_some_and(|it| it.contains(&node));

@@ -248,7 +248,7 @@ impl ControlRun<'_> {
 }
 
 fn has_node_left(run: &dyn Continuation) -> bool {
-    (0..run.world().nodes).any(|it| run.node(NodeId(it)).status == ProcessStatus::Left)
+    (0..run.plan().nodes).any(|it| run.node(NodeId(it)).status == ProcessStatus::Left)
 }
 
 fn is_test(node: NodeId, machines: &Machines) -> bool {

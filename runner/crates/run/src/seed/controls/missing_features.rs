@@ -37,7 +37,7 @@ pub(super) fn find_excuse(
 /// The control run has no faults, because a saved failure gives every seed those of the one that failed.
 fn passes_without(scenario: &RunnableScenario, seed: u64, calls: &BTreeSet<String>) -> bool {
     let without_faults = |setup: &mut RunSetup| {
-        let mut faults = std::mem::take(&mut setup.inputs.world.faults);
+        let mut faults = std::mem::take(&mut setup.inputs.plan.faults);
         faults.retain(baseline::changes_cluster);
         baseline::replace_faults(setup, faults);
     };

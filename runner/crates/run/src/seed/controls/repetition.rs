@@ -35,7 +35,7 @@ pub(super) fn repeat<T>(
     end: Time,
     work: impl Fn(&mut Ending<'_>) -> Result<T, Stopped>,
 ) -> Result<T, Option<Violation>> {
-    let shorten = |setup: &mut RunSetup| setup.inputs.world.end = end;
+    let shorten = |setup: &mut RunSetup| setup.inputs.plan.end = end;
     scenario.hidden_session(rule.seed, shorten, |run, machines| {
         watch::resume(run);
         if run.violation().is_none() {
@@ -59,7 +59,7 @@ pub(super) const fn just_before(interruption: Time) -> Time {
 fn end_faults(Ending { prober, machines, rule, .. }: &mut Ending<'_>) -> Result<(), Stopped> {
     machines.order(|orders| (orders.are_protected, orders.are_awaited) = (true, true));
     // An ending cancels all later faults, but the program may be waiting for a node that joins late.
-    let late = prober.run.world().late.iter().map(|node| MachineId(node.0));
+    let late = prober.run.plan().late.iter().map(|node| MachineId(node.0));
     let absent = late.filter(|machine| prober.run.status(*machine) == ProcessStatus::Absent);
     let starts =
         absent.map(|it| EndingStep::Inject(FaultKind::Start { machines: vec![it] })).collect();

@@ -129,7 +129,7 @@ fn written_requests(
         add(ScriptPosition::Line(index), line.at, line.task, line.through);
     }
     for (client, lines) in (0..).map(ClientId).zip(asks) {
-        let node = home_node(client, inputs.world.nodes);
+        let node = home_node(client, inputs.plan.nodes);
         for (number, line) in (1..).zip(lines) {
             add(ScriptPosition::Listed(RequestId { client, number }), line.at, line.task, node);
         }

@@ -41,10 +41,10 @@ fn retry_in_longer_run(
     runs: &RunnableScenario,
 ) -> Option<(NodeId, Vec<String>)> {
     let lengthen = |setup: &mut RunSetup| {
-        let world = &mut setup.inputs.world;
-        world.clients.until = world.clients.until.min(world.end);
-        world.end = world.end.saturating_add(LONGEST_RETRY);
-        if let Some(timing) = setup.inputs.world.timing.as_mut().map(std::sync::Arc::make_mut) {
+        let plan = &mut setup.inputs.plan;
+        plan.clients.until = plan.clients.until.min(plan.end);
+        plan.end = plan.end.saturating_add(LONGEST_RETRY);
+        if let Some(timing) = setup.inputs.plan.timing.as_mut().map(std::sync::Arc::make_mut) {
             let after_recovery = timing.early_end.as_mut().map(|it| &mut it.tail);
             let after_limit = timing.load_limit.as_mut().map(|it| &mut it.tail);
             for tail in after_recovery.into_iter().chain(after_limit) {

@@ -1,6 +1,6 @@
 //! One-line descriptions of events, for exports and explanations.
 
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 
 use super::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 
@@ -61,17 +61,17 @@ impl RunTrace {
         }
     }
 
-    /// Returns the name of the node or client on which an event happened, or `(world)` for a global event.
+    /// Returns the name of the node or client on which an event happened, or `(plan)` for a global event.
     #[must_use]
     pub fn whose(&self, id: EventId) -> String {
-        self.event(id).place.map_or_else(|| String::from(WORLD), |place| self.name(place))
+        self.event(id).place.map_or_else(|| String::from(ENVIRONMENT), |place| self.name(place))
     }
 
-    /// Returns the label to display for a node or client name. The placeholder `(world)` is displayed as `global`, and
+    /// Returns the label to display for a node or client name. The placeholder `(plan)` is displayed as `global`, and
     /// all other names are unchanged.
     #[must_use]
     pub fn place_label(whose: &str) -> &str {
-        if whose == WORLD { "global" } else { whose }
+        if whose == ENVIRONMENT { "global" } else { whose }
     }
 
     /// Formats a message, including its request ID and whether it was forged.
@@ -92,7 +92,7 @@ impl RunTrace {
 }
 
 /// The placeholder shown instead of a node name for global events such as faults. No real node can have this name.
-pub const WORLD: &str = "(world)";
+pub const ENVIRONMENT: &str = "(world)";
 
 const fn arrow(message: &Message) -> &'static str {
     match (message.from, message.to) {

@@ -17,7 +17,7 @@ use std::rc::Rc;
 use sim_core::internal::check::Violation;
 use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::internal::events::{Event as EngineEvent, Input, Observer};
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::protocol::Tag;
 use sim_core::{ClientId, MachineId, RequestId, Time};
 use tracing::Level;
@@ -134,7 +134,7 @@ impl TraceRecorder {
             violation: None,
             trace_buffer: trace_buffer.unwrap_or_default(),
             in_flight: DeliveryTracker::default(),
-            machines: (0..environment.world.machines())
+            machines: (0..environment.plan.machines())
                 .map(|_| ProcessTraceState::default())
                 .collect(),
             environment,
@@ -195,13 +195,13 @@ impl TraceRecorder {
                 self.violated(violation.time, violation);
             }
         }
-        let machines = (0..self.environment.world.machines())
+        let machines = (0..self.environment.plan.machines())
             .map(|machine| Endpoint::Machine(MachineId(machine)));
         let clients = (0..).map(ClientId).zip(&self.clients).map(|(id, _)| Endpoint::Client(id));
         let trace = RunTrace {
             places: machines.chain(clients).collect(),
             names: self.environment.names,
-            world: self.environment.world,
+            plan: self.environment.plan,
             kinds: self.kinds,
             events: self.events.into_vec(),
             messages: self.messages.into_vec(),

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::panic::Location;
 
 use sim_core::internal::events::Event as EngineEvent;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 
 use super::EventId;
 use crate::process::source_paths::SourceLocation;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use sim_core::Time;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 
 use super::{ChainTarget, Effect, EventId, EventKind, RunTrace};
 

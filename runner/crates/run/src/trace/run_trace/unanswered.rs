@@ -1,7 +1,7 @@
 //! Explains why an operation timed out. The causal history of a timeout does not show why no reply came, so this module
 //! looks for messages that were never delivered instead.
 
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 
 use super::{DeliveryStatus, Effect, EventId, EventKind, Message, Operation, RunTrace};
 

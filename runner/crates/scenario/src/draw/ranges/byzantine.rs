@@ -3,7 +3,7 @@
 use sim_core::chance::KeyedRng;
 use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::{Duration, MachineId, NodeId, NodeSet, Time};
 
 use super::{between, drawn_fault, u32_below};
@@ -13,9 +13,9 @@ use crate::model::swarm::SwarmSettings;
 impl SwarmSettings {
     /// Makes a random set of nodes Byzantine for the rest of the run. They do not need to recover, because a protocol
     /// that tolerates Byzantine nodes must make progress without their help.
-    pub(super) fn draw_byzantine(&self, world: &mut Plan, draw: &mut KeyedRng) {
+    pub(super) fn draw_byzantine(&self, plan: &mut Plan, draw: &mut KeyedRng) {
         let Some(settings) = &self.corrupt else { return };
-        let nodes = world.nodes;
+        let nodes = plan.nodes;
         let bound =
             settings.at_most.iter().find(|(of, _)| *of == nodes).map_or(0, |(_, most)| *most);
         let (bound, least) = (bound.min(nodes), settings.at_least.min(bound));
@@ -50,7 +50,7 @@ impl SwarmSettings {
                 machines: vec![MachineId(node)],
                 lie: ByzantineAttack { how, towards },
             };
-            world.faults.push(drawn_fault(at, None, kind));
+            plan.faults.push(drawn_fault(at, None, kind));
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use sim_core::chance::KeyedRng;
 use sim_core::internal::fault::{Fault, FaultKind};
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::{Duration, MachineId, Time};
 
 use super::{between, drawn_fault, shuffled};
@@ -11,16 +11,16 @@ use crate::draw::ends;
 use crate::model::swarm::SwarmSettings;
 
 impl SwarmSettings {
-    pub(super) fn draw_clogs(&self, world: &mut Plan, draw: &mut KeyedRng) {
+    pub(super) fn draw_clogs(&self, plan: &mut Plan, draw: &mut KeyedRng) {
         let Some(clogs) = &self.clog else { return };
-        if world.nodes < 2 {
+        if plan.nodes < 2 {
             return;
         }
         let mut at = Time::ZERO;
         loop {
             at = at.saturating_add(between(draw, clogs.every));
             let until = at.saturating_add(between(draw, clogs.lasting));
-            let mut half = shuffled(world.nodes, draw);
+            let mut half = shuffled(plan.nodes, draw);
             let rest = half.split_off(half.len() / 2);
             let swizzle = !clogs.swizzle.is_never() && draw.chance(clogs.swizzle);
             if until > self.chaos {
@@ -38,7 +38,7 @@ impl SwarmSettings {
                 let others: Vec<MachineId> =
                     half[..place].iter().chain(&half[place + 1..]).chain(&rest).copied().collect();
                 if from < to {
-                    world.faults.extend(clog(machine, &others, from, to));
+                    plan.faults.extend(clog(machine, &others, from, to));
                 }
             }
             at = until;

@@ -2,15 +2,15 @@
 
 use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 use sim_core::internal::fault::{DiskFault, FaultKind};
+use sim_core::internal::plan::{AffectedNodeLimit, Plan};
 use sim_core::internal::rng::RootRngKeys;
-use sim_core::internal::world::{AffectedNodeLimit, Plan};
 use sim_core::{MachineId, Time};
 
 use super::{SwarmFeature, between, chance_between, drawn_fault, u32_below};
 use crate::model::swarm::{DataLossSettings, SwarmSettings};
 
 impl SwarmSettings {
-    pub(super) fn draw_disks(&self, world: &mut Plan, keys: &RootRngKeys) {
+    pub(super) fn draw_disks(&self, plan: &mut Plan, keys: &RootRngKeys) {
         let disks = &self.disks;
         let passing = [
             (SwarmFeature::DiskFails, &disks.fails, DiskFault::Fails),
@@ -25,7 +25,7 @@ impl SwarmSettings {
             if let Some(outages) = outages
                 && let Some(mut draw) = self.keeps(feature, keys)
             {
-                self.draw_outages(world, outages, &mut draw, |machine, draw| {
+                self.draw_outages(plan, outages, &mut draw, |machine, draw| {
                     let ails = match ails {
                         DiskFault::Slow { .. } => {
                             DiskFault::Slow { fsync: between(draw, disks.slow_fsync).into() }
@@ -42,44 +42,44 @@ impl SwarmSettings {
             if let Some(data_loss) = data_loss
                 && let Some(mut draw) = self.keeps(feature, keys)
             {
-                self.draw_data_loss(world, (feature, data_loss), &mut draw);
+                self.draw_data_loss(plan, (feature, data_loss), &mut draw);
             }
         }
     }
 
     fn draw_data_loss(
         &self,
-        world: &mut Plan,
+        plan: &mut Plan,
         (feature, data_loss): (SwarmFeature, &DataLossSettings),
         draw: &mut KeyedRng,
     ) {
-        let at_most = if world.safety_only { AffectedNodeLimit::Any } else { data_loss.at_most };
+        let at_most = if plan.safety_only { AffectedNodeLimit::Any } else { data_loss.at_most };
         let mut at = Time::ZERO;
         loop {
             at = at.saturating_add(between(draw, data_loss.every));
             if at >= self.chaos {
                 return;
             }
-            let machine = MachineId(u32_below(draw, world.nodes));
+            let machine = MachineId(u32_below(draw, plan.nodes));
             let ails = match feature {
                 SwarmFeature::DiskCorruption => DiskFault::Rots {
                     place: chance_between(draw, Probability::NEVER, Probability::ALWAYS),
                 },
                 _ => DiskFault::Forgets,
             };
-            let others = (0..world.nodes).map(MachineId).filter(|&other| other != machine);
-            let damaged = others.filter(|&other| is_damaged(world, other)).count();
-            if damaged < at_most.of(world.nodes) {
+            let others = (0..plan.nodes).map(MachineId).filter(|&other| other != machine);
+            let damaged = others.filter(|&other| is_damaged(plan, other)).count();
+            if damaged < at_most.of(plan.nodes) {
                 let kind = FaultKind::Disk { machines: vec![machine], ails };
-                world.faults.push(drawn_fault(at, None, kind));
+                plan.faults.push(drawn_fault(at, None, kind));
             }
         }
     }
 }
 
 /// Whether a node is permanently down or has lost data.
-pub(super) fn is_damaged(world: &Plan, machine: MachineId) -> bool {
-    world.faults.iter().any(|fault| match &fault.kind {
+pub(super) fn is_damaged(plan: &Plan, machine: MachineId) -> bool {
+    plan.faults.iter().any(|fault| match &fault.kind {
         FaultKind::Crash { machines, .. } | FaultKind::Pause { machines } => {
             fault.until.is_none() && machines.contains(&machine)
         }
@@ -133,14 +133,14 @@ mod tests {
         let base = Plan::calm(5, Time::ZERO + Duration::from_secs(20));
         let (mut rotten, mut alone) = (0, 0);
         for seed in 0..200 {
-            let world = swarm.draw(&base, &RootRngKeys::new(seed));
+            let plan = swarm.draw(&base, &RootRngKeys::new(seed));
             let damaged: Vec<u32> =
-                (0..5).filter(|&machine| is_damaged(&world, MachineId(machine))).collect();
+                (0..5).filter(|&machine| is_damaged(&plan, MachineId(machine))).collect();
             assert!(damaged.len() <= 2, "seed {seed}: {damaged:?}");
-            assert!(world.core.iter().all(|node| !damaged.contains(&node.0)), "seed {seed}");
+            assert!(plan.core.iter().all(|node| !damaged.contains(&node.0)), "seed {seed}");
             let rots = |fault: &Fault| matches!(fault.kind, FaultKind::Disk { .. });
-            rotten += u32::from(world.faults.iter().any(rots));
-            alone += u32::from(!world.core.is_empty());
+            rotten += u32::from(plan.faults.iter().any(rots));
+            alone += u32::from(!plan.core.is_empty());
         }
         assert!(rotten > 150 && alone > 70, "{rotten} with rot, {alone} with a core");
     }

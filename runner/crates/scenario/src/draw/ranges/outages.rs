@@ -2,7 +2,7 @@
 
 use sim_core::chance::KeyedRng;
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::world::{AffectedNodeLimit, Plan};
+use sim_core::internal::plan::{AffectedNodeLimit, Plan};
 use sim_core::{Duration, MachineId, Time};
 
 use super::{between, drawn_fault, shuffled, u32_below};
@@ -17,17 +17,17 @@ struct NodeOutage {
 }
 
 impl SwarmSettings {
-    pub(super) fn draw_crashes(&self, world: &mut Plan, draw: &mut KeyedRng) {
+    pub(super) fn draw_crashes(&self, plan: &mut Plan, draw: &mut KeyedRng) {
         let Some(crashes) = &self.crash else { return };
-        self.draw_outages(world, crashes, draw, |machine, draw| {
+        self.draw_outages(plan, crashes, draw, |machine, draw| {
             let mid_step = draw.chance(crashes.mid_step);
             FaultKind::Crash { machines: vec![machine], mid_step }
         });
     }
 
-    pub(super) fn draw_pauses(&self, world: &mut Plan, draw: &mut KeyedRng) {
+    pub(super) fn draw_pauses(&self, plan: &mut Plan, draw: &mut KeyedRng) {
         let Some(pauses) = &self.pause else { return };
-        self.draw_outages(world, pauses, draw, |machine, _| FaultKind::Pause {
+        self.draw_outages(plan, pauses, draw, |machine, _| FaultKind::Pause {
             machines: vec![machine],
         });
     }
@@ -35,10 +35,10 @@ impl SwarmSettings {
     /// Picks some of the paused nodes and cuts their incoming links until after they have resumed. When such a node
     /// resumes, it acts on stale state. It also processes replies that were queued before the links were cut as if they
     /// had just arrived.
-    pub(super) fn draw_isolated_resumes(&self, world: &mut Plan, draw: &mut KeyedRng) {
-        let Some(partitions) = self.partition.as_ref().filter(|_| world.nodes > 1) else { return };
+    pub(super) fn draw_isolated_resumes(&self, plan: &mut Plan, draw: &mut KeyedRng) {
+        let Some(partitions) = self.partition.as_ref().filter(|_| plan.nodes > 1) else { return };
         let mut cuts = Vec::new();
-        for fault in &world.faults {
+        for fault in &plan.faults {
             let (FaultKind::Pause { machines }, Some(resumes)) = (&fault.kind, fault.until) else {
                 continue;
             };
@@ -46,32 +46,32 @@ impl SwarmSettings {
             let at = fault.at.saturating_add(between(draw, (Duration::ZERO, asleep)));
             let until = resumes.saturating_add(between(draw, partitions.lasting)).min(self.chaos);
             if draw.below(2) == 0 && at < until {
-                let all = (0..world.nodes).map(MachineId);
+                let all = (0..plan.nodes).map(MachineId);
                 let rest: Vec<MachineId> =
                     all.filter(|machine| !machines.contains(machine)).collect();
                 let kind = FaultKind::Cut { from: ends(&rest), to: ends(machines) };
                 cuts.push(drawn_fault(at, Some(until), kind));
             }
         }
-        world.faults.extend(cuts);
+        plan.faults.extend(cuts);
     }
 
-    pub(super) fn draw_clock_stops(&self, world: &mut Plan, draw: &mut KeyedRng) {
+    pub(super) fn draw_clock_stops(&self, plan: &mut Plan, draw: &mut KeyedRng) {
         let Some(stops) = &self.clock_stops else { return };
-        self.draw_outages(world, stops, draw, |machine, _| FaultKind::ClockStops {
+        self.draw_outages(plan, stops, draw, |machine, _| FaultKind::ClockStops {
             machines: vec![machine],
         });
     }
 
     pub(super) fn draw_outages(
         &self,
-        world: &mut Plan,
+        plan: &mut Plan,
         outages: &OutageSettings,
         draw: &mut KeyedRng,
         kind: impl Fn(MachineId, &mut KeyedRng) -> FaultKind,
     ) {
-        let nodes = world.nodes;
-        let at_most = if world.safety_only { AffectedNodeLimit::Any } else { outages.at_most };
+        let nodes = plan.nodes;
+        let at_most = if plan.safety_only { AffectedNodeLimit::Any } else { outages.at_most };
         let bound = at_most.of(nodes);
         let mut back: Vec<Time> = vec![Time::ZERO; nodes as usize];
         let mut gone = 0;
@@ -96,7 +96,7 @@ impl SwarmSettings {
                 let until = if never && gone < most_gone { None } else { Some(until) };
                 gone += usize::from(until.is_none());
                 back[machine.index()] = until.unwrap_or(Time::MAX);
-                world.faults.push(drawn_fault(at, until, kind));
+                plan.faults.push(drawn_fault(at, until, kind));
             }
             if until > self.chaos {
                 return;

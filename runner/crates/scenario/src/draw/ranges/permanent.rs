@@ -3,7 +3,7 @@
 
 use sim_core::chance::KeyedRng;
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::world::{AffectedNodeLimit, Endpoint, Plan};
+use sim_core::internal::plan::{AffectedNodeLimit, Endpoint, Plan};
 use sim_core::{ClientId, MachineId, NodeId, NodeSet};
 
 use super::disks::is_damaged;
@@ -14,14 +14,13 @@ use crate::model::swarm::SwarmSettings;
 impl SwarmSettings {
     /// Selects the smallest possible majority of the nodes to keep working, and makes every other node fail
     /// permanently. A node that already has a permanent fault is only selected if there are too few healthy nodes.
-    pub(super) fn draw_permanent_failures(&self, world: &mut Plan, draw: &mut KeyedRng) {
-        let (damaged, mut order): (Vec<MachineId>, Vec<MachineId>) = shuffled(world.nodes, draw)
-            .into_iter()
-            .partition(|&machine| is_damaged(world, machine));
+    pub(super) fn draw_permanent_failures(&self, plan: &mut Plan, draw: &mut KeyedRng) {
+        let (damaged, mut order): (Vec<MachineId>, Vec<MachineId>) =
+            shuffled(plan.nodes, draw).into_iter().partition(|&machine| is_damaged(plan, machine));
         order.extend(damaged);
-        let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
+        let clients = (0..plan.clients.count).map(|client| Endpoint::Client(ClientId(client)));
         let clients: Vec<Endpoint> = clients.collect();
-        let broken = order.split_off(order.len() - AffectedNodeLimit::Minority.of(world.nodes));
+        let broken = order.split_off(order.len() - AffectedNodeLimit::Minority.of(plan.nodes));
         for machine in broken {
             let kind = match draw.below(4) {
                 0 => FaultKind::Crash { machines: vec![machine], mid_step: false },
@@ -37,9 +36,9 @@ impl SwarmSettings {
                 // in that case.
                 _ => FaultKind::Cut { from: ends(&[machine]), to: ends(&order) },
             };
-            world.faults.push(drawn_fault(self.chaos, None, kind));
+            plan.faults.push(drawn_fault(self.chaos, None, kind));
         }
         let core: NodeSet = order.into_iter().map(|MachineId(node)| NodeId(node)).collect();
-        world.core = core.iter().collect();
+        plan.core = core.iter().collect();
     }
 }

@@ -2,7 +2,7 @@
 
 use sim_core::chance::KeyedRng;
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::world::{LinkSettings, Plan};
+use sim_core::internal::plan::{LinkSettings, Plan};
 use sim_core::{Duration, MachineId, Time};
 
 use super::{between, drawn_fault, shuffled, u32_below};
@@ -10,16 +10,11 @@ use crate::draw::{ends, pick};
 use crate::model::swarm::{MessagePrioritySettings, SwarmSettings};
 
 impl SwarmSettings {
-    /// Generates random priorities, and adds them to `world` as faults that change link latencies. All other link
+    /// Generates random priorities, and adds them to `plan` as faults that change link latencies. All other link
     /// settings are copied from `link`.
-    pub(super) fn draw_priorities(
-        &self,
-        world: &mut Plan,
-        link: LinkSettings,
-        draw: &mut KeyedRng,
-    ) {
+    pub(super) fn draw_priorities(&self, plan: &mut Plan, link: LinkSettings, draw: &mut KeyedRng) {
         let Some(priorities) = &self.priorities else { return };
-        let all = shuffled(world.nodes, draw);
+        let all = shuffled(plan.nodes, draw);
         let mut demotions: Vec<Demotion> =
             all.iter().map(|&from| (Time::ZERO, from, None)).collect();
         let chaos = self.chaos.since(Time::ZERO);
@@ -42,7 +37,7 @@ impl SwarmSettings {
             let (from, to, link) = (ends(&[from]), ends(&to), LinkSettings { latency, ..link });
             if !to.is_empty() {
                 let kind = FaultKind::Link { from, to, link };
-                world.faults.push(drawn_fault(at, Some(self.chaos), kind));
+                plan.faults.push(drawn_fault(at, Some(self.chaos), kind));
             }
         }
     }
@@ -92,10 +87,10 @@ mod tests {
         let base = Plan::calm(5, chaos);
         let (mut links, mut nodes) = (0, 0);
         for seed in 0..100 {
-            let world = swarm.draw(&base, &RootRngKeys::new(seed));
+            let plan = swarm.draw(&base, &RootRngKeys::new(seed));
             let mut longest = Duration::ZERO;
             // Skip the first fault, which applies to the whole network.
-            for fault in &world.faults[1..] {
+            for fault in &plan.faults[1..] {
                 let FaultKind::Link { to, link, .. } = &fault.kind else { panic!("{fault:?}") };
                 let DelayDistribution::Fixed(latency) = link.latency else { panic!("{fault:?}") };
                 assert!(latency > longest && fault.until == Some(chaos));
@@ -104,7 +99,7 @@ mod tests {
                 links += u32::from(to.len() == 1);
                 nodes += u32::from(to.len() == 4);
             }
-            assert_eq!((world.faults.len(), longest), (1 + 5 + 3, ms(400)));
+            assert_eq!((plan.faults.len(), longest), (1 + 5 + 3, ms(400)));
         }
         // About half of the 300 changes pick a single link. A fifth of these links lead from a node to itself and do
         // not count, so the expected number is 120 ± 8.5.

@@ -2,7 +2,7 @@
 
 use sim_core::chance::KeyedRng;
 use sim_core::internal::fault::{Fault, FaultKind};
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::{Duration, MachineId, Time};
 
 use super::{between, drawn_fault, shuffled};
@@ -10,9 +10,9 @@ use crate::draw::{ends, index_below, pick};
 use crate::model::swarm::{PartitionShape, SwarmSettings};
 
 impl SwarmSettings {
-    pub(super) fn draw_partitions(&self, world: &mut Plan, draw: &mut KeyedRng) {
+    pub(super) fn draw_partitions(&self, plan: &mut Plan, draw: &mut KeyedRng) {
         let Some(partitions) = &self.partition else { return };
-        if world.nodes < 2 {
+        if plan.nodes < 2 {
             return;
         }
         let mut at = Time::ZERO;
@@ -23,12 +23,12 @@ impl SwarmSettings {
                 return;
             }
             let shape = pick(&partitions.shapes, draw);
-            let order = shuffled(world.nodes, draw);
+            let order = shuffled(plan.nodes, draw);
             if let PartitionShape::Flapping = shape {
-                world.faults.extend(flapping(&order, (at, until), draw));
+                plan.faults.extend(flapping(&order, (at, until), draw));
             } else {
                 let kinds = divide(shape, order, draw).into_iter();
-                world.faults.extend(kinds.map(|kind| drawn_fault(at, Some(until), kind)));
+                plan.faults.extend(kinds.map(|kind| drawn_fault(at, Some(until), kind)));
             }
             at = until;
         }
@@ -102,8 +102,8 @@ fn majorities_ring(ring: &[MachineId]) -> Vec<FaultKind> {
 
 #[cfg(test)]
 mod tests {
+    use sim_core::internal::plan::Endpoint;
     use sim_core::internal::rng::{RngKey, RootRngKeys};
-    use sim_core::internal::world::Endpoint;
 
     use super::*;
     use crate::model::swarm::PartitionSettings;

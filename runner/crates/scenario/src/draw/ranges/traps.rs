@@ -2,10 +2,10 @@
 
 use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 use sim_core::internal::fault::FaultKind;
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::internal::trap::{
     IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
 };
-use sim_core::internal::world::{Endpoint, Plan};
 use sim_core::{Duration, MachineId, Time};
 
 use super::{between, u32_below};
@@ -17,7 +17,7 @@ use crate::model::swarm::SwarmSettings;
 const FIRE_PERCENTS: [u32; 3] = [100, 50, 10];
 
 impl SwarmSettings {
-    pub(super) fn draw_traps(&self, world: &mut Plan, draw: &mut KeyedRng) {
+    pub(super) fn draw_traps(&self, plan: &mut Plan, draw: &mut KeyedRng) {
         let Some(traps) = &self.traps else { return };
         for _ in 0..=u32_below(draw, traps.count) {
             let when = pick(&traps.at, draw);
@@ -30,7 +30,7 @@ impl SwarmSettings {
             let set = TriggeredFault::set(when, blow, self.chaos);
             // Use the longest possible fault duration as the cooldown (`rest`), so that the trap's faults rarely
             // overlap.
-            world.traps.push(TriggeredFault { chance, rest: to, after, lasting, ..set });
+            plan.traps.push(TriggeredFault { chance, rest: to, after, lasting, ..set });
         }
     }
 }
@@ -42,8 +42,8 @@ impl SwarmSettings {
     /// Adds traps that deliver a duplicate of a message much later, for example after a restart or two elections. These
     /// traps are added to half of the runs that have message triggers, and only if the scenario allows the network to
     /// duplicate messages.
-    pub(super) fn draw_late_copies(&self, world: &mut Plan, draw: &mut KeyedRng) {
-        let may_copy = self.duplicate.is_some() || !world.network.link.duplicate.is_never();
+    pub(super) fn draw_late_copies(&self, plan: &mut Plan, draw: &mut KeyedRng) {
+        let may_copy = self.duplicate.is_some() || !plan.network.link.duplicate.is_never();
         let triggers = self.traps.iter().flat_map(|traps| &traps.at);
         let messages = triggers.filter(|when| matches!(when, Trigger::Message(_)));
         let chance = Probability::from_percent(pick(&DUPLICATE_PERCENTS, draw));
@@ -60,8 +60,7 @@ impl SwarmSettings {
                     from,
                     to,
                 }));
-            world
-                .traps
+            plan.traps
                 .push(TriggeredFault { chance, ..TriggeredFault::set(when.clone(), copy, until) });
         }
     }

@@ -38,11 +38,11 @@ impl AdminTactics {
         configs: &[NodeConfigs<ConfigId>],
         terms: &dyn ValueStore,
     ) -> Option<Self> {
-        if facts.fault_model.unanswered.is_empty() || outline.world.clients.count == 0 {
+        if facts.fault_model.unanswered.is_empty() || outline.plan.clients.count == 0 {
             return None;
         }
         let sizes = match &outline.swarm.as_ref()?.node_count[..] {
-            [] => std::slice::from_ref(&outline.world.nodes),
+            [] => std::slice::from_ref(&outline.plan.nodes),
             sizes => sizes,
         };
         let listed_by_all = |models: &[FaultModel], list: fn(&FaultModel) -> &[&str]| {

@@ -8,8 +8,8 @@ use std::ops::Range;
 
 use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 use sim_core::internal::fault::FaultKind;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::trap::{IT, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
-use sim_core::internal::world::Plan;
 use sim_core::{Duration, Time};
 
 use super::single_faults;
@@ -22,7 +22,7 @@ pub(super) const LINES: [Span<u64>; 4] = [(1, 1), (2, 5), (6, 20), (21, 60)];
 pub(super) fn trap(
     ((shortest, longest), kill_share): (Span<Duration>, Probability),
     (first, last): Span<u64>,
-    (period, world): (Range<Time>, &Plan),
+    (period, plan): (Range<Time>, &Plan),
     draw: &mut KeyedRng,
 ) -> Option<TriggeredFault> {
     let kind = match draw.chance(kill_share) {
@@ -33,7 +33,7 @@ pub(super) fn trap(
     (!period.is_empty()).then(|| TriggeredFault {
         nth: Some(first + draw.below(last - first + 1)),
         from: period.start,
-        after: single_faults::a_few_syncs(world),
+        after: single_faults::a_few_syncs(plan),
         lasting: Some(DelayDistribution::Fixed(draw.between(shortest, longest))),
         ..TriggeredFault::set(Trigger::Reached(NEW_LOG_LINE), action, period.end)
     })

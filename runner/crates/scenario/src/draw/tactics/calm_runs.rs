@@ -8,9 +8,9 @@ use std::ops::Range;
 
 use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 use sim_core::internal::fault::{Fault, FaultKind, FaultOrigin};
+use sim_core::internal::plan::AffectedNodeLimit;
 use sim_core::internal::schedule::StepKind;
 use sim_core::internal::trap::{Trigger, TriggeredAction, TriggeredFault};
-use sim_core::internal::world::AffectedNodeLimit;
 use sim_core::{Duration, MachineId, Time};
 use sim_yaml::Node;
 
@@ -142,11 +142,11 @@ impl CalmRuns {
     ) {
         let others = take_storm(run, start);
         let latest = self.longest_phase.map_or(start, |longest| start.saturating_add(longest));
-        let nodes = (0..run.world.nodes).map(MachineId);
+        let nodes = (0..run.plan.nodes).map(MachineId);
         let mut drawing = Drawing {
             runs: self,
             tactics,
-            nodes: run.world.nodes,
+            nodes: run.plan.nodes,
             targets: nodes.filter(|node| !self.spared.contains(node)).collect(),
             room: start..latest.max(tactics.latest_chaos),
             draw,
@@ -158,7 +158,7 @@ impl CalmRuns {
         } else {
             drawing.fill_run(run, &others);
         }
-        run.world.sort_faults();
+        run.plan.sort_faults();
     }
 }
 
@@ -190,9 +190,9 @@ impl Drawing<'_> {
     /// Aims a crash at each range of new lines, during the whole chaos phase. Many rare steps are responses to a fault, so
     /// there is also a short one, unless the scenario has its own.
     fn fill_aimed_run(&mut self, run: &mut Case) {
-        if run.world.faults.is_empty()
+        if run.plan.faults.is_empty()
             && run.actions.is_empty()
-            && run.world.traps.is_empty()
+            && run.plan.traps.is_empty()
             && let Some(fault) = self.choose(SHORT, |_| true, None)
         {
             let at = self.moment(run);
@@ -205,7 +205,7 @@ impl Drawing<'_> {
     }
 
     fn fill_run(&mut self, run: &mut Case, others: &[Vec<Disturbance>]) {
-        let (start, chaos, at) = (self.room.start, run.world.chaos, self.moment(run));
+        let (start, chaos, at) = (self.room.start, run.plan.chaos, self.moment(run));
         let is_long = SeedPattern::LONG_FAULT.has(self.tactics.seed);
         let lengths = if is_long { LONG } else { USUAL };
         let first = self.choose(lengths, |it| !is_long || it != CalmFault::ConnectionReset, None);
@@ -213,7 +213,7 @@ impl Drawing<'_> {
         // A scenario that has actions is about them, so they take the place of aimed crashes.
         let actions = others.iter().filter(|it| matches!(it[0], Disturbance::Action(_)));
         let actions = Vec::from_iter(actions.cloned());
-        let may_wait = run.world.clients.count > 0 && first.kind.is_aimed_at_requests() && !is_long;
+        let may_wait = run.plan.clients.count > 0 && first.kind.is_aimed_at_requests() && !is_long;
         match pick(&SHAPES, self.draw) {
             Shape::DuringRequest if may_wait => {
                 let period = self.fit(at, WAIT + first.length);
@@ -245,7 +245,7 @@ impl Drawing<'_> {
 
     /// Draws a time in the chaos phase.
     fn moment(&mut self, run: &Case) -> Time {
-        let phase = run.world.chaos.since(self.room.start);
+        let phase = run.plan.chaos.since(self.room.start);
         self.room.start + rounded_down(self.draw.between(Duration::ZERO, phase))
     }
 
@@ -255,7 +255,7 @@ impl Drawing<'_> {
             return;
         }
         match pick(&pick(kinds, self.draw), self.draw) {
-            Disturbance::Fault(fault) => run.world.faults.push(fault),
+            Disturbance::Fault(fault) => run.plan.faults.push(fault),
             Disturbance::Action(action) => run.actions.push(action),
         }
     }
@@ -308,9 +308,9 @@ impl Drawing<'_> {
         let is_long = length >= Duration::from_millis(LONG[0].0);
         let origin = if is_long { FaultOrigin::Drawn(LONG_RUN) } else { run.origin };
         let until = (!length.is_zero()).then_some(period.end);
-        run.world.faults.push(Fault { at: period.start, until, kind: fault.what, origin });
+        run.plan.faults.push(Fault { at: period.start, until, kind: fault.what, origin });
         run.grace = run.grace.saturating_add(length);
-        let margin = rest_margin(run.world.clients.timeout);
+        let margin = rest_margin(run.plan.clients.timeout);
         if is_long && length > margin + margin {
             run.timing_mut().rests.push(period.start + margin..period.end - margin);
         }
@@ -335,10 +335,10 @@ impl Drawing<'_> {
     fn after_request(&self, run: &mut Case, fault: &Choice, nth: u64, period: Range<Time>) {
         let kind = fault.what.clone();
         let (when, action) = (Trigger::Step(StepKind::Request), TriggeredAction::Fault(kind));
-        run.world.traps.push(TriggeredFault {
+        run.plan.traps.push(TriggeredFault {
             nth: Some(nth),
             from: period.start,
-            after: single_faults::a_few_syncs(&run.world),
+            after: single_faults::a_few_syncs(&run.plan),
             lasting: Some(DelayDistribution::Fixed(fault.length)),
             ..TriggeredFault::set(when, action, period.end)
         });
@@ -353,28 +353,28 @@ impl Drawing<'_> {
     fn aim_crash_at(&mut self, lines: Span<u64>, run: &mut Case, period: Range<Time>) {
         let Some(outage) = self.runs.aimed_outage else { return };
         let settings = (outage, self.runs.kill_share);
-        let trap = aimed_crashes::trap(settings, lines, (period, &run.world), self.draw);
-        run.world.traps.extend(trap);
+        let trap = aimed_crashes::trap(settings, lines, (period, &run.plan), self.draw);
+        run.plan.traps.extend(trap);
     }
 
     /// Lengthens the chaos phase to the end of the last fault, and gives the recovery its additional time.
     fn make_room(&self, run: &mut Case) {
-        let faults = run.world.drawn_faults().map(|fault| fault.until.unwrap_or(fault.at));
+        let faults = run.plan.drawn_faults().map(|fault| fault.until.unwrap_or(fault.at));
         let actions = run.drawn_actions().map(|action| action.at);
-        let traps = run.world.traps[self.tactics.base.traps.len()..].iter().map(|trap| trap.until);
-        let chaos = faults.chain(actions).chain(traps).fold(run.world.chaos, Time::max);
-        let (margin, world) = (rest_margin(run.world.clients.timeout), &mut run.world);
+        let traps = run.plan.traps[self.tactics.base.traps.len()..].iter().map(|trap| trap.until);
+        let chaos = faults.chain(actions).chain(traps).fold(run.plan.chaos, Time::max);
+        let (margin, plan) = (rest_margin(run.plan.clients.timeout), &mut run.plan);
         // The ending repeats the requests of clients, but a deadline or a final command does not wait.
-        let has_clients = world.clients.count > 0;
-        let wait = if has_clients && world.safety_only { Duration::ZERO } else { run.grace };
-        let end = world.end.saturating_add(chaos.since(world.chaos));
-        (world.chaos, world.end) = (chaos, end.saturating_add(wait));
+        let has_clients = plan.clients.count > 0;
+        let wait = if has_clients && plan.safety_only { Duration::ZERO } else { run.grace };
+        let end = plan.end.saturating_add(chaos.since(plan.chaos));
+        (plan.chaos, plan.end) = (chaos, end.saturating_add(wait));
         if self.runs.longest_phase.is_some() {
             let overrun = chaos.since(self.tactics.latest_chaos).saturating_add(wait);
-            world.clients.until = world.clients.until.saturating_add(overrun);
+            plan.clients.until = plan.clients.until.saturating_add(overrun);
         }
         if !has_clients && wait > margin {
-            let rest = end + margin..world.end;
+            let rest = end + margin..plan.end;
             run.timing_mut().rests.push(rest);
         }
     }
@@ -385,7 +385,7 @@ impl Drawing<'_> {
 /// instant.
 fn take_storm(run: &mut Case, start: Time) -> Vec<Vec<Disturbance>> {
     let mut by_kind = BTreeMap::<&str, Vec<Disturbance>>::new();
-    for fault in run.world.faults.extract_if(.., |it| it.origin.is_drawn()) {
+    for fault in run.plan.faults.extract_if(.., |it| it.origin.is_drawn()) {
         if fault.at > start && !single_faults::is_replaced(&fault.kind) {
             by_kind.entry(fault.kind.name()).or_default().push(Disturbance::Fault(fault));
         }

@@ -7,8 +7,8 @@ use sim_core::Duration;
 use sim_core::chance::{DelayDistribution, KeyedRng};
 use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::internal::fault::FaultKind;
+use sim_core::internal::plan::Plan;
 use sim_core::internal::trap::{IT, REST, Trigger, TriggeredAction, TriggeredFault, another};
-use sim_core::internal::world::Plan;
 
 use super::apart;
 use crate::draw::{ends, pick};
@@ -24,14 +24,14 @@ pub(super) fn leading_role(facts: &ProtocolMetadata) -> Option<&'static str> {
 pub(super) fn trap(
     role: &'static str,
     swarm: &SwarmSettings,
-    world: &Plan,
+    plan: &Plan,
     latency: Duration,
     draw: &mut KeyedRng,
 ) -> TriggeredFault {
     let kind = match draw.below(4) {
-        0 if world.nodes > 1 => apart(&[IT]),
-        1 if world.nodes > 2 => apart(&[IT, another(0)]),
-        2 if world.nodes > 1 && swarm.clog.is_some() => {
+        0 if plan.nodes > 1 => apart(&[IT]),
+        1 if plan.nodes > 2 => apart(&[IT, another(0)]),
+        2 if plan.nodes > 1 && swarm.clog.is_some() => {
             FaultKind::Clog { from: ends(&[IT]), to: ends(&[REST]) }
         }
         _ => FaultKind::Pause { machines: vec![IT] },
@@ -43,6 +43,6 @@ pub(super) fn trap(
     TriggeredFault {
         after: range(0, pick(&[200, 500], draw)),
         lasting: Some(range(200, pick(&[700, 1_200], draw))),
-        ..TriggeredFault::set(Trigger::Role(role), TriggeredAction::Fault(kind), world.chaos)
+        ..TriggeredFault::set(Trigger::Role(role), TriggeredAction::Fault(kind), plan.chaos)
     }
 }

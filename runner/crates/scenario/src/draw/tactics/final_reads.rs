@@ -10,7 +10,7 @@ use sim_core::internal::client::ScriptedTask;
 use sim_core::internal::engine::{ProtocolMetadata, ValueStore};
 use sim_core::internal::fault::FaultKind;
 use sim_core::internal::id::TaskId;
-use sim_core::internal::world::Plan;
+use sim_core::internal::plan::Plan;
 use sim_core::subject::ArgumentLimits;
 use sim_core::{Duration, MachineId, NodeId, Time};
 
@@ -72,42 +72,42 @@ impl FinalReads {
 
     /// Stops the workload at the end of a run, and extends the run by as many turns as end by `limit`.
     pub(super) fn extend(&self, run: &mut Case, limit: Time, may_isolate: bool) {
-        run.world.clients.until = run.world.end;
-        for Turn { node, begins, reads_at, ends: end } in self.turns(&run.world, limit) {
+        run.plan.clients.until = run.plan.end;
+        for Turn { node, begins, reads_at, ends: end } in self.turns(&run.plan, limit) {
             let (alone, rest): (Vec<_>, Vec<_>) =
-                (0..run.world.nodes).map(MachineId).partition(|machine| machine.0 == node);
+                (0..run.plan.nodes).map(MachineId).partition(|machine| machine.0 == node);
             if may_isolate && !rest.is_empty() {
                 let kind = FaultKind::Partition { groups: vec![ends(&alone), ends(&rest)] };
                 run.add(begins, Some(reads_at), kind);
             }
-            run.world.end = end;
+            run.plan.end = end;
         }
     }
 
     /// Returns the reads of a run that has been [extended](Self::extend).
-    pub(super) fn script(&self, world: &Plan) -> Vec<GeneratedRequest<'_>> {
+    pub(super) fn script(&self, plan: &Plan) -> Vec<GeneratedRequest<'_>> {
         let mut script = Vec::new();
-        for turn in self.turns(world, world.end) {
+        for turn in self.turns(plan, plan.end) {
             let (at, through) = (turn.reads_at, NodeId(turn.node));
-            for (task, text) in self.requests_in(world) {
+            for (task, text) in self.requests_in(plan) {
                 script.push((ScriptedTask { at, through, task: *task, expect: None }, &**text));
             }
         }
         script
     }
 
-    fn requests_in(&self, world: &Plan) -> &[(TaskId, String)] {
-        let substitute = self.substitute.filter(|read| world.clients.mix[*read] > 0);
-        &self.requests[&(substitute.unwrap_or(self.operation), world.clients.keys)]
+    fn requests_in(&self, plan: &Plan) -> &[(TaskId, String)] {
+        let substitute = self.substitute.filter(|read| plan.clients.mix[*read] > 0);
+        &self.requests[&(substitute.unwrap_or(self.operation), plan.clients.keys)]
     }
 
-    fn turns(&self, world: &Plan, limit: Time) -> Vec<Turn> {
+    fn turns(&self, plan: &Plan, limit: Time) -> Vec<Turn> {
         // The isolation outlasts a typical election timeout. The rest allows for another election, and for a few
         // messages on a healthy network for each read.
         let isolation = percent(self.latency, 600);
-        let reads = self.requests_in(world).len() as u64;
+        let reads = self.requests_in(plan).len() as u64;
         let reading = percent(self.latency, 300 + 30 * reads);
-        let turns = (0..world.nodes).scan(world.clients.until, |now, node| {
+        let turns = (0..plan.nodes).scan(plan.clients.until, |now, node| {
             let (begins, reads_at) = (*now, now.saturating_add(isolation));
             *now = reads_at.saturating_add(reading);
             (*now <= limit).then_some(Turn { node, begins, reads_at, ends: *now })

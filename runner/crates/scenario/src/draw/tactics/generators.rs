@@ -3,12 +3,12 @@
 use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 use sim_core::internal::fault::{Fault, FaultKind};
 use sim_core::internal::hash::content;
+use sim_core::internal::plan::AdminRequests;
 use sim_core::internal::rng::RootRngKeys;
 use sim_core::internal::schedule::StepKind;
 use sim_core::internal::trap::{
     IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
 };
-use sim_core::internal::world::AdminRequests;
 use sim_core::protocol::MessageKindId;
 use sim_core::subject::PermanentCrashTolerance;
 use sim_core::{Duration, MachineId, Time};
@@ -25,7 +25,7 @@ pub(crate) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut Case) {
     if tactics.kind.faults != FaultStrategy::Mixed || tactics.swarm.traps.is_none() {
         return;
     }
-    let (randomizer, world) = (tactics.randomizer, &mut run.world);
+    let (randomizer, plan) = (tactics.randomizer, &mut run.plan);
     let draw = &mut tactics.stream("steps");
     if draw.below(3) == 0 {
         return;
@@ -37,8 +37,8 @@ pub(crate) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut Case) {
         // Pause before the fault can be triggered again. This lets the protocol make some progress, so that the
         // next fault has something to disrupt.
         let rest = longest.saturating_add(percent(randomizer.latency, pick(&[0, 300], draw)));
-        let trap = TriggeredFault::set(when, random_action(world.nodes, draw), world.chaos);
-        world.traps.push(TriggeredFault { chance, rest, lasting, ..trap });
+        let trap = TriggeredFault::set(when, random_action(plan.nodes, draw), plan.chaos);
+        plan.traps.push(TriggeredFault { chance, rest, lasting, ..trap });
     }
 }
 
@@ -48,11 +48,11 @@ pub(crate) fn tamper(tactics: &Tactics<'_>, run: &mut Case) {
         return;
     }
     let Tactics { randomizer, swarm, .. } = tactics;
-    let (world, draw) = (&mut run.world, &mut tactics.stream("tampering"));
+    let (plan, draw) = (&mut run.plan, &mut tactics.stream("tampering"));
     if randomizer.messages == 0 || draw.below(2) == 0 {
         return;
     }
-    let chaos = world.chaos.since(Time::ZERO);
+    let chaos = plan.chaos.since(Time::ZERO);
     for _ in 0..=draw.below(3) {
         let longest = percent(randomizer.latency, pick(&[100, 500, 2_500], draw));
         let longest = longest.min(percent(chaos, 40));
@@ -70,7 +70,7 @@ pub(crate) fn tamper(tactics: &Tactics<'_>, run: &mut Case) {
             until,
         );
         let chance = Probability::from_percent(pick(&[10, 40, 80], draw));
-        world.traps.extend(is_allowed.then_some(TriggeredFault { chance, ..trap }));
+        plan.traps.extend(is_allowed.then_some(TriggeredFault { chance, ..trap }));
     }
 }
 
@@ -81,23 +81,23 @@ pub(crate) fn crash_permanently(tactics: &Tactics<'_>, run: &mut Case) {
         return;
     }
     let Tactics { randomizer, swarm, .. } = tactics;
-    let (world, draw) = (&run.world, &mut tactics.stream("death"));
+    let (plan, draw) = (&run.plan, &mut tactics.stream("death"));
     let PermanentCrashTolerance::OneAfter(special) = randomizer.deaths else { return };
-    let ordinary = world.nodes.saturating_sub(special);
+    let ordinary = plan.nodes.saturating_sub(special);
     if swarm.crash.is_none() || ordinary < 2 || draw.below(4) > 0 {
         return;
     }
-    let machines = vec![pick(&(special..world.nodes).map(MachineId).collect::<Vec<_>>(), draw)];
-    let at = Time::ZERO + draw.between(Duration::ZERO, world.chaos.since(Time::ZERO));
-    let place = run.world.faults.partition_point(|fault| fault.at <= at);
+    let machines = vec![pick(&(special..plan.nodes).map(MachineId).collect::<Vec<_>>(), draw)];
+    let at = Time::ZERO + draw.between(Duration::ZERO, plan.chaos.since(Time::ZERO));
+    let place = run.plan.faults.partition_point(|fault| fault.at <= at);
     let kind = FaultKind::Crash { machines, mid_step: false };
-    run.world.faults.insert(place, Fault { at, until: None, kind, origin: run.origin });
+    run.plan.faults.insert(place, Fault { at, until: None, kind, origin: run.origin });
 }
 
 pub(crate) fn add_failovers(tactics: &Tactics<'_>, run: &mut Case) {
     if let FaultStrategy::Failovers(role) = tactics.kind.faults {
         let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("failover"));
-        run.world.traps.push(failovers::trap(role, &tactics.swarm, &run.world, latency, draw));
+        run.plan.traps.push(failovers::trap(role, &tactics.swarm, &run.plan, latency, draw));
     }
 }
 
@@ -113,7 +113,7 @@ pub(crate) fn shift_partitions(tactics: &Tactics<'_>, run: &mut Case) {
 ///
 /// Such a run may not check `reply`. There are never three of them in a row, so that a short sweep still checks it.
 pub(crate) fn silence_clients(tactics: &Tactics<'_>, run: &mut Case) {
-    let (randomizer, seed, world) = (tactics.randomizer, tactics.seed, &mut run.world);
+    let (randomizer, seed, plan) = (tactics.randomizer, tactics.seed, &mut run.plan);
     let period = if randomizer.checks_safety { liveness_period(&tactics.base) } else { 1 };
     let chosen = |runs_ago: u64| {
         let keys = RootRngKeys::new(seed.checked_sub(runs_ago * period)?);
@@ -121,20 +121,19 @@ pub(crate) fn silence_clients(tactics: &Tactics<'_>, run: &mut Case) {
         (draw.below(4) == 0).then_some(draw)
     };
     if randomizer.may_silence_clients
-        && !world.safety_only
+        && !plan.safety_only
         && let Some(mut draw) = chosen(0)
         && (chosen(1).is_none() || chosen(2).is_none())
     {
-        let chaos = world.chaos.since(Time::ZERO);
-        world.clients.until = Time::ZERO + draw.between(percent(chaos, 50), chaos).max(INSTANT);
+        let chaos = plan.chaos.since(Time::ZERO);
+        plan.clients.until = Time::ZERO + draw.between(percent(chaos, 50), chaos).max(INSTANT);
     }
 }
 
 /// Stops the administrative requests of a run that checks liveness when its faults end, and exempts them from `reply`.
 pub(crate) fn stop_admin_requests(tactics: &Tactics<'_>, run: &mut Case) {
     if !tactics.admin_operations.is_empty() {
-        run.world.admin =
-            Some(AdminRequests::new(tactics.admin_operations.clone(), run.world.chaos));
+        run.plan.admin = Some(AdminRequests::new(tactics.admin_operations.clone(), run.plan.chaos));
     }
 }
 
@@ -144,12 +143,12 @@ pub(crate) fn stop_admin_requests(tactics: &Tactics<'_>, run: &mut Case) {
 ///
 /// A triggered fault waits for a whole startup time before it strikes again.
 pub(crate) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut Case) {
-    let (randomizer, world) = (tactics.randomizer, &mut run.world);
+    let (randomizer, plan) = (tactics.randomizer, &mut run.plan);
     if randomizer.startup.is_zero() && randomizer.measured_start.is_none() {
         return;
     }
-    let started = randomizer.first_fault(world.chaos);
-    world.faults.retain_mut(|fault| {
+    let started = randomizer.first_fault(plan.chaos);
+    plan.faults.retain_mut(|fault| {
         let is_byzantine = matches!(fault.kind, FaultKind::Byzantine { .. });
         if !fault.origin.is_drawn() || is_byzantine {
             return true;
@@ -157,15 +156,15 @@ pub(crate) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut Case) {
         fault.at = fault.at.max(started);
         fault.until.is_none_or(|until| until > started)
     });
-    world.sort_faults();
-    let mut drawn = world.traps.split_off(tactics.base.traps.len());
+    plan.sort_faults();
+    let mut drawn = plan.traps.split_off(tactics.base.traps.len());
     drawn.retain(|trap| trap.until > started);
     for mut trap in drawn {
         trap.from = trap.from.max(started);
         if !matches!(trap.blow, TriggeredAction::Tamper(_)) {
             trap.rest = trap.rest.max(randomizer.startup);
         }
-        world.traps.push(trap);
+        plan.traps.push(trap);
     }
 }
 
@@ -186,7 +185,7 @@ pub(crate) fn calm_down(tactics: &Tactics<'_>, run: &mut Case) {
     let randomizer = tactics.randomizer;
     if let Some(runs) = randomizer.calm_runs.as_ref().filter(|_| tactics.kind.is_calm) {
         let start = randomizer.first_fault(tactics.swarm.chaos);
-        run.world.traps.truncate(tactics.base.traps.len());
+        run.plan.traps.truncate(tactics.base.traps.len());
         runs.replace_faults(tactics, start, run, &mut tactics.stream("calm run"));
     }
 }

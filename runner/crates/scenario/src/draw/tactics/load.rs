@@ -4,8 +4,8 @@
 //! instead, because a server only takes a snapshot or begins a new log after many of them.
 
 use sim_core::chance::DelayDistribution;
+use sim_core::internal::plan::{ClientSettings, RequestPacing};
 use sim_core::internal::timing::{EarlyEnd, LoadLimit};
-use sim_core::internal::world::{ClientSettings, RequestPacing};
 use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
@@ -84,21 +84,21 @@ impl Load {
 
 /// Lets the clients of a busy run work from `start` until they have sent enough requests, or until `latest`.
 pub(super) fn count_requests(run: &mut Case, start: Time, latest: Time) {
-    let world = &mut run.world;
-    let tail = world.end.since(world.chaos).min(IDLE_TAIL);
-    (world.clients.from, world.clients.until) = (start, latest);
+    let plan = &mut run.plan;
+    let tail = plan.end.since(plan.chaos).min(IDLE_TAIL);
+    (plan.clients.from, plan.clients.until) = (start, latest);
     // The end of the load also ends the triggers, which a chaos phase would outlast.
-    (world.chaos, world.end) = (start, latest.saturating_add(tail));
+    (plan.chaos, plan.end) = (start, latest.saturating_add(tail));
     run.timing_mut().load_limit = Some(LoadLimit::new(BUSY_REQUESTS, BACK_OFF, tail));
 }
 
 /// Ends a run soon after the service has recovered from its last fault, as in a table. The faults begin at `start`.
 pub(super) fn end_after_recovery(run: &mut Case, start: Time) {
-    if run.world.faults.is_empty() && run.actions.is_empty() && run.world.traps.is_empty() {
+    if run.plan.faults.is_empty() && run.actions.is_empty() && run.plan.traps.is_empty() {
         return;
     }
     // The rest of the chaos phase would count as a fault.
-    run.world.chaos = start;
-    let tail = time_after_load(&run.world);
+    run.plan.chaos = start;
+    let tail = time_after_load(&run.plan);
     run.timing_mut().early_end = Some(EarlyEnd::new(LOAD_AFTER_RECOVERY, tail));
 }

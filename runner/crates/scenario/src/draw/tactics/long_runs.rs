@@ -79,16 +79,16 @@ impl LongRuns {
         draw: &mut KeyedRng,
     ) {
         let longest = self.longest_outage.filter(|_| phase == LongPhase::Outage);
-        let Some((longest, kind)) = longest.zip(outage(swarm, run.world.nodes, draw)) else {
-            run.world.end = run.world.end.saturating_add(length(self.longest_calm, draw));
+        let Some((longest, kind)) = longest.zip(outage(swarm, run.plan.nodes, draw)) else {
+            run.plan.end = run.plan.end.saturating_add(length(self.longest_calm, draw));
             return;
         };
-        let (length, world) = (length(longest, draw), &mut run.world);
-        let start = world.chaos;
-        world.clients.until = world.clients.until.min(start);
+        let (length, plan) = (length(longest, draw), &mut run.plan);
+        let start = plan.chaos;
+        plan.clients.until = plan.clients.until.min(start);
         // A retry that backs off can be as far away as the outage was long, so the liveness limits grow by that length too.
         let grace = if self.recovers_unprompted { length } else { Duration::ZERO };
-        world.end = world.end.saturating_add(length).saturating_add(grace);
+        plan.end = plan.end.saturating_add(length).saturating_add(grace);
         run.skips_liveness |= !self.recovers_unprompted;
         run.grace = length;
         run.add(start, Some(start.saturating_add(length)), kind);

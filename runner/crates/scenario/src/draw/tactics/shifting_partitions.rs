@@ -15,18 +15,18 @@ use crate::model::durations::percent;
 /// Fills the fault phase with partitions, whose durations are multiples of `latency`. If `may_stall` is set, some runs
 /// hold messages back instead of dropping them.
 pub(super) fn add(run: &mut Case, latency: Duration, may_stall: bool, draw: &mut KeyedRng) {
-    if run.world.nodes < 2 {
+    if run.plan.nodes < 2 {
         return;
     }
     let longest = percent(latency, pick(&[500, 1_200], draw));
     let stalls = draw.below(3) == 0 && may_stall;
     let bridge_percent = pick(&[0, 70, 100], draw);
     let mut at = Time::ZERO;
-    while at < run.world.chaos {
+    while at < run.plan.chaos {
         let lasting = draw.between(percent(longest, 25), longest).max(INSTANT);
-        let until = at.saturating_add(lasting).min(run.world.chaos);
-        let has_bridge = draw.below(100) < bridge_percent && run.world.nodes > 2;
-        let [left, right] = sides(run.world.nodes, has_bridge, draw).map(|side| ends(&side));
+        let until = at.saturating_add(lasting).min(run.plan.chaos);
+        let has_bridge = draw.below(100) < bridge_percent && run.plan.nodes > 2;
+        let [left, right] = sides(run.plan.nodes, has_bridge, draw).map(|side| ends(&side));
         let mut inject = |kind| run.add(at, Some(until), kind);
         if stalls {
             inject(FaultKind::Clog { from: left.clone(), to: right.clone() });
@@ -36,7 +36,7 @@ pub(super) fn add(run: &mut Case, latency: Duration, may_stall: bool, draw: &mut
         }
         at = until;
     }
-    run.world.sort_faults();
+    run.plan.sort_faults();
 }
 
 /// Divides the nodes into two non-empty sides. A bridge belongs to neither, and so reaches both.

@@ -2,7 +2,7 @@
 
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::internal::fault::{ConnectionBreak, FaultCategory, FaultKind};
-use sim_core::internal::world::{AffectedNodeLimit, Plan};
+use sim_core::internal::plan::{AffectedNodeLimit, Plan};
 use sim_core::{Duration, MachineId};
 
 use crate::draw::ends;
@@ -114,7 +114,7 @@ pub(super) const fn is_replaced(kind: &FaultKind) -> bool {
 }
 
 /// Returns a delay that spreads a fault over the syncs that follow its trigger.
-pub(super) fn a_few_syncs(world: &Plan) -> DelayDistribution {
-    let longest = percent(slow_case(world.disk.fsync), 300).max(Duration::from_millis(1));
+pub(super) fn a_few_syncs(plan: &Plan) -> DelayDistribution {
+    let longest = percent(slow_case(plan.disk.fsync), 300).max(Duration::from_millis(1));
     DelayDistribution::Uniform { from: Duration::ZERO, to: longest }
 }

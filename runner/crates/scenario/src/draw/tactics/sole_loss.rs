@@ -8,7 +8,7 @@
 use sim_core::chance::{KeyedRng, Probability};
 use sim_core::internal::engine::{ConfigId, ProtocolMetadata, ValueStore};
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::world::{Endpoint, Plan};
+use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::{ClientId, MachineId, NodeId, Time};
 use sim_yaml::Node;
 
@@ -47,31 +47,31 @@ impl SoleLosses {
         configs: &[NodeConfigs<ConfigId>],
         terms: &dyn ValueStore,
     ) -> Option<Self> {
-        let (swarm, world) = (outline.swarm.as_ref()?, &outline.world);
+        let (swarm, plan) = (outline.swarm.as_ref()?, &outline.plan);
         let keys = [&["faults"][..], &["schedule"], &["script"], &["down"], &["expect", "core"]];
         let is_free = keys.into_iter().all(|key| at(written, key).is_none())
             && at(written, &["clients", "admin"]).is_none()
-            && world.network.link.loss == Probability::NEVER
-            && world.network.overrides.is_empty()
+            && plan.network.link.loss == Probability::NEVER
+            && plan.network.overrides.is_empty()
             && swarm.crash.is_some()
             && swarm.pause.is_some()
             && swarm.partition.is_some();
         let model = &facts.fault_model;
-        let weights = facts.operations.iter().zip(&world.clients.mix).map(|(name, weight)| {
+        let weights = facts.operations.iter().zip(&plan.clients.mix).map(|(name, weight)| {
             let may_fail =
                 model.needing_every_node.contains(name) || model.unanswered.contains(name);
             if may_fail { 0 } else { *weight }
         });
         let mix: Vec<u32> = weights.collect();
-        if !is_free || world.clients.count == 0 || mix.iter().all(|weight| *weight == 0) {
+        if !is_free || plan.clients.count == 0 || mix.iter().all(|weight| *weight == 0) {
             return None;
         }
         let sizes = match &swarm.node_count[..] {
-            [] => std::slice::from_ref(&world.nodes),
+            [] => std::slice::from_ref(&plan.nodes),
             sizes => sizes,
         };
         let losses = |configs: &NodeConfigs<ConfigId>, size: u32| {
-            let cluster = configs.cluster(size).with_regions(&world.network.regions.of);
+            let cluster = configs.cluster(size).with_regions(&plan.network.regions.of);
             let model = terms.fault_model(&cluster).unwrap_or(facts.fault_model);
             let nodes = (0..size).filter(|node| model.can_lose(NodeId(*node)));
             let nodes: Vec<MachineId> = nodes.map(MachineId).collect();
@@ -107,12 +107,12 @@ impl SoleLosses {
 
 /// Replaces the faults of a run with the loss of one node at the end of the chaos phase.
 pub(super) fn replace_faults(run: &mut Case, clusters: &[Losses], draw: &mut KeyedRng) {
-    let world = &mut run.world;
-    let (_, expendable) = (clusters.iter().find(|(size, _)| *size == world.nodes))
+    let plan = &mut run.plan;
+    let (_, expendable) = (clusters.iter().find(|(size, _)| *size == plan.nodes))
         .expect("the size was drawn from these clusters");
     let lost = pick(expendable, draw);
-    let others: Vec<MachineId> = (0..world.nodes).map(MachineId).filter(|it| *it != lost).collect();
-    let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
+    let others: Vec<MachineId> = (0..plan.nodes).map(MachineId).filter(|it| *it != lost).collect();
+    let clients = (0..plan.clients.count).map(|client| Endpoint::Client(ClientId(client)));
     let (alone, rest) = (ends(&[lost]), ends(&others).into_iter().chain(clients).collect());
     let kind = match draw.below(8) {
         0 | 1 => FaultKind::Crash { machines: vec![lost], mid_step: false },
@@ -122,11 +122,11 @@ pub(super) fn replace_faults(run: &mut Case, clusters: &[Losses], draw: &mut Key
         // This loss is the hardest to notice, because the node still sends its heartbeats.
         _ => FaultKind::Cut { from: rest, to: alone },
     };
-    world.core.clear();
-    world.end = world.end.min(world.chaos.saturating_add(world.clients.timeout));
-    world.traps.clear();
-    world.faults.clear();
+    plan.core.clear();
+    plan.end = plan.end.min(plan.chaos.saturating_add(plan.clients.timeout));
+    plan.traps.clear();
+    plan.faults.clear();
     run.actions.clear();
     run.skips_liveness = true;
-    run.add(run.world.chaos, None, kind);
+    run.add(run.plan.chaos, None, kind);
 }

@@ -3,7 +3,7 @@
 use sim_core::Duration;
 use sim_core::chance::KeyedRng;
 use sim_core::internal::engine::ProtocolMetadata;
-use sim_core::internal::world::{Plan, RequestPacing};
+use sim_core::internal::plan::{Plan, RequestPacing};
 use sim_yaml::Node;
 
 use crate::model::durations::percent;
@@ -41,22 +41,22 @@ impl Substitutes {
 
     /// In half of the runs, gives the weight of each operation to its substitute. This preserves the shares of reads,
     /// writes and administrative requests that the seed has drawn.
-    pub(super) fn apply(&self, world: &mut Plan, draw: &mut KeyedRng) {
-        if draw.below(2) == 0 || !(1..=MAX_REQUESTS).contains(&self.estimated_requests(world)) {
+    pub(super) fn apply(&self, plan: &mut Plan, draw: &mut KeyedRng) {
+        if draw.below(2) == 0 || !(1..=MAX_REQUESTS).contains(&self.estimated_requests(plan)) {
             return;
         }
         for &(from, to) in &self.pairs {
-            let weight = std::mem::take(&mut world.clients.mix[from]);
-            world.clients.mix[to] += weight;
+            let weight = std::mem::take(&mut plan.clients.mix[from]);
+            plan.clients.mix[to] += weight;
         }
     }
 
-    fn estimated_requests(&self, world: &Plan) -> u64 {
-        let interval = match &world.clients.pace {
+    fn estimated_requests(&self, plan: &Plan) -> u64 {
+        let interval = match &plan.clients.pace {
             RequestPacing::Open { every } => *every,
             RequestPacing::Closed { think } => think.shortest().saturating_add(self.round_trip),
         };
-        let each = world.clients.until.min(world.end).as_nanos() / interval.as_nanos().max(1);
-        each.saturating_mul(world.clients.count.into())
+        let each = plan.clients.until.min(plan.end).as_nanos() / interval.as_nanos().max(1);
+        each.saturating_mul(plan.clients.count.into())
     }
 }

@@ -2,7 +2,7 @@
 
 use sim_core::chance::KeyedRng;
 use sim_core::internal::engine::ProtocolMetadata;
-use sim_core::internal::world::ClientSettings;
+use sim_core::internal::plan::ClientSettings;
 use sim_yaml::Node;
 
 use crate::draw::pick;

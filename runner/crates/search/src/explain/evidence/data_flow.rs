@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
 
 use super::field_changes::{FieldChange, FieldChanges};

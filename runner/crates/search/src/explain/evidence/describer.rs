@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::Duration;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::process::watch;
 use sim_run::trace::run_trace::{
     DeliveryStatus, Effect, Event, EventId, EventKind, Message, MessageId, RunTrace,

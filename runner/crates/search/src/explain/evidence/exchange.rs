@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::trace::run_trace::{EventId, EventKind, Message, RunTrace, StateFieldChange};
 
 use super::step_start;
@@ -86,7 +86,7 @@ fn parts_about(run: &RunTrace, node: Endpoint, other: Endpoint) -> Vec<String> {
     let mentions = |text: &str| words(text).any(|word| word == name);
     let has =
         |entry: &str| state.range(entry..).next().is_some_and(|(path, _)| path.starts_with(entry));
-    let (nodes, index) = (run.world.nodes as usize, run.index(other).unwrap_or(usize::MAX));
+    let (nodes, index) = (run.plan.nodes as usize, run.index(other).unwrap_or(usize::MAX));
     // If a list in the state has exactly one item per node, assume that item `i` refers to node `i`.
     let is_its_entry = |path: &str| {
         path.match_indices(&format!("[{index}].")).any(|(at, _)| {

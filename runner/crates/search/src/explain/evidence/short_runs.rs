@@ -3,7 +3,7 @@
 //! A ranking prefers steps that differ from each other, but a repeated step can be the bug, as when a retry is executed
 //! again. Most shrunk runs are short enough to read whole.
 
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::trace::run_trace::{Effect, EventId, EventKind};
 
 use super::EvidenceSelector;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::RequestId;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_run::trace::line::{LineKind, LineStyle, LineTopic, TraceLine};
 use sim_run::trace::trace_buffer::EventLines;
 

@@ -10,7 +10,7 @@ use sim_core::internal::check::Violation;
 pub(super) use sim_core::internal::client::ScriptedTask;
 pub(super) use sim_core::internal::events::{Event, Observer, ObserverAdapter};
 pub(super) use sim_core::internal::fault::{DiskFault, Fault, FaultKind};
-pub(super) use sim_core::internal::world::{Endpoint, LinkSettings, Plan};
+pub(super) use sim_core::internal::plan::{Endpoint, LinkSettings, Plan};
 pub(super) use sim_core::internal::{Simulation, SimulationSetup};
 pub(super) use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
 use sim_core::report::{Evidence, FailureKind};
@@ -147,11 +147,11 @@ pub(super) fn ms(millis: u64) -> Time {
 }
 
 /// Returns an environment with three nodes and fixed latencies, in which a run lasts 100 ms.
-pub(super) fn world() -> Plan {
-    let mut world = Plan::calm(3, ms(100));
-    world.network.link.latency = DelayDistribution::Fixed(Duration::from_millis(2));
-    world.disk.fsync = DelayDistribution::Fixed(Duration::from_millis(1));
-    world
+pub(super) fn plan() -> Plan {
+    let mut plan = Plan::calm(3, ms(100));
+    plan.network.link.latency = DelayDistribution::Fixed(Duration::from_millis(2));
+    plan.disk.fsync = DelayDistribution::Fixed(Duration::from_millis(1));
+    plan
 }
 
 pub(super) fn fault(at: u64, until: Option<u64>, kind: FaultKind) -> Fault {
@@ -168,40 +168,39 @@ pub(super) fn scripted_request(at: u64, through: u32, task: Request) -> Scripted
 
 /// Runs the script and returns the text trace.
 pub(super) fn run(
-    world: Plan,
+    plan: Plan,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
 ) -> String {
-    run_as(&NodeNames::letters(3), world, script, options)
+    run_as(&NodeNames::letters(3), plan, script, options)
 }
 
 pub(super) fn run_as(
     names: &NodeNames,
-    world: Plan,
+    plan: Plan,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
 ) -> String {
-    render(names, world.clone(), &world, script, options, None)
+    render(names, plan.clone(), &plan, script, options, None)
 }
 
 /// Runs the script and returns the text trace. If `judge` is set, it is reported at the end of the trace as a violation
 /// found by a history checker.
 pub(super) fn render(
     names: &NodeNames,
-    world: Plan,
+    plan: Plan,
     base: &Plan,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
     judge: Option<&str>,
 ) -> String {
     let _listening = capture(tracing::Level::TRACE);
-    let scripted = world.clients.count..u32::MAX;
+    let scripted = plan.clients.count..u32::MAX;
     let recorder =
-        TraceRecorder::for_text_trace(EnvironmentWithNames::drawn(names, world.clone()), &options);
+        TraceRecorder::for_text_trace(EnvironmentWithNames::drawn(names, plan.clone()), &options);
     let recorder = Rc::new(RefCell::new(recorder));
-    let cluster = Cluster::new(vec![(); world.nodes as usize]);
-    let mut setup =
-        SimulationSetup::<PrimaryBackupRegister, RegisterClient>::new(7, world, cluster);
+    let cluster = Cluster::new(vec![(); plan.nodes as usize]);
+    let mut setup = SimulationSetup::<PrimaryBackupRegister, RegisterClient>::new(7, plan, cluster);
     setup.script = script;
     setup.invariants = vec![("no_thirteen", Box::new(ForbiddenValueInvariant))];
     let mut simulation = Simulation::new(setup);
@@ -239,7 +238,7 @@ pub(super) fn render(
 }
 
 /// Runs the script and returns one line per event.
-pub(super) fn headlines(world: Plan, script: Vec<ScriptedTask<Request, u64>>) -> Vec<String> {
+pub(super) fn headlines(plan: Plan, script: Vec<ScriptedTask<Request, u64>>) -> Vec<String> {
     #[derive(Default)]
     struct EventLineCollector(Rc<RefCell<Vec<String>>>);
 
@@ -251,9 +250,8 @@ pub(super) fn headlines(world: Plan, script: Vec<ScriptedTask<Request, u64>>) ->
 
     let lines = EventLineCollector::default();
     let kept = Rc::clone(&lines.0);
-    let cluster = Cluster::new(vec![(); world.nodes as usize]);
-    let mut setup =
-        SimulationSetup::<PrimaryBackupRegister, RegisterClient>::new(7, world, cluster);
+    let cluster = Cluster::new(vec![(); plan.nodes as usize]);
+    let mut setup = SimulationSetup::<PrimaryBackupRegister, RegisterClient>::new(7, plan, cluster);
     setup.script = script;
     let mut simulation = Simulation::new(setup);
     simulation.follow(Box::new(ObserverAdapter(lines)));

@@ -10,7 +10,7 @@ fn assert_trace(output: &str, expected: &str) {
 
 #[test]
 fn a_write_is_followed_from_its_client_to_every_disk_and_back() {
-    let output = run(world(), vec![scripted_request(5, 0, Request::Put(41))], everything());
+    let output = run(plan(), vec![scripted_request(5, 0, Request::Put(41))], everything());
     assert_trace(
         &output,
         "
@@ -116,7 +116,7 @@ coverage points reached: copied 1
 #[test]
 fn a_violation_cannot_be_overlooked() {
     let output =
-        run(world(), vec![scripted_request(5, 0, Request::Put(13))], TextTraceOptions::default());
+        run(plan(), vec![scripted_request(5, 0, Request::Put(13))], TextTraceOptions::default());
     assert_trace(
         &output,
         "

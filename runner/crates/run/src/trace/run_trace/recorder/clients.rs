@@ -4,7 +4,7 @@ use std::fmt::Debug;
 
 use sim_core::client::NodeResponse;
 use sim_core::history::Outcome;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::{ClientId, MachineId, NodeId, RequestId, Time};
 use sim_text::durations;
 
@@ -81,7 +81,7 @@ impl TraceRecorder {
             self.trace_buffer.mark_send(Some(id));
         }
         self.trace_buffer
-            .add_request_receiver(&self.environment.node(to), self.environment.world.nodes);
+            .add_request_receiver(&self.environment.node(to), self.environment.plan.nodes);
     }
 
     pub(super) fn answered(
@@ -105,8 +105,8 @@ impl TraceRecorder {
             NodeResponse::Redirect(_) => "redirect",
         };
         // Consider every process with the sender's identity, because a Byzantine node can run as two processes.
-        let machines = (0..self.environment.world.machines()).map(MachineId);
-        let machines = machines.filter(|machine| self.environment.world.identity(*machine) == from);
+        let machines = (0..self.environment.plan.machines()).map(MachineId);
+        let machines = machines.filter(|machine| self.environment.plan.identity(*machine) == from);
         let machines: Vec<Endpoint> = machines.map(Endpoint::Machine).collect();
         let sent = OutgoingMessage::of(machines[0], kind, &line);
         self.write_cause(time, Some(me), TraceLine { text: format!("{id} {}", line.text), ..line });

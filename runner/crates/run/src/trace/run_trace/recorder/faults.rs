@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use sim_core::internal::events::Effect as EngineEffect;
 use sim_core::internal::fault::{Fault, FaultKind};
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::{MachineId, Time};
 use sim_text::names;
 

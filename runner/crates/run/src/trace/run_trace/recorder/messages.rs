@@ -5,7 +5,7 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_core::internal::DeliveryOutcome;
 use sim_core::internal::events::NonDeliveryReason;
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 
 use super::TraceRecorder;
 use crate::trace::descriptions;
@@ -43,7 +43,7 @@ impl TraceRecorder {
     fn honest_text(&self, sent: &OutgoingMessage, to: Endpoint) -> Option<Rc<str>> {
         let (Endpoint::Machine(from), Endpoint::Machine(to)) = (sent.from, to) else { return None };
         let honest = self.machines[from.index()].honest.as_ref()?;
-        honest.replaced_message(self.environment.world.identity(to), sent.kind, &sent.text)
+        honest.replaced_message(self.environment.plan.identity(to), sent.kind, &sent.text)
     }
 
     /// Records the delivery of a message whose sending was recorded.
@@ -85,7 +85,7 @@ impl TraceRecorder {
         let flight = self.in_flight.take_undeliverable(from, to, time);
         // Only report that a message was postponed if the run has an adversarial scheduler. Without such a scheduler,
         // the delay is just ordinary queueing.
-        if self.environment.world.network.scheduler.is_some()
+        if self.environment.plan.network.scheduler.is_some()
             || !matches!(why, NonDeliveryReason::PutOff { .. })
         {
             let line =

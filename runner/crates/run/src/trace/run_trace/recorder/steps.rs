@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use sim_core::internal::events::{Effect as EngineEffect, Input, ProcessView};
-use sim_core::internal::world::Endpoint;
+use sim_core::internal::plan::Endpoint;
 use sim_core::protocol::SyncOutcome;
 use sim_core::{MachineId, Time};
 use sim_text::{durations, names};

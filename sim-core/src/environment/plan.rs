@@ -166,15 +166,15 @@ impl Plan {
     /// ```
     /// use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
     /// use sim_core::internal::fault::{Fault, FaultKind};
-    /// use sim_core::internal::world::Plan;
+    /// use sim_core::internal::plan::Plan;
     /// use sim_core::{MachineId, NodeId, Time};
     ///
-    /// let mut world = Plan::calm(3, Time::ZERO);
+    /// let mut plan = Plan::calm(3, Time::ZERO);
     /// let lie = ByzantineAttack { how: ByzantineBehaviour::Twins, towards: None };
     /// let kind = FaultKind::Byzantine { machines: vec![MachineId(1)], lie };
-    /// world.faults.push(Fault::new(Time::ZERO, None, kind));
-    /// world.add_twin_machines();
-    /// assert_eq!(world.twins, [NodeId(1)]);
+    /// plan.faults.push(Fault::new(Time::ZERO, None, kind));
+    /// plan.add_twin_machines();
+    /// assert_eq!(plan.twins, [NodeId(1)]);
     /// ```
     pub fn add_twin_machines(&mut self) {
         let doubled = Vec::from_iter(self.fault_kinds().flat_map(FaultKind::doubles).copied());
@@ -217,14 +217,14 @@ impl Plan {
     ///
     /// ```
     /// use sim_core::internal::fault::{Fault, FaultKind};
-    /// # use sim_core::internal::world::Plan;
+    /// # use sim_core::internal::plan::Plan;
     /// # use sim_core::{Duration, Time};
     ///
     /// let at = |secs| Time::ZERO + Duration::from_secs(secs);
-    /// let mut world = Plan::calm(3, at(10));
-    /// world.faults.push(Fault::new(at(2), Some(at(5)), FaultKind::Heal));
-    /// world.faults.push(Fault::new(at(20), None, FaultKind::Heal));
-    /// assert_eq!(world.last_fault(), at(5), "the other one comes after the end");
+    /// let mut plan = Plan::calm(3, at(10));
+    /// plan.faults.push(Fault::new(at(2), Some(at(5)), FaultKind::Heal));
+    /// plan.faults.push(Fault::new(at(20), None, FaultKind::Heal));
+    /// assert_eq!(plan.last_fault(), at(5), "the other one comes after the end");
     /// ```
     #[must_use]
     pub fn last_fault(&self) -> Time {
@@ -267,16 +267,16 @@ impl Default for RunLimits {
 /// switching to the seed that is already in use has no effect.
 ///
 /// ```
-/// use sim_core::internal::world::SeedChange;
+/// use sim_core::internal::plan::SeedChange;
 /// use sim_core::internal::Simulation;
 /// use sim_core::{Duration, Time};
 /// # let run = |reseeds: &[SeedChange]| {
 /// #     let mut setup = sim_core::internal::example::asking(&[7]);
-/// #     setup.world.network.link.latency = sim_core::chance::DelayDistribution::Uniform {
+/// #     setup.plan.network.link.latency = sim_core::chance::DelayDistribution::Uniform {
 /// #         from: Duration::from_millis(1),
 /// #         to: Duration::from_millis(9),
 /// #     };
-/// #     setup.world.reseeds = reseeds.to_vec();
+/// #     setup.plan.reseeds = reseeds.to_vec();
 /// #     let mut run = Simulation::new(setup);
 /// #     run.run();
 /// #     run.fingerprint()
