@@ -100,8 +100,8 @@ fn a_run_is_printed_as_a_scenario_that_is_the_same_run() {
     let alone = fingerprint(&["run", "scenarios/alone.yaml"]);
     let set = ["--seeds", "4..5", "--set", "network.loss=3%"];
     assert_eq!(alone, fingerprint(&[&["run", "scenarios/small/agree.yaml"][..], &set].concat()));
-    let story = sandbox.sim(&[&replay[..], &["--as-scenario", "--all"]].concat()).assert_code(2);
-    assert!(story.err.contains("cannot be used with"), "{}", story.err);
+    let trace = sandbox.sim(&[&replay[..], &["--as-scenario", "--all"]].concat()).assert_code(2);
+    assert!(trace.err.contains("cannot be used with"), "{}", trace.err);
 }
 
 #[test]

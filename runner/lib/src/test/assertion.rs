@@ -96,16 +96,16 @@ fn failure_of(
         report += &format!("\nThe runs diverge at event {}:\n  {first}\n  {second}", parting.event);
     } else if let Some(shown) = summary.failures.keys().find_map(|property| summary.shown(property))
     {
-        let mut story = Vec::new();
+        let mut trace = Vec::new();
         let told = text_trace::write(
             &scenario,
             shown.seed,
             None,
             &TextTraceOptions::default(),
-            &mut story,
+            &mut trace,
         );
         told.expect("writing to memory cannot fail");
-        report = format!("{report}\n\n{}", String::from_utf8_lossy(&story));
+        report = format!("{report}\n\n{}", String::from_utf8_lossy(&trace));
     }
     let prefix = derived.as_ref().and_then(|it| it.variation);
     let prefix = prefix.map(|number| format!("with regression.only={number}: "));

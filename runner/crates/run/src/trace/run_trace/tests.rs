@@ -29,7 +29,7 @@ fn short_swarm() -> RunnableScenario {
     prepared(&source.with_overrides(&short).expect("the override is valid"))
 }
 
-fn chronicle(scenario: &str, seed: u64) -> RunTrace {
+fn trace(scenario: &str, seed: u64) -> RunTrace {
     prepared(&source(scenario))
         .run(seed, RunOptions::capturing(TraceCaptureOptions::default()))
         .captured
@@ -41,9 +41,9 @@ fn faulty_runs() -> Vec<RunTrace> {
     let files = std::fs::read_dir(flaws).expect("the folder exists");
     let mut files: Vec<PathBuf> = files.map(|file| file.expect("a file").path()).collect();
     files.sort();
-    let flaws = files.iter().map(|file| chronicle(file.to_str().expect("a name"), 0));
+    let flaws = files.iter().map(|file| trace(file.to_str().expect("a name"), 0));
     let swarm = short_swarm();
-    let slow_disk = chronicle("raft/slow_disk.yaml", 0);
+    let slow_disk = trace("raft/slow_disk.yaml", 0);
     flaws
         .chain([
             swarm.run(1, RunOptions::capturing(TraceCaptureOptions::default())).captured,
@@ -55,11 +55,11 @@ fn faulty_runs() -> Vec<RunTrace> {
 
 #[test]
 fn causes_precede_their_effects() {
-    for chronicle in faulty_runs() {
-        for (id, event) in (0..).map(EventId).zip(&chronicle.events) {
-            assert!(chronicle.causes(id).all(|cause| cause < id));
-            assert!(chronicle.causes(id).all(|cause| chronicle.event(cause).time <= event.time));
-            let before = event.before.map(|before| chronicle.event(before));
+    for trace in faulty_runs() {
+        for (id, event) in (0..).map(EventId).zip(&trace.events) {
+            assert!(trace.causes(id).all(|cause| cause < id));
+            assert!(trace.causes(id).all(|cause| trace.event(cause).time <= event.time));
+            let before = event.before.map(|before| trace.event(before));
             assert!(before.is_none_or(|before| before.place == event.place));
         }
     }
@@ -68,20 +68,19 @@ fn causes_precede_their_effects() {
 #[test]
 fn delivery_statuses_match_the_counters() {
     let (mut copies, mut down, mut forgotten, mut cut) = (0, 0, 0, 0);
-    for chronicle in faulty_runs() {
-        let between_nodes =
-            || chronicle.messages.iter().filter(|message| message.request.is_none());
+    for trace in faulty_runs() {
+        let between_nodes = || trace.messages.iter().filter(|message| message.request.is_none());
         let count = |is: &dyn Fn(&Message) -> bool| {
             u64::try_from(between_nodes().filter(|message| is(message)).count())
                 .expect("the count fits")
         };
-        let counters = &chronicle.outcome.counters;
+        let counters = &trace.outcome.counters;
         assert_eq!(count(&|message| !message.is_copy), counters.sent);
         assert_eq!(count(&|message| message.is_copy), counters.duplicated);
         assert_eq!(
             count(&|message| message.end == DeliveryStatus::Lost && message.request.is_none()),
             {
-                let clients = chronicle.messages.iter().filter(|message| message.request.is_some());
+                let clients = trace.messages.iter().filter(|message| message.request.is_some());
                 counters.lost
                     - clients.filter(|message| message.end == DeliveryStatus::Lost).count() as u64
             }
@@ -91,15 +90,15 @@ fn delivery_statuses_match_the_counters() {
         let received = count(&|message| matches!(message.end, DeliveryStatus::Received(_)));
         let lost_waiting = count(&|message| matches!(message.end, DeliveryStatus::Forgotten(_)));
         let waits = |message: &Message| {
-            let due = message.latency.map(|latency| chronicle.event(message.sent).time + latency);
+            let due = message.latency.map(|latency| trace.event(message.sent).time + latency);
             message.end == DeliveryStatus::UnderWay
-                && due.is_some_and(|due| due <= chronicle.outcome.ended)
+                && due.is_some_and(|due| due <= trace.outcome.ended)
         };
         let waiting = count(&waits);
         assert!(received + lost_waiting <= counters.delivered);
         assert!(counters.delivered <= received + lost_waiting + waiting);
         let all = |is: &dyn Fn(&DeliveryStatus) -> bool| {
-            chronicle.messages.iter().filter(|message| is(&message.end)).count() as u64
+            trace.messages.iter().filter(|message| is(&message.end)).count() as u64
         };
         assert_eq!(all(&|end| matches!(end, DeliveryStatus::Down(_))), counters.to_the_down);
         assert_eq!(all(&|end| matches!(end, DeliveryStatus::Cut(_))), counters.cut);
@@ -116,10 +115,10 @@ fn delivery_statuses_match_the_counters() {
 
 #[test]
 fn messages_arrive_at_their_receivers_after_their_latency() {
-    for chronicle in faulty_runs() {
-        for message in &chronicle.messages {
+    for trace in faulty_runs() {
+        for message in &trace.messages {
             let DeliveryStatus::Received(received) = message.end else { continue };
-            let (sent, received) = (chronicle.event(message.sent), chronicle.event(received));
+            let (sent, received) = (trace.event(message.sent), trace.event(received));
             assert_eq!((sent.place, received.place), (Some(message.from), Some(message.to)));
             let latency = message.latency.expect("the message was sent");
             assert!(received.time >= sent.time + latency);
@@ -134,26 +133,26 @@ fn a_message_in_a_clog_outlasts_a_crash_of_its_receiver() {
         { protocol: raft, nodes: [A, B], network: { latency: 1ms }, run: { for: 3s, seeds: 0..1 }, \
         faults: [{ clog: A -> B, at: 0s, until: 2s }, { cut: B -> A, at: 1s, until: 1200ms }, \
         { crash: B, at: 1500ms, until: 1600ms }], expect: { always: all } }";
-    let chronicle = prepared(&ScenarioSource::new("clog.yaml", scenario))
+    let trace = prepared(&ScenarioSource::new("clog.yaml", scenario))
         .run(0, RunOptions::capturing(TraceCaptureOptions::default()))
         .captured;
-    assert!(chronicle.violation.is_none(), "{:?}", chronicle.outcome.violated());
-    let first = chronicle.messages.iter().find(|message| chronicle.name(message.from) == "A");
+    assert!(trace.violation.is_none(), "{:?}", trace.outcome.violated());
+    let first = trace.messages.iter().find(|message| trace.name(message.from) == "A");
     let DeliveryStatus::Received(at) = first.expect("a vote").end else { panic!("{first:?}") };
-    assert_eq!(chronicle.event(at).time.as_nanos(), 2_000_000_000);
+    assert_eq!(trace.event(at).time.as_nanos(), 2_000_000_000);
 }
 
 #[test]
 fn timers_fire_because_they_were_set() {
     let mut fired = 0;
-    for chronicle in faulty_runs() {
-        for event in &chronicle.events {
+    for trace in faulty_runs() {
+        for event in &trace.events {
             let EventKind::Timer(name) = &event.what else { continue };
             fired += 1;
             let Some(cause) = event.cause.or(event.before) else { panic!("{name} was never set") };
             let sets =
                 |effect: &Effect| matches!(effect, Effect::SetTimer { timer, .. } if timer == name);
-            assert!(chronicle.event(cause).effects.iter().any(sets), "{name}");
+            assert!(trace.event(cause).effects.iter().any(sets), "{name}");
         }
     }
     assert!(fired > 100);
@@ -162,9 +161,9 @@ fn timers_fire_because_they_were_set() {
 #[test]
 fn the_changes_of_steps_add_up_to_the_state() {
     use std::collections::BTreeMap;
-    let chronicle = chronicle("raft/flaws/no_read_index.yaml", 0);
+    let trace = trace("raft/flaws/no_read_index.yaml", 0);
     let mut state: BTreeMap<&str, &str> = BTreeMap::new();
-    let of_a = chronicle.events.iter().filter(|event| event.place == Some(chronicle.places[0]));
+    let of_a = trace.events.iter().filter(|event| event.place == Some(trace.places[0]));
     for part in of_a.flat_map(|event| &event.changed) {
         match &part.is {
             Some(is) => state.insert(&part.path, is),
@@ -177,35 +176,35 @@ fn the_changes_of_steps_add_up_to_the_state() {
 
 #[test]
 fn a_stale_read_is_blamed_where_it_returned() {
-    let chronicle = chronicle("raft/flaws/no_read_index.yaml", 0);
-    let violation = chronicle.event(chronicle.violation.expect("the run violates a property"));
+    let trace = trace("raft/flaws/no_read_index.yaml", 0);
+    let violation = trace.event(trace.violation.expect("the run violates a property"));
     assert!(matches!(&violation.what, EventKind::Violation { property: "linearizable", .. }));
-    let blamed: Vec<String> = chronicle
+    let blamed: Vec<String> = trace
         .operations
         .iter()
         .filter(|operation| operation.is_blamed)
         .map(|operation| operation.id.to_string())
         .collect();
     assert_eq!(blamed, ["c1#1", "c2#1"]);
-    let read = chronicle
+    let read = trace
         .operations
         .iter()
         .max_by_key(|operation| operation.completed)
         .expect("there are two operations");
     assert_eq!((read.asked.as_str(), read.told.as_deref()), ("get z", Some("absent")));
     assert_eq!(violation.cause.or(violation.before), read.completed);
-    assert!(chronicle.outcome.violated().is_some());
+    assert!(trace.outcome.violated().is_some());
 }
 
 #[test]
 fn the_chain_of_a_stale_read_begins_with_its_invocation() {
-    let chronicle = chronicle("raft/flaws/no_read_index.yaml", 0);
-    let chains = chronicle.chains();
+    let trace = trace("raft/flaws/no_read_index.yaml", 0);
+    let chains = trace.chains();
     let names: Vec<&str> = chains.iter().map(|chain| chain.to.as_str()).collect();
     assert_eq!(names, ["c1#1", "c2#1"]);
-    for (CausalEventChain { to, links }, (_, end)) in chains.iter().zip(chronicle.suspects()) {
+    for (CausalEventChain { to, links }, (_, end)) in chains.iter().zip(trace.suspects()) {
         assert!(links.is_sorted() && links.last() == Some(&end), "{links:?}");
-        let begin = &chronicle.event(links[0]).what;
+        let begin = &trace.event(links[0]).what;
         assert!(matches!(begin, EventKind::Invoked(id) if id.to_string() == *to), "{begin:?}");
     }
 }
