@@ -61,7 +61,8 @@ pub fn write(
         scenario.run(seed, RunOptions::capturing(options).replaying(recording));
     let offending = report.offending_requests().iter().copied().collect();
     let outcome = single_run::on_its_own(scenario, report);
-    let (outline, constants) = (scenario.outline(), scenario.outline().knobs.describe(seed));
+    let (outline, constants) =
+        (scenario.outline(), scenario.outline().config_variations.describe(seed));
     let often = outline.expect.often.iter().map(|(point, _)| point);
     let expected_points = outline.expect.sometimes.iter().chain(often).map(|name| {
         let declared = scenario.facts.points.iter().find(|point| point.name == *name);

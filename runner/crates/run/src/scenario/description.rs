@@ -89,7 +89,7 @@ impl RunnableScenario {
     pub fn drawn(&self, seed: u64) -> Option<String> {
         let sizes = &self.outline().swarm.as_ref()?.node_count;
         let size = sim_text::words::many(self.scenario.draw(seed).plan.nodes.into(), "node");
-        match self.outline().knobs.describe(seed).as_str() {
+        match self.outline().config_variations.describe(seed).as_str() {
             "" => (sizes.len() > 1).then_some(size),
             settings => Some(format!("{size}, {settings}")),
         }

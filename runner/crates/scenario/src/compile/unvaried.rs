@@ -19,7 +19,7 @@ pub(crate) fn unvaried(
     outline: &ScenarioSettings,
     generators: &GeneratorSettings,
 ) -> Vec<String> {
-    let ScenarioSettings { swarm: Some(swarm), plan, knobs, .. } = outline else {
+    let ScenarioSettings { swarm: Some(swarm), plan, config_variations, .. } = outline else {
         return Vec::new();
     };
     let tactics = generators.tactics.as_ref();
@@ -61,7 +61,7 @@ pub(crate) fn unvaried(
         ("disk.lose_unsynced (100%)", !(cuts_power && loses_all)),
         ("latency", latency_varies),
         ("clock error", clocks_differ),
-        ("the protocol's settings", knobs.combinations() > 1),
+        ("the protocol's settings", config_variations.combinations() > 1),
     ];
     fixed.extend(conditions.into_iter().filter(|(_, varies)| !varies).map(|(name, _)| name.into()));
     let lines = tree.get("script").map_or(&[][..], Node::items);

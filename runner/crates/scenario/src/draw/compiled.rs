@@ -34,7 +34,7 @@ pub struct CompiledScenario {
     pub config_usage: ConfigUsage,
     /// The node configs for each combination of the settings that vary by seed. Empty if all seeds use the same
     /// settings.
-    pub(crate) turned: Vec<NodeConfigs<ConfigId>>,
+    pub(crate) varied_configs: Vec<NodeConfigs<ConfigId>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
     pub script: Vec<ScriptedTask<TaskId, ResultId>>,
     /// The scripted requests of each workload client, in chronological order. Empty if there are none.
@@ -115,9 +115,9 @@ impl CompiledScenario {
 
     /// Returns the node configs to use for the run with the given seed.
     pub fn configs_of(&self, seed: u64) -> &NodeConfigs<ConfigId> {
-        match &self.turned[..] {
+        match &self.varied_configs[..] {
             [] => &self.configs,
-            turned => &turned[self.outline.knobs.combination(seed)],
+            varied_configs => &varied_configs[self.outline.config_variations.combination(seed)],
         }
     }
 

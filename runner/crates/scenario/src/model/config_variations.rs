@@ -9,7 +9,7 @@ use sim_yaml::{Node, Value, scalar};
 #[derive(Clone, Default, Debug)]
 pub struct ConfigVariations {
     enable_chance: Probability,
-    knobs: Vec<RandomizedSetting>,
+    settings: Vec<RandomizedSetting>,
     /// In the index of a combination, each of these has one bit above the random settings.
     by_seed: Vec<SeedSetting>,
 }
@@ -34,9 +34,13 @@ impl ConfigVariations {
     pub(crate) fn of(tree: &Node) -> Self {
         let Some(swarm) = tree.get("swarm") else { return Self::default() };
         let entries = swarm.get("config").map_or(&[][..], Node::entries).iter();
-        let knobs = entries
+        let settings = entries
             .map(|(key, value)| RandomizedSetting { key: key.clone(), values: extremes(value) });
-        Self { enable_chance: Probability::ALWAYS, knobs: knobs.collect(), by_seed: Vec::new() }
+        Self {
+            enable_chance: Probability::ALWAYS,
+            settings: settings.collect(),
+            by_seed: Vec::new(),
+        }
     }
 
     /// Sets the probability that a run overrides each setting, if there is one.
@@ -56,15 +60,17 @@ impl ConfigVariations {
 
     /// Returns one partial config for every possible (setting, value) pair. Each config contains only that one setting.
     pub(crate) fn single_overrides(&self) -> Vec<Node> {
-        let each =
-            self.knobs.iter().flat_map(|knob| knob.values.iter().map(move |value| (knob, value)));
-        each.map(|(knob, value)| map(vec![(knob.key.clone(), value.clone())])).collect()
+        let each = self
+            .settings
+            .iter()
+            .flat_map(|setting| setting.values.iter().map(move |value| (setting, value)));
+        each.map(|(setting, value)| map(vec![(setting.key.clone(), value.clone())])).collect()
     }
 
     /// Returns the number of possible combinations of settings. Each setting can either take one of its values or be
     /// left unset.
     pub(crate) fn combinations(&self) -> usize {
-        let combinations = self.knobs.iter().map(|knob| knob.values.len() + 1);
+        let combinations = self.settings.iter().map(|setting| setting.values.len() + 1);
         combinations.fold(1, usize::saturating_mul)
     }
 
@@ -72,7 +78,7 @@ impl ConfigVariations {
     pub(crate) fn set(&self, combination: usize) -> Node {
         let mut rest = combination;
         let mut entries = Vec::new();
-        for RandomizedSetting { key, values } in &self.knobs {
+        for RandomizedSetting { key, values } in &self.settings {
             let pick_value = rest % (values.len() + 1);
             rest /= values.len() + 1;
             let value = pick_value.checked_sub(1).map(|place| values[place].clone());
@@ -102,7 +108,7 @@ impl ConfigVariations {
     pub(crate) fn combination(&self, seed: u64) -> usize {
         let keys = RootRngKeys::new(seed).swarm.about(content("config"));
         let (mut combination, mut place) = (0, 1);
-        for RandomizedSetting { key, values } in &self.knobs {
+        for RandomizedSetting { key, values } in &self.settings {
             combination += place
                 * pick_value(keys.about(content(key.text().unwrap_or_default())), self, values);
             place *= values.len() + 1;
@@ -114,9 +120,9 @@ impl ConfigVariations {
 
 /// Randomly decides whether to override a setting, and with which value. Returns the 1-based index of the chosen value,
 /// or 0 if the setting is left unchanged.
-fn pick_value(key: RngKey, knobs: &ConfigVariations, values: &[Node]) -> usize {
+fn pick_value(key: RngKey, config_variations: &ConfigVariations, values: &[Node]) -> usize {
     let mut draw = key.draw();
-    let is_set = !values.is_empty() && draw.chance(knobs.enable_chance);
+    let is_set = !values.is_empty() && draw.chance(config_variations.enable_chance);
     let pick = |place| usize::try_from(place).expect("the index fits in usize") + 1;
     if is_set { pick(draw.below(values.len() as u64)) } else { 0 }
 }
@@ -144,7 +150,7 @@ mod tests {
     use super::*;
     use crate::read::yaml::tree_of;
 
-    fn knobs() -> ConfigVariations {
+    fn config_variations() -> ConfigVariations {
         let text = "swarm: { config: { batch: 1..64, pace: [5ms..9ms, 1s] } }";
         ConfigVariations::of(&tree_of(text)).keeping(Some(Probability::from_percent(50)))
     }
@@ -157,19 +163,20 @@ mod tests {
 
     #[test]
     fn a_range_is_its_ends_and_a_list_its_values() {
-        let knobs = knobs();
-        assert_eq!(knobs.combinations(), 9);
-        let singly: Vec<String> = knobs.single_overrides().iter().flat_map(said).collect();
+        let config_variations = config_variations();
+        assert_eq!(config_variations.combinations(), 9);
+        let singly: Vec<String> =
+            config_variations.single_overrides().iter().flat_map(said).collect();
         assert_eq!(singly, ["batch 1", "batch 64", "pace 5ms..9ms", "pace 1s"]);
-        assert_eq!(said(&knobs.set(0)), [""; 0]);
-        assert_eq!(said(&knobs.set(5)), ["batch 64", "pace 5ms..9ms"]);
+        assert_eq!(said(&config_variations.set(0)), [""; 0]);
+        assert_eq!(said(&config_variations.set(5)), ["batch 64", "pace 5ms..9ms"]);
     }
 
     #[test]
     fn combinations_have_the_expected_frequencies() {
-        let knobs = knobs();
+        let config_variations = config_variations();
         let mut seen = [0; 9];
-        (0..1_600).for_each(|seed| seen[knobs.combination(seed)] += 1);
+        (0..1_600).for_each(|seed| seen[config_variations.combination(seed)] += 1);
         // Each combination should be chosen for 400 ± 17 seeds if it overrides neither setting, 200 ± 13 if it
         // overrides one, and 100 ± 10 if it overrides both. The margins are one standard deviation.
         for (combination, seeds) in seen.into_iter().enumerate() {

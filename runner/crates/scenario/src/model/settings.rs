@@ -24,7 +24,7 @@ pub struct ScenarioSettings {
     /// The ranges from which each run's random faults and settings are chosen, if the scenario has a `swarm` section.
     pub swarm: Option<SwarmSettings>,
     /// The config values that vary by seed.
-    pub knobs: ConfigVariations,
+    pub config_variations: ConfigVariations,
     /// The scenario's `schedule`, which specifies the outcomes of decisions that would otherwise be random.
     pub schedule: Vec<ScheduleItem>,
     /// The limits of an exhaustive search, if the scenario has them.

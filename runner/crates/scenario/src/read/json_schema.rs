@@ -72,8 +72,8 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
     let flaws: Vec<NameAndDescription> = flaws.chain([["none", "the correct protocol"]]).collect();
     config["properties"]["flaw"] = one_of(&flaws);
     // `swarm.config` has the same keys as `config`, but each holds a list or range, so accept any value there.
-    let mut turned = config.clone();
-    for (_, value) in turned["properties"].as_object_mut().into_iter().flatten() {
+    let mut varied = config.clone();
+    for (_, value) in varied["properties"].as_object_mut().into_iter().flatten() {
         *value = Value::Bool(true);
     }
     let properties = |are_goals: bool| -> Vec<NameAndDescription> {
@@ -109,7 +109,7 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
         "if": { "properties": { "protocol": { "const": facts.name } }, "required": ["protocol"] },
         "then": { "properties": {
             "config": config,
-            "swarm": { "properties": { "config": turned } },
+            "swarm": { "properties": { "config": varied } },
             "measure": one_or_more(&[one("quantities"), one("points")]),
             "run": { "properties": { "until": one_or_more(&[one("points")]) } },
             "expect": { "properties": {

@@ -84,7 +84,7 @@ pub fn standalone_scenario(
     let has_swarm = builder.get("swarm").is_some();
     if has_swarm {
         builder.set("swarm", None);
-        builder.config(&scenario.outline.knobs.drawn(seed));
+        builder.config(&scenario.outline.config_variations.drawn(seed));
         builder.set("disk", Some(disk_section(disk)));
         builder.limit_triggers();
         builder.faults(&traps[base.traps.len()..], facts);

@@ -64,7 +64,7 @@ impl AdminTactics {
         let is_declared = recoverable.iter().chain([&terminal]).any(|list| !list.is_empty());
         is_declared.then(|| Self {
             source,
-            variations: outline.knobs.clone(),
+            variations: outline.config_variations.clone(),
             recoverable,
             terminal,
             unanswered,

@@ -80,7 +80,7 @@ impl SoleLosses {
         };
         let of_config = |configs| sizes.iter().filter_map(|size| losses(configs, *size)).collect();
         let clusters = configs.iter().map(of_config).collect();
-        Some(Self { variations: outline.knobs.clone(), clusters, mix })
+        Some(Self { variations: outline.config_variations.clone(), clusters, mix })
     }
 
     /// Returns the clusters from which a seed draws, if its run has a sole loss.
