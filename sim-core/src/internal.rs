@@ -4,7 +4,7 @@
 //! through which the runner drives it.
 
 pub use crate::contract::decide;
-pub use crate::environment::{fault, plan, schedule, timing, trap};
+pub use crate::environment::{fault, plan, schedule, timing, trigger};
 pub use crate::run::counters;
 pub use crate::run::node::ProcessStatus;
 pub use crate::run::sim::{

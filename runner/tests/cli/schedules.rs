@@ -55,7 +55,7 @@ fn an_optional_schedule_passes_and_says_what_was_not_applied() {
 }
 
 #[test]
-fn an_optional_schedule_allows_a_trap_that_is_never_triggered() {
+fn an_optional_schedule_allows_a_trigger_that_never_fires() {
     let sandbox = Sandbox::new();
     let scenario = "\
 protocol: raft

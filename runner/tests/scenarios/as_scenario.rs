@@ -90,8 +90,8 @@ fn faults_that_wait_for_the_nodes_to_start_can_be_written() {
     let source =
         ScenarioSource::new("slow.yaml", "protocol: raft\nswarm: { extends: all, startup: 2s }\n");
     let texts: String = (1..8).map(|seed| check(&source, seed)).collect();
-    let (traps, delayed) = (texts.matches("when:").count(), texts.matches("from: 2s").count());
-    assert!(traps > 0 && delayed == traps, "{texts}");
+    let (triggers, delayed) = (texts.matches("when:").count(), texts.matches("from: 2s").count());
+    assert!(triggers > 0 && delayed == triggers, "{texts}");
 }
 
 #[test]

@@ -62,7 +62,7 @@ fn compile(catalogue: &Catalogue, text: String) -> Result<Vec<String>, ScenarioE
             scenario.compiled().unvaried
         ));
         let mut expected = scenario.expectations();
-        expected.schedule.iter_mut().chain(&mut expected.traps).for_each(|(line, _)| *line = 0);
+        expected.schedule.iter_mut().chain(&mut expected.triggers).for_each(|(line, _)| *line = 0);
         parts.push(format!("{expected:?}"));
         for warning in SweepSummary::of(&scenario, seeds, 0).warnings() {
             parts.push(warning.split(" (line ").next().unwrap_or_default().to_owned());

@@ -66,10 +66,10 @@ pub trait DecisionHook {
         drawn
     }
 
-    /// Decides the random key (the seed) for a trap, which is an event-triggered fault. The key determines whether the
-    /// trap fires and what it does.
-    fn trap(&mut self, trap: usize, drawn: RngKey) -> RngKey {
-        let _ = trap;
+    /// Decides the random key (the seed) for a triggered fault. The key determines whether the
+    /// trigger fires and what it does.
+    fn trigger(&mut self, trigger: usize, drawn: RngKey) -> RngKey {
+        let _ = trigger;
         drawn
     }
 

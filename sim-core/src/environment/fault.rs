@@ -41,7 +41,7 @@ pub enum FaultOrigin {
     Written,
     /// The generator with this name drew it from the seed.
     Drawn(&'static str),
-    /// A [trigger](crate::internal::trap::Trigger) or the run's ending added it during the run.
+    /// A [trigger](crate::internal::trigger::Trigger) or the run's ending added it during the run.
     Triggered,
 }
 

@@ -4,7 +4,7 @@ pub mod fault;
 pub mod plan;
 pub mod schedule;
 pub mod timing;
-pub mod trap;
+pub mod trigger;
 
 pub(crate) mod adversary;
 pub(crate) mod clock;

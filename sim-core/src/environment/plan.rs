@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::environment::clock::Clock;
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::timing::TimingPlan;
-use crate::environment::trap::TriggeredFault;
+use crate::environment::trigger::TriggeredFault;
 use crate::values::id::{MachineId, NodeId, TaskId};
 use crate::values::rng::RootRngKeys;
 use crate::values::time::{Duration, Time};
@@ -44,7 +44,7 @@ pub struct Plan {
     /// includes the index of each. A run appends the faults that it triggers.
     pub faults: Vec<Fault>,
     /// Faults that are triggered by protocol events.
-    pub traps: Vec<TriggeredFault>,
+    pub triggers: Vec<TriggeredFault>,
     /// The nodes that liveness properties apply to. Nodes that are not listed may fail permanently. An empty list means
     /// that the properties apply to all nodes.
     pub core: Vec<NodeId>,
@@ -108,7 +108,7 @@ impl Plan {
             clocks: ClockSettings::default(),
             clients: ClientSettings::none(),
             faults: Vec::new(),
-            traps: Vec::new(),
+            triggers: Vec::new(),
             core: Vec::new(),
             safety_only: false,
             chaos: Time::ZERO,
@@ -189,7 +189,7 @@ impl Plan {
     /// Returns the kinds of the scheduled faults, followed by those of the faults that wait for a trigger.
     pub fn fault_kinds(&self) -> impl Iterator<Item = &FaultKind> {
         let scheduled = self.faults.iter().map(|fault| &fault.kind);
-        scheduled.chain(self.traps.iter().filter_map(TriggeredFault::kind))
+        scheduled.chain(self.triggers.iter().filter_map(TriggeredFault::kind))
     }
 
     /// Returns the scheduled faults that generators have drawn.
@@ -231,9 +231,9 @@ impl Plan {
         let turns = self.faults.iter().flat_map(|fault| [Some(fault.at), fault.until]).flatten();
         // Triggered faults end one nanosecond before their trigger expires.
         let over =
-            |trap: &TriggeredFault| Time::from_nanos(trap.until.as_nanos().saturating_sub(1));
-        let traps = self.traps.iter().map(|trap| over(trap).min(self.end));
-        turns.filter(|&at| at <= self.end).chain(traps).max().unwrap_or(Time::ZERO)
+            |trigger: &TriggeredFault| Time::from_nanos(trigger.until.as_nanos().saturating_sub(1));
+        let triggers = self.triggers.iter().map(|trigger| over(trigger).min(self.end));
+        turns.filter(|&at| at <= self.end).chain(triggers).max().unwrap_or(Time::ZERO)
     }
 
     /// Returns the time after which there are no more faults. Liveness deadlines are measured from it.

@@ -71,8 +71,8 @@ pub enum CountedNode {
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Triggered {
-    /// The [triggered fault](crate::internal::trap::TriggeredFault) with this index, whose trigger is
-    /// [`Effect`](crate::internal::trap::Trigger::Effect).
+    /// The [triggered fault](crate::internal::trigger::TriggeredFault) with this index, whose trigger is
+    /// [`Effect`](crate::internal::trigger::Trigger::Effect).
     Fault(usize),
     /// The line of the script that goes through the node at the trigger's latest time.
     ScriptLine,

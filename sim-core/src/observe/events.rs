@@ -85,7 +85,8 @@ pub enum Event<'a> {
         /// The fault that has ended.
         fault: &'a Fault,
     },
-    /// An event in a process matched the trigger of a fault (see [`TriggeredFault`](crate::internal::trap::TriggeredFault)).
+    /// An event in a process matched the trigger of a fault (see
+    /// [`TriggeredFault`](crate::internal::trigger::TriggeredFault)).
     Sprung {
         /// The machine on which the trigger occurred.
         machine: MachineId,

@@ -46,7 +46,7 @@ pub struct RunCounters {
     /// The number of disk syncs and flushes.
     pub syncs: u64,
     /// How many times each event-triggered fault fired, indexed like
-    /// [`Plan::traps`](crate::internal::plan::Plan::traps). Trailing zeros are omitted.
+    /// [`Plan::triggers`](crate::internal::plan::Plan::triggers). Trailing zeros are omitted.
     pub sprung: Vec<u64>,
     /// The number of faults that occurred in each category, indexed by [`FaultCategory`].
     pub faults: [u64; FaultCategory::ALL.len()],
@@ -77,8 +77,8 @@ impl RunCounters {
         for (kind, &count) in (0..).zip(&other.kinds) {
             self.kind(kind, count);
         }
-        for (trap, &count) in other.sprung.iter().enumerate() {
-            self.add_firings(trap, count);
+        for (trigger, &count) in other.sprung.iter().enumerate() {
+            self.add_firings(trigger, count);
         }
         for &(point, count) in &other.reached {
             self.add_reached(point, count);
@@ -99,15 +99,15 @@ impl RunCounters {
         self.faults[family as usize] += 1;
     }
 
-    pub(crate) fn sprung(&mut self, trap: usize) {
-        self.add_firings(trap, 1);
+    pub(crate) fn sprung(&mut self, trigger: usize) {
+        self.add_firings(trigger, 1);
     }
 
-    fn add_firings(&mut self, trap: usize, times: u64) {
-        if self.sprung.len() <= trap {
-            self.sprung.resize(trap + 1, 0);
+    fn add_firings(&mut self, trigger: usize, times: u64) {
+        if self.sprung.len() <= trigger {
+            self.sprung.resize(trigger + 1, 0);
         }
-        self.sprung[trap] += times;
+        self.sprung[trigger] += times;
     }
 
     #[inline]

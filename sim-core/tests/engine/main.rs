@@ -23,4 +23,4 @@ mod schedule;
 mod sketches;
 mod subscriptions;
 mod symmetry;
-mod trap;
+mod trigger;

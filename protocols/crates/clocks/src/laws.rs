@@ -61,7 +61,7 @@ fn assumptions_hold(plan: &Plan, cluster: &Cluster<Config>) -> bool {
         && network.link.reorder.is_never()
         && plan.disk.fsync.longest().is_zero()
         && plan.faults.is_empty()
-        && plan.traps.is_empty()
+        && plan.triggers.is_empty()
         // A wall clock that is behind reads zero at the start of a run, which would distort the skew. Require the
         // clients to start after every clock has moved past zero.
         && plan.clients.from >= Time::ZERO + skew

@@ -210,7 +210,7 @@ fn ideal_config<'a>(plan: &Plan, cluster: &'a Cluster<Config>) -> Option<&'a Con
     let link = &plan.network.link;
     let slowest = seconds(link.latency.longest()) + seconds(plan.disk.fsync.longest());
     let is_ideal = plan.faults.is_empty()
-        && plan.traps.is_empty()
+        && plan.triggers.is_empty()
         && plan.late.is_empty()
         && plan.network.overrides.is_empty()
         && link.loss.is_never()

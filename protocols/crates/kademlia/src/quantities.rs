@@ -41,7 +41,7 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<KademliaSubject>] =
 /// Predicts the number of hops, provided that lookups send one request at a time and buckets hold random contacts.
 fn predicted_hops(plan: &Plan, cluster: &Cluster<Config>) -> Option<f64> {
     let config = cluster.config(NodeId(0));
-    let is_fault_free = plan.faults.is_empty() && plan.traps.is_empty() && plan.late.is_empty();
+    let is_fault_free = plan.faults.is_empty() && plan.triggers.is_empty() && plan.late.is_empty();
     let matches_model =
         config.alpha.get() == 1 && config.prefilled_buckets && config.flaw.is_none();
     (is_fault_free && matches_model).then(|| expected_hops(cluster.size(), config.k(), 2_000))

@@ -166,7 +166,7 @@ fn matches_model(plan: &Plan, cluster: &Cluster<Config>) -> bool {
     all == Probability::ALWAYS.ppm()
         && nodes(cluster).all(usual)
         && plan.faults.is_empty()
-        && plan.traps.is_empty()
+        && plan.triggers.is_empty()
         && plan.network.link.loss.is_never()
 }
 

@@ -48,7 +48,7 @@ pub(super) const THEORETICAL_VALUES: &[TheoreticalValue<SwimSubject>] = &[Theore
 fn ideal_config<'a>(plan: &Plan, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
     let link = &plan.network.link;
-    let is_ideal = plan.traps.is_empty()
+    let is_ideal = plan.triggers.is_empty()
         && plan.late.is_empty()
         && plan.network.overrides.is_empty()
         && link.loss.is_never()

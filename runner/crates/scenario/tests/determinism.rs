@@ -20,7 +20,7 @@ use sim_core::internal::adversary::ByzantineBehaviour;
 use sim_core::internal::fault::FaultKind;
 use sim_core::internal::plan::{AffectedNodeLimit, Plan, RequestPacing, SeedChange};
 use sim_core::internal::rng::RootRngKeys;
-use sim_core::internal::trap::Trigger;
+use sim_core::internal::trigger::Trigger;
 use sim_core::protocol::{Cluster, SyncOutcome, Tag};
 use sim_core::{Context, MachineId, NodeId};
 use sim_scenario::swarm::{
@@ -143,7 +143,7 @@ fn drawn(seed: u64) -> Plan {
             late: (ms(1), ms(100)),
         }),
         priorities: Some(MessagePrioritySettings { latency: (ms(1), ms(50)), changes: 2 }),
-        traps: Some(TriggeredFaultSettings {
+        triggers: Some(TriggeredFaultSettings {
             at: vec![Trigger::Role("node")],
             count: 3,
             after: (ms(0), ms(50)),

@@ -469,8 +469,8 @@ impl<'a> Shrinker<'a> {
             let result = self.oracle.try_control(&draft, 1, &self.deadline);
             self.oracle.control.is_same_code() && result == ReferenceRunResult::Passed(1)
         };
-        let has_trap = draft.has_triggers();
-        let depends_on_events = has_trap || draft.has("schedule");
+        let has_trigger = draft.has_triggers();
+        let depends_on_events = has_trigger || draft.has("schedule");
         let optional = (depends_on_events && !is_applied()).then(|| scalar("optional"));
         draft.with_at(&draft::path(&["expect", "schedule"]), optional)
     }
@@ -614,7 +614,7 @@ fn prepare(search: &mut Shrinker<'_>, has_drawn_faults: bool) {
     {
         search.try_candidate(patient);
     }
-    if pins::resolve_traps(search) && has_drawn_faults {
+    if pins::resolve_triggers(search) && has_drawn_faults {
         // A swarm's triggered fault may have occurred many times. Unless each occurrence counts, a search that removes
         // most of them would seem to have made the scenario larger.
         search.before.faults = search.before.faults.max(Counterexample::of(search).size.faults);

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use sim_core::internal::id::TextWithNodeIds;
 use sim_core::internal::plan::{Endpoint, Plan};
-use sim_core::internal::trap;
+use sim_core::internal::trigger;
 use sim_core::protocol::MessageKindId;
 use sim_core::{ClientId, MachineId, NodeId};
 
@@ -25,10 +25,10 @@ pub fn timer(timer: &dyn fmt::Debug) -> String {
 /// Placeholder machine IDs, each with the word that a scenario uses for it. A triggered fault uses these to refer to
 /// nodes that are not known until its trigger fires.
 const PLACEHOLDERS: [(MachineId, &str); 4] = [
-    (trap::IT, "it"),
-    (trap::RECEIVER, "receiver"),
-    (trap::another(0), "another"),
-    (trap::REST, "rest"),
+    (trigger::IT, "it"),
+    (trigger::RECEIVER, "receiver"),
+    (trigger::another(0), "another"),
+    (trigger::REST, "rest"),
 ];
 
 /// The display names of a cluster's nodes, as used in traces, errors and results.

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use super::traps::ArmedTraps;
+use super::triggers::ArmedTriggers;
 use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
@@ -148,7 +148,7 @@ impl RunState {
         self.deadlines.stop();
         self.network.stop_losses();
         self.swap = self.swap.take().filter(|swap| swap.done().is_some());
-        self.armed = ArmedTraps::default();
+        self.armed = ArmedTriggers::default();
         self.armed.expires = Time::MAX;
         let pending = (0..).zip(&self.plan.faults).filter(|(_, fault)| fault.at > self.now);
         self.cancelled_faults.extend(pending.map(|(index, _)| index));

@@ -75,14 +75,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Lets the time limits count from the end of the fault that a trigger has just added at `index`, instead of the latest
     /// time at which that could have ended. Otherwise they would keep the run from ending early.
-    pub(super) fn count_limits_from_fault(&mut self, trap: usize, index: usize) {
+    pub(super) fn count_limits_from_fault(&mut self, trigger: usize, index: usize) {
         let state = &mut self.state;
         if state.timing_mut().plan.early_end.is_none() {
             return;
         }
         let fault = &state.plan.faults[index];
         let over = fault.until.unwrap_or(fault.at).saturating_add(Duration::from_nanos(1));
-        state.plan.traps[trap].until = over;
+        state.plan.triggers[trigger].until = over;
         state.deadlines.count_from(state.plan.calm_from());
         if let Some(end) = state.node_workload_end() {
             self.queue.push_before_all(end, Event::WorkloadEnds);

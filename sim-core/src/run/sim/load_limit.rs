@@ -55,8 +55,8 @@ impl RunState {
         let now = self.now;
         self.plan.clients.until = now;
         // A fault that has already been triggered is in the schedule, and so keeps its length.
-        for trap in &mut self.plan.traps {
-            trap.until = trap.until.min(now.saturating_add(Duration::from_nanos(1)));
+        for trigger in &mut self.plan.triggers {
+            trigger.until = trigger.until.min(now.saturating_add(Duration::from_nanos(1)));
         }
         self.armed.expires = now;
         let calm = self.plan.calm_from();

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::early_end::RecoveryWatch;
 use super::load_limit::LoadCount;
-use super::traps::ArmedTraps;
+use super::triggers::ArmedTriggers;
 use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::{Context, Effect};
@@ -74,7 +74,7 @@ impl TimingState {
             || triggers.any(|(it, count)| count.phase != Phase::Over && it.from <= now)
     }
 
-    pub(super) fn arm(&self, now: Time, armed: &mut ArmedTraps) {
+    pub(super) fn arm(&self, now: Time, armed: &mut ArmedTriggers) {
         armed.watch_steps |= self.is_watching(now);
         let starts = self.plan.triggers.iter().map(|it| it.from).chain(self.plan.survey_from);
         armed.expires = starts.filter(|from| *from > now).fold(armed.expires, Time::min);
@@ -205,7 +205,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             counts,
             plan,
         }));
-        self.arm_traps();
+        self.arm_triggers();
     }
 
     pub(crate) fn timing_log(&self) -> Option<&TimingLog> {
@@ -327,18 +327,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let EffectTrigger { starts, until, .. } = timing.plan.triggers[index];
         self.state.armed.expires = now;
         match starts {
-            Triggered::Fault(trap) => {
+            Triggered::Fault(trigger) => {
                 let first = self.state.plan.faults.len();
                 // A nanosecond later, the fault follows its whole instant, as one with a fixed time would. That lets shrinking
                 // replace the trigger. Without any latency, however, the rest of the request fits into that instant.
                 let is_instant =
                     number == 0 || self.state.plan.network.link.latency.shortest().is_zero();
-                self.state.fire(trap, machine, is_instant);
+                self.state.fire(trigger, machine, is_instant);
                 if self.state.plan.faults.len() == first {
                     return;
                 }
-                self.queue_trap_faults(machine, first);
-                self.count_limits_from_fault(trap, first);
+                self.queue_triggered_faults(machine, first);
+                self.count_limits_from_fault(trigger, first);
             }
             // At its own time, the line is about to be sent anyway.
             Triggered::ScriptLine if until <= now => {}

@@ -18,7 +18,7 @@ use super::request_log::RequestLog;
 use super::shared_clocks::SharedClocks;
 use super::swap::ReplySwapper;
 use super::sync_delays::SyncDelays;
-use super::traps::{ArmedTraps, TriggeredFaultStates};
+use super::triggers::{ArmedTriggers, TriggeredFaultStates};
 use crate::contract::decide::SharedDecider;
 use crate::contract::supervision::Supervision;
 use crate::environment::clock::Clock;
@@ -70,14 +70,14 @@ pub(super) struct RunState {
     pub(super) intercepted: bool,
     /// Whether a checker, a trace or a fault trigger needs to see each completed step.
     pub(super) observed: bool,
-    /// Whether a trap watches roles, or a checker looks at all running nodes.
+    /// Whether a trigger watches roles, or a checker looks at all running nodes.
     pub(super) cluster_observed: bool,
     /// Whether anything needs to see the input of a step before its handler runs.
     pub(super) inputs_observed: bool,
     /// The total number of active adversaries, summed over all nodes.
     pub(super) adversaries: usize,
-    pub(super) traps: TriggeredFaultStates,
-    pub(super) armed: ArmedTraps,
+    pub(super) triggers: TriggeredFaultStates,
+    pub(super) armed: ArmedTriggers,
     pub(super) timing: Option<Box<TimingState>>,
     pub(super) admin_tasks: Option<Rc<AdminTasks>>,
     pub(super) supervisions: Supervisions,
@@ -112,7 +112,7 @@ pub(super) enum InitialEvent {
     FaultBegins(u32),
     FaultEnds(u32),
     Start(MachineId),
-    TrapSet(u32),
+    TriggerArmed(u32),
 }
 
 impl RunState {
@@ -128,7 +128,7 @@ impl RunState {
         assert_eq!(configs, plan.nodes, "the cluster must have one config for each node");
         plan.add_twin_machines();
         let keys = RootRngKeys::new(seed);
-        let traps = TriggeredFaultStates::new(&plan);
+        let triggers = TriggeredFaultStates::new(&plan);
         let mut network = Network::new(keys.network, plan.machines(), &plan.network);
         network.limit(&plan.traffic);
         let swap = plan.swaps_a_reply.then(|| Box::new(ReplySwapper::new(&keys, &plan)));
@@ -155,7 +155,7 @@ impl RunState {
             intercepted: false,
             inputs_observed: false,
             adversaries: 0,
-            armed: ArmedTraps::default(),
+            armed: ArmedTriggers::default(),
             timing: None,
             admin_tasks,
             supervisions: Supervisions::default(),
@@ -167,7 +167,7 @@ impl RunState {
             running: None,
             poisoned: false,
             plan,
-            traps,
+            triggers,
             decider,
         }
     }
@@ -209,9 +209,9 @@ impl RunState {
                 plan(fault.at, InitialEvent::FaultBegins(number));
             }
         }
-        for (number, trap) in (0..).zip(&self.plan.traps) {
-            if trap.targets_current_role() {
-                plan(trap.from, InitialEvent::TrapSet(number));
+        for (number, trigger) in (0..).zip(&self.plan.triggers) {
+            if trigger.targets_current_role() {
+                plan(trigger.from, InitialEvent::TriggerArmed(number));
             }
         }
     }

@@ -57,18 +57,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         planned: Option<usize>,
     ) -> Option<usize> {
         let cause = input.cause();
-        let trapped = self.notice_step(machine, &cause, effects);
-        if trapped.is_none() && self.state.decider.is_none() {
+        let triggered = self.notice_step(machine, &cause, effects);
+        if triggered.is_none() && self.state.decider.is_none() {
             return planned;
         }
         // Remember when the fault trigger expires. The process must restart by that time, even if a disk flush delays
         // the crash.
-        let (trapped, over) = trapped.unzip();
+        let (triggered, over) = triggered.unzip();
         let over = over.unwrap_or(Time::MAX);
         let effects = effects.len();
         let step = PendingStep { machine, cause, effects };
-        let wanted = ask(self.state.decider.as_ref(), trapped, |decider, trapped| {
-            decider.crash(&step, trapped)
+        let wanted = ask(self.state.decider.as_ref(), triggered, |decider, triggered| {
+            decider.crash(&step, triggered)
         });
         let Some(crash) = wanted.filter(|crash| crash.after <= effects && self.may_crash(machine))
         else {

@@ -64,8 +64,8 @@ impl DecisionHook for ChainedDecider {
         self.decide_in_turn(drawn, |decider, drawn| decider.crash(step, drawn))
     }
 
-    fn trap(&mut self, trap: usize, drawn: RngKey) -> RngKey {
-        self.decide_in_turn(drawn, |decider, drawn| decider.trap(trap, drawn))
+    fn trigger(&mut self, trigger: usize, drawn: RngKey) -> RngKey {
+        self.decide_in_turn(drawn, |decider, drawn| decider.trigger(trigger, drawn))
     }
 
     fn crash_point(&mut self, machine: MachineId, effects: usize, drawn: usize) -> usize {

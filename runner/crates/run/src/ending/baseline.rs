@@ -22,7 +22,7 @@ pub(crate) fn lasting_faults(run: &dyn Continuation, rule: &EndingRule) -> Optio
     let lasting: Vec<Fault> =
         active.filter(|fault| !changes_cluster(fault)).chain(changes).cloned().collect();
     // Crashes in the middle of a step, and tampered messages, are not in the list.
-    let has_others = lasting.len() < run.plan().faults.len() || !run.plan().traps.is_empty();
+    let has_others = lasting.len() < run.plan().faults.len() || !run.plan().triggers.is_empty();
     (has_others || rule.has_actions).then_some(lasting)
 }
 
@@ -45,7 +45,7 @@ pub(crate) fn replace_faults(
         inputs.script.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
     }
     inputs.plan.faults = faults;
-    inputs.plan.traps.clear();
+    inputs.plan.triggers.clear();
     // The load stays the same.
     if let Some(timing) = inputs.plan.timing.as_mut().map(Arc::make_mut) {
         timing.triggers.clear();

@@ -3,7 +3,7 @@
 use sim_core::chance::Probability;
 use sim_core::internal::engine::{Continuation, NodeView, Simulator};
 use sim_core::internal::fault::{DiskFault, Fault, FaultKind, FaultTargets};
-use sim_core::internal::trap::TriggeredAction;
+use sim_core::internal::trigger::TriggeredAction;
 use sim_core::internal::{EndingStep, ProcessStatus};
 use sim_core::subject::Readiness;
 use sim_core::{MachineId, NodeId, Time};
@@ -226,7 +226,7 @@ fn only_fault(run: &dyn Continuation) -> Option<&Fault> {
     let (plan, counters) = (run.plan(), run.counters());
     let mut faults = plan.faults.iter().filter(|fault| fault.at <= run.now());
     let has_unlisted = counters.lost + counters.cut_steps > 0
-        || plan.traps.iter().any(|trap| matches!(trap.blow, TriggeredAction::Tamper(_)));
+        || plan.triggers.iter().any(|trigger| matches!(trigger.action, TriggeredAction::Tamper(_)));
     faults.next().filter(|_| !has_unlisted && faults.next().is_none())
 }
 

@@ -70,7 +70,7 @@ enum DecisionStreamId {
     Choice(MachineId),
     Entropy(MachineId),
     CrashPoint(MachineId),
-    Trap(usize),
+    Trigger(usize),
     Left(MachineId),
     Gap(ClientId),
     Stream(ClientId),
@@ -215,7 +215,7 @@ impl DecisionLog {
             DecisionStreamId::Choice(machine) => ("choices", node(machine)),
             DecisionStreamId::Entropy(machine) => ("entropy", node(machine)),
             DecisionStreamId::CrashPoint(machine) => ("crash_points", node(machine)),
-            DecisionStreamId::Trap(number) => ("triggered", number.to_string()),
+            DecisionStreamId::Trigger(number) => ("triggered", number.to_string()),
             DecisionStreamId::Left(machine) => ("left_by_crashes", node(machine)),
             DecisionStreamId::Gap(client) => ("client_gaps", client.to_string()),
             DecisionStreamId::Stream(client) => ("client_streams", client.to_string()),
@@ -270,8 +270,8 @@ impl DecisionHook for DecisionLog {
         self.decide(&DecisionStreamId::Entropy(machine), drawn).is
     }
 
-    fn trap(&mut self, trap: usize, drawn: RngKey) -> RngKey {
-        self.decide(&DecisionStreamId::Trap(trap), drawn).is
+    fn trigger(&mut self, trigger: usize, drawn: RngKey) -> RngKey {
+        self.decide(&DecisionStreamId::Trigger(trigger), drawn).is
     }
 
     fn crash_point(&mut self, machine: MachineId, _: usize, drawn: usize) -> usize {

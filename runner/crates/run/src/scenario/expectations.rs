@@ -40,7 +40,7 @@ pub struct Expectations {
     /// The line number and description of each entry in the scenario's `schedule` section.
     pub schedule: Vec<(usize, String)>,
     /// The line number and description of each conditional fault (a fault with `when`) in the scenario.
-    pub traps: Vec<(usize, String)>,
+    pub triggers: Vec<(usize, String)>,
 }
 
 /// The other details of a scenario that affect the verdict.

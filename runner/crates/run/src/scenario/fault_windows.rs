@@ -34,11 +34,12 @@ pub(crate) fn of(scenario: &RunnableScenario) -> Vec<FaultWindow> {
         }
     });
     // The engine does not record when a trigger fired, so this is the whole period in which its fault can be active.
-    let triggered = plan.traps.iter().zip(&outline.traps).map(|(trap, (line, _))| FaultWindow {
-        from: trap.from,
-        until: if trap.lasting.is_some() { trap.until } else { Time::MAX },
-        name: format!("the fault on line {line}"),
-    });
+    let triggered =
+        plan.triggers.iter().zip(&outline.triggers).map(|(trigger, (line, _))| FaultWindow {
+            from: trigger.from,
+            until: if trigger.lasting.is_some() { trigger.until } else { Time::MAX },
+            name: format!("the fault on line {line}"),
+        });
     let mut windows: Vec<_> = timed.chain(triggered).collect();
     // A script usually waits for a fault to end, and then looks at what it did.
     if scenario.scripted_clients().start == 0 {

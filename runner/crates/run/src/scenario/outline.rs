@@ -47,7 +47,7 @@ pub(super) fn expectations(
         measures,
         words,
         schedule: outline.schedule.iter().map(|d| (d.line, d.anchor.clone())).collect(),
-        traps: outline.traps[..rules.faults.triggers].to_vec(),
+        triggers: outline.triggers[..rules.faults.triggers].to_vec(),
     }
 }
 

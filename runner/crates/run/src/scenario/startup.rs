@@ -33,7 +33,7 @@ pub(crate) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<Mea
         plan.end = plan.clients.from.saturating_add(LONGEST_WAIT).saturating_add(patience);
         plan.clients.until = plan.end;
         plan.faults.clear();
-        plan.traps.clear();
+        plan.triggers.clear();
         plan.until.clear();
         actions.clear();
         inputs.plan.timing = None;

@@ -7,13 +7,13 @@ use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::internal::fault::{ConnectionBreak, DiskFault, FaultCategory, FaultKind};
 use sim_core::internal::plan::{Endpoint, LinkSettings, NetworkSettings};
 use sim_core::internal::process::host::PACKET_KINDS;
-use sim_core::internal::trap::{self, MessageTampering, TriggeredAction};
+use sim_core::internal::trigger::{self, MessageTampering, TriggeredAction};
 use sim_core::{ClientId, MachineId, NodeId, NodeSet};
 
 use super::diagnostics::{Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, given, section, span};
 use super::network::{changed, link_setting, region, sets_nothing, usual};
 use super::topology::Topology;
-use super::{byzantine, sites, traps};
+use super::{byzantine, sites, triggers};
 use crate::error::suggestion::{SuggestedFix, cut, cut_entry, limit, remove, set, write};
 use crate::model::fault_types::FaultOperandKind;
 use crate::model::vocabulary::ProtocolVocabulary;
@@ -92,7 +92,7 @@ impl FaultEntryCompiler<'_, '_> {
         let FaultKind::Crash { machines, mid_step: true } = &fault else {
             return TriggeredAction::Fault(fault);
         };
-        if machines[..] != [trap::IT] {
+        if machines[..] != [trigger::IT] {
             let what = "with `mid_step`, only the node that triggers the fault can be crashed";
             self.error(what, set("crash", "it").or(remove("mid_step")));
         }
@@ -158,11 +158,11 @@ impl FaultEntryCompiler<'_, '_> {
         let is_placeholder = |end: &Endpoint| matches!(end, Endpoint::Machine(machine) if machine.index() >= topology.names.len());
         let named = ends.iter().filter(|end| !is_placeholder(end)).count();
         let others = match topology.sizes[..] {
-            _ if ends.contains(&Endpoint::Machine(trap::REST)) => {
+            _ if ends.contains(&Endpoint::Machine(trigger::REST)) => {
                 Err(("`rest` cannot be used with `isolate`", write("it")))
             }
             // The placeholder `rest` does not include the node that triggered the fault (`it`), so list both placeholders.
-            _ if named == 0 => Ok(vec![trap::IT, trap::REST]),
+            _ if named == 0 => Ok(vec![trigger::IT, trigger::REST]),
             // Reject a list that mixes node names with roles or placeholders, because a role or placeholder could resolve
             // to a node that is also listed by name.
             _ if named < ends.len() => Err((
@@ -215,7 +215,7 @@ impl FaultEntryCompiler<'_, '_> {
 
     fn length(&mut self) -> Option<DelayDistribution> {
         let FaultOperand::Length(length) = &self.named.value else { unreachable!("{OPERAND}") };
-        traps::bounded_delay(self.diagnostics, length)
+        triggers::bounded_delay(self.diagnostics, length)
     }
 
     fn partition(&mut self) -> Option<FaultKind> {
@@ -345,7 +345,7 @@ impl FaultEntryCompiler<'_, '_> {
     /// because several faults would be triggered independently.
     fn per_node(&mut self, kind: impl Fn(Vec<MachineId>) -> FaultKind) -> Vec<FaultKind> {
         let Some(machines) = self.machines() else { return Vec::new() };
-        if self.keys.when.is_some() || machines.iter().copied().any(trap::is_placeholder) {
+        if self.keys.when.is_some() || machines.iter().copied().any(trigger::is_placeholder) {
             return vec![kind(machines)];
         }
         machines.into_iter().map(|machine| kind(vec![machine])).collect()
@@ -416,7 +416,7 @@ impl FaultEntryCompiler<'_, '_> {
     fn towards(&mut self) -> Option<NodeSet> {
         let keys = self.keys;
         let nodes = self.nodes(&keys.towards)?;
-        if nodes.iter().any(|node| trap::is_placeholder(MachineId(node.0))) {
+        if nodes.iter().any(|node| trigger::is_placeholder(MachineId(node.0))) {
             let what = "`towards` cannot contain a role or a placeholder";
             let help = write(self.topology.first());
             return self.diagnostics.reject(&span(&keys.towards)?, what, help);
@@ -433,7 +433,7 @@ impl FaultEntryCompiler<'_, '_> {
         let towards = self.towards();
         let all = how?;
         if all.contains(&ByzantineBehaviour::Twins)
-            && machines.iter().flatten().copied().any(trap::is_placeholder)
+            && machines.iter().flatten().copied().any(trigger::is_placeholder)
         {
             let help = write(self.topology.first())
                 .because("the machine of a twin is added before the run begins");

@@ -6,7 +6,7 @@ use sim_core::chance::DelayDistribution;
 use sim_core::internal::fault::{Fault, FaultKind};
 use sim_core::internal::plan::{Endpoint, NetworkSettings};
 use sim_core::internal::timing::{EffectTrigger, Triggered};
-use sim_core::internal::trap::{TriggeredAction, TriggeredFault};
+use sim_core::internal::trigger::{TriggeredAction, TriggeredFault};
 use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
@@ -15,7 +15,7 @@ use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section,
 use super::fault_entry::FaultEntryCompiler;
 use super::topology::Topology;
 use super::upgrades::{self, PlannedUpgrade};
-use super::{byzantine, timing, traps};
+use super::{byzantine, timing, triggers};
 use crate::draw::behaviours::{BehaviourCycle, WrittenFault};
 use crate::error::suggestion::{cut_entry, remove, set, write};
 use crate::model::fault_types::{FaultTypeDefinition, KINDS};
@@ -30,8 +30,8 @@ use sim_text::suggest;
 pub(super) struct CompiledFaults {
     /// The faults that start at a fixed time, in the order of their entries.
     pub(super) faults: Vec<SpannedFault>,
-    pub(super) traps: Vec<TriggeredFault>,
-    /// For each triggered fault in `traps`, the scenario entry that defined it.
+    pub(super) triggers: Vec<TriggeredFault>,
+    /// For each triggered fault in `triggers`, the scenario entry that defined it.
     pub(super) entries: Vec<TriggeredFaultLocation>,
     /// The configuration changes made by `upgrade` faults, which refer to them by their indices.
     pub(super) upgrades: Vec<PlannedUpgrade>,
@@ -39,7 +39,7 @@ pub(super) struct CompiledFaults {
     pub(super) ambiguous: Vec<AmbiguousName>,
     /// The faults that are written as `link: all`, whether timed or triggered.
     pub(super) all_links: Vec<FaultKind>,
-    /// The triggers of the faults in `traps` that wait for an effect.
+    /// The events of the faults in `triggers` that wait for an effect.
     pub(super) effect_triggers: Vec<EffectTrigger>,
     /// The Byzantine faults that list several behaviours.
     pub(super) behaviours: Vec<BehaviourCycle>,
@@ -99,23 +99,26 @@ pub(super) fn faults(
         let cycle = |fault| BehaviourCycle::of(fault, &behaviours);
         if keys.when.is_some() {
             let has_receiver = section(&keys.when).is_some_and(|when| when.message.is_some());
-            let trap = traps::trap(diagnostics, vocabulary, named, (at, keys), calm);
-            let by_effect = (trap.as_ref())
-                .and_then(|trap| timing::of_fault(diagnostics, (topology, vocabulary), keys, trap));
+            let template =
+                triggers::triggered_fault(diagnostics, vocabulary, named, (at, keys), calm);
+            let by_effect = (template.as_ref()).and_then(|template| {
+                timing::of_fault(diagnostics, (topology, vocabulary), keys, template)
+            });
             let topology = &topology.with_placeholders(has_receiver);
             let mut compiler =
                 FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys };
             plan.all_links.extend(compiler.on_all_links());
-            for mut blow in compiler.actions() {
-                if let TriggeredAction::Fault(kind) = &mut blow {
+            for mut action in compiler.actions() {
+                if let TriggeredAction::Fault(kind) = &mut action {
                     upgrades::add(&mut plan.upgrades, topology, kind, (entry, span), None);
                 }
-                plan.behaviours.extend(cycle(WrittenFault::Triggered(plan.traps.len())));
+                plan.behaviours.extend(cycle(WrittenFault::Triggered(plan.triggers.len())));
                 plan.effect_triggers.extend(by_effect.clone().map(|mut trigger| {
-                    trigger.starts = Triggered::Fault(plan.traps.len());
+                    trigger.starts = Triggered::Fault(plan.triggers.len());
                     trigger
                 }));
-                plan.traps.extend(trap.clone().map(|trap| TriggeredFault { blow, ..trap }));
+                plan.triggers
+                    .extend(template.clone().map(|template| TriggeredFault { action, ..template }));
                 plan.entries.push(triggered("when"));
             }
             continue;
@@ -137,8 +140,8 @@ pub(super) fn faults(
             let fixed_time = by_role.is_none().then_some(at);
             upgrades::add(&mut plan.upgrades, topology, &mut kind, (entry, span), fixed_time);
             if let Some((_, role)) = by_role {
-                plan.behaviours.extend(cycle(WrittenFault::Triggered(plan.traps.len())));
-                plan.traps.push(traps::for_role(role, kind, (at, until)));
+                plan.behaviours.extend(cycle(WrittenFault::Triggered(plan.triggers.len())));
+                plan.triggers.push(triggers::for_role(role, kind, (at, until)));
                 plan.entries.push(triggered(role));
                 continue;
             }
@@ -163,7 +166,7 @@ fn warn_about_ineffective(
     // If anything else changes a link, a fault with the usual settings may be meant to restore them.
     let mut kinds = plan.faults.iter().map(|placed| &placed.fault.kind);
     let links_are_uniform = !has_swarm
-        && plan.traps.is_empty()
+        && plan.triggers.is_empty()
         && network.overrides.is_empty()
         && network.regions.of.iter().all(Option::is_none)
         && kinds.all(|kind| !matches!(kind, FaultKind::Link { link, .. } if *link != network.link));
@@ -258,7 +261,7 @@ fn check_is_timed(
 ) {
     if named.kind.tampers() {
         let what = format!("`{}` requires `when` with a `message` key", named.kind.key);
-        let help = traps::suggest_message_trigger(vocabulary);
+        let help = triggers::suggest_message_trigger(vocabulary);
         let help = if keys.at.is_some() { help.and(remove("at")) } else { help };
         diagnostics.error(&named.span, what, help);
     }

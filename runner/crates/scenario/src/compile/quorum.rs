@@ -10,7 +10,7 @@ use sim_core::internal::check::builtin;
 use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::internal::fault::{AvailabilityChange, Fault, FaultCategory, FaultTargets};
 use sim_core::internal::plan::{Endpoint, Plan};
-use sim_core::internal::trap::TriggeredFault;
+use sim_core::internal::trigger::TriggeredFault;
 use sim_core::{MachineId, NodeId, Time};
 
 use super::diagnostics::{Diagnostics, section};
@@ -33,7 +33,7 @@ pub(super) fn quorum(
     expect: &ExpectedProperties,
     (needed, roles): (usize, &dyn Fn() -> InitialRoles),
 ) {
-    let unplanned = document.swarm.is_some() || !plan.traps.is_empty();
+    let unplanned = document.swarm.is_some() || !plan.triggers.is_empty();
     if needed <= 1 || unplanned || may_change_members(facts, document, plan) {
         return;
     }
@@ -83,9 +83,10 @@ pub(super) fn quorum(
 /// Whether `needed` nodes are up and connected at some time after the last planned fault. They may be if a trigger can
 /// bring a node back.
 pub(super) fn remains(plan: &Plan, needed: usize) -> bool {
-    let repairs =
-        |trap: &TriggeredFault| trap.blow.family().outage() == Some(AvailabilityChange::Ends);
-    plan.traps.iter().any(repairs)
+    let repairs = |trigger: &TriggeredFault| {
+        trigger.action.family().outage() == Some(AvailabilityChange::Ends)
+    };
+    plan.triggers.iter().any(repairs)
         || QuorumChecker { plan, needed }.shortfall(plan.last_fault(), plan.end, None).is_none()
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use sim_core::Time;
 
 use sim_core::internal::fault::FaultCategory;
-use sim_core::internal::trap::TriggeredAction;
+use sim_core::internal::trigger::TriggeredAction;
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::faults::CompiledFaults;
@@ -25,8 +25,8 @@ pub(super) fn required_faults(
     let is_revival = |kind: &FaultCategory| {
         matches!(kind, FaultCategory::Restart | FaultCategory::Resume | FaultCategory::Start)
     };
-    let triggered = plan.traps.iter().zip(&plan.entries).filter(|(_, it)| it.number < entries);
-    let triggered = triggered.filter_map(|(trap, _)| match &trap.blow {
+    let triggered = plan.triggers.iter().zip(&plan.entries).filter(|(_, it)| it.number < entries);
+    let triggered = triggered.filter_map(|(trigger, _)| match &trigger.action {
         TriggeredAction::Fault(kind) => Some(kind.family()).filter(is_revival),
         _ => None,
     });

@@ -62,7 +62,7 @@ pub(super) fn swarm(
         clock_stops: pauses(diagnostics, "clock_stops", &faults.clock_stops, chaos),
         disks: disks(diagnostics, section(&spec.disk), faults, chaos),
         corrupt,
-        traps: None,
+        triggers: None,
         priorities: section(&spec.priorities)
             .and_then(|value| priorities(diagnostics, spec, value)),
         think: section(&spec.clients).and_then(|clients| think(diagnostics, document, clients)),

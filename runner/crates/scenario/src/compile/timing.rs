@@ -11,14 +11,14 @@ use sim_core::internal::process::host::PACKET_KINDS;
 use sim_core::internal::timing::{
     CountedNode, EarlyEnd, EffectTrigger, LoadLimit, TimingPlan, Triggered,
 };
-use sim_core::internal::trap::TriggeredFault;
+use sim_core::internal::trigger::TriggeredFault;
 use sim_core::protocol::MessageKindId;
 use sim_core::{Duration, Time};
 
 use super::clients::action_name;
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::topology::Topology;
-use super::traps;
+use super::triggers;
 use crate::error::suggestion::{remove, set, write};
 use crate::model::durations::time_after_load;
 use crate::model::vocabulary::ProtocolVocabulary;
@@ -66,12 +66,12 @@ pub(super) fn timing(
     })
 }
 
-/// Compiles `when.effect` for a fault whose other keys have given `trap`. The caller sets the index of that.
+/// Compiles `when.effect` for a fault whose other keys have given `trigger`. The caller sets the index of that.
 pub(super) fn of_fault(
     diagnostics: &mut Diagnostics<'_>,
     (topology, vocabulary): (&Topology, &ProtocolVocabulary),
     keys: &FaultOptions,
-    trap: &TriggeredFault,
+    trigger: &TriggeredFault,
 ) -> Option<EffectTrigger> {
     let at = keys.when.as_ref()?;
     let when = at.value.as_ref()?;
@@ -92,19 +92,19 @@ pub(super) fn of_fault(
     let numbers = numbers(diagnostics, effect);
     let node = counted_node(diagnostics, (topology, vocabulary), when, &at.span);
     // The fault begins just after its effect, and must be over just before `until`.
-    let length = trap.lasting.map_or(Duration::ZERO, DelayDistribution::shortest);
+    let length = trigger.lasting.map_or(Duration::ZERO, DelayDistribution::shortest);
     let needed =
-        length.as_nanos().saturating_add(trap.after.shortest().as_nanos()).saturating_add(3);
-    let latest = Time::from_nanos(trap.until.as_nanos().saturating_sub(needed));
-    if latest <= trap.from {
+        length.as_nanos().saturating_add(trigger.after.shortest().as_nanos()).saturating_add(3);
+    let latest = Time::from_nanos(trigger.until.as_nanos().saturating_sub(needed));
+    if latest <= trigger.from {
         let what = format!(
             "this fault cannot begin after {:?} and be over by {:?}",
-            trap.from, trap.until
+            trigger.from, trigger.until
         );
-        let later = (trap.from + length + Duration::from_secs(2)).since(Time::ZERO);
+        let later = (trigger.from + length + Duration::from_secs(2)).since(Time::ZERO);
         return diagnostics.reject(&at.span, what, set("until", later.to_string()));
     }
-    Some(EffectTrigger::new(node?, numbers?, trap.from..latest, Triggered::Fault(0)))
+    Some(EffectTrigger::new(node?, numbers?, trigger.from..latest, Triggered::Fault(0)))
 }
 
 fn counted_node(
@@ -119,7 +119,7 @@ fn counted_node(
             topology.node(diagnostics, &word).map(CountedNode::Named)
         }
         (None, Some(role)) => {
-            traps::named(diagnostics, role, role.value.as_deref()?, vocabulary.roles, "role")
+            triggers::named(diagnostics, role, role.value.as_deref()?, vocabulary.roles, "role")
                 .map(CountedNode::Role)
         }
         (Some(_), Some(role)) => {

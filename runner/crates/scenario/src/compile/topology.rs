@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use sim_core::internal::plan::{ClockDeviation, Endpoint};
-use sim_core::internal::trap;
+use sim_core::internal::trigger;
 use sim_core::{ClientId, MachineId, NodeId};
 
 use super::diagnostics::{Diagnostics, SpannedStr, given, section, span};
@@ -259,14 +259,14 @@ impl Topology {
         let placeholders =
             self.placeholders.as_ref().filter(|_| self.names.find(word).is_none())?;
         match word {
-            "it" => Some(trap::IT),
-            word if placeholders.role == Some(word) => Some(trap::IT),
-            "receiver" if placeholders.has_receiver => Some(trap::RECEIVER),
-            "rest" => Some(trap::REST),
+            "it" => Some(trigger::IT),
+            word if placeholders.role == Some(word) => Some(trigger::IT),
+            "receiver" if placeholders.has_receiver => Some(trigger::RECEIVER),
+            "rest" => Some(trigger::REST),
             "another" => {
                 let number = placeholders.others.get();
-                placeholders.others.set((number + 1).min(trap::MOST_OTHERS - 1));
-                Some(trap::another(number))
+                placeholders.others.set((number + 1).min(trigger::MOST_OTHERS - 1));
+                Some(trigger::another(number))
             }
             _ => None,
         }
@@ -496,9 +496,9 @@ impl Topology {
     /// The name of a node or client.
     pub(super) fn name(&self, end: Endpoint) -> String {
         match end {
-            Endpoint::Machine(trap::IT) => "it".into(),
-            Endpoint::Machine(trap::RECEIVER) => "receiver".into(),
-            Endpoint::Machine(trap::REST) => "rest".into(),
+            Endpoint::Machine(trigger::IT) => "it".into(),
+            Endpoint::Machine(trigger::RECEIVER) => "receiver".into(),
+            Endpoint::Machine(trigger::REST) => "rest".into(),
             Endpoint::Machine(machine) => self.names.node(NodeId(machine.0)),
             Endpoint::Client(client) => self.names.client(client),
         }

@@ -29,13 +29,13 @@ pub(crate) fn unvaried(
         fixed.push(format!("cluster size ({})", many(size.into(), "node")));
     }
     let planned = plan.faults.iter().map(|Fault { kind, .. }| kind.family());
-    let trapped = plan.traps.iter().map(|trap| trap.blow.family());
+    let triggered = plan.triggers.iter().map(|trigger| trigger.action.family());
     let jumps = generators.clock_jumps.as_ref().map(|_| FaultCategory::ClockJump);
     let kills = (!generators.kill_share.is_never()).then_some(FaultCategory::Kill);
     let mut families: Vec<FaultCategory> =
-        planned.chain(trapped).chain(swarm.families()).chain(jumps).chain(kills).collect();
+        planned.chain(triggered).chain(swarm.families()).chain(jumps).chain(kills).collect();
     let disables_minority = !swarm.remains.is_never();
-    if disables_minority || swarm.traps.is_some() {
+    if disables_minority || swarm.triggers.is_some() {
         families.extend([FaultCategory::Crash, FaultCategory::Pause, FaultCategory::Partition]);
         families.extend((disables_minority || tactics.is_some()).then_some(FaultCategory::Cut));
     }

@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use sim_core::internal::fault::FaultKind;
-use sim_core::internal::trap::is_placeholder;
+use sim_core::internal::trigger::is_placeholder;
 use sim_core::{NodeId, Time};
 
 use super::diagnostics::Diagnostics;

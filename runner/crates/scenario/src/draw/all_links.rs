@@ -5,7 +5,7 @@
 
 use sim_core::internal::fault::FaultKind;
 use sim_core::internal::plan::Endpoint;
-use sim_core::internal::trap::TriggeredAction;
+use sim_core::internal::trigger::TriggeredAction;
 use sim_core::{ClientId, MachineId};
 
 use super::{Case, Inputs};
@@ -21,7 +21,7 @@ pub(super) fn extend(inputs: &Inputs<'_>, run: &mut Case) {
 
     let timed = run.plan.faults.iter_mut().filter(|fault| !fault.origin.is_drawn());
     let timed = timed.map(|fault| &mut fault.kind);
-    let triggered = run.plan.traps.iter_mut().filter_map(|trap| match &mut trap.blow {
+    let triggered = run.plan.triggers.iter_mut().filter_map(|trigger| match &mut trigger.action {
         TriggeredAction::Fault(kind) => Some(kind),
         _ => None,
     });

@@ -3,7 +3,7 @@
 use sim_core::internal::adversary::ByzantineBehaviour;
 use sim_core::internal::fault::{Fault, FaultKind};
 use sim_core::internal::plan::Plan;
-use sim_core::internal::trap::TriggeredAction;
+use sim_core::internal::trigger::TriggeredAction;
 
 use super::{Case, Inputs};
 
@@ -36,7 +36,7 @@ impl WrittenFault {
             Self::Timed(written) => {
                 Some(&mut plan.faults.iter_mut().find(|fault| *fault == written)?.kind)
             }
-            Self::Triggered(index) => match &mut plan.traps.get_mut(*index)?.blow {
+            Self::Triggered(index) => match &mut plan.triggers.get_mut(*index)?.action {
                 TriggeredAction::Fault(kind) => Some(kind),
                 TriggeredAction::CutStep | TriggeredAction::Tamper(_) => None,
             },

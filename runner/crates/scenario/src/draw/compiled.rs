@@ -131,8 +131,8 @@ impl CompiledScenario {
         let (outline, required) = (&self.outline, &self.rules.faults);
         let drawn = outline.swarm.iter().flat_map(|swarm| swarm.families());
         let drawn = drawn.flat_map(|family| [Some(family), substitute(family)]).flatten();
-        let triggered = outline.plan.traps.iter().take(required.triggers);
-        let triggered = triggered.map(|trap| trap.blow.family());
+        let triggered = outline.plan.triggers.iter().take(required.triggers);
+        let triggered = triggered.map(|trigger| trigger.action.family());
         required.kinds.iter().copied().chain(drawn).chain(triggered).collect()
     }
 }

@@ -10,7 +10,7 @@ mod outages;
 mod permanent;
 mod priorities;
 mod shapes;
-mod traps;
+mod triggers;
 
 use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 use sim_core::internal::fault::{Fault, FaultKind, FaultOrigin};
@@ -41,7 +41,7 @@ enum SwarmFeature {
     Crash,
     Pause,
     Clog,
-    Traps,
+    Triggers,
     Think,
     Keys,
     PermanentFailures,
@@ -92,8 +92,8 @@ impl SwarmSettings {
             (SwarmFeature::Pause, self.pause.is_some(), Self::draw_pauses),
             (SwarmFeature::Clog, self.clog.is_some(), Self::draw_clogs),
             (SwarmFeature::ClockStops, self.clock_stops.is_some(), Self::draw_clock_stops),
-            (SwarmFeature::Traps, self.traps.is_some(), Self::draw_traps),
-            (SwarmFeature::LateCopies, self.traps.is_some(), Self::draw_late_copies),
+            (SwarmFeature::Triggers, self.triggers.is_some(), Self::draw_triggers),
+            (SwarmFeature::LateCopies, self.triggers.is_some(), Self::draw_late_copies),
             (SwarmFeature::IsolatedResume, self.pause.is_some(), Self::draw_isolated_resumes),
         ];
         for (feature, is_configured, draw_faults) in schedules {
@@ -250,7 +250,7 @@ const fn drawn_fault(at: Time, until: Option<Time>, kind: FaultKind) -> Fault {
 mod tests {
     use sim_core::internal::fault::FaultCategory;
     use sim_core::internal::plan::AffectedNodeLimit;
-    use sim_core::internal::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
+    use sim_core::internal::trigger::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
     use sim_core::protocol::MessageKindId;
 
     use super::*;
@@ -350,9 +350,9 @@ mod tests {
         let pause = swarm().crash;
         let at = vec![Trigger::Message(MessageKindId(0)), Trigger::Role("leader")];
         let span = (Duration::ZERO, Duration::from_secs(1));
-        let traps = Some(TriggeredFaultSettings { at, count: 1, after: span, lasting: span });
+        let triggers = Some(TriggeredFaultSettings { at, count: 1, after: span, lasting: span });
         let duplicate = Some((Probability::NEVER, Probability::from_percent(10)));
-        let swarm = SwarmSettings { pause, traps, duplicate, crash: None, ..swarm() };
+        let swarm = SwarmSettings { pause, triggers, duplicate, crash: None, ..swarm() };
         let (mut alone, mut copies) = (0, 0);
         for seed in 0..1_000 {
             let plan = swarm.draw(&base, &RootRngKeys::new(seed));
@@ -368,10 +368,10 @@ mod tests {
                 })
             };
             alone += u32::from(plan.faults.iter().any(wakes_alone));
-            let is_copy = |trap: &TriggeredFault| {
-                matches!(trap.blow, TriggeredAction::Tamper(MessageTampering::Copy(_)))
+            let is_copy = |trigger: &TriggeredFault| {
+                matches!(trigger.action, TriggeredAction::Tamper(MessageTampering::Copy(_)))
             };
-            copies += u32::from(plan.traps.iter().any(is_copy));
+            copies += u32::from(plan.triggers.iter().any(is_copy));
         }
         assert!(alone > 150 && copies > 150, "{alone} and {copies} of 1,000 seeds");
     }

@@ -24,7 +24,7 @@ use sim_core::internal::fault::FaultKind;
 use sim_core::internal::hash::content;
 use sim_core::internal::plan::Plan;
 use sim_core::internal::rng::RootRngKeys;
-use sim_core::internal::trap::{REST, Trigger};
+use sim_core::internal::trigger::{REST, Trigger};
 use sim_core::subject::{FaultClass, PermanentCrashTolerance};
 use sim_core::{Duration, MachineId, Time};
 use sim_yaml::Node;
@@ -88,7 +88,7 @@ pub(crate) struct SwarmRandomizer {
     may_end_early: bool,
     /// Whether triggered faults are allowed. They can affect any node, so they are disabled if the scenario exempts
     /// some nodes from faults.
-    may_trap_nodes: bool,
+    may_trigger_on_nodes: bool,
     /// Whether clients may stop sending requests while faults are still being injected.
     may_silence_clients: bool,
     /// Whether some runs have [`shifting_partitions`].
@@ -179,7 +179,7 @@ impl SwarmRandomizer {
         // Byzantine protocols gained nothing from runs that focus on one kind of fault.
         let may_focus = may_disrupt_anyone
             && !model.tolerates(FaultClass::Byzantine)
-            && swarm.as_ref().is_some_and(|swarm| swarm.traps.is_some())
+            && swarm.as_ref().is_some_and(|swarm| swarm.triggers.is_some())
             && lacks(&["swarm", "faults", "triggered"])
             && lacks(&["swarm", "enable_chance"]);
         let checks_history = (facts.properties.iter())
@@ -217,7 +217,7 @@ impl SwarmRandomizer {
             long_runs: None,
             checks_safety: has_invariants && !violates_a_goal,
             may_end_early,
-            may_trap_nodes: !spares_nodes,
+            may_trigger_on_nodes: !spares_nodes,
             may_silence_clients: model.tolerates(FaultClass::SilentClients)
                 && lacks(&["clients", "until"])
                 && lacks(&["clients", "from"]),
@@ -391,8 +391,8 @@ impl SwarmRandomizer {
             prefer_odd_clusters(&mut swarm, &mut about("parity"));
         }
         prefer_small_clusters(&mut swarm, &mut about("size"));
-        if !self.may_trap_nodes {
-            swarm.traps = None;
+        if !self.may_trigger_on_nodes {
+            swarm.triggers = None;
         }
         Tactics {
             randomizer: self,
@@ -537,7 +537,7 @@ fn healthy(swarm: &SwarmSettings, draw: &mut KeyedRng) -> SwarmSettings {
         clog: None,
         clock_stops: None,
         disks: DiskFaultSettings::healthy(),
-        traps: None,
+        triggers: None,
         ..swarm.clone()
     };
     if draw.below(2) == 0 {

@@ -30,7 +30,7 @@ pub struct ScenarioSettings {
     /// The limits of an exhaustive search, if the scenario has them.
     pub explore: Option<ExplorationLimits>,
     /// The line number and description of each triggered fault.
-    pub traps: Vec<(usize, String)>,
+    pub triggers: Vec<(usize, String)>,
     /// The seeds to run; never empty.
     pub seeds: Range<u64>,
     /// The coverage points and quantities to measure.

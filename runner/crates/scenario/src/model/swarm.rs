@@ -5,7 +5,7 @@ use sim_core::chance::Probability;
 use sim_core::internal::adversary::ByzantineBehaviour;
 use sim_core::internal::fault::FaultCategory;
 use sim_core::internal::plan::AffectedNodeLimit;
-use sim_core::internal::trap::Trigger;
+use sim_core::internal::trigger::Trigger;
 use sim_core::{Duration, Time};
 
 /// A range from which one value is drawn for each run. Both ends are included.
@@ -50,7 +50,7 @@ pub struct SwarmSettings {
     /// Random message priorities, which produce unusual delivery orders.
     pub priorities: Option<MessagePrioritySettings>,
     /// Faults that are triggered by protocol events.
-    pub traps: Option<TriggeredFaultSettings>,
+    pub triggers: Option<TriggeredFaultSettings>,
     /// How long a closed-loop client waits between a reply and its next request.
     pub think: Option<Span<Duration>>,
     /// The possible values for the number of keys. Each run picks a value uniformly at random. If the list is empty,
@@ -93,7 +93,7 @@ impl SwarmSettings {
             disks: DiskFaultSettings::healthy(),
             corrupt: None,
             priorities: None,
-            traps: None,
+            triggers: None,
             think: None,
             keys: Vec::new(),
             some_operations: false,
@@ -111,7 +111,7 @@ impl SwarmSettings {
         let may_come = [
             (FaultCategory::Partition, self.partition.is_some()),
             (FaultCategory::Cut, self.partition.is_some()),
-            (FaultCategory::Crash, self.crash.is_some() || self.traps.is_some()),
+            (FaultCategory::Crash, self.crash.is_some() || self.triggers.is_some()),
             (FaultCategory::Pause, self.pause.is_some()),
             (FaultCategory::Clog, self.clog.is_some()),
             (FaultCategory::ClockStops, self.clock_stops.is_some()),
@@ -300,17 +300,17 @@ pub struct MessagePrioritySettings {
     pub changes: u32,
 }
 
-/// Settings for random traps, which inject a fault when a given protocol event occurs.
+/// Settings for random triggers, which inject a fault when a given protocol event occurs.
 ///
 /// A fault at a fixed time rarely hits a narrow window, such as the moment when a leader has replicated an entry to
 /// only one follower. Triggering the fault on the leader's election makes it much more likely to hit that window.
 #[derive(Clone, Debug)]
 pub struct TriggeredFaultSettings {
-    /// The triggers to choose from for each trap.
+    /// The events to choose from for each trigger.
     pub at: Vec<Trigger>,
-    /// The maximum number of event-triggered faults (traps) to set up in a run.
+    /// The maximum number of event-triggered faults to set up in a run.
     pub count: u32,
-    /// Controls the delay between a trigger and its fault. Each trap picks a maximum delay from this range.
+    /// Controls the delay between an event and its fault. Each trigger picks a maximum delay from this range.
     pub after: Span<Duration>,
     /// The duration of a fault.
     pub lasting: Span<Duration>,

@@ -7,7 +7,7 @@ use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::internal::plan::{AdminRequests, ClientSettings, DiskSettings, Plan, RequestPacing};
 use sim_core::internal::rng::RootRngKeys;
 use sim_core::internal::timing::TimingPlan;
-use sim_core::internal::trap::TriggeredFault;
+use sim_core::internal::trigger::TriggeredFault;
 use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, Value, document, list, map, scalar};
@@ -63,7 +63,7 @@ pub fn standalone_scenario(
         chaos: _,
         disk,
         clients,
-        traps,
+        triggers,
         core,
         safety_only,
         end,
@@ -87,7 +87,7 @@ pub fn standalone_scenario(
         builder.config(&scenario.outline.config_variations.drawn(seed));
         builder.set("disk", Some(disk_section(disk)));
         builder.limit_triggers();
-        builder.faults(&traps[base.traps.len()..], facts);
+        builder.faults(&triggers[base.triggers.len()..], facts);
         builder.workload(&base.clients, clients, facts.operations);
         if let (Some(admin), None) = (admin, &base.admin) {
             builder.admin(admin, facts);
@@ -284,14 +284,14 @@ impl ScenarioBuilder<'_> {
     }
 
     /// Writes the scenario's original faults, followed by the timed and triggered faults that the seed generated.
-    fn faults(&mut self, traps: &[TriggeredFault], facts: &ProtocolMetadata) {
+    fn faults(&mut self, triggers: &[TriggeredFault], facts: &ProtocolMetadata) {
         let mut faults = self.written("faults");
         if self.plan.drawn_faults().any(|fault| !outages(fault).is_empty()) {
             allow_overlapping_outages(&mut faults);
         }
         let writer = FaultWriter { names: self.names, plan: self.plan };
         faults.extend(self.plan.drawn_faults().map(|fault| writer.fault(fault)));
-        faults.extend(traps.iter().map(|trap| writer.trap(trap, facts)));
+        faults.extend(triggers.iter().map(|trigger| writer.trigger(trigger, facts)));
         self.set("faults", (!faults.is_empty()).then(|| list(faults)));
     }
 

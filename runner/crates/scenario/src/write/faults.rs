@@ -7,7 +7,7 @@ use sim_core::internal::fault::{
     AvailabilityChange, ConnectionBreak, DiskFault, Fault, FaultCategory, FaultKind, FaultTargets,
 };
 use sim_core::internal::plan::{Endpoint, LinkSettings, Plan};
-use sim_core::internal::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
+use sim_core::internal::trigger::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
 use sim_core::{MachineId, Time};
 use sim_text::names::NodeNames;
 use sim_yaml::{Node, map, scalar};
@@ -52,8 +52,8 @@ pub(super) struct FaultWriter<'a> {
 type MapEntry = (&'static str, Node);
 
 impl FaultWriter<'_> {
-    pub(super) fn trap(&self, trap: &TriggeredFault, facts: &ProtocolMetadata) -> Node {
-        let moment = match &trap.when {
+    pub(super) fn trigger(&self, trigger: &TriggeredFault, facts: &ProtocolMetadata) -> Node {
+        let moment = match &trigger.when {
             Trigger::Role(role) => ("role", scalar(*role)),
             Trigger::Reached(point) => ("reached", scalar(*point)),
             Trigger::Message(kind) => {
@@ -65,7 +65,7 @@ impl FaultWriter<'_> {
             Trigger::Persisted => ("step", scalar("persisted")),
             Trigger::Effect => unreachable!("no generator draws a fault that waits for an effect"),
         };
-        let (what, extras) = match &trap.blow {
+        let (what, extras) = match &trigger.action {
             TriggeredAction::Fault(kind) => self.kind(kind),
             TriggeredAction::CutStep => {
                 (("crash", scalar("it")), vec![("mid_step", scalar("true"))])
@@ -80,20 +80,20 @@ impl FaultWriter<'_> {
                 (("drop", scalar("true")), Vec::new())
             }
         };
-        let strikes_nodes = matches!(trap.blow, TriggeredAction::Fault(_));
+        let strikes_nodes = matches!(trigger.action, TriggeredAction::Fault(_));
         let when = [
             Some(moment),
-            trap.nth.map(|nth| ("nth", scalar(nth.to_string()))),
-            (trap.chance != Probability::ALWAYS)
-                .then(|| ("chance", scalar(trap.chance.to_string()))),
-            strikes_nodes.then(|| ("after", delay(trap.after))),
-            (!trap.rest.is_zero()).then(|| ("every", scalar(trap.rest.to_string()))),
-            (trap.from > Time::ZERO)
-                .then(|| ("from", scalar(trap.from.since(Time::ZERO).to_string()))),
-            Some(("until", scalar(trap.until.since(Time::ZERO).to_string()))),
+            trigger.nth.map(|nth| ("nth", scalar(nth.to_string()))),
+            (trigger.chance != Probability::ALWAYS)
+                .then(|| ("chance", scalar(trigger.chance.to_string()))),
+            strikes_nodes.then(|| ("after", delay(trigger.after))),
+            (!trigger.rest.is_zero()).then(|| ("every", scalar(trigger.rest.to_string()))),
+            (trigger.from > Time::ZERO)
+                .then(|| ("from", scalar(trigger.from.since(Time::ZERO).to_string()))),
+            Some(("until", scalar(trigger.until.since(Time::ZERO).to_string()))),
         ];
         let when = ("when", map(when.into_iter().flatten()));
-        let lasting = trap.lasting.map(|lasting| ("lasting", delay(lasting)));
+        let lasting = trigger.lasting.map(|lasting| ("lasting", delay(lasting)));
         map([what].into_iter().chain(extras).chain([when]).chain(lasting))
     }
 

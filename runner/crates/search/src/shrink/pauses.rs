@@ -273,7 +273,7 @@ impl<'b, 's, 'a> PauseSearch<'b, 's, 'a> {
     /// Removes as many pauses as possible, and returns how many remain.
     fn minimise(mut self, Recorded { pauses, yields }: &Recorded) -> usize {
         self.drop_last();
-        self.use_fewest_traps();
+        self.use_fewest_triggers();
         if !self.accepts(Vec::from_iter(self.kept.last().cloned())) {
             // If the race had a single chance, one of the last places is usually enough.
             self.try_early_pauses(pauses, &[], QUICK_SUSPECTS, 1);
@@ -283,7 +283,7 @@ impl<'b, 's, 'a> PauseSearch<'b, 's, 'a> {
                 self.try_early_pauses(pauses, yields, MAX_EARLY_SUSPECTS, EARLY_VISITS);
             }
         }
-        self.use_fewest_traps();
+        self.use_fewest_triggers();
         self.kept.len()
     }
 
@@ -307,7 +307,7 @@ impl<'b, 's, 'a> PauseSearch<'b, 's, 'a> {
     }
 
     /// A listed pause sets its own trap, so the cheapest mode is enough. Unlike a drawn one, it applies to every seed.
-    fn use_fewest_traps(&mut self) {
+    fn use_fewest_triggers(&mut self) {
         self.batches.edit(&[&|_, draft| with_mode(draft, LISTING_MODE)]);
     }
 

@@ -23,13 +23,14 @@ pub(super) const EVERY: SeedPolicy = SeedPolicy::Every(32);
 
 /// Replaces event-triggered faults with fixed-time faults and schedule entries that reproduce what they did in the
 /// failing run.
-pub(super) fn resolve_traps(search: &mut Shrinker<'_>) -> bool {
-    with_resolved_traps(search, &search.best).is_some_and(|explicit| search.try_candidate(explicit))
+pub(super) fn resolve_triggers(search: &mut Shrinker<'_>) -> bool {
+    with_resolved_triggers(search, &search.best)
+        .is_some_and(|explicit| search.try_candidate(explicit))
 }
 
-/// Returns the candidate of [`resolve_traps`], or `None` if no fault is triggered by an event. The faults are taken from
-/// a run of `observed`, which is the current scenario or a beginning of it.
-pub(super) fn with_resolved_traps(
+/// Returns the candidate of [`resolve_triggers`], or `None` if no fault is triggered by an event. The faults are taken
+/// from a run of `observed`, which is the current scenario or a beginning of it.
+pub(super) fn with_resolved_triggers(
     search: &Shrinker<'_>,
     observed: &CandidateScenario,
 ) -> Option<CandidateScenario> {
@@ -45,7 +46,7 @@ pub(super) fn with_resolved_traps(
     faults.extend(explicit.sprung);
     let mut schedule = best.list("schedule").to_vec();
     schedule.extend(explicit.tampered.iter().map(|entry| as_node(entry)));
-    schedule.extend(explicit.trapped.iter().map(|(cut, lasting)| crash(cut, *lasting)));
+    schedule.extend(explicit.triggered.iter().map(|(cut, lasting)| crash(cut, *lasting)));
     Some(best.with_list("faults", faults).with_list("schedule", schedule))
 }
 

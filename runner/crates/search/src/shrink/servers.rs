@@ -58,8 +58,9 @@ pub(super) fn shrink(search: &mut Shrinker<'_>, has_drawn_faults: bool) {
 fn make_first_cuts(batches: &mut BatchSearch<'_, '_>, has_drawn_faults: bool) {
     let search = &mut *batches.search;
     let beginning = ending_at_violation(search, search.best.clone());
-    let resolved =
-        [&beginning, &search.best].into_iter().find_map(|it| pins::with_resolved_traps(search, it));
+    let resolved = [&beginning, &search.best]
+        .into_iter()
+        .find_map(|it| pins::with_resolved_triggers(search, it));
     if let Some(resolved) = resolved.as_ref().filter(|_| has_drawn_faults) {
         search.before.faults = search.before.faults.max(size::count_faults(resolved));
     }

@@ -166,7 +166,7 @@ fn rearrange(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) {
     if search.outage_limits.is_some() {
         search.seeds =
             SeedPolicy::Any { from: strategy.others_from, others: THOROUGH.alternative_seeds };
-        pins::resolve_traps(search);
+        pins::resolve_triggers(search);
     }
     while walk::is_worthwhile(search) && !search.is_over() {
         remove_parts(search, strategy, QUICK);

@@ -115,10 +115,10 @@ impl SweepSummary {
         }
         checklist.doubt(self.estimates.iter().filter_map(contradicted_prediction));
         if self.conditions.is_schedule_optional && self.broken_runs() == 0 {
-            checklist.qualify(self.untriggered_traps());
+            checklist.qualify(self.unfired_triggers());
         } else if !self.judges_sometimes() && self.broken_runs() == 0 {
             let enough = grouped(self.expectations.enough_seeds);
-            checklist.qualify(self.untriggered_traps().map(|VerdictReason { kind, text }| {
+            checklist.qualify(self.unfired_triggers().map(|VerdictReason { kind, text }| {
                 kind.with_text(format!(
                     "{text} (this is only enforced with {enough} or more seeds)"
                 ))
@@ -182,10 +182,11 @@ impl SweepSummary {
     }
 
     /// Describes each conditional fault (a fault with `when`) that no run triggered.
-    pub(super) fn untriggered_traps(&self) -> impl Iterator<Item = VerdictReason> + '_ {
-        let sprung = |trap: usize| self.totals.sprung.get(trap).is_some_and(|&times| times > 0);
-        let traps = self.expectations.traps.iter().enumerate();
-        traps.filter(move |(trap, _)| !sprung(*trap)).map(|(_, (line, what))| {
+    pub(super) fn unfired_triggers(&self) -> impl Iterator<Item = VerdictReason> + '_ {
+        let sprung =
+            |trigger: usize| self.totals.sprung.get(trigger).is_some_and(|&times| times > 0);
+        let triggers = self.expectations.triggers.iter().enumerate();
+        triggers.filter(move |(trigger, _)| !sprung(*trigger)).map(|(_, (line, what))| {
             NotApplied.with_text(format!(
                 "the fault `{what}` (line {line} of the scenario) was never triggered"
             ))
@@ -401,7 +402,7 @@ impl SweepSummary {
             }));
         }
         if self.judges_sometimes() && !self.conditions.is_schedule_optional {
-            reasons.extend(self.untriggered_traps());
+            reasons.extend(self.unfired_triggers());
         }
         reasons
     }

@@ -2,7 +2,7 @@
 
 use sim_core::chance::Probability;
 use sim_core::internal::plan::{Plan, RequestPacing};
-use sim_core::internal::trap::{Trigger, TriggeredAction};
+use sim_core::internal::trigger::{Trigger, TriggeredAction};
 use sim_core::{Duration, MachineId, Time};
 use sim_run::trace::descriptions;
 use sim_run::trace::named_environment::EnvironmentWithNames;
@@ -81,7 +81,7 @@ fn differs(plan: &Plan, base: &Plan) -> bool {
         || plan.disk != base.disk
         || clocks(plan) != clocks(base)
         || plan.faults != base.faults
-        || plan.traps != base.traps
+        || plan.triggers != base.triggers
         || (plan.core != base.core || plan.safety_only)
         || (plan.clients.keys, plan.clients.pace) != (base.clients.keys, base.clients.pace)
         || plan.clients.mix != base.clients.mix
@@ -105,10 +105,10 @@ fn describe_random_settings(
     lines.extend((!constants.is_empty()).then(|| format!("  config  {constants}")));
     lines.extend(clocks(plan).map(|clocks| format!("  clocks  {clocks}")));
     lines.extend(clients(plan, asked).map(|clients| format!("  clients {clients}")));
-    lines.extend(traps(environment));
+    lines.extend(triggers(environment));
     lines.extend(describe_liveness_scope(environment));
     let is_fault_free =
-        plan.faults.is_empty() && plan.traps.is_empty() && environment.actions.is_empty();
+        plan.faults.is_empty() && plan.triggers.is_empty() && environment.actions.is_empty();
     lines.extend(is_fault_free.then(|| "  no faults".into()));
     lines
 }
@@ -148,26 +148,26 @@ fn clients(plan: &Plan, asked: Option<&str>) -> Option<String> {
 }
 
 /// Describes the faults that are triggered when a node takes on a role or reaches a coverage point.
-fn traps(environment: &EnvironmentWithNames) -> impl Iterator<Item = String> + '_ {
-    environment.plan.traps.iter().filter_map(|trap| {
-        let moment = match &trap.when {
+fn triggers(environment: &EnvironmentWithNames) -> impl Iterator<Item = String> + '_ {
+    environment.plan.triggers.iter().filter_map(|trigger| {
+        let moment = match &trigger.when {
             Trigger::Role(role) => format!("becomes {role}"),
             Trigger::Reached(point) => format!("reaches {point}"),
             _ => return None,
         };
-        let blow = match &trap.blow {
+        let action = match &trigger.action {
             TriggeredAction::Fault(kind) => {
                 format!(
                     "{} after {}",
                     descriptions::fault_begins(environment, kind),
-                    durations::delay(trap.after)
+                    durations::delay(trigger.after)
                 )
             }
             _ => "crash it during that step".into(),
         };
-        let share = (trap.chance != Probability::ALWAYS)
-            .then(|| format!(", with probability {}", share(trap.chance)));
-        Some(format!("  trap    when a node {moment}: {blow}{}", share.unwrap_or_default()))
+        let share = (trigger.chance != Probability::ALWAYS)
+            .then(|| format!(", with probability {}", share(trigger.chance)));
+        Some(format!("  trap    when a node {moment}: {action}{}", share.unwrap_or_default()))
     })
 }
 

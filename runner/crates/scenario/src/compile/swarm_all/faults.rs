@@ -44,7 +44,7 @@ impl DefaultFaults<'_> {
         if !self.inputs.facts.sites.is_empty() {
             faults.fill_list(key!(buggify), [ALL.into()]);
         }
-        // Traps and `majority_remains` crash, pause and isolate nodes, so they need all three kinds of faults.
+        // Triggers and `majority_remains` crash, pause and isolate nodes, so they need all three kinds of faults.
         let may_disable =
             faults.has(key!(crash)) && faults.has(key!(pause)) && faults.has(key!(partition));
         self.triggered(faults, may_disable);
@@ -165,7 +165,7 @@ impl DefaultFaults<'_> {
             .fill(key!(late), self.range((10, 2_000)));
     }
 
-    /// Traps can strike any number of nodes, so they are left out if crashes or pauses are restricted.
+    /// Triggers can strike any number of nodes, so they are left out if crashes or pauses are restricted.
     fn triggered(&self, faults: &mut Faults<'_>, may_disable: bool) {
         let is_any = |limit: Option<&String>| limit.is_some_and(|limit| limit == ANY);
         let is_unrestricted = may_disable

@@ -9,7 +9,7 @@ use std::ops::Range;
 use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 use sim_core::internal::fault::FaultKind;
 use sim_core::internal::plan::Plan;
-use sim_core::internal::trap::{IT, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
+use sim_core::internal::trigger::{IT, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault};
 use sim_core::{Duration, Time};
 
 use super::single_faults;
@@ -19,7 +19,7 @@ use crate::model::swarm::Span;
 pub(super) const LINES: [Span<u64>; 4] = [(1, 1), (2, 5), (6, 20), (21, 60)];
 
 /// Returns the trigger of one crash during `period`, unless that is empty.
-pub(super) fn trap(
+pub(super) fn trigger(
     ((shortest, longest), kill_share): (Span<Duration>, Probability),
     (first, last): Span<u64>,
     (period, plan): (Range<Time>, &Plan),

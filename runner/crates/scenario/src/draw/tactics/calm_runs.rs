@@ -10,7 +10,7 @@ use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 use sim_core::internal::fault::{Fault, FaultKind, FaultOrigin};
 use sim_core::internal::plan::AffectedNodeLimit;
 use sim_core::internal::schedule::StepKind;
-use sim_core::internal::trap::{Trigger, TriggeredAction, TriggeredFault};
+use sim_core::internal::trigger::{Trigger, TriggeredAction, TriggeredFault};
 use sim_core::{Duration, MachineId, Time};
 use sim_yaml::Node;
 
@@ -112,7 +112,7 @@ impl CalmRuns {
         let is_open = times.into_iter().all(|path| at(written, path).is_none());
         let kinds = at(written, &["swarm", "faults"]).map_or(&[][..], Node::entries).iter();
         let kinds = kinds.filter(|(_, settings)| settings.get("lasting").is_some());
-        let may_aim = swarm.traps.is_some() && spared.is_empty();
+        let may_aim = swarm.triggers.is_some() && spared.is_empty();
         Self {
             kill_share,
             aimed_outage: swarm.crash.as_ref().filter(|_| may_aim).map(|crash| crash.lasting),
@@ -192,7 +192,7 @@ impl Drawing<'_> {
     fn fill_aimed_run(&mut self, run: &mut Case) {
         if run.plan.faults.is_empty()
             && run.actions.is_empty()
-            && run.plan.traps.is_empty()
+            && run.plan.triggers.is_empty()
             && let Some(fault) = self.choose(SHORT, |_| true, None)
         {
             let at = self.moment(run);
@@ -335,7 +335,7 @@ impl Drawing<'_> {
     fn after_request(&self, run: &mut Case, fault: &Choice, nth: u64, period: Range<Time>) {
         let kind = fault.what.clone();
         let (when, action) = (Trigger::Step(StepKind::Request), TriggeredAction::Fault(kind));
-        run.plan.traps.push(TriggeredFault {
+        run.plan.triggers.push(TriggeredFault {
             nth: Some(nth),
             from: period.start,
             after: single_faults::a_few_syncs(&run.plan),
@@ -353,16 +353,18 @@ impl Drawing<'_> {
     fn aim_crash_at(&mut self, lines: Span<u64>, run: &mut Case, period: Range<Time>) {
         let Some(outage) = self.runs.aimed_outage else { return };
         let settings = (outage, self.runs.kill_share);
-        let trap = aimed_crashes::trap(settings, lines, (period, &run.plan), self.draw);
-        run.plan.traps.extend(trap);
+        let trigger = aimed_crashes::trigger(settings, lines, (period, &run.plan), self.draw);
+        run.plan.triggers.extend(trigger);
     }
 
     /// Lengthens the chaos phase to the end of the last fault, and gives the recovery its additional time.
     fn make_room(&self, run: &mut Case) {
         let faults = run.plan.drawn_faults().map(|fault| fault.until.unwrap_or(fault.at));
         let actions = run.drawn_actions().map(|action| action.at);
-        let traps = run.plan.traps[self.tactics.base.traps.len()..].iter().map(|trap| trap.until);
-        let chaos = faults.chain(actions).chain(traps).fold(run.plan.chaos, Time::max);
+        let triggers = run.plan.triggers[self.tactics.base.triggers.len()..]
+            .iter()
+            .map(|trigger| trigger.until);
+        let chaos = faults.chain(actions).chain(triggers).fold(run.plan.chaos, Time::max);
         let (margin, plan) = (rest_margin(run.plan.clients.timeout), &mut run.plan);
         // The ending repeats the requests of clients, but a deadline or a final command does not wait.
         let has_clients = plan.clients.count > 0;

@@ -8,7 +8,7 @@ use sim_core::chance::{DelayDistribution, KeyedRng};
 use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::internal::fault::FaultKind;
 use sim_core::internal::plan::Plan;
-use sim_core::internal::trap::{IT, REST, Trigger, TriggeredAction, TriggeredFault, another};
+use sim_core::internal::trigger::{IT, REST, Trigger, TriggeredAction, TriggeredFault, another};
 
 use super::apart;
 use crate::draw::{ends, pick};
@@ -21,7 +21,7 @@ pub(super) fn leading_role(facts: &ProtocolMetadata) -> Option<&'static str> {
 }
 
 /// Builds a fault that disrupts every node soon after it takes on `role`. Times are multiples of `latency`.
-pub(super) fn trap(
+pub(super) fn trigger(
     role: &'static str,
     swarm: &SwarmSettings,
     plan: &Plan,

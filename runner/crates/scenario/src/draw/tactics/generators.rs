@@ -6,7 +6,7 @@ use sim_core::internal::hash::content;
 use sim_core::internal::plan::AdminRequests;
 use sim_core::internal::rng::RootRngKeys;
 use sim_core::internal::schedule::StepKind;
-use sim_core::internal::trap::{
+use sim_core::internal::trigger::{
     IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
 };
 use sim_core::protocol::MessageKindId;
@@ -22,7 +22,7 @@ use crate::model::durations::percent;
 
 /// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
 pub(crate) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut Case) {
-    if tactics.kind.faults != FaultStrategy::Mixed || tactics.swarm.traps.is_none() {
+    if tactics.kind.faults != FaultStrategy::Mixed || tactics.swarm.triggers.is_none() {
         return;
     }
     let (randomizer, plan) = (tactics.randomizer, &mut run.plan);
@@ -37,8 +37,8 @@ pub(crate) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut Case) {
         // Pause before the fault can be triggered again. This lets the protocol make some progress, so that the
         // next fault has something to disrupt.
         let rest = longest.saturating_add(percent(randomizer.latency, pick(&[0, 300], draw)));
-        let trap = TriggeredFault::set(when, random_action(plan.nodes, draw), plan.chaos);
-        plan.traps.push(TriggeredFault { chance, rest, lasting, ..trap });
+        let trigger = TriggeredFault::set(when, random_action(plan.nodes, draw), plan.chaos);
+        plan.triggers.push(TriggeredFault { chance, rest, lasting, ..trigger });
     }
 }
 
@@ -64,13 +64,13 @@ pub(crate) fn tamper(tactics: &Tactics<'_>, run: &mut Case) {
         };
         // Stop early enough that the last delayed message arrives before the fault-free phase begins.
         let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
-        let trap = TriggeredFault::set(
+        let trigger = TriggeredFault::set(
             Trigger::Message(kind(randomizer.all_messages, draw)),
             TriggeredAction::Tamper(tampering),
             until,
         );
         let chance = Probability::from_percent(pick(&[10, 40, 80], draw));
-        plan.traps.extend(is_allowed.then_some(TriggeredFault { chance, ..trap }));
+        plan.triggers.extend(is_allowed.then_some(TriggeredFault { chance, ..trigger }));
     }
 }
 
@@ -97,7 +97,7 @@ pub(crate) fn crash_permanently(tactics: &Tactics<'_>, run: &mut Case) {
 pub(crate) fn add_failovers(tactics: &Tactics<'_>, run: &mut Case) {
     if let FaultStrategy::Failovers(role) = tactics.kind.faults {
         let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("failover"));
-        run.plan.traps.push(failovers::trap(role, &tactics.swarm, &run.plan, latency, draw));
+        run.plan.triggers.push(failovers::trigger(role, &tactics.swarm, &run.plan, latency, draw));
     }
 }
 
@@ -157,14 +157,14 @@ pub(crate) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut Case) {
         fault.until.is_none_or(|until| until > started)
     });
     plan.sort_faults();
-    let mut drawn = plan.traps.split_off(tactics.base.traps.len());
-    drawn.retain(|trap| trap.until > started);
-    for mut trap in drawn {
-        trap.from = trap.from.max(started);
-        if !matches!(trap.blow, TriggeredAction::Tamper(_)) {
-            trap.rest = trap.rest.max(randomizer.startup);
+    let mut drawn = plan.triggers.split_off(tactics.base.triggers.len());
+    drawn.retain(|trigger| trigger.until > started);
+    for mut trigger in drawn {
+        trigger.from = trigger.from.max(started);
+        if !matches!(trigger.action, TriggeredAction::Tamper(_)) {
+            trigger.rest = trigger.rest.max(randomizer.startup);
         }
-        plan.traps.push(trap);
+        plan.triggers.push(trigger);
     }
 }
 
@@ -185,7 +185,7 @@ pub(crate) fn calm_down(tactics: &Tactics<'_>, run: &mut Case) {
     let randomizer = tactics.randomizer;
     if let Some(runs) = randomizer.calm_runs.as_ref().filter(|_| tactics.kind.is_calm) {
         let start = randomizer.first_fault(tactics.swarm.chaos);
-        run.plan.traps.truncate(tactics.base.traps.len());
+        run.plan.triggers.truncate(tactics.base.triggers.len());
         runs.replace_faults(tactics, start, run, &mut tactics.stream("calm run"));
     }
 }

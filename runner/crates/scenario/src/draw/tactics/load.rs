@@ -94,7 +94,7 @@ pub(super) fn count_requests(run: &mut Case, start: Time, latest: Time) {
 
 /// Ends a run soon after the service has recovered from its last fault, as in a table. The faults begin at `start`.
 pub(super) fn end_after_recovery(run: &mut Case, start: Time) {
-    if run.plan.faults.is_empty() && run.actions.is_empty() && run.plan.traps.is_empty() {
+    if run.plan.faults.is_empty() && run.actions.is_empty() && run.plan.triggers.is_empty() {
         return;
     }
     // The rest of the chaos phase would count as a fault.

@@ -124,7 +124,7 @@ pub(super) fn replace_faults(run: &mut Case, clusters: &[Losses], draw: &mut Key
     };
     plan.core.clear();
     plan.end = plan.end.min(plan.chaos.saturating_add(plan.clients.timeout));
-    plan.traps.clear();
+    plan.triggers.clear();
     plan.faults.clear();
     run.actions.clear();
     run.skips_liveness = true;

@@ -16,7 +16,7 @@ impl SweepSummary {
         let mut reasons = verdict.reasons().iter().chain(verdict.remarks());
         reasons.any(|reason| matches!(reason.kind, PointMissed | TooFewSeeds | LivenessNotSampled))
             || verdict.reasons().iter().any(|reason| reason.kind == AssertionUnreached)
-            || (!self.conditions.is_schedule_optional && self.untriggered_traps().next().is_some())
+            || (!self.conditions.is_schedule_optional && self.unfired_triggers().next().is_some())
             || self.no_point_reached().is_some()
     }
 

@@ -7,7 +7,7 @@ use super::TriggerEvent;
 use crate::contract::decide::StepCause;
 use crate::contract::protocol::MessageKindId;
 use crate::environment::schedule::StepKind;
-use crate::environment::trap::Trigger;
+use crate::environment::trigger::Trigger;
 
 /// An approximate set of triggers. Similar triggers share a bit, so there are false positives but no false negatives.
 #[derive(Clone, Copy, Default)]

@@ -1,4 +1,4 @@
-//! Tests for traps, which inject ordinary faults when the protocol reaches a trigger.
+//! Tests for triggers, which inject ordinary faults when a protocol event occurs.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -11,7 +11,7 @@ use sim_core::internal::fault::{Fault, FaultCategory, FaultKind};
 use sim_core::internal::plan::{Endpoint, Plan};
 use sim_core::internal::rng::RngKey;
 use sim_core::internal::schedule::StepKind;
-use sim_core::internal::trap::{
+use sim_core::internal::trigger::{
     IT, MessageTampering, RECEIVER, Trigger, TriggeredAction, TriggeredFault,
 };
 use sim_core::protocol::MessageKindId;
@@ -44,9 +44,9 @@ fn crash(machines: &[MachineId]) -> TriggeredAction {
     TriggeredAction::Fault(FaultKind::Crash { machines: machines.to_vec(), mid_step: false })
 }
 
-fn trapped(traps: &[TriggeredFault]) -> (TestSimulation, EventLog) {
+fn triggered(triggers: &[TriggeredFault]) -> (TestSimulation, EventLog) {
     let mut plan = two();
-    plan.traps = traps.to_vec();
+    plan.triggers = triggers.to_vec();
     simulate(test_setup(3, &plan, sends))
 }
 
@@ -55,10 +55,10 @@ fn started() -> Trigger {
 }
 
 #[test]
-fn a_trap_springs_after_its_trigger_and_its_fault_ends() {
+fn a_trigger_fires_after_its_event_and_its_fault_ends() {
     let set = TriggeredFault::set(Trigger::Reached("kept"), crash(&[IT]), at(90));
     let (after, lasting) = (ms(4).into(), Some(ms(5).into()));
-    let (run, log) = trapped(&[TriggeredFault { after, lasting, times: 1, ..set }]);
+    let (run, log) = triggered(&[TriggeredFault { after, lasting, times: 1, ..set }]);
     // The message is sent at 10 ms and received at 11 ms. The coverage point is reached when the write is durable, at
     // 13 ms.
     assert_eq!(log.when("s1! springs a trap"), [13_000]);
@@ -70,7 +70,7 @@ fn a_trap_springs_after_its_trigger_and_its_fault_ends() {
 #[test]
 fn a_fault_without_delay_begins_after_the_step() {
     let set = TriggeredFault::set(Trigger::Reached("kept"), crash(&[IT]), at(90));
-    let (_, log) = trapped(&[TriggeredFault { nth: Some(1), ..set }]);
+    let (_, log) = triggered(&[TriggeredFault { nth: Some(1), ..set }]);
     assert_eq!(log.when_nanos("s1! crashes"), [13_000_001]);
     assert!(log.has("s0 <- s1 2") || log.has("s1: -> n0 2"), "{log:?}");
 }
@@ -78,7 +78,7 @@ fn a_fault_without_delay_begins_after_the_step() {
 #[test]
 fn a_mid_step_crash_comes_right_after_the_effect_that_triggered_it() {
     let cut = |when| {
-        let (_, log) = trapped(&[TriggeredFault {
+        let (_, log) = triggered(&[TriggeredFault {
             nth: Some(1),
             ..TriggeredFault::set(when, TriggeredAction::CutStep, at(90))
         }]);
@@ -91,11 +91,11 @@ fn a_mid_step_crash_comes_right_after_the_effect_that_triggered_it() {
 }
 
 #[test]
-fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
+fn a_trigger_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
     let crashes = |nth, until: Option<Time>| {
         let set = TriggeredFault::set(Trigger::Role("node"), crash(&[IT]), at(90));
         let mut plan = two();
-        plan.traps = vec![TriggeredFault { nth, from: at(50), times: 1, ..set }];
+        plan.triggers = vec![TriggeredFault { nth, from: at(50), times: 1, ..set }];
         // Crash both nodes at 40 ms, and keep them down until the time given by `until`.
         let down = FaultKind::Crash { machines: vec![MachineId(0), MachineId(1)], mid_step: false };
         let down = until.map(|until| Fault::new(at(40), Some(until), down));
@@ -108,14 +108,14 @@ fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
 }
 
 #[test]
-fn the_message_that_triggers_a_trap_can_be_lost_delayed_or_duplicated() {
+fn the_message_that_fires_a_trigger_can_be_lost_delayed_or_duplicated() {
     let with = |tampering, nth| {
         let set = TriggeredFault::set(
             Trigger::Message(MessageKindId(0)),
             TriggeredAction::Tamper(tampering),
             at(90),
         );
-        trapped(&[TriggeredFault { nth: Some(nth), ..set }])
+        triggered(&[TriggeredFault { nth: Some(nth), ..set }])
     };
     let (run, log) = with(MessageTampering::Drop, 1);
     assert_eq!(log.when("s1 <- s0 1")[0], 21_000, "the first is lost");
@@ -132,9 +132,10 @@ fn the_message_that_triggers_a_trap_can_be_lost_delayed_or_duplicated() {
 }
 
 #[test]
-fn a_trap_respects_its_limit_cooldown_and_window() {
-    let sprung =
-        |trap: TriggeredFault| trapped(&[trap]).0.counters().sprung.first().copied().unwrap_or(0);
+fn a_trigger_respects_its_limit_cooldown_and_window() {
+    let sprung = |trigger: TriggeredFault| {
+        triggered(&[trigger]).0.counters().sprung.first().copied().unwrap_or(0)
+    };
     let pause = FaultKind::Pause { machines: vec![MachineId(1)] };
     let set = TriggeredFault::set(started(), TriggeredAction::Fault(pause), at(1_000));
     let set = TriggeredFault { lasting: Some(ms(1).into()), ..set };
@@ -149,9 +150,9 @@ fn a_trap_respects_its_limit_cooldown_and_window() {
 }
 
 #[test]
-fn the_faults_of_a_trap_end_with_it() {
+fn the_faults_of_a_trigger_end_with_it() {
     let set = TriggeredFault::set(started(), crash(&[MachineId(1)]), at(40));
-    let (_, log) = trapped(&[TriggeredFault { lasting: Some(ms(500).into()), times: 1, ..set }]);
+    let (_, log) = triggered(&[TriggeredFault { lasting: Some(ms(500).into()), times: 1, ..set }]);
     assert_eq!(log.when_nanos("crash ends"), [39_999_999]);
 }
 
@@ -159,7 +160,7 @@ fn the_faults_of_a_trap_end_with_it() {
 fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
     let cut = TriggeredFault::set(Trigger::Reached("kept"), TriggeredAction::CutStep, at(40));
     let mut plan = two();
-    plan.traps = vec![TriggeredFault { lasting: Some(ms(500).into()), times: 1, ..cut }];
+    plan.triggers = vec![TriggeredFault { lasting: Some(ms(500).into()), times: 1, ..cut }];
     let kind = FaultKind::Pause { machines: vec![MachineId(1)] };
     plan.faults = vec![Fault::new(at(40), None, kind)];
     let (run, log) = simulate(test_setup(3, &plan, sends));
@@ -168,7 +169,7 @@ fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
 }
 
 #[test]
-fn a_trap_can_affect_the_receiver_of_the_message() {
+fn a_trigger_can_affect_the_receiver_of_the_message() {
     let ends = |machine| vec![Endpoint::Machine(machine)];
     let cut = FaultKind::Cut { from: ends(RECEIVER), to: ends(IT) };
     let set = TriggeredFault::set(
@@ -176,20 +177,20 @@ fn a_trap_can_affect_the_receiver_of_the_message() {
         TriggeredAction::Fault(cut),
         at(90),
     );
-    let (run, log) = trapped(&[TriggeredFault { nth: Some(1), ..set }]);
+    let (run, log) = triggered(&[TriggeredFault { nth: Some(1), ..set }]);
     assert_eq!(log.when("s0 <- s1 2").len(), 0);
     assert_eq!(run.counters().faults[FaultCategory::Cut as usize], 1);
 }
 
 #[test]
-fn a_trap_changes_nothing_that_it_does_not_touch() {
+fn a_trigger_changes_nothing_that_it_does_not_touch() {
     let set = TriggeredFault::set(started(), crash(&[IT]), at(1_000));
-    let never = trapped(&[TriggeredFault { nth: Some(1_000), ..set }]).1;
-    assert_eq!(never.lines(), trapped(&[]).1.lines());
+    let never = triggered(&[TriggeredFault { nth: Some(1_000), ..set }]).1;
+    assert_eq!(never.lines(), triggered(&[]).1.lines());
 }
 
 #[test]
-fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
+fn the_faults_of_a_trigger_give_the_same_run_when_they_are_planned() {
     let mut plan = plan(2, ms(1), 100);
     let latency = DelayDistribution::Uniform { from: ms(1), to: ms(7) };
     plan.network.link.latency = latency;
@@ -201,12 +202,12 @@ fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
     );
     let (after, lasting) =
         (DelayDistribution::Uniform { from: ms(0), to: ms(9) }, Some(ms(3).into()));
-    plan.traps =
+    plan.triggers =
         vec![TriggeredFault { after, lasting, chance: Probability::from_percent(60), ..set }];
-    let (run, trapped) = simulate(test_setup(3, &plan, sends));
+    let (run, triggered) = simulate(test_setup(3, &plan, sends));
     let faults: Vec<Fault> = run.plan().faults.clone();
     assert!(faults.len() > 1, "{faults:?}");
-    plan.traps.clear();
+    plan.triggers.clear();
     plan.faults = faults;
     plan.faults.sort_by_key(|fault| fault.at);
     let planned = simulate(test_setup(3, &plan, sends)).1;
@@ -215,17 +216,17 @@ fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
         let sprung = |line: &String| line.ends_with("springs a trap");
         lines.into_iter().filter(|(_, line)| !sprung(line)).collect::<Vec<_>>()
     };
-    assert_eq!(without(&planned), without(&trapped));
+    assert_eq!(without(&planned), without(&triggered));
 }
 
 #[test]
-fn a_decider_sees_and_replaces_the_draws_of_a_trap() {
-    /// Records the trap's random keys, and replaces them with a constant.
+fn a_decider_sees_and_replaces_the_draws_of_a_trigger() {
+    /// Records the trigger's random keys, and replaces them with a constant.
     struct FixedRngKeyHook(Vec<RngKey>);
 
     impl DecisionHook for FixedRngKeyHook {
-        fn trap(&mut self, trap: usize, drawn: RngKey) -> RngKey {
-            assert_eq!(trap, 0);
+        fn trigger(&mut self, trigger: usize, drawn: RngKey) -> RngKey {
+            assert_eq!(trigger, 0);
             self.0.push(drawn);
             RngKey::new(7)
         }
@@ -233,7 +234,7 @@ fn a_decider_sees_and_replaces_the_draws_of_a_trap() {
 
     let mut plan = two();
     let set = TriggeredFault::set(started(), crash(&[MachineId(1)]), at(90));
-    plan.traps = vec![TriggeredFault { chance: Probability::from_percent(50), ..set }];
+    plan.triggers = vec![TriggeredFault { chance: Probability::from_percent(50), ..set }];
     let mut setup = test_setup(3, &plan, sends);
     let decider = Rc::new(RefCell::new(FixedRngKeyHook(Vec::new())));
     setup.decider = Some(decider.clone());

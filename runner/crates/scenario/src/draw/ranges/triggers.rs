@@ -1,9 +1,9 @@
-//! Generates traps, which are faults triggered by protocol events.
+//! Generates faults that are triggered by protocol events.
 
 use sim_core::chance::{DelayDistribution, KeyedRng, Probability};
 use sim_core::internal::fault::FaultKind;
 use sim_core::internal::plan::{Endpoint, Plan};
-use sim_core::internal::trap::{
+use sim_core::internal::trigger::{
     IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
 };
 use sim_core::{Duration, MachineId, Time};
@@ -12,25 +12,27 @@ use super::{between, u32_below};
 use crate::draw::pick;
 use crate::model::swarm::SwarmSettings;
 
-/// The probability that a trap fires when its trigger occurs is chosen from these percentages. If traps always fired,
-/// the protocol might never make enough progress for a fault to expose a bug.
+/// The probability that a trigger fires when its event occurs is chosen from these percentages. If triggers always
+/// fired, the protocol might never make enough progress for a fault to expose a bug.
 const FIRE_PERCENTS: [u32; 3] = [100, 50, 10];
 
 impl SwarmSettings {
-    pub(super) fn draw_traps(&self, plan: &mut Plan, draw: &mut KeyedRng) {
-        let Some(traps) = &self.traps else { return };
-        for _ in 0..=u32_below(draw, traps.count) {
-            let when = pick(&traps.at, draw);
-            let blow = blow(draw);
+    pub(super) fn draw_triggers(&self, plan: &mut Plan, draw: &mut KeyedRng) {
+        let Some(triggers) = &self.triggers else { return };
+        for _ in 0..=u32_below(draw, triggers.count) {
+            let when = pick(&triggers.at, draw);
+            let action = action(draw);
             let chance = Probability::from_percent(pick(&FIRE_PERCENTS, draw));
-            let after =
-                DelayDistribution::Uniform { from: Duration::ZERO, to: between(draw, traps.after) };
-            let (from, to) = traps.lasting;
+            let after = DelayDistribution::Uniform {
+                from: Duration::ZERO,
+                to: between(draw, triggers.after),
+            };
+            let (from, to) = triggers.lasting;
             let lasting = Some(DelayDistribution::Uniform { from, to });
-            let set = TriggeredFault::set(when, blow, self.chaos);
-            // Use the longest possible fault duration as the cooldown (`rest`), so that the trap's faults rarely
+            let set = TriggeredFault::set(when, action, self.chaos);
+            // Use the longest possible fault duration as the cooldown (`rest`), so that the trigger's faults rarely
             // overlap.
-            plan.traps.push(TriggeredFault { chance, rest: to, after, lasting, ..set });
+            plan.triggers.push(TriggeredFault { chance, rest: to, after, lasting, ..set });
         }
     }
 }
@@ -39,12 +41,12 @@ impl SwarmSettings {
 const DUPLICATE_PERCENTS: [u32; 3] = [20, 5, 1];
 
 impl SwarmSettings {
-    /// Adds traps that deliver a duplicate of a message much later, for example after a restart or two elections. These
-    /// traps are added to half of the runs that have message triggers, and only if the scenario allows the network to
-    /// duplicate messages.
+    /// Adds triggers that deliver a duplicate of a message much later, for example after a restart or two elections.
+    /// These triggers are added to half of the runs that wait for a message, and only if the scenario allows the
+    /// network to duplicate messages.
     pub(super) fn draw_late_copies(&self, plan: &mut Plan, draw: &mut KeyedRng) {
         let may_copy = self.duplicate.is_some() || !plan.network.link.duplicate.is_never();
-        let triggers = self.traps.iter().flat_map(|traps| &traps.at);
+        let triggers = self.triggers.iter().flat_map(|settings| &settings.at);
         let messages = triggers.filter(|when| matches!(when, Trigger::Message(_)));
         let chance = Probability::from_percent(pick(&DUPLICATE_PERCENTS, draw));
         if draw.below(2) == 0 || !may_copy {
@@ -60,15 +62,15 @@ impl SwarmSettings {
                     from,
                     to,
                 }));
-            plan.traps
+            plan.triggers
                 .push(TriggeredFault { chance, ..TriggeredFault::set(when.clone(), copy, until) });
         }
     }
 }
 
-/// Chooses the fault to apply to the node that triggers a trap. This is a crash, a mid-step crash, a pause or a
+/// Chooses the fault to apply to the node that fires a trigger. This is a crash, a mid-step crash, a pause or a
 /// partition. A partition isolates either that node alone, or that node and one other.
-fn blow(draw: &mut KeyedRng) -> TriggeredAction {
+fn action(draw: &mut KeyedRng) -> TriggeredAction {
     let partition = |with: &[MachineId]| {
         let group = with.iter().map(|&machine| Endpoint::Machine(machine)).collect();
         FaultKind::Partition { groups: vec![group, vec![Endpoint::Machine(REST)]] }
@@ -94,11 +96,11 @@ mod tests {
         let ms = Duration::from_millis;
         let (at, after, lasting) =
             (vec![Trigger::Role("leader")], (ms(0), ms(150)), (ms(50), ms(400)));
-        let traps = Some(TriggeredFaultSettings { at, count: 3, after, lasting });
+        let triggers = Some(TriggeredFaultSettings { at, count: 3, after, lasting });
         let swarm =
-            SwarmSettings { traps, chaos: Time::ZERO + ms(20_000), ..SwarmSettings::calm() };
+            SwarmSettings { triggers, chaos: Time::ZERO + ms(20_000), ..SwarmSettings::calm() };
         let base = Plan::calm(3, Time::ZERO + ms(30_000));
-        let drawn = swarm.draw(&base, &RootRngKeys::new(1)).traps;
+        let drawn = swarm.draw(&base, &RootRngKeys::new(1)).triggers;
         assert!((1..=3).contains(&drawn.len()));
         assert!(drawn.iter().all(|trigger| trigger.until == swarm.chaos));
     }
@@ -108,22 +110,22 @@ mod tests {
         let ms = Duration::from_millis;
         let at = vec![Trigger::Role("leader"), Trigger::Reached("split_vote")];
         let (after, lasting) = ((ms(0), ms(150)), (ms(50), ms(400)));
-        let traps = Some(TriggeredFaultSettings { at: at.clone(), count: 3, after, lasting });
+        let triggers = Some(TriggeredFaultSettings { at: at.clone(), count: 3, after, lasting });
         let swarm =
-            SwarmSettings { traps, chaos: Time::ZERO + ms(20_000), ..SwarmSettings::calm() };
+            SwarmSettings { triggers, chaos: Time::ZERO + ms(20_000), ..SwarmSettings::calm() };
         let base = Plan::calm(3, Time::ZERO + ms(30_000));
-        let drawn = (0..300).flat_map(|seed| swarm.draw(&base, &RootRngKeys::new(seed)).traps);
+        let drawn = (0..300).flat_map(|seed| swarm.draw(&base, &RootRngKeys::new(seed)).triggers);
         let drawn: Vec<TriggeredFault> = drawn.collect();
-        // Each of the 300 runs has one to three traps, so expect 600 in total, with a standard deviation of 14.
+        // Each of the 300 runs has one to three triggers, so expect 600 in total, with a standard deviation of 14.
         assert!((544..656).contains(&drawn.len()), "{} traps", drawn.len());
         for moment in &at {
-            let mut blows: Vec<&TriggeredAction> = Vec::new();
-            for trap in drawn.iter().filter(|trap| trap.when == *moment) {
-                if !blows.contains(&&trap.blow) {
-                    blows.push(&trap.blow);
+            let mut actions: Vec<&TriggeredAction> = Vec::new();
+            for trigger in drawn.iter().filter(|trigger| trigger.when == *moment) {
+                if !actions.contains(&&trigger.action) {
+                    actions.push(&trigger.action);
                 }
             }
-            assert_eq!(blows.len(), 5, "{moment:?}: {blows:?}");
+            assert_eq!(actions.len(), 5, "{moment:?}: {actions:?}");
         }
     }
 }

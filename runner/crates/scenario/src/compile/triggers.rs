@@ -1,9 +1,9 @@
-//! Compiles triggered faults (traps), which fire in response to a protocol event rather than at a fixed time.
+//! Compiles triggered faults, which fire in response to a protocol event rather than at a fixed time.
 
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::internal::fault::FaultKind;
 use sim_core::internal::schedule::StepKind;
-use sim_core::internal::trap::{
+use sim_core::internal::trigger::{
     MOST_TIMES, NEW_LOG_LINE, Trigger, TriggeredAction, TriggeredFault,
 };
 use sim_core::protocol::MessageKindId;
@@ -24,7 +24,7 @@ use crate::read::schema::{
 };
 
 /// Compiles the trigger and timing of a fault that has a `when` key. The caller fills in the action to take.
-pub(super) fn trap(
+pub(super) fn triggered_fault(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
     named: &FaultClause,
@@ -69,7 +69,7 @@ pub(super) fn trap(
     let after = after.unwrap_or(DelayDistribution::NONE);
     refuse_if_cut_short(diagnostics, when, (from, until), after, lasting);
     // This action is only a placeholder. The caller replaces it with the fault's real action.
-    let blow = TriggeredAction::CutStep;
+    let action = TriggeredAction::CutStep;
     Some(TriggeredFault {
         when: trigger?,
         nth,
@@ -80,15 +80,15 @@ pub(super) fn trap(
         rest,
         after,
         lasting,
-        blow,
+        action,
     })
 }
 
 /// The maximum number of triggered faults per run. It is limited because each trigger is tested after every step.
-const MAX_TRAPS: u32 = 100;
+const MAX_TRIGGERS: u32 = 100;
 
-/// Compiles `swarm.faults.traps`, the settings for random faults that are triggered by protocol events.
-pub(super) fn random_traps(
+/// Compiles `swarm.faults.triggered`, the settings for random faults that are triggered by protocol events.
+pub(super) fn random_triggers(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
     faults: &RandomFaultsSpec,
@@ -127,9 +127,9 @@ pub(super) fn random_traps(
     if let Some(Spanned { value: Some(number), span }) = count {
         match *number {
             0 => diagnostics.error(span, "`triggered.count` must be at least 1", write("1")),
-            1..=MAX_TRAPS => {}
+            1..=MAX_TRIGGERS => {}
             many => {
-                let help = limit(MAX_TRAPS.to_string());
+                let help = limit(MAX_TRIGGERS.to_string());
                 diagnostics.error(span, format!("`triggered.count` is too large: {many}"), help);
             }
         }
@@ -142,7 +142,7 @@ pub(super) fn random_traps(
     let most = moments.iter().map(Vec::len).max().unwrap_or_default();
     let at: Vec<Trigger> =
         moments.iter().flat_map(|moments| moments.iter().cycle().take(most).cloned()).collect();
-    let count = given(count).filter(|count| (1..=MAX_TRAPS).contains(count))?;
+    let count = given(count).filter(|count| (1..=MAX_TRIGGERS).contains(count))?;
     let (after, lasting) = (swarm::span(after)?, swarm::span(lasting)?);
     (!at.is_empty()).then_some(TriggeredFaultSettings { at, count, after, lasting })
 }
@@ -191,8 +191,8 @@ pub(super) fn for_role(
     const MOMENT: Duration = Duration::from_nanos(1);
     let end = until.unwrap_or(at + Duration::from_secs(1)) + MOMENT;
     let lasting = until.map(|until| until.since(at + MOMENT).into());
-    let trap = TriggeredFault::set(Trigger::Role(role), TriggeredAction::Fault(kind), end);
-    TriggeredFault { nth: Some(0), from: at, times: 1, lasting, ..trap }
+    let trigger = TriggeredFault::set(Trigger::Role(role), TriggeredAction::Fault(kind), end);
+    TriggeredFault { nth: Some(0), from: at, times: 1, lasting, ..trigger }
 }
 
 /// Builds a suggested fix that shows how to trigger a fault on a message.

@@ -1,13 +1,13 @@
-//! Traps, which inject a fault when a specific protocol event occurs.
+//! Triggers, which inject a fault when a specific protocol event occurs.
 //!
-//! A fault that is scheduled for a fixed time will only hit a critical moment by chance. A trap instead waits for an
+//! A fault that is scheduled for a fixed time will only hit a critical moment by chance. A trigger instead waits for an
 //! event, such as a node entering a role, reaching a coverage point, sending a message, beginning a step or completing
-//! a flush. Traps work with any protocol, because they refer to events by the names that the protocol declares.
+//! a flush. Triggers work with any protocol, because they refer to events by the names that the protocol declares.
 //!
-//! A trap's impact on a run is limited. It is only armed during a given interval, and its temporary faults all end
+//! A trigger's impact on a run is limited. It is only armed during a given interval, and its temporary faults all end
 //! within that interval. It fires a limited number of times, with a pause after each firing.
 //!
-//! A trap's random numbers are derived from its index and from how many times its trigger has occurred (rule 6 in the
+//! A trigger's random numbers are derived from its index and from how many times its event has occurred (rule 6 in the
 //! crate docs). Each fault that it causes is added to the fault schedule.
 
 use crate::contract::protocol::MessageKindId;
@@ -31,14 +31,14 @@ pub struct TriggeredFault {
     pub nth: Option<u64>,
     /// The time from which the trigger is active.
     pub from: Time,
-    /// The time at which the trap is disarmed. Any faults that the trap has caused also end by this time, unless they
-    /// are permanent.
+    /// The time at which the trigger is disarmed. Any faults that the trigger has caused also end by this time, unless
+    /// they are permanent.
     pub until: Time,
     /// The probability that an occurrence of the trigger causes the fault.
     pub chance: Probability,
     /// The maximum number of times that the fault is injected.
     pub times: u32,
-    /// The cooldown after the trap fires, during which it cannot fire again.
+    /// The cooldown after the trigger fires, during which it cannot fire again.
     pub rest: Duration,
     /// The delay between the trigger and the fault. The delay is always at least one nanosecond, so the fault comes
     /// after everything that the protocol does at the instant of the trigger.
@@ -46,14 +46,14 @@ pub struct TriggeredFault {
     /// The duration of the fault; `None` if it is permanent or instantaneous.
     pub lasting: Option<DelayDistribution>,
     /// The action to take when the trigger occurs.
-    pub blow: TriggeredAction,
+    pub action: TriggeredAction,
 }
 
 impl TriggeredFault {
-    /// Creates a trap that is armed from the start of the run to the time `until`. It fires every time its trigger
+    /// Creates a trigger that is armed from the start of the run to the time `until`. It fires every time its event
     /// occurs, and the faults that it causes are permanent.
     #[must_use]
-    pub const fn set(when: Trigger, blow: TriggeredAction, until: Time) -> Self {
+    pub const fn set(when: Trigger, action: TriggeredAction, until: Time) -> Self {
         Self {
             when,
             nth: None,
@@ -64,33 +64,33 @@ impl TriggeredFault {
             rest: Duration::ZERO,
             after: DelayDistribution::NONE,
             lasting: None,
-            blow,
+            action,
         }
     }
 
-    /// Returns the fault that the trap injects, or `None` if it interrupts a step or tampers with a message.
+    /// Returns the fault that the trigger injects, or `None` if it interrupts a step or tampers with a message.
     #[must_use]
     pub const fn kind(&self) -> Option<&FaultKind> {
-        match &self.blow {
+        match &self.action {
             TriggeredAction::Fault(kind) => Some(kind),
             TriggeredAction::CutStep | TriggeredAction::Tamper(_) => None,
         }
     }
 
-    /// Returns whether the trap targets whichever node already has the trigger's role at the time the trap is armed.
+    /// Returns whether the trigger targets whichever node already has its role at the time the trigger is armed.
     pub(crate) const fn targets_current_role(&self) -> bool {
         matches!(self.when, Trigger::Role(_)) && matches!(self.nth, Some(0))
     }
 }
 
-/// The upper limit on how many times a trap fires in one run.
+/// The upper limit on how many times a trigger fires in one run.
 pub const MOST_TIMES: u32 = 10_000;
 
 /// The [`Trigger::Reached`] that occurs when a Linux program logs a kind of line for the first time. It is not a coverage
 /// point, so it changes no run that has no such trigger.
 pub const NEW_LOG_LINE: &str = "new_log_line";
 
-/// The event that triggers a trap. The trap's fault can refer to the triggering node as [`IT`].
+/// The event that fires a trigger. The trigger's fault can refer to the triggering node as [`IT`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Trigger {
     /// A node enters this role. Starting in the role counts as entering it.
@@ -113,11 +113,11 @@ pub enum Trigger {
 pub enum TriggeredAction {
     /// Injects a fault. Its targets may include the placeholders [`IT`], [`RECEIVER`], [`another`] and [`REST`].
     Fault(FaultKind),
-    /// Crashes the node in the middle of the step that triggered the trap. If the trigger was one of the step's
+    /// Crashes the node in the middle of the step that fired the trigger. If the event was one of the step's
     /// effects, the crash comes right after that effect. If the trigger was the start of the step, the crash comes at a
     /// random point.
     CutStep,
-    /// Tampers with the message that triggered the trap.
+    /// Tampers with the message that fired the trigger.
     Tamper(MessageTampering),
 }
 
@@ -146,9 +146,9 @@ pub enum MessageTampering {
     Copy(DelayDistribution),
 }
 
-/// A placeholder for the node that triggered the trap.
+/// A placeholder for the node that fired the trigger.
 pub const IT: MachineId = MachineId(u32::MAX);
-/// A placeholder for the receiver of the message that triggered the trap.
+/// A placeholder for the receiver of the message that fired the trigger.
 pub const RECEIVER: MachineId = MachineId(u32::MAX - 1);
 /// A placeholder for all remaining nodes, that is, every node except [`IT`] and the fault's other targets.
 pub const REST: MachineId = MachineId(u32::MAX - 2);
@@ -158,7 +158,7 @@ pub const REST: MachineId = MachineId(u32::MAX - 2);
 ///
 /// ```
 /// use sim_core::internal::fault::FaultKind;
-/// use sim_core::internal::trap::{another, Trigger, TriggeredAction, TriggeredFault};
+/// use sim_core::internal::trigger::{another, Trigger, TriggeredAction, TriggeredFault};
 /// use sim_core::internal::{ProcessStatus, Simulation};
 /// use sim_core::protocol::MessageKindId;
 /// use sim_core::{MachineId, Time};
@@ -166,8 +166,8 @@ pub const REST: MachineId = MachineId(u32::MAX - 2);
 ///
 /// // The two nodes that did not send the first message crash.
 /// let crash = FaultKind::Crash { machines: vec![another(0), another(1)], mid_step: false };
-/// let trap = TriggeredFault::set(Trigger::Message(MessageKindId(0)), TriggeredAction::Fault(crash), Time::MAX);
-/// setup.plan.traps.push(TriggeredFault { nth: Some(1), ..trap });
+/// let trigger = TriggeredFault::set(Trigger::Message(MessageKindId(0)), TriggeredAction::Fault(crash), Time::MAX);
+/// setup.plan.triggers.push(TriggeredFault { nth: Some(1), ..trigger });
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// let down = (0..3).filter(|&machine| run.status(MachineId(machine)) == ProcessStatus::Down);
@@ -192,7 +192,7 @@ pub const fn is_placeholder(machine: MachineId) -> bool {
     machine.0 >= REST.0 - MOST_OTHERS
 }
 
-/// The information needed to replace the placeholders in a trap's fault with actual machines.
+/// The information needed to replace the placeholders in a trigger's fault with actual machines.
 pub(crate) struct TriggeredFaultTargets {
     pub(crate) it: MachineId,
     pub(crate) receiver: Option<MachineId>,

@@ -1,11 +1,11 @@
-//! Runs event-triggered faults (traps): detects their triggers and injects the faults.
+//! Runs event-triggered faults: detects their events and injects the faults.
 
 mod armed;
 mod filter;
 
 use std::fmt::{self, Write};
 
-pub(super) use self::armed::ArmedTraps;
+pub(super) use self::armed::ArmedTriggers;
 use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
@@ -14,7 +14,7 @@ use crate::contract::protocol::{MessageKindId, Protocol};
 use crate::environment::fault::{Fault, FaultOrigin};
 use crate::environment::plan::Plan;
 use crate::environment::schedule::StepKind;
-use crate::environment::trap::{
+use crate::environment::trigger::{
     MessageTampering, Trigger, TriggeredAction, TriggeredFault, TriggeredFaultTargets,
 };
 use crate::observe::trace::TraceEvent;
@@ -26,7 +26,7 @@ use crate::values::time::{Duration, Time};
 
 /// Identifies the random stream for event-triggered faults. The value is large so that it cannot collide with the
 /// streams that generate the fault schedule.
-const TRAPS: u64 = u64::MAX - 1;
+const TRIGGERS: u64 = u64::MAX - 1;
 
 /// The runtime state of a run's event-triggered faults.
 pub(super) struct TriggeredFaultStates {
@@ -70,9 +70,9 @@ impl TriggerEvent<'_> {
 
 impl TriggeredFaultStates {
     pub(super) fn new(plan: &Plan) -> Self {
-        let machines = if plan.traps.is_empty() { 0 } else { plan.machines() as usize };
+        let machines = if plan.triggers.is_empty() { 0 } else { plan.machines() as usize };
         Self {
-            states: vec![TriggeredFaultState::default(); plan.traps.len()],
+            states: vec![TriggeredFaultState::default(); plan.triggers.len()],
             roles: vec![(u32::MAX, ""); machines],
         }
     }
@@ -90,14 +90,14 @@ impl TriggeredFaultStates {
 
     /// Records that the trigger of an event-triggered fault has occurred. If the fault is allowed to fire now, returns
     /// how many times the trigger has occurred so far.
-    fn count(&mut self, number: usize, trap: &TriggeredFault, now: Time) -> Option<u64> {
-        if now < trap.from || now >= trap.until {
+    fn count(&mut self, number: usize, trigger: &TriggeredFault, now: Time) -> Option<u64> {
+        if now < trigger.from || now >= trigger.until {
             return None;
         }
         let state = &mut self.states[number];
         state.seen += 1;
-        let is_counted = trap.nth.is_none_or(|nth| nth.max(1) == state.seen);
-        (is_counted && state.sprung < trap.times && now >= state.ready).then_some(state.seen)
+        let is_counted = trigger.nth.is_none_or(|nth| nth.max(1) == state.seen);
+        (is_counted && state.sprung < trigger.times && now >= state.ready).then_some(state.seen)
     }
 }
 
@@ -106,8 +106,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline]
     pub(super) fn notice_role(&mut self, machine: MachineId) {
         let node = &self.nodes[machine.index()];
-        let Some(role) = self.state.traps.new_role(machine, node) else { return };
-        self.state.traps.roles[machine.index()] = (node.incarnation, role);
+        let Some(role) = self.state.triggers.new_role(machine, node) else { return };
+        self.state.triggers.roles[machine.index()] = (node.incarnation, role);
         self.notice(machine, None, TriggerEvent::Role(role));
     }
 
@@ -119,7 +119,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             |machine: MachineId| self.nodes[machine.index()].process.as_ref().map(P::role);
         let first = self.state.plan.faults.len();
         if let Some(machine) = self.state.fire_for_current_role(number, &role_of) {
-            self.queue_trap_faults(machine, first);
+            self.queue_triggered_faults(machine, first);
         }
     }
 
@@ -170,9 +170,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let mut earliest: Option<(MidStepCrash, Time)> = None;
         for index in 0..self.state.armed.mid_step.len() {
             let number = self.state.armed.mid_step[index];
-            let (is_triggered, after) = match &self.state.plan.traps[number].when {
+            let (is_triggered, after) = match &self.state.plan.triggers[number].when {
                 Trigger::Role(role) => {
-                    (self.state.traps.new_role(machine, node) == Some(role), None)
+                    (self.state.triggers.new_role(machine, node) == Some(role), None)
                 }
                 Trigger::Step(step) => (is_step_named(step, cause), None),
                 when => {
@@ -199,14 +199,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let first = self.state.plan.faults.len();
         self.state.fire_all(machine, receiver, what);
         if self.state.plan.faults.len() > first {
-            self.queue_trap_faults(machine, first);
+            self.queue_triggered_faults(machine, first);
         }
     }
 
     /// Queues the triggered faults that were just appended to the fault schedule, and reports them to the trace.
     /// `first` is the index of the first new fault.
     #[cold]
-    pub(super) fn queue_trap_faults(&mut self, machine: MachineId, first: usize) {
+    pub(super) fn queue_triggered_faults(&mut self, machine: MachineId, first: usize) {
         for index in first..self.state.plan.faults.len() {
             let fault = &self.state.plan.faults[index];
             if let Some(trace) = &mut self.trace {
@@ -228,7 +228,7 @@ impl RunState {
         number: usize,
         role_of: &dyn Fn(MachineId) -> Option<&'static str>,
     ) -> Option<MachineId> {
-        let Trigger::Role(role) = self.plan.traps[number].when else { return None };
+        let Trigger::Role(role) = self.plan.triggers[number].when else { return None };
         let machines = self.plan.machines();
         let holders: Vec<MachineId> = (0..machines)
             .map(MachineId)
@@ -260,9 +260,10 @@ impl RunState {
 
     /// Appends all faults that are triggered by a protocol event to the fault schedule.
     fn fire_all(&mut self, it: MachineId, receiver: Option<MachineId>, what: TriggerEvent<'_>) {
-        for number in 0..self.plan.traps.len() {
-            let trap = &self.plan.traps[number];
-            if !matches!(trap.blow, TriggeredAction::Fault(_)) || !what.matches(&trap.when) {
+        for number in 0..self.plan.triggers.len() {
+            let trigger = &self.plan.triggers[number];
+            if !matches!(trigger.action, TriggeredAction::Fault(_)) || !what.matches(&trigger.when)
+            {
                 continue;
             }
             if let Some(draw) = self.try_fire(number) {
@@ -279,10 +280,11 @@ impl RunState {
     /// how many faults were applied.
     fn tamper(&mut self, kind: MessageKindId, drawn: DeliveryOutcome) -> (DeliveryOutcome, usize) {
         let (mut fate, mut times) = (drawn, 0);
-        for number in 0..self.plan.traps.len() {
-            let trap = &self.plan.traps[number];
-            let TriggeredAction::Tamper(tampering) = trap.blow else { continue };
-            if !TriggerEvent::Message(kind).matches(&trap.when) || drawn == DeliveryOutcome::Cut {
+        for number in 0..self.plan.triggers.len() {
+            let trigger = &self.plan.triggers[number];
+            let TriggeredAction::Tamper(tampering) = trigger.action else { continue };
+            if !TriggerEvent::Message(kind).matches(&trigger.when) || drawn == DeliveryOutcome::Cut
+            {
                 continue;
             }
             if let Some(mut draw) = self.try_fire(number) {
@@ -305,34 +307,34 @@ impl RunState {
     ) -> Option<(MidStepCrash, Time)> {
         let mut draw = self.try_fire(number)?;
         self.record_firing(number);
-        let trap = &self.plan.traps[number];
+        let trigger = &self.plan.triggers[number];
         let after = after.unwrap_or_else(|| draw.index(effects + 1));
-        let lasting = trap.lasting.map(|lasting| lasting.draw(&mut draw));
-        Some((MidStepCrash { after, lasting }, last_moment(trap)))
+        let lasting = trigger.lasting.map(|lasting| lasting.draw(&mut draw));
+        Some((MidStepCrash { after, lasting }, last_moment(trigger)))
     }
 
     /// Records that a fault's trigger has occurred, and decides whether the fault fires. If it does, returns the random
     /// number generator for choosing the fault's details.
     fn try_fire(&mut self, number: usize) -> Option<KeyedRng> {
-        let trap = &self.plan.traps[number];
-        let seen = self.traps.count(number, trap, self.now)?;
-        let key = self.keys.nemesis.about(TRAPS).about(number as u64).about(seen);
-        let key = ask(self.decider.as_ref(), key, |decider, key| decider.trap(number, key));
+        let trigger = &self.plan.triggers[number];
+        let seen = self.triggers.count(number, trigger, self.now)?;
+        let key = self.keys.nemesis.about(TRIGGERS).about(number as u64).about(seen);
+        let key = ask(self.decider.as_ref(), key, |decider, key| decider.trigger(number, key));
         let mut draw = key.draw();
-        draw.chance(trap.chance).then_some(draw)
+        draw.chance(trigger.chance).then_some(draw)
     }
 
     fn record_firing(&mut self, number: usize) {
-        let TriggeredFault { rest, ref blow, .. } = self.plan.traps[number];
-        if let TriggeredAction::Tamper(_) = blow {
-            self.counters.fault(blow.family());
+        let TriggeredFault { rest, ref action, .. } = self.plan.triggers[number];
+        if let TriggeredAction::Tamper(_) = action {
+            self.counters.fault(action.family());
         }
         self.counters.sprung(number);
         self.last_fault = self.now;
-        let state = &mut self.traps.states[number];
+        let state = &mut self.triggers.states[number];
         state.sprung += 1;
         state.ready = self.now.saturating_add(rest);
-        if state.is_finished(&self.plan.traps[number], self.now) {
+        if state.is_finished(&self.plan.triggers[number], self.now) {
             self.armed.expires = self.now;
         }
     }
@@ -349,9 +351,9 @@ impl RunState {
         targets: TriggeredFaultTargets,
         mut draw: KeyedRng,
     ) {
-        let trap = &self.plan.traps[number];
-        let TriggeredAction::Fault(kind) = &trap.blow else { return };
-        let Some((at, until)) = interval(trap, self.now, least, &mut draw) else { return };
+        let trigger = &self.plan.triggers[number];
+        let TriggeredAction::Fault(kind) = &trigger.action else { return };
+        let Some((at, until)) = interval(trigger, self.now, least, &mut draw) else { return };
         let Some(kind) = targets.resolve(kind, &mut draw) else { return };
         self.record_firing(number);
         self.plan.faults.push(Fault { at, until, kind, origin: FaultOrigin::Triggered });
@@ -384,24 +386,24 @@ fn effects_until_trigger<P: Protocol>(
 /// Picks the start and end times of a fault that has just been triggered, and waits at `least` this long. Returns `None` if the fault would not start
 /// before the time by which it must end.
 fn interval(
-    trap: &TriggeredFault,
+    trigger: &TriggeredFault,
     now: Time,
     least: Duration,
     draw: &mut KeyedRng,
 ) -> Option<(Time, Option<Time>)> {
-    let at = now.saturating_add(trap.after.draw(draw).max(least));
-    let last = last_moment(trap);
+    let at = now.saturating_add(trigger.after.draw(draw).max(least));
+    let last = last_moment(trigger);
     if at >= last {
         return None;
     }
-    let end = trap.lasting.map(|lasting| at.saturating_add(lasting.draw(draw)));
+    let end = trigger.lasting.map(|lasting| at.saturating_add(lasting.draw(draw)));
     Some((at, end.map(|end| end.min(last).max(at.saturating_add(NEXT)))))
 }
 
 /// Returns the time by which a triggered fault must end. This is just before `trap.until`, so that the affected nodes
 /// and links have recovered when the trigger expires.
-fn last_moment(trap: &TriggeredFault) -> Time {
-    Time::from_nanos(trap.until.as_nanos() - NEXT.as_nanos())
+fn last_moment(trigger: &TriggeredFault) -> Time {
+    Time::from_nanos(trigger.until.as_nanos() - NEXT.as_nanos())
 }
 
 /// The minimum delay between a trigger and its fault. It ensures that the fault starts after all other events that
