@@ -11,7 +11,7 @@ pub use crate::run::sim::{
     Activity, AdminTasks, EndingStep, Simulation, SimulationSetup, Workload,
 };
 pub use crate::values::debug_tree;
-pub use crate::values::fate::DeliveryOutcome;
+pub use crate::values::delivery::DeliveryOutcome;
 
 pub mod adversary {
     pub use crate::environment::adversary::{Adversary, ByzantineAttack, ByzantineBehaviour};

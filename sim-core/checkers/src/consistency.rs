@@ -225,7 +225,7 @@ pub struct TransactionHistory {
 #[derive(Clone, Copy, Debug)]
 struct Transaction {
     session: u32,
-    fate: CommitStatus,
+    status: CommitStatus,
     invoked: u64,
     /// When the transaction returned, or `u64::MAX` if it never did.
     returned: u64,
@@ -293,14 +293,14 @@ impl TransactionHistory {
     pub fn add(
         &mut self,
         session: u32,
-        fate: CommitStatus,
+        status: CommitStatus,
         open: Range<u64>,
         accesses: &[Access<'_>],
     ) {
         let index = u32::try_from(self.transactions.len()).expect("fewer than 2^32 transactions");
         let Range { start: invoked, end: returned } = open;
-        self.transactions.push(Transaction { session, fate, invoked, returned });
-        self.reads.add(index, fate, accesses);
+        self.transactions.push(Transaction { session, status, invoked, returned });
+        self.reads.add(index, status, accesses);
     }
 
     /// Adds a compare-and-set whose outcome is unknown. If it wrote `new`, the register must have held `expected`. In

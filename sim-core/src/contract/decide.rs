@@ -10,7 +10,7 @@ use std::fmt;
 use std::rc::Rc;
 
 use crate::contract::protocol::MessageKindId;
-use crate::values::fate::DeliveryOutcome;
+use crate::values::delivery::DeliveryOutcome;
 use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, MachineId};
 use crate::values::rng::RngKey;
@@ -24,7 +24,7 @@ pub type SharedDecider = Rc<RefCell<dyn DecisionHook>>;
 pub trait DecisionHook {
     /// Decides whether and when a message, request or reply arrives. A decider cannot force delivery over a link that
     /// has been cut.
-    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+    fn delivery(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let _ = sent;
         drawn
     }

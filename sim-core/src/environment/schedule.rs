@@ -12,7 +12,7 @@ use crate::contract::decide::{
 };
 use crate::contract::process::host::TASK_DELAY;
 use crate::contract::protocol::MessageKindId;
-use crate::values::fate::DeliveryOutcome;
+use crate::values::delivery::DeliveryOutcome;
 use crate::values::id::{ClientId, MachineId};
 use crate::values::small_map::SmallMap;
 use crate::values::time::Duration;
@@ -27,7 +27,7 @@ pub enum ScheduledDecision {
         /// Which of the matching messages to override.
         nth: u64,
         /// What happens to the message.
-        fate: ScheduledDelivery,
+        delivery: ScheduledDelivery,
     },
     /// Sets the duration of a timer.
     Timer {
@@ -109,8 +109,8 @@ pub enum ScheduledDecision {
 /// // The second message from n0 to n1 keeps its usual latency, and a duplicate arrives after 5 ms.
 /// let (from, to) = (Endpoint::Machine(MachineId(0)), Endpoint::Machine(MachineId(1)));
 /// let sent = PacketHeader { from, to, what: PacketKind::Message(MessageKindId(0)) };
-/// let fate = ScheduledDelivery::Arrives { after: None, copy: Some(Duration::from_millis(5)) };
-/// let chosen = ScheduledDecision::Message { sent, nth: 2, fate };
+/// let delivery = ScheduledDelivery::Arrives { after: None, copy: Some(Duration::from_millis(5)) };
+/// let chosen = ScheduledDecision::Message { sent, nth: 2, delivery };
 /// # setup.decider = Some(Rc::new(RefCell::new(DecisionSchedule::new(&[chosen]))));
 /// # let mut run = Simulation::new(setup);
 /// # run.run();
@@ -198,9 +198,9 @@ impl DecisionSchedule {
         let mut schedule = Self { taken: vec![false; decisions.len()], ..Self::default() };
         for (number, chosen) in decisions.iter().enumerate() {
             match chosen {
-                ScheduledDecision::Message { sent, nth, fate } => {
+                ScheduledDecision::Message { sent, nth, delivery } => {
                     let lane = schedule.messages.entry(*sent).or_default();
-                    lane.chosen.insert(*nth, (number, *fate));
+                    lane.chosen.insert(*nth, (number, *delivery));
                 }
                 ScheduledDecision::Timer { machine, timer, nth, is } => {
                     let timers = schedule.timers.get_or_default(*machine);
@@ -246,7 +246,7 @@ impl DecisionSchedule {
 }
 
 impl DecisionHook for DecisionSchedule {
-    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+    fn delivery(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let Some(chosen) = self.messages.get_mut(sent).and_then(Overrides::next) else {
             return drawn;
         };

@@ -368,7 +368,7 @@ impl SentMessage {
     /// with the default latency has the same effect.
     fn decision(&self, end: Time) -> Option<ScheduledDecision> {
         let after = |arrives: Time| Some(arrives.since(self.at));
-        let fate = match (self.arrives, self.copy.flatten()) {
+        let delivery = match (self.arrives, self.copy.flatten()) {
             (None, _) if self.at + BEAT >= end => return None,
             (None, _) => ScheduledDelivery::Lost,
             (Some(arrives), None) if arrives == self.at + BEAT => return None,
@@ -376,7 +376,7 @@ impl SentMessage {
                 ScheduledDelivery::Arrives { after: after(arrives), copy: copy.and_then(after) }
             }
         };
-        Some(ScheduledDecision::Message { sent: self.sent, nth: self.nth, fate })
+        Some(ScheduledDecision::Message { sent: self.sent, nth: self.nth, delivery })
     }
 }
 

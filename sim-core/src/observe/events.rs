@@ -18,7 +18,7 @@ use crate::environment::fault::Fault;
 use crate::observe::history::Outcome;
 use crate::observe::violation::Violation;
 use crate::values::chance::DelayDistribution;
-use crate::values::fate::DeliveryOutcome;
+use crate::values::delivery::DeliveryOutcome;
 use crate::values::id::{ClientId, Endpoint, MachineId, NodeId, RequestId};
 
 pub use crate::observe::trace::{EndingPhase, NonDeliveryReason};
@@ -48,11 +48,11 @@ pub enum Event<'a> {
         effect: Effect<'a>,
     },
     /// The simulated network determined whether and when to deliver the message or reply that was just sent.
-    Fate {
+    Delivery {
         /// The receiver.
         to: Endpoint,
         /// Whether and when the message will arrive.
-        fate: DeliveryOutcome,
+        delivery: DeliveryOutcome,
     },
     /// A flush completed, so the effects that were waiting for it can proceed.
     Durable {

@@ -13,7 +13,7 @@ use crate::contract::protocol::{Protocol, RecoveredRecords, SyncOutcome};
 use crate::environment::fault::Fault;
 use crate::observe::history::Outcome;
 use crate::observe::violation::Violation;
-use crate::values::fate::DeliveryOutcome;
+use crate::values::delivery::DeliveryOutcome;
 use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, MachineId, NodeId, RequestId};
 use crate::values::time::Time;
@@ -163,11 +163,11 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         effect: &'a Effect<P>,
     },
     /// The simulated network determined whether and when to deliver the message or reply that was just sent.
-    Fate {
+    Delivery {
         /// The receiver.
         to: Endpoint,
         /// Whether and when the message will arrive.
-        fate: DeliveryOutcome,
+        delivery: DeliveryOutcome,
     },
     /// A flush completed, so the effects that were waiting for it can proceed.
     Durable {

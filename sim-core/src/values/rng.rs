@@ -18,8 +18,8 @@ use crate::values::time::Duration;
 ///
 /// // Each link gets its own independent stream of random numbers.
 /// let network = RngKey::new(42);
-/// let fate = |link, time| network.about(link).about(time).draw().below(100);
-/// assert_eq!(fate(3, 1_000), fate(3, 1_000));
+/// let delivery = |link, time| network.about(link).about(time).draw().below(100);
+/// assert_eq!(delivery(3, 1_000), delivery(3, 1_000));
 /// assert_ne!(network.about(3), network.about(4));
 /// assert_ne!(network.about(3).about(4), network.about(4).about(3));
 /// ```

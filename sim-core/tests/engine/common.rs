@@ -181,7 +181,7 @@ fn describe<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> String {
             HandlerInput::Disk { done } => format!("s{me} disk {done:?}"),
         },
         TraceEvent::Effect { machine: MachineId(me), effect } => format!("s{me}: {effect:?}"),
-        TraceEvent::Fate { to, fate } => format!("fate to {}: {fate:?}", named(to)),
+        TraceEvent::Delivery { to, delivery } => format!("fate to {}: {delivery:?}", named(to)),
         TraceEvent::Durable { machine: MachineId(me) } => format!("s{me}! durable"),
         TraceEvent::Stepped { machine: MachineId(me), .. } => format!("s{me}! stepped"),
         TraceEvent::Undelivered { to, from, why } => {

@@ -52,12 +52,12 @@ fn scheduled(
     (run, log, taken)
 }
 
-fn message(nth: u64, fate: ScheduledDelivery) -> ScheduledDecision {
+fn message(nth: u64, delivery: ScheduledDelivery) -> ScheduledDecision {
     let (from, to) = (Endpoint::Machine(MachineId(0)), Endpoint::Machine(MachineId(1)));
     ScheduledDecision::Message {
         sent: PacketHeader { from, to, what: PacketKind::Message(MessageKindId(0)) },
         nth,
-        fate,
+        delivery,
     }
 }
 
@@ -211,7 +211,7 @@ struct FixedDecisionHook {
 }
 
 impl DecisionHook for FixedDecisionHook {
-    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+    fn delivery(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         self.seen.push(format!("{sent:?}"));
         drawn
     }

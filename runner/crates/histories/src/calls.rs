@@ -183,7 +183,7 @@ impl Call {
         self.is_ok() && !matches!(self.body, CallBody::One { result: CallResult::Declined, .. })
     }
 
-    pub(crate) const fn fate(&self) -> CommitStatus {
+    pub(crate) const fn status(&self) -> CommitStatus {
         match self.outcome {
             Outcome::Ok => CommitStatus::Committed,
             Outcome::Failed => CommitStatus::Undone,

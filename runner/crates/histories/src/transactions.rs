@@ -64,7 +64,7 @@ pub(crate) fn read(
                 CallBody::One { .. },
                 &[CheckerAccess::Read { object, value }, CheckerAccess::Write { value: new, .. }],
             ) => history.add_unknown_cas(call.process, call.open(), object, value, new),
-            (.., accesses) => history.add(call.process, call.fate(), call.open(), accesses),
+            (.., accesses) => history.add(call.process, call.status(), call.open(), accesses),
         }
     }
     Ok(history)

@@ -337,7 +337,7 @@ impl CheckerAdapter<'_> {
                 let mut elements = GrowOnlySetChecker::default();
                 self.each(calls, |history, call, single| {
                     if single.function != "read" {
-                        elements.add(call.fate(), call.open(), single.argument.bits());
+                        elements.add(call.status(), call.open(), single.argument.bits());
                         return Ok(true);
                     }
                     let Some(found) = read(call, single) else { return Ok(false) };
@@ -370,7 +370,7 @@ impl CheckerAdapter<'_> {
                             counter.read(call.open(), found, call.mark == CallAnnotation::Final);
                         }
                         ("read", _) => return Ok(false),
-                        _ => counter.add(call.fate(), call.open(), number(single.argument)?),
+                        _ => counter.add(call.status(), call.open(), number(single.argument)?),
                     }
                     Ok(true)
                 })?;
@@ -473,7 +473,7 @@ impl CheckerAdapter<'_> {
         let mut queue = QueueChecker::default();
         self.each(calls, |history, call, single| {
             match (single.function, single.result) {
-                ("enqueue", _) => queue.enqueue(call.fate(), call.open(), single.argument.bits()),
+                ("enqueue", _) => queue.enqueue(call.status(), call.open(), single.argument.bits()),
                 ("dequeue", CallResult::Value(found)) if call.is_ok() => {
                     queue.dequeue(found.bits())
                 }
@@ -510,7 +510,7 @@ impl CheckerAdapter<'_> {
                 "assign" | "subscribe" => {
                     let keys = symbols.items(value).unwrap_or_default();
                     let keys: Vec<u32> = keys.iter().map(|key| key.bits()).collect();
-                    log.assign(call.process, call.fate(), &keys, single.function == "subscribe");
+                    log.assign(call.process, call.status(), &keys, single.function == "subscribe");
                 }
                 "send" | "poll" | "txn" => {
                     let [sent, polled] = messages(symbols, value).ok_or_else(|| {
@@ -518,7 +518,7 @@ impl CheckerAdapter<'_> {
                         let help = "its value must be a list of steps such as [:send :x [0 7]] and [:poll {:x [[0 7] [1 8]]}]";
                         (what, help.to_owned())
                     })?;
-                    log.add(call.process, call.fate(), call.open(), &sent, &polled);
+                    log.add(call.process, call.status(), call.open(), &sent, &polled);
                     if call.mark == CallAnnotation::Rebalanced {
                         let keys: Vec<u32> = polled.iter().map(|message| message.key).collect();
                         log.rebalance(&keys);

@@ -14,7 +14,7 @@ pub(super) fn unsatisfiable(sources: &CandidateWriters<'_>) -> BTreeSet<u32> {
     loop {
         let count = found.len();
         for (index, read) in sources.reads() {
-            if sources.fate(read.transaction) == CommitStatus::Unknown
+            if sources.status(read.transaction) == CommitStatus::Unknown
                 && !sources.may_be_initial(read)
                 && sources.writers(index).all(|writer| found.contains(&writer))
             {

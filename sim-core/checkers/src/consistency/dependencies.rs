@@ -165,7 +165,7 @@ pub(super) fn in_sessions(
         if versions.happened[index as usize] {
             let last = &mut last[transaction.session as usize];
             pairs.push((*last, index));
-            if transaction.fate == CommitStatus::Committed {
+            if transaction.status == CommitStatus::Committed {
                 *last = Some(index);
             }
         }
@@ -182,7 +182,7 @@ fn add_time(edges: &mut DependencyGraph, transactions: &[Transaction], versions:
             // If one transaction is invoked at the same time as another returns, sort the invocation first so that the
             // two count as concurrent.
             moments.push((transaction.invoked, false, index));
-            if transaction.fate == CommitStatus::Committed {
+            if transaction.status == CommitStatus::Committed {
                 moments.push((transaction.returned, true, index));
             }
         }

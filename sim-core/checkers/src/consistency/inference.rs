@@ -259,7 +259,7 @@ fn seen_directly(
                     sees(seen, transaction, read);
                 }
             }
-            if transactions[transaction as usize].fate == CommitStatus::Committed {
+            if transactions[transaction as usize].status == CommitStatus::Committed {
                 for &object in writes.of(transaction) {
                     last[object as usize] = (session, transaction);
                 }

@@ -27,7 +27,7 @@ impl SubHistory {
     ) -> Self {
         let transactions: Vec<Transaction> =
             indexes.iter().map(|index| whole.transactions[*index as usize]).collect();
-        let happened = transactions.iter().map(|it| it.fate == CommitStatus::Committed).collect();
+        let happened = transactions.iter().map(|it| it.status == CommitStatus::Committed).collect();
         let mut part = Self {
             history: TransactionHistory { transactions, reads: AccessLog::default() },
             versions: VersionHistory { objects: Vec::new(), happened },
@@ -130,8 +130,8 @@ impl SubHistory {
     fn add_placeholder(&mut self, writer: u32) -> u32 {
         let transactions = &mut self.history.transactions;
         let session = transactions.iter().map(|it| it.session + 1).max().unwrap_or(0);
-        let (fate, invoked, returned) = (CommitStatus::Committed, 0, u64::MAX);
-        transactions.push(Transaction { session, fate, invoked, returned });
+        let (status, invoked, returned) = (CommitStatus::Committed, 0, u64::MAX);
+        transactions.push(Transaction { session, status, invoked, returned });
         self.versions.happened.push(true);
         self.names.push(writer);
         u32::try_from(self.names.len() - 1).expect("fewer than 2^32 transactions")

@@ -65,7 +65,8 @@ fn with_readers(
     versions: &VersionHistory,
     among: &[u32],
 ) -> Vec<u32> {
-    let is_open = |index: &u32| history.transactions[*index as usize].fate == CommitStatus::Unknown;
+    let is_open =
+        |index: &u32| history.transactions[*index as usize].status == CommitStatus::Unknown;
     let open: Vec<u32> = among.iter().copied().filter(is_open).collect();
     let mut all = among.to_vec();
     for object in versions.objects.iter().filter(|_| !open.is_empty()) {

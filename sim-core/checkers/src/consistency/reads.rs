@@ -15,7 +15,7 @@ use super::{Access, Anomaly, CommitStatus, ConsistencyModel, Finding, Verdict, c
 pub(super) struct AccessLog {
     reads: Vec<Read>,
     writes: Vec<Write>,
-    fates: Vec<CommitStatus>,
+    statuses: Vec<CommitStatus>,
     has_conditions: bool,
     lists: Vec<LongestListRead>,
     /// Maps an object to its index in `lists`.
@@ -59,15 +59,15 @@ struct LongestListRead {
 
 impl AccessLog {
     /// Adds the accesses of a transaction.
-    pub(super) fn add(&mut self, transaction: u32, fate: CommitStatus, accesses: &[Access<'_>]) {
-        self.fates.push(fate);
+    pub(super) fn add(&mut self, transaction: u32, status: CommitStatus, accesses: &[Access<'_>]) {
+        self.statuses.push(status);
         let mut order = std::mem::take(&mut self.order);
         order.clear();
         order.extend(accesses.iter().enumerate().map(|(index, access)| (access.object(), index)));
         order.sort_unstable();
         for group in order.chunk_by(|one, other| one.0 == other.0) {
             let accesses = group.iter().map(|&(_, index)| &accesses[index]);
-            self.add_object(transaction, fate, group[0].0, accesses);
+            self.add_object(transaction, status, group[0].0, accesses);
         }
         self.order = order;
     }
@@ -82,7 +82,7 @@ impl AccessLog {
     fn add_object<'a>(
         &mut self,
         transaction: u32,
-        fate: CommitStatus,
+        status: CommitStatus,
         object: u32,
         accesses: impl Iterator<Item = &'a Access<'a>>,
     ) {
@@ -100,7 +100,7 @@ impl AccessLog {
                     self.own.push(value);
                     continue;
                 }
-                _ if fate != CommitStatus::Committed => continue,
+                _ if status != CommitStatus::Committed => continue,
                 Access::Read { value, .. } => match self.own.last() {
                     Some(own) if Some(*own) == value => continue,
                     Some(_) => {
@@ -187,7 +187,7 @@ impl AccessLog {
         for (Read { transaction, object, value }, (_, write)) in self.reads.iter().zip(indexes) {
             let is_open = !self.indexes.contains_key(object) && !self.begins.contains_key(object);
             // A condition is only what a client expected, so it is no evidence of the initial value.
-            let is_observed = self.fates[*transaction as usize] == CommitStatus::Committed;
+            let is_observed = self.statuses[*transaction as usize] == CommitStatus::Committed;
             if *write == NOT_FOUND && is_open && is_observed {
                 let known = initial.entry(*object).or_insert(*value);
                 // Two different values were read without ever being written. They cannot both be the initial value, so
@@ -220,13 +220,14 @@ impl CandidateWriters<'_> {
 
     /// Yields each transaction's final write to each object, skipping aborted transactions.
     pub(super) fn writes(&self) -> impl Iterator<Item = &Write> {
-        let counts =
-            |write: &&Write| write.is_last && self.fate(write.transaction) != CommitStatus::Undone;
+        let counts = |write: &&Write| {
+            write.is_last && self.status(write.transaction) != CommitStatus::Undone
+        };
         self.written.writes.iter().filter(counts)
     }
 
-    pub(super) fn fate(&self, transaction: u32) -> CommitStatus {
-        self.reads.fates[transaction as usize]
+    pub(super) fn status(&self, transaction: u32) -> CommitStatus {
+        self.reads.statuses[transaction as usize]
     }
 
     /// Returns a register's initial value.
@@ -249,7 +250,7 @@ impl CandidateWriters<'_> {
         let could = move |write: &&Write| {
             write.is_last
                 && write.transaction != reader
-                && self.fate(write.transaction) != CommitStatus::Undone
+                && self.status(write.transaction) != CommitStatus::Undone
         };
         let writes = self.written.same(self.indexes[index].1).iter();
         writes.filter(could).map(|write| write.transaction)
@@ -305,7 +306,7 @@ impl CandidateWriters<'_> {
         let written = &self.written;
         let mut wrong: Vec<Verdict> = Vec::new();
         let mut happened: Vec<bool> =
-            self.reads.fates.iter().map(|fate| *fate == CommitStatus::Committed).collect();
+            self.reads.statuses.iter().map(|status| *status == CommitStatus::Committed).collect();
         let mut objects: Vec<ObjectVersions> =
             written.objects.iter().map(|it| ObjectVersions::new(it.0)).collect();
         if self.reads.has_conditions {
@@ -419,7 +420,7 @@ impl AccessLog {
         };
         let anomaly = match write {
             Write { transaction, .. }
-                if self.fates[*transaction as usize] == CommitStatus::Undone =>
+                if self.statuses[*transaction as usize] == CommitStatus::Undone =>
             {
                 Anomaly::AbortedRead
             }
@@ -448,7 +449,7 @@ impl AccessLog {
         if last.transaction != write.transaction {
             return Err(Verdict::Unknown(AMBIGUOUS.to_owned()));
         }
-        if self.fates[write.transaction as usize] == CommitStatus::Undone {
+        if self.statuses[write.transaction as usize] == CommitStatus::Undone {
             let among = [write.transaction, reader];
             let finding = Finding::of(Anomaly::AbortedRead, &among, object, Some(value));
             return Err(Verdict::Violated(finding));

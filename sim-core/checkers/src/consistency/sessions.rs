@@ -40,7 +40,7 @@ pub(super) fn find_violation(
     let count = u32::try_from(transactions.len()).expect("fewer than 2^32 transactions");
     let mut relays = count;
     for (_, transaction) in dependencies::in_sessions(transactions, versions) {
-        let Transaction { session, fate, .. } = transactions[transaction as usize];
+        let Transaction { session, status, .. } = transactions[transaction as usize];
         for &(object, is_write, source) in accesses.of(transaction) {
             let past = pasts.entry((session, object)).or_default();
             let mut comes_before = |earlier: Option<u32>, later: u32, since: u32| {
@@ -68,7 +68,7 @@ pub(super) fn find_violation(
                     _ => {}
                 }
                 // Skip a write whose outcome is unknown, because it may take effect after the session's later writes.
-                if fate != CommitStatus::Committed {
+                if status != CommitStatus::Committed {
                     continue;
                 }
                 let before = match past.wrote.last() {
@@ -112,7 +112,7 @@ pub(super) fn find_violation(
             }
             // A compare-and-set whose outcome is unknown may take effect after the session's later operations, so its
             // read only precedes its own write.
-            if fate == CommitStatus::Committed {
+            if status == CommitStatus::Committed {
                 past.read = Some((transaction, source));
             } else if level == ConsistencyModel::WritesFollowReads {
                 comes_before(source, transaction, NONE);

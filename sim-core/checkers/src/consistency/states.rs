@@ -119,7 +119,7 @@ impl SerialOrderSearch {
             if sequence == sequences.len() {
                 sequences.push(Vec::new());
             }
-            match transaction.fate {
+            match transaction.status {
                 CommitStatus::Committed => sequences[sequence].push(number as usize),
                 CommitStatus::Unknown => {
                     optional.push((number as usize, sequence, sequences[sequence].len()))

@@ -8,7 +8,7 @@ use sim_core::internal::rng::RngKey;
 #[derive(Clone, Debug)]
 struct TestTransaction {
     session: u32,
-    fate: CommitStatus,
+    status: CommitStatus,
     open: Range<u64>,
     operations: Vec<Operation>,
 }
@@ -30,11 +30,11 @@ impl TestTransaction {
     fn runs(&self, state: &mut State) -> bool {
         self.operations.iter().all(|operation| match operation {
             Operation::Read(object, value) => {
-                self.fate != CommitStatus::Committed
+                self.status != CommitStatus::Committed
                     || state[*object as usize].last() == value.as_ref()
             }
             Operation::ReadList(object, values) => {
-                self.fate != CommitStatus::Committed || state[*object as usize] == *values
+                self.status != CommitStatus::Committed || state[*object as usize] == *values
             }
             Operation::Write(object, value) => {
                 state[*object as usize] = vec![*value];
@@ -49,7 +49,7 @@ impl TestTransaction {
 
     /// Returns a copy of the transaction with an unknown outcome, so that its reads are not checked.
     fn unread(&self) -> Self {
-        Self { fate: CommitStatus::Unknown, ..self.clone() }
+        Self { status: CommitStatus::Unknown, ..self.clone() }
     }
 
     fn writes(&self) -> Vec<u32> {
@@ -86,7 +86,7 @@ fn respects_order(
 ) -> bool {
     let comes_first = |one: usize, other: usize| {
         let (first, second) = (&samples[one], &samples[other]);
-        let returned = first.fate == CommitStatus::Committed;
+        let returned = first.status == CommitStatus::Committed;
         match required_order {
             RequiredOrder::Nothing => false,
             RequiredOrder::Sessions => returned && first.session == second.session && one < other,
@@ -231,7 +231,7 @@ fn satisfies_weak_model(
     present: &[usize],
     level: ConsistencyModel,
 ) -> bool {
-    let committed = |index: &usize| samples[*index].fate == CommitStatus::Committed;
+    let committed = |index: &usize| samples[*index].status == CommitStatus::Committed;
     let repeatable = level > ConsistencyModel::ReadCommitted;
     let mut reads = Vec::new();
     for &reader in present.iter().filter(|index| committed(index)) {
@@ -317,7 +317,8 @@ fn satisfies_session_guarantee(
     level: ConsistencyModel,
 ) -> bool {
     let mut reads = Vec::new();
-    for &reader in present.iter().filter(|index| samples[**index].fate == CommitStatus::Committed) {
+    for &reader in present.iter().filter(|index| samples[**index].status == CommitStatus::Committed)
+    {
         let Some(found) = sources(samples, present, reader, false) else { return false };
         reads.push((reader, found));
     }
@@ -332,7 +333,7 @@ fn satisfies_session_guarantee(
                 let earlier = |other: usize| {
                     other < one
                         && samples[other].session == samples[one].session
-                        && samples[other].fate == CommitStatus::Committed
+                        && samples[other].status == CommitStatus::Committed
                 };
                 let wrote: Vec<usize> = writers.iter().copied().filter(|&it| earlier(it)).collect();
                 let of = |reader: usize| {
@@ -384,9 +385,9 @@ fn satisfies(
     begins: &State,
 ) -> bool {
     let unknown: Vec<usize> =
-        (0..samples.len()).filter(|&it| samples[it].fate == CommitStatus::Unknown).collect();
+        (0..samples.len()).filter(|&it| samples[it].status == CommitStatus::Unknown).collect();
     (0..1_u32 << unknown.len()).any(|chosen| {
-        let takes_part = |index: &usize| match samples[*index].fate {
+        let takes_part = |index: &usize| match samples[*index].status {
             CommitStatus::Committed => true,
             CommitStatus::Undone => false,
             CommitStatus::Unknown => {
@@ -417,7 +418,7 @@ fn draw(rng: &mut KeyedRng, lists: bool) -> Vec<TestTransaction> {
     let mut time = 0;
     for _ in 0..count {
         time += 1 + rng.below(4);
-        let fate = match rng.below(12) {
+        let status = match rng.below(12) {
             0 => CommitStatus::Undone,
             1 => CommitStatus::Unknown,
             _ => CommitStatus::Committed,
@@ -441,7 +442,7 @@ fn draw(rng: &mut KeyedRng, lists: bool) -> Vec<TestTransaction> {
         let operations = operations.collect();
         samples.push(TestTransaction {
             session,
-            fate,
+            status,
             open: time..time + rng.below(8),
             operations,
         });
@@ -454,7 +455,7 @@ fn draw(rng: &mut KeyedRng, lists: bool) -> Vec<TestTransaction> {
     let mut states = vec![vec![Vec::new(); 4]];
     for &index in order {
         let mut state: State = states[states.len() - 1].clone();
-        if samples[index].fate != CommitStatus::Undone || rng.below(8) == 0 {
+        if samples[index].status != CommitStatus::Undone || rng.below(8) == 0 {
             samples[index].unread().runs(&mut state);
         }
         states.push(state);
@@ -498,7 +499,7 @@ fn transactions(samples: &[TestTransaction]) -> TransactionHistory {
                 }
             })
             .collect();
-        history.add(sample.session, sample.fate, sample.open.clone(), &accesses);
+        history.add(sample.session, sample.status, sample.open.clone(), &accesses);
     }
     history
 }
@@ -608,8 +609,8 @@ fn alone(samples: &[TestTransaction], among: &[u32]) -> Vec<TestTransaction> {
         }
     }
     for (session, other) in (10..).zip(others) {
-        let (fate, open, operations) = (CommitStatus::Committed, 0..u64::MAX, vec![other]);
-        part.push(TestTransaction { session, fate, open, operations });
+        let (status, open, operations) = (CommitStatus::Committed, 0..u64::MAX, vec![other]);
+        part.push(TestTransaction { session, status, open, operations });
     }
     part
 }

@@ -31,7 +31,7 @@ pub struct CounterChecker {
 
 #[derive(Clone, Copy, Debug)]
 struct AddOperation {
-    fate: CommitStatus,
+    status: CommitStatus,
     invoked: u64,
     returned: u64,
     amount: i64,
@@ -52,9 +52,9 @@ type Sum = i128;
 
 impl CounterChecker {
     /// Records an addition. `open` is the interval from its invocation to its return.
-    pub fn add(&mut self, fate: CommitStatus, open: Range<u64>, amount: i64) {
+    pub fn add(&mut self, status: CommitStatus, open: Range<u64>, amount: i64) {
         let Range { start: invoked, end: returned } = open;
-        self.adds.push(AddOperation { fate, invoked, returned, amount });
+        self.adds.push(AddOperation { status, invoked, returned, amount });
         self.operations += 1;
     }
 
@@ -77,10 +77,10 @@ impl CounterChecker {
     pub fn within_bounds(&self) -> Report {
         // A read must include an addition that succeeded before the read began. It may include any addition that began
         // before the read returned.
-        let in_effect = self.adds.iter().filter(|add| add.fate != CommitStatus::Undone);
+        let in_effect = self.adds.iter().filter(|add| add.status != CommitStatus::Undone);
         let mut invoked: Vec<(u64, i64)> =
             in_effect.clone().map(|add| (add.invoked, add.amount)).collect();
-        let certain = in_effect.filter(|add| add.fate == CommitStatus::Committed);
+        let certain = in_effect.filter(|add| add.status == CommitStatus::Committed);
         let mut returned: Vec<(u64, i64)> = certain.map(|add| (add.returned, add.amount)).collect();
         invoked.sort_unstable();
         returned.sort_unstable();
@@ -105,7 +105,7 @@ impl CounterChecker {
     #[must_use]
     pub fn in_the_end(&self) -> Report {
         let mut report = Report::default();
-        let of = |fate: CommitStatus| self.adds.iter().filter(move |add| add.fate == fate);
+        let of = |status: CommitStatus| self.adds.iter().filter(move |add| add.status == status);
         let certain: Sum = of(CommitStatus::Committed).map(|add| Sum::from(add.amount)).sum();
         let mut sums = vec![(certain, certain)];
         for add in of(CommitStatus::Unknown) {

@@ -40,7 +40,7 @@ pub struct GrowOnlySetChecker {
 struct AddOperation {
     index: u32,
     element: u32,
-    fate: CommitStatus,
+    status: CommitStatus,
     invoked: u64,
     returned: u64,
 }
@@ -69,9 +69,9 @@ struct ElementSummary {
 
 impl GrowOnlySetChecker {
     /// Records an attempt to add an element. `open` is the interval from its invocation to its return.
-    pub fn add(&mut self, fate: CommitStatus, open: Range<u64>, element: u32) {
+    pub fn add(&mut self, status: CommitStatus, open: Range<u64>, element: u32) {
         let Range { start: invoked, end: returned } = open;
-        self.adds.push(AddOperation { index: self.operations, element, fate, invoked, returned });
+        self.adds.push(AddOperation { index: self.operations, element, status, invoked, returned });
         self.operations += 1;
     }
 
@@ -118,12 +118,12 @@ impl GrowOnlySetChecker {
     fn known(&self, reads: &[&ReadOperation], report: &mut Report) -> Vec<ElementSummary> {
         let mut indexes: BTreeMap<u32, usize> = BTreeMap::new();
         let mut known: Vec<ElementSummary> = Vec::new();
-        for &AddOperation { index, element, fate, returned, .. } in &self.adds {
+        for &AddOperation { index, element, status, returned, .. } in &self.adds {
             let at = *indexes.entry(element).or_insert(known.len());
             if at == known.len() {
                 known.push(ElementSummary { element, since: None, found_by: 0, is_read: false });
             }
-            if fate == CommitStatus::Committed {
+            if status == CommitStatus::Committed {
                 see(&mut known[at].since, returned, index);
             }
         }
@@ -207,7 +207,7 @@ impl GrowOnlySetChecker {
     #[must_use]
     pub fn in_order(&self) -> Report {
         let mut acknowledged: Vec<&AddOperation> =
-            self.adds.iter().filter(|add| add.fate == CommitStatus::Committed).collect();
+            self.adds.iter().filter(|add| add.status == CommitStatus::Committed).collect();
         acknowledged.sort_by_key(|add| add.returned);
         let adds: BTreeMap<u32, &AddOperation> =
             self.adds.iter().map(|add| (add.element, add)).collect();

@@ -48,7 +48,7 @@ pub struct Message {
 #[derive(Debug)]
 struct Operation {
     client: u32,
-    fate: CommitStatus,
+    status: CommitStatus,
     open: Range<u64>,
     sent: Vec<Message>,
     polled: Vec<Message>,
@@ -86,14 +86,22 @@ impl KafkaLogChecker {
     pub fn add(
         &mut self,
         client: u32,
-        fate: CommitStatus,
+        status: CommitStatus,
         open: Range<u64>,
         sent: &[Message],
         polled: &[Message],
     ) {
         let (sent, polled) = (sent.to_vec(), polled.to_vec());
         let (assigned, rebalanced) = (None, Vec::new());
-        self.operations.push(Operation { client, fate, open, sent, polled, assigned, rebalanced });
+        self.operations.push(Operation {
+            client,
+            status,
+            open,
+            sent,
+            polled,
+            assigned,
+            rebalanced,
+        });
     }
 
     /// Records that these partitions were assigned to or revoked from the client during the most recently added
@@ -106,11 +114,25 @@ impl KafkaLogChecker {
 
     /// Records that a client now consumes these partitions. If `is_subscription` is true, the consumer group may
     /// reassign the partitions at any time.
-    pub fn assign(&mut self, client: u32, fate: CommitStatus, keys: &[u32], is_subscription: bool) {
+    pub fn assign(
+        &mut self,
+        client: u32,
+        status: CommitStatus,
+        keys: &[u32],
+        is_subscription: bool,
+    ) {
         self.is_subscribed |= is_subscription;
-        let assigned = Some(keys.to_vec()).filter(|_| fate != CommitStatus::Undone);
+        let assigned = Some(keys.to_vec()).filter(|_| status != CommitStatus::Undone);
         let (open, sent, polled, rebalanced) = (0..0, Vec::new(), Vec::new(), Vec::new());
-        self.operations.push(Operation { client, fate, open, sent, polled, assigned, rebalanced });
+        self.operations.push(Operation {
+            client,
+            status,
+            open,
+            sent,
+            polled,
+            assigned,
+            rebalanced,
+        });
     }
 
     /// Checks that all messages were delivered, in order.
@@ -128,7 +150,7 @@ impl KafkaLogChecker {
         let is_tested = self
             .operations
             .iter()
-            .any(|it| it.fate == CommitStatus::Committed && !it.polled.is_empty());
+            .any(|it| it.status == CommitStatus::Committed && !it.polled.is_empty());
         if !is_tested && report.violations.is_empty() {
             report.untested = Some("no message was polled");
         }
@@ -150,13 +172,13 @@ impl KafkaLogChecker {
 
     /// Returns the messages that were polled by successful operations.
     fn seen(&self) -> BTreeSet<MessageId> {
-        let answered = self.operations.iter().filter(|it| it.fate == CommitStatus::Committed);
+        let answered = self.operations.iter().filter(|it| it.status == CommitStatus::Committed);
         answered.flat_map(|it| it.polled.iter().map(|it| (it.key, it.value))).collect()
     }
 
     /// Whether an operation is known to have taken effect.
     fn has_happened(operation: &Operation, seen: &BTreeSet<MessageId>) -> bool {
-        match operation.fate {
+        match operation.status {
             CommitStatus::Committed => true,
             CommitStatus::Undone => false,
             CommitStatus::Unknown => {
@@ -204,8 +226,8 @@ impl KafkaLogChecker {
                     None => Anomaly::Unexpected { value },
                     Some(_) if sender == Some(index) => Anomaly::Uncommitted { key, value },
                     Some(it)
-                        if it.fate == CommitStatus::Undone
-                            && operation.fate == CommitStatus::Committed =>
+                        if it.status == CommitStatus::Undone
+                            && operation.status == CommitStatus::Committed =>
                     {
                         Anomaly::Aborted { key, value }
                     }
@@ -228,7 +250,7 @@ impl KafkaLogChecker {
         // The furthest position that was polled in each partition, and the operation that polled it.
         let mut read: BTreeMap<u32, (usize, u32)> = BTreeMap::new();
         for (index, operation) in
-            self.numbered().filter(|(_, it)| it.fate == CommitStatus::Committed)
+            self.numbered().filter(|(_, it)| it.status == CommitStatus::Committed)
         {
             for message in &operation.polled {
                 let of = partitions.get(&message.key).and_then(|of| of.indexes.get(&message.value));
@@ -252,7 +274,7 @@ impl KafkaLogChecker {
                 if let Some((_, reader)) = later {
                     let anomaly = Anomaly::Skipped { key, value };
                     violations.push(Finding::new(anomaly, [index, *reader]));
-                } else if operation.fate == CommitStatus::Committed {
+                } else if operation.status == CommitStatus::Committed {
                     violations.push(Finding::new(Anomaly::Unseen { key, value }, [index]));
                 }
             }
@@ -302,10 +324,10 @@ impl KafkaLogChecker {
                 if is_allowed { &mut report.notes } else { &mut report.violations }.push(finding);
             }
             // A failed operation does not advance the consumer's position.
-            if operation.fate == CommitStatus::Committed {
+            if operation.status == CommitStatus::Committed {
                 polled.extend(within.into_iter().map(|(key, last)| ((client, key), (last, index))));
             }
-            if operation.fate == CommitStatus::Undone {
+            if operation.status == CommitStatus::Undone {
                 continue;
             }
             for &Message { key, value: to, .. } in &operation.sent {
@@ -338,8 +360,8 @@ impl KafkaLogChecker {
             };
             let is_sent = |message: &&Message| {
                 let sender = senders.get(&(message.key, message.value));
-                let sender = sender.map(|sender| self.operations[*sender as usize].fate);
-                sender.is_some_and(|fate| fate != CommitStatus::Undone) && !own(message)
+                let sender = sender.map(|sender| self.operations[*sender as usize].status);
+                sender.is_some_and(|status| status != CommitStatus::Undone) && !own(message)
             };
             // Model each message as a separate write-once register.
             let polled: Vec<u32> = operation.polled.iter().filter(is_sent).map(&mut name).collect();
@@ -347,7 +369,7 @@ impl KafkaLogChecker {
             let polled = polled.into_iter().map(|object| Access::Read { object, value: Some(0) });
             let sent = sent.into_iter().map(|object| Access::Write { object, value: 0 });
             let accesses: Vec<Access<'_>> = polled.chain(sent).collect();
-            history.add(operation.client, operation.fate, operation.open.clone(), &accesses);
+            history.add(operation.client, operation.status, operation.open.clone(), &accesses);
         }
         let verdict =
             history.judge_keeping(ConsistencyModel::ReadCommitted, RequiredOrder::Time, 1 << 20);

@@ -43,10 +43,10 @@ struct ElementHistory {
 
 impl QueueChecker {
     /// Records an enqueue. `open` is the interval from its invocation to its return.
-    pub fn enqueue(&mut self, fate: CommitStatus, open: Range<u64>, element: u32) {
+    pub fn enqueue(&mut self, status: CommitStatus, open: Range<u64>, element: u32) {
         let of = self.elements.entry(element).or_default();
         of.attempts += 1;
-        if fate == CommitStatus::Committed {
+        if status == CommitStatus::Committed {
             of.acknowledged.push((open.end, self.operations));
         }
         self.operations += 1;

@@ -28,7 +28,7 @@ fn small(draw: &mut KeyedRng, bound: u64) -> u32 {
     u32::try_from(draw.below(bound)).expect("the value is below a small bound")
 }
 
-fn fate(draw: &mut KeyedRng) -> CommitStatus {
+fn status(draw: &mut KeyedRng) -> CommitStatus {
     [
         CommitStatus::Committed,
         CommitStatus::Committed,
@@ -49,9 +49,9 @@ fn elements_are_lost_if_no_later_read_finds_them() {
         for moment in (0..20).step_by(2) {
             let open = moment..moment + 1 + 2 * draw.below(3);
             if draw.below(2) == 0 {
-                let (element, fate) = (small(&mut draw, 4), fate(&mut draw));
-                adds.push((element, fate, open.end));
-                set.add(fate, open, element);
+                let (element, status) = (small(&mut draw, 4), status(&mut draw));
+                adds.push((element, status, open.end));
+                set.add(status, open, element);
             } else {
                 let found: Vec<u32> = (0..4).filter(|_| draw.below(3) > 0).collect();
                 set.read(open.clone(), &found, false);
@@ -127,18 +127,18 @@ fn comments_are_seen_with_those_before_them() {
         let mut comments = GrowOnlySetChecker::default();
         let mut adds = Vec::new();
         for element in 0..5 {
-            let (moment, fate) = (draw.below(20), fate(&mut draw));
+            let (moment, status) = (draw.below(20), status(&mut draw));
             let open = moment..moment + 1 + draw.below(6);
-            comments.add(fate, open.clone(), element);
-            adds.push((fate, open));
+            comments.add(status, open.clone(), element);
+            adds.push((status, open));
         }
         let found: Vec<u32> = (0..5).filter(|_| draw.below(4) > 0).collect();
         comments.read(0..30, &found, false);
         let is_missing = found.iter().any(|seen| {
             (0..5_u32).any(|other| {
-                let (fate, open) = &adds[other as usize];
+                let (status, open) = &adds[other as usize];
                 let is_before = open.end < adds[*seen as usize].1.start;
-                *fate == CommitStatus::Committed && is_before && !found.contains(&other)
+                *status == CommitStatus::Committed && is_before && !found.contains(&other)
             })
         });
         assert_eq!(comments.in_order().violations.is_empty(), !is_missing, "{adds:?} {found:?}");
@@ -179,11 +179,11 @@ fn counter_verdicts_match_brute_force() {
         let mut counter = CounterChecker::default();
         let mut adds = Vec::new();
         for _ in 0..4 {
-            let (moment, fate) = (draw.below(10), fate(&mut draw));
+            let (moment, status) = (draw.below(10), status(&mut draw));
             let open = moment..moment + 1 + draw.below(6);
             let amount = i64::from(small(&mut draw, 7)) - 3;
-            counter.add(fate, open.clone(), amount);
-            adds.push((fate, open, amount));
+            counter.add(status, open.clone(), amount);
+            adds.push((status, open, amount));
         }
         let open = 8..12;
         let value = i64::from(small(&mut draw, 11)) - 5;
@@ -193,8 +193,8 @@ fn counter_verdicts_match_brute_force() {
         let sums = |certain: &dyn Fn(&Range<u64>) -> bool,
                     possible: &dyn Fn(&Range<u64>) -> bool| {
             let mut sums = vec![0];
-            for (fate, open, amount) in adds.iter().filter(|add| add.0 != CommitStatus::Undone) {
-                if *fate == CommitStatus::Committed && certain(open) {
+            for (status, open, amount) in adds.iter().filter(|add| add.0 != CommitStatus::Undone) {
+                if *status == CommitStatus::Committed && certain(open) {
                     sums.iter_mut().for_each(|sum| *sum += amount);
                 } else if possible(open) {
                     let others: Vec<i64> = sums.iter().map(|sum| sum + amount).collect();
@@ -265,9 +265,9 @@ fn messages(text: &str) -> Vec<Message> {
 /// is a partition.
 fn log(operations: &[(u32, char, &str, &str)]) -> [Vec<&'static str>; 2] {
     let mut log = KafkaLogChecker::default();
-    for (moment, &(client, fate, sent, polled)) in (0..).step_by(2).zip(operations) {
+    for (moment, &(client, status, sent, polled)) in (0..).step_by(2).zip(operations) {
         let open = moment..moment + 1;
-        let fate = match fate {
+        let status = match status {
             '+' => CommitStatus::Committed,
             '-' => CommitStatus::Undone,
             '?' => CommitStatus::Unknown,
@@ -276,12 +276,12 @@ fn log(operations: &[(u32, char, &str, &str)]) -> [Vec<&'static str>; 2] {
                     client,
                     CommitStatus::Committed,
                     &[polled.parse().expect("a key")],
-                    fate == 's',
+                    status == 's',
                 );
                 continue;
             }
         };
-        log.add(client, fate, open, &messages(sent), &messages(polled));
+        log.add(client, status, open, &messages(sent), &messages(polled));
     }
     names(&log.report())
 }

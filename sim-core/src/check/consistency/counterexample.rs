@@ -215,7 +215,7 @@ impl<'a> Counterexample<'a> {
     /// Returns whether transaction `reader` read `list` without seeing a value that `writer` appended to it. The
     /// reader's own appends are ignored. Returns `None` if `reader` did not read the list.
     fn misses(&self, reader: u32, writer: u32, list: &Value) -> Option<bool> {
-        let reader = Some(self.record(reader)).filter(|it| it.fate == CommitStatus::Committed)?;
+        let reader = Some(self.record(reader)).filter(|it| it.status == CommitStatus::Committed)?;
         let mut own = 0;
         let committed = reader.accesses.iter().flatten().find_map(|access| match access {
             Access::Read { object, found: Some(found) } if object == list => {

@@ -124,7 +124,7 @@ impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O,
 /// A transaction from a run's history, in a form that does not depend on the protocol's request and reply types.
 pub(super) struct TransactionRecord {
     pub(super) id: RequestId,
-    pub(super) fate: CommitStatus,
+    pub(super) status: CommitStatus,
     /// The positions of the invocation and the return in the history's sequence of events.
     pub(super) open: Range<u64>,
     /// The transaction's reads and appends, or `None` if it contains any other kind of operation.
@@ -133,21 +133,21 @@ pub(super) struct TransactionRecord {
 
 impl TransactionRecord {
     fn of<O, R>(operation: &Operation<O, R>, reading: OperationConverter<O, R>) -> Self {
-        let (fate, reply) = match &operation.outcome {
+        let (status, reply) = match &operation.outcome {
             Outcome::Ok(reply) => (CommitStatus::Committed, Some(reply)),
             Outcome::Refused => (CommitStatus::Undone, None),
             Outcome::Unknown => (CommitStatus::Unknown, None),
         };
-        let (fate, accesses) = match reading(operation.id, &operation.asked, reply) {
+        let (status, accesses) = match reading(operation.id, &operation.asked, reply) {
             Some(reading) if reading.declined && reply.is_some() => {
                 (CommitStatus::Undone, reading.accesses)
             }
-            Some(reading) => (fate, reading.accesses),
-            None => (fate, Some(Vec::new())),
+            Some(reading) => (status, reading.accesses),
+            None => (status, Some(Vec::new())),
         };
-        let ended = operation.ended.filter(|_| fate != CommitStatus::Unknown);
+        let ended = operation.ended.filter(|_| status != CommitStatus::Unknown);
         let open = operation.invoked.order..ended.map_or(u64::MAX, |moment| moment.order);
-        Self { id: operation.id, fate, open, accesses }
+        Self { id: operation.id, status, open, accesses }
     }
 }
 
@@ -215,12 +215,12 @@ impl ListInterner {
         {
             match access {
                 history::Access::Append { object, value } => {
-                    self.verified.count_write(record.fate == CommitStatus::Committed);
+                    self.verified.count_write(record.status == CommitStatus::Committed);
                     let list = self.list(object);
                     numbered.push((list.number, Some(list.append(value)?), Vec::new()));
                 }
                 history::Access::Read { object, found: Some(found) }
-                    if record.fate == CommitStatus::Committed =>
+                    if record.status == CommitStatus::Committed =>
                 {
                     let values = values(found).ok_or("read a value that is not a list")?;
                     let list = self.list(object);
@@ -246,7 +246,7 @@ impl ListInterner {
             None => Access::ReadList { object, values },
         });
         let accesses: Vec<Access<'_>> = accesses.collect();
-        history.add(record.id.client.0, record.fate, record.open.clone(), &accesses);
+        history.add(record.id.client.0, record.status, record.open.clone(), &accesses);
         Ok(())
     }
 

@@ -114,11 +114,11 @@ impl TrafficQueues {
         link: Link,
         network: RngKey,
         (now, size): (Time, u64),
-        fate: DeliveryOutcome,
+        delivery: DeliveryOutcome,
     ) -> DeliveryOutcome {
         let TrafficLimits { bandwidth, ordered, resets: every, .. } = self.limits;
         if bandwidth.is_none() && !ordered && every.is_none() {
-            return fate;
+            return delivery;
         }
         let idle = LinkQueue { free: Time::ZERO, last: Time::ZERO };
         let queue = self.links.entry((link.from, link.to)).or_insert(idle);
@@ -127,7 +127,7 @@ impl TrafficQueues {
             queue.free = queue.free.max(now).saturating_add(bandwidth.time_for(size));
         }
         let leaves = queue.free.max(now);
-        let DeliveryOutcome::Arrives { after, copy } = fate else { return fate };
+        let DeliveryOutcome::Arrives { after, copy } = delivery else { return delivery };
         let mut arrival = |after: Duration| {
             let mut at = leaves.saturating_add(after);
             if ordered {
@@ -220,9 +220,11 @@ mod tests {
         for sent in 0..1_000 {
             let latency = DelayDistribution::from(ms(1)..=ms(50)).draw(&mut key.about(sent).draw());
             let copy = sent.is_multiple_of(7).then_some(latency);
-            let fate = DeliveryOutcome::Arrives { after: latency, copy };
-            let fate = queues.carry(LINK, key, (at(sent), 0), fate);
-            let DeliveryOutcome::Arrives { after, copy } = fate else { panic!("it is {fate:?}") };
+            let delivery = DeliveryOutcome::Arrives { after: latency, copy };
+            let delivery = queues.carry(LINK, key, (at(sent), 0), delivery);
+            let DeliveryOutcome::Arrives { after, copy } = delivery else {
+                panic!("it is {delivery:?}")
+            };
             assert!(at(sent) + after > last && copy.is_none_or(|copy| copy > after));
             last = at(sent) + copy.unwrap_or(after);
         }

@@ -91,7 +91,9 @@ impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAda
                 TraceEvent::Effect { machine, effect } => {
                     Event::Effect { machine: *machine, effect: (*effect).into() }
                 }
-                TraceEvent::Fate { to, fate } => Event::Fate { to: *to, fate: *fate },
+                TraceEvent::Delivery { to, delivery } => {
+                    Event::Delivery { to: *to, delivery: *delivery }
+                }
                 TraceEvent::Durable { machine } => Event::Durable { machine: *machine },
                 TraceEvent::Stepped { machine, state } => {
                     Event::Stepped { machine: *machine, process: process(*state) }

@@ -19,7 +19,7 @@ use crate::environment::trigger::{
 };
 use crate::observe::trace::TraceEvent;
 use crate::run::node::Node;
-use crate::values::fate::DeliveryOutcome;
+use crate::values::delivery::DeliveryOutcome;
 use crate::values::id::MachineId;
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
@@ -146,11 +146,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if !self.state.armed.tampering.may_match(TriggerEvent::Message(kind)) {
             return drawn;
         }
-        let (fate, times) = self.state.tamper(kind, drawn);
+        let (delivery, times) = self.state.tamper(kind, drawn);
         for _ in 0..times {
             self.emit(|| TraceEvent::Tampered);
         }
-        fate
+        delivery
     }
 
     /// Injects any faults that this step triggers. Called after the step's handler has returned. If one of the faults
@@ -279,7 +279,7 @@ impl RunState {
     /// Applies the triggered faults that drop, delay or duplicate a message. Returns what happens to the message, and
     /// how many faults were applied.
     fn tamper(&mut self, kind: MessageKindId, drawn: DeliveryOutcome) -> (DeliveryOutcome, usize) {
-        let (mut fate, mut times) = (drawn, 0);
+        let (mut delivery, mut times) = (drawn, 0);
         for number in 0..self.plan.triggers.len() {
             let trigger = &self.plan.triggers[number];
             let TriggeredAction::Tamper(tampering) = trigger.action else { continue };
@@ -290,10 +290,10 @@ impl RunState {
             if let Some(mut draw) = self.try_fire(number) {
                 self.record_firing(number);
                 times += 1;
-                fate = tampered(tampering, fate, &mut draw);
+                delivery = tampered(tampering, delivery, &mut draw);
             }
         }
-        (fate, times)
+        (delivery, times)
     }
 
     /// Tries to fire a triggered fault that crashes a process partway through a step. The crash happens after the
@@ -412,10 +412,10 @@ const NEXT: Duration = Duration::from_nanos(1);
 
 fn tampered(
     tampering: MessageTampering,
-    fate: DeliveryOutcome,
+    delivery: DeliveryOutcome,
     draw: &mut KeyedRng,
 ) -> DeliveryOutcome {
-    match (tampering, fate) {
+    match (tampering, delivery) {
         (MessageTampering::Drop, _) => DeliveryOutcome::Lost,
         (MessageTampering::Delay(delay), DeliveryOutcome::Arrives { copy, .. }) => {
             DeliveryOutcome::Arrives { after: delay.draw(draw), copy }

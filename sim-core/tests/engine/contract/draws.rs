@@ -237,8 +237,10 @@ fn rule_6_an_absent_fault_draws_nothing() {
 #[test]
 fn rule_6_no_two_messages_share_a_draw() {
     let log = log_of(1, &unreliable_plan(), random_sender);
-    let fates = log.starting("fate to");
-    let after = fates.iter().filter_map(|fate| fate.split("after: ").nth(1)?.split(',').next());
+    let deliveries = log.starting("fate to");
+    let after = deliveries
+        .iter()
+        .filter_map(|delivery| delivery.split("after: ").nth(1)?.split(',').next());
     let latencies: Vec<&str> = after.collect();
     let different: BTreeSet<&str> = latencies.iter().copied().collect();
     assert!(latencies.len() > 200, "{} messages", latencies.len());

@@ -36,8 +36,8 @@ impl ChainedDecider {
 // Every trait method must be forwarded, including any that are added later.
 #[deny(clippy::missing_trait_methods)]
 impl DecisionHook for ChainedDecider {
-    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
-        self.decide_in_turn(drawn, |decider, drawn| decider.fate(sent, drawn))
+    fn delivery(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+        self.decide_in_turn(drawn, |decider, drawn| decider.delivery(sent, drawn))
     }
 
     fn timer(&mut self, machine: MachineId, timer: &dyn fmt::Debug, drawn: Duration) -> Duration {

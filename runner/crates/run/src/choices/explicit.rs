@@ -15,7 +15,7 @@ use sim_scenario::schedule_entry::{entry_of, step_name};
 use sim_text::names::{self, NodeNames};
 use sim_yaml::Node;
 
-use crate::choices::variation::{chosen_fate, next};
+use crate::choices::variation::{chosen_delivery, next};
 
 /// The random choices of a run, in a form that can be written into a scenario file.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
@@ -139,10 +139,10 @@ impl ChoiceRecorder {
 }
 
 impl DecisionHook for ChoiceRecorder {
-    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+    fn delivery(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let nth = next(&mut self.sent, *sent);
         if std::mem::take(&mut self.is_tampered)
-            && let Some(chosen) = chosen_fate(sent, nth, drawn)
+            && let Some(chosen) = chosen_delivery(sent, nth, drawn)
         {
             self.choices.tampered.push(entry_of(&chosen, &self.names, self.messages));
         }

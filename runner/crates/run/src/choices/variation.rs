@@ -66,19 +66,19 @@ impl DecisionRecorder {
 
 /// Converts a message's delivery outcome into a scheduled decision. Returns `None` if the link was cut, because in that
 /// case a fault determined the outcome and no random decision was involved.
-pub(crate) const fn chosen_fate(
+pub(crate) const fn chosen_delivery(
     sent: &PacketHeader,
     nth: u64,
-    fate: DeliveryOutcome,
+    delivery: DeliveryOutcome,
 ) -> Option<ScheduledDecision> {
-    let fate = match fate {
+    let delivery = match delivery {
         DeliveryOutcome::Cut => return None,
         DeliveryOutcome::Lost => ScheduledDelivery::Lost,
         DeliveryOutcome::Arrives { after, copy } => {
             ScheduledDelivery::Arrives { after: Some(after), copy }
         }
     };
-    Some(ScheduledDecision::Message { sent: *sent, nth, fate })
+    Some(ScheduledDecision::Message { sent: *sent, nth, delivery })
 }
 
 /// Increments the count for `key` and returns the new value.
@@ -89,9 +89,9 @@ pub(crate) fn next<K: Ord>(counts: &mut BTreeMap<K, u64>, key: K) -> u64 {
 }
 
 impl DecisionHook for DecisionRecorder {
-    fn fate(&mut self, sent: &PacketHeader, is: DeliveryOutcome) -> DeliveryOutcome {
+    fn delivery(&mut self, sent: &PacketHeader, is: DeliveryOutcome) -> DeliveryOutcome {
         let nth = next(&mut self.messages, *sent);
-        self.open.extend(chosen_fate(sent, nth, is).map(|chosen| (chosen, 0)));
+        self.open.extend(chosen_delivery(sent, nth, is).map(|chosen| (chosen, 0)));
         is
     }
 

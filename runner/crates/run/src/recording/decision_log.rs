@@ -19,7 +19,7 @@ use sim_scenario::schedule_entry::{ScheduleEntryFields, entry_of};
 use sim_text::names::{self, NodeNames};
 
 use super::token::{self, TokenEncodable};
-use crate::choices::variation::chosen_fate;
+use crate::choices::variation::chosen_delivery;
 
 /// The recorded outcomes of a run's random decisions.
 ///
@@ -224,7 +224,7 @@ impl DecisionLog {
 }
 
 impl DecisionHook for DecisionLog {
-    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+    fn delivery(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let is =
             self.decide_as(&DecisionStreamId::Message(*sent), drawn, |nth, is| match (is, drawn) {
                 // Produce no schedule entry in these cases, because a schedule cannot deliver a message over a cut link
@@ -234,7 +234,7 @@ impl DecisionHook for DecisionLog {
                     DeliveryOutcome::Arrives { copy: None, .. },
                     DeliveryOutcome::Arrives { copy: Some(_), .. },
                 ) => None,
-                _ => chosen_fate(sent, nth, is),
+                _ => chosen_delivery(sent, nth, is),
             });
         // Ignore the recorded outcome if the link is cut in either run. Whether a link is cut is determined by the
         // active faults and is not a random decision.

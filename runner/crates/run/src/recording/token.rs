@@ -138,12 +138,12 @@ mod tests {
     #[test]
     fn decisions_are_read_as_they_are_written() {
         let (after, copy) = (Duration::from_nanos(5), Some(Duration::from_nanos(7)));
-        for fate in [
+        for delivery in [
             DeliveryOutcome::Cut,
             DeliveryOutcome::Lost,
             DeliveryOutcome::Arrives { after, copy: None },
         ] {
-            assert_eq!(DeliveryOutcome::parse(&fate.print()), Some(fate));
+            assert_eq!(DeliveryOutcome::parse(&delivery.print()), Some(delivery));
         }
         assert_eq!(DeliveryOutcome::Arrives { after, copy }.print(), "5+7");
         assert_eq!(DeliveryOutcome::parse("5+7"), Some(DeliveryOutcome::Arrives { after, copy }));

@@ -311,7 +311,9 @@ pub fn headline(event: &Event<'_>) -> String {
         Event::Effect { machine, effect: done } => {
             line(environment.machine(*machine), &effect(&environment, done))
         }
-        Event::Fate { to, fate } => format!("to {}: {fate:?}", environment.endpoint(*to)),
+        Event::Delivery { to, delivery } => {
+            format!("to {}: {delivery:?}", environment.endpoint(*to))
+        }
         Event::Durable { machine } => format!("{} disk durable", environment.machine(*machine)),
         Event::Stepped { machine, process } => {
             format!("{} is {}", environment.machine(*machine), process.role)

@@ -22,7 +22,7 @@ pub struct TraceLine {
     /// If this line shows a message being sent, the number of recipients.
     pub receivers: usize,
     /// What the network did to the message on its way to each of these recipients.
-    pub fates: Vec<(Endpoint, NetworkFault)>,
+    pub deliveries: Vec<(Endpoint, NetworkFault)>,
     /// Whether the line is omitted from summaries.
     pub is_detail: bool,
 }
@@ -140,7 +140,7 @@ impl TraceLine {
             line_style,
             request: None,
             receivers: 0,
-            fates: Vec::new(),
+            deliveries: Vec::new(),
             is_detail: false,
         }
     }

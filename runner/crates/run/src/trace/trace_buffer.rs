@@ -171,18 +171,18 @@ impl TraceBuffer {
     }
 
     /// Records whether the network loses, duplicates or delivers the message that was just sent to `to`.
-    pub(super) fn fate(&mut self, to: Endpoint, fate: DeliveryOutcome) {
+    pub(super) fn delivery(&mut self, to: Endpoint, delivery: DeliveryOutcome) {
         let sending = self.sending;
         let Some(block) = self.open() else { return };
         block.involved.insert(to);
-        let fault = match fate {
+        let fault = match delivery {
             DeliveryOutcome::Cut => Some(NetworkFault::Cut),
             DeliveryOutcome::Lost => Some(NetworkFault::Lost),
             DeliveryOutcome::Arrives { copy, .. } => copy.map(|_| NetworkFault::Twice),
         };
         let line = &mut block.lines[sending];
         line.receivers += 1;
-        line.fates.extend(fault.map(|fault| (to, fault)));
+        line.deliveries.extend(fault.map(|fault| (to, fault)));
     }
 
     /// Records that the last line shows this process waiting for a flush.

@@ -129,7 +129,7 @@ fn message(
     entry: ScheduleEntryCompiler<'_>,
 ) -> Option<ScheduledDecision> {
     let ScheduleEntryCompiler { topology, vocabulary, spec, at, word } = entry;
-    let fate = fate(diagnostics, at, spec);
+    let delivery = delivery(diagnostics, at, spec);
     let Some((from, rest)) = word.split_once("->") else {
         let what = format!("`{}` does not identify a message", word.text);
         return diagnostics.reject(&word.span, what, suggest_message(topology, vocabulary));
@@ -184,10 +184,14 @@ fn message(
             help.because("clients use connections, which never duplicate messages"),
         );
     }
-    Some(ScheduledDecision::Message { sent: PacketHeader { from, to, what }, nth, fate: fate? })
+    Some(ScheduledDecision::Message {
+        sent: PacketHeader { from, to, what },
+        nth,
+        delivery: delivery?,
+    })
 }
 
-fn fate(
+fn delivery(
     diagnostics: &mut Diagnostics<'_>,
     at: &Range<usize>,
     spec: &DecisionSpec,

@@ -29,7 +29,7 @@ pub fn entry_of(
         Endpoint::Client(client) => client.to_string(),
     };
     match chosen {
-        ScheduledDecision::Message { sent: PacketHeader { from, to, what }, nth, fate } => {
+        ScheduledDecision::Message { sent: PacketHeader { from, to, what }, nth, delivery } => {
             let what = match what {
                 PacketKind::Message(kind) => names::message(messages, *kind),
                 PacketKind::Request => "request",
@@ -37,7 +37,7 @@ pub fn entry_of(
             };
             let mut entry =
                 vec![("message", format!("{} -> {} {what}#{nth}", end(*from), end(*to)))];
-            match fate {
+            match delivery {
                 ScheduledDelivery::Lost => entry.push(("drop", String::from("true"))),
                 ScheduledDelivery::Arrives { after, copy } => {
                     entry.extend(after.map(|after| ("delay", after.to_string())));

@@ -68,7 +68,7 @@ fn losses(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<LostMessage> 
     let losses = decisions.iter().filter_map(|decision| {
         let ScheduledDecision::Message {
             sent: PacketHeader { from, to, .. },
-            fate: ScheduledDelivery::Lost,
+            delivery: ScheduledDelivery::Lost,
             ..
         } = decision.chosen
         else {

@@ -29,11 +29,11 @@ pub(super) fn parse(decision: &RandomDecision, typed: &str) -> Result<ScheduledD
     let length = || typed.parse::<Duration>().map_err(|_| format!("enter {}", hint(decision)));
     Ok(match &decision.chosen {
         ScheduledDecision::Message { sent, nth, .. } => {
-            let fate = match typed {
+            let delivery = match typed {
                 "drop" => ScheduledDelivery::Lost,
                 _ => ScheduledDelivery::Arrives { after: Some(length()?), copy: None },
             };
-            ScheduledDecision::Message { sent: *sent, nth: *nth, fate }
+            ScheduledDecision::Message { sent: *sent, nth: *nth, delivery }
         }
         ScheduledDecision::Timer { machine, timer, nth, .. } => ScheduledDecision::Timer {
             machine: *machine,

@@ -93,10 +93,10 @@ fn steps(run: &RunTrace, id: EventId) -> Vec<String> {
     for effect in &event.effects {
         match effect {
             Effect::Sent(message) => {
-                if let Some(fate) = run.message(*message).end.trouble()
-                    && fate != "in flight"
+                if let Some(delivery) = run.message(*message).end.trouble()
+                    && delivery != "in flight"
                 {
-                    steps.push(arrow(run, *message, "--x", &format!("{time} {fate}:")));
+                    steps.push(arrow(run, *message, "--x", &format!("{time} {delivery}:")));
                 }
             }
             Effect::Becomes(role) => {

@@ -297,7 +297,7 @@ impl TracePrinter {
         first.extend([(op, line.line_style), (pad, LineStyle::Plain)]);
         let to = receivers.map(|names| format!("to {names}: ")).unwrap_or_default();
         let mut text = vec![(to + &line.text, line.line_style)];
-        text.extend(fates(environment, line).map(|fates| (fates, LineStyle::Fault)));
+        text.extend(deliveries(environment, line).map(|deliveries| (deliveries, LineStyle::Fault)));
         let is_whole = line.sort == LineKind::Note && self.log_layout == LogLayout::OneLine;
         let room = if is_whole { usize::MAX } else { self.room_for_text(columns) };
         for (place, row) in wrap(&text, room, GAP).into_iter().enumerate() {
@@ -343,20 +343,24 @@ fn name(environment: &EnvironmentWithNames, actor: Option<Endpoint>) -> String {
 }
 
 /// Describes the network faults that affected a message: `(lost)`, `(to D: lost; to B,C: link cut)`.
-fn fates(environment: &EnvironmentWithNames, line: &TraceLine) -> Option<String> {
-    let (_, first) = line.fates.first()?;
-    let alike = line.fates.iter().all(|(_, fault)| fault == first);
+fn deliveries(environment: &EnvironmentWithNames, line: &TraceLine) -> Option<String> {
+    let (_, first) = line.deliveries.first()?;
+    let alike = line.deliveries.iter().all(|(_, fault)| fault == first);
     let words = |fault: NetworkFault| match fault {
         NetworkFault::Cut => "link cut",
         other => other.word(),
     };
     let word = words(*first);
-    Some(match (line.receivers, line.fates.len()) {
+    Some(match (line.receivers, line.deliveries.len()) {
         (1, _) => format!("({word})"),
         (all, faulty) if all == faulty && alike => format!("(to all: {word})"),
         _ => {
             let with = |fault: NetworkFault| {
-                let ends = line.fates.iter().filter(|fate| fate.1 == fault).map(|fate| fate.0);
+                let ends = line
+                    .deliveries
+                    .iter()
+                    .filter(|delivery| delivery.1 == fault)
+                    .map(|delivery| delivery.0);
                 let ends: Vec<Endpoint> = ends.collect();
                 (!ends.is_empty())
                     .then(|| format!("to {}: {}", environment.group(&ends), words(fault)))

@@ -42,9 +42,10 @@ impl RunTrace {
         match effect {
             Effect::Sent(id) => {
                 let message = self.message(*id);
-                let fate = message.end.trouble();
-                let fate = fate.map(|fate| format!(" ({fate})")).unwrap_or_default();
-                format!("-> {} {}{fate}", self.name(message.to), self.said(message))
+                let delivery = message.end.trouble();
+                let delivery =
+                    delivery.map(|delivery| format!(" ({delivery})")).unwrap_or_default();
+                format!("-> {} {}{delivery}", self.name(message.to), self.said(message))
             }
             Effect::SetTimer { timer, delay } => format!("timer {timer} in {delay}"),
             Effect::CancelTimer { timer } => format!("timer {timer} cancelled"),

@@ -238,7 +238,7 @@ impl TraceRecorder {
                 }
                 self.effect(*machine, effect);
             }
-            EngineEvent::Fate { to, fate } => self.fate(time, *to, *fate),
+            EngineEvent::Delivery { to, delivery } => self.delivery(time, *to, *delivery),
             EngineEvent::Durable { machine } => self.durable(time, *machine),
             EngineEvent::Stepped { machine, process } => self.stepped(time, *machine, process),
             EngineEvent::Undelivered { to, from, why } => self.undelivered(time, *from, *to, *why),

@@ -61,7 +61,9 @@ impl SourceLocationRecorder {
             | EngineEvent::Completed { id, .. } => Endpoint::Client(id.client),
             // Leave the current source location unchanged, because these events refer to the message that was just
             // sent.
-            EngineEvent::Fate { .. } | EngineEvent::Sprung { .. } | EngineEvent::Tampered => return,
+            EngineEvent::Delivery { .. } | EngineEvent::Sprung { .. } | EngineEvent::Tampered => {
+                return;
+            }
             EngineEvent::Lied { machine, .. } => {
                 self.due.remove(&Endpoint::Machine(*machine));
                 self.now = None;

@@ -137,12 +137,12 @@ impl<'a> StepDescriber<'a> {
     /// Describes a sent message. Receivers with the same delivery outcome share one description, which is returned only
     /// for the first receiver in the group.
     fn sent(&self, effects: &[Effect], place: usize, id: MessageId) -> Option<StepText> {
-        let (run, message, fate) = (self.run, self.run.message(id), self.fate(id));
+        let (run, message, delivery) = (self.run, self.run.message(id), self.delivery(id));
         let receiver = |effect: &Effect| {
             let Effect::Sent(other) = effect else { return None };
             let Message { text, request, .. } = run.message(*other);
-            let is_same =
-                (text, request) == (&message.text, &message.request) && self.fate(*other) == fate;
+            let is_same = (text, request) == (&message.text, &message.request)
+                && self.delivery(*other) == delivery;
             is_same.then(|| run.message(*other).to)
         };
         if effects[..place].iter().rev().any(|effect| receiver(effect).is_some()) {
@@ -155,7 +155,7 @@ impl<'a> StepDescriber<'a> {
     }
 
     /// Returns a label if the message was not delivered, or was delivered out of order.
-    fn fate(&self, id: MessageId) -> Option<&'static str> {
+    fn delivery(&self, id: MessageId) -> Option<&'static str> {
         let overtaken = || self.overtaken.contains(&id).then_some("overtaken");
         self.run.message(id).end.trouble().or_else(overtaken)
     }

@@ -15,11 +15,11 @@ use crate::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Messag
 
 impl TraceRecorder {
     /// Records what the simulated network will do with the message that was just sent, such as deliver it or drop it.
-    pub(super) fn fate(&mut self, time: Time, to: Endpoint, fate: DeliveryOutcome) {
-        self.trace_buffer.fate(to, fate);
+    pub(super) fn delivery(&mut self, time: Time, to: Endpoint, delivery: DeliveryOutcome) {
+        self.trace_buffer.delivery(to, delivery);
         let (Some(by), Some(sent)) = (self.now, self.sent.clone()) else { return };
         let lie = self.honest_text(&sent, to);
-        let (latency, copy, end) = match fate {
+        let (latency, copy, end) = match delivery {
             DeliveryOutcome::Cut => (None, None, DeliveryStatus::Cut(None)),
             DeliveryOutcome::Lost => (None, None, DeliveryStatus::Lost),
             DeliveryOutcome::Arrives { after, copy } => {
