@@ -461,7 +461,8 @@ impl<S: Subject + ?Sized> Property<S> {
 
     /// Declares a liveness property that is checked by `G::default()`.
     #[must_use]
-    pub const fn goal<G: Described + LivenessChecker<S::Protocol> + Default + 'static>() -> Self {
+    pub const fn liveness<G: Described + LivenessChecker<S::Protocol> + Default + 'static>() -> Self
+    {
         Self::eventually::<G>(G::NAME, G::ABOUT)
     }
 
@@ -486,7 +487,7 @@ impl<S: Subject + ?Sized> Property<S> {
         name: &'static str,
         about: &'static str,
     ) -> Self {
-        Self { name, about, check: CheckerFactory::Goal(|_| Box::new(G::default())) }
+        Self { name, about, check: CheckerFactory::Liveness(|_| Box::new(G::default())) }
     }
 
     /// Declares a property that is checked against the client history at the end of the run.
@@ -539,7 +540,7 @@ pub enum CheckerFactory<S: Subject + ?Sized> {
     /// Checked after every step. Scenarios list it under `always`.
     Invariant(fn(&Cluster<ConfigOf<S>>) -> InvariantOf<S>),
     /// Must be met within a given time after the last fault. Scenarios list it under `eventually`.
-    Goal(fn(&Cluster<ConfigOf<S>>) -> LivenessCheckerOf<S>),
+    Liveness(fn(&Cluster<ConfigOf<S>>) -> LivenessCheckerOf<S>),
     /// Checked against the client history at the end of the run. Scenarios list it under `always`.
     History(fn() -> HistoryCheckerOf<S>),
 }

@@ -351,7 +351,7 @@ impl Subject for FocaSubject {
         Property {
             name: "completeness",
             about: "every running member has marked every crashed member as dead",
-            check: CheckerFactory::Goal(|cluster| {
+            check: CheckerFactory::Liveness(|cluster| {
                 Box::new(LivenessAdapter(
                     FailureDetectorCompleteness::new(cluster),
                     FailureDetectorCompleteness::see,
@@ -361,7 +361,7 @@ impl Subject for FocaSubject {
         Property {
             name: "accuracy",
             about: "no running member is believed to be dead",
-            check: CheckerFactory::Goal(|cluster| {
+            check: CheckerFactory::Liveness(|cluster| {
                 Box::new(LivenessAdapter(
                     FailureDetectorAccuracy::new(cluster),
                     FailureDetectorAccuracy::see,

@@ -52,7 +52,7 @@ impl TestCluster {
                 CheckerFactory::Invariant(make) => {
                     Some(NamedInvariant { name: property.name, invariant: make(&cluster) })
                 }
-                CheckerFactory::Goal(_) | CheckerFactory::History(_) => None,
+                CheckerFactory::Liveness(_) | CheckerFactory::History(_) => None,
             });
         let mut net = Self {
             invariants: invariants.collect(),

@@ -119,11 +119,13 @@ pub(crate) fn unmet<Q: TestValue, R: TestValue, V: TestValue + Default>(
     reply: R,
     values: [V; 2],
 ) -> Option<String> {
-    let CheckerFactory::Goal(goal) = property.check else { panic!("not a liveness property") };
-    let mut goal = goal(&Cluster::new(vec![(); 2]));
+    let CheckerFactory::Liveness(liveness) = property.check else {
+        panic!("not a liveness property")
+    };
+    let mut liveness = liveness(&Cluster::new(vec![(); 2]));
     let effects = [Effect::Reply { request: request(1), reply }];
     for (node, value) in (0..).zip(values) {
-        goal.observe(&step(node, &StubReplica(value, PhantomData), &effects));
+        liveness.observe(&step(node, &StubReplica(value, PhantomData), &effects));
     }
-    goal.met_since().is_none().then(|| goal.waiting_for())
+    liveness.met_since().is_none().then(|| liveness.waiting_for())
 }

@@ -224,11 +224,12 @@ fn other_protocols_are_shrunk_too() {
 #[test]
 fn a_liveness_violation_keeps_its_deadline() {
     let sandbox = Sandbox::new();
-    let goal = ["--set", "expect={ eventually: { reply: 1s } }", "--set", "clients.timeout=300ms"];
+    let liveness =
+        ["--set", "expect={ eventually: { reply: 1s } }", "--set", "clients.timeout=300ms"];
     let lossy = ["--set", "network.loss=100%"];
     let out = ["--seed", "0", "--runs", "1000", "--out", "goal.yaml"];
     let shrink = ["shrink", "scenarios/small/agree.yaml"];
-    let output = sandbox.sim(&[&shrink[..], &goal, &lossy, &out].concat()).assert_code(0);
+    let output = sandbox.sim(&[&shrink[..], &liveness, &lossy, &out].concat()).assert_code(0);
     assert!(output.out.contains("violates    reply at "), "{}", output.out);
     let text = sandbox.read("goal.yaml");
     assert!(text.contains("expect: { eventually: { reply: 1s } }"), "{text}");
@@ -242,11 +243,12 @@ fn a_liveness_violation_keeps_its_deadline() {
 fn a_shrunk_liveness_violation_still_needs_its_faults() {
     let sandbox = Sandbox::new();
     let shrink = ["shrink", "scenarios/small/agree.yaml", "--seed", "0", "--out", "goal.yaml"];
-    let goal = ["--runs", "2000", "--set", "expect={ eventually: { stable_leader: 2s } }"];
+    let liveness = ["--runs", "2000", "--set", "expect={ eventually: { stable_leader: 2s } }"];
     // Randomise the election timeouts. With equal timeouts, no leader would be elected even without faults.
     let drawn = ["--set", "config.election_timeout=150ms..300ms"];
     let faults = "faults=[{ crash: A, at: 1s }, { link: all, at: 1s, latency: 400ms }]";
-    let _ = sandbox.sim(&[&shrink[..], &goal, &drawn, &["--set", faults]].concat()).assert_code(0);
+    let _ =
+        sandbox.sim(&[&shrink[..], &liveness, &drawn, &["--set", faults]].concat()).assert_code(0);
     let _ = sandbox.sim(&["run", "goal.yaml"]).assert_code(1);
     let _ = sandbox.sim(&["run", "goal.yaml", "--set", "faults=[]"]).assert_code(0);
     assert!(sandbox.read("goal.yaml").contains("link: all"), "{}", sandbox.read("goal.yaml"));

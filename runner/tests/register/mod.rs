@@ -119,7 +119,7 @@ impl Subject for StubRegisterSubject {
         Property {
             name: "same_log",
             about: "All agree.",
-            check: CheckerFactory::Goal(|_| Box::new(StubChecker)),
+            check: CheckerFactory::Liveness(|_| Box::new(StubChecker)),
         },
     ];
     const SCHEDULERS: &'static [AdversarialScheduler<Self>] = &[AdversarialScheduler {

@@ -93,7 +93,7 @@ impl Options {
                 self.properties.extend(list(key, Type::parse)?.into_iter().map(property));
             }
             "liveness" => {
-                let property = |checker| quote!(#subject::Property::goal::<#checker>());
+                let property = |checker| quote!(#subject::Property::liveness::<#checker>());
                 self.properties.extend(list(key, Type::parse)?.into_iter().map(property));
             }
             "messages" => self.constants.push(messages(&key.value()?.parse()?)),
@@ -201,7 +201,7 @@ fn cluster_property(key: &Ident, function: &Path) -> TokenStream {
     let name = function_name(function);
     let (factory, when) = match key == "always" {
         true => (quote!(Invariant), "after every step"),
-        false => (quote!(Goal), "once faults and requests end"),
+        false => (quote!(Liveness), "once faults and requests end"),
     };
     let about = format!("the running nodes satisfy this function {when}");
     quote! {
@@ -264,7 +264,7 @@ mod tests {
         let code = derived(keys).expect("valid keys");
         for part in [
             "&[kv::linearizable(),sim_core::subject::Property::invariant::<A>(),",
-            "goal::<B>(),f(1,2)]",
+            "liveness::<B>(),f(1,2)]",
             "=kv::OPERATIONS;",
             "MESSAGES:&'static[&'staticstr]=<M>::NAMES;",
             "TIMERS:&'static[&'staticstr]=<T>::NAMES;",

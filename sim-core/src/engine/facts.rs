@@ -139,7 +139,7 @@ impl ProtocolMetadata {
         for property in S::PROPERTIES {
             let tense = match property.check {
                 CheckerFactory::Invariant(_) => PropertyKind::EachStep,
-                CheckerFactory::Goal(_) => PropertyKind::Eventually,
+                CheckerFactory::Liveness(_) => PropertyKind::Eventually,
                 CheckerFactory::History(_) => PropertyKind::History,
             };
             properties.push(PropertyMetadata { name: property.name, about: property.about, tense });

@@ -73,10 +73,10 @@ pub trait Simulator {
     fn violation_at_end(&self, property: &'static str, message: String) -> Violation;
     /// Returns the names of the liveness properties that were checked. A property counts as checked if its deadline
     /// falls within the run, or if it only had to hold once and did.
-    fn judged_goals(&self) -> Vec<&'static str>;
+    fn checked_liveness(&self) -> Vec<&'static str>;
     /// If a liveness property could not be checked because its precondition was not met, returns the property's name
     /// and the reason.
-    fn unchecked_goal(&self) -> Option<(&'static str, String)>;
+    fn unchecked_liveness(&self) -> Option<(&'static str, String)>;
     /// Returns the [missing occasion](crate::check::LivenessChecker::missing_occasion) of a liveness property.
     fn missing_occasion(&self, property: &str) -> Option<&'static str>;
     /// Returns what `state_is_restored` has seen, if the plan asks for that property and it applies to the protocol.
@@ -275,8 +275,8 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
                 (Some(CheckerFactory::Invariant(make)), _) => {
                     setup.invariants.push((demand.property, make(&setup.cluster)));
                 }
-                (Some(CheckerFactory::Goal(make)), Some(within)) if !safety_only => {
-                    setup.goals.push((demand.property, within, make(&setup.cluster)));
+                (Some(CheckerFactory::Liveness(make)), Some(within)) if !safety_only => {
+                    setup.liveness_checks.push((demand.property, within, make(&setup.cluster)));
                 }
                 _ => {}
             }
@@ -447,12 +447,12 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         self.simulation().violation_at_end(property, message)
     }
 
-    fn judged_goals(&self) -> Vec<&'static str> {
-        self.simulation().judged_goals().collect()
+    fn checked_liveness(&self) -> Vec<&'static str> {
+        self.simulation().checked_liveness().collect()
     }
 
-    fn unchecked_goal(&self) -> Option<(&'static str, String)> {
-        self.simulation().unchecked_goal()
+    fn unchecked_liveness(&self) -> Option<(&'static str, String)> {
+        self.simulation().unchecked_liveness()
     }
 
     fn missing_occasion(&self, property: &str) -> Option<&'static str> {
@@ -568,7 +568,7 @@ fn new_checker<S: Subject>(property: &str) -> Option<(&'static str, HistoryCheck
     let property = S::PROPERTIES.iter().find(|known| known.name == property)?;
     match property.check {
         CheckerFactory::History(make) => Some((property.name, make())),
-        CheckerFactory::Invariant(_) | CheckerFactory::Goal(_) => None,
+        CheckerFactory::Invariant(_) | CheckerFactory::Liveness(_) => None,
     }
 }
 

@@ -308,7 +308,7 @@ where
 
     fn is_undone_by_requests(&self, property: &str, cluster: &Cluster<ConfigId>) -> bool {
         S::PROPERTIES.iter().filter(|it| it.name == property).any(|it| match it.check {
-            CheckerFactory::Goal(make) => make(&self.cluster(cluster)).is_undone_by_requests(),
+            CheckerFactory::Liveness(make) => make(&self.cluster(cluster)).is_undone_by_requests(),
             CheckerFactory::Invariant(_) | CheckerFactory::History(_) => false,
         })
     }
@@ -318,7 +318,7 @@ where
             CheckerFactory::Invariant(make) => {
                 make(&self.cluster(cluster)).cluster_condition().is_some()
             }
-            CheckerFactory::Goal(_) | CheckerFactory::History(_) => false,
+            CheckerFactory::Liveness(_) | CheckerFactory::History(_) => false,
         })
     }
 
@@ -359,7 +359,7 @@ where
                     model.invariants.push((property.name, make(&model.cluster)));
                 }
                 CheckerFactory::History(make) => checkers.push((property.name, make())),
-                CheckerFactory::Goal(_) => {}
+                CheckerFactory::Liveness(_) => {}
             }
         }
         Some(begin(model).checking_clients(checkers, properties.contains(&builtin::SCRIPT)))

@@ -32,7 +32,7 @@ impl CheckerSet {
         Self(if position < TRACKED { 1 << position } else { 0 })
     }
 
-    pub(crate) const fn goal(position: usize) -> Self {
+    pub(crate) const fn liveness(position: usize) -> Self {
         Self(Self::invariant(position).0 << TRACKED)
     }
 
@@ -68,8 +68,12 @@ impl CheckerSet {
 
     /// Calls `visit` for each of the liveness checkers in this set, in order.
     #[inline(always)]
-    pub(crate) fn for_goals<T>(self, goals: &mut [T], visit: impl FnMut(&mut T)) {
-        Self(self.0 >> TRACKED).for_invariants(goals, visit);
+    pub(crate) fn for_liveness_checks<T>(
+        self,
+        liveness_checks: &mut [T],
+        visit: impl FnMut(&mut T),
+    ) {
+        Self(self.0 >> TRACKED).for_invariants(liveness_checks, visit);
     }
 
     /// Returns this set if `condition` holds, and otherwise the empty set.

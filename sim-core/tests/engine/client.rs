@@ -315,7 +315,7 @@ fn outage(permanent: bool, within: u64) -> TestSimulation {
 fn requests_must_be_answered_in_time_after_the_last_fault() {
     let kept = outage(false, 1_000);
     assert_eq!(kept.violation(), None, "requests may stay unanswered during the outage");
-    assert_eq!(kept.judged_goals().collect::<Vec<_>>(), [builtin::REPLY]);
+    assert_eq!(kept.checked_liveness().collect::<Vec<_>>(), [builtin::REPLY]);
     let broken = outage(true, 1_000);
     let violation = broken.violation().unwrap();
     assert_eq!(violation.property, builtin::REPLY);
@@ -355,7 +355,7 @@ fn an_answer_before_the_last_fault_does_not_count() {
     setup.plan.reply_within = Some(ms(1_000));
     let run = simulate(setup).0;
     assert!(operations(&run)[0].ended.is_some(), "it is answered");
-    assert_eq!((run.violation(), run.judged_goals().count()), (None, 0));
+    assert_eq!((run.violation(), run.checked_liveness().count()), (None, 0));
 }
 
 #[test]
@@ -391,7 +391,7 @@ fn an_answer_after_it_was_due_is_a_violation() {
 fn replies_are_not_checked_if_the_run_ends_before_they_are_due() {
     let run = outage(true, 5_000);
     assert_eq!(run.violation(), None);
-    assert_eq!(run.judged_goals().count(), 0, "and the property does not count as checked");
+    assert_eq!(run.checked_liveness().count(), 0, "and the property does not count as checked");
 }
 
 #[test]
@@ -412,20 +412,20 @@ fn remembers(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn goal(within: u64, lasting: bool, until: u64) -> (Option<Violation>, usize) {
+fn liveness(within: u64, lasting: bool, until: u64) -> (Option<Violation>, usize) {
     let mut plan = plan(1, ms(1), until);
     plan = with_permanent(plan, 200, FaultKind::Heal);
     let mut setup = test_setup(1, &plan, remembers);
-    let goal = StoredValueChecker { what: 1, since: None, lasting };
-    setup.goals.push(("remembered", ms(within), Box::new(goal)));
+    let liveness = StoredValueChecker { what: 1, since: None, lasting };
+    setup.liveness_checks.push(("remembered", ms(within), Box::new(liveness)));
     let run = simulate(setup).0;
-    (run.violation().cloned(), run.judged_goals().count())
+    (run.violation().cloned(), run.checked_liveness().count())
 }
 
 #[test]
-fn a_goal_must_be_reached_in_time_after_the_last_fault() {
-    assert_eq!(goal(500, false, 2_000), (None, 1), "reached at 600 ms, due at 700 ms");
-    let (missed, checked) = goal(350, false, 2_000);
+fn a_liveness_property_must_be_reached_in_time_after_the_last_fault() {
+    assert_eq!(liveness(500, false, 2_000), (None, 1), "reached at 600 ms, due at 700 ms");
+    let (missed, checked) = liveness(350, false, 2_000);
     let missed = missed.unwrap();
     assert_eq!(
         (missed.property, missed.time, checked),
@@ -436,19 +436,19 @@ fn a_goal_must_be_reached_in_time_after_the_last_fault() {
         missed.message,
         "not satisfied within 350ms of the last fault: no node has stored 1"
     );
-    assert_eq!(goal(500, false, 550), (None, 0), "not checked, because the run ended first");
-    assert_eq!(goal(500, false, 650), (None, 1), "reached before it was due");
+    assert_eq!(liveness(500, false, 550), (None, 0), "not checked, because the run ended first");
+    assert_eq!(liveness(500, false, 650), (None, 1), "reached before it was due");
 }
 
 #[test]
-fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
+fn under_a_permanent_fault_a_liveness_property_must_also_hold_at_the_end() {
     let cut = FaultKind::Cut { from: machines(&[0]), to: machines(&[1]) };
     let checked = |kind: &FaultKind, heals_at: Option<u64>, within, until| {
         let mut plan = with_permanent(plan(2, ms(1), until), 200, kind.clone());
         plan.faults[0].until = heals_at.map(at);
         let mut setup = test_setup(1, &plan, remembers);
-        let goal = StoredValueChecker { what: 1, since: None, lasting: false };
-        setup.goals.push(("remembered", ms(within), Box::new(goal)));
+        let liveness = StoredValueChecker { what: 1, since: None, lasting: false };
+        setup.liveness_checks.push(("remembered", ms(within), Box::new(liveness)));
         simulate(setup).0.violation().map(|violation| violation.message.clone())
     };
     let lost = |length| {
@@ -473,25 +473,25 @@ fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
 }
 
 #[test]
-fn a_goal_that_must_last_is_checked_at_the_end() {
-    assert_eq!(goal(500, true, 850), (None, 1), "it lasts from 600 ms on");
-    let (lost, _) = goal(500, true, 2_000);
+fn a_liveness_property_that_must_last_is_checked_at_the_end() {
+    assert_eq!(liveness(500, true, 850), (None, 1), "it lasts from 600 ms on");
+    let (lost, _) = liveness(500, true, 2_000);
     assert_eq!(lost.unwrap().property, "remembered", "it was lost at 900 ms");
-    let (late, _) = goal(350, true, 850);
+    let (late, _) = liveness(350, true, 850);
     assert_eq!(late.unwrap().time, at(850), "reached at 600 ms and due at 550 ms");
 }
 
 #[test]
-fn a_goal_is_notified_of_crashes() {
+fn a_liveness_property_is_notified_of_crashes() {
     let lost = |crashes_at| {
         let plan = with_permanent(plan(1, ms(1), 850), crashes_at, crash(0));
         let mut setup = test_setup(1, &plan, remembers);
-        let goal = StoredValueChecker { what: 1, since: None, lasting: true };
-        setup.goals.push(("remembered", ms(100), Box::new(goal)));
+        let liveness = StoredValueChecker { what: 1, since: None, lasting: true };
+        setup.liveness_checks.push(("remembered", ms(100), Box::new(liveness)));
         simulate(setup).0.violation().map(|violation| violation.property)
     };
     assert_eq!(lost(700), Some("remembered"), "stored at 600 ms, and lost with the process");
-    assert_eq!(goal(500, true, 850).0, None, "without a crash it lasts");
+    assert_eq!(liveness(500, true, 850).0, None, "without a crash it lasts");
 }
 
 #[test]

@@ -53,42 +53,46 @@ impl LivenessChecker<TestNode> for QuiescenceChecker {
     }
 }
 
-/// Runs a 1000 ms simulation with one request, in which `goal` has a deadline of 100 ms. Returns the verdict as text.
-fn result(goal: QuiescenceChecker, sent_at: u64, takes: u64) -> String {
+/// Runs a 1000 ms simulation with one request, in which `liveness` has a deadline of 100 ms. Returns the verdict as
+/// text.
+fn result(liveness: QuiescenceChecker, sent_at: u64, takes: u64) -> String {
     let mut setup = test_setup(0, &plan(1, ms(1), 1_000), works);
     setup.script.push(request(sent_at, 0, takes));
-    setup.goals.push(("idle", ms(100), Box::new(goal)));
+    setup.liveness_checks.push(("idle", ms(100), Box::new(liveness)));
     let (run, _) = simulate(setup);
-    match (run.violation(), run.unchecked_goal()) {
+    match (run.violation(), run.unchecked_liveness()) {
         (Some(violation), _) => format!("violated: {}", violation.message),
         (None, Some((_, why))) => format!("not checked: {why}"),
-        (None, None) => format!("held: {}", run.judged_goals().count()),
+        (None, None) => format!("held: {}", run.checked_liveness().count()),
     }
 }
 
 #[test]
-fn a_goal_that_requests_undo_gets_its_time_after_the_last_one() {
-    let goal = || QuiescenceChecker { is_undone_by_requests: true, ..QuiescenceChecker::default() };
-    assert_eq!(result(goal(), 500, 100), "held: 1");
+fn a_liveness_property_that_requests_undo_gets_its_time_after_the_last_one() {
+    let liveness =
+        || QuiescenceChecker { is_undone_by_requests: true, ..QuiescenceChecker::default() };
+    assert_eq!(result(liveness(), 500, 100), "held: 1");
     assert_eq!(
-        result(goal(), 500, 101),
+        result(liveness(), 500, 101),
         "violated: not satisfied within 100ms of the last request: a request is pending"
     );
-    assert!(result(goal(), 950, 60).starts_with("not checked: the run ended 50ms after the last"));
+    assert!(
+        result(liveness(), 950, 60).starts_with("not checked: the run ended 50ms after the last")
+    );
 }
 
 #[test]
-fn other_goals_get_no_more_time_after_a_request() {
+fn other_liveness_properties_get_no_more_time_after_a_request() {
     let expected = "violated: not satisfied within 100ms of the start: a request is pending";
     assert_eq!(result(QuiescenceChecker::default(), 500, 1), expected);
 }
 
 #[test]
-fn a_goal_that_cannot_be_reached_is_not_checked() {
-    let goal =
+fn a_liveness_property_that_cannot_be_reached_is_not_checked() {
+    let liveness =
         || QuiescenceChecker { lacks: Some("there is no worker"), ..QuiescenceChecker::default() };
-    assert_eq!(result(goal(), 0, 5_000), "not checked: there is no worker");
-    assert_eq!(result(goal(), 0, 10), "held: 1");
+    assert_eq!(result(liveness(), 0, 5_000), "not checked: there is no worker");
+    assert_eq!(result(liveness(), 0, 10), "held: 1");
 }
 
 #[test]

@@ -180,10 +180,10 @@ fn a_crash_happens_between_the_chosen_effects() {
 }
 
 #[test]
-fn a_chosen_crash_is_a_fault_after_which_goals_have_their_time() {
-    let goal = |setup: &mut TestSetup| {
-        let goal = StoredValueChecker { what: 5, since: None, lasting: false };
-        setup.goals.push(("five", ms(30), Box::new(goal)));
+fn a_chosen_crash_is_a_fault_after_which_liveness_properties_have_their_time() {
+    let liveness = |setup: &mut TestSetup| {
+        let liveness = StoredValueChecker { what: 5, since: None, lasting: false };
+        setup.liveness_checks.push(("five", ms(30), Box::new(liveness)));
         let choice = ScheduledDecision::Choice { machine: MachineId(0), nth: 4, is: 5 };
         let step = StepKind::Message(MessageKindId(0));
         let crash = MidStepCrash { after: 1, lasting: Some(ms(1)) };
@@ -192,7 +192,7 @@ fn a_chosen_crash_is_a_fault_after_which_goals_have_their_time() {
         setup.decider = Some(Rc::new(RefCell::new(schedule)));
     };
     let mut setup = test_setup(3, &two(), beats);
-    goal(&mut setup);
+    liveness(&mut setup);
     let (run, _) = simulate(setup);
     assert_eq!(
         run.violation(),

@@ -204,14 +204,17 @@ mod tests {
 
     #[test]
     fn every_node_that_is_up_must_decide() {
-        let mut goal = Termination::default();
+        let mut liveness = Termination::default();
         let (undecided, decided) =
             (after_receiving(0, &[]), after_receiving(1, &[Message::Decided(BinaryValue::One)]));
-        goal.observe(&step(1, 0, &undecided));
-        goal.observe(&step(1, 1, &decided));
-        assert_eq!((goal.met_since(), goal.waiting_for()), (None, "n0 has not decided".into()));
-        goal.crashed(Time::from_nanos(2), NodeId(0));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(2)));
+        liveness.observe(&step(1, 0, &undecided));
+        liveness.observe(&step(1, 1, &decided));
+        assert_eq!(
+            (liveness.met_since(), liveness.waiting_for()),
+            (None, "n0 has not decided".into())
+        );
+        liveness.crashed(Time::from_nanos(2), NodeId(0));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(2)));
     }
 
     #[test]

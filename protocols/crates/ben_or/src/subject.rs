@@ -97,5 +97,5 @@ const PROPERTIES: &[Property<BenOrSubject>] = &[
     Property::invariant::<Agreement>(),
     Property::invariant::<Validity>(),
     Property::invariant::<AdaptiveTimeoutCheck>(),
-    Property::goal::<Termination>(),
+    Property::liveness::<Termination>(),
 ];

@@ -358,19 +358,19 @@ mod tests {
 
     #[test]
     fn all_nodes_that_are_up_must_deliver_what_one_delivers() {
-        let mut goal = Totality::default();
+        let mut liveness = Totality::default();
         let nothing = (delivered(2, 7).0, Vec::new());
-        goal.observe(&step(1, 0, &delivered(0, 7)));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
-        goal.observe(&step(2, 2, &nothing));
-        assert_eq!(goal.met_since(), None);
-        assert_eq!(goal.waiting_for(), "n2 has not delivered broadcast n1/1");
-        goal.observe(&step(3, 2, &delivered(2, 7)));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(3)));
-        goal.observe(&step(4, 3, &nothing));
-        goal.corrupted(Time::from_nanos(5), NodeId(3));
+        liveness.observe(&step(1, 0, &delivered(0, 7)));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(1)));
+        liveness.observe(&step(2, 2, &nothing));
+        assert_eq!(liveness.met_since(), None);
+        assert_eq!(liveness.waiting_for(), "n2 has not delivered broadcast n1/1");
+        liveness.observe(&step(3, 2, &delivered(2, 7)));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(3)));
+        liveness.observe(&step(4, 3, &nothing));
+        liveness.corrupted(Time::from_nanos(5), NodeId(3));
         assert_eq!(
-            goal.met_since(),
+            liveness.met_since(),
             Some(Time::from_nanos(5)),
             "a Byzantine node need not deliver"
         );
@@ -382,20 +382,20 @@ mod tests {
         let mut cx = Context::bare(NodeId(1), 4);
         let id = BroadcastId { number: 2, ..ID };
         node.on_message(&mut cx, NodeId(3), Message::Echo { id, value: Value(8) });
-        let mut goal = Validity::default();
-        goal.observe(&step(1, 1, &(node, delivered(1, 7).1)));
-        assert_eq!(goal.waiting_for(), "nothing was delivered");
+        let mut liveness = Validity::default();
+        liveness.observe(&step(1, 1, &(node, delivered(1, 7).1)));
+        assert_eq!(liveness.waiting_for(), "nothing was delivered");
     }
 
     #[test]
     fn a_broadcast_of_an_honest_node_is_due_as_soon_as_it_begins() {
-        let mut goal = Validity::default();
-        goal.observe(&step(1, 0, &delivered(0, 7)));
-        assert_eq!(goal.met_since(), None, "no node broadcast it");
-        goal.observe(&step(2, 1, &begun()));
-        assert_eq!(goal.waiting_for(), "n0 has not delivered broadcast n1/1");
-        goal.observe(&step(3, 0, &delivered(0, 7)));
-        goal.observe(&step(3, 1, &delivered(1, 7)));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(3)));
+        let mut liveness = Validity::default();
+        liveness.observe(&step(1, 0, &delivered(0, 7)));
+        assert_eq!(liveness.met_since(), None, "no node broadcast it");
+        liveness.observe(&step(2, 1, &begun()));
+        assert_eq!(liveness.waiting_for(), "n0 has not delivered broadcast n1/1");
+        liveness.observe(&step(3, 0, &delivered(0, 7)));
+        liveness.observe(&step(3, 1, &delivered(1, 7)));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(3)));
     }
 }

@@ -93,6 +93,6 @@ const PROPERTIES: &[Property<BrachaSubject>] = &[
     Property::invariant::<ReadyValueAgreement>(),
     Property::invariant::<Agreement>(),
     Property::invariant::<Integrity>(),
-    Property::goal::<Totality>(),
-    Property::goal::<Validity>(),
+    Property::liveness::<Totality>(),
+    Property::liveness::<Validity>(),
 ];

@@ -169,11 +169,11 @@ mod tests {
 
     #[test]
     fn all_generals_that_are_up_must_decide() {
-        let mut goal = Termination::default();
-        goal.observe(&step(1, &obeying(None), &[]));
-        assert_eq!((goal.met_since(), &*goal.waiting_for()), (None, "n1 has not decided"));
-        goal.crashed(Time::from_nanos(2), NodeId(1));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(2)));
+        let mut liveness = Termination::default();
+        liveness.observe(&step(1, &obeying(None), &[]));
+        assert_eq!((liveness.met_since(), &*liveness.waiting_for()), (None, "n1 has not decided"));
+        liveness.crashed(Time::from_nanos(2), NodeId(1));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(2)));
     }
 
     #[test]

@@ -122,5 +122,5 @@ const PROPERTIES: &[Property<ByzantineGeneralsSubject>] = &[
     Property::invariant::<LoyalCommanderValidity>(),
     Property::invariant::<LieutenantAgreement>(),
     Property::invariant::<ValidRelayPaths>(),
-    Property::goal::<Termination>(),
+    Property::liveness::<Termination>(),
 ];

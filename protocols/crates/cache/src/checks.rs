@@ -295,13 +295,13 @@ mod tests {
     }
 
     #[test]
-    fn the_goal_is_met_when_no_copy_differs_from_the_database() {
+    fn liveness_is_met_when_no_copy_differs_from_the_database() {
         let (mut database, node) = (node(0, None), serves(None));
-        let goal: &mut dyn LivenessChecker<CacheClusterNode> = &mut CacheConvergence::default();
-        goal.observe(&step(1, &node, &[]));
-        assert_eq!(goal.waiting_for(), "n1 still caches x = 7 (version 1)");
+        let liveness: &mut dyn LivenessChecker<CacheClusterNode> = &mut CacheConvergence::default();
+        liveness.observe(&step(1, &node, &[]));
+        assert_eq!(liveness.waiting_for(), "n1 still caches x = 7 (version 1)");
         database.deliver_message(1, Message::Write(request(1), PUT));
-        goal.observe(&step(0, &database, &[]));
-        assert!(goal.met_since().is_some());
+        liveness.observe(&step(0, &database, &[]));
+        assert!(liveness.met_since().is_some());
     }
 }

@@ -101,6 +101,6 @@ const PROPERTIES: &[Property<CacheSubject>] = &[
         Box::new(CorrectKeyPlacement::new(cluster))
     })),
     kv::linearizability(Kv::linearizable),
-    Property::goal::<CacheConvergence>(),
+    Property::liveness::<CacheConvergence>(),
     Property::invariant::<DurabilityChecker<CacheClusterNode>>(),
 ];

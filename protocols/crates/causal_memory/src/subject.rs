@@ -169,7 +169,7 @@ const PROPERTIES: &[Property<CausalMemorySubject>] = &[
          that causally precedes it, across all keys",
         || checker_for(ConsistencyModel::Causal),
     ),
-    Property::goal::<ReplicaConvergence<_>>(),
+    Property::liveness::<ReplicaConvergence<_>>(),
     Property::invariant::<DurabilityChecker<CausalMemoryNode>>(),
     weak_stores::linearizability(|| {
         weak_stores::checker(

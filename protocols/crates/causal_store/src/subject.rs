@@ -152,7 +152,7 @@ const PROPERTIES: &[Property<CausalStoreSubject>] = &[
         "a read at any node reflects every write that its client has previously made or read",
         || Box::new(SessionGuarantees),
     ),
-    Property::goal::<Convergence>(),
+    Property::liveness::<Convergence>(),
     Property::invariant::<DurabilityChecker<CausalStore>>(),
     weak_stores::linearizability(|| {
         weak_stores::checker(

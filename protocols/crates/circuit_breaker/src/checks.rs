@@ -430,12 +430,12 @@ mod tests {
 
     #[test]
     fn recovery_requires_closed_circuits_and_no_overload() {
-        let (mut goal, (node, _)) = (EventualRecovery::default(), opened());
+        let (mut liveness, (node, _)) = (EventualRecovery::default(), opened());
         let mut service = testing::node(SERVICE.0, None);
         let mut update = |me, state: &TestNode<PaymentNode>| {
-            goal.observe(&step(me, state, &[]));
-            let is_met = goal.met_since().is_some_and(|since| since <= Time::from_nanos(1));
-            (is_met, goal.waiting_for())
+            liveness.observe(&step(me, state, &[]));
+            let is_met = liveness.met_since().is_some_and(|since| since <= Time::from_nanos(1));
+            (is_met, liveness.waiting_for())
         };
         assert!(update(SERVICE.0, &service).0);
         assert_eq!(update(CALLER, &node), (false, format!("the circuits of [n{CALLER}] are open")));

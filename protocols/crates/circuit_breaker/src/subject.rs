@@ -135,7 +135,7 @@ const PROPERTIES: &[Property<CircuitBreakerSubject>] = &[
     Property::invariant::<NoCloseWithoutProbe>(),
     Property::invariant::<ExponentialBackoffCheck>(),
     Property::invariant::<ReplyMatchesOutcome>(),
-    Property::goal::<EventualRecovery>(),
+    Property::liveness::<EventualRecovery>(),
     Property::invariant::<DurabilityChecker<PaymentNode>>(),
 ];
 

@@ -227,7 +227,7 @@ const PROPERTIES: &[Property<CrdtSubject>] = &[
          of the decrements",
         counter_bounds_checker,
     ),
-    Property::goal::<ReplicaConvergence>(),
+    Property::liveness::<ReplicaConvergence>(),
     Property::invariant::<DurabilityChecker<Replica>>(),
 ];
 

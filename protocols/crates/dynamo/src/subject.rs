@@ -223,8 +223,8 @@ const PROPERTIES: &[Property<DynamoSubject>] = &[
     Property::invariant::<UniqueWriteVersions>(),
     Property::invariant::<RingAgreement>(),
     Property::invariant::<WeightedPlacement>(),
-    Property::goal::<FullReplication>(),
-    Property::goal::<NoDeadMembers>(),
+    Property::liveness::<FullReplication>(),
+    Property::liveness::<NoDeadMembers>(),
     Property::invariant::<DurabilityChecker<DynamoNode>>(),
     Property::invariant::<NoStaleQuorumReplies<DynamoNode>>(),
     weak_stores::linearizability(|| {

@@ -312,16 +312,19 @@ mod tests {
     #[test]
     fn running_nodes_must_converge() {
         let mut nodes = [0, 1, 2].map(|me| node(me, None));
-        let mut goal = ReplicaConvergence::default();
+        let mut liveness = ReplicaConvergence::default();
         for (me, node) in (0..).zip(&nodes) {
-            goal.observe(&step(me, node, &[]));
+            liveness.observe(&step(me, node, &[]));
         }
-        assert!(goal.met_since().is_some());
+        assert!(liveness.met_since().is_some());
         nodes[1].deliver_request(1, put(7));
-        goal.observe(&step(1, &nodes[1], &[]));
-        assert_eq!(goal.met_since(), None);
-        assert_eq!(goal.waiting_for(), "the values agree on only 2 of 3 nodes, and differ on n1");
-        goal.crashed(Time::ZERO, NodeId(1));
-        assert!(goal.met_since().is_some());
+        liveness.observe(&step(1, &nodes[1], &[]));
+        assert_eq!(liveness.met_since(), None);
+        assert_eq!(
+            liveness.waiting_for(),
+            "the values agree on only 2 of 3 nodes, and differ on n1"
+        );
+        liveness.crashed(Time::ZERO, NodeId(1));
+        assert!(liveness.met_since().is_some());
     }
 }

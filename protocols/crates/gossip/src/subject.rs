@@ -128,8 +128,8 @@ const PROPERTIES: &[Property<GossipSubject>] = &[
         "every reply matches the node's copy of the key",
     ),
     Property::invariant::<NoSelfGossip>(),
-    Property::goal::<ReplicaConvergence>(),
-    Property::goal::<RumourTermination>(),
+    Property::liveness::<ReplicaConvergence>(),
+    Property::liveness::<RumourTermination>(),
     Property::invariant::<DurabilityChecker<GossipNode>>(),
     weak_stores::linearizability(|| {
         weak_stores::checker(

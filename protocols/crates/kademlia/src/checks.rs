@@ -521,30 +521,30 @@ mod tests {
 
     #[test]
     fn a_document_is_replicated_when_the_closest_live_nodes_have_it() {
-        let goal: &mut dyn LivenessChecker<KademliaNode> = &mut FullReplication::default();
+        let liveness: &mut dyn LivenessChecker<KademliaNode> = &mut FullReplication::default();
         let (mut first, other) = (node(None), node(None));
-        goal.observe(&step(1, &other, &[]));
-        assert!(goal.met_since().is_some(), "there is no document");
+        liveness.observe(&step(1, &other, &[]));
+        assert!(liveness.met_since().is_some(), "there is no document");
         first.deliver_message(1, Message::Store(OperationId(1), Document(7)));
-        goal.observe(&step(0, &first, &[]));
-        assert_eq!(goal.waiting_for(), "n1 is missing document 7");
-        goal.crashed(Time::from_nanos(2), NodeId(1));
-        assert!(goal.met_since().is_some(), "no other node is up");
+        liveness.observe(&step(0, &first, &[]));
+        assert_eq!(liveness.waiting_for(), "n1 is missing document 7");
+        liveness.crashed(Time::from_nanos(2), NodeId(1));
+        assert!(liveness.met_since().is_some(), "no other node is up");
     }
 
     #[test]
     fn a_lost_document_is_not_expected_until_it_is_stored_again() {
-        let goal = &mut DocumentAvailability::default();
+        let liveness = &mut DocumentAvailability::default();
         let document = Document(7);
         let stored = [Effect::Reply { request: request(1), reply: Reply::Stored(document) }];
         let mut holder = node(None);
         holder.deliver_message(1, Message::Store(OperationId(1), document));
-        goal.observe(&step(0, &*holder, &stored));
-        assert!(goal.stored.contains_key(&document));
-        LivenessChecker::<KademliaNode>::crashed(goal, Time::from_nanos(2), NodeId(0));
-        assert!(goal.stored.is_empty(), "no node has it");
-        goal.observe(&step(1, &*node(None), &stored));
-        assert!(goal.stored.is_empty(), "its holder crashed before the client was told");
+        liveness.observe(&step(0, &*holder, &stored));
+        assert!(liveness.stored.contains_key(&document));
+        LivenessChecker::<KademliaNode>::crashed(liveness, Time::from_nanos(2), NodeId(0));
+        assert!(liveness.stored.is_empty(), "no node has it");
+        liveness.observe(&step(1, &*node(None), &stored));
+        assert!(liveness.stored.is_empty(), "its holder crashed before the client was told");
     }
 
     #[test]

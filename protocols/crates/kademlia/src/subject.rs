@@ -128,8 +128,8 @@ const PROPERTIES: &[Property<KademliaSubject>] = &[
         "a lookup returns only the requested document, and only if a client has stored it",
         || Box::new(LookupValidity),
     ),
-    Property::goal::<FullReplication>(),
-    Property::goal::<DocumentAvailability>(),
+    Property::liveness::<FullReplication>(),
+    Property::liveness::<DocumentAvailability>(),
 ];
 
 #[cfg(test)]

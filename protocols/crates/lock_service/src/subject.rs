@@ -111,7 +111,7 @@ const PROPERTIES: &[Property<LockServiceSubject>] = sim_raft::with_raft_invarian
         "a lock's hold count equals its holder's acquisitions minus its releases",
         || Box::new(HoldCountChecker),
     ),
-    Property::goal::<EventualLockRelease>(),
+    Property::liveness::<EventualLockRelease>(),
     Property::invariant::<DurabilityChecker<LockServiceNode>>(),
     Property::invariant::<NoStaleQuorumReplies<LockServiceNode>>(),
     Property::invariant::<NoMissingTimers<LockServiceNode>>(),

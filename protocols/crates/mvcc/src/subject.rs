@@ -94,7 +94,7 @@ const PROPERTIES: &[Property<MvccSubject>] = &[
         "reply_matches_state",
         "every reply matches the node's data in that snapshot, or the outcome of the transaction",
     ),
-    Property::of::<EventualGarbageCollection>(CheckerFactory::Goal(|cluster| {
+    Property::of::<EventualGarbageCollection>(CheckerFactory::Liveness(|cluster| {
         Box::new(EventualGarbageCollection::for_cluster(cluster))
     })),
     Property::invariant::<DurabilityChecker<MvccNode>>(),

@@ -590,17 +590,17 @@ mod tests {
     #[test]
     fn all_nodes_must_work_on_one_chain() {
         let (mut one, other) = (node(Config::default()), node(Config::default()));
-        let mut goal = ChainConvergence::default();
-        goal.observe(&step(0, &other, &[]));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
+        let mut liveness = ChainConvergence::default();
+        liveness.observe(&step(0, &other, &[]));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(1)));
         grow(&mut one, BlockId::GENESIS, 1, vec![]);
-        goal.observe(&step(1, &one, &[]));
+        liveness.observe(&step(1, &one, &[]));
         assert_eq!(
-            (goal.met_since(), goal.waiting_for()),
+            (liveness.met_since(), liveness.waiting_for()),
             (None, "n0 and n1 are mining on different chains (2 chains in total)".into())
         );
-        goal.crashed(Time::from_nanos(2), NodeId(1));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(2)));
+        liveness.crashed(Time::from_nanos(2), NodeId(1));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(2)));
     }
 
     #[test]

@@ -132,7 +132,7 @@ const PROPERTIES: &[Property<NakamotoSubject>] = &[
     Property::of::<MiningFairness>(CheckerFactory::Invariant(|cluster| {
         Box::new(MiningFairness::new(cluster))
     })),
-    Property::goal::<ChainConvergence>(),
+    Property::liveness::<ChainConvergence>(),
 ];
 
 #[cfg(test)]

@@ -462,16 +462,16 @@ mod tests {
     }
 
     #[test]
-    fn a_goal_is_met_when_all_learners_that_are_up_know() {
-        let mut goal = LearnerTermination::for_cluster(&cluster(3));
+    fn liveness_is_met_when_all_learners_that_are_up_know() {
+        let mut liveness = LearnerTermination::for_cluster(&cluster(3));
         let mut knows = Paxos::new(NodeId(0), &cluster(3));
         let uninformed = knows.clone();
         knows.chosen = Some(Value(7));
-        goal.observe(&step(0, &knows, &[]));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
-        goal.observe(&Step { time: Time::from_nanos(2), ..step(1, &uninformed, &[]) });
-        assert_eq!(goal.waiting_for(), "n1 has not learned a value");
-        goal.crashed(Time::from_nanos(3), NodeId(1));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(3)));
+        liveness.observe(&step(0, &knows, &[]));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(1)));
+        liveness.observe(&Step { time: Time::from_nanos(2), ..step(1, &uninformed, &[]) });
+        assert_eq!(liveness.waiting_for(), "n1 has not learned a value");
+        liveness.crashed(Time::from_nanos(3), NodeId(1));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(3)));
     }
 }

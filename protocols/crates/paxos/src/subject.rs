@@ -145,7 +145,7 @@ const PROPERTIES: &[Property<PaxosSubject>] = &[
         "every value returned to a client was proposed by some client",
         || Box::new(Validity),
     ),
-    Property::of::<LearnerTermination>(CheckerFactory::Goal(|cluster| {
+    Property::of::<LearnerTermination>(CheckerFactory::Liveness(|cluster| {
         Box::new(LearnerTermination::for_cluster(cluster))
     })),
     Property::invariant::<DurabilityChecker<Paxos>>(),

@@ -118,6 +118,6 @@ const PROPERTIES: &[Property<PercolatorSubject>] = &[
          keys that they read)",
         || consistent(ConsistencyModel::Serializable, RequiredOrder::Time),
     ),
-    Property::goal::<EventualLockRelease>(),
+    Property::liveness::<EventualLockRelease>(),
     Property::invariant::<DurabilityChecker<PercolatorNode>>(),
 ];

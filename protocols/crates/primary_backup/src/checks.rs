@@ -217,13 +217,13 @@ mod tests {
         let mut service = node(0, None);
         service.boot();
         let [mut primary, mut backup] = [1, 2].map(|me| server(me, view(1, 1, Some(2))));
-        let goal: &mut dyn LivenessChecker<PrimaryBackupNode<Kv>> =
+        let liveness: &mut dyn LivenessChecker<PrimaryBackupNode<Kv>> =
             &mut BackupConvergence::default();
         let mut missing = |service: &Node, primary: &Node, backup: &Node| {
             for (me, node) in (0..).zip([service, primary, backup]) {
-                goal.observe(&step(me, node, &[]));
+                liveness.observe(&step(me, node, &[]));
             }
-            goal.met_since().map_or_else(|| Some(goal.waiting_for()), |_| None)
+            liveness.met_since().map_or_else(|| Some(liveness.waiting_for()), |_| None)
         };
         assert_eq!(missing(&service, &primary, &backup), None);
         primary.deliver_request(1, PUT);

@@ -267,21 +267,21 @@ mod tests {
     }
 
     #[test]
-    fn the_goal_is_met_when_all_replicas_are_equal() {
+    fn liveness_is_met_when_all_replicas_are_equal() {
         let mut nodes = [0, 1].map(|me| node(me, None));
-        let goal: &mut dyn LivenessChecker<QuorumStore> = &mut ReplicaConvergence::default();
+        let liveness: &mut dyn LivenessChecker<QuorumStore> = &mut ReplicaConvergence::default();
         for (me, node) in (0..).zip(&nodes) {
-            goal.observe(&step(me, node, &[]));
+            liveness.observe(&step(me, node, &[]));
         }
-        assert!(goal.met_since().is_some());
+        assert!(liveness.met_since().is_some());
         let write = || Message::Write { id: request(1), key: X, stored: stored(1, 2, 7) };
         let written = [writes(stored(1, 2, 7), false)];
         nodes[0].deliver_message(2, write());
-        goal.observe(&step(0, &nodes[0], &written));
-        assert_eq!(goal.met_since(), None);
-        assert_eq!(goal.waiting_for(), "n0 stores {x: 1/n2}; n1 stores {}");
+        liveness.observe(&step(0, &nodes[0], &written));
+        assert_eq!(liveness.met_since(), None);
+        assert_eq!(liveness.waiting_for(), "n0 stores {x: 1/n2}; n1 stores {}");
         nodes[1].deliver_message(2, write());
-        goal.observe(&step(1, &nodes[1], &written));
-        assert!(goal.met_since().is_some());
+        liveness.observe(&step(1, &nodes[1], &written));
+        assert!(liveness.met_since().is_some());
     }
 }

@@ -122,7 +122,7 @@ const PROPERTIES: &[Property<QuorumStoreSubject>] = &[
     Property::invariant::<MonotonicVersions>(),
     Property::invariant::<OneValuePerVersion>(),
     kv::linearizability(Kv::linearizable),
-    Property::goal::<ReplicaConvergence<_>>(),
+    Property::liveness::<ReplicaConvergence<_>>(),
     Property::invariant::<DurabilityChecker<QuorumStore>>(),
     Property::invariant::<NoStaleQuorumReplies<QuorumStore>>(),
 ];

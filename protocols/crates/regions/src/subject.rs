@@ -277,7 +277,7 @@ const PROPERTIES: &[Property<RegionsSubject>] = &[
         "a client never reads a value older than one it has already written or read",
         || Box::new(ReadYourWrites),
     ),
-    Property::goal::<EventualReplication>(),
+    Property::liveness::<EventualReplication>(),
     Property::invariant::<DurabilityChecker<Server>>(),
     Property::invariant::<NoStaleQuorumReplies<Server>>(),
 ];

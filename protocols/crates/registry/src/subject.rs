@@ -82,7 +82,7 @@ const PROPERTIES: &[Property<RegistrySubject>] = &[
     Property::invariant::<NoExpiredServices>(),
     Property::invariant::<NoMissedNotifications>(),
     Property::invariant::<RegistryDurability>(),
-    Property::goal::<EventualDiscovery>(),
+    Property::liveness::<EventualDiscovery>(),
     Property::invariant::<DurabilityChecker<DiscoveryNode>>(),
     Property::invariant::<NoMissingTimers<DiscoveryNode>>(),
 ];

@@ -340,15 +340,15 @@ mod tests {
     }
 
     #[test]
-    fn the_goal_is_met_when_the_controller_has_registered_all_replicas() {
-        let mut goal = IsrConvergence::new(&Cluster::new(vec![Config::default(); 4]));
+    fn liveness_is_met_when_the_controller_has_registered_all_replicas() {
+        let mut liveness = IsrConvergence::new(&Cluster::new(vec![Config::default(); 4]));
         let mut controller = node(0, None);
         controller.boot();
-        goal.observe(&step(0, &controller, &[]));
-        assert!(goal.met_since().is_some());
+        liveness.observe(&step(0, &controller, &[]));
+        assert!(liveness.met_since().is_some());
         controller.fire_timer(super::super::Timer::Silence(NodeId(3)));
-        goal.observe(&step(0, &controller, &[]));
-        assert_eq!(goal.met_since(), None);
-        assert_eq!(goal.waiting_for(), "2 of 3 replicas are in sync");
+        liveness.observe(&step(0, &controller, &[]));
+        assert_eq!(liveness.met_since(), None);
+        assert_eq!(liveness.waiting_for(), "2 of 3 replicas are in sync");
     }
 }

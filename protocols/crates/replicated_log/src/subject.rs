@@ -125,7 +125,7 @@ const PROPERTIES: &[Property<ReplicatedLogSubject>] = &[
         "same_log",
         "all brokers that are up have the same log and the same high watermark",
     ),
-    Property::of::<IsrConvergence>(CheckerFactory::Goal(|cluster| {
+    Property::of::<IsrConvergence>(CheckerFactory::Liveness(|cluster| {
         Box::new(IsrConvergence::new(cluster))
     })),
     Property::invariant::<DurabilityChecker<ReplicatedLogNode>>(),

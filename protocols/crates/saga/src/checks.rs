@@ -356,10 +356,10 @@ mod tests {
 
     #[test]
     fn no_trip_may_stay_half_booked() {
-        let mut goal = SagaTermination::default();
+        let mut liveness = SagaTermination::default();
         let mut update = |me, records: &[Record]| {
-            goal.observe(&step(me, &*node(me, None), &writes(records)));
-            goal.met_since().is_some()
+            liveness.observe(&step(me, &*node(me, None), &writes(records)));
+            liveness.met_since().is_some()
         };
         assert!(update(1, &[]) && update(2, &[]));
         assert!(!update(1, &[DONE]) && update(2, &[DONE]));

@@ -152,7 +152,7 @@ const PROPERTIES: &[Property<SharedTextSubject>] = &[
         "replicas_converge",
         "all nodes that are up have the same text",
     ),
-    Property::goal::<BoundedTombstones>(),
+    Property::liveness::<BoundedTombstones>(),
 ];
 
 #[cfg(test)]

@@ -77,10 +77,10 @@ const PROPERTIES: &[Property<SwimSubject>] = &[
     Property::of::<BoundedGossip>(CheckerFactory::Invariant(|cluster| {
         Box::new(BoundedGossip::new(cluster))
     })),
-    Property::of::<FailureDetectorCompleteness>(CheckerFactory::Goal(|cluster| {
+    Property::of::<FailureDetectorCompleteness>(CheckerFactory::Liveness(|cluster| {
         Box::new(FailureDetectorCompleteness::new(cluster))
     })),
-    Property::of::<FailureDetectorAccuracy>(CheckerFactory::Goal(|cluster| {
+    Property::of::<FailureDetectorAccuracy>(CheckerFactory::Liveness(|cluster| {
         Box::new(FailureDetectorAccuracy::new(cluster))
     })),
 ];

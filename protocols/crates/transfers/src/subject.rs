@@ -152,7 +152,7 @@ const PROPERTIES: &[Property<TransfersSubject>] = sim_raft::with_raft_invariants
          and its reply",
         || kv::linearizable::<BankModel>(),
     ),
-    Property::goal::<EventualSettlement>(),
+    Property::liveness::<EventualSettlement>(),
     Property::invariant::<DurabilityChecker<BankNode>>(),
     Property::invariant::<NoStaleQuorumReplies<BankNode>>(),
     Property::invariant::<NoMissingTimers<BankNode>>(),

@@ -301,15 +301,15 @@ mod tests {
     #[test]
     fn a_participant_in_doubt_waits_unless_it_is_down() {
         let mut participant = node(1);
-        let mut goal = TransactionTermination::default();
-        goal.observe(&step(1, &participant, &[]));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
+        let mut liveness = TransactionTermination::default();
+        liveness.observe(&step(1, &participant, &[]));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(1)));
         let mut cx = Context::bare(NodeId(1), 3);
         participant.on_message(&mut cx, NodeId(0), Message::Prepare(ID));
-        goal.observe(&step(1, &participant, &[]));
-        assert_eq!(goal.met_since(), None);
-        assert_eq!(goal.waiting_for(), "n1 has not learned the outcome of c1#1");
-        goal.crashed(Time::from_nanos(2), NodeId(1));
-        assert_eq!(goal.met_since(), Some(Time::from_nanos(2)));
+        liveness.observe(&step(1, &participant, &[]));
+        assert_eq!(liveness.met_since(), None);
+        assert_eq!(liveness.waiting_for(), "n1 has not learned the outcome of c1#1");
+        liveness.crashed(Time::from_nanos(2), NodeId(1));
+        assert_eq!(liveness.met_since(), Some(Time::from_nanos(2)));
     }
 }

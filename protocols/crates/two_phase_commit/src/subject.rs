@@ -121,7 +121,7 @@ const PROPERTIES: &[Property<TwoPhaseCommitSubject>] = &[
     Property::invariant::<NoUnilateralDecision>(),
     Property::invariant::<VoteDurability>(),
     Property::invariant::<ReplyMatchesOutcome>(),
-    Property::goal::<TransactionTermination>(),
+    Property::liveness::<TransactionTermination>(),
     Property::invariant::<DurabilityChecker<TwoPhaseCommitNode>>(),
     Property::invariant::<NoMissingTimers<TwoPhaseCommitNode>>(),
 ];

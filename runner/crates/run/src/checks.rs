@@ -142,7 +142,7 @@ impl<'a> PropertyChecks<'a> {
                 }
             }
         } else {
-            if let Some((property, why)) = simulation.unchecked_goal() {
+            if let Some((property, why)) = simulation.unchecked_liveness() {
                 let result = PropertyResult::not_checked(ReasonKind::Precondition, why);
                 run.set(property, self.interpret(result, &Origin::default()));
             }
@@ -180,9 +180,10 @@ impl<'a> PropertyChecks<'a> {
     /// Returns the invariants and liveness properties that held. An invariant only counts if the run reached its end.
     fn held_during_run(&self, simulation: &dyn Simulator) -> Vec<&'static str> {
         let (liveness, is_script_complete) = match simulation.violation() {
-            None => {
-                (simulation.judged_goals(), !self.scenario.ended_before_script_finished(simulation))
-            }
+            None => (
+                simulation.checked_liveness(),
+                !self.scenario.ended_before_script_finished(simulation),
+            ),
             Some(stop)
                 if stop.time == simulation.plan().end
                     && self.liveness().any(|property| property == stop.property) =>

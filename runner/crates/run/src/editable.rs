@@ -29,7 +29,7 @@ pub struct EditedScenario {
     /// The changed scenario, ready to run.
     pub scenario: RunnableScenario,
     /// Whether the liveness properties had to be dropped because the changes leave no quorum.
-    pub has_lost_goals: bool,
+    pub has_lost_liveness_checks: bool,
 }
 
 impl<'a> EditableRun<'a> {
@@ -55,12 +55,14 @@ impl<'a> EditableRun<'a> {
             changes => self.with_time_to_recover(self.written.with_added(changes)?, changes)?,
         };
         let refused = match self.catalogue.prepare(&source) {
-            Ok(scenario) => return Ok(EditedScenario { source, scenario, has_lost_goals: false }),
+            Ok(scenario) => {
+                return Ok(EditedScenario { source, scenario, has_lost_liveness_checks: false });
+            }
             Err(refused) => refused,
         };
         let source = source.without_liveness();
         match self.catalogue.prepare(&source) {
-            Ok(scenario) => Ok(EditedScenario { source, scenario, has_lost_goals: true }),
+            Ok(scenario) => Ok(EditedScenario { source, scenario, has_lost_liveness_checks: true }),
             Err(_) => Err(refused),
         }
     }
@@ -77,11 +79,13 @@ impl<'a> EditableRun<'a> {
         played: &EditedScenario,
         property: Option<&str>,
     ) -> Vec<&'c AddedScenarioEntry> {
-        let goals = played.scenario.expectations().eventually;
+        let liveness_checks = played.scenario.expectations().eventually;
         let is_removed = match property {
             Some(builtin::ANSWERED_WITHIN) => true,
-            Some(property) if goals.iter().any(|(goal, _)| *goal == property) => false,
-            None if played.has_lost_goals => false,
+            Some(property) if liveness_checks.iter().any(|(liveness, _)| *liveness == property) => {
+                false
+            }
+            None if played.has_lost_liveness_checks => false,
             Some(_) | None => return Vec::new(),
         };
         let is_met_without = |faults: &[&AddedScenarioEntry]| {
@@ -94,7 +98,7 @@ impl<'a> EditableRun<'a> {
                 let report = other.scenario.worker().run(self.seed);
                 let is_same =
                     report.violated().is_some_and(|(violated, _)| Some(violated) == property);
-                !other.has_lost_goals && !is_same
+                !other.has_lost_liveness_checks && !is_same
             })
         };
         let is_suspect = |change: &&AddedScenarioEntry| match is_removed {
@@ -193,7 +197,7 @@ mod tests {
         let blamed = playable.blocking(&changes, &played, property);
         (
             property,
-            !played.has_lost_goals,
+            !played.has_lost_liveness_checks,
             blamed.into_iter().map(AddedScenarioEntry::to_string).collect(),
         )
     }

@@ -629,8 +629,9 @@ fn expecting_only_the_property(
 ) -> CandidateScenario {
     let property = oracle.property;
     let Some(expect) = draft.get("expect").cloned() else { return draft.clone() };
-    let goal = expect.get("eventually").and_then(|goals| goals.get(property)).cloned();
-    let mut alone = match goal {
+    let liveness =
+        expect.get("eventually").and_then(|liveness_checks| liveness_checks.get(property)).cloned();
+    let mut alone = match liveness {
         Some(within) => map([("eventually", map([(property, within)]))]),
         None if property == builtin::ANSWERED_WITHIN => {
             let within = expect.get(property).cloned().expect("a violated deadline is in `expect`");
@@ -664,9 +665,13 @@ fn expecting_only_the_property(
 fn expecting_violation(expect: &Node) -> Node {
     let mut lesson = expect.clone();
     let always = lesson.get("always").cloned();
-    let goal = lesson.get("eventually").and_then(|goals| goals.entries().first()).cloned();
+    let liveness = lesson
+        .get("eventually")
+        .and_then(|liveness_checks| liveness_checks.entries().first())
+        .cloned();
     let timed = lesson.get(builtin::ANSWERED_WITHIN).map(|_| scalar(builtin::ANSWERED_WITHIN));
-    let property = goal.map(|(goal, _)| goal).or(timed).map(|property| list(vec![property]));
+    let property =
+        liveness.map(|(liveness, _)| liveness).or(timed).map(|property| list(vec![property]));
     let property = always.or(property);
     lesson.set("always", None);
     lesson.set("schedule", None);

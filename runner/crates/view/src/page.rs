@@ -66,7 +66,8 @@ pub(crate) struct InteractiveTimelineState {
     /// An error message for each change that the URL requested but that was rejected.
     pub(crate) refused: Vec<String>,
     /// Whether the user's changes have made it impossible to check the liveness properties.
-    pub(crate) has_lost_goals: bool,
+    #[serde(rename = "has_lost_goals")]
+    pub(crate) has_lost_liveness_checks: bool,
     /// Descriptions of the user's changes that prevent a liveness property from being satisfied or checked.
     pub(crate) blocking: Vec<String>,
     /// The duration, in nanoseconds, of a temporary fault that the user injects.

@@ -11,7 +11,7 @@ use crate::values::time::{Duration, Time};
 #[derive(Default)]
 pub(super) struct Deadlines {
     /// The deadline of each liveness property, in the order in which they were registered.
-    pub(super) goals: Vec<LivenessDeadline>,
+    pub(super) liveness_checks: Vec<LivenessDeadline>,
     /// The number of liveness properties that are not yet satisfied, counting only properties that need to hold once
     /// rather than stay true.
     pub(super) open: usize,
@@ -76,14 +76,14 @@ impl Deadlines {
         let reply_within = plan.reply_within;
         let (last_fault, end) = (plan.calm_from(), plan.end);
         let mut deadlines = Self { reply_within, last_fault, end, ..Self::default() };
-        deadlines.open_goals();
+        deadlines.open_liveness_checks();
         deadlines
     }
 
     /// Adds the deadline of a liveness property.
     pub(super) fn watch(&mut self, name: &'static str, within: Duration, must_last: bool) {
         let (deadline, reached, window) = (self.calm_after(within), false, LivenessWindow::First);
-        self.goals.push(LivenessDeadline {
+        self.liveness_checks.push(LivenessDeadline {
             name,
             within,
             deadline,
@@ -93,14 +93,14 @@ impl Deadlines {
             last_request: None,
             unmet_precondition: None,
         });
-        self.open_goals();
+        self.open_liveness_checks();
     }
 
     /// Removes all deadlines.
     pub(super) fn stop(&mut self) {
-        self.goals.clear();
+        self.liveness_checks.clear();
         self.reply_within = None;
-        self.open_goals();
+        self.open_liveness_checks();
     }
 
     /// Restarts all deadlines from `now`. Called when a fault that was not scheduled in advance begins or ends.
@@ -114,34 +114,36 @@ impl Deadlines {
     pub(super) fn count_from(&mut self, last_fault: Time) {
         self.last_fault = last_fault;
         (self.answered, self.given_up) = (false, None);
-        for watched in &mut self.goals {
+        for watched in &mut self.liveness_checks {
             watched.deadline = last_fault.saturating_add(watched.within);
             (watched.reached, watched.window) = (false, LivenessWindow::First);
             (watched.last_request, watched.unmet_precondition) = (None, None);
         }
-        self.open_goals();
+        self.open_liveness_checks();
     }
 
     /// Returns the earliest end of the run at which every property can be checked.
     pub(super) fn last(&self) -> Time {
         let reply = self.reply_within.map(|within| self.calm_after(within));
-        let last = self.goals.iter().map(|watched| watched.deadline).chain(reply).max();
+        let last = self.liveness_checks.iter().map(|watched| watched.deadline).chain(reply).max();
         last.map_or(Time::ZERO, |last| last.saturating_add(Duration::from_nanos(1)))
     }
 
     /// Moves the end of the run, and with it the final windows.
     pub(super) fn end_at(&mut self, end: Time) {
         self.end = end;
-        self.open_goals();
+        self.open_liveness_checks();
     }
 
     /// Recounts the properties that are not yet satisfied, and schedules another check for when the earliest final
     /// window begins.
-    fn open_goals(&mut self) {
-        self.open = self.goals.iter().filter(|watched| watched.is_open()).count();
+    fn open_liveness_checks(&mut self) {
+        self.open = self.liveness_checks.iter().filter(|watched| watched.is_open()).count();
         let fault_free = self.end.since(self.last_fault);
-        let windows =
-            self.goals.iter().filter_map(|watched| watched.window_to_come(self.end, fault_free));
+        let windows = self
+            .liveness_checks
+            .iter()
+            .filter_map(|watched| watched.window_to_come(self.end, fault_free));
         self.recheck = windows.max().map_or(Time::MAX, |length| before(self.end, length));
         self.update_idle();
     }
@@ -161,7 +163,7 @@ impl Deadlines {
     /// `now`.
     pub(super) fn reopen(&mut self, now: Time) {
         let fault_free = self.end.since(self.last_fault);
-        for watched in &mut self.goals {
+        for watched in &mut self.liveness_checks {
             let length = watched.window_to_come(self.end, fault_free);
             let Some(length) = length.filter(|length| before(self.end, *length) <= now) else {
                 continue;
@@ -173,7 +175,7 @@ impl Deadlines {
                 watched.window = LivenessWindow::Both;
             }
         }
-        self.open_goals();
+        self.open_liveness_checks();
     }
 
     /// When the last fault ended.
@@ -183,8 +185,8 @@ impl Deadlines {
 
     /// Restarts a property's time limit from the time `request`, if that results in a later deadline. Returns whether
     /// the deadline was extended.
-    pub(super) fn count_from_request(&mut self, goal: usize, request: Time) -> bool {
-        let watched = &mut self.goals[goal];
+    pub(super) fn count_from_request(&mut self, liveness: usize, request: Time) -> bool {
+        let watched = &mut self.liveness_checks[liveness];
         let deadline = request.saturating_add(watched.within);
         let is_later = deadline > watched.deadline;
         if is_later {
@@ -194,35 +196,41 @@ impl Deadlines {
     }
 
     /// Removes the deadline of a property whose precondition is not met, and records the reason.
-    pub(super) fn waive(&mut self, goal: usize, unmet_precondition: String) {
-        (self.goals[goal].deadline, self.goals[goal].unmet_precondition) =
-            (Time::MAX, Some(unmet_precondition));
+    pub(super) fn waive(&mut self, liveness: usize, unmet_precondition: String) {
+        (
+            self.liveness_checks[liveness].deadline,
+            self.liveness_checks[liveness].unmet_precondition,
+        ) = (Time::MAX, Some(unmet_precondition));
     }
 
     /// Finds the first unsatisfied property that could not be checked because its deadline was moved past the end of
     /// the run. Returns its name and the reason why the deadline was moved.
     pub(super) fn unchecked(&self) -> Option<(&'static str, String)> {
-        let mut moved = self.goals.iter().filter(|it| it.deadline > self.end && !it.is_settled());
-        moved.find_map(|goal| {
+        let mut moved =
+            self.liveness_checks.iter().filter(|it| it.deadline > self.end && !it.is_settled());
+        moved.find_map(|liveness| {
             let too_short = |request: Time| {
                 format!(
                     "the run ended {} after the last request, but the property has {} to become \
                      true; stop the clients earlier with `clients.until`, or make the run longer",
                     rounded(self.end.since(request)),
-                    goal.within
+                    liveness.within
                 )
             };
             Some((
-                goal.name,
-                goal.unmet_precondition.clone().or_else(|| goal.last_request.map(too_short))?,
+                liveness.name,
+                liveness
+                    .unmet_precondition
+                    .clone()
+                    .or_else(|| liveness.last_request.map(too_short))?,
             ))
         })
     }
 
     /// Returns the name of a property that missed its deadline, and the violation message.
-    pub(super) fn missed(&self, goal: usize, waiting_for: &str) -> (&'static str, String) {
+    pub(super) fn missed(&self, liveness: usize, waiting_for: &str) -> (&'static str, String) {
         let LivenessDeadline { name, within, deadline, window, last_request, .. } =
-            self.goals[goal];
+            self.liveness_checks[liveness];
         if last_request.is_some() {
             let within = rounded(within);
             return (
@@ -241,10 +249,11 @@ impl Deadlines {
 
     /// Returns the names of the properties that could be checked in a run that ends at `end`.
     pub(super) fn checked_properties(&self, end: Time) -> Vec<&'static str> {
-        let goals = self.goals.iter().filter(|it| it.is_settled() || it.deadline <= end);
+        let liveness_checks =
+            self.liveness_checks.iter().filter(|it| it.is_settled() || it.deadline <= end);
         let in_time = |&within: &Duration| self.calm_after(within) < end && self.answered;
         let reply = self.reply_within.filter(in_time);
-        goals.map(|watched| watched.name).chain(reply.map(|_| builtin::REPLY)).collect()
+        liveness_checks.map(|watched| watched.name).chain(reply.map(|_| builtin::REPLY)).collect()
     }
 
     /// Returns the time of the last fault plus `within`.

@@ -30,7 +30,7 @@ impl RunState {
     /// The end of the chaos phase would be the obvious choice. However, a scenario that lists the faults of a swarm's
     /// run has no such phase, and must behave the same. It does have the same last fault and the same deadlines.
     pub(super) fn node_workload_end(&self) -> Option<Time> {
-        let deadlines = self.deadlines.goals.iter().map(|goal| goal.deadline);
+        let deadlines = self.deadlines.liveness_checks.iter().map(|liveness| liveness.deadline);
         let first = deadlines.min().filter(|deadline| *deadline <= self.plan.end)?;
         Some(self.plan.last_fault().max(Time::from_nanos(first.as_nanos() / 2)))
     }

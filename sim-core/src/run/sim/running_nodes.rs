@@ -12,7 +12,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Called when the process on `machine` has completed a step.
     #[inline(never)]
     pub(super) fn observe_cluster(&mut self, machine: MachineId) {
-        self.show_cluster_to_goals();
+        self.show_cluster_to_liveness_checks();
         if self.state.violation.is_none() {
             self.check_invariants_and_points(machine);
         }
@@ -49,7 +49,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    pub(super) fn show_cluster_to_goals(&mut self) {
+    pub(super) fn show_cluster_to_liveness_checks(&mut self) {
         let core = &self.state.plan.core;
         let process = |index: usize| {
             let node = &self.nodes[index];
@@ -58,9 +58,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             (must_progress && !node.is_byzantine).then_some((node.identity, node.process.as_ref()?))
         };
         let nodes = RunningNodes::new(self.state.now, self.nodes.len(), &process);
-        for &position in &self.properties.cluster_goals {
-            let (_, _, goal) = &mut self.properties.goals[position];
-            noting_panic(&mut self.state.has_checker_panicked, || goal.observe_cluster(&nodes));
+        for &position in &self.properties.cluster_liveness_checks {
+            let (_, _, liveness) = &mut self.properties.liveness_checks[position];
+            noting_panic(&mut self.state.has_checker_panicked, || liveness.observe_cluster(&nodes));
         }
     }
 }

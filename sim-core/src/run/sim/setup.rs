@@ -39,7 +39,7 @@ pub struct SimulationSetup<P: Protocol, C: Client<P>> {
     pub invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
     /// The liveness properties. Each entry holds the property's name, how soon after the last fault it must hold, and
     /// its checker.
-    pub goals: Vec<(&'static str, Duration, Box<dyn LivenessChecker<P>>)>,
+    pub liveness_checks: Vec<(&'static str, Duration, Box<dyn LivenessChecker<P>>)>,
     /// An optional hook that can record or override the run's random decisions.
     pub decider: Option<SharedDecider>,
     /// The functions that forge this protocol's messages, by name.
@@ -62,7 +62,7 @@ impl<P: Protocol, C: Client<P>> SimulationSetup<P, C> {
             admin_tasks: None,
             is_failure: |_| false,
             invariants: Vec::new(),
-            goals: Vec::new(),
+            liveness_checks: Vec::new(),
             decider: None,
             forgeries: Vec::new(),
             schedulers: Vec::new(),

@@ -178,8 +178,8 @@ impl RunState {
         swap(&mut self.late, &mut last.late);
         last.requests.clear();
         swap(&mut self.requests, &mut last.requests);
-        last.deadlines.goals.clear();
-        swap(&mut self.deadlines.goals, &mut last.deadlines.goals);
+        last.deadlines.liveness_checks.clear();
+        swap(&mut self.deadlines.liveness_checks, &mut last.deadlines.liveness_checks);
         last.counters.clear();
         swap(&mut self.counters, &mut last.counters);
         last.firsts.clear();

@@ -226,22 +226,22 @@ mod tests {
 
     #[test]
     fn running_replicas_converge() {
-        let mut goal = ReplicaConvergence::default();
+        let mut liveness = ReplicaConvergence::default();
         let summary = |count| Some(ReplicaSummary { count, ..ReplicaSummary::default() });
         let at = Time::from_nanos;
-        goal.set(at(1), NodeId(0), summary(5));
-        assert_eq!(goal.since, Some(at(1)));
-        goal.set(at(2), NodeId(1), summary(3));
-        assert_eq!((goal.since, goal.summary_counts.len()), (None, 2));
+        liveness.set(at(1), NodeId(0), summary(5));
+        assert_eq!(liveness.since, Some(at(1)));
+        liveness.set(at(2), NodeId(1), summary(3));
+        assert_eq!((liveness.since, liveness.summary_counts.len()), (None, 2));
         assert_eq!(
-            goal.waiting_for(),
+            liveness.waiting_for(),
             "n0 has received 0 updates: count 5, set size 0; n1 has received 0 updates: count 3, set size 0"
         );
-        goal.set(at(3), NodeId(1), summary(5));
-        goal.set(at(4), NodeId(0), summary(5));
-        assert_eq!((goal.since, goal.summary_counts.len()), (Some(at(3)), 1));
-        goal.set(at(5), NodeId(1), summary(3));
-        goal.crashed(at(6), NodeId(1));
-        assert_eq!(goal.since, Some(at(6)));
+        liveness.set(at(3), NodeId(1), summary(5));
+        liveness.set(at(4), NodeId(0), summary(5));
+        assert_eq!((liveness.since, liveness.summary_counts.len()), (Some(at(3)), 1));
+        liveness.set(at(5), NodeId(1), summary(3));
+        liveness.crashed(at(6), NodeId(1));
+        assert_eq!(liveness.since, Some(at(6)));
     }
 }

@@ -116,38 +116,38 @@ mod tests {
     use sim_protocol_parts::testing::{TestNode, request, step};
 
     fn observe<G: LivenessChecker<Raft<Kv>> + ?Sized>(
-        goal: &mut G,
+        liveness: &mut G,
         nanos: u64,
         node_index: u32,
         state: &Raft<Kv>,
     ) {
-        goal.observe(&Step { time: Time::from_nanos(nanos), ..step(node_index, state, &[]) });
+        liveness.observe(&Step { time: Time::from_nanos(nanos), ..step(node_index, state, &[]) });
     }
 
-    fn met<G: LivenessChecker<Raft<Kv>>>(goal: &G) -> Option<u64> {
-        goal.met_since().map(Time::as_nanos)
+    fn met<G: LivenessChecker<Raft<Kv>>>(liveness: &G) -> Option<u64> {
+        liveness.met_since().map(Time::as_nanos)
     }
 
-    fn crash<G: LivenessChecker<Raft<Kv>>>(goal: &mut G, nanos: u64, node: u32) {
-        goal.crashed(Time::from_nanos(nanos), NodeId(node));
+    fn crash<G: LivenessChecker<Raft<Kv>>>(liveness: &mut G, nanos: u64, node: u32) {
+        liveness.crashed(Time::from_nanos(nanos), NodeId(node));
     }
 
     #[test]
     fn a_leader_is_stable_while_no_node_has_a_later_term() {
-        let mut goal = StableLeader::default();
-        observe(&mut goal, 1, 0, &node(&[]));
-        assert_eq!(met(&goal), None);
-        observe(&mut goal, 2, 1, &leader(1, &[]));
-        observe(&mut goal, 3, 0, &in_term(1, node(&[])));
-        assert_eq!(met(&goal), Some(2), "a follower that hears of the term changes nothing");
-        observe(&mut goal, 4, 2, &in_term(2, node(&[])));
-        assert_eq!(met(&goal), None);
-        observe(&mut goal, 5, 2, &leader(2, &[]));
-        assert_eq!(met(&goal), None, "two leaders");
-        observe(&mut goal, 6, 1, &in_term(2, node(&[])));
-        assert_eq!(met(&goal), Some(6));
-        crash(&mut goal, 7, 2);
-        assert_eq!(met(&goal), None);
+        let mut liveness = StableLeader::default();
+        observe(&mut liveness, 1, 0, &node(&[]));
+        assert_eq!(met(&liveness), None);
+        observe(&mut liveness, 2, 1, &leader(1, &[]));
+        observe(&mut liveness, 3, 0, &in_term(1, node(&[])));
+        assert_eq!(met(&liveness), Some(2), "a follower that hears of the term changes nothing");
+        observe(&mut liveness, 4, 2, &in_term(2, node(&[])));
+        assert_eq!(met(&liveness), None);
+        observe(&mut liveness, 5, 2, &leader(2, &[]));
+        assert_eq!(met(&liveness), None, "two leaders");
+        observe(&mut liveness, 6, 1, &in_term(2, node(&[])));
+        assert_eq!(met(&liveness), Some(6));
+        crash(&mut liveness, 7, 2);
+        assert_eq!(met(&liveness), None);
     }
 
     #[test]
@@ -156,27 +156,32 @@ mod tests {
         let mut alone = committed(1, leader(1, &[1]));
         let members = alone.members.without(NodeId(1)).without(NodeId(2));
         alone.configurations.append(Index(1), Rc::new(members));
-        for goal in [&mut stable as &mut dyn LivenessChecker<Raft<Kv>>, &mut same] {
-            observe(goal, 1, 1, &in_term(3, node(&[])));
-            observe(goal, 2, 0, &alone);
-            assert_eq!(goal.met_since().map(Time::as_nanos), Some(2), "{}", goal.waiting_for());
+        for liveness in [&mut stable as &mut dyn LivenessChecker<Raft<Kv>>, &mut same] {
+            observe(liveness, 1, 1, &in_term(3, node(&[])));
+            observe(liveness, 2, 0, &alone);
+            assert_eq!(
+                liveness.met_since().map(Time::as_nanos),
+                Some(2),
+                "{}",
+                liveness.waiting_for()
+            );
         }
     }
 
     #[test]
     fn logs_are_compared_among_nodes_that_are_up() {
-        let mut goal = LogConvergence::default();
-        observe(&mut goal, 1, 0, &node(&[]));
-        observe(&mut goal, 1, 1, &node(&[]));
-        assert_eq!(met(&goal), None, "no entry is committed yet");
-        observe(&mut goal, 2, 0, &committed(1, node(&[1])));
-        assert_eq!(met(&goal), None);
-        observe(&mut goal, 3, 1, &committed(1, node(&[1])));
-        assert_eq!(met(&goal), Some(3));
-        observe(&mut goal, 4, 0, &committed(2, node(&[1, 1])));
-        assert_eq!(met(&goal), None, "the other node lacks the entry");
-        crash(&mut goal, 5, 1);
-        assert_eq!(met(&goal), Some(5), "the node without the entry is down");
+        let mut liveness = LogConvergence::default();
+        observe(&mut liveness, 1, 0, &node(&[]));
+        observe(&mut liveness, 1, 1, &node(&[]));
+        assert_eq!(met(&liveness), None, "no entry is committed yet");
+        observe(&mut liveness, 2, 0, &committed(1, node(&[1])));
+        assert_eq!(met(&liveness), None);
+        observe(&mut liveness, 3, 1, &committed(1, node(&[1])));
+        assert_eq!(met(&liveness), Some(3));
+        observe(&mut liveness, 4, 0, &committed(2, node(&[1, 1])));
+        assert_eq!(met(&liveness), None, "the other node lacks the entry");
+        crash(&mut liveness, 5, 1);
+        assert_eq!(met(&liveness), Some(5), "the node without the entry is down");
     }
 
     #[test]
@@ -186,31 +191,31 @@ mod tests {
             leader.config.noop = false;
             leader
         };
-        let is_excused = |goal: &LogConvergence<Term>| {
-            LivenessChecker::<Raft<Kv>>::unmet_precondition(goal).is_some()
+        let is_excused = |liveness: &LogConvergence<Term>| {
+            LivenessChecker::<Raft<Kv>>::unmet_precondition(liveness).is_some()
         };
-        let mut goal = LogConvergence::default();
-        observe(&mut goal, 1, 0, &without_noop(&[1]));
-        assert!(is_excused(&goal));
-        let mut crashed = goal.clone();
+        let mut liveness = LogConvergence::default();
+        observe(&mut liveness, 1, 0, &without_noop(&[1]));
+        assert!(is_excused(&liveness));
+        let mut crashed = liveness.clone();
         crash(&mut crashed, 2, 0);
         observe(&mut crashed, 3, 0, &node(&[1]));
         assert!(!is_excused(&crashed), "the cluster must elect another leader");
-        observe(&mut goal, 2, 0, &without_noop(&[1, 2]));
-        assert!(!is_excused(&goal));
+        observe(&mut liveness, 2, 0, &without_noop(&[1, 2]));
+        assert!(!is_excused(&liveness));
 
-        let mut goal = LogConvergence::default();
-        observe(&mut goal, 1, 0, &leader(2, &[1]));
-        assert!(!is_excused(&goal), "this leader should have appended a no-op");
+        let mut liveness = LogConvergence::default();
+        observe(&mut liveness, 1, 0, &leader(2, &[1]));
+        assert!(!is_excused(&liveness), "this leader should have appended a no-op");
     }
 
     #[test]
     fn a_transfer_is_pending_until_it_is_aborted() {
         let mut node = TestNode::<Raft<Kv>>::new(0, 3, Config::default());
-        let mut goal = NoPendingReconfiguration::default();
+        let mut liveness = NoPendingReconfiguration::default();
         let mut is_met = |node: &Raft<Kv>| {
-            goal.observe(&step(0, node, &[]));
-            LivenessChecker::<Raft<Kv>>::met_since(&goal).is_some()
+            liveness.observe(&step(0, node, &[]));
+            LivenessChecker::<Raft<Kv>>::met_since(&liveness).is_some()
         };
         node.fire_timer(Timer::Election);
         assert!(!is_met(&node));

@@ -32,6 +32,6 @@ pub(super) const PROPERTIES: &[Property<MaelstromSubject>] = with_workloads![
     Property {
         name: ReplicaConvergence::NAME,
         about: "the published values listed in `config.state` converge on all nodes and stay equal",
-        check: CheckerFactory::Goal(|cluster| Box::new(ReplicaConvergence::new(cluster))),
+        check: CheckerFactory::Liveness(|cluster| Box::new(ReplicaConvergence::new(cluster))),
     },
 ];

@@ -120,18 +120,18 @@ fn liveness_properties(
     entries: &OptionalField<MapEntries<Duration>>,
     calm: Option<&FaultFreePhase>,
 ) -> Vec<(&'static str, Duration)> {
-    let mut goals = Vec::new();
+    let mut liveness_checks = Vec::new();
     for (name, at) in section(entries).map_or(&[][..], |entries| &entries.0) {
-        let goal = find(diagnostics, vocabulary, name, "eventually", &vocabulary.eventually);
+        let liveness = find(diagnostics, vocabulary, name, "eventually", &vocabulary.eventually);
         let within = diagnostics.length(&Some(at.clone()));
-        let (Some(goal), Some(within)) = (goal, within) else { continue };
+        let (Some(liveness), Some(within)) = (liveness, within) else { continue };
         if let Some(calm) = calm.filter(|calm| calm.from + within > calm.end) {
             let (what, help) = too_late(diagnostics, calm, within);
             diagnostics.error(&at.span, what, help);
         }
-        goals.push((goal, within));
+        liveness_checks.push((liveness, within));
     }
-    goals
+    liveness_checks
 }
 
 /// Suggests adding a workload.
@@ -271,7 +271,7 @@ fn violated(
             let what = format!("`{text}` cannot be listed under both `always` and `violated`");
             diagnostics.error(&name.span, what, cut().or("remove it from `always`"));
         }
-        let timed = expect.eventually.iter().any(|(goal, _)| *goal == text);
+        let timed = expect.eventually.iter().any(|(liveness, _)| *liveness == text);
         if vocabulary.eventually.contains(&text) && !timed {
             let what = format!("missing time limit for liveness property `{text}`");
             diagnostics.error(&name.span, what, set_at(["expect", "eventually", text], "2s"));

@@ -169,7 +169,7 @@ impl SwarmRandomizer {
         let unanswered = operations
             .filter(|(_, name)| model.unanswered.contains(name) && lacks(&["clients", "mix"]))
             .map(|(index, _)| (index, weight(facts, index)));
-        let violates_a_goal = expect.violated.iter().any(|name| expect.within(name).is_some());
+        let violates_liveness = expect.violated.iter().any(|name| expect.within(name).is_some());
         let has_invariants = !expect.always.is_empty() || !expect.violated.is_empty();
         let startup = at(written, &["swarm", "startup"]).and_then(|node| node.text()?.parse().ok());
         let plans = [&["script"][..], &["faults"], &["schedule"], &["clients", "from"]];
@@ -215,7 +215,7 @@ impl SwarmRandomizer {
             admin: None,
             sole_losses: None,
             long_runs: None,
-            checks_safety: has_invariants && !violates_a_goal,
+            checks_safety: has_invariants && !violates_liveness,
             may_end_early,
             may_trigger_on_nodes: !spares_nodes,
             may_silence_clients: model.tolerates(FaultClass::SilentClients)

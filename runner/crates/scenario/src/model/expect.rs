@@ -28,10 +28,10 @@ impl ExpectedProperties {
         self.always.contains(&property) || self.violated.contains(&property)
     }
 
-    /// Returns the time limit of the liveness property `goal`, or `None` if the scenario does not check it.
+    /// Returns the time limit of the liveness property `liveness`, or `None` if the scenario does not check it.
     #[must_use]
-    pub fn within(&self, goal: &str) -> Option<Duration> {
-        self.eventually.iter().find(|(name, _)| *name == goal).map(|(_, within)| *within)
+    pub fn within(&self, liveness: &str) -> Option<Duration> {
+        self.eventually.iter().find(|(name, _)| *name == liveness).map(|(_, within)| *within)
     }
 }
 

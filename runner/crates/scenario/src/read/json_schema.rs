@@ -76,16 +76,18 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
     for (_, value) in varied["properties"].as_object_mut().into_iter().flatten() {
         *value = Value::Bool(true);
     }
-    let properties = |are_goals: bool| -> Vec<NameAndDescription> {
+    let properties = |are_liveness_properties: bool| -> Vec<NameAndDescription> {
         let properties = facts.properties.iter();
-        let some =
-            properties.filter(|property| (property.tense == PropertyKind::Eventually) == are_goals);
+        let some = properties.filter(|property| {
+            (property.tense == PropertyKind::Eventually) == are_liveness_properties
+        });
         some.map(|property| [property.name, property.about]).collect()
     };
-    let (invariants, goals) = (properties(false), properties(true));
+    let (invariants, liveness_checks) = (properties(false), properties(true));
     let checked = ALWAYS_CHECKED.map(|name| [name, "checked in every run"]);
     let always = [&invariants[..], &checked, &ending::PROPERTIES, &[STATE_IS_RESTORED]].concat();
-    let eventually = [&goals[..], &[[builtin::REPLY, "every request is answered"]]].concat();
+    let eventually =
+        [&liveness_checks[..], &[[builtin::REPLY, "every request is answered"]]].concat();
     let points: Vec<NameAndDescription> =
         facts.points.iter().map(|point| [point.name, point.about]).collect();
     let quantities = facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]);

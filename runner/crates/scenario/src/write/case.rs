@@ -381,9 +381,11 @@ impl ScenarioBuilder<'_> {
 
 /// Adds `more` to the time limit of each liveness property whose name is selected.
 pub(crate) fn lengthen_limits(tree: &mut Node, more: Duration, is_selected: impl Fn(&str) -> bool) {
-    let goals = tree.get_mut("expect").and_then(|expect| expect.get_mut("eventually"));
-    let Some(Node { value: Value::Map(goals), .. }) = goals else { return };
-    for (_, within) in goals.iter_mut().filter(|(name, _)| name.text().is_some_and(&is_selected)) {
+    let liveness_checks = tree.get_mut("expect").and_then(|expect| expect.get_mut("eventually"));
+    let Some(Node { value: Value::Map(liveness_checks), .. }) = liveness_checks else { return };
+    for (_, within) in
+        liveness_checks.iter_mut().filter(|(name, _)| name.text().is_some_and(&is_selected))
+    {
         let length: Option<Duration> = within.text().and_then(|text| text.parse().ok());
         if let Some(length) = length {
             *within = scalar((length + more).to_string());

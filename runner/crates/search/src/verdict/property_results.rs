@@ -80,7 +80,8 @@ impl ExpectationResult {
 pub fn property_results(summary: &SweepSummary) -> Vec<ExpectationResult> {
     use ExpectationKind::{Always, Eventually, Often, Sometimes, Violated};
     let expectations = &summary.expectations;
-    let goals = || expectations.eventually.iter().filter(|(goal, _)| !summary.is_lesson(goal));
+    let liveness_checks =
+        || expectations.eventually.iter().filter(|(liveness, _)| !summary.is_lesson(liveness));
     let mut rows: Vec<ExpectationResult> = Vec::new();
     rows.extend(expectations.always.iter().map(|property| of_property(summary, Always, property)));
     // The script's expected results and the built-in properties are always checked, so they may need a row even if the
@@ -88,7 +89,7 @@ pub fn property_results(summary: &SweepSummary) -> Vec<ExpectationResult> {
     let listed = |property: &str| {
         expectations.always.contains(&property)
             || summary.is_lesson(property)
-            || goals().any(|(goal, _)| *goal == property)
+            || liveness_checks().any(|(liveness, _)| *liveness == property)
     };
     let script = (expectations.scripted > 0).then_some(builtin::SCRIPT);
     let undecided = summary.undecided.keys().filter(|name| !summary.failures.contains_key(*name));
@@ -96,7 +97,7 @@ pub fn property_results(summary: &SweepSummary) -> Vec<ExpectationResult> {
     let found = found.filter(|property| Some(*property) != script);
     let unasked = script.into_iter().chain(found).filter(|property| !listed(property));
     rows.extend(unasked.map(|property| of_property(summary, Always, property)));
-    rows.extend(goals().map(|&(goal, _)| of_property(summary, Eventually, goal)));
+    rows.extend(liveness_checks().map(|&(liveness, _)| of_property(summary, Eventually, liveness)));
     rows.extend(
         expectations
             .sometimes

@@ -468,8 +468,9 @@ impl SweepSummary {
         }
         let Some(signature) = &outcome.signature else { return };
         add_to_group(&mut failures.ways, signature.clone(), way());
-        let is_goal = self.expectations.eventually.iter().any(|goal| goal.0 == violation.property);
-        if let Some(anomaly) = outcome.anomaly().filter(|_| !is_goal) {
+        let is_liveness =
+            self.expectations.eventually.iter().any(|liveness| liveness.0 == violation.property);
+        if let Some(anomaly) = outcome.anomaly().filter(|_| !is_liveness) {
             add_to_group(
                 self.anomalies.entry(violation.property).or_default(),
                 anomaly.into(),

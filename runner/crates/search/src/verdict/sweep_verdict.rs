@@ -527,11 +527,11 @@ mod tests {
         );
         assert_eq!(reason(says(always(&["a"]), &[])), "no seed ran");
         assert_eq!(reason(says(Expectations::default(), &[passed()])), "nothing was checked");
-        let goal =
+        let liveness =
             Expectations { eventually: vec![("g", Duration::from_secs(2))], ..always(&["a"]) };
         let why = "g was never checked: no run continues for more than 2s after its last fault; extend \
                    the run";
-        assert_eq!(reason(says(goal, &[passed()])), why);
+        assert_eq!(reason(says(liveness, &[passed()])), why);
     }
 
     #[test]

@@ -254,7 +254,11 @@ impl<'a> DebuggerSession<'a> {
     pub(super) fn change(&mut self, change: AddedScenarioEntry) -> Result<(), String> {
         let changes = [self.changes.as_slice(), std::slice::from_ref(&change)].concat();
         self.run_with(changes)?;
-        let lost = if self.edited.has_lost_goals { "; liveness is no longer checked" } else { "" };
+        let lost = if self.edited.has_lost_liveness_checks {
+            "; liveness is no longer checked"
+        } else {
+            ""
+        };
         self.status = format!("changed: {change}{lost}");
         Ok(())
     }

@@ -91,7 +91,7 @@ impl TimelineEditor<'_> {
             fault_duration: FAULT_DURATION.as_nanos(),
             changes: changes.into_iter().map(|change| (change.to, change.to_string())).collect(),
             refused,
-            has_lost_goals: played.has_lost_goals,
+            has_lost_liveness_checks: played.has_lost_liveness_checks,
             event: address.event,
             operations: entry.map_or_else(Vec::new, |entry| entry.facts.operations.to_vec()),
             sweep: address

@@ -36,8 +36,9 @@ impl<'a> RunOrigin<'a> {
         let Self { catalogue, path, source, scenario, excerpt } = *self;
         let path = paths::anywhere(path);
         let violated = run.outcome.violated().map(|(property, _)| property);
-        let goals = scenario.expectations().eventually.into_iter().map(|(goal, _)| goal);
-        let mut liveness = goals.chain([builtin::ANSWERED_WITHIN]);
+        let liveness_checks =
+            scenario.expectations().eventually.into_iter().map(|(liveness, _)| liveness);
+        let mut liveness = liveness_checks.chain([builtin::ANSWERED_WITHIN]);
         RunMetadata {
             about: &scenario.outline().about,
             headline: first_sentence(&scenario.outline().about),
