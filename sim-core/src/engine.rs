@@ -13,18 +13,18 @@
 
 mod admin;
 mod drawn;
-mod facts;
 mod inputs;
+mod metadata;
 mod missing_methods;
 mod simulator;
 mod tracer;
 mod value_store;
 
-pub use self::facts::{
-    MetricMetadata, MetricUnit, PropertyKind, PropertyMetadata, ProtocolMetadata,
-};
 pub use self::inputs::{
     ConfigId, RequiredProperty, ResultId, RunInputs, ScriptLineCallback, TaskCallback, TaskSource,
+};
+pub use self::metadata::{
+    MetricMetadata, MetricUnit, PropertyKind, PropertyMetadata, ProtocolMetadata,
 };
 pub use self::simulator::{Continuation, NodeView, ProbeRequest};
 pub use self::simulator::{MetricValue, OperationView, Simulator};
@@ -64,9 +64,9 @@ where
 /// A type-erased handle to one protocol, through which a tool can describe, configure and simulate it.
 pub trait Engine: Send + Sync {
     /// Describes the protocol, including all names that a scenario can use.
-    fn facts(&self) -> ProtocolMetadata;
+    fn metadata(&self) -> ProtocolMetadata;
     /// Creates an empty store for a scenario's protocol-specific values.
-    fn terms(&self) -> Box<dyn ValueStore + Send + Sync>;
+    fn values(&self) -> Box<dyn ValueStore + Send + Sync>;
 }
 
 /// Returns the type-erased engine for the protocol `S`. The generic code is instantiated in the calling crate.
@@ -79,11 +79,11 @@ pub fn of<S: RunnableSubject>() -> Box<dyn Engine> {
 struct TypedEngine<S>(PhantomData<fn() -> S>);
 
 impl<S: RunnableSubject> Engine for TypedEngine<S> {
-    fn facts(&self) -> ProtocolMetadata {
+    fn metadata(&self) -> ProtocolMetadata {
         ProtocolMetadata::of::<S>()
     }
 
-    fn terms(&self) -> Box<dyn ValueStore + Send + Sync> {
+    fn values(&self) -> Box<dyn ValueStore + Send + Sync> {
         Box::new(TypedValueStore::<S>::default())
     }
 }

@@ -91,7 +91,7 @@ fn built_in(name: &str) -> ScenarioSource {
 fn every_protocol_gives_the_fingerprints_of_a_sweep() {
     let catalogue = Catalogue::standard();
     let of_protocols =
-        catalogue.entries().filter_map(|entry| Some(entry.facts.flaws.first()?.scenario));
+        catalogue.entries().filter_map(|entry| Some(entry.metadata.flaws.first()?.scenario));
     let mut site = SiteFixture::new();
     // Also test `raft/limited_bandwidth`. That scenario limits the bandwidth, which makes its message delays depend on
     // message sizes.

@@ -284,7 +284,7 @@ fn a_row_has_the_verdict_and_the_facts_of_its_file() {
 #[ignore = "runs the table of every protocol: `.ci/run slow`"]
 fn the_rows_of_every_protocol_have_the_verdicts_and_the_facts_of_their_files() {
     let catalogue = sim_runner::Catalogue::standard();
-    let protocols = catalogue.entries().map(|entry| entry.facts.name);
+    let protocols = catalogue.entries().map(|entry| entry.metadata.name);
     let refused = Vec::from_iter(protocols.filter(|it| compare_rows_with_their_files(it) == 0));
     assert_eq!(refused, ["swim", "maelstrom", "linux"], "only these need a workload");
 }
@@ -498,8 +498,8 @@ fn mistakes_are_refused_where_they_are() {
 #[ignore = "slow"]
 fn every_protocol_with_clients_survives_each_fault() {
     let sandbox = &Sandbox::new();
-    let protocols = sim_protocols::engines().into_iter().map(|engine| engine.facts());
-    for facts in protocols.filter(|it| !it.operations.is_empty() && !it.runs_programs) {
-        run(sandbox, &format!("protocol: {}\nfaults: each\n", facts.name), &[]).assert_code(0);
+    let protocols = sim_protocols::engines().into_iter().map(|engine| engine.metadata());
+    for metadata in protocols.filter(|it| !it.operations.is_empty() && !it.runs_programs) {
+        run(sandbox, &format!("protocol: {}\nfaults: each\n", metadata.name), &[]).assert_code(0);
     }
 }

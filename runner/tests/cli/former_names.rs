@@ -101,12 +101,12 @@ fn a_former_name_in_the_code_is_named() {
 #[test]
 fn no_built_in_protocol_uses_a_former_name() {
     for engine in sim_protocols::engines() {
-        let facts = engine.facts();
-        sim_scenario::migrate::check_renames(&facts, &mut *engine.terms())
+        let metadata = engine.metadata();
+        sim_scenario::migrate::check_renames(&metadata, &mut *engine.values())
             .unwrap_or_else(|it| panic!("{it}"));
         // Quantities can be written in some of the same places as coverage points.
-        for rename in facts.renames.entries().filter(|it| it.kind == NameKind::Point) {
-            assert!(facts.quantities.iter().all(|it| it.name != rename.former), "{rename:?}");
+        for rename in metadata.renames.entries().filter(|it| it.kind == NameKind::Point) {
+            assert!(metadata.quantities.iter().all(|it| it.name != rename.former), "{rename:?}");
         }
     }
 }

@@ -14,7 +14,7 @@ fn lists_include_every_item() {
     let list = |topic: &str| sandbox.ring(&["list", topic]).assert_code(0).out;
     let standard = Catalogue::standard();
     let names: Vec<_> =
-        standard.entries().map(|entry| entry.facts.name).chain(["token_ring"]).collect();
+        standard.entries().map(|entry| entry.metadata.name).chain(["token_ring"]).collect();
     let protocols = list("protocols");
     let listed: Vec<_> =
         protocols.lines().skip(1).filter_map(|line| line.split(' ').next()).collect();

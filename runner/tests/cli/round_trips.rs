@@ -153,8 +153,10 @@ fn round_trip((scenario, results): ExportCase, verdict: &str) {
 #[ignore = "needs a release build: `.ci/run slow`"]
 fn the_export_of_a_correct_run_passes_or_gets_no_verdict() {
     // Skip the `linux` protocol, which needs an installed server. `.ci/run servers` checks its export.
-    for entry in sim_runner::Catalogue::standard().entries().filter(|it| it.facts.name != "linux") {
-        let folder = format!("{}/", entry.facts.name);
+    for entry in
+        sim_runner::Catalogue::standard().entries().filter(|it| it.metadata.name != "linux")
+    {
+        let folder = format!("{}/", entry.metadata.name);
         let is_covered = CORRECT.iter().any(|(scenario, _)| scenario.starts_with(&folder));
         assert!(is_covered, "add a scenario from {folder} to CORRECT");
     }

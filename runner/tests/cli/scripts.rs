@@ -109,14 +109,14 @@ fn a_weak_store_is_checked_for_linearizability_only_on_request() {
 #[test]
 fn the_example_of_every_protocol_passes_without_a_warning() {
     let (sandbox, catalogue) = (Sandbox::new(), Catalogue::standard());
-    for name in catalogue.entries().map(|entry| entry.facts.name) {
-        let facts = catalogue.usage_of(name).expect("the protocol is in the catalogue").facts;
+    for name in catalogue.entries().map(|entry| entry.metadata.name) {
+        let metadata = catalogue.usage_of(name).expect("the protocol is in the catalogue").metadata;
         // This needs a real server, so `sim new --server` writes its examples.
         if name == "linux" {
             continue;
         }
-        assert!(facts.usage.example.starts_with(&format!("protocol: {name}\n")), "{name}");
-        sandbox.write("my.yaml", facts.usage.example);
+        assert!(metadata.usage.example.starts_with(&format!("protocol: {name}\n")), "{name}");
+        sandbox.write("my.yaml", metadata.usage.example);
         let output = sandbox.sim(&["run", "my.yaml"]).assert_code(0);
         assert!(!output.err.contains("warning"), "{name}: {}", output.err);
     }

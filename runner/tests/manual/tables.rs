@@ -8,7 +8,7 @@ use crate::{read, root};
 #[test]
 fn each_protocol_has_a_row_and_a_page() {
     let index = read("docs/reference/protocols/README.md");
-    for name in Catalogue::standard().entries().map(|entry| entry.facts.name) {
+    for name in Catalogue::standard().entries().map(|entry| entry.metadata.name) {
         assert!(index.contains(&format!("\n| [`{name}`]({name}.md) |")), "{name} has no row");
         let page = read(&format!("docs/reference/protocols/{name}.md"));
         assert!(page.starts_with(&format!("# {name}\n")), "{name} has another title");

@@ -8,9 +8,9 @@ use crate::read;
 /// Calls `test` with each protocol and its page. The requests and settings of programs have pages of another form.
 fn for_each_protocol(test: impl Fn(&str, ProtocolUsage<'_>, &str)) {
     let catalogue = Catalogue::standard();
-    for name in catalogue.entries().map(|entry| entry.facts.name) {
+    for name in catalogue.entries().map(|entry| entry.metadata.name) {
         let protocol = catalogue.usage_of(name).expect("the protocol is in the catalogue");
-        if !protocol.facts.runs_programs {
+        if !protocol.metadata.runs_programs {
             test(name, protocol, &read(&format!("docs/reference/protocols/{name}.md")));
         }
     }
@@ -19,8 +19,8 @@ fn for_each_protocol(test: impl Fn(&str, ProtocolUsage<'_>, &str)) {
 #[test]
 fn every_request_is_declared_and_can_be_written_as_it_is_listed() {
     for_each_protocol(|name, mut protocol, page| {
-        let requests = protocol.facts.usage.requests;
-        for operation in protocol.facts.operations {
+        let requests = protocol.metadata.usage.requests;
+        for operation in protocol.metadata.operations {
             let verb = operation.split([' ', '_']).next();
             assert!(
                 requests.iter().any(|it| it.request.split(' ').next() == verb),
@@ -45,7 +45,7 @@ fn every_request_is_declared_and_can_be_written_as_it_is_listed() {
 #[test]
 fn every_setting_is_declared_with_its_default() {
     for_each_protocol(|name, mut protocol, page| {
-        let settings = protocol.facts.usage.settings;
+        let settings = protocol.metadata.usage.settings;
         let mut declared: Vec<&str> = settings.iter().map(|setting| setting.name).collect();
         let mut accepted = protocol.setting_names();
         declared.sort_unstable();
@@ -66,6 +66,9 @@ fn every_setting_is_declared_with_its_default() {
 #[test]
 fn every_page_shows_the_example() {
     for_each_protocol(|name, protocol, page| {
-        assert!(page.contains(&format!("```yaml\n{}```", protocol.facts.usage.example)), "{name}");
+        assert!(
+            page.contains(&format!("```yaml\n{}```", protocol.metadata.usage.example)),
+            "{name}"
+        );
     });
 }

@@ -53,7 +53,7 @@ fn every_scenario_of_the_repository_can_be_written_seed_by_seed() {
     let mut count = 0;
     for path in files_below(&root().join("scenarios"), "yaml") {
         let source = ScenarioSource::read(&path).unwrap_or_else(|errors| panic!("{errors}"));
-        if prepare(&source).facts.name == "raft" {
+        if prepare(&source).metadata.name == "raft" {
             (3..5).for_each(|seed| drop(check(&source, seed)));
             count += 1;
         }
@@ -239,18 +239,19 @@ fn requests_that_cannot_be_parsed_are_written_as_lines_that_generate_them_again(
 
 #[test]
 fn every_generated_request_of_a_built_in_protocol_parses_as_it_is_printed() {
-    let protocols = sim_protocols::engines().into_iter().map(|engine| engine.facts());
-    for facts in protocols.filter(|facts| !facts.operations.is_empty()) {
-        let mix: Vec<String> = facts.operations.iter().map(|name| format!("{name}: 1")).collect();
+    let protocols = sim_protocols::engines().into_iter().map(|engine| engine.metadata());
+    for metadata in protocols.filter(|metadata| !metadata.operations.is_empty()) {
+        let mix: Vec<String> =
+            metadata.operations.iter().map(|name| format!("{name}: 1")).collect();
         let text = format!(
             "protocol: {}\nnodes: [A, B, C, D, E, F]\nclients: {{ count: 40, think: 1ms, mix: {{ {} }} }}\n\
              run: {{ for: 3ms, seeds: 0..1 }}\nexpect: {{ always: [no_panic] }}\n",
-            facts.name,
+            metadata.name,
             mix.join(", ")
         );
         let requests = prepare(&ScenarioSource::new("requests.yaml", text)).spell_out(0).asked;
         for request in requests.expect("a script can express them") {
-            assert!(!request.what.contains(" [drawn "), "{}: {}", facts.name, request.what);
+            assert!(!request.what.contains(" [drawn "), "{}: {}", metadata.name, request.what);
         }
     }
 }

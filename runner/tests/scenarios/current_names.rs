@@ -55,7 +55,8 @@ fn scenarios_and_starters_need_no_migration() {
 #[test]
 fn the_manual_uses_current_names() {
     let catalogue = Catalogue::standard();
-    let renames = sim_protocols::engines().into_iter().flat_map(|it| it.facts().renames.entries());
+    let renames =
+        sim_protocols::engines().into_iter().flat_map(|it| it.metadata().renames.entries());
     // Outside a scenario, a name that is a single word cannot be distinguished from ordinary English.
     let former: BTreeSet<&str> = renames
         .map(|it| it.former)

@@ -102,8 +102,9 @@ fn is_held_out(flaw: &Flaw) -> bool {
 fn selected() -> Vec<(&'static str, &'static Flaw)> {
     let shard = shard::selected();
     let catalogue = Catalogue::standard();
-    let flaws =
-        catalogue.entries().flat_map(|it| it.facts.flaws.iter().map(|flaw| (it.facts.name, flaw)));
+    let flaws = catalogue
+        .entries()
+        .flat_map(|it| it.metadata.flaws.iter().map(|flaw| (it.metadata.name, flaw)));
     (0..)
         .zip(flaws)
         .filter_map(|(position, flaw)| shard::contains(shard, position).then_some(flaw))

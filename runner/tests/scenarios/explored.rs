@@ -115,8 +115,10 @@ fn a_search_never_passes_what_a_run_within_its_bounds_fails() {
         if !fs::read_to_string(&path).unwrap().contains("\nexplore:") {
             continue;
         }
-        let protocol = prepare(&path, &[]).facts.name;
-        for flaw in catalogue.entries().find(|it| it.facts.name == protocol).unwrap().facts.flaws {
+        let protocol = prepare(&path, &[]).metadata.name;
+        for flaw in
+            catalogue.entries().find(|it| it.metadata.name == protocol).unwrap().metadata.flaws
+        {
             let flaw = format!("config.flaw={}", flaw.name);
             let short =
                 ["run.for=20ms", "network={ latency: 10us..1ms }", "expect={ always: all }"];

@@ -37,8 +37,8 @@ fn sizes() -> impl Iterator<Item = Case> {
     })
 }
 
-fn timeouts(facts: &ProtocolMetadata) -> impl Iterator<Item = Case> {
-    ["100ms", "30s"].into_iter().filter(|_| !facts.operations.is_empty()).map(|timeout| Case {
+fn timeouts(metadata: &ProtocolMetadata) -> impl Iterator<Item = Case> {
+    ["100ms", "30s"].into_iter().filter(|_| !metadata.operations.is_empty()).map(|timeout| Case {
         name: format!("timeout {timeout}"),
         text: format!("swarm: all\nclients: {{ timeout: {timeout} }}\n"),
         seeds: 20,
@@ -47,12 +47,12 @@ fn timeouts(facts: &ProtocolMetadata) -> impl Iterator<Item = Case> {
 }
 
 /// Returns each kind of fault that the model tolerates, as an entry of `faults` for `node` without its start.
-fn tolerated_faults(facts: &ProtocolMetadata, node: char, has_peers: bool) -> Vec<String> {
+fn tolerated_faults(metadata: &ProtocolMetadata, node: char, has_peers: bool) -> Vec<String> {
     use FaultClass::*;
     let link = |setting: &str| format!("link: {node} -> rest, {setting}");
     let mut lasting = vec![
         (Restarts, true, format!("crash: {node}")),
-        (Restarts, facts.has_disk, format!("kill: {node}")),
+        (Restarts, metadata.has_disk, format!("kill: {node}")),
         (Pauses, true, format!("pause: {node}")),
         (StoppedClocks, true, format!("clock_stops: {node}")),
         (Partitions, has_peers, format!("isolate: {node}")),
@@ -62,34 +62,34 @@ fn tolerated_faults(facts: &ProtocolMetadata, node: char, has_peers: bool) -> Ve
         (MessageLoss, has_peers, link("loss: 50%")),
         (Duplication, has_peers, link("duplicate: 50%")),
         (Reordering, has_peers, link("reorder: 50%")),
-        (SlowDisks, facts.has_disk, format!("disk_slow: {node}, fsync: 60s")),
-        (SlowDisks, facts.has_disk, format!("disk_stalls: {node}")),
-        (DiskErrors, facts.has_disk, format!("disk_fails: {node}")),
-        (DiskErrors, facts.has_disk, format!("disk_full: {node}")),
+        (SlowDisks, metadata.has_disk, format!("disk_slow: {node}, fsync: 60s")),
+        (SlowDisks, metadata.has_disk, format!("disk_stalls: {node}")),
+        (DiskErrors, metadata.has_disk, format!("disk_fails: {node}")),
+        (DiskErrors, metadata.has_disk, format!("disk_full: {node}")),
     ];
     let behaviours = ByzantineBehaviour::PLAIN.map(ByzantineBehaviour::name);
     lasting
         .extend(behaviours.map(|how| (Byzantine, true, format!("byzantine: {node}, how: {how}"))));
     let instant = [
         (ClockJumps, true, format!("clock_jump: {node}, by: +60s")),
-        (DiskCorruption, facts.has_disk, format!("disk_corruption: {node}, place: 50%")),
+        (DiskCorruption, metadata.has_disk, format!("disk_corruption: {node}, place: 50%")),
     ];
     let lasting =
         lasting.into_iter().map(|(class, applies, it)| (class, applies, it + ", until: 61s"));
     let all = lasting.chain(instant);
-    all.filter(|(class, applies, _)| *applies && facts.fault_model.tolerates(*class))
+    all.filter(|(class, applies, _)| *applies && metadata.fault_model.tolerates(*class))
         .map(|(.., fault)| fault)
         .collect()
 }
 
 /// Gives each fault to the first node and to the last, which often have different roles.
-fn long_faults(facts: &ProtocolMetadata) -> impl Iterator<Item = Case> {
-    let sizes = facts.fault_model.sizes;
+fn long_faults(metadata: &ProtocolMetadata) -> impl Iterator<Item = Case> {
+    let sizes = metadata.fault_model.sizes;
     let size =
         sizes.iter().find(|size| **size >= 3).or_else(|| sizes.last()).map_or(3, |size| *size);
     let mut nodes = vec!['A', ('A'..='Z').nth(size as usize - 1).expect("the usual size is small")];
     nodes.dedup();
-    let faults = nodes.into_iter().flat_map(move |node| tolerated_faults(facts, node, size > 1));
+    let faults = nodes.into_iter().flat_map(move |node| tolerated_faults(metadata, node, size > 1));
     faults.map(move |fault| Case {
         text: format!(
             "nodes: {size}\nswarm: {{ extends: all, node_count: ~, faults: ~ }}\n\
@@ -150,13 +150,13 @@ fn check(protocol: &str, case: &Case) -> Result<Option<String>, String> {
 fn check_all(cases_of: impl Fn(&ProtocolMetadata) -> Vec<Case>) {
     let only = env::var("ONLY").unwrap_or_default();
     let (mut passed, mut undecided, mut wrong) = (0, 0, 0);
-    for facts in sim_protocols::engines().iter().map(|engine| engine.facts()) {
-        for case in cases_of(&facts) {
-            let name = format!("{} with {}", facts.name, case.name);
-            if facts.fault_model.needs_workload || !name.contains(&only) {
+    for metadata in sim_protocols::engines().iter().map(|engine| engine.metadata()) {
+        for case in cases_of(&metadata) {
+            let name = format!("{} with {}", metadata.name, case.name);
+            if metadata.fault_model.needs_workload || !name.contains(&only) {
                 continue;
             }
-            match check(facts.name, &case) {
+            match check(metadata.name, &case) {
                 Ok(None) => passed += 1,
                 Ok(Some(reason)) => {
                     println!("{name}: {reason}");
@@ -182,11 +182,11 @@ fn no_cluster_size_blames_a_protocol() {
 #[test]
 #[ignore = "needs a release build: `.ci/run nightly extremes`"]
 fn no_timeout_blames_a_protocol() {
-    check_all(|facts| timeouts(facts).collect());
+    check_all(|metadata| timeouts(metadata).collect());
 }
 
 #[test]
 #[ignore = "needs a release build: `.ci/run nightly extremes`"]
 fn no_long_fault_blames_a_protocol() {
-    check_all(|facts| long_faults(facts).collect());
+    check_all(|metadata| long_faults(metadata).collect());
 }

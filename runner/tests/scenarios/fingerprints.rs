@@ -47,9 +47,10 @@ pub(super) fn run(
 fn the_number_of_threads_changes_nothing() {
     let scenarios = scenarios();
     // Skip the `linux` protocol, which needs an installed server. `.ci/run servers` tests it instead.
-    for entry in Catalogue::standard().entries().filter(|it| it.facts.name != "linux") {
-        let flaw = entry.facts.flaws.first();
-        let flaw = flaw.unwrap_or_else(|| panic!("{} has no flaw to be found", entry.facts.name));
+    for entry in Catalogue::standard().entries().filter(|it| it.metadata.name != "linux") {
+        let flaw = entry.metadata.flaws.first();
+        let flaw =
+            flaw.unwrap_or_else(|| panic!("{} has no flaw to be found", entry.metadata.name));
         let name = flaw.name;
         let scenario = prepare(&scenarios[flaw.scenario], &[&format!("config.flaw={name}")]);
         let found = run(&scenario, 0..2_000, 1, true);

@@ -26,7 +26,7 @@ const SEEDS: Range<u64> = 0..10;
 
 /// Returns the path of the minimal scenario that demonstrates `flaw`.
 fn file(entry: &RegisteredProtocol, flaw: &Flaw) -> String {
-    format!("scenarios/{}/flaws/{}.yaml", entry.facts.name, flaw.name)
+    format!("scenarios/{}/flaws/{}.yaml", entry.metadata.name, flaw.name)
 }
 
 fn prepare(path: &str, overrides: &[String]) -> Result<RunnableScenario, String> {
@@ -145,7 +145,7 @@ fn blessed() -> Option<String> {
     static DONE: Once = Once::new();
     DONE.call_once(|| {
         for entry in Catalogue::standard().entries() {
-            for flaw in entry.facts.flaws {
+            for flaw in entry.metadata.flaws {
                 let is_named = wanted.as_deref() == Some(flaw.name);
                 let is_wrong = || wanted.as_deref() == Some("1") && check(entry, flaw).is_err();
                 if is_named || is_wrong() {
@@ -159,15 +159,15 @@ fn blessed() -> Option<String> {
 
 #[test]
 fn every_flaw_names_an_existing_property_and_trigger() {
-    for facts in sim_protocols::engines().iter().map(|engine| engine.facts()) {
+    for metadata in sim_protocols::engines().iter().map(|engine| engine.metadata()) {
         // The `reply` property is built in, so protocols do not declare it.
         let is_checked = |name: &str| {
-            name == "reply" || facts.properties.iter().any(|property| property.name == name)
+            name == "reply" || metadata.properties.iter().any(|property| property.name == name)
         };
-        for Flaw { name, breaks, or_breaks, trigger, .. } in facts.flaws {
+        for Flaw { name, breaks, or_breaks, trigger, .. } in metadata.flaws {
             assert!(is_checked(breaks) && or_breaks.iter().all(|name| is_checked(name)), "{name}");
-            let is_point = facts.points.iter().any(|point| point.name == *trigger);
-            assert!(is_point || facts.messages.contains(trigger), "{name} after {trigger}");
+            let is_point = metadata.points.iter().any(|point| point.name == *trigger);
+            assert!(is_point || metadata.messages.contains(trigger), "{name} after {trigger}");
         }
     }
 }
@@ -177,7 +177,7 @@ fn every_flaw_has_a_small_scenario_that_fails_as_it_says() {
     let _ = blessed();
     let mut wrong = Vec::new();
     for entry in Catalogue::standard().entries() {
-        wrong.extend(entry.facts.flaws.iter().filter_map(|flaw| check(entry, flaw).err()));
+        wrong.extend(entry.metadata.flaws.iter().filter_map(|flaw| check(entry, flaw).err()));
     }
     let how = "BLESS=1 cargo test --workspace --test scenarios flaws regenerates them";
     assert!(wrong.is_empty(), "{}\n{how}", wrong.join("\n"));
@@ -194,7 +194,7 @@ fn shrunk_scenarios_have_few_faults_and_requests() {
     let _ = blessed();
     let mut sizes = Vec::new();
     for entry in Catalogue::standard().entries() {
-        for flaw in entry.facts.flaws {
+        for flaw in entry.metadata.flaws {
             let path = file(entry, flaw);
             let text = fs::read_to_string(root().join(&path)).unwrap_or_default();
             let (faults, requests) = (entries(&text, "faults"), entries(&text, "script"));
@@ -220,8 +220,10 @@ fn shrunk_scenarios_have_few_faults_and_requests() {
 fn the_table_of_the_zoo_has_only_flaws_of_the_catalogue() {
     let page = fs::read_to_string(root().join("results/zoo.md")).expect("the file exists");
     let catalogue = Catalogue::standard();
-    let known: Vec<&str> =
-        catalogue.entries().flat_map(|entry| entry.facts.flaws.iter().map(|it| it.name)).collect();
+    let known: Vec<&str> = catalogue
+        .entries()
+        .flat_map(|entry| entry.metadata.flaws.iter().map(|it| it.name))
+        .collect();
     let rows = page.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
     let rows: Vec<&str> = rows.collect();
     assert!(!rows.is_empty() && rows.iter().all(|name| known.contains(name)), "{rows:?}");

@@ -61,7 +61,7 @@ fn every_seed_of_a_default_swarm_is_the_run_of_its_standalone_scenario() {
 
 pub(crate) fn selected_protocols() -> Vec<String> {
     let known: Vec<String> =
-        Catalogue::standard().entries().map(|it| it.facts.name.into()).collect();
+        Catalogue::standard().entries().map(|it| it.metadata.name.into()).collect();
     let names = env::var_os("PROTOCOLS").unwrap_or_default();
     let names: Vec<String> = names.to_string_lossy().split_whitespace().map(String::from).collect();
     for name in &names {

@@ -68,12 +68,12 @@ fn protocols() -> Vec<(ProtocolMetadata, Vec<String>)> {
     let schema = sim().arg("schema").output().expect("sim runs").stdout;
     let schema: Value = serde_json::from_slice(&schema).expect("the schema is JSON");
     let engines = sim_protocols::engines();
-    let all = engines.iter().map(|engine| engine.facts());
-    let with_steps = |facts| {
-        let steps = steps::of(&facts, &schema);
-        (facts, steps)
+    let all = engines.iter().map(|engine| engine.metadata());
+    let with_steps = |metadata| {
+        let steps = steps::of(&metadata, &schema);
+        (metadata, steps)
     };
-    all.filter(|facts| !facts.fault_model.needs_workload).map(with_steps).collect()
+    all.filter(|metadata| !metadata.fault_model.needs_workload).map(with_steps).collect()
 }
 
 fn split(step: &str) -> (&str, &str) {
@@ -81,20 +81,20 @@ fn split(step: &str) -> (&str, &str) {
 }
 
 struct Case<'a> {
-    facts: &'a ProtocolMetadata,
+    metadata: &'a ProtocolMetadata,
     steps: Vec<&'a str>,
     allowed: Vec<Exception>,
 }
 
 impl Case<'_> {
     fn name(&self) -> String {
-        format!("{} {}", self.facts.name, self.steps.join(" "))
+        format!("{} {}", self.metadata.name, self.steps.join(" "))
     }
 
     /// Checks the case, and returns the exit code of its sweep.
     fn check(&self) -> Result<i32, String> {
         let folder = tempfile::tempdir().expect("a temporary folder");
-        let text = format!("protocol: {}\nswarm: all\n", self.facts.name);
+        let text = format!("protocol: {}\nswarm: all\n", self.metadata.name);
         fs::write(folder.path().join("all.yaml"), text).expect("the folder is writable");
         let run = |arguments: &[&str]| -> Output {
             let mut command = sim();
@@ -133,7 +133,7 @@ impl Case<'_> {
             entries.filter_map(|entry| entry[key].as_str()).collect()
         };
         let ProtocolMetadata { properties, operations, fault_model, opt_in_properties, .. } =
-            self.facts;
+            self.metadata;
         let reply = (!operations.is_empty()).then_some(("reply", PropertyKind::Eventually));
         let known = properties.iter().map(|it| (it.name, it.tense)).chain(reply);
         let of_ending =
@@ -228,10 +228,10 @@ fn single_steps_respect_the_scenario() {
         let mut steps = protocols.iter().filter(|it| it.0.name == protocol).flat_map(|it| &it.1);
         assert!(steps.any(|it| it == step), "`{protocol} {step}` is listed, but is not a case");
     }
-    check_all(protocols.iter().flat_map(|(facts, steps)| {
+    check_all(protocols.iter().flat_map(|(metadata, steps)| {
         steps.iter().map(move |step| {
-            let allowed = exception(facts.name, step).into_iter().collect();
-            Case { facts, steps: vec![step], allowed }
+            let allowed = exception(metadata.name, step).into_iter().collect();
+            Case { metadata, steps: vec![step], allowed }
         })
     }));
 }
@@ -242,14 +242,14 @@ fn single_steps_respect_the_scenario() {
 #[ignore = "needs a release build: `.ci/run nightly sweeps`"]
 fn random_pairs_of_steps_are_safe() {
     let (protocols, salt) = (protocols(), &env::var("SALT").unwrap_or_default());
-    check_all(protocols.iter().flat_map(|(facts, steps)| {
+    check_all(protocols.iter().flat_map(|(metadata, steps)| {
         (0..PAIRS_PER_PROTOCOL).filter_map(move |pair| {
             let mut steps: Vec<&str> = steps.iter().map(String::as_str).collect();
-            steps.sort_by_key(|step| content(&(salt, facts.name, pair, step)));
+            steps.sort_by_key(|step| content(&(salt, metadata.name, pair, step)));
             steps.truncate(2);
-            let listed = steps.iter().filter_map(|step| exception(facts.name, step));
+            let listed = steps.iter().filter_map(|step| exception(metadata.name, step));
             let allowed = listed.chain([Exception::Refused, Exception::Stalls]).collect();
-            (split(steps[0]).0 != split(steps[1]).0).then_some(Case { facts, steps, allowed })
+            (split(steps[0]).0 != split(steps[1]).0).then_some(Case { metadata, steps, allowed })
         })
     }));
 }

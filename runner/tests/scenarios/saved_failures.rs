@@ -22,9 +22,9 @@ fn sim(folder: &Path, arguments: &[&str]) -> Output {
 fn the_saved_failures_of_every_flaw_replay() {
     let (catalogue, protocols) = (Catalogue::standard(), selected_protocols());
     let selected =
-        catalogue.entries().filter(|entry| protocols.iter().any(|it| it == entry.facts.name));
+        catalogue.entries().filter(|entry| protocols.iter().any(|it| it == entry.metadata.name));
     let flaws = selected
-        .flat_map(|entry| entry.facts.flaws.iter().map(move |flaw| (entry.facts.name, flaw)));
+        .flat_map(|entry| entry.metadata.flaws.iter().map(move |flaw| (entry.metadata.name, flaw)));
     let (mut found, mut replayed, mut problems) = (0, 0, Vec::new());
     for (protocol, flaw) in flaws {
         let folder = tempfile::tempdir().expect("a temporary folder");

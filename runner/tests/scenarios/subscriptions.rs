@@ -45,10 +45,10 @@ fn assert_same_results(catalogue: &Catalogue, name: &str, overrides: &[String]) 
 fn every_flaw_is_found_at_the_same_event_without_subscriptions() {
     let catalogue = Catalogue::standard();
     for entry in catalogue.entries() {
-        for flaw in entry.facts.flaws {
+        for flaw in entry.metadata.flaws {
             assert_same_results(
                 &catalogue,
-                &format!("{}/flaws/{}", entry.facts.name, flaw.name),
+                &format!("{}/flaws/{}", entry.metadata.name, flaw.name),
                 &[],
             );
         }
@@ -60,7 +60,7 @@ fn every_flaw_is_found_at_the_same_event_without_subscriptions() {
 fn each_invariant_gives_the_same_results_on_its_own() {
     let catalogue = Catalogue::standard();
     for protocol in SUBSCRIBERS {
-        let entry = catalogue.entries().find(|entry| entry.facts.name == protocol);
+        let entry = catalogue.entries().find(|entry| entry.metadata.name == protocol);
         let entry = entry.expect("the protocol is built in");
         let swarm = ScenarioSource::read(root().join(format!("scenarios/{protocol}/swarm.yaml")));
         let swarm = swarm.and_then(|source| catalogue.prepare(&source));
@@ -68,7 +68,7 @@ fn each_invariant_gives_the_same_results_on_its_own() {
         assert!(!invariants.is_empty(), "{protocol}");
         for invariant in invariants {
             let only = [format!("expect={{ always: [{invariant}] }}")];
-            for flaw in entry.facts.flaws {
+            for flaw in entry.metadata.flaws {
                 let scenario = format!("{protocol}/flaws/{}", flaw.name);
                 assert_same_results(&catalogue, &scenario, &only);
             }

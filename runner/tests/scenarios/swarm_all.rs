@@ -46,14 +46,14 @@ pub(crate) fn error(source: &ScenarioSource) -> String {
 
 #[test]
 fn every_fault_model_names_what_its_protocol_has() {
-    for facts in sim_protocols::engines().iter().map(|engine| engine.facts()) {
-        let (name, model) = (facts.name, facts.fault_model);
-        assert!(model.unanswered.iter().all(|it| facts.operations.contains(it)), "{name}");
+    for metadata in sim_protocols::engines().iter().map(|engine| engine.metadata()) {
+        let (name, model) = (metadata.name, metadata.fault_model);
+        assert!(model.unanswered.iter().all(|it| metadata.operations.contains(it)), "{name}");
         let mut substituted = model.substitutes.iter().flat_map(|(from, to)| [from, to]);
-        assert!(substituted.all(|it| facts.operations.contains(it)), "{name}");
+        assert!(substituted.all(|it| metadata.operations.contains(it)), "{name}");
         let mut administrative = model.recoverable.iter().chain(model.terminal);
         assert!(administrative.all(|it| model.unanswered.contains(it)), "{name}");
-        let is_property = |it: &&str| facts.properties.iter().any(|known| known.name == *it);
+        let is_property = |it: &&str| metadata.properties.iter().any(|known| known.name == *it);
         assert!(
             model
                 .unguaranteed

@@ -9,8 +9,8 @@ fn messages(protocol: &str, text: &str) -> Result<String, String> {
         ScenarioSource::new("a.yaml", format!("protocol: {protocol}\nfaults: each\n{text}\n"));
     let table = EachFault::of(&source).expect("a valid length").expect("a table");
     let mut engines = sim_protocols::engines().into_iter().chain([sim_programs::engine()]);
-    let engine = engines.find(|it| it.facts().name == protocol).expect("a known protocol");
-    let base = sim_scenario::compile(&table.base(), &engine.facts(), &mut *engine.terms());
+    let engine = engines.find(|it| it.metadata().name == protocol).expect("a known protocol");
+    let base = sim_scenario::compile(&table.base(), &engine.metadata(), &mut *engine.values());
     base.map(|it| it.warnings.join("\n")).map_err(|errors| errors.to_string())
 }
 

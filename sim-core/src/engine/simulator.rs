@@ -217,7 +217,7 @@ impl OperationMix {
 
 /// The implementation of [`Simulator`] for the protocol `S`.
 pub(super) struct TypedSimulator<'a, S: Subject> {
-    terms: &'a TypedValueStore<S>,
+    values: &'a TypedValueStore<S>,
     /// Each task that was randomly generated in the current run.
     drawn: Rc<RefCell<Vec<DrawnTask>>>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,
@@ -227,9 +227,9 @@ pub(super) struct TypedSimulator<'a, S: Subject> {
 }
 
 impl<'a, S: Subject> TypedSimulator<'a, S> {
-    pub(super) fn new(terms: &'a TypedValueStore<S>) -> Self {
+    pub(super) fn new(values: &'a TypedValueStore<S>) -> Self {
         Self {
-            terms,
+            values,
             drawn: Rc::default(),
             simulation: None,
             checkers: Vec::new(),
@@ -248,7 +248,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         admin: Option<AdminWorkload>,
     ) -> SimulationSetup<S::Protocol, S::Client> {
         let safety_only = inputs.plan.safety_only;
-        let cluster = self.terms.cluster(&inputs.cluster);
+        let cluster = self.values.cluster(&inputs.cluster);
         let admin_tasks = admin.as_ref().map(|admin| Rc::clone(&admin.tasks));
         let workload =
             self.workload(inputs.load, inputs.on_task, inputs.on_draw, &inputs.plan, admin);
@@ -257,10 +257,10 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         setup.admin_tasks = admin_tasks;
         setup.is_failure = S::is_failure;
         for config in &inputs.upgrades {
-            setup.upgrades.push(self.terms.config_of(*config).clone());
+            setup.upgrades.push(self.values.config_of(*config).clone());
         }
         for line in &inputs.script {
-            setup.script.push(self.terms.scripted(line));
+            setup.script.push(self.values.scripted(line));
         }
         for forgery in S::FORGERIES {
             setup.forgeries.push((forgery.name, forgery.forge));
@@ -298,7 +298,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         plan: &Plan,
         admin: Option<AdminWorkload>,
     ) -> Option<Rc<Workload<TaskOf<S>>>> {
-        let (extension, declared) = (S::EXTENSION?, self.terms.declared.clone());
+        let (extension, declared) = (S::EXTENSION?, self.values.declared.clone());
         let names = declared.all_operations(S::OPERATIONS.names);
         let mix = OperationMix::new(&plan.clients.mix, admin);
         let limits = ArgumentLimits { keys: plan.clients.keys, nodes: plan.nodes };
@@ -326,7 +326,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         self.drawn.borrow_mut().clear();
         let next: Rc<Workload<TaskOf<S>>> = match load {
             TaskSource::Listed(listed) => {
-                let task = |task: &TaskId| self.terms.task_of(*task).clone();
+                let task = |task: &TaskId| self.values.task_of(*task).clone();
                 let tasks: Vec<Vec<TaskOf<S>>> =
                     listed.iter().map(|tasks| tasks.iter().map(task).collect()).collect();
                 Rc::new(move |id, _| {
@@ -407,7 +407,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         let checker = &mut simulation.script_checker;
         checker.is_of_kind = TypedValueStore::<S>::is_of_kind;
         for (id, expected) in client_expectations {
-            checker.expected.insert(ScriptPosition::Listed(id), self.terms.expectation(expected));
+            checker.expected.insert(ScriptPosition::Listed(id), self.values.expectation(expected));
         }
         if const { !S::SOMETIMES.is_empty() } {
             simulation.watch_points(S::SOMETIMES);

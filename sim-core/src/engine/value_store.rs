@@ -28,9 +28,9 @@ use crate::values::rng::RngKey;
 /// use sim_core::internal::engine;
 /// # use sim_core::internal::example::MaxGossipSubject;
 ///
-/// let mut terms = engine::of::<MaxGossipSubject>().terms();
-/// assert!(terms.task("offer 7", &|_| None).is_ok());
-/// assert_eq!(terms.task("offer it", &|_| None).unwrap_err(), "write `offer 7`");
+/// let mut values = engine::of::<MaxGossipSubject>().values();
+/// assert!(values.task("offer 7", &|_| None).is_ok());
+/// assert_eq!(values.task("offer it", &|_| None).unwrap_err(), "write `offer 7`");
 /// ```
 pub trait ValueStore {
     /// Whether the protocol runs a service: see [`Protocol::IS_SERVICE`].

@@ -402,8 +402,8 @@ impl StateExpander<'_> {
         successor.clear();
         view.write(self.state, step, successor);
         if !is_named {
-            let terms = successor.iter().enumerate().map(|(index, &word)| hash_term(index, word));
-            return terms.fold(0, u64::wrapping_add);
+            let values = successor.iter().enumerate().map(|(index, &word)| hash_term(index, word));
+            return values.fold(0, u64::wrapping_add);
         }
         let (fixed, in_flight) = successor.split_at(view.nodes.end);
         *hashes = view.hashes(fixed);

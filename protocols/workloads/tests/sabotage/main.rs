@@ -34,16 +34,16 @@ fn has_word(name: &str, word: &str) -> bool {
 fn check_all(is_selected: impl Fn(&str) -> bool) {
     let (mut ran, mut wrong) = (0, BTreeMap::<String, u32>::new());
     for (engine, models) in subjects::all() {
-        let facts = engine.facts();
+        let metadata = engine.metadata();
         let catalogue = Catalogue::empty().with_engine(engine);
         let mut scenarios = scenarios::written(models);
         // The edits do not depend on the kind of node, so async nodes only get the unedited swarm.
-        let swarms = if facts.name == "async_kv" { 1 } else { usize::MAX };
-        scenarios.extend(scenarios::swarms(&facts).into_iter().take(swarms));
+        let swarms = if metadata.name == "async_kv" { 1 } else { usize::MAX };
+        scenarios.extend(scenarios::swarms(&metadata).into_iter().take(swarms));
         for scenario in &scenarios {
             let mut mismatches = BTreeMap::<String, Vec<_>>::new();
             for (variant, trigger, harm) in expected::VARIANTS {
-                let case = Case { protocol: facts.name, scenario, variant, trigger, harm };
+                let case = Case { protocol: metadata.name, scenario, variant, trigger, harm };
                 if !case.is_specified() || !is_selected(&case.name()) {
                     continue;
                 }
@@ -54,7 +54,7 @@ fn check_all(is_selected: impl Fn(&str) -> bool) {
                 }
             }
             for (mismatch, variants) in mismatches {
-                println!("{} {} {variants:?}: {mismatch}", facts.name, scenario.name);
+                println!("{} {} {variants:?}: {mismatch}", metadata.name, scenario.name);
             }
         }
     }

@@ -103,14 +103,14 @@ pub(crate) fn written([strongest, weakest]: [&str; 2]) -> Vec<Scenario> {
 }
 
 /// Returns `swarm: all`, followed by each of its one-step edits.
-pub(crate) fn swarms(facts: &ProtocolMetadata) -> Vec<Scenario> {
+pub(crate) fn swarms(metadata: &ProtocolMetadata) -> Vec<Scenario> {
     let swarm = |name: &str, overrides| Scenario {
         name: format!("swarm {name}"),
         text: "swarm: all\n".into(),
         overrides,
         disruption: Swarm { has_backup: name != "nodes=1" },
     };
-    let edited = common_steps::of(facts).into_iter().map(|step| {
+    let edited = common_steps::of(metadata).into_iter().map(|step| {
         let mut overrides = common_steps::overrides(&step);
         // A read of a set or list returns all of it, so the cost of a run is quadratic in the load.
         if !step.starts_with("clients.think=") && !step.starts_with("clients.rate=") {

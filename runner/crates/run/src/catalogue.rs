@@ -37,7 +37,7 @@ impl Catalogue {
     #[must_use]
     pub fn with_engine(mut self, engine: Box<dyn Engine>) -> Self {
         self.entries.push(RegisteredProtocol {
-            facts: engine.facts(),
+            metadata: engine.metadata(),
             engine: engine.into(),
             seeds_hash_maps: false,
             completion: None,
@@ -92,7 +92,7 @@ impl Catalogue {
     /// Fails if the code of the scenario's protocol still has one of its former names.
     pub fn migrated(&self, source: ScenarioSource) -> Result<ScenarioSource, ScenarioErrors> {
         if let Some(entry) = self.protocol_of(&source) {
-            migrate::check_renames(&entry.facts, &mut *entry.engine.terms())?;
+            migrate::check_renames(&entry.metadata, &mut *entry.engine.values())?;
         }
         let text = migrate::scenario(&source.text, &|protocol| self.renames(protocol));
         Ok(ScenarioSource { text, ..source })
@@ -100,23 +100,23 @@ impl Catalogue {
 
     /// Returns a protocol's former names, for the migration.
     pub fn renames(&self, protocol: &str) -> Renames {
-        let entry = self.entries.iter().find(|entry| entry.facts.name == protocol);
-        entry.map_or(Renames::NONE, |entry| entry.facts.renames)
+        let entry = self.entries.iter().find(|entry| entry.metadata.name == protocol);
+        entry.map_or(Renames::NONE, |entry| entry.metadata.renames)
     }
 
     /// Returns the declarations and parsers of the protocol with this name.
     pub fn usage_of(&self, protocol: &str) -> Option<crate::scenario::usage::ProtocolUsage<'_>> {
-        let entry = self.entries.iter().find(|entry| entry.facts.name == protocol)?;
+        let entry = self.entries.iter().find(|entry| entry.metadata.name == protocol)?;
         Some(crate::scenario::usage::ProtocolUsage {
-            facts: &entry.facts,
-            terms: entry.engine.terms(),
+            metadata: &entry.metadata,
+            values: entry.engine.values(),
         })
     }
 
     fn protocol_of(&self, source: &ScenarioSource) -> Option<&RegisteredProtocol> {
-        let known: Vec<&str> = self.entries().map(|entry| entry.facts.name).collect();
+        let known: Vec<&str> = self.entries().map(|entry| entry.metadata.name).collect();
         let protocol = sim_scenario::protocol_of(source, &known).ok()?;
-        self.entries.iter().find(|entry| entry.facts.name == protocol)
+        self.entries.iter().find(|entry| entry.metadata.name == protocol)
     }
 
     /// Applies overrides, and warns about names that may be misspelt.
@@ -134,11 +134,11 @@ impl Catalogue {
         let before = source.text.clone();
         let source = source.with_typed_overrides(overrides)?;
         // One of the overrides may have chosen another protocol.
-        let facts = &self.protocol_of(&source).unwrap_or(entry).facts;
+        let metadata = &self.protocol_of(&source).unwrap_or(entry).metadata;
         overrides
             .iter()
-            .try_for_each(|it| migrate::check_override(it, facts.name, facts.renames))?;
-        sim_scenario::warn_of_added_names(&before, &source.text, &mut *entry.engine.terms());
+            .try_for_each(|it| migrate::check_override(it, metadata.name, metadata.renames))?;
+        sim_scenario::warn_of_added_names(&before, &source.text, &mut *entry.engine.values());
         Ok(source)
     }
 
@@ -154,7 +154,7 @@ impl Catalogue {
 
     /// Looks up the protocol that a scenario uses.
     pub fn entry_of(&self, scenario: &RunnableScenario) -> Option<&RegisteredProtocol> {
-        self.entries().find(|entry| entry.facts.name == scenario.facts.name)
+        self.entries().find(|entry| entry.metadata.name == scenario.metadata.name)
     }
 
     /// Returns the flaw that the scenario enables, if any. A flaw is a known bug that can be switched on. `text` is the
@@ -162,12 +162,12 @@ impl Catalogue {
     pub fn flaw_of(&self, scenario: &RunnableScenario, text: &str) -> Option<&'static Flaw> {
         let tree = sim_scenario::tree_of(text);
         let named = tree.get("config")?.get("flaw")?.text()?;
-        self.entry_of(scenario)?.facts.flaws.iter().find(|flaw| flaw.name == named)
+        self.entry_of(scenario)?.metadata.flaws.iter().find(|flaw| flaw.name == named)
     }
 
     /// Builds the JSON schema for scenario files that use any of the registered protocols.
     pub fn json_schema(&self) -> Value {
-        let protocols = self.entries().map(|entry| [entry.facts.name, entry.facts.guarantee]);
+        let protocols = self.entries().map(|entry| [entry.metadata.name, entry.metadata.guarantee]);
         let protocols: Vec<[&str; 2]> = protocols.collect();
         sim_scenario::json_schema::of_scenarios(
             &protocols,
@@ -189,9 +189,9 @@ impl Catalogue {
         &self,
         parsed: &ParsedScenario<'_>,
     ) -> Result<RunnableScenario, ScenarioErrors> {
-        let known: Vec<&str> = self.entries.iter().map(|entry| entry.facts.name).collect();
+        let known: Vec<&str> = self.entries.iter().map(|entry| entry.metadata.name).collect();
         let protocol = parsed.protocol(&known, self.scenarios())?;
-        let entry = self.entries.iter().find(|entry| entry.facts.name == protocol);
+        let entry = self.entries.iter().find(|entry| entry.metadata.name == protocol);
         entry.expect("the scenario names a known protocol").compile(parsed)
     }
 }
@@ -207,7 +207,7 @@ impl FromIterator<Box<dyn Engine>> for Catalogue {
 pub struct RegisteredProtocol {
     engine: Arc<dyn Engine>,
     /// What the protocol declares.
-    pub facts: ProtocolMetadata,
+    pub metadata: ProtocolMetadata,
     seeds_hash_maps: bool,
     completion: Option<fn(&mut sim_yaml::Node)>,
 }
@@ -219,7 +219,7 @@ impl RegisteredProtocol {
             PropertyKind::EachStep | PropertyKind::History => "always",
             PropertyKind::Eventually => "eventually",
         };
-        self.facts
+        self.metadata
             .properties
             .iter()
             .map(|property| (property.name, tense(property.tense), property.about))
@@ -228,12 +228,12 @@ impl RegisteredProtocol {
 
     /// The name and description of each measurable quantity.
     pub fn quantities(&self) -> Vec<[&'static str; 2]> {
-        self.facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]).collect()
+        self.metadata.quantities.iter().map(|quantity| [quantity.name, quantity.about]).collect()
     }
 
     /// The JSON schema for the protocol-specific parts of a scenario, such as `config` and property names.
     pub fn json_schema(&self) -> Value {
-        sim_scenario::json_schema::of_protocol(&self.facts, &mut *self.engine.terms())
+        sim_scenario::json_schema::of_protocol(&self.metadata, &mut *self.engine.values())
     }
 
     pub(crate) fn compile(
@@ -242,9 +242,9 @@ impl RegisteredProtocol {
     ) -> Result<RunnableScenario, ScenarioErrors> {
         let completed = self.completion.map(|complete| parsed.completed_by(complete));
         let parsed = completed.as_ref().unwrap_or(parsed);
-        let mut terms = self.engine.terms();
-        let scenario = sim_scenario::compile(parsed, &self.facts, &mut *terms)?;
-        let mut runnable = RunnableScenario::new(scenario, terms, self.facts.clone());
+        let mut values = self.engine.values();
+        let scenario = sim_scenario::compile(parsed, &self.metadata, &mut *values)?;
+        let mut runnable = RunnableScenario::new(scenario, values, self.metadata.clone());
         runnable.seeds_hash_maps = self.seeds_hash_maps;
         if let Some(patience) = runnable.scenario.startup_patience()
             && let Some(measured) = startup::measure(&runnable, patience)

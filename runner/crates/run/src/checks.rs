@@ -163,9 +163,9 @@ impl<'a> PropertyChecks<'a> {
 
     /// Returns the coverage point without which a run has not checked `property`.
     fn required_point(&self, property: &str) -> Option<&'static str> {
-        match self.scenario.terms.declarations() {
+        match self.scenario.values.declarations() {
             Some(declared) if property == builtin::ASSERTIONS => declared.assertion_point,
-            _ => required_point(self.scenario.facts.name, property),
+            _ => required_point(self.scenario.metadata.name, property),
         }
     }
 
@@ -228,7 +228,7 @@ impl<'a> PropertyChecks<'a> {
                     "no request was answered",
                 ),
                 Ok(PropertyResult::Held)
-                    if self.scenario.facts.runs_programs
+                    if self.scenario.metadata.runs_programs
                         && property == LINEARIZABLE
                         && declines_every_cas(simulation) =>
                 {

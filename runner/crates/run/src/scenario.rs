@@ -46,9 +46,9 @@ use sim_text::names::NodeNames;
 /// [`run`](Self::run) runs one seed, and a [`worker`](Self::worker) runs many.
 pub struct RunnableScenario {
     pub(crate) scenario: CompiledScenario,
-    pub(crate) terms: Box<dyn ValueStore + Send + Sync>,
+    pub(crate) values: Box<dyn ValueStore + Send + Sync>,
     /// What the protocol declares, with the names that the scenario adds.
-    pub facts: ProtocolMetadata,
+    pub metadata: ProtocolMetadata,
     pub(crate) seeds_hash_maps: bool,
     /// Whether the command will also run variations of this scenario.
     pub(crate) relies_on_variations: bool,
@@ -59,13 +59,20 @@ pub struct RunnableScenario {
 impl RunnableScenario {
     pub(crate) fn new(
         scenario: CompiledScenario,
-        terms: Box<dyn ValueStore + Send + Sync>,
-        facts: ProtocolMetadata,
+        values: Box<dyn ValueStore + Send + Sync>,
+        metadata: ProtocolMetadata,
     ) -> Self {
-        let facts = sim_scenario::with_declared_names(facts, &*terms);
+        let metadata = sim_scenario::with_declared_names(metadata, &*values);
         let asks = scenario.asks.iter();
         let listed = asks.map(|asks| asks.iter().map(|ask| ask.task).collect()).collect();
-        Self { scenario, terms, facts, seeds_hash_maps: false, relies_on_variations: false, listed }
+        Self {
+            scenario,
+            values,
+            metadata,
+            seeds_hash_maps: false,
+            relies_on_variations: false,
+            listed,
+        }
     }
 
     /// The scenario's data.
@@ -91,7 +98,7 @@ impl RunnableScenario {
     /// Returns the most verbose log level to include in a trace. For services, the default is `INFO`, because debug
     /// output from libraries would drown out the service's own messages.
     pub(crate) fn log_level(&self, everything: bool) -> Level {
-        if self.terms.is_service() && !everything { Level::INFO } else { Level::TRACE }
+        if self.values.is_service() && !everything { Level::INFO } else { Level::TRACE }
     }
 
     /// Returns the environment and the faults of a seed, with the names of the nodes.
@@ -103,7 +110,7 @@ impl RunnableScenario {
     /// Creates a simulator for this scenario's protocol.
     pub(crate) fn simulator(&self) -> Box<dyn Simulator + '_> {
         self.warm_up();
-        self.terms.simulator()
+        self.values.simulator()
     }
 
     /// If the protocol is a real service or has seeded hash maps, runs seed 0 once before any other seed.
@@ -115,15 +122,15 @@ impl RunnableScenario {
     /// starting a global timer thread. Later runs do not repeat these calls, but the warnings still apply to them.
     pub(crate) fn warm_up(&self) -> Vec<Warning> {
         static WARM: Mutex<BTreeMap<&str, Vec<Warning>>> = Mutex::new(BTreeMap::new());
-        if !self.terms.is_service() && !self.seeds_hash_maps {
+        if !self.values.is_service() && !self.seeds_hash_maps {
             return Vec::new();
         }
         let run = || {
             let without_schedule = |setup: &mut RunSetup| setup.schedule = None;
-            self.start(&mut self.terms.simulator(), 0, without_schedule, |run, ()| watch::run(run))
+            self.start(&mut self.values.simulator(), 0, without_schedule, |run, ()| watch::run(run))
         };
         let mut warm = WARM.lock().unwrap_or_else(PoisonError::into_inner);
-        let lasting = warm.entry(self.facts.name).or_insert_with(|| {
+        let lasting = warm.entry(self.metadata.name).or_insert_with(|| {
             let mut first = run();
             if !first.is_empty() {
                 let second = run();
@@ -153,7 +160,7 @@ impl RunnableScenario {
         if !self.listed.is_empty() {
             inputs.load = TaskSource::Listed(self.listed.clone().into());
         }
-        for property in &self.facts.properties {
+        for property in &self.metadata.properties {
             let within = limit(property.name);
             let is_demanded = match property.tense {
                 PropertyKind::EachStep => expect.judges(property.name),
@@ -165,7 +172,7 @@ impl RunnableScenario {
             }
         }
         let must_serve =
-            !drawn.skips_liveness && !sim_scenario::may_stop_serving(&inputs.plan, &self.facts);
+            !drawn.skips_liveness && !sim_scenario::may_stop_serving(&inputs.plan, &self.metadata);
         inputs.plan.reply_within = limit(builtin::REPLY).filter(|_| must_serve);
         inputs.restore_check.clone_from(&self.scenario.restore_check);
         inputs
@@ -177,7 +184,7 @@ impl RunnableScenario {
         let asks = self.scenario.asks.iter();
         let times: Vec<Vec<_>> = asks.map(|asks| asks.iter().map(|ask| ask.at).collect()).collect();
         let schedule = outline::schedule_with(self.outline(), &times, more)?;
-        if self.terms.is_service() && !self.draws_task_delays() {
+        if self.values.is_service() && !self.draws_task_delays() {
             schedule.borrow_mut().fix_task_delays();
         }
         Some(schedule)
@@ -188,16 +195,16 @@ impl RunnableScenario {
     /// A scenario with a `schedule` describes one specific interleaving, so tasks are only delayed where the schedule
     /// says so. This lets the shrinker remove a delay by deleting its schedule entry.
     pub(crate) fn draws_task_delays(&self) -> bool {
-        self.terms.is_service() && self.outline().schedule.is_empty()
+        self.values.is_service() && self.outline().schedule.is_empty()
     }
 
     pub(crate) fn event_log_recorder(&self, inputs: &RunInputs) -> EventLogRecorder {
-        EventLogRecorder::new(&self.names_in_recording(inputs), self.facts.messages)
+        EventLogRecorder::new(&self.names_in_recording(inputs), self.metadata.messages)
     }
 
     /// Creates an empty log of random decisions.
     pub(crate) fn tape(&self, inputs: &RunInputs) -> DecisionLog {
-        DecisionLog::blank(&self.names_in_recording(inputs), self.facts.messages)
+        DecisionLog::blank(&self.names_in_recording(inputs), self.metadata.messages)
     }
 
     /// A recording calls a twin by its number. It must not get the name of a node that only other seeds have, because the
@@ -213,7 +220,7 @@ impl RunnableScenario {
         tense: PropertyKind,
     ) -> impl Iterator<Item = &'static str> + '_ {
         let properties =
-            self.facts.properties.iter().filter(move |property| property.tense == tense);
+            self.metadata.properties.iter().filter(move |property| property.tense == tense);
         let expect = &self.outline().expect;
         properties.map(|property| property.name).filter(|property| expect.judges(property))
     }
@@ -229,8 +236,8 @@ impl RunnableScenario {
             fault_windows: fault_windows::of(self),
             required_actions: faults.actions.iter().copied().collect(),
             may_end_early: !self.outline().plan.until.is_empty(),
-            awaits_requests: !self.facts.runs_programs
-                && !self.facts.operations.is_empty()
+            awaits_requests: !self.metadata.runs_programs
+                && !self.metadata.operations.is_empty()
                 && evidence.work != RequiredWork::Nothing,
             samples_liveness: self.scenario.samples_liveness(),
             run_kinds: self.scenario.run_kinds(),
@@ -245,7 +252,7 @@ impl RunnableScenario {
             exemptions: (self.scenario.restore_check.iter().flatten())
                 .map(ToString::to_string)
                 .collect(),
-            maximised: is_fact(LONGEST_OUTAGE, &self.facts).then_some(LONGEST_OUTAGE),
+            maximised: is_fact(LONGEST_OUTAGE, &self.metadata).then_some(LONGEST_OUTAGE),
             nodes: self.names().iter().map(String::from).collect(),
         }
     }
@@ -339,15 +346,15 @@ impl RunnableScenario {
         let cluster = self.scenario.configs.cluster(plan.nodes);
         let measure = |&name: &&'static str| {
             let is_drawn = self.outline().swarm.is_some();
-            let law = if is_drawn { None } else { self.terms.law(name, plan, &cluster) };
-            MeasuredQuantity { name, sort: QuantityKind::of(name, &self.facts), law }
+            let law = if is_drawn { None } else { self.values.law(name, plan, &cluster) };
+            MeasuredQuantity { name, sort: QuantityKind::of(name, &self.metadata), law }
         };
         self.outline().measure.iter().map(measure).collect()
     }
 
     /// Whether parsing the script line `line` gives an operation whose `Debug` output is `printed`.
     pub(crate) fn parses_to(&self, line: &str, printed: &str) -> bool {
-        self.terms
+        self.values
             .reprint(line, &|name| self.names().find(name))
             .is_some_and(|parsed| parsed == printed)
     }

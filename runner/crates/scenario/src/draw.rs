@@ -142,9 +142,9 @@ impl Case {
 }
 
 /// Whether a run's administrative requests may leave no node to serve clients. It then has neither `reply` nor an ending.
-pub fn may_stop_serving(plan: &Plan, facts: &ProtocolMetadata) -> bool {
+pub fn may_stop_serving(plan: &Plan, metadata: &ProtocolMetadata) -> bool {
     let mut operations = plan.admin.iter().flat_map(|admin| &admin.operations);
-    operations.any(|&index| facts.fault_model.terminal.contains(&facts.operations[index]))
+    operations.any(|&index| metadata.fault_model.terminal.contains(&metadata.operations[index]))
 }
 
 impl CompiledScenario {

@@ -30,7 +30,7 @@ impl TablePlan {
     ) -> Result<Option<Self>, ScenarioErrors> {
         let Some(each) = EachFault::of(source)? else { return Ok(None) };
         let base = catalogue.prepare_parsed(&each.base())?;
-        let template = RowTemplate::new(&each, base.compiled(), &base.facts)?;
+        let template = RowTemplate::new(&each, base.compiled(), &base.metadata)?;
         let (text, limit) = template.startup_scenario();
         Ok(Some(Self { startup: (prepare(catalogue, source, text)?, limit), template }))
     }
@@ -76,7 +76,7 @@ impl TablePlan {
             }
         }
         // If all the work is over by then, the faults have to begin with the first request.
-        if rehearsal.only_has_replies() && !first_row.facts.runs_programs {
+        if rehearsal.only_has_replies() && !first_row.metadata.runs_programs {
             let whole = rehearse(&first_row, seeds.start, Time::ZERO..period.end);
             if !whole.only_has_replies() {
                 rehearsal = whole.of_single_decision();

@@ -129,13 +129,13 @@ pub fn exported<'a>(
             ExportFormat::Shiviz => PreparedExport::Events(run(), shiviz::write),
             ExportFormat::Events => PreparedExport::Events(run(), events::write),
             ExportFormat::Trace => {
-                let trace = scenario.facts.tracer.map(|format| {
+                let trace = scenario.metadata.tracer.map(|format| {
                     scenario
                         .run(seed, RunOptions::capturing(JsonLog(format)).replaying(recording))
                         .captured
                 });
                 let none = || {
-                    format!("{} does not define a log format for its nodes", scenario.facts.name)
+                    format!("{} does not define a log format for its nodes", scenario.metadata.name)
                 };
                 PreparedExport::Text(trace.ok_or_else(none)?)
             }

@@ -83,7 +83,7 @@ impl<'a> SweepReport<'a> {
             name: &source.name,
             text: &source.text,
             overrides: &source.overrides,
-            protocol: scenario.facts.name,
+            protocol: scenario.metadata.name,
             about: &scenario.outline().about,
             prepared: scenario,
             summary,

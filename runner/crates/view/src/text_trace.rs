@@ -43,7 +43,7 @@ pub fn check_options(
     // The ending adds clients as it needs them.
     let clients =
         if scenario.rules().ending.is_some() { u32::MAX } else { scenario.most_clients() };
-    options.check(scenario.names(), clients, scenario.facts.messages)
+    options.check(scenario.names(), clients, scenario.metadata.messages)
 }
 
 /// Runs a seed, and writes its text trace. If `recording` is given, random decisions are replayed from it.
@@ -65,7 +65,7 @@ pub fn write(
         (scenario.outline(), scenario.outline().config_variations.describe(seed));
     let often = outline.expect.often.iter().map(|(point, _)| point);
     let expected_points = outline.expect.sometimes.iter().chain(often).map(|name| {
-        let declared = scenario.facts.points.iter().find(|point| point.name == *name);
+        let declared = scenario.metadata.points.iter().find(|point| point.name == *name);
         (*name, declared.map_or("", |point| point.about))
     });
     let text_trace = TextTrace {
@@ -76,9 +76,9 @@ pub fn write(
             seed,
             &environment,
             &outline.plan,
-            (&constants, scenario.facts.operations),
+            (&constants, scenario.metadata.operations),
         ),
-        messages: scenario.facts.messages,
+        messages: scenario.metadata.messages,
         expected_violations: &outline.expect.violated,
         expected_points: expected_points.collect(),
         scripted: scenario.scripted_clients(),

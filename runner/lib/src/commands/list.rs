@@ -63,7 +63,7 @@ struct ListFormatter<'a> {
 
 impl ListFormatter<'_> {
     fn entries(&self) -> impl Iterator<Item = &RegisteredProtocol> {
-        self.catalogue.entries().filter(|entry| self.of.is_none_or(|of| entry.facts.name == of))
+        self.catalogue.entries().filter(|entry| self.of.is_none_or(|of| entry.metadata.name == of))
     }
 
     /// Whether the name that the user asked to filter by is a protocol or a scenario folder.
@@ -73,7 +73,7 @@ impl ListFormatter<'_> {
 
     /// Suggests a list or protocol in place of an unknown name.
     fn suggestion(&self, unknown: &str) -> String {
-        let protocols = self.catalogue.entries().map(|entry| entry.facts.name.into());
+        let protocols = self.catalogue.entries().map(|entry| entry.metadata.name.into());
         let names: Vec<String> =
             ListTopic::ALL.map(ListTopic::name).into_iter().chain(protocols).collect();
         match suggest::closest(unknown, names.iter().map(String::as_str)) {
@@ -125,8 +125,10 @@ impl ListFormatter<'_> {
         match topic {
             ListTopic::Scenarios => self.scenario_lines(),
             ListTopic::Protocols => {
-                let rows: Vec<_> =
-                    self.entries().map(|entry| [entry.facts.name, entry.facts.guarantee]).collect();
+                let rows: Vec<_> = self
+                    .entries()
+                    .map(|entry| [entry.metadata.name, entry.metadata.guarantee])
+                    .collect();
                 if rows.is_empty() { Vec::new() } else { self.table("WHAT IT PROVIDES", &rows, 0) }
             }
             ListTopic::Properties => self.properties(),
@@ -135,7 +137,7 @@ impl ListFormatter<'_> {
                 let rows = |points: &[CoveragePoint]| {
                     points.iter().map(|point| [point.name, point.about]).collect::<Vec<_>>()
                 };
-                vec![(POINTS, rows(entry.facts.points)), (SITES, rows(entry.facts.sites))]
+                vec![(POINTS, rows(entry.metadata.points)), (SITES, rows(entry.metadata.sites))]
             }),
             ListTopic::Quantities => {
                 let own = self.protocol_tables(|entry| vec![(QUANTITIES, entry.quantities())]);
@@ -145,12 +147,12 @@ impl ListFormatter<'_> {
                 let late = ByzantineBehaviour::Late(Duration::ZERO);
                 let plain = ByzantineBehaviour::PLAIN.into_iter().chain([late]);
                 let plain = plain.map(|how| [how.name(), how.about()]).collect::<Vec<_>>();
-                let own =
-                    self.protocol_tables(|entry| vec![(BEHAVIOURS, entry.facts.forgeries.clone())]);
+                let own = self
+                    .protocol_tables(|entry| vec![(BEHAVIOURS, entry.metadata.forgeries.clone())]);
                 [self.common_table(BEHAVIOURS, &plain), own].concat()
             }
             ListTopic::Schedulers => {
-                self.protocol_tables(|entry| vec![(SCHEDULERS, entry.facts.schedulers.clone())])
+                self.protocol_tables(|entry| vec![(SCHEDULERS, entry.metadata.schedulers.clone())])
             }
         }
     }
@@ -168,11 +170,11 @@ impl ListFormatter<'_> {
     /// it.
     fn flaws(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        for entry in self.entries().filter(|entry| !entry.facts.flaws.is_empty()) {
-            lines.push(format!("Flaws of {}:", entry.facts.name));
+        for entry in self.entries().filter(|entry| !entry.metadata.flaws.is_empty()) {
+            lines.push(format!("Flaws of {}:", entry.metadata.name));
             let own = entry.properties().into_iter().map(|(name, _, about)| [name, about]);
             let properties: Vec<_> = own.chain(ALWAYS).chain(EVENTUALLY).collect();
-            for flaw in entry.facts.flaws {
+            for flaw in entry.metadata.flaws {
                 let Flaw { name, breaks, scenario, .. } = flaw;
                 let required = properties.iter().find(|[name, _]| *name == flaw.breaks);
                 let required = required
@@ -206,8 +208,11 @@ impl ListFormatter<'_> {
                 let rows = properties.iter().filter(|property| property.1 == tense);
                 rows.map(|property| [property.0, property.2]).collect::<Vec<_>>()
             };
-            let unchecked =
-                entry.facts.unchecked_replies.iter().map(|request| [request.name, request.about]);
+            let unchecked = entry
+                .metadata
+                .unchecked_replies
+                .iter()
+                .map(|request| [request.name, request.about]);
             vec![
                 (SAFETY, of_tense("always")),
                 (LIVENESS, of_tense("eventually")),
@@ -225,7 +230,7 @@ impl ListFormatter<'_> {
         let mut lines = Vec::new();
         for entry in self.entries() {
             for (headings, rows) in blocks(entry).into_iter().filter(|(_, rows)| !rows.is_empty()) {
-                lines.push(format!("{} of {}:", headings.title, entry.facts.name));
+                lines.push(format!("{} of {}:", headings.title, entry.metadata.name));
                 lines.extend(self.table(headings.column, &rows, 2));
             }
         }
@@ -235,7 +240,7 @@ impl ListFormatter<'_> {
     /// Returns two lists: the local scenario files and the built-in scenarios. A built-in scenario is left out if a
     /// local file has the same name, or if its protocol is not included in this build.
     fn scenarios(&self) -> [Vec<PathBuf>; 2] {
-        let known: Vec<&str> = self.catalogue.entries().map(|entry| entry.facts.name).collect();
+        let known: Vec<&str> = self.catalogue.entries().map(|entry| entry.metadata.name).collect();
         let files = files_below(Path::new(FOLDER)).unwrap_or_default();
         let is_a_file = |name: &str| Path::new(FOLDER).join(format!("{name}.yaml")).exists();
         let can_run = |name: &str, text: &str| match name.split_once('/') {

@@ -63,7 +63,7 @@ pub(crate) enum NoFailure {
 /// Returns the deadline for the runs without which there would be nothing to report. Programs have none, because one
 /// run of a server can take longer than a usual budget.
 pub(crate) fn essential<'a>(deadline: Deadline<'a>, scenario: &RunnableScenario) -> Deadline<'a> {
-    if scenario.facts.runs_programs { deadline.unlimited() } else { deadline.with_overtime() }
+    if scenario.metadata.runs_programs { deadline.unlimited() } else { deadline.with_overtime() }
 }
 
 /// Reproduces the run identified by a seed or a saved failure.
@@ -294,7 +294,7 @@ impl FailingRun {
             has_drawn_faults: source.has_swarm(),
             drawn_sizes: drawn_sizes(catalogue, &source),
             flaw: catalogue.flaw_of(scenario, &text),
-            runs_programs: scenario.facts.runs_programs,
+            runs_programs: scenario.metadata.runs_programs,
             source,
             text,
             outcome,

@@ -16,7 +16,8 @@ pub(super) fn rows(
     source: &ScenarioSource,
 ) -> Result<Option<Vec<ScenarioSource>>, TestError> {
     // A test weighs each row by itself, but the assertions of programs must be reached by the table as a whole.
-    let plan = TablePlan::of(catalogue, source)?.filter(|plan| !plan.sample().facts.runs_programs);
+    let plan =
+        TablePlan::of(catalogue, source)?.filter(|plan| !plan.sample().metadata.runs_programs);
     let Some(plan) = plan else { return Ok(None) };
     // The rows must not depend on `SIM_SEED`, or that would not repeat a failure.
     let table = plan.expand(catalogue, source, None, || ControlFlow::Continue(()))?;

@@ -34,7 +34,7 @@ impl Row {
     pub(super) fn all() -> BTreeMap<String, Self> {
         let mut texts: Vec<_> =
             scenarios().into_iter().map(|(name, path)| (name, read(&path))).collect();
-        for protocol in Catalogue::standard().entries().map(|entry| entry.facts.name) {
+        for protocol in Catalogue::standard().entries().map(|entry| entry.metadata.name) {
             // Two lines are not enough for these, which need a program or a workload.
             if !["linux", "maelstrom"].contains(&protocol) {
                 let text = format!("protocol: {protocol}\nswarm: all\n");

@@ -16,8 +16,8 @@ pub(super) fn overrides(step: &str) -> Vec<String> {
 }
 
 /// Returns the steps that apply to any protocol, without the faults that this one does not claim to tolerate.
-pub(super) fn of(facts: &ProtocolMetadata) -> Vec<String> {
-    let model = &facts.fault_model;
+pub(super) fn of(metadata: &ProtocolMetadata) -> Vec<String> {
+    let model = &metadata.fault_model;
     // These are milliseconds under the default fault model.
     let time = |percent| scaled(model.latency, percent);
     let mut steps = vec![
@@ -51,7 +51,7 @@ pub(super) fn of(facts: &ProtocolMetadata) -> Vec<String> {
         (FaultClass::Restarts, "disk.torn_write=100%"),
     ];
     steps.extend(faults.iter().filter(|it| model.tolerates(it.0)).map(|it| it.1.to_owned()));
-    if facts.operations.is_empty() {
+    if metadata.operations.is_empty() {
         return steps;
     }
     let rate = if model.latency > Duration::from_secs(1) { "20/h" } else { "20/s" };

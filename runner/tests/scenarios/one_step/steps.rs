@@ -9,12 +9,12 @@ use sim_core::internal::engine::ProtocolMetadata;
 use super::common_steps::{self, scaled};
 
 /// Returns each step as an override of the form `key=value`.
-pub(super) fn of(facts: &ProtocolMetadata, schema: &Value) -> Vec<String> {
-    [common_steps::of(facts), settings(facts, schema)].concat()
+pub(super) fn of(metadata: &ProtocolMetadata, schema: &Value) -> Vec<String> {
+    [common_steps::of(metadata), settings(metadata, schema)].concat()
 }
 
-fn settings(facts: &ProtocolMetadata, schema: &Value) -> Vec<String> {
-    let protocol = facts.name;
+fn settings(metadata: &ProtocolMetadata, schema: &Value) -> Vec<String> {
+    let protocol = metadata.name;
     let page = crate::root().join(format!("docs/reference/protocols/{protocol}.md"));
     let page = fs::read_to_string(page).expect("every protocol has a page");
     let mut parts = schema["allOf"].as_array().into_iter().flatten();

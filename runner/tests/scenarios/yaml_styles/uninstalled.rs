@@ -19,12 +19,12 @@ use sim_core::subject::{FaultModel, NodeByName};
 pub(super) struct Uninstalled<T>(pub(super) T);
 
 impl Engine for Uninstalled<Box<dyn Engine>> {
-    fn facts(&self) -> ProtocolMetadata {
-        self.0.facts()
+    fn metadata(&self) -> ProtocolMetadata {
+        self.0.metadata()
     }
 
-    fn terms(&self) -> Box<dyn ValueStore + Send + Sync> {
-        Box::new(Uninstalled(self.0.terms()))
+    fn values(&self) -> Box<dyn ValueStore + Send + Sync> {
+        Box::new(Uninstalled(self.0.values()))
     }
 }
 

@@ -104,16 +104,16 @@ impl<S: Subject> TypedSimulator<'_, S> {
             ProbeRequest::Read(ref object) => return S::read_request(object),
             ProbeRequest::FinalRead(ref object) => return S::final_read_request(object),
             ProbeRequest::Closing => return simulation.closing_task(id.client),
-            ProbeRequest::Written(task) => return Some(self.terms.task_of(task).clone()),
+            ProbeRequest::Written(task) => return Some(self.values.task_of(task).clone()),
         };
         let plan = simulation.plan();
         let limits = ArgumentLimits { keys: plan.clients.keys, nodes: plan.nodes };
         let Some(extension) = S::EXTENSION else {
             return Some((S::OPERATIONS.draw)(kind, limits, id, &mut random.draw()));
         };
-        let operation = self.terms.declared.all_operations(S::OPERATIONS.names)[kind];
+        let operation = self.values.declared.all_operations(S::OPERATIONS.names)[kind];
         let slot = RequestSlot { operation, id, position, limits };
-        Some(extension.draw(&slot, &self.terms.declared, &mut random.draw()))
+        Some(extension.draw(&slot, &self.values.declared, &mut random.draw()))
     }
 }
 

@@ -87,14 +87,14 @@ impl EndingRule {
         if cutoff <= inputs.plan.end && !may_end_early {
             return None;
         }
-        let facts = &scenario.facts;
+        let metadata = &scenario.metadata;
         let EndingRules { limit, lists_durable, lists_still_works, .. } = *rules;
-        let model = scenario.terms.fault_model(&inputs.cluster).unwrap_or(facts.fault_model);
+        let model = scenario.values.fault_model(&inputs.cluster).unwrap_or(metadata.fault_model);
         let slowest = model.slowest_timer.saturating_add(model.slowest_timer).max(model.settling);
         let checks_history = scenario.checked_properties(PropertyKind::History).next().is_some();
         let may_lose_data = rules.allows_data_loss
             || model.unguaranteed.contains(&builtin::DURABLE)
-            || facts.properties.iter().any(|own| own.name == builtin::DURABLE);
+            || metadata.properties.iter().any(|own| own.name == builtin::DURABLE);
         let generates = inputs.plan.clients.count > 0 && rules.generates_requests;
         // After a membership change, a majority of the nodes need not be a majority of the members.
         let (needs, origin) = match rules.needs.as_ref() {
@@ -116,7 +116,7 @@ impl EndingRule {
             limit,
             extra_time: if slowest > limit { slowest } else { Duration::ZERO },
             delay,
-            fallback_delay: (facts.runs_programs && has_long_delays(inputs))
+            fallback_delay: (metadata.runs_programs && has_long_delays(inputs))
                 .then_some(FALLBACK_DELAY),
             timeout: inputs.plan.clients.timeout.max(model.timeout_or_default()),
             kinds: if generates { required_kinds(scenario, inputs, &model) } else { Vec::new() },
@@ -127,13 +127,13 @@ impl EndingRule {
                 .then(|| SoleLoss::of(scenario, inputs, &model))
                 .flatten(),
             nodes: inputs.plan.nodes,
-            quorum: if rules.needs.is_some() { 0 } else { scenario.terms.quorum(&inputs.cluster) },
+            quorum: if rules.needs.is_some() { 0 } else { scenario.values.quorum(&inputs.cluster) },
             tolerates_restarts: model.tolerates(FaultClass::Restarts),
-            runs_programs: facts.runs_programs,
+            runs_programs: metadata.runs_programs,
             checks_history,
             reads_back,
             // A program need not implement reads unless its history is checked.
-            reads_each_node: keeps_data && (reads_back || !facts.runs_programs),
+            reads_each_node: keeps_data && (reads_back || !metadata.runs_programs),
             orders_by_real_time: lists_durable || inputs.plan.nodes == 1,
             lists_durable,
             lists_still_works,
@@ -159,7 +159,7 @@ impl SoleLoss {
     fn of(scenario: &RunnableScenario, inputs: &RunInputs, model: &FaultModel) -> Option<Self> {
         let nodes = (0..inputs.plan.nodes).map(NodeId).filter(|node| model.can_lose(*node));
         let nodes = Some(Vec::from_iter(nodes)).filter(|nodes| !nodes.is_empty())?;
-        let operations = scenario.facts.operations.iter().enumerate();
+        let operations = scenario.metadata.operations.iter().enumerate();
         let exempt = operations.filter(|(_, name)| model.needing_every_node.contains(name));
         let exempt = exempt.map(|(kind, _)| kind).collect();
         Some(Self { nodes, from: Time::ZERO + model.settled_after(), exempt })
@@ -167,10 +167,10 @@ impl SoleLoss {
 }
 
 fn mix_changes_members(scenario: &RunnableScenario, inputs: &RunInputs) -> bool {
-    let (facts, clients) = (&scenario.facts, &inputs.plan.clients);
-    let mut mix = facts.operations.iter().zip(&clients.mix);
+    let (metadata, clients) = (&scenario.metadata, &inputs.plan.clients);
+    let mut mix = metadata.operations.iter().zip(&clients.mix);
     clients.count > 0
-        && mix.any(|(name, weight)| *weight > 0 && facts.fault_model.changes_members(name))
+        && mix.any(|(name, weight)| *weight > 0 && metadata.fault_model.changes_members(name))
 }
 
 /// If a round trip with a sync at each end can exceed the protocol's shortest timeout, returns a delay that is well below
@@ -193,10 +193,10 @@ fn required_kinds(
     inputs: &RunInputs,
     model: &FaultModel,
 ) -> Vec<usize> {
-    let facts = &scenario.facts;
+    let metadata = &scenario.metadata;
     // Without a default workload, the operations that are not in it are ordinary ones.
-    let ordinary = if model.needs_workload { usize::MAX } else { facts.usual_operations };
-    let mix = facts.operations.iter().zip(&inputs.plan.clients.mix).enumerate();
+    let ordinary = if model.needs_workload { usize::MAX } else { metadata.usual_operations };
+    let mix = metadata.operations.iter().zip(&inputs.plan.clients.mix).enumerate();
     let mix = mix.filter(|(kind, (name, _))| *kind < ordinary || model.is_substitute(name));
     let required = mix.filter(|(_, (name, weight))| {
         **weight > 0 && !model.unanswered.contains(name) && !model.unsupported.contains(name)

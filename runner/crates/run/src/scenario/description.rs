@@ -21,7 +21,7 @@ impl RunnableScenario {
 
     /// The properties, coverage points and measurements that the scenario expects.
     pub fn expectations(&self) -> Expectations {
-        let words = ProtocolVocabulary::new(&self.facts);
+        let words = ProtocolVocabulary::new(&self.metadata);
         super::outline::expectations(&self.scenario, words, self.measures(), self.scripted())
     }
 
@@ -35,7 +35,7 @@ impl RunnableScenario {
     /// If the nodes do not all start in the same role, returns a description of their roles, such as
     /// `A as database; B and C as cache`.
     pub fn roles(&self) -> Option<String> {
-        if self.facts.roles.len() < 2 {
+        if self.metadata.roles.len() < 2 {
             return None;
         }
         let plan = &self.outline().plan;
@@ -45,7 +45,7 @@ impl RunnableScenario {
         // If a node panics while starting, ignore the panic here. Every run of the scenario will report it as a
         // violation.
         panics::quietly(|| {
-            let start = || sim_scenario::InitialRoles::announced(&*self.terms, &cluster);
+            let start = || sim_scenario::InitialRoles::announced(&*self.values, &cluster);
             roles = std::panic::catch_unwind(std::panic::AssertUnwindSafe(start)).ok();
         });
         roles?.describe(self.names())
@@ -60,7 +60,7 @@ impl RunnableScenario {
 
     /// The kinds of requests whose replies no property checks. There are none if the scenario sends no requests.
     pub fn unchecked_replies(&self) -> Vec<&'static str> {
-        let requests = self.facts.unchecked_replies.iter().filter(|_| self.clients() > 0);
+        let requests = self.metadata.unchecked_replies.iter().filter(|_| self.clients() > 0);
         requests.map(|request| request.name).collect()
     }
 
@@ -71,13 +71,13 @@ impl RunnableScenario {
 
     /// The rules of a seed's run.
     pub fn rules_of(&self, seed: u64) -> RunRules {
-        self.scenario.rules_of(&self.scenario.draw(seed), &self.facts)
+        self.scenario.rules_of(&self.scenario.draw(seed), &self.metadata)
     }
 
     /// The fault model of the written cluster.
     pub fn configured_fault_model(&self) -> FaultModel {
         let cluster = self.scenario.configs.cluster(self.outline().plan.nodes);
-        self.terms.fault_model(&cluster).unwrap_or(self.facts.fault_model)
+        self.values.fault_model(&cluster).unwrap_or(self.metadata.fault_model)
     }
 
     /// The cluster sizes that the scenario's swarm draws from, which may be none. `None` if it has no swarm.

@@ -39,7 +39,7 @@ impl RunnableScenario {
     pub(crate) fn evidence_rule(&self) -> Option<EvidenceRule> {
         let (scenario, outline) = (&self.scenario, self.outline());
         let assertions = Some(builtin::ASSERTIONS)
-            .filter(|it| outline.expect.judges(it) && self.terms.declarations().is_some());
+            .filter(|it| outline.expect.judges(it) && self.values.declarations().is_some());
         let properties: Vec<_> =
             self.checked_properties(PropertyKind::History).chain(assertions).collect();
         if self.is_exempt_from_evidence()
@@ -49,10 +49,10 @@ impl RunnableScenario {
             return None;
         }
         let cluster = scenario.configs.cluster(outline.plan.nodes);
-        let model = self.terms.fault_model(&cluster).unwrap_or(self.facts.fault_model);
+        let model = self.values.fault_model(&cluster).unwrap_or(self.metadata.fault_model);
         let mut unanswered = [model.unanswered, model.unsupported].concat();
         // A swarm may never draw the written config. Where a drawn one supports an operation, the ending requires it.
-        let drawn = self.terms.fault_model(&scenario.configs_of(0).cluster(outline.plan.nodes));
+        let drawn = self.values.fault_model(&scenario.configs_of(0).cluster(outline.plan.nodes));
         unanswered.extend(drawn.iter().flat_map(|model| model.unsupported));
         Some(EvidenceRule { properties, unanswered })
     }

@@ -29,19 +29,19 @@ impl RunnableScenario {
     /// # Errors
     /// Fails if the scenario does not support exhaustive search.
     pub fn exploration(&self, properties: &[&'static str]) -> Result<(Exploration, u32), String> {
-        exploration(&self.scenario, &self.facts, &*self.terms, properties)
+        exploration(&self.scenario, &self.metadata, &*self.values, properties)
     }
 }
 
 /// Sets up an exhaustive search for violations of `properties`. Returns the search and the maximum depth to explore.
 fn exploration(
     scenario: &CompiledScenario,
-    facts: &ProtocolMetadata,
-    terms: &dyn ValueStore,
+    metadata: &ProtocolMetadata,
+    values: &dyn ValueStore,
     properties: &[&'static str],
 ) -> Result<(Exploration, u32), String> {
-    if !facts.is_explorable {
-        let name = facts.name;
+    if !metadata.is_explorable {
+        let name = metadata.name;
         return Err(format!(
             "{name} cannot be explored: its states cannot be copied and compared.\n\
              If it is your own state machine, add `#[derive(Clone, PartialEq, Eq, Hash)]` to the type\n\
@@ -50,7 +50,7 @@ fn exploration(
         ));
     }
     let Some(bounds) = &scenario.outline.explore else {
-        let timer = facts.timers.first().map(|timer| format!("timers: {{ {timer}: 2 }}, "));
+        let timer = metadata.timers.first().map(|timer| format!("timers: {{ {timer}: 2 }}, "));
         let example = format!("explore: {{ {}crashes: 1 }}", timer.unwrap_or_default());
         return Err(format!(
             "the scenario has no `explore` section; add one, for example:\n{example}"
@@ -66,13 +66,13 @@ fn exploration(
     }
     let plan = &scenario.outline.plan;
     let cluster = scenario.configs.cluster(plan.nodes).with_regions(&plan.network.regions.of);
-    if let Some(name) = properties.iter().find(|name| terms.is_cluster_invariant(name, &cluster)) {
+    if let Some(name) = properties.iter().find(|name| values.is_cluster_invariant(name, &cluster)) {
         return Err(format!(
             "`{name}` looks at all nodes at once, which an exhaustive search cannot do.\n\
              Implement `Invariant` instead, or leave it out with `always: [all, not {name}]`."
         ));
     }
-    let exploration = terms.exploration(&cluster, &scenario.script, properties, &bounds.budget);
+    let exploration = values.exploration(&cluster, &scenario.script, properties, &bounds.budget);
     let exploration = exploration.expect("the protocol is explorable");
     Ok((exploration.with_link_order(scenario.link_order()), bounds.depth.unwrap_or(u32::MAX)))
 }

@@ -80,7 +80,7 @@ impl RunnableScenario {
         let mut attempt = || {
             let drawn = self.scenario.draw(seed);
             let mut setup = RunSetup {
-                ending: self.scenario.ending_of(&drawn, &self.facts),
+                ending: self.scenario.ending_of(&drawn, &self.metadata),
                 actions: drawn.actions.clone(),
                 inputs: self.inputs(seed, drawn),
                 schedule: self.schedule_with(&[]),
@@ -92,7 +92,7 @@ impl RunnableScenario {
             let schedule = setup.schedule.map(|schedule| schedule as SharedDecider);
             setup.inputs.decider = chained(schedule, setup.decider);
             setup.inputs.plan.end = setup.inputs.plan.end.min(setup.cutoff);
-            let timing = setup.inputs.plan.timing.clone().filter(|_| self.facts.runs_programs);
+            let timing = setup.inputs.plan.timing.clone().filter(|_| self.metadata.runs_programs);
             simulation.begin(setup.inputs);
             if let Some(timing) = timing
                 && let Some(run) = simulation.continuation()
@@ -105,7 +105,7 @@ impl RunnableScenario {
             }
             drive(&mut **simulation, attached)
         };
-        if self.facts.runs_programs { sim_probe::endless::repeat(attempt) } else { attempt() }
+        if self.metadata.runs_programs { sim_probe::endless::repeat(attempt) } else { attempt() }
     }
 
     /// Runs a seed up to its scheduled end, without the checks of its history and without its ending. `read` then takes the

@@ -62,7 +62,7 @@ pub(crate) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<Mea
             }
         }
         let serving = serving(run)?;
-        Some(MeasuredStartup::new(serving, served_by(run, runs.facts.operations)))
+        Some(MeasuredStartup::new(serving, served_by(run, runs.metadata.operations)))
     })
 }
 

@@ -7,8 +7,8 @@ use sim_core::internal::engine::{ProtocolMetadata, ValueStore};
 /// A protocol's declarations, together with its parsers.
 pub struct ProtocolUsage<'a> {
     /// What the protocol declares.
-    pub facts: &'a ProtocolMetadata,
-    pub(crate) terms: Box<dyn ValueStore + Send + Sync>,
+    pub metadata: &'a ProtocolMetadata,
+    pub(crate) values: Box<dyn ValueStore + Send + Sync>,
 }
 
 impl ProtocolUsage<'_> {
@@ -18,31 +18,32 @@ impl ProtocolUsage<'_> {
             [letter @ b'A'..=b'Z'] => Some(NodeId((letter - b'A').into())),
             _ => None,
         };
-        self.terms.reprint(request, &node).is_some()
+        self.values.reprint(request, &node).is_some()
     }
 
     /// Returns whether `reply` reports a failure, or `None` if a script cannot expect it.
     pub fn is_failure(&mut self, reply: &str) -> Option<bool> {
-        let expected = sim_scenario::parse_expectation(reply, self.facts, &mut *self.terms).ok()?;
-        Some(matches!(expected, Expectation::Reply(reply) if self.terms.is_failure(reply)))
+        let expected =
+            sim_scenario::parse_expectation(reply, self.metadata, &mut *self.values).ok()?;
+        Some(matches!(expected, Expectation::Reply(reply) if self.values.is_failure(reply)))
     }
 
     /// Returns how the protocol's parsers describe the syntax of a request and of a reply.
     pub fn syntax(&mut self) -> [Option<String>; 2] {
-        [self.terms.task("?", &|_| None).err(), self.terms.result("?").err()]
+        [self.values.task("?", &|_| None).err(), self.values.result("?").err()]
     }
 
     /// Returns the keys of `config`, apart from `flaw`.
     pub fn setting_names(&mut self) -> Vec<&'static str> {
-        let keys = sim_scenario::config_keys(&mut *self.terms).into_iter();
+        let keys = sim_scenario::config_keys(&mut *self.values).into_iter();
         keys.filter(|key| *key != "flaw").collect()
     }
 
     /// Returns the `Debug` output of a setting in the default config, if it has a field of that name and fits on a line.
     pub fn printed_default(&mut self, name: &str) -> Option<String> {
         let field = format!("    {name}: ");
-        let config = self.terms.usual_config();
-        let printed = format!("{:#?}", self.terms.stored_config(config)?);
+        let config = self.values.usual_config();
+        let printed = format!("{:#?}", self.values.stored_config(config)?);
         let value =
             printed.lines().find_map(|line| line.strip_prefix(&field)?.strip_suffix(','))?;
         // `Debug` prints the variant `ReadIndex`, which a scenario usually writes as `read_index`.
@@ -62,9 +63,9 @@ impl ProtocolUsage<'_> {
 
     /// Returns whether the YAML `value` leaves the default config unchanged, or `None` if the setting does not accept it.
     pub fn is_default(&mut self, name: &str, value: &str) -> Option<bool> {
-        let written = sim_scenario::parse_config(&format!("{name}: {value}\n"), &mut *self.terms)?;
-        let [written, default] = [written, self.terms.usual_config()]
-            .map(|config| format!("{:?}", self.terms.stored_config(config)));
+        let written = sim_scenario::parse_config(&format!("{name}: {value}\n"), &mut *self.values)?;
+        let [written, default] = [written, self.values.usual_config()]
+            .map(|config| format!("{:?}", self.values.stored_config(config)));
         Some(written == default)
     }
 }

@@ -13,16 +13,16 @@ impl RunnableScenario {
     /// otherwise make differently.
     pub fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&ReplayResult>) -> String {
         let entries = retraced.map_or(&[][..], |retraced| &retraced.entries);
-        sim_scenario::standalone_scenario(text, (&self.scenario, &self.facts), seed, entries)
+        sim_scenario::standalone_scenario(text, (&self.scenario, &self.metadata), seed, entries)
     }
 
     /// Converts a decision into the keys and values of a schedule entry.
     pub fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)> {
-        schedule_entry::entry_of(chosen, self.names(), self.facts.messages)
+        schedule_entry::entry_of(chosen, self.names(), self.metadata.messages)
     }
 
     /// Builds a scenario that reproduces a counterexample. `text` is this scenario's source.
     pub fn retell(&self, text: &str, found: &Counterexample) -> String {
-        sim_scenario::counterexample_scenario(text, self.names(), self.facts.messages, found)
+        sim_scenario::counterexample_scenario(text, self.names(), self.metadata.messages, found)
     }
 }

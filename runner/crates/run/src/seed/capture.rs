@@ -54,7 +54,7 @@ impl Capture for TraceCaptureOptions {
     fn capture(self, run: &PendingRun<'_>) -> Option<Run<RunTrace>> {
         // Only a finished run tells where its violation is. Running it again costs little, unless it has programs.
         let is_sampled =
-            self.has_states && self.has_highlights && !run.scenario.facts.runs_programs;
+            self.has_states && self.has_highlights && !run.scenario.metadata.runs_programs;
         let finished = is_sampled.then(|| ().capture(run)).flatten();
         // Each attempt at the run has a recorder of its own.
         let is_full = Rc::new(RefCell::new(Rc::<Cell<bool>>::default()));
@@ -112,7 +112,8 @@ fn trace(
     let _logs = log_capture::capture(scenario.log_level(false));
     let Run { report, captured: mut recorder } = run.observe(|| {
         let environment = scenario.named_environment(run.seed);
-        let mut recorder = TraceRecorder::for_causal_trace(environment, &scenario.facts, options);
+        let mut recorder =
+            TraceRecorder::for_causal_trace(environment, &scenario.metadata, options);
         prepare(&mut recorder);
         recorder
     });

@@ -84,9 +84,9 @@ impl<'a> RunChecker<'a> {
         is_enough: &dyn Fn() -> bool,
     ) -> Option<RunReport> {
         let (runs, seed) = (self.runs, begun.seed);
-        let run = simulation.continuation().filter(|_| runs.facts.runs_programs);
+        let run = simulation.continuation().filter(|_| runs.metadata.runs_programs);
         let machines = run.map(|run| Machines::of(run)).unwrap_or_default();
-        if runs.facts.runs_programs {
+        if runs.metadata.runs_programs {
             sim_probe::progress::show_output("");
         }
         // The results are large, so they are not passed back through each layer of the session.
@@ -150,7 +150,7 @@ impl<'a> RunChecker<'a> {
             outcome.record(runs, rule, report, &mut findings);
         }
         findings.add_escapes(&report.warnings);
-        if runs.facts.runs_programs {
+        if runs.metadata.runs_programs {
             reports::read(&machines, runs, report, &mut findings);
             // A final command may be the only one that uses the network.
             report.evidence.has_message_in_ending =
@@ -173,7 +173,7 @@ impl<'a> RunChecker<'a> {
         if report.violated().is_none() {
             report.warnings.retain(|warning| warning.kind != WarningKind::ViolationContext);
             report.warnings.extend(crate::checks::restore_check::unused_exemptions(simulation));
-        } else if runs.facts.runs_programs {
+        } else if runs.metadata.runs_programs {
             report.offenders =
                 crate::report::offenders::look_up(simulation, report.offending_requests());
         }
@@ -189,7 +189,7 @@ impl<'a> RunChecker<'a> {
 
 /// Names the declaration that rules out a long outage, for a system that fails after one by design.
 fn long_outage_context(seed: u64, outage: LongOutage, runs: &RunnableScenario) -> Warning {
-    let (subject, remedy) = match runs.facts.runs_programs {
+    let (subject, remedy) = match runs.metadata.runs_programs {
         true => ("system", "bound the faults with `run.chaos`"),
         false => ("protocol", "declare `faults_end_within` in its fault model"),
     };

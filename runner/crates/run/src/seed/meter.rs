@@ -36,16 +36,16 @@ pub(crate) enum QuantitySource {
 
 impl QuantitySource {
     /// Determines how to measure the coverage point or quantity with this name.
-    pub(crate) fn of(name: &'static str, facts: &ProtocolMetadata) -> Self {
-        match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
+    pub(crate) fn of(name: &'static str, metadata: &ProtocolMetadata) -> Self {
+        match (metadata.quantities.iter().find(|quantity| quantity.name == name), name) {
             (Some(quantity), _) => Self::Own(*quantity),
             (None, LATENCY) => Self::Latency,
             (None, MESSAGES) => Self::Messages,
             (None, ROUND_TRIPS) => Self::RoundTrips,
             (None, ANSWERED) => Self::Answered,
             (None, STALENESS) => Self::Staleness,
-            (None, SUCCEEDED) if is_fact(name, facts) => Self::Succeeded,
-            (None, LONGEST_OUTAGE) if is_fact(name, facts) => Self::LongestOutage,
+            (None, SUCCEEDED) if is_fact(name, metadata) => Self::Succeeded,
+            (None, LONGEST_OUTAGE) if is_fact(name, metadata) => Self::LongestOutage,
             (None, point) => Self::Point(point),
         }
     }

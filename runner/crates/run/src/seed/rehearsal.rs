@@ -20,7 +20,7 @@ impl RunnableScenario {
     pub fn rehearse(&self, seed: u64, period: Range<Time>) -> Rehearsal {
         let survey = |setup: &mut RunSetup| {
             setup.cutoff = period.end;
-            let mut timing = sim_scenario::empty_timing(&self.facts);
+            let mut timing = sim_scenario::empty_timing(&self.metadata);
             timing.survey_from = Some(period.start);
             setup.inputs.plan.timing = Some(Arc::new(timing));
             EndingRule::of(self, setup, Time::MAX)

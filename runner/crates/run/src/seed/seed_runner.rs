@@ -56,11 +56,12 @@ impl<'a> SeedRunner<'a> {
     pub fn run(&mut self, seed: u64) -> RunReport {
         let (runs, notes) = (self.runs, self.notes);
         let (mut report, (coverage, causes)) = self.run_with(seed, |setup| {
-            let coverage =
-                notes.coverage.then(|| setup.observe(CoverageRecorder::new(runs.facts.messages)));
+            let coverage = notes
+                .coverage
+                .then(|| setup.observe(CoverageRecorder::new(runs.metadata.messages)));
             // Repeating a run of Linux programs would delay the news of its failure by far more than recording it costs.
             let causes = (notes.signatures && runs.scenario.kind().is_linux())
-                .then(|| setup.observe(CausalStepRecorder::new(runs.facts.messages)));
+                .then(|| setup.observe(CausalStepRecorder::new(runs.metadata.messages)));
             (coverage, causes)
         });
         report.coverage = coverage.map(|coverage| coverage.borrow_mut().coverage());
@@ -151,7 +152,7 @@ impl<'a> SeedRunner<'a> {
                 machines.map(|machine| (simulation.status(machine), simulation.role(machine)));
             return FailureGroupKey::of_the_end(machines);
         }
-        let messages = self.runs.facts.messages;
+        let messages = self.runs.metadata.messages;
         let recorder = recorded.unwrap_or_else(|| {
             self.run_with(seed, |setup| setup.observe(CausalStepRecorder::new(messages))).1
         });
@@ -181,11 +182,15 @@ pub(crate) mod tests {
 
     pub(crate) fn runs<S: RunnableSubject>(scenario: &str) -> RunnableScenario {
         let engine = engine::of::<S>();
-        let (facts, mut terms) = (engine.facts(), engine.terms());
+        let (metadata, mut values) = (engine.metadata(), engine.values());
         let source = ScenarioSource::new("x.yaml", scenario);
         let scenario = ParsedScenario::new(&source)
-            .and_then(|parsed| sim_scenario::compile(&parsed, &facts, &mut *terms));
-        RunnableScenario::new(scenario.unwrap_or_else(|errors| panic!("{errors}")), terms, facts)
+            .and_then(|parsed| sim_scenario::compile(&parsed, &metadata, &mut *values));
+        RunnableScenario::new(
+            scenario.unwrap_or_else(|errors| panic!("{errors}")),
+            values,
+            metadata,
+        )
     }
 
     /// Raft with a checker that panics on its first history.

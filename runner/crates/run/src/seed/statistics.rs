@@ -38,7 +38,7 @@ impl<'a> Statistics<'a> {
         let measure = scenario.outline().measure.iter();
         Self {
             scenario,
-            meters: measure.map(|name| QuantitySource::of(name, &scenario.facts)).collect(),
+            meters: measure.map(|name| QuantitySource::of(name, &scenario.metadata)).collect(),
             fault_windows: fault_windows::of(scenario),
             round_trips: Rc::default(),
         }
@@ -68,7 +68,7 @@ impl<'a> Statistics<'a> {
             smoke.measure(&mut service);
         }
         if self.scenario.outline().swarm.is_some() {
-            service.extent = Extent::of_run(simulation, self.scenario.facts.runs_programs);
+            service.extent = Extent::of_run(simulation, self.scenario.metadata.runs_programs);
         }
         let round_trips = self.round_trips.borrow().round_trips();
         let known = RunMeasurements { asked: &operations, service: &service, round_trips };
@@ -83,7 +83,7 @@ impl<'a> Statistics<'a> {
             service,
             throughput,
             met_faults: fault_windows::met(&self.fault_windows, simulation),
-            evidence: SweepEvidence::of_run(simulation, self.scenario.facts.operations),
+            evidence: SweepEvidence::of_run(simulation, self.scenario.metadata.operations),
             detected: DetectionPoint { time, event, machine: None },
             results: Vec::new(),
             warnings: Vec::new(),

@@ -30,7 +30,7 @@ impl RunnableScenario {
     /// form that can be written into a scenario.
     pub fn spell_out(&self, seed: u64) -> ExplicitChoices {
         let adjust = |setup: &mut RunSetup| {
-            let recorder = setup.observe(ChoiceRecorder::new(self.names(), self.facts.messages));
+            let recorder = setup.observe(ChoiceRecorder::new(self.names(), self.metadata.messages));
             let schedule = setup.schedule.take().map(|schedule| schedule as SharedDecider);
             setup.decider = chained(Some(Rc::clone(&recorder) as SharedDecider), schedule);
             // For each request, collect its `Debug` output (with node IDs) and a script line that regenerates it.
@@ -82,6 +82,6 @@ impl RunnableScenario {
             matches!(chosen, ScheduledDecision::Timer { timer, is, .. } if timer == TASK_DELAY && is.as_nanos() > 0)
         });
         let entries: Vec<_> = delays.map(|delay| self.entry(delay)).collect();
-        sim_scenario::standalone_scenario(text, (&self.scenario, &self.facts), seed, &entries)
+        sim_scenario::standalone_scenario(text, (&self.scenario, &self.metadata), seed, &entries)
     }
 }

@@ -19,9 +19,9 @@ pub(super) fn actions(
     document: &ScenarioDocument,
     plan: &Plan,
     startup: Duration,
-    terms: &mut dyn ValueStore,
+    values: &mut dyn ValueStore,
 ) -> Actions {
-    let declared = terms.declarations().map(|it| it.actions.clone()).unwrap_or_default();
+    let declared = values.declarations().map(|it| it.actions.clone()).unwrap_or_default();
     let swarm = section(&document.swarm);
     let startup = swarm.and_then(|it| given(&it.startup)).unwrap_or(startup);
     let entries = swarm.and_then(|it| section(&section(&it.faults)?.actions));
@@ -43,7 +43,7 @@ pub(super) fn actions(
         let every = interval(diagnostics, name, at, &spec.every, plan.chaos);
         let target = target(diagnostics, spec);
         let task =
-            terms.task(name, &|_| None).expect("a protocol parses the actions that it declares");
+            values.task(name, &|_| None).expect("a protocol parses the actions that it declares");
         Some(RandomAction { name, task, every: every?, target: target? })
     });
     Actions { random: random.collect(), declared, startup }

@@ -77,7 +77,7 @@ pub(super) fn names(
 pub(super) fn warn(
     diagnostics: &mut Diagnostics<'_>,
     ambiguous: &[AmbiguousName],
-    terms: &dyn ValueStore,
+    values: &dyn ValueStore,
     cluster: &Cluster<ConfigId>,
 ) {
     let mut warned: Vec<&str> = Vec::new();
@@ -87,7 +87,7 @@ pub(super) fn warn(
         }
         let other = match *second {
             ShadowedName::Role(role)
-                if node.is_some() && alone_in(role, terms, cluster) == *node =>
+                if node.is_some() && alone_in(role, values, cluster) == *node =>
             {
                 continue;
             }
@@ -103,9 +103,9 @@ pub(super) fn warn(
 }
 
 /// Returns the node that starts in `role`, if there is exactly one.
-fn alone_in(role: &str, terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Option<NodeId> {
+fn alone_in(role: &str, values: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Option<NodeId> {
     let nodes = cluster.size();
-    let mut start = terms.simulator();
+    let mut start = values.simulator();
     start.begin(RunInputs::new(0, Plan::calm(nodes, Time::from_nanos(1)), cluster.clone()));
     start.run();
     let mut holders = (0..nodes).filter(|node| start.role(MachineId(*node)) == Some(role));

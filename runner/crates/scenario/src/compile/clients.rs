@@ -155,8 +155,8 @@ pub(super) fn queue(document: &ScenarioDocument) -> bool {
 }
 
 /// Returns how many clients `clients.rate` may add for programs, in which each takes a thread or a connection.
-pub(super) const fn spare_clients(facts: &ProtocolMetadata) -> u32 {
-    if facts.runs_programs { 64 } else { 0 }
+pub(super) const fn spare_clients(metadata: &ProtocolMetadata) -> u32 {
+    if metadata.runs_programs { 64 } else { 0 }
 }
 
 /// Returns open-loop pacing for scripted clients, because each of their requests becomes due at the time given in the
@@ -355,12 +355,12 @@ pub(super) struct CompiledScript {
 /// Reads the script.
 pub(super) fn script(
     diagnostics: &mut Diagnostics<'_>,
-    (topology, facts): (&Topology, &ProtocolMetadata),
+    (topology, metadata): (&Topology, &ProtocolMetadata),
     document: &ScenarioDocument,
     (end, clients): (Time, &ClientSettings),
-    terms: &mut dyn ValueStore,
+    values: &mut dyn ValueStore,
 ) -> CompiledScript {
-    let mut admin = super::admin::admin_requests(diagnostics, facts.operations, document);
+    let mut admin = super::admin::admin_requests(diagnostics, metadata.operations, document);
     let (mut client_expectations, mut actions) = (BTreeMap::new(), Vec::new());
     let (mut script, mut asks, mut required_actions) = (Vec::new(), Vec::new(), BTreeSet::new());
     if has_client_scripts(document) {
@@ -377,11 +377,12 @@ pub(super) fn script(
     let (mut has_client_operations, mut required_requests) = (false, BTreeSet::new());
     for (UnparsedRequest { sender, at, task, expect }, is_required) in lines {
         let text = task.and_then(|task| task.value.as_deref()).unwrap_or_default();
-        let action = task.and_then(|task| action_name(task, terms));
+        let action = task.and_then(|task| action_name(task, values));
         let task =
-            task.and_then(|task| parse_operation(diagnostics, (topology, facts), task, terms));
+            task.and_then(|task| parse_operation(diagnostics, (topology, metadata), task, values));
         let (Some(sender), Some(at), Some(task)) = (sender, at, task) else { continue };
-        if let Some(admin) = admin.as_mut().filter(|it| it.includes_line(text, facts.operations)) {
+        if let Some(admin) = admin.as_mut().filter(|it| it.includes_line(text, metadata.operations))
+        {
             admin.scripted.insert(task);
         }
         has_client_operations |= action.is_none();
@@ -396,7 +397,7 @@ pub(super) fn script(
             required_requests.insert((at, task));
         }
         let expected =
-            expect.and_then(|at| outcomes::expected(diagnostics, facts, at, &requests, terms));
+            expect.and_then(|at| outcomes::expected(diagnostics, metadata, at, &requests, values));
         if let (Some(Expectation::NoReply), Some(expect)) = (expected, expect)
             && at.saturating_add(clients.retry.min(clients.timeout)) > end
         {
@@ -430,8 +431,8 @@ pub(super) fn script(
 }
 
 /// Returns the operator's action that a script line names, if any.
-pub(super) fn action_name(task: &Spanned<String>, terms: &dyn ValueStore) -> Option<&'static str> {
-    let (name, _) = terms.declarations()?.actions.get_key_value(task.value.as_deref()?.trim())?;
+pub(super) fn action_name(task: &Spanned<String>, values: &dyn ValueStore) -> Option<&'static str> {
+    let (name, _) = values.declarations()?.actions.get_key_value(task.value.as_deref()?.trim())?;
     Some(name)
 }
 
@@ -494,13 +495,13 @@ fn scripted<'d>(
 
 fn parse_operation(
     diagnostics: &mut Diagnostics<'_>,
-    (topology, facts): (&Topology, &ProtocolMetadata),
+    (topology, metadata): (&Topology, &ProtocolMetadata),
     at: &Spanned<String>,
-    terms: &mut dyn ValueStore,
+    values: &mut dyn ValueStore,
 ) -> Option<TaskId> {
     let text = at.value.as_deref()?;
-    let what = format!("`{text}` is not a valid operation for protocol `{}`", facts.name);
-    let task = terms.task(text, &|name: &str| topology.find(name));
+    let what = format!("`{text}` is not a valid operation for protocol `{}`", metadata.name);
+    let task = values.task(text, &|name: &str| topology.find(name));
     task.map_err(|help| diagnostics.error(&at.span, what, SuggestedFix::from_text(&help))).ok()
 }
 
@@ -545,13 +546,13 @@ const NO_NODE: NodeId = NodeId(1 << 20);
 pub(super) fn register_script_data(
     tree: &Node,
     names: NodeNames,
-    terms: &dyn ValueStore,
+    values: &dyn ValueStore,
 ) -> NodeNames {
     let tasks =
         super::config::list(tree, "script").iter().filter_map(|line| line.get("do")?.text());
     let tasks = tasks.filter(|task| task.contains('n'));
     let printed =
-        tasks.filter_map(|task| terms.reprint(task, &|name| names.find(name).map(|_| NO_NODE)));
+        tasks.filter_map(|task| values.reprint(task, &|name| names.find(name).map(|_| NO_NODE)));
     let printed: Vec<String> = printed.collect();
     printed.iter().fold(names, |names, text| names.with_data(text))
 }

@@ -10,18 +10,18 @@ use sim_core::subject::CoveragePoint;
 use crate::draw::actions::Actions;
 use crate::model::expect::ExpectedProperties;
 
-/// Returns `facts` with the operations and coverage points that the configs in `terms` declare.
+/// Returns `metadata` with the operations and coverage points that the configs in `values` declare.
 pub fn with_declared_names(
-    mut facts: ProtocolMetadata,
-    terms: &dyn ValueStore,
+    mut metadata: ProtocolMetadata,
+    values: &dyn ValueStore,
 ) -> ProtocolMetadata {
     type Tables = (&'static [&'static str], &'static [CoveragePoint]);
     // The metadata holds static slices. Sharing them keeps `sim shrink` from leaking a copy for each candidate.
     static KNOWN: Mutex<BTreeMap<[Vec<&str>; 2], Tables>> = Mutex::new(BTreeMap::new());
 
-    let Some(declared) = terms.declarations() else { return facts };
-    let operations = declared.all_operations(facts.operations);
-    let mut points = facts.points.to_vec();
+    let Some(declared) = values.declarations() else { return metadata };
+    let operations = declared.all_operations(metadata.operations);
+    let mut points = metadata.points.to_vec();
     for &name in declared.points.iter().chain(declared.actions.keys()) {
         if points.iter().all(|point| point.name != name) {
             points.push(CoveragePoint { name, about: "declared by the scenario" });
@@ -29,9 +29,9 @@ pub fn with_declared_names(
     }
     let names = [operations.clone(), points.iter().map(|point| point.name).collect()];
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-    (facts.operations, facts.points) =
+    (metadata.operations, metadata.points) =
         *known.entry(names).or_insert_with(|| (operations.leak(), points.leak()));
-    facts
+    metadata
 }
 
 /// Returns the protocol's properties that `always: all` leaves out in this scenario. They can still be listed by name.
@@ -48,8 +48,8 @@ pub(crate) fn opt_in_properties(
 }
 
 /// Adds the expectations without which a sweep could pass although its assertions or actions never ran.
-pub(crate) fn require(expect: &mut ExpectedProperties, actions: &Actions, terms: &dyn ValueStore) {
-    if terms.declarations().is_some_and(|it| it.has_assertions) && !expect.judges(ASSERTIONS) {
+pub(crate) fn require(expect: &mut ExpectedProperties, actions: &Actions, values: &dyn ValueStore) {
+    if values.declarations().is_some_and(|it| it.has_assertions) && !expect.judges(ASSERTIONS) {
         expect.always.push(ASSERTIONS);
     }
     for action in &actions.random {
@@ -60,8 +60,8 @@ pub(crate) fn require(expect: &mut ExpectedProperties, actions: &Actions, terms:
 }
 
 /// Adds the functions under the subject's `sometimes`, unless an expected violation could end the runs before they hold.
-pub(crate) fn require_points(expect: &mut ExpectedProperties, facts: &ProtocolMetadata) {
-    for point in &facts.required_points {
+pub(crate) fn require_points(expect: &mut ExpectedProperties, metadata: &ProtocolMetadata) {
+    for point in &metadata.required_points {
         if expect.violated.is_empty() && !expect.sometimes.contains(point) {
             expect.sometimes.push(point);
         }

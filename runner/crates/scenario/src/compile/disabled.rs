@@ -49,10 +49,10 @@ pub(super) fn checks(written: &Node, document: &ScenarioDocument) -> Vec<String>
 pub(super) fn unread_data(
     rules: &RunRules,
     expect: &ExpectedProperties,
-    facts: &ProtocolMetadata,
+    metadata: &ProtocolMetadata,
 ) -> Option<String> {
     let ending = rules.ending.as_ref()?;
-    let mut of_history = facts.properties.iter().filter(|it| it.tense == PropertyKind::History);
+    let mut of_history = metadata.properties.iter().filter(|it| it.tense == PropertyKind::History);
     let is_decided = ending.lists_durable
         || ending.allows_data_loss
         || of_history.any(|it| expect.judges(it.name));

@@ -44,8 +44,8 @@ pub(super) struct Workload {
 
 impl Workload {
     /// Whether the nodes are programs that receive no requests, apart from operators' actions.
-    pub(super) fn leaves_programs_alone(self, facts: &ProtocolMetadata, kind: NodeKind) -> bool {
-        facts.runs_programs && !self.has_requests && !kind.programs().has_client
+    pub(super) fn leaves_programs_alone(self, metadata: &ProtocolMetadata, kind: NodeKind) -> bool {
+        metadata.runs_programs && !self.has_requests && !kind.programs().has_client
     }
 }
 
@@ -58,7 +58,7 @@ pub(super) fn ending(
     (expect, length): (&ExpectedProperties, Duration),
     (workload, is_evidence_optional): (Workload, bool),
     (model, preset): (&FaultModel, Option<&Preset>),
-    (facts, kind): (&ProtocolMetadata, NodeKind),
+    (metadata, kind): (&ProtocolMetadata, NodeKind),
 ) -> CompiledEnding {
     let (written, absent) = (written(document), EndingSpec::default());
     let spec = written.and_then(|at| at.value.as_ref()).unwrap_or(&absent);
@@ -91,7 +91,7 @@ pub(super) fn ending(
     let lists = |name| expect.judges(name) && vocabulary.is_ending_property(name);
     let (lists_durable, lists_still_works) = (lists(builtin::DURABLE), lists(builtin::STILL_WORKS));
     let is_listed = lists_durable || lists_still_works;
-    let awaits_programs = workload.leaves_programs_alone(facts, kind);
+    let awaits_programs = workload.leaves_programs_alone(metadata, kind);
 
     // A program need only implement the requests of its script, so a scenario with scripted clients has to ask for others.
     // Real servers keep `run.ending` when they are shrunk, so it says nothing about their requests.
@@ -115,7 +115,7 @@ pub(super) fn ending(
             && !awaits_programs,
         awaits_programs,
         scripts_membership_change: scripted_operations(document)
-            .any(|name| facts.fault_model.changes_members(name)),
+            .any(|name| metadata.fault_model.changes_members(name)),
         limit,
         served_by,
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),
@@ -124,7 +124,7 @@ pub(super) fn ending(
 
     // A scenario with `violated` is meant to show a failure, so its system need not work. Without requests, only a program
     // has anything to show, such as that it has recovered.
-    let is_usual = expect.violated.is_empty() && (workload.exists || facts.runs_programs);
+    let is_usual = expect.violated.is_empty() && (workload.exists || metadata.runs_programs);
     let is_enabled =
         given(&spec.enabled) != Some(false) && (is_usual || is_listed || written.is_some());
     let has_task = rules.has_task(kind);

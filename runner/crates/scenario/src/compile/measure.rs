@@ -27,14 +27,14 @@ pub(super) fn expected(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
     vocabulary: &ProtocolVocabulary,
-    facts: &ProtocolMetadata,
+    metadata: &ProtocolMetadata,
 ) -> Vec<ExpectedRange> {
     let entries = section(&document.expect).and_then(|expect| section(&expect.measured));
     let mut expected = Vec::new();
     for (name, values) in entries.map_or(&[][..], |entries| &entries.0) {
         let quantity = quantity(diagnostics, document, vocabulary, name);
         let Some((name, text)) = quantity.zip(values.value.as_ref()) else { continue };
-        match ExpectedRange::read(name, QuantityKind::of(name, facts), &text.0) {
+        match ExpectedRange::read(name, QuantityKind::of(name, metadata), &text.0) {
             Ok(values) => expected.push(values),
             Err(why) => diagnostics
                 .problems

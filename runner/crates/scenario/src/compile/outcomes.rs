@@ -47,16 +47,18 @@ pub(super) fn needs_reply(text: &str) -> bool {
 /// Parses the text after `expect`. An error describes the protocol's replies.
 pub fn parse_expectation(
     text: &str,
-    facts: &ProtocolMetadata,
-    terms: &mut dyn ValueStore,
+    metadata: &ProtocolMetadata,
+    values: &mut dyn ValueStore,
 ) -> Result<Expectation<ResultId>, String> {
     let kind =
-        || facts.reply_kinds.iter().copied().find(|kind| *kind == text).map(Expectation::Kind);
+        || metadata.reply_kinds.iter().copied().find(|kind| *kind == text).map(Expectation::Kind);
     match outcome(text).or_else(kind) {
         Some(expectation) => Ok(expectation),
         None => {
-            let reply = terms.result(reply_in(text)).or_else(|syntax| {
-                in_quotes(text, facts).and_then(|quoted| terms.result(&quoted).ok()).ok_or(syntax)
+            let reply = values.result(reply_in(text)).or_else(|syntax| {
+                in_quotes(text, metadata)
+                    .and_then(|quoted| values.result(&quoted).ok())
+                    .ok_or(syntax)
             });
             reply.map(Expectation::Reply)
         }
@@ -64,10 +66,10 @@ pub fn parse_expectation(
 }
 
 /// Quotes a reply that may be a value with spaces. YAML removes the quotes from `expect: "John Doe"`.
-fn in_quotes(text: &str, facts: &ProtocolMetadata) -> Option<String> {
+fn in_quotes(text: &str, metadata: &ProtocolMetadata) -> Option<String> {
     let reply = reply_in(text);
     let is_outcome = outcome(&text.replace(' ', "_")).is_some();
-    let is_phrase = reply.contains(' ') && !is_outcome && !facts.runs_programs;
+    let is_phrase = reply.contains(' ') && !is_outcome && !metadata.runs_programs;
     is_phrase.then(|| format!("\"{reply}\""))
 }
 
@@ -77,13 +79,13 @@ fn reply_in(text: &str) -> &str {
 
 pub(super) fn expected(
     diagnostics: &mut Diagnostics<'_>,
-    facts: &ProtocolMetadata,
+    metadata: &ProtocolMetadata,
     at: &Spanned<String>,
     requests: &[&str],
-    terms: &mut dyn ValueStore,
+    values: &mut dyn ValueStore,
 ) -> Option<Expectation<ResultId>> {
     let text = at.value.as_deref()?;
-    let mut replies = facts.usage.requests.iter().flat_map(|request| request.replies);
+    let mut replies = metadata.usage.requests.iter().flat_map(|request| request.replies);
     let is_declared = replies.any(|reply| reply_in(reply) == text);
     if outcome(text).is_some() && is_declared {
         let what = format!(
@@ -93,15 +95,15 @@ pub(super) fn expected(
     }
     let is_written = requests.iter().any(|request| request.contains(text));
     let means_no_reply = NO_REPLY.contains(&text.to_lowercase().replace(['_', '-'], " ").as_str());
-    let help = match parse_expectation(text, facts, terms) {
+    let help = match parse_expectation(text, metadata, values) {
         Ok(reply @ Expectation::Reply(_)) => {
             // A store takes any word or phrase for a value, so its parser cannot notice a mistaken one.
             let is_free = !is_written && !is_declared && !text.starts_with(VALUE);
             let what = format!("`{text}` is read as a value, but no request writes it");
             let or_value = format!("`{VALUE}{text}` to require that reply");
-            let mistake = match terms.result(text) {
+            let mistake = match values.result(text) {
                 _ if !is_free => None,
-                _ if means_no_reply && terms.result("any_word").is_ok() => {
+                _ if means_no_reply && values.result("any_word").is_ok() => {
                     Some(no_reply().or(or_value))
                 }
                 Err(syntax) => Some(suggestion(text, &syntax)),
@@ -111,23 +113,24 @@ pub(super) fn expected(
                 diagnostics.refuse_unless_drawn(&at.span, what, help);
                 return diagnostics.is_drawn.then_some(reply);
             }
-            let Some(word) = misspelt(text, facts, requests) else { return Some(reply) };
+            let Some(word) = misspelt(text, metadata, requests) else { return Some(reply) };
             write(word).in_words(format!("did you mean `{word}`?"))
         }
         Ok(expectation) => return Some(expectation),
         Err(_) if means_no_reply => no_reply(),
         Err(syntax) => suggestion(text, &syntax),
     };
-    let what = format!("`{}` is not a valid result for protocol `{}`", reply_in(text), facts.name);
+    let what =
+        format!("`{}` is not a valid result for protocol `{}`", reply_in(text), metadata.name);
     diagnostics.reject(&at.span, what, help)
 }
 
 /// Returns the expectation that `text` is a misspelling of. In a store, any word is a possible reply, so a word only
 /// counts as misspelt if no request contains it.
-fn misspelt(text: &str, facts: &ProtocolMetadata, requests: &[&str]) -> Option<&'static str> {
+fn misspelt(text: &str, metadata: &ProtocolMetadata, requests: &[&str]) -> Option<&'static str> {
     let contains = |request: &str, word: &str| request.split_whitespace().any(|it| it == word);
     let is_word = |text: &str| text.chars().all(|letter| letter.is_alphabetic() || letter == '_');
-    let usages = facts.usage.requests;
+    let usages = metadata.usage.requests;
     let mut declared = usages.iter().flat_map(|usage| usage.replies.iter().copied());
     // A reply that repeats a part of a request is only an example.
     let is_fixed =
@@ -135,7 +138,7 @@ fn misspelt(text: &str, facts: &ProtocolMetadata, requests: &[&str]) -> Option<&
     let known = OUTCOMES.map(|(word, _)| word).into_iter().chain(declared.clone().filter(is_fixed));
     let is_accounted_for = declared.any(|reply| reply_in(reply) == text)
         || requests.iter().any(|request| contains(request, text));
-    if facts.runs_programs || usages.is_empty() || !is_word(text) || is_accounted_for {
+    if metadata.runs_programs || usages.is_empty() || !is_word(text) || is_accounted_for {
         return None;
     }
     suggest::closest(text, known).filter(|word| word.len().abs_diff(text.len()) <= 2)

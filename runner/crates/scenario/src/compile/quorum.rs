@@ -26,7 +26,7 @@ use sim_text::suggest;
 /// an expected result in the script.
 pub(super) fn quorum(
     diagnostics: &mut Diagnostics<'_>,
-    facts: &ProtocolMetadata,
+    metadata: &ProtocolMetadata,
     document: &ScenarioDocument,
     names: &NodeNames,
     plan: &Plan,
@@ -34,14 +34,14 @@ pub(super) fn quorum(
     (needed, roles): (usize, &dyn Fn() -> InitialRoles),
 ) {
     let unplanned = document.swarm.is_some() || !plan.triggers.is_empty();
-    if needed <= 1 || unplanned || may_change_members(facts, document, plan) {
+    if needed <= 1 || unplanned || may_change_members(metadata, document, plan) {
         return;
     }
     let checker = QuorumChecker { plan, needed };
     let nodes = plan.nodes;
-    let who = facts.name;
+    let who = metadata.name;
     let help = || {
-        let roles = (facts.roles.len() > 1).then(|| roles().describe(names)).flatten();
+        let roles = (metadata.roles.len() > 1).then(|| roles().describe(names)).flatten();
         let roles = roles.map_or_else(String::new, |roles| format!(" ({roles})"));
         format!(
             "`{who}` requires {needed} of {nodes} nodes to answer a request{roles}; make \
@@ -92,9 +92,13 @@ pub(super) fn remains(plan: &Plan, needed: usize) -> bool {
 
 /// Returns whether the cluster membership may change during a run. This is the case if nodes join or leave, or if the
 /// scenario uses an administrative operation.
-fn may_change_members(facts: &ProtocolMetadata, document: &ScenarioDocument, plan: &Plan) -> bool {
+fn may_change_members(
+    metadata: &ProtocolMetadata,
+    document: &ScenarioDocument,
+    plan: &Plan,
+) -> bool {
     let is_order =
-        |text: &str| facts.is_special_operation(text.split(' ').next().unwrap_or_default());
+        |text: &str| metadata.is_special_operation(text.split(' ').next().unwrap_or_default());
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
     let tasks =
         lines.iter().filter_map(|line| line.value.as_ref()?.task.as_ref()?.value.as_deref());

@@ -21,30 +21,30 @@ pub struct InitialRoles(Vec<Option<&'static str>>);
 
 impl InitialRoles {
     /// Starts the cluster's nodes and queries their roles before any message arrives.
-    pub fn of(terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Self {
-        Self::at(Time::from_nanos(1), Duration::from_secs(1), terms, cluster)
+    pub fn of(values: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Self {
+        Self::at(Time::from_nanos(1), Duration::from_secs(1), values, cluster)
     }
 
     /// Like [`of`](Self::of), but if the nodes start in different roles, first delivers the messages that they send on
     /// starting. The members of a ring, for example, only learn from its keeper that they are not spares.
-    pub fn announced(terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Self {
-        let roles = Self::of(terms, cluster);
+    pub fn announced(values: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Self {
+        let roles = Self::of(values, cluster);
         if roles.distinct().len() < 2 {
             return roles;
         }
         // The replies must not arrive, because what they decide can depend on the seed.
-        Self::at(Time::from_nanos(3), Duration::from_nanos(2), terms, cluster)
+        Self::at(Time::from_nanos(3), Duration::from_nanos(2), values, cluster)
     }
 
     fn at(
         time: Time,
         latency: Duration,
-        terms: &dyn ValueStore,
+        values: &dyn ValueStore,
         cluster: &Cluster<ConfigId>,
     ) -> Self {
         let mut plan = Plan::calm(cluster.size(), time);
         plan.network.link.latency = latency.into();
-        let mut start = terms.simulator();
+        let mut start = values.simulator();
         start.begin(RunInputs::new(0, plan, cluster.clone()));
         start.run();
         Self((0..cluster.size()).map(|node| start.role(MachineId(node))).collect())
@@ -97,16 +97,16 @@ pub(super) fn arranged(
     text: &WrittenText<'_>,
     tree: &Node,
     vocabulary: &ProtocolVocabulary,
-    terms: &mut dyn ValueStore,
+    values: &mut dyn ValueStore,
 ) -> Option<Node> {
     let wanted: Vec<Option<&str>> = named(tree).iter().map(|role| (*role)?.text()).collect();
     wanted.iter().flatten().next()?;
     // Discard errors here. They are reported later, when the reordered scenario is compiled.
     let mut diagnostics = Diagnostics::discarded(text);
-    let mut reader = ConfigReader { terms: &mut *terms, flaws: &vocabulary.flaws };
+    let mut reader = ConfigReader { values: &mut *values, flaws: &vocabulary.flaws };
     let configs = reader.configs(&mut diagnostics, tree, &[])?;
     let InitialRoles(given) =
-        InitialRoles::of(terms, &configs.cluster(u32::try_from(wanted.len()).ok()?));
+        InitialRoles::of(values, &configs.cluster(u32::try_from(wanted.len()).ok()?));
     let mut arranged = tree.clone();
     let Value::List(nodes) = &mut arranged.get_mut("nodes")?.value else { return None };
     *nodes = order(&wanted, &given).into_iter().map(|node| nodes[node].clone()).collect();

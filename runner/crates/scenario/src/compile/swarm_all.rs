@@ -54,7 +54,7 @@ impl Preset {
         (text, requester): (&WrittenText<'_>, Requester),
         (written, tree): (&Node, &mut Node),
         (document, problems): (&mut ScenarioDocument, &mut Vec<ScenarioDiagnostic>),
-        (facts, terms): (&ProtocolMetadata, &mut dyn ValueStore),
+        (metadata, values): (&ProtocolMetadata, &mut dyn ValueStore),
         configs: impl Fn(&Node, &mut dyn ValueStore) -> Vec<NodeConfigs<ConfigId>>,
     ) -> Result<Self, Vec<ScenarioDiagnostic>> {
         let span = &requested(written).expect("the scenario has a preset").span;
@@ -62,7 +62,8 @@ impl Preset {
             &de::read(text, tree, &mut Vec::new()).expect("the tree has been read before");
         let remaining = RefCell::new(std::mem::take(problems));
         let root = &mut Section::new(document, written, span, &remaining);
-        let mut model = ConfiguredModel::new((tree, original), &configs(tree, terms), facts, terms);
+        let mut model =
+            ConfiguredModel::new((tree, original), &configs(tree, values), metadata, values);
         // A model's time limits allow for its own variations, but a written network or disk may be too slow for some.
         let is_slow =
             |model: &ConfiguredModel| excessive_round_trip(original, &model.faults).is_some();
@@ -71,21 +72,22 @@ impl Preset {
             may_time_out
                 && is_slow(&ConfiguredModel::new(
                     (candidate, original),
-                    &configs(candidate, terms),
-                    facts,
-                    terms,
+                    &configs(candidate, values),
+                    metadata,
+                    values,
                 ))
         };
         let pinned_settings = settings::vary(tree, written, &model.faults, span, times_out);
-        let varied = ConfiguredModel::new((tree, original), &configs(tree, terms), facts, terms);
+        let varied =
+            ConfiguredModel::new((tree, original), &configs(tree, values), metadata, values);
         model.faults = model.faults.times_out_after(varied.faults.shortest_timeout);
         let inputs = Inputs {
-            admin: AdminSource::of(written, original, &model, facts.fault_model.deaths),
+            admin: AdminSource::of(written, original, &model, metadata.fault_model.deaths),
             document: original,
             requester,
-            facts,
+            metadata,
             model,
-            has_clients: !root.removes(key!(clients)) && has_clients(original, facts),
+            has_clients: !root.removes(key!(clients)) && has_clients(original, metadata),
         };
         inputs.require_workload(span)?;
         let model = &inputs.model.faults;
@@ -134,7 +136,7 @@ impl Preset {
             tree,
             model,
             recovery,
-            is_service: terms.is_service(),
+            is_service: values.is_service(),
             lists_properties: properties.is_explicit,
             allow_for_load: [properties.liveness, properties.undone_by_requests].concat(),
             default_limits,
@@ -152,7 +154,7 @@ struct Inputs<'a> {
     /// The scenario without the defaults. An invalid value counts as absent, and is reported when it is compiled.
     document: &'a ScenarioDocument,
     requester: Requester,
-    facts: &'a ProtocolMetadata,
+    metadata: &'a ProtocolMetadata,
     model: ConfiguredModel,
     /// Whether clients send random requests.
     has_clients: bool,
@@ -178,7 +180,7 @@ impl Inputs<'_> {
     /// A table has only one cluster, so it takes one that can survive a loss. Whether several copies of a program form a
     /// cluster is unknown.
     fn default_size(&self) -> u32 {
-        let wants_spare_node = self.requester != Requester::Swarm && !self.facts.runs_programs;
+        let wants_spare_node = self.requester != Requester::Swarm && !self.metadata.runs_programs;
         self.model.redundant_size.filter(|_| wants_spare_node).unwrap_or(self.model.sizes[0])
     }
 
@@ -197,11 +199,11 @@ impl Inputs<'_> {
         if written.is_some_and(|it| it.mix.is_some()) {
             return;
         }
-        let operations = self.facts.operations.iter().enumerate();
+        let operations = self.metadata.operations.iter().enumerate();
         for (index, name) in operations.filter(|(_, name)| self.model.sends(name)) {
             clients
                 .section(key!(mix))
-                .push(name, PercentOrWeight::Weight(weight(self.facts, index)));
+                .push(name, PercentOrWeight::Weight(weight(self.metadata, index)));
         }
     }
 
@@ -222,7 +224,7 @@ impl Inputs<'_> {
             "{} cannot tell which operations and properties these nodes support",
             self.requester
         );
-        let help = format!("add {keys}; `sim list {}` shows the choices", self.facts.name);
+        let help = format!("add {keys}; `sim list {}` shows the choices", self.metadata.name);
         Err(vec![ScenarioDiagnostic::at(span.clone(), message).help(help)])
     }
 
@@ -239,9 +241,9 @@ impl Inputs<'_> {
 
 /// Returns whether clients should send random requests. If the scenario has a `script`, they only do so if it also has a
 /// `clients` section and no script line is assigned to a client with `by`.
-fn has_clients(document: &ScenarioDocument, facts: &ProtocolMetadata) -> bool {
+fn has_clients(document: &ScenarioDocument, metadata: &ProtocolMetadata) -> bool {
     if document.clients.is_none() {
-        return document.script.is_none() && !facts.operations.is_empty();
+        return document.script.is_none() && !metadata.operations.is_empty();
     }
     let mut lines = section(&document.script).into_iter().flatten();
     lines.all(|line| line.value.as_ref().is_none_or(|line| line.by.is_none()))

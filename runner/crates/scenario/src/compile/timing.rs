@@ -33,9 +33,9 @@ const PAYLOADS: [&str; 2] = ["Data", "Datagram"];
 
 /// Returns a plan that decides nothing yet, and knows which of the protocol's messages are effects.
 #[must_use]
-pub fn empty_timing(facts: &ProtocolMetadata) -> TimingPlan {
+pub fn empty_timing(metadata: &ProtocolMetadata) -> TimingPlan {
     let mut plan = TimingPlan::default();
-    if facts.messages == PACKET_KINDS {
+    if metadata.messages == PACKET_KINDS {
         let kinds = (0..).map(MessageKindId).zip(PACKET_KINDS);
         plan.kernel_messages.extend(kinds.filter(|it| !PAYLOADS.contains(it.1)).map(|it| it.0));
     }
@@ -46,20 +46,20 @@ pub fn empty_timing(facts: &ProtocolMetadata) -> TimingPlan {
 /// scenario has none of these.
 pub(super) fn timing(
     diagnostics: &mut Diagnostics<'_>,
-    (topology, facts, terms): (&Topology, &ProtocolMetadata, &dyn ValueStore),
+    (topology, metadata, values): (&Topology, &ProtocolMetadata, &dyn ValueStore),
     document: &ScenarioDocument,
     plan: &Plan,
     mut triggers: Vec<EffectTrigger>,
 ) -> Option<Arc<TimingPlan>> {
     let lines = section(&document.script).into_iter().flatten().filter_map(|it| it.value.as_ref());
-    triggers.extend(lines.filter_map(|line| of_action(diagnostics, topology, terms, line)));
+    triggers.extend(lines.filter_map(|line| of_action(diagnostics, topology, values, line)));
     let early_end = early_end(diagnostics, document, plan);
     let rests = section(&document.run).and_then(|run| section(&run.rests)).into_iter().flatten();
     let rests = Vec::from_iter(rests.filter_map(|entry| rest(diagnostics, entry)));
     let load_limit = load_limit(diagnostics, document, plan);
     let ends_early = early_end.is_some() || load_limit.is_some();
     (!triggers.is_empty() || ends_early || !rests.is_empty()).then(|| {
-        let mut plan = empty_timing(facts);
+        let mut plan = empty_timing(metadata);
         (plan.triggers, plan.early_end, plan.rests) = (triggers, early_end, rests);
         plan.load_limit = load_limit;
         Arc::new(plan)
@@ -137,12 +137,12 @@ fn counted_node(
 fn of_action(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
-    terms: &dyn ValueStore,
+    values: &dyn ValueStore,
     line: &ScriptedRequestSpec,
 ) -> Option<EffectTrigger> {
     let at = line.when.as_ref()?;
     let ActionTriggerSpec { effect, from } = at.value.as_ref()?;
-    if line.by.is_some() || action_name(line.task.as_ref()?, terms).is_none() {
+    if line.by.is_some() || action_name(line.task.as_ref()?, values).is_none() {
         let what = "`when` only applies to an action that goes `through` a node";
         return diagnostics.reject(&at.span, what, remove("when"));
     }

@@ -15,7 +15,7 @@ const MAX_LISTED: usize = 15;
 /// Describes the conditions that are the same for every seed. Returns an empty list if there is no `swarm` section.
 pub(crate) fn unvaried(
     tree: &Node,
-    facts: &ProtocolMetadata,
+    metadata: &ProtocolMetadata,
     outline: &ScenarioSettings,
     generators: &GeneratorSettings,
 ) -> Vec<String> {
@@ -52,7 +52,7 @@ pub(crate) fn unvaried(
         || has_any(&[FaultCategory::ClockJump, FaultCategory::ClockStops])
         || !(clocks.skew.1.is_zero() && clocks.drift_ppm.1 == 0 && clocks.fixed.is_empty());
     // With their defaults, these two settings hide a program's classic bugs, such as renaming a file before syncing it.
-    let cuts_power = facts.runs_programs && has_any(&[FaultCategory::Crash]);
+    let cuts_power = metadata.runs_programs && has_any(&[FaultCategory::Crash]);
     let syncs_at_once = swarm.fsync.is_none() && plan.disk.fsync.longest().is_zero();
     let loses_all =
         swarm.disks.lose_unsynced.is_none() && plan.disk.lose_unsynced == Probability::ALWAYS;
@@ -71,18 +71,19 @@ pub(crate) fn unvaried(
     };
     let is_random = plan.clients.count > 0 && lines.iter().all(|line| line.get("by").is_none());
     let mut unsent = Vec::new();
-    for (index, name) in facts.operations.iter().enumerate() {
+    for (index, name) in metadata.operations.iter().enumerate() {
         let is_mixed = plan.clients.mix.get(index).is_some_and(|weight| *weight > 0)
             || tactics.is_some_and(|tactics| tactics.sends(index));
         // A substitute takes the same paths through a protocol as the operation that it replaces.
-        if !(is_random && is_mixed || is_scripted(name) || facts.fault_model.is_substitute(name)) {
+        if !(is_random && is_mixed || is_scripted(name) || metadata.fault_model.is_substitute(name))
+        {
             unsent.push(format!("no `{name}` request"));
         }
     }
     if unsent.len() > MAX_LISTED {
         unsent = vec![format!("no request of the {} other kinds", unsent.len())];
     }
-    if !facts.runs_programs {
+    if !metadata.runs_programs {
         fixed.extend(unsent);
     }
 
@@ -95,7 +96,8 @@ pub(crate) fn unvaried(
         _ => family.name(),
     };
     let absent = FaultCategory::ALL.into_iter().filter(|family| !families.contains(family));
-    let left_out: Vec<&str> = absent.filter(|family| is_a_gap(*family, facts)).map(name).collect();
+    let left_out: Vec<&str> =
+        absent.filter(|family| is_a_gap(*family, metadata)).map(name).collect();
     if let [first, rest @ ..] = &left_out[..] {
         fixed.push(format!("faults left out: {first}"));
         fixed.extend(rest.iter().map(ToString::to_string));
@@ -104,13 +106,13 @@ pub(crate) fn unvaried(
 }
 
 /// Whether the absence of this kind of fault leaves something untested.
-const fn is_a_gap(family: FaultCategory, facts: &ProtocolMetadata) -> bool {
+const fn is_a_gap(family: FaultCategory, metadata: &ProtocolMetadata) -> bool {
     use FaultCategory::*;
     match family {
         Partition | Cut | Clog | Crash | Upgrade | Pause | Start | Leave | ClockJump
         | ClockStops | Byzantine => true,
-        DiskFails | DiskFull | DiskSlow | DiskCorruption | DiskWipe | Kill => facts.has_disk,
-        Buggify => !facts.sites.is_empty(),
+        DiskFails | DiskFull | DiskSlow | DiskCorruption | DiskWipe | Kill => metadata.has_disk,
+        Buggify => !metadata.sites.is_empty(),
         // These only end other faults.
         Restart | Resume | Heal => false,
         // These are special cases of a slow disk and of a cut link.

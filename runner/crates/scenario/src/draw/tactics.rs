@@ -155,20 +155,20 @@ impl SwarmRandomizer {
     /// Derives the settings from the scenario as its author wrote it, before the defaults of `swarm: all` were added.
     pub(crate) fn new(
         written: &Node,
-        facts: &ProtocolMetadata,
+        metadata: &ProtocolMetadata,
         outline: &ScenarioSettings,
-        terms: &mut dyn ValueStore,
+        values: &mut dyn ValueStore,
         (spares_nodes, wants_final_reads): (bool, bool),
     ) -> Self {
         let ScenarioSettings { expect, swarm, plan, .. } = outline;
-        let model = &facts.fault_model;
+        let model = &metadata.fault_model;
         let lacks = |path: &[&str]| at(written, path).is_none();
-        let roles = facts.roles.iter().map(|role| Trigger::Role(role));
-        let points = facts.points.iter().map(|point| Trigger::Reached(point.name));
-        let operations = facts.operations.iter().enumerate();
+        let roles = metadata.roles.iter().map(|role| Trigger::Role(role));
+        let points = metadata.points.iter().map(|point| Trigger::Reached(point.name));
+        let operations = metadata.operations.iter().enumerate();
         let unanswered = operations
             .filter(|(_, name)| model.unanswered.contains(name) && lacks(&["clients", "mix"]))
-            .map(|(index, _)| (index, weight(facts, index)));
+            .map(|(index, _)| (index, weight(metadata, index)));
         let violates_liveness = expect.violated.iter().any(|name| expect.within(name).is_some());
         let has_invariants = !expect.always.is_empty() || !expect.violated.is_empty();
         let startup = at(written, &["swarm", "startup"]).and_then(|node| node.text()?.parse().ok());
@@ -182,7 +182,7 @@ impl SwarmRandomizer {
             && swarm.as_ref().is_some_and(|swarm| swarm.triggers.is_some())
             && lacks(&["swarm", "faults", "triggered"])
             && lacks(&["swarm", "enable_chance"]);
-        let checks_history = (facts.properties.iter())
+        let checks_history = (metadata.properties.iter())
             .any(|it| it.tense == PropertyKind::History && expect.judges(it.name));
         // The checkers of external programs take the last reads of a run to be those of a settled cluster.
         let may_read = wants_final_reads
@@ -191,15 +191,15 @@ impl SwarmRandomizer {
             && may_end_early
             && !model.needs_workload
             && ["count", "rate", "until"].into_iter().all(|key| lacks(&["clients", key]));
-        let substitutes = Substitutes::new(written, facts);
+        let substitutes = Substitutes::new(written, metadata);
         Self {
             may_shift_partitions: may_focus
                 && swarm.as_ref().is_some_and(|swarm| swarm.partition.is_some())
                 && lacks(&["swarm", "faults", "partition"]),
-            workload: WorkloadVariations::new(written, facts, swarm.as_ref()),
-            leading_role: failovers::leading_role(facts).filter(|_| may_focus),
+            workload: WorkloadVariations::new(written, metadata, swarm.as_ref()),
+            leading_role: failovers::leading_role(metadata).filter(|_| may_focus),
             final_reads: (swarm.as_ref().filter(|_| may_read))
-                .and_then(|swarm| FinalReads::new(facts, swarm, plan, &substitutes, terms)),
+                .and_then(|swarm| FinalReads::new(metadata, swarm, plan, &substitutes, values)),
             substitutes,
             latency: model.latency,
             startup,
@@ -208,8 +208,8 @@ impl SwarmRandomizer {
             load: None,
             may_be_busy: false,
             deaths: model.deaths,
-            messages: facts.messages.len(),
-            all_messages: facts.messages.len() + facts.embedded_messages.len(),
+            messages: metadata.messages.len(),
+            all_messages: metadata.messages.len() + metadata.embedded_messages.len(),
             milestones: roles.chain(points).collect(),
             unanswered: unanswered.collect(),
             admin: None,

@@ -12,7 +12,7 @@ use crate::draw::CompiledScenario;
 /// Describes the base of a table, whose clients continue for `load` after the recovery.
 pub(super) fn describe(
     scenario: &CompiledScenario,
-    facts: &ProtocolMetadata,
+    metadata: &ProtocolMetadata,
     load: Duration,
 ) -> String {
     let plan = &scenario.outline.plan;
@@ -20,7 +20,7 @@ pub(super) fn describe(
     if plan.clients.count > 0 {
         parts.push(format!(
             "{} until {} after the recovery",
-            clients(scenario, facts),
+            clients(scenario, metadata),
             length(load)
         ));
         parts.push(pace(plan.clients.pace));
@@ -45,9 +45,9 @@ fn network(scenario: &CompiledScenario) -> String {
     text
 }
 
-fn clients(scenario: &CompiledScenario, facts: &ProtocolMetadata) -> String {
+fn clients(scenario: &CompiledScenario, metadata: &ProtocolMetadata) -> String {
     let clients = &scenario.outline.plan.clients;
-    let sent = facts.operations.iter().zip(&clients.mix).filter(|(_, weight)| **weight > 0);
+    let sent = metadata.operations.iter().zip(&clients.mix).filter(|(_, weight)| **weight > 0);
     let sent = Vec::from_iter(sent.map(|(name, _)| (*name).to_owned()));
     format!("{} sending {}", many(clients.count.into(), "client"), listed(&sent))
 }

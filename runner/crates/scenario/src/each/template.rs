@@ -149,7 +149,7 @@ impl RowTemplate {
     pub fn new(
         each: &EachFault<'_>,
         scenario: &CompiledScenario,
-        facts: &ProtocolMetadata,
+        metadata: &ProtocolMetadata,
     ) -> Result<Self, ScenarioErrors> {
         let preset = scenario.preset.as_ref().expect("the base has `swarm: all`");
         let (outline, programs) = (&scenario.outline, scenario.kind().programs());
@@ -169,7 +169,7 @@ impl RowTemplate {
         };
         let usual_length = usual_length.min(preset.model.longest_chaos);
         // A limit that counts from the last fault was written for other clients, which may have stopped long before that.
-        let mut tree = shared_tree(each, scenario, facts, preset);
+        let mut tree = shared_tree(each, scenario, metadata, preset);
         let is_written =
             |name: &str| name != builtin::REPLY && !preset.allow_for_load.contains(&name);
         case::lengthen_limits(&mut tree, load, is_written);
@@ -192,9 +192,9 @@ impl RowTemplate {
         let warnings = preset.warnings.iter().filter(|_| wants_defaults).cloned();
         Ok(Self {
             tree,
-            rules: rules_of_rows(scenario, facts),
+            rules: rules_of_rows(scenario, metadata),
             rules_writer: RulesWriter::new(scenario),
-            system: System::new(scenario, facts, preset),
+            system: System::new(scenario, metadata, preset),
             selection: each.selection.clone(),
             length: each.length.unwrap_or(usual_length),
             wait: wait_for_moment(interval, clients, has_tests),
@@ -207,7 +207,7 @@ impl RowTemplate {
                 .saturating_add(scenario.startup.unwrap_or_default()),
             load,
             tail,
-            setup: setup::describe(scenario, facts, load.min(LOAD_AFTER_RECOVERY)),
+            setup: setup::describe(scenario, metadata, load.min(LOAD_AFTER_RECOVERY)),
             remarks: each.remark_on_ignored_keys().into_iter().chain(warnings).collect(),
             disabled_checks: scenario.disabled_checks.clone(),
             too_large: each.error(
@@ -362,7 +362,7 @@ impl RowTemplate {
 }
 
 impl System {
-    fn new(scenario: &CompiledScenario, facts: &ProtocolMetadata, preset: &Preset) -> Self {
+    fn new(scenario: &CompiledScenario, metadata: &ProtocolMetadata, preset: &Preset) -> Self {
         let (plan, names) = (&scenario.outline.plan, &scenario.outline.names);
         let network = &plan.network;
         let is_special = |node: &NodeId| {
@@ -374,9 +374,9 @@ impl System {
                 || network.overrides.keys().any(|(from, to)| is_end(*from) || is_end(*to))
         };
         // The first role of a program is the one that it has if it reports none.
-        let roles = facts.roles.iter().copied().skip(facts.runs_programs.into());
+        let roles = metadata.roles.iter().copied().skip(metadata.runs_programs.into());
         // The hosts of a service are different programs, unless they declare roles that say otherwise.
-        let has_roles = !preset.is_service || facts.roles.len() > 1;
+        let has_roles = !preset.is_service || metadata.roles.len() > 1;
         let is_shadowed = |role: &str| {
             names.find(role).is_some() || follow(&preset.tree, &["groups", role]).is_some()
         };
@@ -386,14 +386,14 @@ impl System {
             clients: (1..=plan.clients.count).map(|number| format!("c{number}")).collect(),
             model: preset.model,
             kind: scenario.kind(),
-            has_disk: facts.has_disk,
+            has_disk: metadata.has_disk,
             grace_periods: scenario.config_usage.grace_periods.clone(),
             has_crash_limit: scenario.outline.plan.crash_limit.is_some(),
             spared: spared.chain(scenario.config_usage.test_nodes.iter().copied()).collect(),
             special: (0..plan.nodes).map(NodeId).filter(is_special).collect(),
             roles: roles.filter(|role| has_roles && !is_shadowed(role)).collect(),
             tolerates_byzantine_node: scenario.tolerated_byzantine_nodes > 0,
-            forgeries: facts.forgeries.iter().map(|[name, _]| *name).collect(),
+            forgeries: metadata.forgeries.iter().map(|[name, _]| *name).collect(),
         }
     }
 }
@@ -413,10 +413,10 @@ fn wait_for_moment(interval: Duration, clients: &ClientSettings, has_tests: bool
 }
 
 /// Returns the rules of the base, as they apply to a single fault.
-fn rules_of_rows(scenario: &CompiledScenario, facts: &ProtocolMetadata) -> RunRules {
+fn rules_of_rows(scenario: &CompiledScenario, metadata: &ProtocolMetadata) -> RunRules {
     let mut rules = scenario.rules.clone();
     // One fault need not lead to every assertion or log line of a program. The table checks that some row does.
-    rules.evidence.needs_coverage = !facts.runs_programs;
+    rules.evidence.needs_coverage = !metadata.runs_programs;
     // A table has no calm runs that could replace them.
     rules.evidence.samples_control_runs = true;
     rules
@@ -426,7 +426,7 @@ fn rules_of_rows(scenario: &CompiledScenario, facts: &ProtocolMetadata) -> RunRu
 fn shared_tree(
     each: &EachFault<'_>,
     scenario: &CompiledScenario,
-    facts: &ProtocolMetadata,
+    metadata: &ProtocolMetadata,
     preset: &Preset,
 ) -> Node {
     let (mut tree, plan) = (preset.tree.clone(), &scenario.outline.plan);
@@ -441,7 +441,7 @@ fn shared_tree(
 
     tree.set("run", Some(map([("for", scalar(""))])));
 
-    if facts.runs_programs {
+    if metadata.runs_programs {
         // For programs, the model's config switches on random pauses of threads, which are faults too.
         let is_written = |key| follow(&each.written.tree, &["config", key]).is_some();
         for (key, _) in preset.model.config.iter().filter(|(key, _)| !is_written(key)) {

@@ -127,17 +127,17 @@ pub(super) fn assignment(given: &str, protocol: Renames) -> String {
 /// # Errors
 /// Lists the names that are left.
 pub fn check_renames(
-    facts: &ProtocolMetadata,
-    terms: &mut dyn ValueStore,
+    metadata: &ProtocolMetadata,
+    values: &mut dyn ValueStore,
 ) -> Result<(), ScenarioErrors> {
     let mut settings = None;
     let is_declared = |&&Rename { kind, former, .. }: &&Rename| match kind {
-        NameKind::Property => facts.properties.iter().any(|it| it.name == former),
-        NameKind::Flaw => facts.flaws.iter().any(|it| it.name == former),
-        NameKind::Point => facts.points.iter().any(|it| it.name == former),
-        _ => settings.get_or_insert_with(|| config_keys(terms)).contains(&former),
+        NameKind::Property => metadata.properties.iter().any(|it| it.name == former),
+        NameKind::Flaw => metadata.flaws.iter().any(|it| it.name == former),
+        NameKind::Point => metadata.points.iter().any(|it| it.name == former),
+        _ => settings.get_or_insert_with(|| config_keys(values)).contains(&former),
     };
-    let left = facts.renames.entries().filter(is_declared);
+    let left = metadata.renames.entries().filter(is_declared);
     let left: Vec<String> = left.map(|it| format!("`{}` to `{}`", it.former, it.current)).collect();
     if left.is_empty() {
         return Ok(());
@@ -146,5 +146,5 @@ pub fn check_renames(
         "this protocol still declares names that its `RENAMES` lists as former",
     )
     .help(format!("in its code, rename {}", left.join(", ")));
-    Err(ScenarioErrors::file(facts.name, problem))
+    Err(ScenarioErrors::file(metadata.name, problem))
 }

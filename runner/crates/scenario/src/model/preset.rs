@@ -60,6 +60,6 @@ pub(crate) enum AdminSource {
 
 /// Returns the weight that determines how often the default workload picks an operation. Administrative operations have
 /// a lower weight than ordinary operations.
-pub(crate) const fn weight(facts: &ProtocolMetadata, operation: usize) -> u32 {
-    if operation < facts.usual_operations { 8 } else { 1 }
+pub(crate) const fn weight(metadata: &ProtocolMetadata, operation: usize) -> u32 {
+    if operation < metadata.usual_operations { 8 } else { 1 }
 }

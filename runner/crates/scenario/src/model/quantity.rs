@@ -26,16 +26,16 @@ pub enum QuantityKind {
 
 impl QuantityKind {
     /// Looks up the kind of a coverage point or quantity by name.
-    pub fn of(name: &str, facts: &ProtocolMetadata) -> Self {
-        match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
+    pub fn of(name: &str, metadata: &ProtocolMetadata) -> Self {
+        match (metadata.quantities.iter().find(|quantity| quantity.name == name), name) {
             (Some(MetricMetadata { unit: MetricUnit::Number, .. }), _) => Self::Number,
             (Some(MetricMetadata { unit: MetricUnit::Share, .. }), _) => Self::Share,
             (Some(MetricMetadata { unit: MetricUnit::Lengths, .. }), _) => Self::Lengths,
             (None, MESSAGES | ROUND_TRIPS) => Self::Number,
             (None, ANSWERED) => Self::Share,
             (None, LATENCY | STALENESS) => Self::Lengths,
-            (None, SUCCEEDED) if is_fact(name, facts) => Self::Share,
-            (None, LONGEST_OUTAGE) if is_fact(name, facts) => Self::Lengths,
+            (None, SUCCEEDED) if is_fact(name, metadata) => Self::Share,
+            (None, LONGEST_OUTAGE) if is_fact(name, metadata) => Self::Lengths,
             (None, _) => Self::Point,
         }
     }

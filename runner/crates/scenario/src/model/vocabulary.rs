@@ -45,10 +45,10 @@ pub const ANSWERED: &str = "answered";
 pub const STALENESS: &str = "staleness";
 
 /// Whether `name` refers to one of [`FACTS`], and not to something that the protocol declares.
-pub fn is_fact(name: &str, facts: &ProtocolMetadata) -> bool {
+pub fn is_fact(name: &str, metadata: &ProtocolMetadata) -> bool {
     FACTS.iter().any(|[fact, _]| *fact == name)
-        && facts.points.iter().all(|point| point.name != name)
-        && facts.quantities.iter().all(|quantity| quantity.name != name)
+        && metadata.points.iter().all(|point| point.name != name)
+        && metadata.quantities.iter().all(|quantity| quantity.name != name)
 }
 
 /// The names that a scenario can use with a protocol: its roles, messages, properties and so on, including built-in
@@ -120,38 +120,38 @@ impl ProtocolVocabulary {
         self.always[self.own_invariants().len()..].contains(&name)
     }
 
-    /// Returns the vocabulary of the protocol that `facts` describes.
-    pub fn new(facts: &ProtocolMetadata) -> Self {
+    /// Returns the vocabulary of the protocol that `metadata` describes.
+    pub fn new(metadata: &ProtocolMetadata) -> Self {
         let (mut always, mut eventually) = (Vec::new(), Vec::new());
-        for property in &facts.properties {
+        for property in &metadata.properties {
             match property.tense {
                 PropertyKind::Eventually => eventually.push(property.name),
                 PropertyKind::EachStep | PropertyKind::History => always.push(property.name),
             }
         }
         always.extend(ALWAYS_CHECKED);
-        let is_free = |name: &&str| facts.properties.iter().all(|own| own.name != *name);
+        let is_free = |name: &&str| metadata.properties.iter().all(|own| own.name != *name);
         always.extend(ending::PROPERTIES.map(|[name, _]| name).into_iter().filter(is_free));
         always.extend(Some(builtin::STATE_IS_RESTORED).filter(is_free));
         eventually.push(builtin::REPLY);
         let names = |points: &[CoveragePoint]| points.iter().map(|point| point.name).collect();
         let firsts = |words: &[[&'static str; 2]]| words.iter().map(|[name, _]| *name).collect();
-        let own = facts.quantities.iter().map(|quantity| quantity.name);
-        let free_facts = FACTS.map(|[name, _]| name).into_iter().filter(|it| is_fact(it, facts));
+        let own = metadata.quantities.iter().map(|quantity| quantity.name);
+        let free_facts = FACTS.map(|[name, _]| name).into_iter().filter(|it| is_fact(it, metadata));
         Self {
-            protocol: facts.name,
-            roles: facts.roles,
-            messages: facts.messages,
-            timers: facts.timers,
-            has_disk: facts.has_disk,
-            operations: facts.operations,
-            usual_operations: facts.usual_operations,
-            points: names(facts.points),
+            protocol: metadata.name,
+            roles: metadata.roles,
+            messages: metadata.messages,
+            timers: metadata.timers,
+            has_disk: metadata.has_disk,
+            operations: metadata.operations,
+            usual_operations: metadata.usual_operations,
+            points: names(metadata.points),
             quantities: own.chain(COMMON.map(|[name, _]| name)).chain(free_facts).collect(),
-            sites: names(facts.sites),
-            forgeries: firsts(&facts.forgeries),
-            schedulers: firsts(&facts.schedulers),
-            flaws: facts.flaws.iter().map(|flaw| flaw.name).collect(),
+            sites: names(metadata.sites),
+            forgeries: firsts(&metadata.forgeries),
+            schedulers: firsts(&metadata.schedulers),
+            flaws: metadata.flaws.iter().map(|flaw| flaw.name).collect(),
             always,
             eventually,
         }

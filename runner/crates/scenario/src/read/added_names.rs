@@ -16,10 +16,10 @@ use crate::read::shape::{InferredSchema, config_shape};
 use crate::read::yaml;
 
 /// Prints a warning to standard error for each such name that the scenario has `after` its overrides, but not `before`.
-pub fn warn_of_added_names(before: &str, after: &str, terms: &mut dyn ValueStore) {
+pub fn warn_of_added_names(before: &str, after: &str, values: &mut dyn ValueStore) {
     // Syntax errors are reported when the scenario is compiled.
     let (Ok(before), Ok(after)) = (yaml::parse(before), yaml::parse(after)) else { return };
-    for warning in warnings(&before, &after, || config_shape(terms)) {
+    for warning in warnings(&before, &after, || config_shape(values)) {
         // Ignore write errors, since there is nowhere else to print the warning.
         let _ = writeln!(io::stderr(), "warning: {warning}\n");
     }

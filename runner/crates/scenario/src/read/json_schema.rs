@@ -66,9 +66,9 @@ pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item 
 const NAMED: &str = "definitions";
 
 /// Builds the schema for the parts of a scenario that are specific to the given protocol.
-pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Value {
-    let mut config = of_shape(&config_shape(terms));
-    let flaws = facts.flaws.iter().map(|flaw| [flaw.name, flaw.about]);
+pub fn of_protocol(metadata: &ProtocolMetadata, values: &mut dyn ValueStore) -> Value {
+    let mut config = of_shape(&config_shape(values));
+    let flaws = metadata.flaws.iter().map(|flaw| [flaw.name, flaw.about]);
     let flaws: Vec<NameAndDescription> = flaws.chain([["none", "the correct protocol"]]).collect();
     config["properties"]["flaw"] = one_of(&flaws);
     // `swarm.config` has the same keys as `config`, but each holds a list or range, so accept any value there.
@@ -77,7 +77,7 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
         *value = Value::Bool(true);
     }
     let properties = |are_liveness_properties: bool| -> Vec<NameAndDescription> {
-        let properties = facts.properties.iter();
+        let properties = metadata.properties.iter();
         let some = properties.filter(|property| {
             (property.tense == PropertyKind::Eventually) == are_liveness_properties
         });
@@ -89,14 +89,14 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
     let eventually =
         [&liveness_checks[..], &[[builtin::REPLY, "every request is answered"]]].concat();
     let points: Vec<NameAndDescription> =
-        facts.points.iter().map(|point| [point.name, point.about]).collect();
-    let quantities = facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]);
+        metadata.points.iter().map(|point| [point.name, point.about]).collect();
+    let quantities = metadata.quantities.iter().map(|quantity| [quantity.name, quantity.about]);
     let quantities: Vec<NameAndDescription> = quantities.chain(COMMON).chain(FACTS).collect();
     let measured = [&quantities[..], &points].concat();
-    let named = |what: &str| format!("{}.{what}", facts.name);
+    let named = |what: &str| format!("{}.{what}", metadata.name);
     let one = |what: &str| json!({ "$ref": format!("#/{NAMED}/{}", named(what)) });
     // A config with the key `points` declares names of its own.
-    let is_open = config["properties"].get("points").is_some() && facts.runs_programs;
+    let is_open = config["properties"].get("points").is_some() && metadata.runs_programs;
     let point_keys = |names: &[NameAndDescription]| if is_open { json!({}) } else { keys(names) };
     let timed = json!({ "const": builtin::ANSWERED_WITHIN });
     let all = json!({ "const": "all", "description": "every invariant of the protocol" });
@@ -108,7 +108,7 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
             named("points"): if is_open { json!({ "type": "string" }) } else { one_of(&points) },
             named("quantities"): one_of(&quantities),
         },
-        "if": { "properties": { "protocol": { "const": facts.name } }, "required": ["protocol"] },
+        "if": { "properties": { "protocol": { "const": metadata.name } }, "required": ["protocol"] },
         "then": { "properties": {
             "config": config,
             "swarm": { "properties": { "config": varied } },

@@ -54,9 +54,9 @@ pub(crate) fn keys_of<T: for<'de> Deserialize<'de>>() -> impl Iterator<Item = &'
 }
 
 /// Determines which YAML values a protocol accepts as its config.
-pub(crate) fn config_shape(terms: &mut dyn ValueStore) -> InferredSchema {
+pub(crate) fn config_shape(values: &mut dyn ValueStore) -> InferredSchema {
     shape_read_by(|offer| {
-        drop(terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(offer)));
+        drop(values.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(offer)));
     })
 }
 

@@ -27,12 +27,12 @@ use crate::read::yaml;
 /// If the text is not a valid scenario.
 pub fn standalone_scenario(
     text: &str,
-    (scenario, facts): (&CompiledScenario, &ProtocolMetadata),
+    (scenario, metadata): (&CompiledScenario, &ProtocolMetadata),
     seed: u64,
     decisions: &[ScheduleEntryFields],
 ) -> String {
     let drawn = &scenario.draw(seed);
-    let rules = &scenario.rules_of(drawn, facts);
+    let rules = &scenario.rules_of(drawn, metadata);
     // The drawn actions are among the generated requests.
     let Case { plan, actions: _, skips_liveness, grace, origin: _ } = drawn;
     let Plan {
@@ -87,10 +87,10 @@ pub fn standalone_scenario(
         builder.config(&scenario.outline.config_variations.drawn(seed));
         builder.set("disk", Some(disk_section(disk)));
         builder.limit_triggers();
-        builder.faults(&triggers[base.triggers.len()..], facts);
-        builder.workload(&base.clients, clients, facts.operations);
+        builder.faults(&triggers[base.triggers.len()..], metadata);
+        builder.workload(&base.clients, clients, metadata.operations);
         if let (Some(admin), None) = (admin, &base.admin) {
-            builder.admin(admin, facts);
+            builder.admin(admin, metadata);
         }
         builder.script(&scenario.generated_requests(drawn, seed));
         builder.core(core, *safety_only || *skips_liveness);
@@ -284,14 +284,14 @@ impl ScenarioBuilder<'_> {
     }
 
     /// Writes the scenario's original faults, followed by the timed and triggered faults that the seed generated.
-    fn faults(&mut self, triggers: &[TriggeredFault], facts: &ProtocolMetadata) {
+    fn faults(&mut self, triggers: &[TriggeredFault], metadata: &ProtocolMetadata) {
         let mut faults = self.written("faults");
         if self.plan.drawn_faults().any(|fault| !outages(fault).is_empty()) {
             allow_overlapping_outages(&mut faults);
         }
         let writer = FaultWriter { names: self.names, plan: self.plan };
         faults.extend(self.plan.drawn_faults().map(|fault| writer.fault(fault)));
-        faults.extend(triggers.iter().map(|trigger| writer.trigger(trigger, facts)));
+        faults.extend(triggers.iter().map(|trigger| writer.trigger(trigger, metadata)));
         self.set("faults", (!faults.is_empty()).then(|| list(faults)));
     }
 
@@ -344,15 +344,15 @@ impl ScenarioBuilder<'_> {
     }
 
     /// Writes the administrative requests that the swarm chose for this run.
-    fn admin(&mut self, admin: &AdminRequests, facts: &ProtocolMetadata) {
-        let names = admin.operations.iter().map(|&index| scalar(facts.operations[index]));
+    fn admin(&mut self, admin: &AdminRequests, metadata: &ProtocolMetadata) {
+        let names = admin.operations.iter().map(|&index| scalar(metadata.operations[index]));
         let until = scalar(admin.until.since(Time::ZERO).to_string());
         let section = map([("operations", list(names.collect())), ("until", until)]);
         if let Some(clients) = self.tree.get_mut("clients") {
             clients.set("admin", Some(section));
         }
         let limits = self.tree.get_mut("expect").and_then(|expect| expect.get_mut("eventually"));
-        if let Some(limits) = limits.filter(|_| may_stop_serving(self.plan, facts)) {
+        if let Some(limits) = limits.filter(|_| may_stop_serving(self.plan, metadata)) {
             limits.set(builtin::REPLY, None);
         }
     }

@@ -52,16 +52,16 @@ pub(super) struct FaultWriter<'a> {
 type MapEntry = (&'static str, Node);
 
 impl FaultWriter<'_> {
-    pub(super) fn trigger(&self, trigger: &TriggeredFault, facts: &ProtocolMetadata) -> Node {
+    pub(super) fn trigger(&self, trigger: &TriggeredFault, metadata: &ProtocolMetadata) -> Node {
         let moment = match &trigger.when {
             Trigger::Role(role) => ("role", scalar(*role)),
             Trigger::Reached(point) => ("reached", scalar(*point)),
             Trigger::Message(kind) => {
-                let embedded = facts.embedded_messages.iter().map(String::as_str);
-                let name = facts.messages.iter().copied().chain(embedded).nth(kind.0.into());
+                let embedded = metadata.embedded_messages.iter().map(String::as_str);
+                let name = metadata.messages.iter().copied().chain(embedded).nth(kind.0.into());
                 ("message", scalar(name.expect("the trigger is a declared message type")))
             }
-            Trigger::Step(step) => ("step", scalar(step_name(step, facts.messages))),
+            Trigger::Step(step) => ("step", scalar(step_name(step, metadata.messages))),
             Trigger::Persisted => ("step", scalar("persisted")),
             Trigger::Effect => unreachable!("no generator draws a fault that waits for an effect"),
         };

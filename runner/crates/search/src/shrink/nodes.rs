@@ -81,7 +81,7 @@ fn has_special_request(search: &Shrinker<'_>) -> bool {
     let Some(scenario) = search.oracle.load(&search.best) else { return false };
     let mut requests = search.best.list("script").iter().filter_map(|line| line.get("do")?.text());
     requests.any(|request| {
-        scenario.facts.is_special_operation(request.split(' ').next().unwrap_or_default())
+        scenario.metadata.is_special_operation(request.split(' ').next().unwrap_or_default())
     })
 }
 

@@ -104,7 +104,8 @@ pub(super) fn plan(
         return Some(plan);
     }
     let scenario = search.oracle.load(draft)?;
-    let most = if scenario.facts.runs_programs { MAX_PROGRAM_VARIATIONS } else { MAX_VARIATIONS };
+    let most =
+        if scenario.metadata.runs_programs { MAX_PROGRAM_VARIATIONS } else { MAX_VARIATIONS };
     let most = most.min(options.runs);
     // A regression that is shrunk again knows more about the run in which its failure was first found.
     let mut settings = search.earlier_regression.clone().unwrap_or_else(|| {

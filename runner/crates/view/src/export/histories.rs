@@ -53,7 +53,7 @@ impl<'a> HistoryExporter<'a> {
             operations: scenario
                 .run(seed, RunOptions::capturing(capture::History).replaying(recording))
                 .captured,
-            is_maelstrom: maelstrom::PROTOCOLS.contains(&scenario.facts.name),
+            is_maelstrom: maelstrom::PROTOCOLS.contains(&scenario.metadata.name),
             report,
             properties: [expectations.always, expectations.violated].concat(),
             models,

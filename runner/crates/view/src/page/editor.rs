@@ -93,7 +93,7 @@ impl TimelineEditor<'_> {
             refused,
             has_lost_liveness_checks: played.has_lost_liveness_checks,
             event: address.event,
-            operations: entry.map_or_else(Vec::new, |entry| entry.facts.operations.to_vec()),
+            operations: entry.map_or_else(Vec::new, |entry| entry.metadata.operations.to_vec()),
             sweep: address
                 .saved
                 .as_ref()

@@ -42,7 +42,7 @@ impl<'a> RunOrigin<'a> {
         RunMetadata {
             about: &scenario.outline().about,
             headline: first_sentence(&scenario.outline().about),
-            protocol: scenario.facts.name,
+            protocol: scenario.metadata.name,
             promise: violated
                 .and_then(|property| property_description(catalogue, scenario, property)),
             is_liveness: liveness.any(|property| Some(property) == violated),
@@ -68,7 +68,8 @@ fn expected_points(
     let expectations = scenario.expectations();
     let often = expectations.often.iter().map(|(name, _)| *name);
     let names: BTreeSet<_> = often.chain(expectations.sometimes).collect();
-    let declared = catalogue.entry_of(scenario).map(|entry| entry.facts.points).unwrap_or_default();
+    let declared =
+        catalogue.entry_of(scenario).map(|entry| entry.metadata.points).unwrap_or_default();
     let describe = |name: &'static str| {
         let point = declared.iter().find(|point| point.name == name);
         (name, point.map_or("", |point| point.about))
@@ -94,7 +95,7 @@ pub fn property_description(
 /// Returns the requests for which having a reply and succeeding differ. The timeline of a program goes by its replies,
 /// because none of them is a failure.
 fn exceptions(scenario: &RunnableScenario, run: &RunTrace) -> BTreeSet<RequestId> {
-    if scenario.facts.runs_programs {
+    if scenario.metadata.runs_programs {
         return BTreeSet::new();
     }
     run.outcome.service.exceptions.iter().copied().collect()

@@ -51,7 +51,7 @@ pub(super) fn never_seen(report: &SweepReport<'_>) -> Vec<(&'static str, Vec<&'s
 /// Returns the message types that the system under test declares, but never sent.
 pub(super) fn unsent_messages(report: &SweepReport<'_>) -> Vec<&'static str> {
     let messages = report.summary.expectations.words.messages;
-    if report.prepared.facts.runs_programs || messages == PACKET_KINDS {
+    if report.prepared.metadata.runs_programs || messages == PACKET_KINDS {
         return Vec::new();
     }
     let counts = report.summary.totals.kinds.iter().chain(std::iter::repeat(&0));
@@ -62,7 +62,7 @@ pub(super) fn unsent_messages(report: &SweepReport<'_>) -> Vec<&'static str> {
 /// giving it a log pattern.
 pub(super) fn unreached_points(report: &SweepReport<'_>) -> Vec<&'static str> {
     let summary = report.summary;
-    let declared = match report.prepared.facts.runs_programs {
+    let declared = match report.prepared.metadata.runs_programs {
         true => report.prepared.compiled().config_usage.point_patterns.iter().cloned().collect(),
         false => summary.expectations.words.points.clone(),
     };

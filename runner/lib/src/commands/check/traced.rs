@@ -25,8 +25,11 @@ pub(super) fn check(
     protocol: &str,
     sources: Vec<InputFile>,
 ) -> Result<CheckedTrace, TraceParseError> {
-    let tracers =
-        || catalogue.entries().filter_map(|entry| Some((entry.facts.name, entry.facts.tracer?())));
+    let tracers = || {
+        catalogue
+            .entries()
+            .filter_map(|entry| Some((entry.metadata.name, entry.metadata.tracer?())))
+    };
     let Some((protocol, mut tracer)) = tracers().find(|(name, _)| *name == protocol) else {
         let names: Vec<&str> = tracers().map(|(name, _)| name).collect();
         let what = format!("--trace does not support {protocol}");
@@ -177,9 +180,9 @@ fn events(texts: &[String]) -> Result<Vec<TraceEvent<'_>>, TraceParseError> {
         }
     }
     events.extend(etcd.events());
-    let mut terms: BTreeMap<String, u64> = BTreeMap::new();
+    let mut values: BTreeMap<String, u64> = BTreeMap::new();
     for event in &mut events {
-        let latest = terms.entry(event.node.clone()).or_default();
+        let latest = values.entry(event.node.clone()).or_default();
         *latest = event.term.max(*latest);
         event.term = *latest;
     }

@@ -10,7 +10,7 @@ use super::{FOLDER, HEADING, ListFormatter};
 use crate::args::ListTopic;
 
 pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
-    let protocols: Vec<String> = lists.entries().map(|entry| entry.facts.name.into()).collect();
+    let protocols: Vec<String> = lists.entries().map(|entry| entry.metadata.name.into()).collect();
     let scenarios = scenarios(lists, &protocols);
     // Use the first protocol's name as the example argument of the suggested commands.
     let one = protocols.first().map_or("NAME", String::as_str);

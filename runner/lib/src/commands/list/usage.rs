@@ -13,15 +13,15 @@ const OUTCOMES: &str = "`expect` takes a reply, `ok` (any reply but a failure), 
 
 /// Formats the requests, settings, roles and example of a protocol.
 pub(super) fn lines(mut protocol: ProtocolUsage<'_>, width: usize) -> Vec<String> {
-    let (facts, mut page) =
-        (protocol.facts, Page { lines: Vec::new(), width: width.clamp(40, WIDTH) });
-    page.text(0, &format!("{}: {}", facts.name, facts.guarantee));
+    let (metadata, mut page) =
+        (protocol.metadata, Page { lines: Vec::new(), width: width.clamp(40, WIDTH) });
+    page.text(0, &format!("{}: {}", metadata.name, metadata.guarantee));
     page.requests(&mut protocol);
     page.settings(&mut protocol);
-    page.roles(facts);
-    if !facts.usage.example.is_empty() {
+    page.roles(metadata);
+    if !metadata.usage.example.is_empty() {
         page.heading("Example (save it as my.yaml, and run `sim run my.yaml`)");
-        page.lines.extend(facts.usage.example.lines().map(String::from));
+        page.lines.extend(metadata.usage.example.lines().map(String::from));
     }
     page.lines
 }
@@ -48,14 +48,14 @@ impl Page {
     }
 
     fn requests(&mut self, protocol: &mut ProtocolUsage<'_>) {
-        let facts = protocol.facts;
-        if facts.operations.is_empty() && facts.usage.requests.is_empty() {
+        let metadata = protocol.metadata;
+        if metadata.operations.is_empty() && metadata.usage.requests.is_empty() {
             return;
         }
         self.heading(
             "Requests (use `script: [{ at: 1s, through: A, do: REQUEST, expect: REPLY }]`)",
         );
-        for usage in facts.usage.requests {
+        for usage in metadata.usage.requests {
             let replies = usage.replies.iter().map(|reply| match protocol.is_failure(reply) {
                 Some(true) => format!("{} (a failure)", quoted(reply)),
                 _ => quoted(reply),
@@ -65,7 +65,7 @@ impl Page {
             self.text(2, &format!("{} -> {replies}", quoted(usage.request)));
             self.text(6, usage.about);
         }
-        if facts.usage.requests.is_empty() {
+        if metadata.usage.requests.is_empty() {
             for (key, syntax) in ["do", "expect"].into_iter().zip(protocol.syntax()) {
                 self.text(
                     2,
@@ -75,13 +75,13 @@ impl Page {
         }
         self.lines.push(String::new());
         self.text(2, OUTCOMES);
-        let (usual, others) = facts.operations.split_at(facts.usual_operations);
+        let (usual, others) = metadata.operations.split_at(metadata.usual_operations);
         self.names("Random `clients` send", usual);
         self.names("Their `mix` can also name", others);
     }
 
     fn settings(&mut self, protocol: &mut ProtocolUsage<'_>) {
-        let declared = protocol.facts.usage.settings;
+        let declared = protocol.metadata.usage.settings;
         let mut others = protocol.setting_names();
         others.retain(|name| declared.iter().all(|setting| setting.name != *name));
         if declared.is_empty() && others.is_empty() {
@@ -102,14 +102,14 @@ impl Page {
         }
     }
 
-    fn roles(&mut self, facts: &ProtocolMetadata) {
+    fn roles(&mut self, metadata: &ProtocolMetadata) {
         self.heading("Nodes and roles (`nodes: 3` names the nodes A, B and C)");
-        self.text(2, facts.usage.nodes);
-        self.names("Roles, as in `crash: ROLE`", facts.roles);
-        let embedded = facts.embedded_messages.iter().map(String::as_str);
-        let messages: Vec<&str> = facts.messages.iter().copied().chain(embedded).collect();
+        self.text(2, metadata.usage.nodes);
+        self.names("Roles, as in `crash: ROLE`", metadata.roles);
+        let embedded = metadata.embedded_messages.iter().map(String::as_str);
+        let messages: Vec<&str> = metadata.messages.iter().copied().chain(embedded).collect();
         self.names("Messages, as in `when: { message: NAME }`", &messages);
-        self.names("Timers, as in `when: { step: timer NAME }`", facts.timers);
+        self.names("Timers, as in `when: { step: timer NAME }`", metadata.timers);
     }
 }
 

@@ -36,7 +36,7 @@ pub(super) fn replay(
     if let Some(dump) = &tracer.dump {
         out.print(dump.finish()?.into_iter().skip_while(String::is_empty))?;
     }
-    let protocol = loaded?.scenario.facts.name;
+    let protocol = loaded?.scenario.metadata.name;
     let hosts = tracer.hosts.lock().unwrap_or_else(PoisonError::into_inner);
     if hosts.is_empty() {
         bail!(

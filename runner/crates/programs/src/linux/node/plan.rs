@@ -31,7 +31,7 @@ use sim_text::start_folders::StartFolders;
 
 use self::actions::Action;
 pub(super) use self::actions::Work;
-use self::cluster::{ClusterFacts, ClusterLayout};
+use self::cluster::{ClusterLayout, ClusterMetadata};
 pub(super) use self::container::open_image;
 use self::patterns::SlashedPattern;
 pub(super) use self::programs::{directories_of, installation_advice};
@@ -96,7 +96,7 @@ pub(super) struct LaunchPlan {
     pub(super) ignores_sdk: bool,
     /// Whether a run in which no SDK reports anything has checked nothing.
     pub(super) needs_sdk: bool,
-    pub(super) cluster: ClusterFacts,
+    pub(super) cluster: ClusterMetadata,
     /// The image of the node's container, as the scenario names it.
     pub(super) image_name: Option<String>,
     pub(super) service: Option<ServicePlan>,
@@ -239,7 +239,7 @@ impl LaunchPlan {
             has_sdk: config.listens_to_sdks(),
             ignores_sdk: config.antithesis == Some(false),
             needs_sdk: config.has_sdk(),
-            cluster: ClusterFacts::default(),
+            cluster: ClusterMetadata::default(),
             image_name,
             service,
             stop_signal,

@@ -49,7 +49,7 @@ fn services(
     scenario: &RunnableScenario,
 ) -> Vec<BTreeMap<NodeId, Service>> {
     let served_by = rule.served_by.as_ref();
-    let listed_nodes = |kind: usize| served_by?.get(scenario.facts.operations[kind]);
+    let listed_nodes = |kind: usize| served_by?.get(scenario.metadata.operations[kind]);
     let (plan, first_fault) = (run.plan(), first_fault(run).unwrap_or(Time::MAX));
     let mut kinds = BTreeMap::<_, BTreeMap<NodeId, Service>>::new();
     for (index, request) in (0..run.operation_count()).map(|it| (it, run.operation(it))) {

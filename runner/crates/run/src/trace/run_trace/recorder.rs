@@ -102,11 +102,12 @@ impl TraceRecorder {
     /// Creates a recorder for a structured trace.
     pub(crate) fn for_causal_trace(
         environment: EnvironmentWithNames,
-        facts: &ProtocolMetadata,
+        metadata: &ProtocolMetadata,
         excerpt: &TraceCaptureOptions,
     ) -> Self {
-        let highlight = (excerpt.has_states && excerpt.has_highlights).then_some(facts.highlight);
-        Self { highlight, ..Self::new(environment, facts.messages, excerpt.clone(), None) }
+        let highlight =
+            (excerpt.has_states && excerpt.has_highlights).then_some(metadata.highlight);
+        Self { highlight, ..Self::new(environment, metadata.messages, excerpt.clone(), None) }
     }
 
     /// Creates a recorder for a text trace.

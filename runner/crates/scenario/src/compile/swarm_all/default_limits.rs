@@ -25,7 +25,7 @@ pub(super) fn of(
     if at(written, &["config", "flaw"]).and_then(Node::text).is_some_and(|flaw| flaw != "none") {
         return Vec::new();
     }
-    let (model, is_program) = (&inputs.model.faults, inputs.facts.runs_programs);
+    let (model, is_program) = (&inputs.model.faults, inputs.metadata.runs_programs);
     let longer = |limit: Duration| percent(limit, SUGGESTED_PERCENT);
     let mut limits = Vec::new();
     for &property in &properties.liveness {

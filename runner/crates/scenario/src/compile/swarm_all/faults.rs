@@ -41,7 +41,7 @@ impl DefaultFaults<'_> {
         self.clocks(faults);
         self.disks(faults);
         self.byzantine(faults);
-        if !self.inputs.facts.sites.is_empty() {
+        if !self.inputs.metadata.sites.is_empty() {
             faults.fill_list(key!(buggify), [ALL.into()]);
         }
         // Triggers and `majority_remains` crash, pause and isolate nodes, so they need all three kinds of faults.
@@ -92,7 +92,7 @@ impl DefaultFaults<'_> {
             (false, false) => return,
         };
         // Without a disk, a kill is the same as a crash.
-        let kills = if self.inputs.facts.has_disk && restarts { 25 } else { 0 };
+        let kills = if self.inputs.metadata.has_disk && restarts { 25 } else { 0 };
         faults
             .section(key!(crash))
             .fill(key!(every), self.range((300, 4_000)))
@@ -120,11 +120,11 @@ impl DefaultFaults<'_> {
     }
 
     fn disks(&self, faults: &mut Faults<'_>) {
-        let Inputs { document, facts, model, .. } = self.inputs;
+        let Inputs { document, metadata, model, .. } = self.inputs;
         // A written entry is completed even if the configured cluster would not get this fault by default.
         let applies = |class, is_written| {
-            facts.has_disk && self.inputs.tolerates(class)
-                || is_written && facts.fault_model.tolerates(class)
+            metadata.has_disk && self.inputs.tolerates(class)
+                || is_written && metadata.fault_model.tolerates(class)
         };
         if applies(FaultClass::DiskErrors, faults.has(key!(disk_fails))) {
             self.outages(faults.section(key!(disk_fails)), SELDOM, (1, 500));
@@ -157,7 +157,7 @@ impl DefaultFaults<'_> {
             return;
         }
         let plain = ByzantineBehaviour::PLAIN.map(ByzantineBehaviour::name).into_iter();
-        let forgeries = self.inputs.facts.forgeries.iter().map(|[name, _]| *name);
+        let forgeries = self.inputs.metadata.forgeries.iter().map(|[name, _]| *name);
         faults
             .section(key!(byzantine))
             .fill(key!(at_most), "f".into())
@@ -171,7 +171,7 @@ impl DefaultFaults<'_> {
         let is_unrestricted = may_disable
             && is_any(faults.value(key!(crash)).and_then(|it| section(&it.at_most)))
             && is_any(faults.value(key!(pause)).and_then(|it| section(&it.at_most)));
-        if !self.inputs.facts.messages.is_empty()
+        if !self.inputs.metadata.messages.is_empty()
             && (is_unrestricted || faults.has(key!(triggered)))
         {
             faults

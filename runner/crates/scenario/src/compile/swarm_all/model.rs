@@ -40,13 +40,13 @@ impl ConfiguredModel {
     pub(super) fn new(
         (tree, document): (&Node, &ScenarioDocument),
         configs: &[NodeConfigs<ConfigId>],
-        facts: &ProtocolMetadata,
-        terms: &dyn ValueStore,
+        metadata: &ProtocolMetadata,
+        values: &dyn ValueStore,
     ) -> Self {
-        let constant = facts.fault_model;
+        let constant = metadata.fault_model;
         let model_of = |cluster: &Cluster<ConfigId>| {
-            let model = terms.fault_model(cluster).unwrap_or(constant);
-            let needs_more = || terms.quorum(cluster) > cluster.len() / 2 + 1;
+            let model = values.fault_model(cluster).unwrap_or(constant);
+            let needs_more = || values.quorum(cluster) > cluster.len() / 2 + 1;
             match model.deaths == PermanentCrashTolerance::Minority && needs_more() {
                 true => model.survives(PermanentCrashTolerance::None),
                 false => model,
@@ -62,9 +62,9 @@ impl ConfiguredModel {
         let draws = Vec::from_iter(std::iter::once(map([])).chain(varied));
         // The errors of a program, such as a missing file, are not about the size of its cluster.
         let is_refused = |size: &u32| {
-            !facts.runs_programs
+            !metadata.runs_programs
                 && configs.iter().zip(&draws).any(|(configs, drawn)| {
-                    let remarks = terms.review(&configs.cluster(*size));
+                    let remarks = values.review(&configs.cluster(*size));
                     remarks.iter().any(|remark| Sources { tree, drawn }.is_refusal(remark))
                 })
         };
@@ -93,9 +93,9 @@ impl ConfiguredModel {
             each.push(own);
         }
         let is_undone = |name: &&str| {
-            smallest.as_ref().is_some_and(|cluster| terms.is_undone_by_requests(name, cluster))
+            smallest.as_ref().is_some_and(|cluster| values.is_undone_by_requests(name, cluster))
         };
-        let names = facts.properties.iter().map(|property| property.name);
+        let names = metadata.properties.iter().map(|property| property.name);
         let mut faults = each.iter().fold(each[0], |common, model| common.shared_with(model));
         let endless = endless_faults(document);
         // A `restart` may end the crash. In doubt, liveness stays checked.
@@ -116,7 +116,7 @@ impl ConfiguredModel {
         }
         let has_spare_node = |size: &u32| {
             let cluster = configs.first().map(|configs| configs.cluster(*size));
-            cluster.is_some_and(|cluster| terms.quorum(&cluster) < cluster.len())
+            cluster.is_some_and(|cluster| values.quorum(&cluster) < cluster.len())
         };
         Self {
             faults,

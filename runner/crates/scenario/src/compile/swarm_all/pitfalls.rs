@@ -8,10 +8,10 @@ use crate::model::requester::Requester;
 
 /// Returns the warnings for the verdict.
 pub(super) fn warnings(inputs: &Inputs<'_>, timing: &Timing) -> Vec<String> {
-    let Inputs { document, facts, .. } = inputs;
+    let Inputs { document, metadata, .. } = inputs;
     let (clients, chaos) = (section(&document.clients), timing.chaos);
     let mut warnings = Vec::new();
-    if document.script.is_some() && document.clients.is_none() && !facts.operations.is_empty() {
+    if document.script.is_some() && document.clients.is_none() && !metadata.operations.is_empty() {
         warnings.push(String::from(
             "the `script` replaces the random requests and their liveness check; to keep them, add \
              `clients: { count: 4 }`",
@@ -40,7 +40,7 @@ fn mismatched_reads(inputs: &Inputs<'_>) -> Option<String> {
     let mix = section(&section(&inputs.document.clients)?.mix)?;
     let has =
         |operation: &str| mix.0.iter().any(|(name, _)| name.value.as_deref() == Some(operation));
-    let pairs = inputs.facts.fault_model.substitutes;
+    let pairs = inputs.metadata.fault_model.substitutes;
     let &(get, read) = pairs.iter().find(|(original, _)| *original == "get")?;
     let writes = || pairs.iter().filter(|(original, _)| *original != get);
     let (written, needed) = match (writes().any(|it| has(it.0)), writes().any(|it| has(it.1))) {

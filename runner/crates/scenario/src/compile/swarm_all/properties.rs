@@ -47,7 +47,7 @@ pub(super) fn written_limits(
 
 impl DefaultProperties {
     pub(super) fn new(inputs: &Inputs<'_>, target: &mut Section<'_, ExpectationsSpec>) -> Self {
-        let Inputs { document, facts, model, .. } = inputs;
+        let Inputs { document, metadata, model, .. } = inputs;
         let expect = section(&document.expect);
         let lists = [expect.map(|it| &it.always), expect.map(|it| &it.violated)];
         let [always, violated] = lists.map(|list| -> Option<Vec<&str>> {
@@ -64,13 +64,13 @@ impl DefaultProperties {
         };
         let (mut invariants, mut liveness) = (Vec::new(), Vec::new());
         liveness.extend(inputs.has_clients.then_some(builtin::REPLY));
-        for property in facts.properties.iter().filter(|_| !model.faults.needs_workload) {
+        for property in metadata.properties.iter().filter(|_| !model.faults.needs_workload) {
             match property.tense {
                 PropertyKind::Eventually => liveness.push(property.name),
                 PropertyKind::EachStep | PropertyKind::History => invariants.push(property.name),
             }
         }
-        invariants.retain(|name| !facts.opt_in_properties.contains(name));
+        invariants.retain(|name| !metadata.opt_in_properties.contains(name));
         let mut defaults = Self {
             always: Vec::new(),
             opted_in: Vec::new(),
@@ -91,7 +91,7 @@ impl DefaultProperties {
         invariants.retain(|name| keeps_invariants && !is_named(name));
         // An unknown name stays among the limits, so that it is reported.
         let mut limits = target.section(key!(eventually));
-        let known = facts.properties.iter().map(|it| it.name).chain([builtin::REPLY]);
+        let known = metadata.properties.iter().map(|it| it.name).chain([builtin::REPLY]);
         let removed: Vec<&str> = known.filter(|name| limits.take_removal(name)).collect();
         let keeps_list = inputs.requester.replaces_limits()
             && expect.is_some_and(|it| it.always.is_some() || it.eventually.is_some());
@@ -111,8 +111,9 @@ impl DefaultProperties {
             defaults.warn(left_out, "`expect` lists its own properties");
             return defaults;
         }
-        let is_lost =
-            |name: &&str| !model.guarantees(name) && !facts.fault_model.unguaranteed.contains(name);
+        let is_lost = |name: &&str| {
+            !model.guarantees(name) && !metadata.fault_model.unguaranteed.contains(name)
+        };
         let lost = invariants.iter().chain(&liveness).copied().filter(is_lost);
         defaults.warn(lost, "the protocol guarantees less in this configuration");
 
@@ -131,8 +132,8 @@ impl DefaultProperties {
     }
 
     /// Treats the listed liveness properties like defaults, because a script may satisfy one that other requests do not.
-    fn replace_limits(&mut self, Inputs { document, facts, model, .. }: &Inputs<'_>) {
-        let own = facts.properties.iter().filter(|it| it.tense == PropertyKind::Eventually);
+    fn replace_limits(&mut self, Inputs { document, metadata, model, .. }: &Inputs<'_>) {
+        let own = metadata.properties.iter().filter(|it| it.tense == PropertyKind::Eventually);
         let known = std::iter::once(builtin::REPLY).chain(own.map(|it| it.name));
         let is_listed = |name: &&str| written_limits(document).any(|(listed, _)| listed == *name);
         self.replaced = known.filter(is_listed).collect();
@@ -187,14 +188,14 @@ impl DefaultProperties {
 
     /// Leaves out the liveness properties that a correct protocol may violate under the scenario's workload.
     fn fit_to_workload(&mut self, inputs: &Inputs<'_>) {
-        let Inputs { document, facts, model, .. } = inputs;
+        let Inputs { document, metadata, model, .. } = inputs;
         let clients = section(&document.clients);
         let sent: Vec<&str> = match clients.and_then(|clients| section(&clients.mix)) {
             Some(mix) => {
                 let sent = mix.0.iter().filter(|(_, share)| share.value.is_some_and(is_positive));
                 sent.filter_map(|(name, _)| name.value.as_deref()).collect()
             }
-            None => facts.operations.iter().copied().filter(|name| model.sends(name)).collect(),
+            None => metadata.operations.iter().copied().filter(|name| model.sends(name)).collect(),
         };
         let (optional, ordinary): (Vec<&str>, Vec<&str>) =
             sent.iter().partition(|name| model.may_not_answer(name));

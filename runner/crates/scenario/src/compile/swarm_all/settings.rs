@@ -15,7 +15,7 @@ use crate::model::tree::at;
 /// `model_of` returns the model of the written cluster, given its size.
 pub(crate) fn configured(
     written: &Node,
-    facts: &ProtocolMetadata,
+    metadata: &ProtocolMetadata,
     model_of: impl FnOnce(u32) -> Option<FaultModel>,
 ) -> Option<Node> {
     let (word, mut tree) = (requested(written)?, written.clone());
@@ -26,11 +26,11 @@ pub(crate) fn configured(
         nodes.text().map_or_else(|| nodes.items().len().try_into().ok(), |count| count.parse().ok())
     });
     // The only default of programs, `pauses`, depends on the program, so it needs a cluster even if none is written.
-    let size = size.or_else(|| facts.runs_programs.then_some(1));
+    let size = size.or_else(|| metadata.runs_programs.then_some(1));
     let model = size
         .filter(|size| (1..=MAX_NODES).contains(size))
         .and_then(model_of)
-        .unwrap_or(facts.fault_model);
+        .unwrap_or(metadata.fault_model);
     if !model.config.is_empty() {
         let config = map(model.config.iter().map(|(key, value)| (*key, scalar(*value))));
         overlay(&mut tree, &with_span(map([("config", config)]), &word.span));

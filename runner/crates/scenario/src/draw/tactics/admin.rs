@@ -33,12 +33,12 @@ impl AdminTactics {
     /// varied settings.
     pub(crate) fn new(
         source: AdminSource,
-        facts: &ProtocolMetadata,
+        metadata: &ProtocolMetadata,
         outline: &ScenarioSettings,
         configs: &[NodeConfigs<ConfigId>],
-        terms: &dyn ValueStore,
+        values: &dyn ValueStore,
     ) -> Option<Self> {
-        if facts.fault_model.unanswered.is_empty() || outline.plan.clients.count == 0 {
+        if metadata.fault_model.unanswered.is_empty() || outline.plan.clients.count == 0 {
             return None;
         }
         let sizes = match &outline.swarm.as_ref()?.node_count[..] {
@@ -49,18 +49,18 @@ impl AdminTactics {
             let is_listed = |name| {
                 models.iter().all(|it| it.unanswered.contains(name) && list(it).contains(name))
             };
-            let operations = 0..facts.operations.len();
-            operations.filter(|&index| is_listed(&facts.operations[index])).collect::<Vec<_>>()
+            let operations = 0..metadata.operations.len();
+            operations.filter(|&index| is_listed(&metadata.operations[index])).collect::<Vec<_>>()
         };
         let recoverable = configs.iter().map(|configs| {
-            let model = |&size| terms.fault_model(&configs.cluster(size));
-            let models = sizes.iter().map(|size| model(size).unwrap_or(facts.fault_model));
+            let model = |&size| values.fault_model(&configs.cluster(size));
+            let models = sizes.iter().map(|size| model(size).unwrap_or(metadata.fault_model));
             listed_by_all(&models.collect::<Vec<_>>(), |model| model.recoverable)
         });
         let recoverable: Vec<_> = recoverable.collect();
-        let terminal = listed_by_all(&[facts.fault_model], |model| model.terminal);
-        let mut unanswered = listed_by_all(&[facts.fault_model], |model| model.unanswered);
-        unanswered.retain(|&index| index >= facts.usual_operations);
+        let terminal = listed_by_all(&[metadata.fault_model], |model| model.terminal);
+        let mut unanswered = listed_by_all(&[metadata.fault_model], |model| model.unanswered);
+        unanswered.retain(|&index| index >= metadata.usual_operations);
         let is_declared = recoverable.iter().chain([&terminal]).any(|list| !list.is_empty());
         is_declared.then(|| Self {
             source,

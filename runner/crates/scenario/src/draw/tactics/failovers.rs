@@ -16,8 +16,8 @@ use crate::model::durations::percent;
 use crate::model::swarm::SwarmSettings;
 
 /// Returns the role to disrupt, if the protocol has one.
-pub(super) fn leading_role(facts: &ProtocolMetadata) -> Option<&'static str> {
-    ["leader", "primary"].into_iter().find(|role| facts.roles.contains(role))
+pub(super) fn leading_role(metadata: &ProtocolMetadata) -> Option<&'static str> {
+    ["leader", "primary"].into_iter().find(|role| metadata.roles.contains(role))
 }
 
 /// Builds a fault that disrupts every node soon after it takes on `role`. Times are multiples of `latency`.

@@ -44,13 +44,13 @@ struct Turn {
 impl FinalReads {
     /// Returns `None` unless the clients send an operation called `get` or `read`, whose requests can be repeated.
     pub(super) fn new(
-        facts: &ProtocolMetadata,
+        metadata: &ProtocolMetadata,
         swarm: &SwarmSettings,
         base: &Plan,
         substitutes: &Substitutes,
-        terms: &mut dyn ValueStore,
+        values: &mut dyn ValueStore,
     ) -> Option<Self> {
-        let mut mix = facts.operations.iter().zip(&base.clients.mix);
+        let mut mix = metadata.operations.iter().zip(&base.clients.mix);
         let operation =
             mix.position(|(name, weight)| ["get", "read"].contains(name) && *weight > 0)?;
         let substitute = substitutes.of(operation);
@@ -61,13 +61,13 @@ impl FinalReads {
                 return None;
             }
             for read in substitute.into_iter().chain([operation]) {
-                let lines = terms.distinct_requests(read, ArgumentLimits { keys, nodes });
-                let parse = |line: String| Some((terms.task(&line, &|_| None).ok()?, line));
+                let lines = values.distinct_requests(read, ArgumentLimits { keys, nodes });
+                let parse = |line: String| Some((values.task(&line, &|_| None).ok()?, line));
                 let parsed: Option<Vec<_>> = lines.into_iter().map(parse).collect();
                 requests.insert((read, keys), parsed.filter(|parsed| !parsed.is_empty())?);
             }
         }
-        Some(Self { operation, substitute, requests, latency: facts.fault_model.latency })
+        Some(Self { operation, substitute, requests, latency: metadata.fault_model.latency })
     }
 
     /// Stops the workload at the end of a run, and extends the run by as many turns as end by `limit`.

@@ -42,10 +42,10 @@ impl SoleLosses {
     /// each combination of the varied settings.
     pub(crate) fn new(
         written: &Node,
-        facts: &ProtocolMetadata,
+        metadata: &ProtocolMetadata,
         outline: &ScenarioSettings,
         configs: &[NodeConfigs<ConfigId>],
-        terms: &dyn ValueStore,
+        values: &dyn ValueStore,
     ) -> Option<Self> {
         let (swarm, plan) = (outline.swarm.as_ref()?, &outline.plan);
         let keys = [&["faults"][..], &["schedule"], &["script"], &["down"], &["expect", "core"]];
@@ -56,8 +56,8 @@ impl SoleLosses {
             && swarm.crash.is_some()
             && swarm.pause.is_some()
             && swarm.partition.is_some();
-        let model = &facts.fault_model;
-        let weights = facts.operations.iter().zip(&plan.clients.mix).map(|(name, weight)| {
+        let model = &metadata.fault_model;
+        let weights = metadata.operations.iter().zip(&plan.clients.mix).map(|(name, weight)| {
             let may_fail =
                 model.needing_every_node.contains(name) || model.unanswered.contains(name);
             if may_fail { 0 } else { *weight }
@@ -72,7 +72,7 @@ impl SoleLosses {
         };
         let losses = |configs: &NodeConfigs<ConfigId>, size: u32| {
             let cluster = configs.cluster(size).with_regions(&plan.network.regions.of);
-            let model = terms.fault_model(&cluster).unwrap_or(facts.fault_model);
+            let model = values.fault_model(&cluster).unwrap_or(metadata.fault_model);
             let nodes = (0..size).filter(|node| model.can_lose(NodeId(*node)));
             let nodes: Vec<MachineId> = nodes.map(MachineId).collect();
             let has_settled = swarm.chaos >= Time::ZERO + model.settled_after();

@@ -22,15 +22,15 @@ pub(super) struct Substitutes {
 }
 
 impl Substitutes {
-    pub(super) fn new(written: &Node, facts: &ProtocolMetadata) -> Self {
+    pub(super) fn new(written: &Node, metadata: &ProtocolMetadata) -> Self {
         // Scripted requests are meant to meet the random ones, so both must use the same objects.
         let choices = [&["clients", "mix"][..], &["swarm", "clients", "mix"], &["script"]];
         let applies = choices.iter().all(|path| at(written, path).is_none());
-        let index = |name| facts.operations.iter().position(|it| *it == name);
-        let declared = facts.fault_model.substitutes.iter().filter(|_| applies);
+        let index = |name| metadata.operations.iter().position(|it| *it == name);
+        let declared = metadata.fault_model.substitutes.iter().filter(|_| applies);
         Self {
             pairs: declared.filter_map(|&(from, to)| index(from).zip(index(to))).collect(),
-            round_trip: percent(facts.fault_model.latency, 10),
+            round_trip: percent(metadata.fault_model.latency, 10),
         }
     }
 

@@ -23,14 +23,14 @@ pub(super) struct WorkloadVariations {
 impl WorkloadVariations {
     pub(super) fn new(
         written: &Node,
-        facts: &ProtocolMetadata,
+        metadata: &ProtocolMetadata,
         swarm: Option<&SwarmSettings>,
     ) -> Self {
         let lacks = |key| at(written, &["clients", key]).is_none();
         Self {
             may_reweigh: lacks("mix") && swarm.is_some_and(|swarm| swarm.some_operations),
             may_retime: lacks("timeout") && lacks("retry"),
-            ordinary: facts.usual_operations,
+            ordinary: metadata.usual_operations,
         }
     }
 

@@ -15,7 +15,7 @@ use crate::linux::Config;
 
 /// What a node's supervisor needs to know about the others.
 #[derive(Clone, Default, Debug)]
-pub(crate) struct ClusterFacts {
+pub(crate) struct ClusterMetadata {
     pub(crate) has_client: bool,
     pub(crate) has_test_commands: bool,
     /// Whether any of those commands is not a plain test.
@@ -38,7 +38,7 @@ pub(crate) struct ClusterFacts {
     pub(crate) inputs: Vec<PathBuf>,
 }
 
-impl ClusterFacts {
+impl ClusterMetadata {
     /// Whether each run begins with a [start-up](crate::linux::node::startup) without faults.
     pub(crate) const fn has_startup(&self) -> bool {
         self.is_project || self.has_test_commands
@@ -284,7 +284,7 @@ impl LaunchPlan {
             layout.nodes().map(|(node, _)| Self::new(node, &layout)).collect::<Result<_, _>>()?;
         let tests = || plans.iter().flat_map(|plan| &plan.tests);
         let has_template = tests().any(|test| test.template.is_some());
-        let facts = ClusterFacts {
+        let cluster = ClusterMetadata {
             has_client: configs.iter().any(|it| it.client.is_some()),
             has_test_commands: tests().next().is_some(),
             has_scheduled_tests: tests().any(|test| test.kind != TestKind::Plain),
@@ -302,10 +302,10 @@ impl LaunchPlan {
                 .unwrap_or(has_template),
             inputs: layout.project.iter().flat_map(|it| &it.files).cloned().collect(),
         };
-        let has_check = facts.has_client
-            || facts.has_test_commands
+        let has_check = cluster.has_client
+            || cluster.has_test_commands
             || configs.iter().any(|it| it.has_sdk() || it.check.is_some());
-        if facts.is_project && !has_check {
+        if cluster.is_project && !has_check {
             let fix = "list a script under `config.tests`, such as `smoke: ./smoke.sh`; or add a \
                        `client`; or set `config.antithesis: true` if the services have assertions";
             return Err(ConfigError::new(
@@ -318,7 +318,7 @@ impl LaunchPlan {
         let warnings = layout.project.iter().flat_map(|it| &it.warnings);
         plans[0].warnings.extend(warnings.map(|it| format!("{}; {}", it.what, it.fix)));
         plans[0].warnings.extend(layout.volumes.warnings.iter().cloned());
-        plans.iter_mut().for_each(|plan| plan.cluster = facts.clone());
+        plans.iter_mut().for_each(|plan| plan.cluster = cluster.clone());
         Ok(plans)
     }
 }
