@@ -11,7 +11,7 @@ use sim_core::internal::plan::Plan;
 use sim_core::internal::{Simulation, SimulationSetup};
 use sim_core::protocol::Cluster;
 use sim_core::{Duration, MachineId, NodeId, Protocol, Time};
-use sim_protocols::nakamoto::laws::{self, AttackModel};
+use sim_protocols::nakamoto::predictions::{self, AttackModel};
 use sim_protocols::nakamoto::{
     Block, CoinId, Config, MiningStrategy, NakamotoNode, Payment, Request,
 };
@@ -92,11 +92,11 @@ fn payments_are_reversed_as_often_as_computed() {
             *all += 1.0;
         }
         for (behind, (reversed, all)) in &by_distance {
-            let expected = laws::catches_up(q, *behind, race);
+            let expected = predictions::catches_up(q, *behind, race);
             assert_about(reversed / all, expected, *all, &format!("{what}, {behind} behind"));
         }
         let reversed: f64 = by_distance.values().map(|(reversed, _)| reversed).sum();
-        let expected = laws::double_spend(q, confirmations, race);
+        let expected = predictions::double_spend(q, confirmations, race);
         assert_about(reversed / f64::from(RUNS), expected, f64::from(RUNS), &what);
     }
 }
@@ -110,7 +110,7 @@ fn selfish_mining_earns_the_computed_share() {
         let miners: Vec<NodeId> = chain(&run, MERCHANT).map(|block| block.header().miner).collect();
         let blocks = miners.len() as f64;
         let own = miners.iter().filter(|miner| **miner == ATTACKER).count() as f64;
-        let expected = laws::selfish_revenue(f64::from(percent) / 100.0, 0.0);
+        let expected = predictions::selfish_revenue(f64::from(percent) / 100.0, 0.0);
         // A miner's blocks come in streaks and are not independent samples, so use a quarter of the block count as the
         // effective sample size.
         assert_about(own / blocks, expected, blocks / 4.0, &format!("{percent} %"));

@@ -159,20 +159,20 @@ fn lasting_faults() -> Vec<Fault> {
         duplicate: Probability::from_percent(5),
         reorder: Probability::from_percent(5),
     };
-    let lie = |how| ByzantineAttack { how, towards: None };
+    let attack = |how| ByzantineAttack { how, towards: None };
     let slow = DiskFault::Slow { fsync: Duration::from_millis(1).into() };
     let kinds = [
         FaultKind::Link { from: all.clone(), to: all.clone(), link },
         FaultKind::Cut { from: all[..1].to_vec(), to: all[1..2].to_vec() },
         FaultKind::ClockStops { machines: of(0) },
-        FaultKind::Disk { machines: of(1), ails: slow },
+        FaultKind::Disk { machines: of(1), disk_fault: slow },
         FaultKind::Buggify { site: "hasty" },
-        FaultKind::Byzantine { machines: of(2), lie: lie(ByzantineBehaviour::Mute) },
+        FaultKind::Byzantine { machines: of(2), attack: attack(ByzantineBehaviour::Mute) },
         FaultKind::Byzantine {
             machines: of(3),
-            lie: lie(ByzantineBehaviour::Late(Duration::from_millis(2))),
+            attack: attack(ByzantineBehaviour::Late(Duration::from_millis(2))),
         },
-        FaultKind::Byzantine { machines: of(4), lie: lie(ByzantineBehaviour::Parrot) },
+        FaultKind::Byzantine { machines: of(4), attack: attack(ByzantineBehaviour::Parrot) },
     ];
     kinds.into_iter().map(|kind| Fault::new(Time::ZERO, None, kind)).collect()
 }

@@ -18,7 +18,7 @@ const EXCLUDED: &[&str] = &[
     // Modules that check properties.
     "checks", "causes", "consistency", "history", "spec", "subject",
     // Modules that measure or format results.
-    "figures", "laws", "quantities", "statistics", "printed", "traced",
+    "figures", "predictions", "quantities", "statistics", "printed", "traced",
     // Modules that implement deliberate bugs and attackers.
     "flaw", "as_written", "forge", "scheduler", "double_spend", "secret", "selfish",
     // Modules that contain clients and tests.

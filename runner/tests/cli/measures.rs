@@ -31,7 +31,7 @@ fn number(value: &serde_json::Value) -> f64 {
 }
 
 #[test]
-fn a_sweep_prints_measurements_and_their_laws() {
+fn a_sweep_prints_measurements_and_their_predictions() {
     let sandbox = Sandbox::new();
     sandbox.write("forks.yaml", FORKS);
     let output = sandbox.sim(&["run", "forks.yaml"]).assert_code(0);

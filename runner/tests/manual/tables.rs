@@ -62,14 +62,16 @@ fn the_figures_of_decisions_are_measured() {
 }
 
 #[test]
-fn the_two_laws_of_double_spending_match_the_manual() {
-    use sim_protocols::nakamoto::laws::{AttackModel, double_spend, double_spend_by_poisson};
+fn the_two_predictions_of_double_spending_match_the_manual() {
+    use sim_protocols::nakamoto::predictions::{
+        AttackModel, double_spend, double_spend_by_poisson,
+    };
     let page = read("docs/course/experiments.md");
     for (percent, blocks) in [(10, 1), (10, 6), (10, 10), (30, 1), (30, 6), (30, 10)] {
         let q = f64::from(percent) / 100.0;
-        let laws =
+        let predictions =
             [double_spend(q, blocks, AttackModel::CLASSIC), double_spend_by_poisson(q, blocks)];
-        let [exactly, by_poisson] = laws.map(|chance| format!("{:.4} %", chance * 100.0));
+        let [exactly, by_poisson] = predictions.map(|chance| format!("{:.4} %", chance * 100.0));
         let row = format!("| {percent} % | {blocks} | {exactly} | {by_poisson} |");
         assert!(page.contains(&row), "{row}");
     }

@@ -61,8 +61,8 @@ fn overrides_change_what_is_loaded() {
     let source = source.with_overrides(&overrides).expect("the overrides are valid");
     let scenario =
         compiled::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
-    assert_eq!(scenario.plan.outline.plan.network.link.loss.ppm(), 70_000);
-    assert_eq!(scenario.plan.outline.plan.end, Time::ZERO + Duration::from_secs(30));
+    assert_eq!(scenario.plan.settings.plan.network.link.loss.ppm(), 70_000);
+    assert_eq!(scenario.plan.settings.plan.end, Time::ZERO + Duration::from_secs(30));
     assert_eq!(scenario.config_of(NodeId(0)).flaw, Some(RegisterFlaw::Forgets));
 }
 
@@ -108,7 +108,7 @@ fn distant(network: &str, faults: &str) -> Compiled<StubRegisterSubject> {
 #[test]
 fn latency_between_regions_is_symmetric_by_default() {
     let regions = "regions: { us -> eu: 45ms, eu -> asia: 120ms, asia -> eu: 130ms }";
-    let latency = distant(regions, "").plan.outline.plan.network.regions.latency;
+    let latency = distant(regions, "").plan.settings.plan.network.regions.latency;
     let between = |from, to| latency.get(&(from, to)).copied();
     let ms = |length| Some(DelayDistribution::Fixed(Duration::from_millis(length)));
     assert_eq!([between(0, 1), between(1, 0)], [ms(45), ms(45)]);
@@ -122,7 +122,7 @@ fn a_link_that_becomes_lossy_keeps_its_latency() {
     let network =
         format!("{regions}, links: {{ A -> B: {{ loss: 1% }}, B -> D: {{ latency: 7ms }} }}");
     let faults = "{ link: all, at: 1s, loss: 5% }, { link: A -> B, at: 2s, latency: 3ms }";
-    let plan = distant(&network, faults).plan.outline.plan;
+    let plan = distant(&network, faults).plan.settings.plan;
     let [a, b, c, d] = [0, 1, 2, 3].map(|machine| Endpoint::Machine(MachineId(machine)));
     let ms = |length| DelayDistribution::Fixed(Duration::from_millis(length));
     assert_eq!(plan.network.overrides[&(a, b)].latency, ms(45));
@@ -156,7 +156,7 @@ fn files_are_read_as_people_save_and_type_them() {
         let scenario =
             compiled::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
         let plan = &scenario.plan;
-        format!("{:?}", (&plan.outline, &plan.configs, &plan.script, &plan.asks, &scenario.values))
+        format!("{:?}", (&plan.settings, &plan.configs, &plan.script, &plan.asks, &scenario.values))
     };
     let expected = load(Path::new("tests/good/everything.yaml"));
     let folder = tempfile::tempdir().expect("a temporary folder");

@@ -135,7 +135,7 @@ impl Case<'_> {
         let ProtocolMetadata { properties, operations, fault_model, opt_in_properties, .. } =
             self.metadata;
         let reply = (!operations.is_empty()).then_some(("reply", PropertyKind::Eventually));
-        let known = properties.iter().map(|it| (it.name, it.tense)).chain(reply);
+        let known = properties.iter().map(|it| (it.name, it.kind)).chain(reply);
         let of_ending =
             [("still_works", PropertyKind::Eventually), ("durable", PropertyKind::History)];
         // A panic is not among the known properties, so no exception allows it.

@@ -13,7 +13,7 @@ fn raft(overrides: &[&str]) -> ScenarioSettings {
     compiled::<RaftSubject>(&source("raft", overrides))
         .unwrap_or_else(|it| panic!("{it}"))
         .plan
-        .outline
+        .settings
 }
 
 fn warnings(protocol: &str, overrides: &[&str]) -> String {

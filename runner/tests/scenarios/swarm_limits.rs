@@ -94,7 +94,7 @@ fn a_recovering_node_counts_as_down() {
         |source: &ScenarioSource, seeds| -> SweepSummary { run(&prepare(source), seeds, 1, true) };
     let crashes = |summary: SweepSummary| {
         assert!(!summary.has_failed(), "{:?}", summary.failures);
-        let count = |family: FaultCategory| summary.totals.faults[family as usize];
+        let count = |category: FaultCategory| summary.totals.faults[category as usize];
         count(FaultCategory::Crash) + count(FaultCategory::Kill)
     };
     let limited = source("diskless", &[]);

@@ -43,7 +43,7 @@ pub struct RunInputs {
     pub client_expectations: BTreeMap<RequestId, Expectation<ResultId>>,
     /// The properties to check. History properties are checked separately after the run, by calling
     /// [`judge`](super::Simulator::judge).
-    pub demands: Vec<RequiredProperty>,
+    pub properties: Vec<RequiredProperty>,
     /// If set, `state_is_restored` is checked with these exemptions.
     pub restore_check: Option<Vec<Exemption>>,
     /// A hook that can override random decisions.
@@ -91,7 +91,7 @@ impl RunInputs {
             on_draw: None,
             script: Vec::new(),
             client_expectations: BTreeMap::new(),
-            demands: Vec::new(),
+            properties: Vec::new(),
             restore_check: None,
             decider: None,
         }

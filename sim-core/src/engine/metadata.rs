@@ -82,7 +82,7 @@ pub struct PropertyMetadata {
     /// A one-line description.
     pub about: &'static str,
     /// When the property is checked.
-    pub tense: PropertyKind,
+    pub kind: PropertyKind,
 }
 
 /// The kind of a property, which determines when it is checked.
@@ -137,12 +137,12 @@ impl ProtocolMetadata {
     pub fn of<S: Subject>() -> Self {
         let mut properties = Vec::new();
         for property in S::PROPERTIES {
-            let tense = match property.check {
+            let kind = match property.check {
                 CheckerFactory::Invariant(_) => PropertyKind::EachStep,
                 CheckerFactory::Liveness(_) => PropertyKind::Eventually,
                 CheckerFactory::History(_) => PropertyKind::History,
             };
-            properties.push(PropertyMetadata { name: property.name, about: property.about, tense });
+            properties.push(PropertyMetadata { name: property.name, about: property.about, kind });
         }
         let mut quantities = Vec::new();
         for quantity in S::QUANTITIES {

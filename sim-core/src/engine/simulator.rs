@@ -268,15 +268,16 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         for scheduler in S::SCHEDULERS {
             setup.schedulers.push((scheduler.name, scheduler.puts_off));
         }
-        for demand in &inputs.demands {
-            let named = |property: &&crate::subject::Property<S>| property.name == demand.property;
+        for required in &inputs.properties {
+            let named =
+                |property: &&crate::subject::Property<S>| property.name == required.property;
             let property = S::PROPERTIES.iter().find(named);
-            match (property.map(|property| &property.check), demand.within) {
+            match (property.map(|property| &property.check), required.within) {
                 (Some(CheckerFactory::Invariant(make)), _) => {
-                    setup.invariants.push((demand.property, make(&setup.cluster)));
+                    setup.invariants.push((required.property, make(&setup.cluster)));
                 }
                 (Some(CheckerFactory::Liveness(make)), Some(within)) if !safety_only => {
-                    setup.liveness_checks.push((demand.property, within, make(&setup.cluster)));
+                    setup.liveness_checks.push((required.property, within, make(&setup.cluster)));
                 }
                 _ => {}
             }

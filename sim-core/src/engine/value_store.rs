@@ -117,7 +117,7 @@ pub trait ValueStore {
     fn tolerated_byzantine(&self, cluster: &Cluster<ConfigId>) -> usize;
     /// Returns the value that theory predicts for the coverage point or quantity named `of` in the given environment,
     /// together with a citation for that prediction.
-    fn law(
+    fn prediction(
         &self,
         of: &str,
         plan: &Plan,
@@ -326,7 +326,7 @@ where
         S::tolerated_byzantine(&self.cluster(cluster))
     }
 
-    fn law(
+    fn prediction(
         &self,
         of: &str,
         plan: &Plan,
@@ -334,8 +334,8 @@ where
     ) -> Option<(f64, &'static str)> {
         // If several predictions have this name, use only the last. Do not fall back to an earlier prediction if the
         // last does not apply to this run.
-        let law = S::THEORETICAL_VALUES.iter().rfind(|law| law.of == of)?;
-        Some(((law.says)(plan, &self.cluster(cluster))?, law.source))
+        let prediction = S::THEORETICAL_VALUES.iter().rfind(|prediction| prediction.of == of)?;
+        Some(((prediction.says)(plan, &self.cluster(cluster))?, prediction.source))
     }
 
     fn exploration(

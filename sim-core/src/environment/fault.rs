@@ -162,7 +162,7 @@ pub enum FaultKind {
         /// The affected nodes.
         machines: Vec<MachineId>,
         /// The kind of disk fault.
-        ails: DiskFault,
+        disk_fault: DiskFault,
     },
     /// Holds back the syncs of the nodes' disks, which all complete when the fault ends.
     DiskStalls {
@@ -180,7 +180,7 @@ pub enum FaultKind {
         /// The nodes that become Byzantine, each identified by its primary machine.
         machines: Vec<MachineId>,
         /// How the nodes misbehave, and towards whom.
-        lie: ByzantineAttack,
+        attack: ByzantineAttack,
     },
     /// Ends all `Partition`, `Cut`, `Clog` and `Link` faults.
     Heal,
@@ -190,12 +190,12 @@ impl FaultKind {
     /// The name of the fault in scenarios and traces.
     #[must_use]
     pub const fn name(&self) -> &'static str {
-        self.family().name()
+        self.category().name()
     }
 
     /// Returns the category under which this fault is counted.
     #[must_use]
-    pub const fn family(&self) -> FaultCategory {
+    pub const fn category(&self) -> FaultCategory {
         match self {
             Self::Partition { .. } => FaultCategory::Partition,
             Self::Cut { .. } => FaultCategory::Cut,
@@ -212,7 +212,7 @@ impl FaultKind {
             Self::Leave { .. } => FaultCategory::Leave,
             Self::ClockJump { .. } => FaultCategory::ClockJump,
             Self::ClockStops { .. } => FaultCategory::ClockStops,
-            Self::Disk { ails, .. } => ails.family(),
+            Self::Disk { disk_fault, .. } => disk_fault.category(),
             Self::DiskStalls { .. } => FaultCategory::DiskStalls,
             Self::Buggify { .. } => FaultCategory::Buggify,
             Self::Byzantine { .. } => FaultCategory::Byzantine,
@@ -224,7 +224,9 @@ impl FaultKind {
     /// identity. Otherwise, returns an empty slice.
     pub(crate) fn doubles(&self) -> &[MachineId] {
         match self {
-            Self::Byzantine { machines, lie } if lie.how == ByzantineBehaviour::Twins => machines,
+            Self::Byzantine { machines, attack } if attack.how == ByzantineBehaviour::Twins => {
+                machines
+            }
             _ => &[],
         }
     }
@@ -232,7 +234,7 @@ impl FaultKind {
     /// Whether this kind of fault has a duration, rather than being instantaneous.
     #[must_use]
     pub const fn has_an_end(&self) -> bool {
-        self.family().has_an_end()
+        self.category().has_an_end()
     }
 
     /// Returns the nodes, links or code site that the fault affects.
@@ -342,10 +344,10 @@ pub enum AvailabilityChange {
 /// ```
 /// use sim_core::internal::fault::{FaultCategory, FaultKind};
 ///
-/// let heal = FaultKind::Heal.family();
+/// let heal = FaultKind::Heal.category();
 /// assert_eq!((heal, heal.name()), (FaultCategory::Heal, "heal"));
 /// // Each category's discriminant is its index in the fault counters.
-/// assert!((0..).zip(FaultCategory::ALL).all(|(place, family)| family as usize == place));
+/// assert!((0..).zip(FaultCategory::ALL).all(|(place, category)| category as usize == place));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum FaultCategory {

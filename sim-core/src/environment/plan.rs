@@ -170,8 +170,8 @@ impl Plan {
     /// use sim_core::{MachineId, NodeId, Time};
     ///
     /// let mut plan = Plan::calm(3, Time::ZERO);
-    /// let lie = ByzantineAttack { how: ByzantineBehaviour::Twins, towards: None };
-    /// let kind = FaultKind::Byzantine { machines: vec![MachineId(1)], lie };
+    /// let attack = ByzantineAttack { how: ByzantineBehaviour::Twins, towards: None };
+    /// let kind = FaultKind::Byzantine { machines: vec![MachineId(1)], attack };
     /// plan.faults.push(Fault::new(Time::ZERO, None, kind));
     /// plan.add_twin_machines();
     /// assert_eq!(plan.twins, [NodeId(1)]);

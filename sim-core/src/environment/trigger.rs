@@ -124,9 +124,9 @@ pub enum TriggeredAction {
 impl TriggeredAction {
     /// Returns the category under which this action is counted in the fault statistics.
     #[must_use]
-    pub const fn family(&self) -> FaultCategory {
+    pub const fn category(&self) -> FaultCategory {
         match self {
-            Self::Fault(kind) => kind.family(),
+            Self::Fault(kind) => kind.category(),
             Self::CutStep => FaultCategory::Crash,
             Self::Tamper(MessageTampering::Drop) => FaultCategory::Drop,
             Self::Tamper(MessageTampering::Delay(_)) => FaultCategory::Delay,

@@ -96,7 +96,7 @@ pub enum Event<'a> {
     /// An event-triggered fault drops, delays or duplicates the message that is being sent.
     Tampered,
     /// A Byzantine node deviates from its protocol.
-    Lied {
+    Deviated {
         /// The machine on which the Byzantine node runs.
         machine: MachineId,
         /// The effects that the process would have produced if the node were honest.

@@ -211,13 +211,13 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     /// An event-triggered fault drops, delays or duplicates the message that is being sent.
     Tampered,
     /// A Byzantine node deviates from its protocol.
-    Lied {
+    Deviated {
         /// The machine on which the Byzantine node runs.
         machine: MachineId,
         /// The effects that the process would have produced if the node were honest.
         honest: &'a [Effect<P>],
         /// The effects that are actually applied, after the adversary has rewritten them.
-        lied: &'a [Effect<P>],
+        forged: &'a [Effect<P>],
     },
     /// A process crashed.
     Crashed {

@@ -95,8 +95,8 @@ impl RunCounters {
         *self = Self { kinds, reached, sprung, ..Self::default() };
     }
 
-    pub(crate) fn fault(&mut self, family: FaultCategory) {
-        self.faults[family as usize] += 1;
+    pub(crate) fn fault(&mut self, category: FaultCategory) {
+        self.faults[category as usize] += 1;
     }
 
     pub(crate) fn sprung(&mut self, trigger: usize) {

@@ -28,7 +28,7 @@ fn counts(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 fn corrupt(how: ByzantineBehaviour, towards: Option<&[u32]>) -> FaultKind {
     let towards = towards.map(|nodes| nodes.iter().map(|&node| NodeId(node)).collect());
-    FaultKind::Byzantine { machines: vec![MachineId(1)], lie: ByzantineAttack { how, towards } }
+    FaultKind::Byzantine { machines: vec![MachineId(1)], attack: ByzantineAttack { how, towards } }
 }
 
 /// Returns an environment in which n1 is Byzantine from 25 ms to 65 ms.

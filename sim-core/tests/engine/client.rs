@@ -464,9 +464,10 @@ fn under_a_permanent_fault_a_liveness_property_must_also_hold_at_the_end() {
     let never =
         Some("not satisfied within 300ms of the last fault: no node has stored 1".to_owned());
     assert_eq!(checked(&cut, None, 300, 500), never, "both windows end with the run");
-    let (machines, ails) = (vec![sim_core::MachineId(1)], DiskFault::Slow { fsync: ms(10).into() });
+    let (machines, disk_fault) =
+        (vec![sim_core::MachineId(1)], DiskFault::Slow { fsync: ms(10).into() });
     for kind in
-        [FaultKind::Leave { machines: machines.clone() }, FaultKind::Disk { machines, ails }]
+        [FaultKind::Leave { machines: machines.clone() }, FaultKind::Disk { machines, disk_fault }]
     {
         assert_eq!(checked(&kind, None, 500, 2_000), lost("500ms"), "{kind:?}");
     }

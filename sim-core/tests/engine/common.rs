@@ -187,13 +187,13 @@ fn describe<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> String {
         TraceEvent::Undelivered { to, from, why } => {
             format!("undelivered {} -> {} {why:?}", named(from), named(to))
         }
-        TraceEvent::FaultBegins { fault } => format!("{} begins", fault.kind.family().name()),
-        TraceEvent::FaultEnds { fault } => format!("{} ends", fault.kind.family().name()),
+        TraceEvent::FaultBegins { fault } => format!("{} begins", fault.kind.category().name()),
+        TraceEvent::FaultEnds { fault } => format!("{} ends", fault.kind.category().name()),
         TraceEvent::Sprung { machine: MachineId(me), .. } => format!("s{me}! springs a trap"),
         TraceEvent::Tampered => "tampered".to_owned(),
         TraceEvent::Ending { phase } => format!("ending {phase:?}"),
-        TraceEvent::Lied { machine: MachineId(me), honest, lied } => {
-            format!("s{me}! forges {lied:?} instead of {honest:?}")
+        TraceEvent::Deviated { machine: MachineId(me), honest, forged } => {
+            format!("s{me}! forges {forged:?} instead of {honest:?}")
         }
         TraceEvent::Crashed { machine: MachineId(me), cut: None } => format!("s{me}! crashes"),
         TraceEvent::Crashed { machine: MachineId(me), cut: Some((done, of)) } => {
@@ -291,8 +291,8 @@ pub(crate) fn crash(machine: u32) -> FaultKind {
     FaultKind::Crash { machines: vec![MachineId(machine)], mid_step: false }
 }
 
-pub(crate) fn disk_fault(machine: u32, ails: DiskFault) -> FaultKind {
-    FaultKind::Disk { machines: vec![MachineId(machine)], ails }
+pub(crate) fn disk_fault(machine: u32, disk_fault: DiskFault) -> FaultKind {
+    FaultKind::Disk { machines: vec![MachineId(machine)], disk_fault }
 }
 
 pub(crate) fn crash_mid_step(machine: u32) -> FaultKind {

@@ -206,8 +206,8 @@ fn a_full_disk_accepts_a_checkpoint_that_needs_no_more_room() {
 
 #[test]
 fn bit_rot_leaves_a_corrupt_record_and_a_lost_disk_is_found_empty() {
-    let found = |ails| {
-        let plan = with_permanent(disk(ms(5)), 50, disk_fault(0, ails));
+    let found = |fault| {
+        let plan = with_permanent(disk(ms(5)), 50, disk_fault(0, fault));
         let (run, _) = simulate(test_setup(1, &with_fault(plan, 60, 61, crash(0)), saves));
         run.process(MachineId(0)).unwrap().found.clone()
     };

@@ -126,7 +126,7 @@ fn a_kill_keeps_the_unsynced_writes_until_a_crash() {
 
 #[test]
 fn a_failing_disk_may_keep_some_of_the_writes() {
-    let kind = FaultKind::Disk { machines: vec![MachineId(0)], ails: DiskFault::Fails };
+    let kind = FaultKind::Disk { machines: vec![MachineId(0)], disk_fault: DiskFault::Fails };
     let refuses = Fault::new(ms(1), Some(ms(10)), kind);
     let some = [None, Some(0), Some(14), Some(28)].into();
     assert_eq!(all_found(EVERYTHING, 50, &[refuses]), some, "but none of them torn");
@@ -134,8 +134,8 @@ fn a_failing_disk_may_keep_some_of_the_writes() {
 
 #[test]
 fn a_full_disk_accepts_no_write_and_bit_rot_changes_a_sector() {
-    let disk = |at, until, ails| {
-        let kind = FaultKind::Disk { machines: vec![MachineId(0)], ails };
+    let disk = |at, until, disk_fault| {
+        let kind = FaultKind::Disk { machines: vec![MachineId(0)], disk_fault };
         Fault::new(ms(at), until, kind)
     };
     assert_eq!(all_found(EVERYTHING, 50, &[disk(1, Some(ms(60)), DiskFault::Full)]), [None].into());

@@ -71,7 +71,7 @@ mod flaw;
 mod highlight;
 mod hybrid;
 mod lamport;
-pub mod laws;
+pub mod predictions;
 mod quantities;
 mod renames;
 mod rules;

@@ -6,7 +6,7 @@ use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::laws::THEORETICAL_VALUES;
+use super::predictions::THEORETICAL_VALUES;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Request};
 use super::{

@@ -292,8 +292,11 @@ mod tests {
                     ring.owned().into_values().max().expect("ten nodes") as f64 / 2_f64.powi(64)
                 })
                 .sum();
-            let (mean, law) = (sum / rings as f64, largest_share(&[places; 10]));
-            assert!((mean / law - 1.0).abs() < 0.03, "{mean}, not {law}, with {places} places");
+            let (mean, prediction) = (sum / rings as f64, largest_share(&[places; 10]));
+            assert!(
+                (mean / prediction - 1.0).abs() < 0.03,
+                "{mean}, not {prediction}, with {places} places"
+            );
         }
     }
 }

@@ -12,7 +12,7 @@ use sim_protocol_parts::replies::ReplyConsistency;
 use sim_protocol_parts::weak_stores;
 
 use super::flaw::Flaw;
-use super::laws::THEORETICAL_VALUES;
+use super::predictions::THEORETICAL_VALUES;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Timer};
 use super::{

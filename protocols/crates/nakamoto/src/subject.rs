@@ -6,7 +6,7 @@ use sim_protocol_parts::words::parse_word;
 
 use super::checks::{ExactlyOnceShipment, ValidProofOfWork};
 use super::flaw::Flaw;
-use super::laws::THEORETICAL_VALUES;
+use super::predictions::THEORETICAL_VALUES;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{

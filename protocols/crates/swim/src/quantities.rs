@@ -27,7 +27,7 @@ type Run = RunOf<SwimSubject>;
 /// Returns the members that the scenario crashes permanently, with the time of each crash.
 fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
     let permanent = run.plan().faults.iter().filter(|fault| fault.until.is_none());
-    let crashes = permanent.filter(|fault| fault.kind.family().is_crash_or_kill());
+    let crashes = permanent.filter(|fault| fault.kind.category().is_crash_or_kill());
     crashes
         .flat_map(|fault| fault.kind.machines().iter().map(|machine| (NodeId(machine.0), fault.at)))
 }

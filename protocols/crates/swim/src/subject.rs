@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::checks::BoundedGossip;
 use super::flaw::Flaw;
-use super::laws::THEORETICAL_VALUES;
+use super::predictions::THEORETICAL_VALUES;
 use super::quantities::QUANTITIES;
 use super::wire::{ProbePayload, Timer};
 use super::{

@@ -215,14 +215,14 @@ pub struct RegisteredProtocol {
 impl RegisteredProtocol {
     /// The name, kind (`always` or `eventually`) and description of each property.
     pub fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)> {
-        let tense = |tense| match tense {
+        let kind = |kind| match kind {
             PropertyKind::EachStep | PropertyKind::History => "always",
             PropertyKind::Eventually => "eventually",
         };
         self.metadata
             .properties
             .iter()
-            .map(|property| (property.name, tense(property.tense), property.about))
+            .map(|property| (property.name, kind(property.kind), property.about))
             .collect()
     }
 

@@ -170,11 +170,11 @@ impl<'a> PropertyChecks<'a> {
     }
 
     fn liveness(&self) -> impl Iterator<Item = &'static str> {
-        self.scenario.outline().expect.eventually.iter().map(|(property, _)| *property)
+        self.scenario.settings().expect.eventually.iter().map(|(property, _)| *property)
     }
 
     fn expects_violation_of(&self, property: &str) -> bool {
-        self.scenario.outline().expect.violated.contains(&property)
+        self.scenario.settings().expect.violated.contains(&property)
     }
 
     /// Returns the invariants and liveness properties that held. An invariant only counts if the run reached its end.
@@ -305,7 +305,7 @@ impl<'a> PropertyChecks<'a> {
     /// Whether the limit on events is a requirement on the system, because the scenario lowers it or names its property.
     /// Otherwise it only protects the simulator.
     fn is_event_limit_required(&self) -> bool {
-        let settings = self.scenario.outline();
+        let settings = self.scenario.settings();
         settings.plan.limits.events < RunLimits::default().events
             || settings.expect.judges(builtin::NO_RUNAWAY)
     }

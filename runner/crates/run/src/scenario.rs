@@ -7,7 +7,7 @@ mod exploration;
 pub mod fault_windows;
 pub(crate) mod hidden;
 pub(crate) mod machines;
-mod outline;
+mod settings;
 mod start;
 pub(crate) mod startup;
 pub mod usage;
@@ -81,8 +81,8 @@ impl RunnableScenario {
     }
 
     /// The settings that do not depend on the protocol.
-    pub const fn outline(&self) -> &ScenarioSettings {
-        &self.scenario.outline
+    pub const fn settings(&self) -> &ScenarioSettings {
+        &self.scenario.settings
     }
 
     /// The rules that all seeds share. Only the ending differs between them: see [`rules_of`](Self::rules_of).
@@ -92,7 +92,7 @@ impl RunnableScenario {
 
     /// The names of the nodes.
     pub const fn names(&self) -> &NodeNames {
-        &self.outline().names
+        &self.settings().names
     }
 
     /// Returns the most verbose log level to include in a trace. For services, the default is `INFO`, because debug
@@ -143,7 +143,7 @@ impl RunnableScenario {
 
     /// Returns everything that the engine needs to run what a seed has drawn.
     pub(crate) fn inputs(&self, seed: u64, drawn: Case) -> RunInputs {
-        let expect = &self.outline().expect;
+        let expect = &self.settings().expect;
         let generated = self.scenario.generated_requests(&drawn, seed);
         let grace = drawn.grace;
         let limit = |property| Some(expect.within(property)?.saturating_add(grace));
@@ -162,13 +162,13 @@ impl RunnableScenario {
         }
         for property in &self.metadata.properties {
             let within = limit(property.name);
-            let is_demanded = match property.tense {
+            let is_demanded = match property.kind {
                 PropertyKind::EachStep => expect.judges(property.name),
                 PropertyKind::Eventually => within.is_some() && !drawn.skips_liveness,
                 PropertyKind::History => false,
             };
             if is_demanded {
-                inputs.demands.push(RequiredProperty { property: property.name, within });
+                inputs.properties.push(RequiredProperty { property: property.name, within });
             }
         }
         let must_serve =
@@ -183,7 +183,7 @@ impl RunnableScenario {
     fn schedule_with(&self, more: &[ScheduledDecision]) -> Option<Rc<RefCell<DecisionSchedule>>> {
         let asks = self.scenario.asks.iter();
         let times: Vec<Vec<_>> = asks.map(|asks| asks.iter().map(|ask| ask.at).collect()).collect();
-        let schedule = outline::schedule_with(self.outline(), &times, more)?;
+        let schedule = settings::schedule_with(self.settings(), &times, more)?;
         if self.values.is_service() && !self.draws_task_delays() {
             schedule.borrow_mut().fix_task_delays();
         }
@@ -195,7 +195,7 @@ impl RunnableScenario {
     /// A scenario with a `schedule` describes one specific interleaving, so tasks are only delayed where the schedule
     /// says so. This lets the shrinker remove a delay by deleting its schedule entry.
     pub(crate) fn draws_task_delays(&self) -> bool {
-        self.values.is_service() && self.outline().schedule.is_empty()
+        self.values.is_service() && self.settings().schedule.is_empty()
     }
 
     pub(crate) fn event_log_recorder(&self, inputs: &RunInputs) -> EventLogRecorder {
@@ -217,11 +217,11 @@ impl RunnableScenario {
     /// Returns the names of the properties of the given kind that this scenario checks.
     pub(crate) fn checked_properties(
         &self,
-        tense: PropertyKind,
+        kind: PropertyKind,
     ) -> impl Iterator<Item = &'static str> + '_ {
         let properties =
-            self.metadata.properties.iter().filter(move |property| property.tense == tense);
-        let expect = &self.outline().expect;
+            self.metadata.properties.iter().filter(move |property| property.kind == kind);
+        let expect = &self.settings().expect;
         properties.map(|property| property.name).filter(|property| expect.judges(property))
     }
 
@@ -235,7 +235,7 @@ impl RunnableScenario {
             scheduled: faults.kinds.clone(),
             fault_windows: fault_windows::of(self),
             required_actions: faults.actions.iter().copied().collect(),
-            may_end_early: !self.outline().plan.until.is_empty(),
+            may_end_early: !self.settings().plan.until.is_empty(),
             awaits_requests: !self.metadata.runs_programs
                 && !self.metadata.operations.is_empty()
                 && evidence.work != RequiredWork::Nothing,
@@ -271,7 +271,7 @@ impl RunnableScenario {
         let answers = self.scenario.answered_within.map(|_| builtin::ANSWERED_WITHIN);
         let mut properties: Vec<&str> =
             self.checked_properties(PropertyKind::History).chain(answers).collect();
-        properties.sort_by_key(|property| self.outline().expect.violated.contains(property));
+        properties.sort_by_key(|property| self.settings().expect.violated.contains(property));
         properties
     }
 
@@ -279,7 +279,7 @@ impl RunnableScenario {
     /// run that finished normally.
     pub(crate) fn step_properties(&self) -> Vec<&'static str> {
         let mut judged: Vec<&str> = self.checked_properties(PropertyKind::EachStep).collect();
-        let expect = &self.outline().expect;
+        let expect = &self.settings().expect;
         let builtin = [builtin::NO_PANIC, builtin::NO_RUNAWAY];
         judged.extend(builtin.into_iter().filter(|property| expect.judges(property)));
         judged.extend(self.scenario.restore_check.as_ref().map(|_| builtin::STATE_IS_RESTORED));
@@ -298,7 +298,7 @@ impl RunnableScenario {
     /// Returns whether the `run.until` condition stopped the run early, while a scripted request with an expected
     /// result was still unfinished.
     pub(crate) fn ended_before_script_finished(&self, simulation: &dyn Simulator) -> bool {
-        if self.scripted() == 0 || simulation.plan().end == self.outline().plan.end {
+        if self.scripted() == 0 || simulation.plan().end == self.settings().plan.end {
             return false;
         }
         let mut completed = 0;
@@ -311,20 +311,20 @@ impl RunnableScenario {
     /// The number of clients, including one for each node that the script submits requests to.
     pub(crate) fn clients(&self) -> u32 {
         let beside = u32::try_from(self.nodes_with_local_client().len()).unwrap_or(u32::MAX);
-        self.outline().plan.clients.count.saturating_add(beside)
+        self.settings().plan.clients.count.saturating_add(beside)
     }
 
     /// The IDs of the clients whose requests come from the script.
     pub fn scripted_clients(&self) -> Range<u32> {
-        let first = self.outline().plan.clients.count;
+        let first = self.settings().plan.clients.count;
         if self.scenario.asks.is_empty() { first..self.clients() } else { 0..u32::MAX }
     }
 
     /// Returns the maximum number of clients in a run. This can be unbounded, because an open-loop workload adds a
     /// client whenever all existing clients are busy.
     pub fn most_clients(&self) -> u32 {
-        let is_open = matches!(self.outline().plan.clients.pace, RequestPacing::Open { .. });
-        if is_open && !self.scenario.outline.plan.begins_when_free {
+        let is_open = matches!(self.settings().plan.clients.pace, RequestPacing::Open { .. });
+        if is_open && !self.scenario.settings.plan.begins_when_free {
             u32::MAX
         } else {
             self.clients()
@@ -342,14 +342,15 @@ impl RunnableScenario {
     /// Returns the quantities to measure. Their theoretical values are omitted if the scenario randomises its
     /// environment, because the predictions would not apply.
     pub(crate) fn measures(&self) -> Vec<MeasuredQuantity> {
-        let plan = &self.outline().plan;
+        let plan = &self.settings().plan;
         let cluster = self.scenario.configs.cluster(plan.nodes);
         let measure = |&name: &&'static str| {
-            let is_drawn = self.outline().swarm.is_some();
-            let law = if is_drawn { None } else { self.values.law(name, plan, &cluster) };
-            MeasuredQuantity { name, sort: QuantityKind::of(name, &self.metadata), law }
+            let is_drawn = self.settings().swarm.is_some();
+            let prediction =
+                if is_drawn { None } else { self.values.prediction(name, plan, &cluster) };
+            MeasuredQuantity { name, sort: QuantityKind::of(name, &self.metadata), prediction }
         };
-        self.outline().measure.iter().map(measure).collect()
+        self.settings().measure.iter().map(measure).collect()
     }
 
     /// Whether parsing the script line `line` gives an operation whose `Debug` output is `printed`.

@@ -150,7 +150,7 @@ pub fn may_stop_serving(plan: &Plan, metadata: &ProtocolMetadata) -> bool {
 impl CompiledScenario {
     /// Draws the environment and the faults of a seed.
     pub fn draw(&self, seed: u64) -> Case {
-        let (base, swarm) = (&self.outline.plan, self.outline.swarm.as_ref());
+        let (base, swarm) = (&self.settings.plan, self.settings.swarm.as_ref());
         let randomizer = self.generators.tactics.as_ref();
         let tactics = randomizer.zip(swarm).map(|(it, swarm)| it.tactics(swarm, base, seed));
         let inputs = Inputs { scenario: self, seed, keys: OnceCell::new(), tactics };
@@ -178,7 +178,7 @@ impl CompiledScenario {
     /// Returns the requests that `run`, which was drawn from `seed`, adds to the script.
     pub fn generated_requests(&self, run: &Case, seed: u64) -> Vec<GeneratedRequest<'_>> {
         let GeneratorSettings { tactics, actions, .. } = &self.generators;
-        let reads = tactics.iter().flat_map(|it| it.script(&self.outline.plan, &run.plan, seed));
+        let reads = tactics.iter().flat_map(|it| it.script(&self.settings.plan, &run.plan, seed));
         run.drawn_actions().map(|action| actions.request(action)).chain(reads).collect()
     }
 }
@@ -186,7 +186,7 @@ impl CompiledScenario {
 /// Draws the cluster, its settings and the faults for which [`SwarmSettings`] has ranges. This replaces the environment,
 /// so it comes first.
 fn draw_from_ranges(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut Case) {
-    let base = &inputs.scenario.outline.plan;
+    let base = &inputs.scenario.settings.plan;
     run.plan = match &inputs.tactics {
         Some(tactics) => tactics.draw_from_ranges(),
         None => swarm.draw(base, inputs.keys()),

@@ -597,7 +597,7 @@ fn with_explicit_retry(draft: CandidateScenario, catalogue: &Catalogue) -> Candi
     let is_default = draft.at(&path).is_none() && !draft.has("swarm");
     let prepared = is_default.then(|| draft.prepare(catalogue)).flatten();
     let retry =
-        prepared.filter(|it| !it.metadata.runs_programs).map(|it| it.outline().plan.clients.retry);
+        prepared.filter(|it| !it.metadata.runs_programs).map(|it| it.settings().plan.clients.retry);
     match retry.filter(is_lowered) {
         Some(retry) => draft.with_text(&path, retry.to_string()),
         None => draft,

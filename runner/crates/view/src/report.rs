@@ -84,7 +84,7 @@ impl<'a> SweepReport<'a> {
             text: &source.text,
             overrides: &source.overrides,
             protocol: scenario.metadata.name,
-            about: &scenario.outline().about,
+            about: &scenario.settings().about,
             prepared: scenario,
             summary,
             determinism: None,

@@ -61,10 +61,10 @@ pub fn write(
         scenario.run(seed, RunOptions::capturing(options).replaying(recording));
     let offending = report.offending_requests().iter().copied().collect();
     let outcome = single_run::on_its_own(scenario, report);
-    let (outline, constants) =
-        (scenario.outline(), scenario.outline().config_variations.describe(seed));
-    let often = outline.expect.often.iter().map(|(point, _)| point);
-    let expected_points = outline.expect.sometimes.iter().chain(often).map(|name| {
+    let (settings, constants) =
+        (scenario.settings(), scenario.settings().config_variations.describe(seed));
+    let often = settings.expect.often.iter().map(|(point, _)| point);
+    let expected_points = settings.expect.sometimes.iter().chain(often).map(|name| {
         let declared = scenario.metadata.points.iter().find(|point| point.name == *name);
         (*name, declared.map_or("", |point| point.about))
     });
@@ -75,11 +75,11 @@ pub fn write(
         opening: build_header(
             seed,
             &environment,
-            &outline.plan,
+            &settings.plan,
             (&constants, scenario.metadata.operations),
         ),
         messages: scenario.metadata.messages,
-        expected_violations: &outline.expect.violated,
+        expected_violations: &settings.expect.violated,
         expected_points: expected_points.collect(),
         scripted: scenario.scripted_clients(),
         offending,

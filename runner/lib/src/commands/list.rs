@@ -204,8 +204,8 @@ impl ListFormatter<'_> {
     fn properties(&self) -> Vec<String> {
         let own = self.protocol_tables(|entry| {
             let properties = entry.properties();
-            let of_tense = |tense: &str| {
-                let rows = properties.iter().filter(|property| property.1 == tense);
+            let of_kind = |kind: &str| {
+                let rows = properties.iter().filter(|property| property.1 == kind);
                 rows.map(|property| [property.0, property.2]).collect::<Vec<_>>()
             };
             let unchecked = entry
@@ -214,8 +214,8 @@ impl ListFormatter<'_> {
                 .iter()
                 .map(|request| [request.name, request.about]);
             vec![
-                (SAFETY, of_tense("always")),
-                (LIVENESS, of_tense("eventually")),
+                (SAFETY, of_kind("always")),
+                (LIVENESS, of_kind("eventually")),
                 (UNCHECKED_REPLIES, unchecked.collect()),
             ]
         });
@@ -371,7 +371,7 @@ fn about(catalogue: &Catalogue, file: &Path) -> (String, Style) {
     let prepared =
         catalogue.read(file).and_then(|source| catalogue.prepare(&source.without_warnings()));
     match prepared {
-        Ok(scenario) => (first_sentence(&scenario.outline().about), Style::new()),
+        Ok(scenario) => (first_sentence(&scenario.settings().about), Style::new()),
         Err(errors) => {
             let errors = errors.to_string();
             let first = errors.lines().next().unwrap_or_default();

@@ -77,13 +77,13 @@ impl ValueStore for Uninstalled<Box<dyn ValueStore + Send + Sync>> {
         self.0.tolerated_byzantine(cluster)
     }
 
-    fn law(
+    fn prediction(
         &self,
         of: &str,
         plan: &Plan,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)> {
-        self.0.law(of, plan, cluster)
+        self.0.prediction(of, plan, cluster)
     }
 
     fn exploration(

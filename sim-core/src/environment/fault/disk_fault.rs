@@ -31,7 +31,7 @@ pub enum DiskFault {
 impl DiskFault {
     /// Returns the fault's category. Scenarios, traces and counters refer to the fault by the name of this category.
     #[must_use]
-    pub const fn family(&self) -> FaultCategory {
+    pub const fn category(&self) -> FaultCategory {
         match self {
             Self::Fails => FaultCategory::DiskFails,
             Self::Full => FaultCategory::DiskFull,
@@ -44,7 +44,7 @@ impl DiskFault {
     /// Returns whether the fault is temporary. Faults that destroy data are permanent.
     #[must_use]
     pub const fn passes(&self) -> bool {
-        self.family().has_an_end()
+        self.category().has_an_end()
     }
 
     /// Whether the fault can make a sync fail, and so crash the process.

@@ -106,9 +106,10 @@ impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAda
                 TraceEvent::Sprung { machine, fault } => Event::Sprung { machine: *machine, fault },
                 TraceEvent::Tampered => Event::Tampered,
                 TraceEvent::Ending { phase } => Event::Ending { phase: *phase },
-                TraceEvent::Lied { machine, honest, lied } => {
-                    let (honest, forged) = (all(honest), all(lied));
-                    let event = Event::Lied { machine: *machine, honest: &honest, forged: &forged };
+                TraceEvent::Deviated { machine, honest, forged } => {
+                    let (honest, forged) = (all(honest), all(forged));
+                    let event =
+                        Event::Deviated { machine: *machine, honest: &honest, forged: &forged };
                     return self.0.happened(time, &event);
                 }
                 TraceEvent::Crashed { machine, cut } => {

@@ -173,11 +173,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             cx.choices_mut().forget();
         }
         if let (Some(trace), Some(honest)) = (&mut self.trace, honest) {
-            let lied = cx.effects();
+            let forged = cx.effects();
             // Messages need not implement `PartialEq`, so their `Debug` output is compared.
-            if format!("{honest:?}") != format!("{lied:?}") {
-                trace
-                    .happened(self.state.now, &TraceEvent::Lied { machine, honest: &honest, lied });
+            if format!("{honest:?}") != format!("{forged:?}") {
+                trace.happened(
+                    self.state.now,
+                    &TraceEvent::Deviated { machine, honest: &honest, forged },
+                );
             }
         }
     }

@@ -98,17 +98,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 }
             }
             FaultKind::Buggify { site } => self.context().arm(site),
-            FaultKind::Disk { machines, ails } => {
+            FaultKind::Disk { machines, disk_fault } => {
                 return self.each(kind, machines, &|sim, machine| {
-                    sim.nodes[machine.index()].disk.add_fault(number, *ails)
+                    sim.nodes[machine.index()].disk.add_fault(number, *disk_fault)
                 });
             }
             FaultKind::DiskStalls { machines } => {
                 return machines.iter().for_each(|&machine| self.begin_stall(number, machine));
             }
-            FaultKind::Byzantine { machines, lie } => {
+            FaultKind::Byzantine { machines, attack } => {
                 for &machine in machines {
-                    self.begin_corruption(number, machine, lie);
+                    self.begin_corruption(number, machine, attack);
                 }
                 return;
             }
@@ -117,7 +117,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 self.release_held();
             }
         }
-        self.state.counters.fault(kind.family());
+        self.state.counters.fault(kind.category());
     }
 
     fn undo_fault(&mut self, number: u32, kind: &FaultKind) {
@@ -161,9 +161,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 }
             }
             FaultKind::DiskStalls { .. } => self.end_sync_delay(number),
-            FaultKind::Byzantine { machines, lie } => {
+            FaultKind::Byzantine { machines, attack } => {
                 for &machine in machines {
-                    self.end_corruption(number, machine, lie);
+                    self.end_corruption(number, machine, attack);
                 }
             }
             FaultKind::BreakConnections { .. }
@@ -191,7 +191,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ) {
         for &machine in machines {
             if act(self, machine) {
-                self.state.counters.fault(kind.family());
+                self.state.counters.fault(kind.category());
             }
         }
     }

@@ -306,7 +306,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         reached.into_iter().for_each(|index| self.start_triggered(index, machine));
         let next = self.state.now.saturating_add(Duration::from_nanos(1));
         let crash = self.state.plan.faults.iter().zip(0..).skip(first).find(|(fault, _)| {
-            let is_crash = fault.kind.family().is_crash_or_kill();
+            let is_crash = fault.kind.category().is_crash_or_kill();
             is_crash && fault.at <= next && fault.kind.machines().contains(&machine)
         });
         match crash.filter(|_| DividedSteps::<P>::HOOKS.is_none() && self.may_crash(machine)) {

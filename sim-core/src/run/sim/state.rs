@@ -266,7 +266,7 @@ impl RunState {
 
 /// Whether a fault ends or pauses a process at time zero.
 fn hits_process_at_start(fault: &Fault) -> bool {
-    fault.kind.family().outage() == Some(AvailabilityChange::Begins) && fault.at == Time::ZERO
+    fault.kind.category().outage() == Some(AvailabilityChange::Begins) && fault.at == Time::ZERO
 }
 
 /// Returns whether a machine starts at time zero. Two kinds of machines are started by a fault instead: nodes that join

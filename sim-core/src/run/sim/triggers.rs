@@ -327,7 +327,7 @@ impl RunState {
     fn record_firing(&mut self, number: usize) {
         let TriggeredFault { rest, ref action, .. } = self.plan.triggers[number];
         if let TriggeredAction::Tamper(_) = action {
-            self.counters.fault(action.family());
+            self.counters.fault(action.category());
         }
         self.counters.sprung(number);
         self.last_fault = self.now;

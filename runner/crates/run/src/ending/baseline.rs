@@ -27,7 +27,7 @@ pub(crate) fn lasting_faults(run: &dyn Continuation, rule: &EndingRule) -> Optio
 }
 
 pub(crate) const fn changes_cluster(fault: &Fault) -> bool {
-    matches!(fault.kind.family(), FaultCategory::Start | FaultCategory::Upgrade)
+    matches!(fault.kind.category(), FaultCategory::Start | FaultCategory::Upgrade)
 }
 
 fn is_line_of(line: &ScriptedTask<TaskId, ResultId>, action: &PlannedAction) -> bool {

@@ -101,7 +101,7 @@ impl ClusterState {
             Needs::Undeclared => Vec::new(),
         };
         LastingFault {
-            fault: fault.map(|fault| (fault.kind.family(), fault.at)),
+            fault: fault.map(|fault| (fault.kind.category(), fault.at)),
             missing: missing.iter().map(|node| names.node(*node)).collect(),
             survives_sole_loss: (rule.sole_loss.as_ref())
                 .is_some_and(|it| matches!(missing[..], [node] if it.nodes.contains(&node))),
@@ -203,7 +203,7 @@ impl ClusterState {
             restarts.map(|machines| FaultKind::Restart { machines }),
         ];
         let disks = active_faults(run).filter(
-            |(_, fault)| matches!(fault.kind, FaultKind::Disk { ails, .. } if ails.may_refuse()),
+            |(_, fault)| matches!(fault.kind, FaultKind::Disk { disk_fault, .. } if disk_fault.may_refuse()),
         );
         let ended = disks.map(|(index, _)| EndingStep::EndFault(index));
         ended.chain(injected.into_iter().flatten().map(EndingStep::Inject)).collect()
@@ -242,8 +242,10 @@ fn damaged_disks(run: &dyn Continuation) -> Vec<bool> {
     let mut damaged = Vec::from_iter((0..run.plan().nodes).map(NodeId).map(by_action));
     damaged.resize(run.plan().machines() as usize, false);
     for fault in run.plan().faults.iter().filter(|fault| fault.at <= run.now()) {
-        if let FaultKind::Disk { machines, ails: DiskFault::Rots { .. } | DiskFault::Forgets } =
-            &fault.kind
+        if let FaultKind::Disk {
+            machines,
+            disk_fault: DiskFault::Rots { .. } | DiskFault::Forgets,
+        } = &fault.kind
         {
             machines.iter().for_each(|machine| damaged[machine.index()] = true);
         }
@@ -271,7 +273,7 @@ pub(crate) fn active_faults(run: &dyn Simulator) -> impl Iterator<Item = (u32, &
 pub(crate) fn is_degradation(kind: &FaultKind) -> bool {
     match kind {
         FaultKind::Link { link, .. } => link.loss != Probability::ALWAYS,
-        FaultKind::Disk { ails: DiskFault::Slow { .. }, .. }
+        FaultKind::Disk { disk_fault: DiskFault::Slow { .. }, .. }
         | FaultKind::DiskStalls { .. }
         | FaultKind::Buggify { .. } => true,
         _ => false,

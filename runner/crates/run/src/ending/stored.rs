@@ -272,7 +272,7 @@ fn contents(writes: Vec<Write>, is_real_time: bool) -> Contents {
 
 /// Returns the times at which a crash or a kill has begun.
 pub(super) fn crash_times(run: &dyn Continuation) -> BTreeSet<Time> {
-    let crashes = run.plan().faults.iter().filter(|it| it.kind.family().is_crash_or_kill());
+    let crashes = run.plan().faults.iter().filter(|it| it.kind.category().is_crash_or_kill());
     crashes.map(|fault| fault.at).filter(|at| *at <= run.now()).collect()
 }
 

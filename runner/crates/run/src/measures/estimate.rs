@@ -106,12 +106,12 @@ impl Estimate {
     /// if there is no prediction, or if the standard error is zero or unknown.
     #[must_use]
     pub fn deviation(&self) -> Option<f64> {
-        let (law, _) = self.measure.law?;
+        let (prediction, _) = self.measure.prediction?;
         let error = match self.measure.sort {
-            QuantityKind::Point => (law * (1.0 - law) / self.runs).sqrt(),
+            QuantityKind::Point => (prediction * (1.0 - prediction) / self.runs).sqrt(),
             QuantityKind::Share | QuantityKind::Number | QuantityKind::Lengths => self.error()?,
         };
-        (error > 0.0).then_some((self.value()? - law) / error)
+        (error > 0.0).then_some((self.value()? - prediction) / error)
     }
 
     /// Returns the deviation from the theoretical prediction, but only if it is so large that it would occur by chance
@@ -220,11 +220,14 @@ mod tests {
 
     fn estimate(
         sort: QuantityKind,
-        law: f64,
+        prediction: f64,
         readings: impl IntoIterator<Item = MeasuredValue>,
     ) -> Estimate {
-        let mut estimate =
-            Estimate::new(MeasuredQuantity { name: "x", sort, law: Some((law, "me")) });
+        let mut estimate = Estimate::new(MeasuredQuantity {
+            name: "x",
+            sort,
+            prediction: Some((prediction, "me")),
+        });
         readings.into_iter().for_each(|reading| estimate.add(&reading));
         estimate
     }

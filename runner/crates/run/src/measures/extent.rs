@@ -26,9 +26,9 @@ impl Extent {
     pub(crate) fn of_run(simulation: &dyn Simulator, runs_programs: bool) -> Self {
         use FaultCategory::{Clog, Crash, Cut, DiskSlow, DiskStalls, Kill, Partition, Pause};
         let end = simulation.now();
-        let longest_ns = |families: &[FaultCategory]| {
+        let longest_ns = |categories: &[FaultCategory]| {
             let faults = simulation.plan().faults.iter();
-            let faults = faults.filter(|fault| families.contains(&fault.kind.family()));
+            let faults = faults.filter(|fault| categories.contains(&fault.kind.category()));
             // Nothing shows what a node would do on its return from a fault that never ends.
             let lengths =
                 faults.filter_map(|it| Some(it.until.filter(|at| *at <= end)?.since(it.at)));

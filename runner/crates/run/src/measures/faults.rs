@@ -14,7 +14,7 @@ pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
         (FaultKind::Pause { machines }, FaultKind::Resume { machines: back }) => {
             machines.iter().all(|machine| back.contains(machine))
         }
-        (_, FaultKind::Restart { machines: back }) if earlier.family().is_crash_or_kill() => {
+        (_, FaultKind::Restart { machines: back }) if earlier.category().is_crash_or_kill() => {
             earlier.machines().iter().all(|machine| back.contains(machine))
         }
         (_, FaultKind::Heal) => {

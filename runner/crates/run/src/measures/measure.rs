@@ -13,7 +13,7 @@ pub struct MeasuredQuantity {
     /// The kind of quantity.
     pub sort: QuantityKind,
     /// The value that theory predicts and a citation for it, if the protocol provides them.
-    pub law: Option<(f64, &'static str)>,
+    pub prediction: Option<(f64, &'static str)>,
 }
 
 /// The value of a quantity that was measured in one run.

@@ -84,15 +84,15 @@ fn periods(faults: &[Fault], ended: Time) -> Vec<(FaultCategory, Range<Time>)> {
         let ends = repairs
             .iter()
             .filter(|repair| repair.at >= fault.at && is_ended_by(&fault.kind, &repair.kind));
-        let is_instant = fault.kind.family() == FaultCategory::Upgrade;
+        let is_instant = fault.kind.category() == FaultCategory::Upgrade;
         let until = fault.until.unwrap_or(if is_instant { fault.at } else { ended });
         let until = ends.map(|repair| repair.at).fold(until.min(ended), Time::min);
-        periods.push((fault.kind.family(), fault.at..until));
+        periods.push((fault.kind.category(), fault.at..until));
     }
     periods.retain(|(_, period)| !period.is_empty());
-    periods.sort_by_key(|(family, period)| (*family as usize, period.start));
-    periods.dedup_by(|(family, period), (kept_family, kept)| {
-        let overlaps = family == kept_family && period.start <= kept.end;
+    periods.sort_by_key(|(category, period)| (*category as usize, period.start));
+    periods.dedup_by(|(category, period), (kept_category, kept)| {
+        let overlaps = category == kept_category && period.start <= kept.end;
         if overlaps {
             kept.end = kept.end.max(period.end);
         }
@@ -129,9 +129,9 @@ impl TimeSeries {
         let width = self.width().as_nanos();
         self.grow_to((last / width) as usize + 1);
         self.spread(Time::ZERO..run.ended, |interval, nanos| interval.simulated_ns += nanos);
-        for (family, period) in &run.faults {
+        for (category, period) in &run.faults {
             self.spread(period.clone(), |interval, nanos| {
-                *interval.faulty_ns.entry(family.name().into()).or_default() += nanos;
+                *interval.faulty_ns.entry(category.name().into()).or_default() += nanos;
             });
         }
         for (ended, class, latency) in &run.requests {
@@ -210,8 +210,8 @@ impl IntervalTotals {
         self.simulated_ns += other.simulated_ns;
         self.refused += other.refused;
         self.unknown += other.unknown;
-        for (family, nanos) in &other.faulty_ns {
-            *self.faulty_ns.entry(family.clone()).or_default() += nanos;
+        for (category, nanos) in &other.faulty_ns {
+            *self.faulty_ns.entry(category.clone()).or_default() += nanos;
         }
         for (bucket, count) in &other.latencies {
             *self.latencies.entry(*bucket).or_default() += count;

@@ -16,13 +16,13 @@ use crate::scenario::expectations::Expectations;
 impl RunnableScenario {
     /// The range of seeds that the scenario runs by default.
     pub fn seeds(&self) -> Range<u64> {
-        self.outline().seeds.clone()
+        self.settings().seeds.clone()
     }
 
     /// The properties, coverage points and measurements that the scenario expects.
     pub fn expectations(&self) -> Expectations {
         let words = ProtocolVocabulary::new(&self.metadata);
-        super::outline::expectations(&self.scenario, words, self.measures(), self.scripted())
+        super::settings::expectations(&self.scenario, words, self.measures(), self.scripted())
     }
 
     /// The scenario's invariants, which are checked after every step and not only at the end of a run.
@@ -38,7 +38,7 @@ impl RunnableScenario {
         if self.metadata.roles.len() < 2 {
             return None;
         }
-        let plan = &self.outline().plan;
+        let plan = &self.settings().plan;
         let cluster = self.scenario.configs.cluster(plan.nodes);
         let cluster = cluster.with_regions(&plan.network.regions.of);
         let mut roles = None;
@@ -54,8 +54,8 @@ impl RunnableScenario {
     /// The clients' timeout, if they give up before the limit of `reply`. A request that a fault leaves stuck then never
     /// becomes overdue.
     pub fn timeout_below_reply_limit(&self) -> Option<Duration> {
-        let timeout = self.outline().plan.clients.timeout;
-        (timeout <= self.outline().expect.within(builtin::REPLY)?).then_some(timeout)
+        let timeout = self.settings().plan.clients.timeout;
+        (timeout <= self.settings().expect.within(builtin::REPLY)?).then_some(timeout)
     }
 
     /// The kinds of requests whose replies no property checks. There are none if the scenario sends no requests.
@@ -76,20 +76,20 @@ impl RunnableScenario {
 
     /// The fault model of the written cluster.
     pub fn configured_fault_model(&self) -> FaultModel {
-        let cluster = self.scenario.configs.cluster(self.outline().plan.nodes);
+        let cluster = self.scenario.configs.cluster(self.settings().plan.nodes);
         self.values.fault_model(&cluster).unwrap_or(self.metadata.fault_model)
     }
 
     /// The cluster sizes that the scenario's swarm draws from, which may be none. `None` if it has no swarm.
     pub fn drawn_sizes(&self) -> Option<Vec<u32>> {
-        Some(self.outline().swarm.as_ref()?.node_count.clone())
+        Some(self.settings().swarm.as_ref()?.node_count.clone())
     }
 
     /// Describes the cluster size and the protocol settings that a seed draws, if they vary.
     pub fn drawn(&self, seed: u64) -> Option<String> {
-        let sizes = &self.outline().swarm.as_ref()?.node_count;
+        let sizes = &self.settings().swarm.as_ref()?.node_count;
         let size = sim_text::words::many(self.scenario.draw(seed).plan.nodes.into(), "node");
-        match self.outline().config_variations.describe(seed).as_str() {
+        match self.settings().config_variations.describe(seed).as_str() {
             "" => (sizes.len() > 1).then_some(size),
             settings => Some(format!("{size}, {settings}")),
         }
@@ -97,7 +97,7 @@ impl RunnableScenario {
 
     /// The IDs of the clients that send the script's requests `through` a node.
     pub fn local_clients(&self) -> Range<u32> {
-        self.outline().plan.clients.count..self.clients()
+        self.settings().plan.clients.count..self.clients()
     }
 
     /// Whether any node runs a program directly on the host's processor.

@@ -37,29 +37,29 @@ impl RunnableScenario {
 
     /// Returns the evidence that the scenario's properties of histories need, or `None` if it is exempt.
     pub(crate) fn evidence_rule(&self) -> Option<EvidenceRule> {
-        let (scenario, outline) = (&self.scenario, self.outline());
+        let (scenario, settings) = (&self.scenario, self.settings());
         let assertions = Some(builtin::ASSERTIONS)
-            .filter(|it| outline.expect.judges(it) && self.values.declarations().is_some());
+            .filter(|it| settings.expect.judges(it) && self.values.declarations().is_some());
         let properties: Vec<_> =
             self.checked_properties(PropertyKind::History).chain(assertions).collect();
         if self.is_exempt_from_evidence()
-            || outline.plan.clients.count == 0
+            || settings.plan.clients.count == 0
             || properties.is_empty()
         {
             return None;
         }
-        let cluster = scenario.configs.cluster(outline.plan.nodes);
+        let cluster = scenario.configs.cluster(settings.plan.nodes);
         let model = self.values.fault_model(&cluster).unwrap_or(self.metadata.fault_model);
         let mut unanswered = [model.unanswered, model.unsupported].concat();
         // A swarm may never draw the written config. Where a drawn one supports an operation, the ending requires it.
-        let drawn = self.values.fault_model(&scenario.configs_of(0).cluster(outline.plan.nodes));
+        let drawn = self.values.fault_model(&scenario.configs_of(0).cluster(settings.plan.nodes));
         unanswered.extend(drawn.iter().flat_map(|model| model.unsupported));
         Some(EvidenceRule { properties, unanswered })
     }
 
     /// Returns whether the nodes must communicate. Without clients, nothing else shows that they worked.
     pub(crate) fn message_rule(&self) -> MessageRule {
-        let is_exempt = self.is_exempt_from_evidence() || self.outline().plan.nodes < 2;
+        let is_exempt = self.is_exempt_from_evidence() || self.settings().plan.nodes < 2;
         match (is_exempt, self.rules().evidence.needs_messages) {
             (true, _) => MessageRule::Exempt,
             (false, false) => MessageRule::Expected,

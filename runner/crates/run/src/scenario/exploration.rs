@@ -49,7 +49,7 @@ fn exploration(
              `impl Subject`, set `EXPLORE` to `Some(Exploration::of)` instead."
         ));
     }
-    let Some(bounds) = &scenario.outline.explore else {
+    let Some(bounds) = &scenario.settings.explore else {
         let timer = metadata.timers.first().map(|timer| format!("timers: {{ {timer}: 2 }}, "));
         let example = format!("explore: {{ {}crashes: 1 }}", timer.unwrap_or_default());
         return Err(format!(
@@ -64,7 +64,7 @@ fn exploration(
     if !scenario.client_expectations.is_empty() {
         return Err("an exhaustive search has no `clients`, so it cannot check the `expect` of a request with `by`: use `through`".into());
     }
-    let plan = &scenario.outline.plan;
+    let plan = &scenario.settings.plan;
     let cluster = scenario.configs.cluster(plan.nodes).with_regions(&plan.network.regions.of);
     if let Some(name) = properties.iter().find(|name| values.is_cluster_invariant(name, &cluster)) {
         return Err(format!(

@@ -21,9 +21,9 @@ pub(crate) fn of(scenario: &RunnableScenario) -> Vec<FaultWindow> {
     if scenario.clients() == 0 {
         return Vec::new();
     }
-    let (outline, plan) = (scenario.outline(), &scenario.outline().plan);
+    let (settings, plan) = (scenario.settings(), &scenario.settings().plan);
     let (faults, repairs): (Vec<&Fault>, Vec<&Fault>) =
-        plan.faults.iter().partition(|fault| is_disruptive(fault.kind.family()));
+        plan.faults.iter().partition(|fault| is_disruptive(fault.kind.category()));
     let timed = faults.iter().map(|fault| {
         let later = &repairs[repairs.partition_point(|repair| repair.at < fault.at)..];
         let repaired = || Some(later.iter().find(|it| is_ended_by(&fault.kind, &it.kind))?.at);
@@ -35,7 +35,7 @@ pub(crate) fn of(scenario: &RunnableScenario) -> Vec<FaultWindow> {
     });
     // The engine does not record when a trigger fired, so this is the whole period in which its fault can be active.
     let triggered =
-        plan.triggers.iter().zip(&outline.triggers).map(|(trigger, (line, _))| FaultWindow {
+        plan.triggers.iter().zip(&settings.triggers).map(|(trigger, (line, _))| FaultWindow {
             from: trigger.from,
             until: if trigger.lasting.is_some() { trigger.until } else { Time::MAX },
             name: format!("the fault on line {line}"),

@@ -18,7 +18,7 @@ impl RunnableScenario {
     ) -> T {
         let adjust = |setup: &mut RunSetup| {
             adjust(setup);
-            setup.inputs.demands.clear();
+            setup.inputs.properties.clear();
             setup.inputs.plan.reply_within = None;
             setup.inputs.script.iter_mut().for_each(|line| line.expect = None);
             setup.inputs.client_expectations.clear();

@@ -27,7 +27,7 @@ const INTERVAL: Duration = Duration::from_millis(100);
 pub(crate) fn measure(runs: &RunnableScenario, patience: Duration) -> Option<MeasuredStartup> {
     let adjust = |RunSetup { inputs, actions, schedule, .. }: &mut RunSetup| {
         let plan = &mut inputs.plan;
-        if let Some((_, slowest)) = runs.outline().swarm.as_ref().and_then(|swarm| swarm.fsync) {
+        if let Some((_, slowest)) = runs.settings().swarm.as_ref().and_then(|swarm| swarm.fsync) {
             plan.disk.fsync = DelayDistribution::Fixed(slowest);
         }
         plan.end = plan.clients.from.saturating_add(LONGEST_WAIT).saturating_add(patience);

@@ -140,7 +140,7 @@ impl<'a> RunChecker<'a> {
 
         let (rule, (outcome, findings)) = (begun.ending.as_deref(), ending.unzip());
         let mut findings = findings.unwrap_or_default();
-        if runs.outline().plan.clients.count == 0 {
+        if runs.settings().plan.clients.count == 0 {
             match period.zip(SmokeRequests::of(simulation, &machines)) {
                 Some((period, smoke)) => smoke.measure_fault(&period, &mut report.service),
                 None => recovery::continue_into_ending(report, findings.readiness),

@@ -96,7 +96,7 @@ impl RunnableScenario {
         // order, starting after the workload's clients.
         let beside: Vec<_> = self.nodes_with_local_client().into_iter().collect();
         let sender = |operation: &Operation| {
-            let place = operation.client().0.checked_sub(self.outline().plan.clients.count);
+            let place = operation.client().0.checked_sub(self.settings().plan.clients.count);
             match place.and_then(|place| beside.get(place as usize)) {
                 Some(node) => self.names().node(*node),
                 None => self.names().client(operation.client()),

@@ -35,7 +35,7 @@ pub(crate) struct Statistics<'a> {
 
 impl<'a> Statistics<'a> {
     pub(crate) fn new(scenario: &'a RunnableScenario) -> Self {
-        let measure = scenario.outline().measure.iter();
+        let measure = scenario.settings().measure.iter();
         Self {
             scenario,
             meters: measure.map(|name| QuantitySource::of(name, &scenario.metadata)).collect(),
@@ -67,7 +67,7 @@ impl<'a> Statistics<'a> {
         if let Some(smoke) = SmokeRequests::of(simulation, machines) {
             smoke.measure(&mut service);
         }
-        if self.scenario.outline().swarm.is_some() {
+        if self.scenario.settings().swarm.is_some() {
             service.extent = Extent::of_run(simulation, self.scenario.metadata.runs_programs);
         }
         let round_trips = self.round_trips.borrow().round_trips();

@@ -215,13 +215,13 @@ fn settings(environment: &EnvironmentWithNames, kind: &FaultKind) -> String {
             let far = length(Duration::from_nanos(by_nanos.unsigned_abs()));
             format!("{far} {}", if *by_nanos < 0 { "back" } else { "ahead" })
         }
-        FaultKind::Disk { ails: DiskFault::Slow { fsync }, .. } => delay(*fsync),
-        FaultKind::Disk { ails: DiskFault::Rots { place }, .. } => match *place {
+        FaultKind::Disk { disk_fault: DiskFault::Slow { fsync }, .. } => delay(*fsync),
+        FaultKind::Disk { disk_fault: DiskFault::Rots { place }, .. } => match *place {
             Probability::NEVER => "the oldest".into(),
             Probability::ALWAYS => "the newest".into(),
             _ => "a".into(),
         },
-        FaultKind::Byzantine { lie, .. } => behaviour(environment, lie),
+        FaultKind::Byzantine { attack, .. } => behaviour(environment, attack),
         _ => String::new(),
     }
 }
@@ -232,12 +232,12 @@ pub(crate) fn triggered_fault(environment: &EnvironmentWithNames, fault: &Fault)
 }
 
 /// Describes how a Byzantine node misbehaves and which nodes it targets.
-fn behaviour(environment: &EnvironmentWithNames, lie: &ByzantineAttack) -> String {
-    let to = |preposition: &str| match &lie.towards {
+fn behaviour(environment: &EnvironmentWithNames, attack: &ByzantineAttack) -> String {
+    let to = |preposition: &str| match &attack.towards {
         Some(nodes) => format!(" {preposition} {}", environment.set(nodes)),
         None => String::new(),
     };
-    match lie.how {
+    match attack.how {
         ByzantineBehaviour::Mute => format!("sends nothing{}", to("to")),
         ByzantineBehaviour::Late(late) => {
             format!("its messages{} arrive {} late", to("to"), length(late))
@@ -326,7 +326,7 @@ pub fn headline(event: &Event<'_>) -> String {
         Event::FaultEnds { fault } => fault_ends(&environment, &fault.kind),
         Event::Sprung { fault, .. } => triggered_fault(&environment, fault),
         Event::Tampered => "a trap tampers with the message".into(),
-        Event::Lied { machine, .. } => format!("{} deviates", environment.machine(*machine)),
+        Event::Deviated { machine, .. } => format!("{} deviates", environment.machine(*machine)),
         Event::Crashed { machine, .. } => format!("{} crash", environment.machine(*machine)),
         Event::DiskLost { machine, writes } => {
             format!("{} disk {}", environment.machine(*machine), lost(&environment, writes))

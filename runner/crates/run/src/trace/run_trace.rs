@@ -238,7 +238,7 @@ pub enum Effect {
     /// A client operation completes.
     Completed(RequestId),
     /// A Byzantine node deviates from the protocol. Contains a description of the deviation.
-    Lies(String),
+    Deviates(String),
     /// A log message that a handler emitted through `tracing`.
     Note(String),
 }

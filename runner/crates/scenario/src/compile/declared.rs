@@ -41,7 +41,7 @@ pub(crate) fn opt_in_properties(
 ) -> Vec<&'static str> {
     let mut names = metadata.opt_in_properties.to_vec();
     if values.declarations().is_some_and(|it| it.serves_workloads == Some(false)) {
-        let of_history = metadata.properties.iter().filter(|it| it.tense == PropertyKind::History);
+        let of_history = metadata.properties.iter().filter(|it| it.kind == PropertyKind::History);
         names.extend(of_history.map(|it| it.name));
     }
     names

@@ -52,7 +52,7 @@ pub(super) fn unread_data(
     metadata: &ProtocolMetadata,
 ) -> Option<String> {
     let ending = rules.ending.as_ref()?;
-    let mut of_history = metadata.properties.iter().filter(|it| it.tense == PropertyKind::History);
+    let mut of_history = metadata.properties.iter().filter(|it| it.kind == PropertyKind::History);
     let is_decided = ending.lists_durable
         || ending.allows_data_loss
         || of_history.any(|it| expect.judges(it.name));

@@ -35,7 +35,7 @@ const OPERAND: &str = "a fault builder only reads the operand type that its defi
 impl FaultEntryCompiler<'_, '_> {
     /// Builds the engine faults for an entry that has a fixed start time.
     pub(super) fn faults(&mut self) -> Vec<FaultKind> {
-        let fault = match self.named.kind.family {
+        let fault = match self.named.kind.category {
             FaultCategory::Partition => match self.named.kind.operand {
                 FaultOperandKind::Nodes => self.isolation(),
                 _ => self.partition(),
@@ -77,7 +77,7 @@ impl FaultEntryCompiler<'_, '_> {
 
     /// Builds the actions for a fault entry that is triggered by a protocol event rather than starting at a fixed time.
     pub(super) fn actions(&mut self) -> Vec<TriggeredAction> {
-        let tampering = match self.named.kind.family {
+        let tampering = match self.named.kind.category {
             FaultCategory::Drop => self.is_true().then_some(MessageTampering::Drop),
             FaultCategory::Delay => self.length().map(MessageTampering::Delay),
             FaultCategory::Copy => self.length().map(MessageTampering::Copy),
@@ -192,7 +192,11 @@ impl FaultEntryCompiler<'_, '_> {
     fn link(&mut self) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
         let FaultOperand::Link(arrow) = &self.named.value else { unreachable!("{OPERAND}") };
         let word = self.diagnostics.word(&self.named.span, &section(arrow)?.0);
-        self.topology.arrow(self.diagnostics, &word, self.named.kind.family == FaultCategory::Link)
+        self.topology.arrow(
+            self.diagnostics,
+            &word,
+            self.named.kind.category == FaultCategory::Link,
+        )
     }
 
     /// Builds one fault for each named `buggify` site, which is a place where the protocol can take an unlikely path.
@@ -264,7 +268,7 @@ impl FaultEntryCompiler<'_, '_> {
 
     /// Returns the fault that covers every declared node and client, if the entry is `link: all`.
     pub(super) fn on_all_links(&self) -> Option<FaultKind> {
-        (self.named.kind.family == FaultCategory::Link && self.names_all_links()).then(|| {
+        (self.named.kind.category == FaultCategory::Link && self.names_all_links()).then(|| {
             let (all, link) =
                 (all_endpoints(self.topology), changed(self.network.link, &self.link_change()));
             FaultKind::Link { from: all.clone(), to: all, link }
@@ -391,9 +395,9 @@ impl FaultEntryCompiler<'_, '_> {
         Some(FaultKind::ClockJump { machines: machines?, by_nanos })
     }
 
-    fn disks(&mut self, ails: fn(&mut Self) -> Option<DiskFault>) -> Option<FaultKind> {
-        let (machines, ails) = (self.machines(), ails(self));
-        Some(FaultKind::Disk { machines: machines?, ails: ails? })
+    fn disks(&mut self, disk_fault: fn(&mut Self) -> Option<DiskFault>) -> Option<FaultKind> {
+        let (machines, disk_fault) = (self.machines(), disk_fault(self));
+        Some(FaultKind::Disk { machines: machines?, disk_fault: disk_fault? })
     }
 
     fn slow_disk(&mut self) -> Option<DiskFault> {
@@ -451,7 +455,7 @@ impl FaultEntryCompiler<'_, '_> {
         }
         Some(FaultKind::Byzantine {
             machines: machines?,
-            lie: ByzantineAttack { how: all[0], towards },
+            attack: ByzantineAttack { how: all[0], towards },
         })
     }
 }

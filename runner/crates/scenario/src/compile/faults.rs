@@ -242,12 +242,12 @@ fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultTypeDefinitio
             reject(key, &format!("it only applies to {}", owner.noun_phrase()));
         }
     }
-    if kind.family.outage().is_none() {
+    if kind.category.outage().is_none() {
         reject("allow_overlap", "it only applies to faults that stop or start a process");
     }
     // Skip faults that tamper with a single message. These faults must have a `when` key, and the validation of `when`
     // already rejects `until`.
-    if !kind.family.has_an_end() && !kind.tampers() {
+    if !kind.category.has_an_end() && !kind.tampers() {
         reject("until", "this fault is instantaneous");
     }
 }

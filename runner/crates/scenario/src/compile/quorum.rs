@@ -84,7 +84,7 @@ pub(super) fn quorum(
 /// bring a node back.
 pub(super) fn remains(plan: &Plan, needed: usize) -> bool {
     let repairs = |trigger: &TriggeredFault| {
-        trigger.action.family().outage() == Some(AvailabilityChange::Ends)
+        trigger.action.category().outage() == Some(AvailabilityChange::Ends)
     };
     plan.triggers.iter().any(repairs)
         || QuorumChecker { plan, needed }.shortfall(plan.last_fault(), plan.end, None).is_none()
@@ -104,7 +104,7 @@ fn may_change_members(
         lines.iter().filter_map(|line| line.value.as_ref()?.task.as_ref()?.value.as_deref());
     let mix = section(&document.clients).and_then(|clients| section(&clients.mix));
     let mix = mix.into_iter().flat_map(|mix| &mix.0).filter_map(|(name, _)| name.value.as_deref());
-    let leaves = |fault: &Fault| fault.kind.family() == FaultCategory::Leave;
+    let leaves = |fault: &Fault| fault.kind.category() == FaultCategory::Leave;
     !plan.late.is_empty() || plan.faults.iter().any(leaves) || tasks.chain(mix).any(is_order)
 }
 
@@ -172,7 +172,7 @@ struct Connectivity<'a> {
 impl<'a> Connectivity<'a> {
     fn apply(&mut self, change: &FaultEvent<'a>) {
         let FaultEvent { begins, number, fault: Fault { until, kind, .. }, .. } = *change;
-        match (kind.family(), kind.targets()) {
+        match (kind.category(), kind.targets()) {
             (FaultCategory::Heal, _) => self.apart.clear(),
             // A degraded link still counts as connected.
             (FaultCategory::Link, _) => {}
@@ -180,9 +180,9 @@ impl<'a> Connectivity<'a> {
                 self.apart.retain(|(known, _)| *known != number);
                 self.apart.extend(begins.then_some((number, links)));
             }
-            (family, _) => {
-                let Some(outage) = family.outage() else { return };
-                let is_over_at_once = family == FaultCategory::Upgrade && until.is_none();
+            (category, _) => {
+                let Some(outage) = category.outage() else { return };
+                let is_over_at_once = category == FaultCategory::Upgrade && until.is_none();
                 for machine in kind.machines() {
                     if let Some(up) = self.up.get_mut(machine.index()) {
                         *up = outage == AvailabilityChange::Ends || !begins || is_over_at_once;

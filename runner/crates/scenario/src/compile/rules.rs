@@ -27,12 +27,12 @@ pub(super) fn required_faults(
     };
     let triggered = plan.triggers.iter().zip(&plan.entries).filter(|(_, it)| it.number < entries);
     let triggered = triggered.filter_map(|(trigger, _)| match &trigger.action {
-        TriggeredAction::Fault(kind) => Some(kind.family()).filter(is_revival),
+        TriggeredAction::Fault(kind) => Some(kind.category()).filter(is_revival),
         _ => None,
     });
     RequiredFaults {
         entries,
-        kinds: timed.map(|placed| placed.fault.kind.family()).chain(triggered).collect(),
+        kinds: timed.map(|placed| placed.fault.kind.category()).chain(triggered).collect(),
         triggers: plan.entries.iter().filter(|trigger| trigger.number < entries).count(),
         script_lines: required_script_lines(document),
         actions,

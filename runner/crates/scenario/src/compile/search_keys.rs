@@ -11,11 +11,11 @@ use crate::read::yaml;
 impl CompiledScenario {
     /// The orders in which a search must deliver messages to cover the scenario's network.
     pub fn link_order(&self) -> LinkOrder {
-        let network = &self.outline.plan.network;
+        let network = &self.settings.plan.network;
         let mut links = network.overrides.values().chain([&network.link]);
-        if !self.outline.plan.traffic.ordered {
+        if !self.settings.plan.traffic.ordered {
             LinkOrder::Any
-        } else if self.outline.plan.traffic.resets.is_some()
+        } else if self.settings.plan.traffic.resets.is_some()
             || links.any(|it| it.loss != Probability::NEVER)
         {
             LinkOrder::LossyFifo

@@ -51,7 +51,7 @@ pub(super) fn triggered_fault(
         let what = format!("`{}` does not support `when`", kind.key);
         diagnostics.error(&named.span, what, set("at", "2s").and(remove("when")));
     }
-    if let Some(span) = span(&keys.lasting).filter(|_| !kind.family.has_an_end()) {
+    if let Some(span) = span(&keys.lasting).filter(|_| !kind.category.has_an_end()) {
         let what = format!("{} does not accept the key `lasting`", kind.noun_phrase());
         diagnostics.error(&span, what, remove("lasting").because("this fault is instantaneous"));
     }

@@ -16,10 +16,10 @@ const MAX_LISTED: usize = 15;
 pub(crate) fn unvaried(
     tree: &Node,
     metadata: &ProtocolMetadata,
-    outline: &ScenarioSettings,
+    settings: &ScenarioSettings,
     generators: &GeneratorSettings,
 ) -> Vec<String> {
-    let ScenarioSettings { swarm: Some(swarm), plan, config_variations, .. } = outline else {
+    let ScenarioSettings { swarm: Some(swarm), plan, config_variations, .. } = settings else {
         return Vec::new();
     };
     let tactics = generators.tactics.as_ref();
@@ -28,18 +28,19 @@ pub(crate) fn unvaried(
     if swarm.node_count.iter().all(|other| *other == size) {
         fixed.push(format!("cluster size ({})", many(size.into(), "node")));
     }
-    let planned = plan.faults.iter().map(|Fault { kind, .. }| kind.family());
-    let triggered = plan.triggers.iter().map(|trigger| trigger.action.family());
+    let planned = plan.faults.iter().map(|Fault { kind, .. }| kind.category());
+    let triggered = plan.triggers.iter().map(|trigger| trigger.action.category());
     let jumps = generators.clock_jumps.as_ref().map(|_| FaultCategory::ClockJump);
     let kills = (!generators.kill_share.is_never()).then_some(FaultCategory::Kill);
-    let mut families: Vec<FaultCategory> =
-        planned.chain(triggered).chain(swarm.families()).chain(jumps).chain(kills).collect();
+    let mut categories: Vec<FaultCategory> =
+        planned.chain(triggered).chain(swarm.categories()).chain(jumps).chain(kills).collect();
     let disables_minority = !swarm.remains.is_never();
     if disables_minority || swarm.triggers.is_some() {
-        families.extend([FaultCategory::Crash, FaultCategory::Pause, FaultCategory::Partition]);
-        families.extend((disables_minority || tactics.is_some()).then_some(FaultCategory::Cut));
+        categories.extend([FaultCategory::Crash, FaultCategory::Pause, FaultCategory::Partition]);
+        categories.extend((disables_minority || tactics.is_some()).then_some(FaultCategory::Cut));
     }
-    let has_any = |wanted: &[FaultCategory]| wanted.iter().any(|family| families.contains(family));
+    let has_any =
+        |wanted: &[FaultCategory]| wanted.iter().any(|category| categories.contains(category));
     let (network, clocks) = (&plan.network, &plan.clocks);
     let latencies = network.overrides.values().map(|link| &link.latency);
     let latency_varies = swarm.latency.is_some()
@@ -88,16 +89,16 @@ pub(crate) fn unvaried(
     }
 
     let has_disk_errors = has_any(&[FaultCategory::DiskFails, FaultCategory::DiskFull]);
-    let name = |family: FaultCategory| match family {
+    let name = |category: FaultCategory| match category {
         FaultCategory::Crash if has_disk_errors => "crash (except after disk errors)",
         FaultCategory::Upgrade => "upgrade (new config)",
         FaultCategory::Start => "start (late node)",
         FaultCategory::Leave => "leave (node gone)",
-        _ => family.name(),
+        _ => category.name(),
     };
-    let absent = FaultCategory::ALL.into_iter().filter(|family| !families.contains(family));
+    let absent = FaultCategory::ALL.into_iter().filter(|category| !categories.contains(category));
     let left_out: Vec<&str> =
-        absent.filter(|family| is_a_gap(*family, metadata)).map(name).collect();
+        absent.filter(|category| is_a_gap(*category, metadata)).map(name).collect();
     if let [first, rest @ ..] = &left_out[..] {
         fixed.push(format!("faults left out: {first}"));
         fixed.extend(rest.iter().map(ToString::to_string));
@@ -106,9 +107,9 @@ pub(crate) fn unvaried(
 }
 
 /// Whether the absence of this kind of fault leaves something untested.
-const fn is_a_gap(family: FaultCategory, metadata: &ProtocolMetadata) -> bool {
+const fn is_a_gap(category: FaultCategory, metadata: &ProtocolMetadata) -> bool {
     use FaultCategory::*;
-    match family {
+    match category {
         Partition | Cut | Clog | Crash | Upgrade | Pause | Start | Leave | ClockJump
         | ClockStops | Byzantine => true,
         DiskFails | DiskFull | DiskSlow | DiskCorruption | DiskWipe | Kill => metadata.has_disk,

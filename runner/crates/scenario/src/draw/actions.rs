@@ -67,7 +67,7 @@ pub(crate) fn end_of(at: Time, disruption: Disruption, plan: &Plan) -> Time {
 pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut Case) {
     let (scenario, plan) = (inputs.scenario, &run.plan);
     let actions = &scenario.generators.actions;
-    let chaos = plan.chaos.min(scenario.outline.plan.chaos);
+    let chaos = plan.chaos.min(scenario.settings.plan.chaos);
     let mut drawn = Vec::new();
     for action in &actions.random {
         let nodes = (0..plan.nodes).filter(|node| !scenario.spared.contains(&MachineId(*node)));

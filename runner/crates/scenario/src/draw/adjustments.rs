@@ -32,7 +32,7 @@ pub(super) fn keep_written_links(inputs: &Inputs<'_>, run: &mut Case) {
     if !inputs.scenario.preset.as_ref().is_some_and(|preset| preset.keeps_written_links) {
         return;
     }
-    let (base, faults) = (&inputs.scenario.outline.plan, &mut run.plan.faults);
+    let (base, faults) = (&inputs.scenario.settings.plan, &mut run.plan.faults);
     let drawn = faults.iter().enumerate().find_map(|(index, fault)| match fault.kind {
         FaultKind::Link { link, .. } if fault.origin.is_drawn() => Some((index, link)),
         _ => None,

@@ -46,8 +46,8 @@ impl WrittenFault {
 
 pub(super) fn take_turns(inputs: &Inputs<'_>, run: &mut Case) {
     for BehaviourCycle { written, behaviours } in &inputs.scenario.generators.behaviours {
-        if let Some(FaultKind::Byzantine { lie, .. }) = written.find_in(&mut run.plan) {
-            lie.how = behaviours[(inputs.seed % behaviours.len() as u64) as usize];
+        if let Some(FaultKind::Byzantine { attack, .. }) = written.find_in(&mut run.plan) {
+            attack.how = behaviours[(inputs.seed % behaviours.len() as u64) as usize];
         }
         // Only some behaviours need a second machine.
         run.plan.twins.clear();

@@ -27,7 +27,7 @@ use crate::model::settings::{ScenarioSettings, ScriptedClientRequest};
 /// and referred to by ID.
 pub struct CompiledScenario {
     /// The parts of the scenario that do not depend on the protocol's types.
-    pub outline: ScenarioSettings,
+    pub settings: ScenarioSettings,
     /// The ID of each node's protocol configuration.
     pub configs: NodeConfigs<ConfigId>,
     /// What the nodes take from their configs.
@@ -92,13 +92,13 @@ impl CompiledScenario {
     /// Returns which seeds have each kind of run.
     pub fn run_kinds(&self) -> RunKinds {
         let tactics = self.generators.tactics.as_ref();
-        tactics.map_or_else(RunKinds::default, |it| it.run_kinds(&self.outline.plan))
+        tactics.map_or_else(RunKinds::default, |it| it.run_kinds(&self.settings.plan))
     }
 
     /// Whether `swarm: all` sends administrative requests before it checks liveness, to a cluster that they can change. One
     /// with fewer than three nodes may have to refuse them all.
     pub fn tests_administration(&self) -> bool {
-        self.outline.names.iter().count() >= 3
+        self.settings.names.iter().count() >= 3
             && self.generators.tactics.as_ref().is_some_and(SwarmRandomizer::draws_admin_requests)
     }
 
@@ -117,7 +117,7 @@ impl CompiledScenario {
     pub fn configs_of(&self, seed: u64) -> &NodeConfigs<ConfigId> {
         match &self.varied_configs[..] {
             [] => &self.configs,
-            varied_configs => &varied_configs[self.outline.config_variations.combination(seed)],
+            varied_configs => &varied_configs[self.settings.config_variations.combination(seed)],
         }
     }
 
@@ -128,18 +128,18 @@ impl CompiledScenario {
 
     /// Returns the kinds of faults of which a sweep must inject at least one, if there are any.
     pub fn planned_faults(&self) -> Vec<FaultCategory> {
-        let (outline, required) = (&self.outline, &self.rules.faults);
-        let drawn = outline.swarm.iter().flat_map(|swarm| swarm.families());
-        let drawn = drawn.flat_map(|family| [Some(family), substitute(family)]).flatten();
-        let triggered = outline.plan.triggers.iter().take(required.triggers);
-        let triggered = triggered.map(|trigger| trigger.action.family());
+        let (settings, required) = (&self.settings, &self.rules.faults);
+        let drawn = settings.swarm.iter().flat_map(|swarm| swarm.categories());
+        let drawn = drawn.flat_map(|category| [Some(category), substitute(category)]).flatten();
+        let triggered = settings.plan.triggers.iter().take(required.triggers);
+        let triggered = triggered.map(|trigger| trigger.action.category());
         required.kinds.iter().copied().chain(drawn).chain(triggered).collect()
     }
 }
 
 /// Returns the kind of fault that generators may draw in place of one for which a swarm has settings.
-const fn substitute(family: FaultCategory) -> Option<FaultCategory> {
-    match family {
+const fn substitute(category: FaultCategory) -> Option<FaultCategory> {
+    match category {
         FaultCategory::Crash => Some(FaultCategory::Kill),
         FaultCategory::DiskSlow => Some(FaultCategory::DiskStalls),
         FaultCategory::Partition => Some(FaultCategory::BreakConnections),

@@ -291,7 +291,7 @@ mod tests {
         let (mut both, mut crashes, mut none) = (0, 0, 0);
         for seed in 0..1_000 {
             let plan = swarm().draw(&base, &RootRngKeys::new(seed));
-            let has = |family| plan.faults.iter().any(|fault| fault.kind.family() == family);
+            let has = |category| plan.faults.iter().any(|fault| fault.kind.category() == category);
             let crash = has(FaultCategory::Crash);
             let parted = has(FaultCategory::Partition) || has(FaultCategory::Cut);
             crashes += u32::from(crash);
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn disabling_one_family_does_not_affect_the_others() {
+    fn disabling_one_category_does_not_affect_the_others() {
         let base = Plan::calm(3, Time::ZERO + Duration::from_secs(30));
         let crashes_of = |plan: &Plan| -> Vec<Fault> {
             let crash = |fault: &&Fault| matches!(fault.kind, FaultKind::Crash { .. });

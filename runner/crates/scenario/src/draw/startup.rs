@@ -81,11 +81,11 @@ impl CompiledScenario {
     pub fn allow_for_startup(&mut self, measured: MeasuredStartup) {
         let pending = self.pending_startup.take().expect("the start-up is measured once");
         let (Some(swarm), Some(tactics), Some(preset)) =
-            (&mut self.outline.swarm, &mut self.generators.tactics, &mut self.preset)
+            (&mut self.settings.swarm, &mut self.generators.tactics, &mut self.preset)
         else {
             unreachable!("only `swarm: all` measures its start-up");
         };
-        let (plan, delay) = (&mut self.outline.plan, measured.first_fault());
+        let (plan, delay) = (&mut self.settings.plan, measured.first_fault());
         for time in [&mut swarm.chaos, &mut plan.chaos, &mut plan.end] {
             *time = time.saturating_add(delay);
         }

@@ -156,11 +156,11 @@ impl SwarmRandomizer {
     pub(crate) fn new(
         written: &Node,
         metadata: &ProtocolMetadata,
-        outline: &ScenarioSettings,
+        settings: &ScenarioSettings,
         values: &mut dyn ValueStore,
         (spares_nodes, wants_final_reads): (bool, bool),
     ) -> Self {
-        let ScenarioSettings { expect, swarm, plan, .. } = outline;
+        let ScenarioSettings { expect, swarm, plan, .. } = settings;
         let model = &metadata.fault_model;
         let lacks = |path: &[&str]| at(written, path).is_none();
         let roles = metadata.roles.iter().map(|role| Trigger::Role(role));
@@ -183,7 +183,7 @@ impl SwarmRandomizer {
             && lacks(&["swarm", "faults", "triggered"])
             && lacks(&["swarm", "enable_chance"]);
         let checks_history = (metadata.properties.iter())
-            .any(|it| it.tense == PropertyKind::History && expect.judges(it.name));
+            .any(|it| it.kind == PropertyKind::History && expect.judges(it.name));
         // The checkers of external programs take the last reads of a run to be those of a settled cluster.
         let may_read = wants_final_reads
             && checks_history

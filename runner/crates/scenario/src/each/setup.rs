@@ -15,7 +15,7 @@ pub(super) fn describe(
     metadata: &ProtocolMetadata,
     load: Duration,
 ) -> String {
-    let plan = &scenario.outline.plan;
+    let plan = &scenario.settings.plan;
     let mut parts = vec![many(plan.nodes.into(), "node"), network(scenario)];
     if plan.clients.count > 0 {
         parts.push(format!(
@@ -34,7 +34,7 @@ pub(super) fn describe(
 }
 
 fn network(scenario: &CompiledScenario) -> String {
-    let network = &scenario.outline.plan.network;
+    let network = &scenario.settings.plan.network;
     let mut text = format!("latency {}", delay(network.link.latency));
     if !network.link.loss.is_never() {
         text += &format!(" and loss {}", network.link.loss);
@@ -46,7 +46,7 @@ fn network(scenario: &CompiledScenario) -> String {
 }
 
 fn clients(scenario: &CompiledScenario, metadata: &ProtocolMetadata) -> String {
-    let clients = &scenario.outline.plan.clients;
+    let clients = &scenario.settings.plan.clients;
     let sent = metadata.operations.iter().zip(&clients.mix).filter(|(_, weight)| **weight > 0);
     let sent = Vec::from_iter(sent.map(|(name, _)| (*name).to_owned()));
     format!("{} sending {}", many(clients.count.into(), "client"), listed(&sent))

@@ -152,8 +152,8 @@ impl RowTemplate {
         metadata: &ProtocolMetadata,
     ) -> Result<Self, ScenarioErrors> {
         let preset = scenario.preset.as_ref().expect("the base has `swarm: all`");
-        let (outline, programs) = (&scenario.outline, scenario.kind().programs());
-        let (plan, clients) = (&outline.plan, &outline.plan.clients);
+        let (settings, programs) = (&scenario.settings, scenario.kind().programs());
+        let (plan, clients) = (&settings.plan, &settings.plan.clients);
         let has_tests = programs.has_scheduled_tests || programs.has_awaited_test;
         let timeout = (clients.count > 0).then_some(clients.timeout);
         let load = timeout.map_or(RECOVERY_OF_TESTS, |_| clients.until.since(plan.chaos));
@@ -179,7 +179,7 @@ impl RowTemplate {
             set(&mut tree, &["config", "test_interval"], scalar(INTERVAL_OF_TESTS.to_string()));
         }
         let interval = interval.unwrap_or(INTERVAL_OF_TESTS);
-        let limits = || outline.expect.eventually.iter().map(|(name, _)| *name);
+        let limits = || settings.expect.eventually.iter().map(|(name, _)| *name);
         let tail = match plan.end.since(plan.chaos) {
             calm if limits().any(is_written) => calm.saturating_add(load),
             calm if limits().any(|name| name != builtin::REPLY) => calm,
@@ -363,7 +363,7 @@ impl RowTemplate {
 
 impl System {
     fn new(scenario: &CompiledScenario, metadata: &ProtocolMetadata, preset: &Preset) -> Self {
-        let (plan, names) = (&scenario.outline.plan, &scenario.outline.names);
+        let (plan, names) = (&scenario.settings.plan, &scenario.settings.names);
         let network = &plan.network;
         let is_special = |node: &NodeId| {
             let machine = MachineId(node.0);
@@ -388,7 +388,7 @@ impl System {
             kind: scenario.kind(),
             has_disk: metadata.has_disk,
             grace_periods: scenario.config_usage.grace_periods.clone(),
-            has_crash_limit: scenario.outline.plan.crash_limit.is_some(),
+            has_crash_limit: scenario.settings.plan.crash_limit.is_some(),
             spared: spared.chain(scenario.config_usage.test_nodes.iter().copied()).collect(),
             special: (0..plan.nodes).map(NodeId).filter(is_special).collect(),
             roles: roles.filter(|role| has_roles && !is_shadowed(role)).collect(),
@@ -429,13 +429,13 @@ fn shared_tree(
     metadata: &ProtocolMetadata,
     preset: &Preset,
 ) -> Node {
-    let (mut tree, plan) = (preset.tree.clone(), &scenario.outline.plan);
+    let (mut tree, plan) = (preset.tree.clone(), &scenario.settings.plan);
     tree.set("swarm", None);
     if tree.get("nodes").is_none() {
         tree.set("nodes", Some(scalar(plan.nodes.to_string())));
     }
     set(&mut tree, &["disk", "fsync"], case::delay(plan.disk.fsync));
-    if scenario.outline.plan.seeded_resume {
+    if scenario.settings.plan.seeded_resume {
         tree.set("resume", Some(scalar("seeded")));
     }
 

@@ -82,7 +82,7 @@ pub struct FaultTypeDefinition {
     /// The key that selects this type in an entry of `faults`.
     pub(crate) key: &'static str,
     /// The category of the engine faults that this type produces.
-    pub(crate) family: FaultCategory,
+    pub(crate) category: FaultCategory,
     /// The type of value that follows `key` in a scenario, such as a list of nodes for `crash: A,B`.
     pub operand: FaultOperandKind,
     /// The additional keys that only this fault type accepts.
@@ -113,9 +113,9 @@ pub enum FaultOperandKind {
 }
 
 impl FaultTypeDefinition {
-    const fn new(family: FaultCategory, operand: FaultOperandKind) -> Self {
-        let (key, beginning) = (family.name(), "{key} {targets}");
-        Self { key, family, operand, extra_keys: &[], beginning, end: None }
+    const fn new(category: FaultCategory, operand: FaultOperandKind) -> Self {
+        let (key, beginning) = (category.name(), "{key} {targets}");
+        Self { key, category, operand, extra_keys: &[], beginning, end: None }
     }
 
     const fn with(self, extra_keys: &'static [&'static str]) -> Self {
@@ -143,7 +143,7 @@ impl FaultTypeDefinition {
 
     /// Whether an entry of `faults` names an instantaneous fault.
     pub fn is_instant_entry(entry: &Node) -> bool {
-        KINDS.iter().any(|kind| !kind.family.has_an_end() && entry.get(kind.key).is_some())
+        KINDS.iter().any(|kind| !kind.category.has_an_end() && entry.get(kind.key).is_some())
     }
 
     /// Whether the fault accepts `when` and roles, which all do that are about particular nodes or messages.
@@ -153,7 +153,7 @@ impl FaultTypeDefinition {
 
     /// Whether the fault drops, delays or duplicates the message that triggers it.
     pub(crate) const fn tampers(&self) -> bool {
-        matches!(self.family, FaultCategory::Drop | FaultCategory::Delay | FaultCategory::Copy)
+        matches!(self.category, FaultCategory::Drop | FaultCategory::Delay | FaultCategory::Copy)
     }
 
     /// Returns a phrase that names this fault type in error messages, such as "a `crash` fault" or "an `upgrade`
@@ -169,11 +169,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_family_has_a_row_and_each_key_one() {
-        for family in FaultCategory::ALL {
+    fn each_category_has_a_row_and_each_key_one() {
+        for category in FaultCategory::ALL {
             assert_eq!(
-                FaultTypeDefinition::called(family.name()).map(|kind| kind.family),
-                Some(family)
+                FaultTypeDefinition::called(category.name()).map(|kind| kind.category),
+                Some(category)
             );
         }
         for kind in KINDS {

@@ -106,7 +106,7 @@ impl SwarmSettings {
 
     /// Returns the categories of faults that these settings can generate.
     #[must_use]
-    pub fn families(&self) -> Vec<FaultCategory> {
+    pub fn categories(&self) -> Vec<FaultCategory> {
         let DiskFaultSettings { fails, full, slow, rots, forgets, .. } = &self.disks;
         let may_come = [
             (FaultCategory::Partition, self.partition.is_some()),
@@ -123,7 +123,7 @@ impl SwarmSettings {
             (FaultCategory::Buggify, !self.sites.is_empty()),
             (FaultCategory::Byzantine, self.corrupt.is_some()),
         ];
-        may_come.into_iter().filter(|(_, may)| *may).map(|(family, _)| family).collect()
+        may_come.into_iter().filter(|(_, may)| *may).map(|(category, _)| category).collect()
     }
 }
 
@@ -326,6 +326,6 @@ mod tests {
         let rots = Some(DataLossSettings { every, at_most: AffectedNodeLimit::Minority });
         let disks = DiskFaultSettings { rots, ..DiskFaultSettings::healthy() };
         let swarm = SwarmSettings { disks, ..SwarmSettings::calm() };
-        assert_eq!(swarm.families(), [FaultCategory::DiskCorruption]);
+        assert_eq!(swarm.categories(), [FaultCategory::DiskCorruption]);
     }
 }

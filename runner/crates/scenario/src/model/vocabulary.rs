@@ -124,7 +124,7 @@ impl ProtocolVocabulary {
     pub fn new(metadata: &ProtocolMetadata) -> Self {
         let (mut always, mut eventually) = (Vec::new(), Vec::new());
         for property in &metadata.properties {
-            match property.tense {
+            match property.kind {
                 PropertyKind::Eventually => eventually.push(property.name),
                 PropertyKind::EachStep | PropertyKind::History => always.push(property.name),
             }

@@ -79,7 +79,7 @@ pub fn of_protocol(metadata: &ProtocolMetadata, values: &mut dyn ValueStore) -> 
     let properties = |are_liveness_properties: bool| -> Vec<NameAndDescription> {
         let properties = metadata.properties.iter();
         let some = properties.filter(|property| {
-            (property.tense == PropertyKind::Eventually) == are_liveness_properties
+            (property.kind == PropertyKind::Eventually) == are_liveness_properties
         });
         some.map(|property| [property.name, property.about]).collect()
     };

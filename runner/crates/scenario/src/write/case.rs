@@ -72,7 +72,7 @@ pub fn standalone_scenario(
         admin,
     } = plan;
 
-    let (names, base) = (&scenario.outline.names, &scenario.outline.plan);
+    let (names, base) = (&scenario.settings.names, &scenario.settings.plan);
     let tree = match &scenario.preset {
         Some(preset) => preset.tree.clone(),
         None => yaml::parse(text).expect("the text has been parsed before"),
@@ -84,7 +84,7 @@ pub fn standalone_scenario(
     let has_swarm = builder.get("swarm").is_some();
     if has_swarm {
         builder.set("swarm", None);
-        builder.config(&scenario.outline.config_variations.drawn(seed));
+        builder.config(&scenario.settings.config_variations.drawn(seed));
         builder.set("disk", Some(disk_section(disk)));
         builder.limit_triggers();
         builder.faults(&triggers[base.triggers.len()..], metadata);

@@ -21,10 +21,14 @@ pub fn fault_entries(names: &NodeNames, plan: &Plan, faults: &[Fault]) -> Vec<No
     let writer = FaultWriter { names, plan };
     let spell = |fault: &Fault| {
         let mut node = writer.fault(fault);
-        node.set("allow_overlap", fault.kind.family().outage().map(|_| scalar("true")));
+        node.set("allow_overlap", fault.kind.category().outage().map(|_| scalar("true")));
         node
     };
-    faults.iter().filter(|fault| fault.kind.family() != FaultCategory::Upgrade).map(spell).collect()
+    faults
+        .iter()
+        .filter(|fault| fault.kind.category() != FaultCategory::Upgrade)
+        .map(spell)
+        .collect()
 }
 
 /// Sets `allow_overlap: true` on each fault that starts or ends an outage. This allows the fault to target a node that is
@@ -36,7 +40,7 @@ pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
         // A triggered fault (one with a `when` key) does not need it, because it is always allowed to overlap
         // other faults.
         let is_set = ["allow_overlap", "when"].iter().any(|key| fault.get(key).is_some());
-        if kinds.any(|kind| kind.family.outage().is_some()) && !is_set {
+        if kinds.any(|kind| kind.category.outage().is_some()) && !is_set {
             fault.set("allow_overlap", Some(scalar("true")));
         }
     }
@@ -132,18 +136,18 @@ impl FaultWriter<'_> {
             }
             FaultKind::Crash { mid_step: true, .. } => vec![("mid_step", scalar("true"))],
             FaultKind::ClockJump { by_nanos, .. } => vec![("by", scalar(shift(*by_nanos)))],
-            FaultKind::Disk { ails: DiskFault::Slow { fsync }, .. } => {
+            FaultKind::Disk { disk_fault: DiskFault::Slow { fsync }, .. } => {
                 vec![("fsync", delay(*fsync))]
             }
-            FaultKind::Disk { ails: DiskFault::Rots { place }, .. } => {
+            FaultKind::Disk { disk_fault: DiskFault::Rots { place }, .. } => {
                 vec![("place", scalar(place.to_string()))]
             }
-            FaultKind::Byzantine { lie, .. } => {
-                let mut extra_keys = vec![("how", scalar(lie.how.name()))];
-                if let ByzantineBehaviour::Late(late) = lie.how {
+            FaultKind::Byzantine { attack, .. } => {
+                let mut extra_keys = vec![("how", scalar(attack.how.name()))];
+                if let ByzantineBehaviour::Late(late) = attack.how {
                     extra_keys.push(("late", scalar(late.to_string())));
                 }
-                if let Some(nodes) = &lie.towards {
+                if let Some(nodes) = &attack.towards {
                     let machines: Vec<MachineId> =
                         nodes.iter().map(|node| MachineId(node.0)).collect();
                     extra_keys.push(("towards", self.machines(&machines)));
@@ -166,7 +170,7 @@ impl FaultWriter<'_> {
             | FaultKind::Leave { .. }
             | FaultKind::ClockStops { .. }
             | FaultKind::Disk {
-                ails: DiskFault::Fails | DiskFault::Full | DiskFault::Forgets,
+                disk_fault: DiskFault::Fails | DiskFault::Full | DiskFault::Forgets,
                 ..
             }
             | FaultKind::DiskStalls { .. }
@@ -181,7 +185,7 @@ impl FaultWriter<'_> {
         outages(fault).iter().any(|machine| {
             let meets = |other: &Fault| {
                 let overlaps = other.at <= end(fault) && fault.at <= end(other);
-                let leaves = other.kind.family() == FaultCategory::Leave;
+                let leaves = other.kind.category() == FaultCategory::Leave;
                 (overlaps && outages(other).contains(machine))
                     || (leaves && other.kind.machines().contains(machine))
             };
@@ -212,7 +216,7 @@ impl FaultWriter<'_> {
 
 /// Returns the machines whose processes stop running because of `fault`.
 pub(super) fn outages(fault: &Fault) -> &[MachineId] {
-    if fault.kind.family().outage() == Some(AvailabilityChange::Begins) {
+    if fault.kind.category().outage() == Some(AvailabilityChange::Begins) {
         fault.kind.machines()
     } else {
         &[]

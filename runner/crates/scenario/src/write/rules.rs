@@ -24,7 +24,7 @@ pub(crate) struct RulesWriter {
 impl RulesWriter {
     pub(crate) fn new(scenario: &CompiledScenario) -> Self {
         Self {
-            names: scenario.outline.names.clone(),
+            names: scenario.settings.names.clone(),
             kind: scenario.kind(),
             startup: scenario.startup,
         }

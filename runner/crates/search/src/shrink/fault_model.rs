@@ -16,16 +16,16 @@ use super::outages::is_outage;
 const USUAL_NODES: usize = 3;
 
 /// Detects something that a scenario demands of a system.
-type Demand = fn(&CandidateScenario) -> bool;
+type Condition = fn(&CandidateScenario) -> bool;
 
 /// The limits on all candidates of a search. The default allows everything.
 #[derive(Default)]
 pub(super) struct ModelLimits {
     /// The size of the original cluster, and the other allowed sizes.
     sizes: Option<(usize, Vec<usize>)>,
-    forbidden: Vec<Demand>,
+    forbidden: Vec<Condition>,
     /// What a cluster must not come to suffer by getting smaller.
-    forbidden_if_smaller: Vec<Demand>,
+    forbidden_if_smaller: Vec<Condition>,
 }
 
 impl ModelLimits {
@@ -40,19 +40,19 @@ impl ModelLimits {
             (None, []) => (USUAL_NODES..nodes).collect(),
             (Some(sizes), _) | (None, sizes) => sizes.iter().map(|size| *size as usize).collect(),
         };
-        let mut forbidden: Vec<Demand> = vec![has_unordered_links, loses_unsynced_writes];
+        let mut forbidden: Vec<Condition> = vec![has_unordered_links, loses_unsynced_writes];
         if !model.tolerates(FaultClass::Partitions) {
             forbidden.push(|draft| draft.list("faults").iter().any(is_outage));
         }
         if !model.tolerates(FaultClass::Restarts) {
             forbidden.push(restarts_a_node);
         }
-        let mut forbidden_if_smaller: Vec<Demand> =
+        let mut forbidden_if_smaller: Vec<Condition> =
             vec![|draft| strikes_half(draft, &["crash", "kill"]), |draft| {
                 strikes_half(draft, &["disk_corruption", "disk_wipe"])
             }];
-        forbidden.retain(|demands| !demands(original));
-        forbidden_if_smaller.retain(|demands| !demands(original));
+        forbidden.retain(|applies| !applies(original));
+        forbidden_if_smaller.retain(|applies| !applies(original));
         Self { sizes: Some((nodes, sizes)), forbidden, forbidden_if_smaller }
     }
 
@@ -67,7 +67,7 @@ impl ModelLimits {
         let is_smaller = self.sizes.as_ref().is_some_and(|(original, _)| nodes < *original);
         let further = self.forbidden_if_smaller.iter().filter(|_| is_smaller);
         self.allow_size(nodes)
-            && !self.forbidden.iter().chain(further).any(|demands| demands(draft))
+            && !self.forbidden.iter().chain(further).any(|applies| applies(draft))
     }
 }
 

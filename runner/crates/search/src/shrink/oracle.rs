@@ -106,7 +106,7 @@ impl CandidateTester<'_> {
     pub(super) fn attempt(&self, draft: &CandidateScenario, seeds: SeedPolicy) -> TrialResult {
         let mut trial = TrialResult { runs: 1, failed: None };
         let Some(scenario) = self.load(draft) else { return trial };
-        if self.must_recover() && !scenario.outline().quorum_remains {
+        if self.must_recover() && !scenario.settings().quorum_remains {
             return trial;
         }
         let comparisons = self.comparisons(draft);
@@ -184,7 +184,7 @@ impl CandidateTester<'_> {
     pub(super) fn fault_free_attempts(&self, draft: &CandidateScenario) -> u64 {
         let control = self.fault_free(draft);
         let recovers =
-            || self.load(draft).is_some_and(|scenario| scenario.outline().quorum_remains);
+            || self.load(draft).is_some_and(|scenario| scenario.settings().quorum_remains);
         let is_missed = self.is_scripted() || (self.checks_recovery(draft) && recovers());
         if self.control.is_same_code() || !is_missed {
             return 0;

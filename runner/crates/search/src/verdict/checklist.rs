@@ -108,9 +108,9 @@ impl Checklist {
     #[must_use]
     pub fn unchecked_property(&self) -> Option<(&'static str, String)> {
         let is_property =
-            |tense| matches!(tense, ExpectationKind::Always | ExpectationKind::Eventually);
+            |kind| matches!(kind, ExpectationKind::Always | ExpectationKind::Eventually);
         self.unchecked()
-            .find(|((tense, _), _)| is_property(*tense))
+            .find(|((kind, _), _)| is_property(*kind))
             .map(|((_, name), why)| (name, why.text))
     }
 

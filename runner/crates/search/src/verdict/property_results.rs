@@ -16,7 +16,7 @@ pub struct ExpectationResult {
     /// The name of the property, coverage point or quantity.
     pub property: &'static str,
     /// The kind of expectation.
-    pub tense: ExpectationKind,
+    pub kind: ExpectationKind,
     /// Whether the expectation was met.
     pub status: CheckStatus,
     /// For a liveness property, how soon after the last fault it must become true. This is `None` for any other kind of
@@ -119,7 +119,7 @@ pub fn groups(summary: &SweepSummary) -> Vec<(&'static str, &FailingSeeds)> {
     // Skip coverage points and quantities, because one of them could have the same name as a failed property.
     let is_point = |row: &ExpectationResult| {
         matches!(
-            row.tense,
+            row.kind,
             ExpectationKind::Sometimes | ExpectationKind::Often | ExpectationKind::Measured
         )
     };
@@ -130,35 +130,35 @@ pub fn groups(summary: &SweepSummary) -> Vec<(&'static str, &FailingSeeds)> {
 /// Returns the result of a safety or liveness property.
 fn of_property(
     summary: &SweepSummary,
-    tense: ExpectationKind,
+    kind: ExpectationKind,
     property: &'static str,
 ) -> ExpectationResult {
     let is_unproven = !summary.is_lesson(property) && summary.unproven().contains(&property);
     let runs = summary.judged.get(property).copied().filter(|_| !is_unproven).unwrap_or(0);
     let broken = summary.failures.get(property).map_or(0, |failures| failures.count);
     let undecided = summary.undecided.get(property).map_or(0, |undecided| undecided.count);
-    let expects_violation = tense == ExpectationKind::Violated;
+    let expects_violation = kind == ExpectationKind::Violated;
     let status = match (broken, undecided, runs) {
         (1.., ..) if expects_violation => CheckStatus::Held,
         (1.., ..) => CheckStatus::Violated,
         (_, 1.., _) => CheckStatus::NotChecked(summary.why_undecided(property, undecided)),
-        (_, _, 0) => summary.unchecked_status((tense, property)),
-        _ if expects_violation => CheckStatus::Unmet(summary.why_unmet((tense, property))),
+        (_, _, 0) => summary.unchecked_status((kind, property)),
+        _ if expects_violation => CheckStatus::Unmet(summary.why_unmet((kind, property))),
         _ => summary.status_under_faults(property),
     };
-    let within = summary.time_limit(property).filter(|_| tense != ExpectationKind::Always);
-    ExpectationResult { property, tense, status, within, runs, broken, undecided, times: 0 }
+    let within = summary.time_limit(property).filter(|_| kind != ExpectationKind::Always);
+    ExpectationResult { property, kind, status, within, runs, broken, undecided, times: 0 }
 }
 
 /// Returns the result of a coverage point. `is_enough` is given the number of runs that reached it.
 fn of_point(
     summary: &SweepSummary,
-    tense: ExpectationKind,
+    kind: ExpectationKind,
     point: &'static str,
     is_enough: impl FnOnce(u64) -> bool,
 ) -> ExpectationResult {
     let HitCounts { times, seeds } = summary.reached.get(point).copied().unwrap_or_default();
-    ExpectationResult { times, ..of_sample(summary, (tense, point), seeds, Some(is_enough(seeds))) }
+    ExpectationResult { times, ..of_sample(summary, (kind, point), seeds, Some(is_enough(seeds))) }
 }
 
 /// Checks that a measured value is in its expected range.
@@ -181,7 +181,7 @@ fn of_quantity(
 /// enough seeds were run. `is_met` is `None` if there is no sample.
 fn of_sample(
     summary: &SweepSummary,
-    item @ (tense, property): ChecklistItem,
+    item @ (kind, property): ChecklistItem,
     runs: u64,
     is_met: Option<bool>,
 ) -> ExpectationResult {
@@ -192,7 +192,7 @@ fn of_sample(
     };
     ExpectationResult {
         property,
-        tense,
+        kind,
         status,
         within: None,
         runs,

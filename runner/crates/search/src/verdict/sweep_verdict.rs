@@ -126,7 +126,7 @@ impl SweepSummary {
         }
         for mut row in property_results(self) {
             if row.status == CheckStatus::Held
-                && matches!(row.tense, ExpectationKind::Always | ExpectationKind::Eventually)
+                && matches!(row.kind, ExpectationKind::Always | ExpectationKind::Eventually)
             {
                 checklist.qualify(self.remark_on_faulty_runs(row.property));
                 if self.conditions.is_race_without_variations && self.broken_runs() == 0 {
@@ -134,7 +134,7 @@ impl SweepSummary {
                         CheckStatus::NotChecked(Variations.with_text(RACE_WITHOUT_VARIATIONS));
                 }
             }
-            checklist.record((row.tense, row.property), row.status);
+            checklist.record((row.kind, row.property), row.status);
         }
         self.record_evidence(&mut checklist);
         self.record_assertions(&mut checklist);
@@ -348,13 +348,13 @@ impl SweepSummary {
     /// Returns a reason for each scheduled kind of fault that affected no run, or a single one if no fault did.
     fn missing_faults(&self) -> Vec<VerdictReason> {
         let (planned, words) = (&self.expectations.planned, &self.expectations.words);
-        let lacks_disk = |family: &FaultCategory| family.is_disk_fault() && !words.has_disk;
-        let took_place = |family: &FaultCategory| {
-            !lacks_disk(family)
-                && (self.totals.faults[*family as usize] > 0
-                    || self.uncounted_faults.contains(family.name()))
+        let lacks_disk = |category: &FaultCategory| category.is_disk_fault() && !words.has_disk;
+        let took_place = |category: &FaultCategory| {
+            !lacks_disk(category)
+                && (self.totals.faults[*category as usize] > 0
+                    || self.uncounted_faults.contains(category.name()))
         };
-        let reason = |family: FaultCategory| match (lacks_disk(&family), family.name()) {
+        let reason = |category: FaultCategory| match (lacks_disk(&category), category.name()) {
             (true, name) => NoDisk.with_text(format!(
                 "the scenario's {name} fault has no effect, because `{}` has no disk",
                 words.protocol
@@ -369,8 +369,8 @@ impl SweepSummary {
                 diskless.map_or_else(|| NotApplied.with_text("no fault was injected"), reason),
             ];
         }
-        let is_missing = |family: &FaultCategory| {
-            self.conditions.scheduled.contains(family) && !took_place(family)
+        let is_missing = |category: &FaultCategory| {
+            self.conditions.scheduled.contains(category) && !took_place(category)
         };
         FaultCategory::ALL.into_iter().filter(is_missing).map(reason).collect()
     }
@@ -411,7 +411,7 @@ impl SweepSummary {
 /// Returns a message if a measured value contradicts its theoretical prediction.
 fn contradicted_prediction(estimate: &Estimate) -> Option<VerdictReason> {
     let deviation = estimate.contradiction()?;
-    let (_, source) = estimate.measure.law?;
+    let (_, source) = estimate.measure.prediction?;
     let side = if deviation < 0.0 { "below" } else { "above" };
     let (name, far) = (estimate.measure.name, deviation.abs());
     Some(PredictionContradicted.with_text(format!(
@@ -457,21 +457,21 @@ mod tests {
 
     #[test]
     fn contradicting_a_prediction_is_inconclusive() {
-        let measures = |law| {
+        let measures = |prediction| {
             vec![MeasuredQuantity {
                 name: "share",
                 sort: QuantityKind::Point,
-                law: Some((law, "the law")),
+                prediction: Some((prediction, "the law")),
             }]
         };
-        let says = |law, runs| {
+        let says = |prediction, runs| {
             let reached = |seed| RunReport {
                 readings: vec![MeasuredValue::Reached((seed % 2 == 0).then_some(Time::ZERO))],
                 ..RunReport::example(&["a"], None)
             };
             let always = Expectations {
                 always: vec!["a"],
-                measures: measures(law),
+                measures: measures(prediction),
                 ..Expectations::default()
             };
             says(always, &(0..runs).map(reached).collect::<Vec<_>>())
@@ -487,7 +487,7 @@ mod tests {
     #[test]
     fn a_value_that_the_scenario_does_not_expect_is_unmet() {
         let measures =
-            vec![MeasuredQuantity { name: "share", sort: QuantityKind::Point, law: None }];
+            vec![MeasuredQuantity { name: "share", sort: QuantityKind::Point, prediction: None }];
         let says = |values: &str, runs: u64| {
             let expectations = Expectations {
                 measures: measures.clone(),

@@ -33,7 +33,7 @@ impl Tally {
             let stopped: u64 = stopped.map(|(_, runs)| runs.count).sum();
             summary.ran.saturating_sub(summary.broken_runs() + stopped)
         };
-        let is_listed = row.tense != Always || summary.expectations.always.contains(&row.property);
+        let is_listed = row.kind != Always || summary.expectations.always.contains(&row.property);
         // A run only records that a built-in property held if the scenario lists it.
         let held = match row.property {
             builtin::NO_PANIC | builtin::NO_RUNAWAY => row.runs.max(completed()),
@@ -44,7 +44,7 @@ impl Tally {
         };
         let not_checked = summary.ran.saturating_sub(held + row.broken);
         let tally = Self { held, violated: row.broken, not_checked };
-        matches!(row.tense, Always | Eventually | Violated).then_some(tally)
+        matches!(row.kind, Always | Eventually | Violated).then_some(tally)
     }
 
     /// The number of runs that did not check the property.

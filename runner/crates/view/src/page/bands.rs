@@ -38,7 +38,7 @@ pub(super) fn bands(run: &RunTrace) -> Vec<FaultInterval> {
             }),
         }),
         EventKind::FaultBegins { fault, text } if is_drawn(&fault.kind) => Some(FaultInterval {
-            kind: fault.kind.family().name(),
+            kind: fault.kind.category().name(),
             text: text.clone(),
             groups: groups(run, fault),
             direction: match fault.kind.targets() {
@@ -62,7 +62,7 @@ pub(super) fn instants(run: &RunTrace) -> Vec<(usize, &'static str, Vec<usize>)>
     };
     let instants = run.events.iter().enumerate().filter_map(|(id, event)| match &event.what {
         EventKind::FaultBegins { fault, .. } if is_instant(&fault.kind) => {
-            Some((id, fault.kind.family().name(), groups(run, fault).concat()))
+            Some((id, fault.kind.category().name(), groups(run, fault).concat()))
         }
         _ => None,
     });

@@ -40,8 +40,8 @@ impl<'a> RunOrigin<'a> {
             scenario.expectations().eventually.into_iter().map(|(liveness, _)| liveness);
         let mut liveness = liveness_checks.chain([builtin::ANSWERED_WITHIN]);
         RunMetadata {
-            about: &scenario.outline().about,
-            headline: first_sentence(&scenario.outline().about),
+            about: &scenario.settings().about,
+            headline: first_sentence(&scenario.settings().about),
             protocol: scenario.metadata.name,
             promise: violated
                 .and_then(|property| property_description(catalogue, scenario, property)),

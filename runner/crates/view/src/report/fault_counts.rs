@@ -9,7 +9,7 @@ use sim_text::words::{grouped, many};
 pub(super) fn faults(numbers: [u64; FaultCategory::ALL.len()], cut_steps: u64) -> Vec<String> {
     // A kill can interrupt a step too, and the counters do not say which fault did.
     let has_kills = numbers[FaultCategory::Kill as usize] > 0;
-    let fault = |family: FaultCategory| match (family, numbers[family as usize]) {
+    let fault = |category: FaultCategory| match (category, numbers[category as usize]) {
         (_, 0) => None,
         (FaultCategory::Crash, crashes) => {
             let noun = if crashes == 1 { "crash" } else { "crashes" };
@@ -22,7 +22,7 @@ pub(super) fn faults(numbers: [u64; FaultCategory::ALL.len()], cut_steps: u64) -
                 ),
             })
         }
-        (family, count) => Some(many(count, noun(family))),
+        (category, count) => Some(many(count, noun(category))),
     };
     let mut faults: Vec<String> = FaultCategory::ALL.into_iter().filter_map(fault).collect();
     if has_kills && cut_steps > 0 {
@@ -39,8 +39,8 @@ pub(super) fn faults(numbers: [u64; FaultCategory::ALL.len()], cut_steps: u64) -
 }
 
 /// Returns the singular noun that reports use for a kind of fault.
-pub(super) const fn noun(family: FaultCategory) -> &'static str {
-    match family {
+pub(super) const fn noun(category: FaultCategory) -> &'static str {
+    match category {
         FaultCategory::Cut => "cut link",
         FaultCategory::Clog => "stalled link",
         FaultCategory::Link => "slow or lossy link",

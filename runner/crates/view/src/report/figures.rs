@@ -19,7 +19,8 @@ pub struct EstimateReport {
     pub(crate) low: Option<f64>,
     pub(crate) high: Option<f64>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) law: Option<Prediction>,
+    #[serde(rename = "law")]
+    pub(crate) prediction: Option<Prediction>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) lengths_ns: Option<Percentiles>,
     #[serde(skip)]
@@ -53,13 +54,14 @@ impl EstimateReport {
         let (measure, lengths) = (&estimate.measure, &estimate.lengths);
         let [p50, p90, p99] = [500, 900, 990].map(|permille| lengths.permille(permille));
         let interval = estimate.interval();
-        let law = |(value, source)| Prediction { value, source, sigmas: estimate.deviation() };
+        let prediction =
+            |(value, source)| Prediction { value, source, sigmas: estimate.deviation() };
         Self {
             name: measure.name,
             value: estimate.value(),
             low: interval.map(|[low, _]| low),
             high: interval.map(|[_, high]| high),
-            law: measure.law.map(law),
+            prediction: measure.prediction.map(prediction),
             lengths_ns: p50.zip(p90).zip(p99).map(|((p50, p90), p99)| Percentiles {
                 p50: p50.as_nanos(),
                 p90: p90.as_nanos(),
@@ -80,12 +82,12 @@ impl EstimateReport {
         let number =
             |number: Option<f64>| number.map_or_else(String::new, |number| format!("{number:.6}"));
         let seconds = |nanos: u64| nanos as f64 / 1e9;
-        let sigmas = self.law.and_then(|law| law.sigmas);
+        let sigmas = self.prediction.and_then(|prediction| prediction.sigmas);
         [
             number(self.value),
             number(self.low),
             number(self.high),
-            number(self.law.map(|law| law.value)),
+            number(self.prediction.map(|prediction| prediction.value)),
             sigmas.map_or_else(String::new, |sigmas| format!("{sigmas:.2}")),
             number(self.lengths_ns.map(|lengths| seconds(lengths.p50))),
             number(self.lengths_ns.map(|lengths| seconds(lengths.p99))),
@@ -95,7 +97,7 @@ impl EstimateReport {
     /// Reads the value, confidence interval and prediction of a quantity from a row of a grid's CSV table, which is all
     /// that a plot of its values needs. `field` returns the number in the column with the given name.
     pub fn from_table(quantity: &MeasuredQuantity, field: impl Fn(&str) -> Option<f64>) -> Self {
-        let [value, low, high, law, sigmas, ..] =
+        let [value, low, high, predicted, sigmas, ..] =
             Self::RECORD.map(|suffix| field(&format!("{}{suffix}", quantity.name)));
         let prediction = |(value, (_, source))| Prediction { value, source, sigmas };
         Self {
@@ -103,7 +105,7 @@ impl EstimateReport {
             value,
             low,
             high,
-            law: law.zip(quantity.law).map(prediction),
+            prediction: predicted.zip(quantity.prediction).map(prediction),
             lengths_ns: None,
             sort: quantity.sort,
             within: Vec::new(),
@@ -133,8 +135,11 @@ impl EstimateReport {
             interval: ends
                 .filter(|(low, high)| low != high)
                 .map(|(low, high)| format!("{low}..{high}")),
-            law: self.law.map(|law| show(law.value)),
-            sigmas: self.law.and_then(|law| law.sigmas).map(|sigmas| format!("{sigmas:+.1}σ")),
+            prediction: self.prediction.map(|prediction| show(prediction.value)),
+            sigmas: self
+                .prediction
+                .and_then(|prediction| prediction.sigmas)
+                .map(|sigmas| format!("{sigmas:+.1}σ")),
             lengths: self.lengths_ns.map(|lengths| {
                 let known = [lengths.p50, lengths.p99, lengths.max].map(Duration::from_nanos);
                 known.map(|length| match self.sort {
@@ -154,7 +159,7 @@ pub(crate) struct FormattedEstimate {
     pub(crate) value: String,
     /// The 95% confidence interval, or `None` if it is unknown or every run produced the same value.
     pub(crate) interval: Option<String>,
-    pub(crate) law: Option<String>,
+    pub(crate) prediction: Option<String>,
     pub(crate) sigmas: Option<String>,
     /// The median, 99th percentile and maximum of the measured samples. For a coverage point, the samples are the times
     /// at which runs first reached it. `None` if there are no samples.
@@ -168,14 +173,14 @@ mod tests {
 
     #[test]
     fn precision_matches_the_error() {
-        let law = Some((0.2735, "Rosenfeld 2012"));
+        let prediction = Some((0.2735, "Rosenfeld 2012"));
         let shown = |sort, readings: &mut dyn Iterator<Item = MeasuredValue>| {
-            let mut estimate = Estimate::new(MeasuredQuantity { name: "x", sort, law });
+            let mut estimate = Estimate::new(MeasuredQuantity { name: "x", sort, prediction });
             readings.for_each(|reading| estimate.add(&reading));
-            let FormattedEstimate { value, interval, law, sigmas, lengths } =
+            let FormattedEstimate { value, interval, prediction, sigmas, lengths } =
                 EstimateReport::of(&estimate).shown();
             let lengths = lengths.map(|lengths| lengths.join(" "));
-            [Some(value), interval, law, sigmas, lengths].map(Option::unwrap_or_default)
+            [Some(value), interval, prediction, sigmas, lengths].map(Option::unwrap_or_default)
         };
         let point =
             |run| MeasuredValue::Reached((run < 274).then_some(sim_core::Time::from_nanos(run)));

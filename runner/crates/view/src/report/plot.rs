@@ -91,7 +91,10 @@ impl Measurements<'_> {
         let series = self.groups(axis, positions).into_iter().map(|group| {
             let at = |position, value: f64| (position, value * factor);
             let line = group.1.iter().map(|&(position, cell)| {
-                Some(at(position, if prediction.is_some() { cell.law?.value } else { cell.value? }))
+                Some(at(
+                    position,
+                    if prediction.is_some() { cell.prediction?.value } else { cell.value? },
+                ))
             });
             // A cell without a value leaves a gap.
             let line: Vec<Option<Point>> = line.collect();
@@ -119,7 +122,7 @@ impl Measurements<'_> {
             let offset = 0.3 - lane * (index as f64 + 0.5);
             let at = |position: f64, value: f64| (value * factor, position + offset);
             let predicted = group.1.iter().filter_map(|&(position, cell)| {
-                let value = cell.law?.value;
+                let value = cell.prediction?.value;
                 Some(vec![at(position - lane / 2.0, value), at(position + lane / 2.0, value)])
             });
             Series { lines: predicted.collect(), ..measured(group, at) }
@@ -173,7 +176,7 @@ impl Measurements<'_> {
     /// Returns the axis for the estimates, and the factor that converts them to its unit.
     fn value_axis(&self, may_be_logarithmic: bool) -> (Axis, f64) {
         let marks = |cell: &EstimateReport| {
-            [cell.value, cell.plausible_high(), cell.law.map(|law| law.value)]
+            [cell.value, cell.plausible_high(), cell.prediction.map(|prediction| prediction.value)]
         };
         let (low, high) = extremes(self.estimates().flat_map(marks).flatten());
         let DisplayUnit { factor, unit } = DisplayUnit::of(self.cells[0].1.sort, high);
@@ -209,7 +212,7 @@ impl Measurements<'_> {
     }
 
     fn prediction(&self) -> Option<&'static str> {
-        self.estimates().find_map(|cell| Some(cell.law?.source))
+        self.estimates().find_map(|cell| Some(cell.prediction?.source))
     }
 }
 
@@ -243,7 +246,8 @@ mod tests {
     /// Plots cells that each have two labels, and possibly a value.
     fn chart(cells: &[(&str, &str, Option<u64>)]) -> Chart {
         let cells = cells.iter().map(|&(system, nodes, value)| {
-            let quantity = MeasuredQuantity { name: "cost", sort: QuantityKind::Number, law: None };
+            let quantity =
+                MeasuredQuantity { name: "cost", sort: QuantityKind::Number, prediction: None };
             let mut estimate = Estimate::new(quantity);
             estimate.add(&MeasuredValue::Ratio(value.unwrap_or(0), value.is_some().into()));
             ([system, nodes].map(String::from), EstimateReport::of(&estimate))

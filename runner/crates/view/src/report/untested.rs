@@ -30,15 +30,15 @@ const FAULTS: [(&str, &[FaultCategory]); 4] = [
 /// categories are omitted.
 pub(super) fn never_seen(report: &SweepReport<'_>) -> Vec<(&'static str, Vec<&'static str>)> {
     let totals = &report.summary.totals;
-    let injected = |families: &[FaultCategory]| {
-        families.iter().map(|family| totals.faults[*family as usize]).sum::<u64>()
+    let injected = |categories: &[FaultCategory]| {
+        categories.iter().map(|category| totals.faults[*category as usize]).sum::<u64>()
     };
     let faults = [
         ("message loss", totals.lost + injected(&[FaultCategory::Drop])),
         ("duplicated messages", totals.duplicated + injected(&[FaultCategory::Copy])),
     ];
     let faults =
-        faults.into_iter().chain(FAULTS.map(|(name, families)| (name, injected(families))));
+        faults.into_iter().chain(FAULTS.map(|(name, categories)| (name, injected(categories))));
     let faults = faults.filter(|(_, count)| *count == 0).map(|(name, _)| name);
     let sorts: [(&str, Vec<&str>); 3] = [
         ("faults", faults.collect()),

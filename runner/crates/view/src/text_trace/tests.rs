@@ -64,7 +64,7 @@ fn undelivered_messages_are_shown_at_their_delivery_time() {
 #[test]
 fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
     let crash = FaultKind::Crash { machines: vec![MachineId(1)], mid_step: true };
-    let refuses = FaultKind::Disk { machines: vec![MachineId(0)], ails: DiskFault::Fails };
+    let refuses = FaultKind::Disk { machines: vec![MachineId(0)], disk_fault: DiskFault::Fails };
     let faults = vec![fault(2, Some(20), crash), fault(30, Some(40), refuses)];
     let script =
         vec![scripted_request(5, 0, Request::Put(1)), scripted_request(31, 0, Request::Put(2))];

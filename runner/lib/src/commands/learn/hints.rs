@@ -31,7 +31,7 @@ pub(super) fn promise(
         "{}{}: {}",
         promise.unwrap_or_default(),
         failure.scenario,
-        scenario.outline().about.as_str().trim()
+        scenario.settings().about.as_str().trim()
     )
 }
 

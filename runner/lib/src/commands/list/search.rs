@@ -37,7 +37,7 @@ pub(super) fn lines(lists: &ListFormatter<'_>, phrase: &str) -> Vec<String> {
             matches(&source.text)
                 && catalogue
                     .prepare(&source.without_warnings())
-                    .is_ok_and(|it| matches(it.outline().about.as_str()))
+                    .is_ok_and(|it| matches(it.settings().about.as_str()))
         });
         if is_described || matches(name) {
             scenarios.extend(entry(format!("sim run {}", shown(file)), &about(catalogue, file).0));

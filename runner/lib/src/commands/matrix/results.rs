@@ -241,7 +241,7 @@ impl<'a> GridResults<'a> {
         let failures = cell_report::joined(&self.cell_reports, is_verbose);
         let seeds = rows.iter().map(|row| row.seeds).sum();
         let results = human::results_folder(&folder);
-        let about = cells.first().map_or("", |(_, scenario)| scenario.outline().about.as_str());
+        let about = cells.first().map_or("", |(_, scenario)| scenario.settings().about.as_str());
         let (table, details) = match faults {
             Some(table) => (
                 fault_table::terminal_report(&path, table, rows, elapsed),

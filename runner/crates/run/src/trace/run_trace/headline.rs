@@ -58,7 +58,7 @@ impl RunTrace {
             Effect::Becomes(role) => format!("becomes {role}"),
             Effect::Completed(id) => format!("{id} completes"),
             Effect::Note(note) => note.clone(),
-            Effect::Lies(said) => format!("deviates: {said}"),
+            Effect::Deviates(said) => format!("deviates: {said}"),
         }
     }
 

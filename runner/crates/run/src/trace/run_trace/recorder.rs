@@ -246,7 +246,7 @@ impl TraceRecorder {
             EngineEvent::FaultBegins { fault } => self.fault(time, fault, true),
             EngineEvent::FaultEnds { fault } => self.fault(time, fault, false),
             EngineEvent::Sprung { machine, fault } => self.fault_triggered(time, *machine, fault),
-            EngineEvent::Lied { machine, honest, forged } => {
+            EngineEvent::Deviated { machine, honest, forged } => {
                 self.deviated(*machine, honest, forged)
             }
             EngineEvent::Crashed { machine, cut } => self.crashed(time, *machine, *cut),

@@ -64,7 +64,7 @@ impl SourceLocationRecorder {
             EngineEvent::Delivery { .. } | EngineEvent::Sprung { .. } | EngineEvent::Tampered => {
                 return;
             }
-            EngineEvent::Lied { machine, .. } => {
+            EngineEvent::Deviated { machine, .. } => {
                 self.due.remove(&Endpoint::Machine(*machine));
                 self.now = None;
                 return;

@@ -165,7 +165,7 @@ fn endless_faults(document: &ScenarioDocument) -> Vec<FaultCategory> {
         .filter_map(|entry| entry.value.as_ref())
         .filter(|fault| fault.keys.until.is_none() && fault.keys.lasting.is_none())
         .flat_map(|fault| &fault.kinds)
-        .map(|it| it.kind.family)
+        .map(|it| it.kind.category)
         .collect()
 }
 

@@ -65,7 +65,7 @@ impl DefaultProperties {
         let (mut invariants, mut liveness) = (Vec::new(), Vec::new());
         liveness.extend(inputs.has_clients.then_some(builtin::REPLY));
         for property in metadata.properties.iter().filter(|_| !model.faults.needs_workload) {
-            match property.tense {
+            match property.kind {
                 PropertyKind::Eventually => liveness.push(property.name),
                 PropertyKind::EachStep | PropertyKind::History => invariants.push(property.name),
             }
@@ -133,7 +133,7 @@ impl DefaultProperties {
 
     /// Treats the listed liveness properties like defaults, because a script may satisfy one that other requests do not.
     fn replace_limits(&mut self, Inputs { document, metadata, model, .. }: &Inputs<'_>) {
-        let own = metadata.properties.iter().filter(|it| it.tense == PropertyKind::Eventually);
+        let own = metadata.properties.iter().filter(|it| it.kind == PropertyKind::Eventually);
         let known = std::iter::once(builtin::REPLY).chain(own.map(|it| it.name));
         let is_listed = |name: &&str| written_limits(document).any(|(listed, _)| listed == *name);
         self.replaced = known.filter(is_listed).collect();

@@ -48,7 +48,7 @@ impl SwarmSettings {
             };
             let kind = FaultKind::Byzantine {
                 machines: vec![MachineId(node)],
-                lie: ByzantineAttack { how, towards },
+                attack: ByzantineAttack { how, towards },
             };
             plan.faults.push(drawn_fault(at, None, kind));
         }

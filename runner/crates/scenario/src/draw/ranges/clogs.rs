@@ -72,7 +72,7 @@ mod tests {
         });
         let swarm = SwarmSettings { clog, chaos: Time::ZERO + secs(20), ..SwarmSettings::calm() };
         let faults = swarm.draw(&Plan::calm(5, Time::ZERO + secs(30)), &RootRngKeys::new(1)).faults;
-        assert!(faults.iter().all(|fault| fault.kind.family() == FaultCategory::Clog));
+        assert!(faults.iter().all(|fault| fault.kind.category() == FaultCategory::Clog));
         assert!(faults.len() > 6, "a clog starts every one to three seconds");
     }
 }

@@ -21,18 +21,18 @@ impl SwarmSettings {
                 DiskFault::Slow { fsync: DelayDistribution::NONE },
             ),
         ];
-        for (feature, outages, ails) in passing {
+        for (feature, outages, disk_fault) in passing {
             if let Some(outages) = outages
                 && let Some(mut draw) = self.keeps(feature, keys)
             {
                 self.draw_outages(plan, outages, &mut draw, |machine, draw| {
-                    let ails = match ails {
+                    let disk_fault = match disk_fault {
                         DiskFault::Slow { .. } => {
                             DiskFault::Slow { fsync: between(draw, disks.slow_fsync).into() }
                         }
-                        ails => ails,
+                        disk_fault => disk_fault,
                     };
-                    FaultKind::Disk { machines: vec![machine], ails }
+                    FaultKind::Disk { machines: vec![machine], disk_fault }
                 });
             }
         }
@@ -61,7 +61,7 @@ impl SwarmSettings {
                 return;
             }
             let machine = MachineId(u32_below(draw, plan.nodes));
-            let ails = match feature {
+            let disk_fault = match feature {
                 SwarmFeature::DiskCorruption => DiskFault::Rots {
                     place: chance_between(draw, Probability::NEVER, Probability::ALWAYS),
                 },
@@ -70,7 +70,7 @@ impl SwarmSettings {
             let others = (0..plan.nodes).map(MachineId).filter(|&other| other != machine);
             let damaged = others.filter(|&other| is_damaged(plan, other)).count();
             if damaged < at_most.of(plan.nodes) {
-                let kind = FaultKind::Disk { machines: vec![machine], ails };
+                let kind = FaultKind::Disk { machines: vec![machine], disk_fault };
                 plan.faults.push(drawn_fault(at, None, kind));
             }
         }
@@ -83,7 +83,9 @@ pub(super) fn is_damaged(plan: &Plan, machine: MachineId) -> bool {
         FaultKind::Crash { machines, .. } | FaultKind::Pause { machines } => {
             fault.until.is_none() && machines.contains(&machine)
         }
-        FaultKind::Disk { machines, ails } => !ails.passes() && machines.contains(&machine),
+        FaultKind::Disk { machines, disk_fault } => {
+            !disk_fault.passes() && machines.contains(&machine)
+        }
         _ => false,
     })
 }
@@ -105,7 +107,7 @@ mod tests {
         let swarm = SwarmSettings { disks, chaos, ..SwarmSettings::calm() };
         let plan = swarm.draw(&Plan::calm(5, chaos), &RootRngKeys::new(1));
         let corrupts = |fault: &Fault| {
-            matches!(fault.kind, FaultKind::Disk { ails: DiskFault::Rots { .. }, .. })
+            matches!(fault.kind, FaultKind::Disk { disk_fault: DiskFault::Rots { .. }, .. })
         };
         assert!(plan.faults.iter().all(corrupts));
         assert_eq!((0..5).filter(|&node| is_damaged(&plan, MachineId(node))).count(), 2);

@@ -34,15 +34,15 @@ impl AdminTactics {
     pub(crate) fn new(
         source: AdminSource,
         metadata: &ProtocolMetadata,
-        outline: &ScenarioSettings,
+        settings: &ScenarioSettings,
         configs: &[NodeConfigs<ConfigId>],
         values: &dyn ValueStore,
     ) -> Option<Self> {
-        if metadata.fault_model.unanswered.is_empty() || outline.plan.clients.count == 0 {
+        if metadata.fault_model.unanswered.is_empty() || settings.plan.clients.count == 0 {
             return None;
         }
-        let sizes = match &outline.swarm.as_ref()?.node_count[..] {
-            [] => std::slice::from_ref(&outline.plan.nodes),
+        let sizes = match &settings.swarm.as_ref()?.node_count[..] {
+            [] => std::slice::from_ref(&settings.plan.nodes),
             sizes => sizes,
         };
         let listed_by_all = |models: &[FaultModel], list: fn(&FaultModel) -> &[&str]| {
@@ -64,7 +64,7 @@ impl AdminTactics {
         let is_declared = recoverable.iter().chain([&terminal]).any(|list| !list.is_empty());
         is_declared.then(|| Self {
             source,
-            variations: outline.config_variations.clone(),
+            variations: settings.config_variations.clone(),
             recoverable,
             terminal,
             unanswered,

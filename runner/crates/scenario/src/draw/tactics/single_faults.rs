@@ -110,7 +110,7 @@ impl CalmFault {
 /// Whether a storm's fault is of a kind that a calm run draws for itself, or is a setting of the network.
 pub(super) const fn is_replaced(kind: &FaultKind) -> bool {
     use FaultCategory::{Clog, Crash, Cut, DiskSlow, Kill, Link, Partition, Pause};
-    matches!(kind.family(), Crash | Kill | Pause | Partition | Cut | Clog | Link | DiskSlow)
+    matches!(kind.category(), Crash | Kill | Pause | Partition | Cut | Clog | Link | DiskSlow)
 }
 
 /// Returns a delay that spreads a fault over the syncs that follow its trigger.

@@ -43,11 +43,11 @@ impl SoleLosses {
     pub(crate) fn new(
         written: &Node,
         metadata: &ProtocolMetadata,
-        outline: &ScenarioSettings,
+        settings: &ScenarioSettings,
         configs: &[NodeConfigs<ConfigId>],
         values: &dyn ValueStore,
     ) -> Option<Self> {
-        let (swarm, plan) = (outline.swarm.as_ref()?, &outline.plan);
+        let (swarm, plan) = (settings.swarm.as_ref()?, &settings.plan);
         let keys = [&["faults"][..], &["schedule"], &["script"], &["down"], &["expect", "core"]];
         let is_free = keys.into_iter().all(|key| at(written, key).is_none())
             && at(written, &["clients", "admin"]).is_none()
@@ -80,7 +80,7 @@ impl SoleLosses {
         };
         let of_config = |configs| sizes.iter().filter_map(|size| losses(configs, *size)).collect();
         let clusters = configs.iter().map(of_config).collect();
-        Some(Self { variations: outline.config_variations.clone(), clusters, mix })
+        Some(Self { variations: settings.config_variations.clone(), clusters, mix })
     }
 
     /// Returns the clusters from which a seed draws, if its run has a sole loss.

@@ -158,9 +158,10 @@ impl EvidenceSelector<'_> {
                 {
                     (described.remove(&place)?, EVIDENCE)
                 }
-                Effect::Sent(_) | Effect::Becomes(_) | Effect::Loses { .. } | Effect::Lies(_) => {
-                    (described.remove(&place)?, SENT)
-                }
+                Effect::Sent(_)
+                | Effect::Becomes(_)
+                | Effect::Loses { .. }
+                | Effect::Deviates(_) => (described.remove(&place)?, SENT),
                 Effect::Write { .. } | Effect::Checkpoint { .. } => {
                     (described.remove(&place)?, WRITTEN)
                 }

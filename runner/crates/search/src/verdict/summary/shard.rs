@@ -565,7 +565,7 @@ mod tests {
     }
 
     fn expectations() -> Expectations {
-        let measure = |sort| MeasuredQuantity { name: "it", sort, law: None };
+        let measure = |sort| MeasuredQuantity { name: "it", sort, prediction: None };
         Expectations {
             measures: [QuantityKind::Point, QuantityKind::Share, QuantityKind::Lengths]
                 .map(measure)

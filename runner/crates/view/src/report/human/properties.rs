@@ -37,7 +37,7 @@ pub(super) fn properties(report: &SweepReport<'_>, layout: Layout) -> Vec<String
     // A failure ends runs early, so the coverage points that they reached mean little.
     let is_irrelevant = |row: &ExpectationResult| {
         summary.has_failed()
-            && matches!(row.tense, ExpectationKind::Sometimes | ExpectationKind::Often)
+            && matches!(row.kind, ExpectationKind::Sometimes | ExpectationKind::Often)
     };
     let (mut own_rows, mut shared) = (Vec::new(), BTreeMap::<SharedResult, Vec<String>>::new());
     for row in results {
@@ -71,7 +71,7 @@ impl SharedResult {
     fn of(row: &ExpectationResult, summary: &SweepSummary, invariants: &[&str]) -> Option<Self> {
         use ExpectationKind::{Always, Eventually};
         let all_failed = summary.ran > 0 && summary.broken_runs() == summary.ran;
-        Some(match (row.tense, &row.status) {
+        Some(match (row.kind, &row.status) {
             (Always | Eventually, CheckStatus::Held) if summary.has_failed() => {
                 Self::HeldInFailedSweep
             }
@@ -143,8 +143,7 @@ fn table(
     let room = WIDTH.saturating_sub(INDENT + widest + 2);
     let (mut rows, mut notes, mut before) = (Vec::new(), Vec::new(), None);
     for (index, (row, name)) in results.iter().zip(names).enumerate() {
-        let label =
-            if before.replace(row.tense) == Some(row.tense) { "" } else { row.tense.name() };
+        let label = if before.replace(row.kind) == Some(row.kind) { "" } else { row.kind.name() };
         // Pad the label column, so that this table lines up with the next section.
         let mut heading = [Cell::from(label).at_least(INDENT - 2), name.into()];
         let cells = match Tally::of(row, summary) {
@@ -181,7 +180,7 @@ fn narrowed(row: String) -> Vec<String> {
 
 fn name_of(row: &ExpectationResult, summary: &SweepSummary) -> String {
     let name = row.property;
-    match (row.within, row.tense) {
+    match (row.within, row.kind) {
         (Some(within), _) => format!("{name} within {within}"),
         (None, ExpectationKind::Measured) => format!("{name} {}", summary.compared(row.property).0),
         (None, ExpectationKind::Often) => format!("{name} in {}", summary.least(row.property)),
@@ -221,7 +220,7 @@ fn property_result(
     let mut phrases = tally.phrases();
     let style = match row.status {
         CheckStatus::Held => {
-            if row.tense == ExpectationKind::Violated {
+            if row.kind == ExpectationKind::Violated {
                 phrases[0].push_str(", as expected");
             }
             Style::new()
@@ -266,7 +265,7 @@ fn property_result(
 fn expectation_result(row: &ExpectationResult, summary: &SweepSummary) -> Cell {
     let runs = many(row.runs, "run");
     let of = many(summary.ran, "run");
-    match (row.tense, &row.status) {
+    match (row.kind, &row.status) {
         (ExpectationKind::Measured, status) => {
             let (_, value) = summary.compared(row.property);
             match status {
@@ -309,9 +308,11 @@ pub(super) fn measured(summary: &SweepSummary) -> Vec<String> {
         let interval =
             shown.interval.map(|interval| format!("(95% CI: {interval})")).unwrap_or_default();
         rows.push([label, name.into(), shown.value.into(), interval.into()]);
-        if let Some((source, law)) = figures.law.map(|law| law.source).zip(shown.law) {
+        if let Some((source, prediction)) =
+            figures.prediction.map(|prediction| prediction.source).zip(shown.prediction)
+        {
             let sigmas = shown.sigmas.unwrap_or_default();
-            rows.push(["".into(), format!("  {source}").into(), law.into(), sigmas.into()]);
+            rows.push(["".into(), format!("  {source}").into(), prediction.into(), sigmas.into()]);
         }
         let Some([p50, p99, all]) = shown.lengths else { continue };
         let what =

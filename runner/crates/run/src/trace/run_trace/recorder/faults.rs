@@ -16,8 +16,8 @@ use crate::trace::run_trace::{DeliveryStatus, Effect, EventKind};
 
 impl TraceRecorder {
     pub(super) fn fault(&mut self, time: Time, fault: &Fault, begins: bool) {
-        if let FaultKind::Disk { machines, ails } = &fault.kind
-            && ails.may_refuse()
+        if let FaultKind::Disk { machines, disk_fault } = &fault.kind
+            && disk_fault.may_refuse()
         {
             machines.iter().for_each(|machine| self.machines[machine.index()].refuses = begins);
         }
@@ -51,7 +51,7 @@ impl TraceRecorder {
         forged: &[EngineEffect<'_>],
     ) {
         for line in descriptions::deviation(&self.environment, honest, forged) {
-            self.add(Effect::Lies(line.text.clone()));
+            self.add(Effect::Deviates(line.text.clone()));
             self.trace_buffer.add(line.with_topic(LineTopic::Deviation));
         }
         let mut would = HonestMessages::default();

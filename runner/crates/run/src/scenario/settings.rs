@@ -15,11 +15,11 @@ use crate::scenario::expectations::Expectations;
 /// Builds a schedule from the scenario's own schedule, the times of the scripted requests, and the extra decisions in
 /// `more`. If two decisions conflict, the later entry takes precedence.
 pub(super) fn schedule_with(
-    outline: &ScenarioSettings,
+    settings: &ScenarioSettings,
     asked: &[Vec<Time>],
     more: &[ScheduledDecision],
 ) -> Option<Rc<RefCell<DecisionSchedule>>> {
-    let chosen = outline.schedule.iter().map(|decision| decision.chosen.clone());
+    let chosen = settings.schedule.iter().map(|decision| decision.chosen.clone());
     let gaps = (0..).map(ClientId).zip(asked).flat_map(|(client, times)| gaps(client, times));
     let chosen: Vec<ScheduledDecision> = chosen.chain(gaps).chain(more.iter().cloned()).collect();
     (!chosen.is_empty()).then(|| Rc::new(RefCell::new(DecisionSchedule::new(&chosen))))
@@ -32,22 +32,22 @@ pub(super) fn expectations(
     measures: Vec<MeasuredQuantity>,
     scripted: u64,
 ) -> Expectations {
-    let CompiledScenario { outline, rules, .. } = scenario;
-    let expect = &outline.expect;
+    let CompiledScenario { settings, rules, .. } = scenario;
+    let expect = &settings.expect;
     Expectations {
         always: expect.always.clone(),
         eventually: expect.eventually.clone(),
         sometimes: expect.sometimes.clone(),
         often: expect.often.clone(),
         violated: expect.violated.clone(),
-        enough_seeds: outline.seeds.end - outline.seeds.start,
+        enough_seeds: settings.seeds.end - settings.seeds.start,
         has_clients: rules.evidence.needs_reply,
         scripted,
         planned: scenario.planned_faults(),
         measures,
         words,
-        schedule: outline.schedule.iter().map(|d| (d.line, d.anchor.clone())).collect(),
-        triggers: outline.triggers[..rules.faults.triggers].to_vec(),
+        schedule: settings.schedule.iter().map(|d| (d.line, d.anchor.clone())).collect(),
+        triggers: settings.triggers[..rules.faults.triggers].to_vec(),
     }
 }
 
