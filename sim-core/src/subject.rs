@@ -529,9 +529,9 @@ impl<S: Subject + ?Sized> Property<S> {
     pub const fn of_the_history(
         name: &'static str,
         about: &'static str,
-        judge: fn() -> HistoryCheckerOf<S>,
+        checker: fn() -> HistoryCheckerOf<S>,
     ) -> Self {
-        Self { name, about, check: CheckerFactory::History(judge) }
+        Self { name, about, check: CheckerFactory::History(checker) }
     }
 }
 

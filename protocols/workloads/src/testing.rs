@@ -59,7 +59,7 @@ impl<Q: TestValue, R: TestValue, V: TestValue + Default> Subject for StubReplica
 
 type OperationsOf<S> = OperationTable<InvocationOf<S>, InvocationOf<S>, ResultOf<S>>;
 
-fn judge<S: Subject>(
+fn check<S: Subject>(
     property: &Property<S>,
     history: &History<InvocationOf<S>, ResultOf<S>>,
 ) -> PropertyResult {
@@ -91,7 +91,7 @@ pub(crate) fn assert_sound<S: Subject, M: Default>(
     assert!((operations.parse)("fly 7", &|_| None).is_err());
     assert!((operations.parse_told)("who knows?").is_err());
     for property in properties {
-        assert_eq!(judge(property, &history), PropertyResult::Held, "{}", property.name);
+        assert_eq!(check(property, &history), PropertyResult::Held, "{}", property.name);
     }
 }
 
@@ -105,7 +105,7 @@ pub(crate) fn assert_verdicts<S: Subject>(
 ) {
     for &(script, holds) in cases {
         let history = sequential_history(operations, script);
-        match (judge(property, &history), holds) {
+        match (check(property, &history), holds) {
             (PropertyResult::Held, true) | (PropertyResult::Violated(_), false) => {}
             (verdict, _) => panic!("{} of `{script}`: {verdict:?}", property.name),
         }

@@ -233,8 +233,8 @@ fn a_learner_is_led_from_a_failure_to_the_end() {
     ] {
         let mut command = sandbox.command(&fastest_sim(), &["learn", "--hint"]);
         let hint = CommandOutput::run(command.current_dir(sandbox.at("same-id"))).assert_code(1);
-        let (judged, given) = hint.out.split_once("Hint").unwrap();
-        assert!(!judged.contains("passed"), "progress survives: {hint:#?}");
+        let (checked, given) = hint.out.split_once("Hint").unwrap();
+        assert!(!checked.contains("passed"), "progress survives: {hint:#?}");
         let given = given.split_once('\n').unwrap().1.split_whitespace().collect::<Vec<_>>();
         assert!(given.join(" ").contains(expected), "{hint:#?}");
     }

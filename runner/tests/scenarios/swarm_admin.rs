@@ -31,7 +31,7 @@ fn a_property_is_only_checked_in_runs_that_have_its_change() {
         let checks = |overrides| {
             let summary = sweep(&source(protocol, overrides), 17);
             assert_eq!(summary.verdict().kind(), VerdictKind::Passed, "{protocol}");
-            summary.judged.get(property).is_some_and(|runs| *runs > 0)
+            summary.checked.get(property).is_some_and(|runs| *runs > 0)
         };
         assert!(checks(&[]) && !checks(&["clients.admin=~"]), "{protocol}");
     }

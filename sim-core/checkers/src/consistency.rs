@@ -64,8 +64,8 @@ use self::reads::{AMBIGUOUS, AccessLog, VersionHistory};
 ///         [Access::Read { object: seen, value: None }, Access::Write { object: left, value: 7 }];
 ///     history.add(session, CommitStatus::Committed, 0..9, &accesses);
 /// }
-/// assert_eq!(history.judge(ConsistencyModel::Snapshot, 1_000), Verdict::Holds);
-/// let Verdict::Violated(found) = history.judge(ConsistencyModel::Serializable, 1_000) else { panic!() };
+/// assert_eq!(history.check(ConsistencyModel::Snapshot, 1_000), Verdict::Holds);
+/// let Verdict::Violated(found) = history.check(ConsistencyModel::Serializable, 1_000) else { panic!() };
 /// assert_eq!(found.anomaly.to_string(), "write skew");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -107,7 +107,7 @@ pub enum ConsistencyModel {
 /// let mut history = TransactionHistory::default();
 /// history.add(0, CommitStatus::Committed, 0..1, &[Access::Write { object: 0, value: 7 }]);
 /// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 0, value: None }]);
-/// let holds = |required_order| history.judge_keeping(ConsistencyModel::Serializable, required_order, 1_000) == Verdict::Holds;
+/// let holds = |required_order| history.check_keeping(ConsistencyModel::Serializable, required_order, 1_000) == Verdict::Holds;
 /// // Serializability allows this stale read, even with session order, but strict serializability does not.
 /// assert_eq!([RequiredOrder::Nothing, RequiredOrder::Sessions, RequiredOrder::Time].map(holds), [true, true, false]);
 /// ```
@@ -132,7 +132,7 @@ pub enum RequiredOrder {
 ///     let mut history = TransactionHistory::default();
 ///     history.add(0, writer, 0..1, &[Access::Write { object: 0, value: 7 }]);
 ///     history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 0, value: Some(7) }]);
-///     history.judge(ConsistencyModel::ReadCommitted, 1_000) == Verdict::Holds
+///     history.check(ConsistencyModel::ReadCommitted, 1_000) == Verdict::Holds
 /// };
 /// // The read proves that a commit whose reply was lost took effect. If the writer aborted, it is an
 /// // aborted read.
@@ -162,7 +162,7 @@ pub enum CommitStatus {
 /// history.add(1, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 2 }]);
 /// history.add(2, CommitStatus::Committed, 0..9, &[Access::ReadList { object: 0, values: &[1, 2] }]);
 /// history.add(3, CommitStatus::Committed, 0..9, &[Access::ReadList { object: 0, values: &[2, 1] }]);
-/// let Verdict::Violated(found) = history.judge(ConsistencyModel::ReadCommitted, 1_000) else { panic!() };
+/// let Verdict::Violated(found) = history.check(ConsistencyModel::ReadCommitted, 1_000) else { panic!() };
 /// assert_eq!(found.anomaly, Anomaly::IncompatibleOrder);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -211,8 +211,8 @@ pub enum Access<'a> {
 /// let mut history = TransactionHistory::default();
 /// history.add(0, CommitStatus::Committed, 0..9, &[write(0, 90), write(1, 10)]);
 /// history.add(1, CommitStatus::Committed, 0..9, &[read(0, Some(90)), read(1, None)]);
-/// assert_eq!(history.judge(ConsistencyModel::ReadCommitted, 1_000), Verdict::Holds);
-/// let Verdict::Violated(found) = history.judge(ConsistencyModel::ReadAtomic, 1_000) else { panic!() };
+/// assert_eq!(history.check(ConsistencyModel::ReadCommitted, 1_000), Verdict::Holds);
+/// let Verdict::Violated(found) = history.check(ConsistencyModel::ReadAtomic, 1_000) else { panic!() };
 /// assert_eq!(found.anomaly, Anomaly::ReadSkew);
 /// ```
 #[derive(Default)]
@@ -240,9 +240,9 @@ struct Transaction {
 /// let mut history = TransactionHistory::default();
 /// history.add(0, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 7 }]);
 /// history.add(1, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 7 }]);
-/// assert_eq!(history.judge(ConsistencyModel::Serializable, 1_000), Verdict::Holds);
+/// assert_eq!(history.check(ConsistencyModel::Serializable, 1_000), Verdict::Holds);
 /// history.add(2, CommitStatus::Committed, 0..9, &[Access::ReadList { object: 0, values: &[7] }]);
-/// assert!(matches!(history.judge(ConsistencyModel::Serializable, 1_000), Verdict::Unknown(_)));
+/// assert!(matches!(history.check(ConsistencyModel::Serializable, 1_000), Verdict::Unknown(_)));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
@@ -271,7 +271,7 @@ pub enum Verdict {
 /// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 5, value: Some(7) }]);
 /// let (anomaly, cycle, among) = (Anomaly::AbortedRead, vec![], vec![0, 1]);
 /// let found = Finding { anomaly, cycle, among, object: Some(5), value: Some(7) };
-/// assert_eq!(history.judge(ConsistencyModel::ReadCommitted, 1_000), Verdict::Violated(found));
+/// assert_eq!(history.check(ConsistencyModel::ReadCommitted, 1_000), Verdict::Violated(found));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Finding {
@@ -314,9 +314,9 @@ impl TransactionHistory {
     /// // Nothing wrote 7, so the compare-and-set cannot have written 5.
     /// let mut history = TransactionHistory::default();
     /// history.add_unknown_cas(0, 0..1, 0, Some(7), 5);
-    /// assert_eq!(history.judge(ConsistencyModel::Causal, 1_000), Verdict::Holds);
+    /// assert_eq!(history.check(ConsistencyModel::Causal, 1_000), Verdict::Holds);
     /// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 0, value: Some(5) }]);
-    /// assert!(matches!(history.judge(ConsistencyModel::Causal, 1_000), Verdict::Violated(_)));
+    /// assert!(matches!(history.check(ConsistencyModel::Causal, 1_000), Verdict::Violated(_)));
     /// ```
     pub fn add_unknown_cas(
         &mut self,
@@ -346,8 +346,8 @@ impl TransactionHistory {
     /// Checks the history against the consistency model `level`. `budget` is the maximum number of steps to spend
     /// searching for a valid order. Each step takes a few nanoseconds.
     #[must_use]
-    pub fn judge(&self, level: ConsistencyModel, budget: u64) -> Verdict {
-        self.judge_keeping(level, RequiredOrder::Nothing, budget)
+    pub fn check(&self, level: ConsistencyModel, budget: u64) -> Verdict {
+        self.check_keeping(level, RequiredOrder::Nothing, budget)
     }
 
     /// Sets an object's initial value, where `None` means that the object starts out empty. If this is not called, a
@@ -361,30 +361,30 @@ impl TransactionHistory {
     /// // The read returns 7, but no transaction wrote that value.
     /// let mut history = TransactionHistory::default();
     /// history.add(0, CommitStatus::Committed, 0..1, &[Access::Read { object: 0, value: Some(7) }]);
-    /// assert_eq!(history.judge(ConsistencyModel::Serializable, 1_000), Verdict::Holds);
+    /// assert_eq!(history.check(ConsistencyModel::Serializable, 1_000), Verdict::Holds);
     /// history.begins(0, Some(0));
-    /// let Verdict::Violated(found) = history.judge(ConsistencyModel::Serializable, 1_000) else { panic!() };
+    /// let Verdict::Violated(found) = history.check(ConsistencyModel::Serializable, 1_000) else { panic!() };
     /// assert_eq!(found.anomaly, Anomaly::GarbageRead);
     /// ```
     pub fn begins(&mut self, object: u32, value: Option<u32>) {
         self.reads.begins(object, value);
     }
 
-    /// Like [`judge`](Self::judge), but can also require session order or real-time order.
+    /// Like [`check`](Self::check), but can also require session order or real-time order.
     #[must_use]
-    pub fn judge_keeping(
+    pub fn check_keeping(
         &self,
         level: ConsistencyModel,
         required_order: RequiredOrder,
         budget: u64,
     ) -> Verdict {
-        self.judge_while(level, required_order, budget, &|| true)
+        self.check_while(level, required_order, budget, &|| true)
     }
 
-    /// Like [`judge_keeping`](Self::judge_keeping), but gives up soon after `should_continue` returns `false`. This
+    /// Like [`check_keeping`](Self::check_keeping), but gives up soon after `should_continue` returns `false`. This
     /// lets the caller limit wall-clock time or memory, which this crate cannot measure.
     #[must_use]
-    pub fn judge_while(
+    pub fn check_while(
         &self,
         level: ConsistencyModel,
         required_order: RequiredOrder,

@@ -42,7 +42,7 @@ pub struct RunInputs {
     /// The expected results of the tasks of workload clients. The tasks of each client are numbered from 1.
     pub client_expectations: BTreeMap<RequestId, Expectation<ResultId>>,
     /// The properties to check. History properties are checked separately after the run, by calling
-    /// [`judge`](super::Simulator::judge).
+    /// [`check`](super::Simulator::check).
     pub properties: Vec<RequiredProperty>,
     /// If set, `state_is_restored` is checked with these exemptions.
     pub restore_check: Option<Vec<Exemption>>,

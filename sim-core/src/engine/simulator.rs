@@ -119,7 +119,7 @@ pub trait Simulator {
     ///
     /// # Panics
     /// If the protocol has no such property.
-    fn judge(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult;
+    fn check(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult;
     /// Returns what the checker of `property` verified, after it has accepted the history. See
     /// [`HistoryChecker::verified`](crate::check::HistoryChecker::verified).
     fn verified(&self, property: &str) -> Option<Verified>;
@@ -535,16 +535,16 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         (S::OPERATIONS.reading)(operation.id, &operation.asked, operation.outcome.result())
     }
 
-    fn judge(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult {
+    fn check(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult {
         let place = self.checkers.iter().position(|(name, _)| *name == property);
         // Remove the checker from the cache while it runs. If it panics, it is then dropped instead of being reused.
-        let (name, mut judge) = match place {
+        let (name, mut checker) = match place {
             Some(place) => self.checkers.swap_remove(place),
             None => new_checker::<S>(property).expect("the protocol has this property"),
         };
-        let judgement = judge.check(self.simulation().history(), limits);
-        self.checkers.push((name, judge));
-        judgement
+        let result = checker.check(self.simulation().history(), limits);
+        self.checkers.push((name, checker));
+        result
     }
 
     fn verified(&self, property: &str) -> Option<Verified> {

@@ -25,7 +25,7 @@ pub trait StateReconstructor<P: Protocol>: Default + 'static {
 
     /// The invariants that can be checked from these events. Each is paired with the name of an event that the trace
     /// must contain for the check to be meaningful.
-    const JUDGES: &'static [[&'static str; 2]];
+    const CHECKS: &'static [[&'static str; 2]];
 
     /// Applies an event to a node, and returns the node's new state and its number of restarts. `named` resolves the
     /// node names that appear in the event.
@@ -65,7 +65,7 @@ pub trait StateReconstructor<P: Protocol>: Default + 'static {
 /// # struct LoggedNodes(BTreeMap<NodeId, MaxGossipNode>);
 /// # impl StateReconstructor<MaxGossipNode> for LoggedNodes {
 /// #     type Event = BTreeMap<String, u64>;
-/// #     const JUDGES: &'static [[&'static str; 2]] = &[];
+/// #     const CHECKS: &'static [[&'static str; 2]] = &[];
 /// #     fn apply(
 /// #         &mut self,
 /// #         node: NodeId,
@@ -100,12 +100,12 @@ pub trait StateReconstructor<P: Protocol>: Default + 'static {
 ///
 /// # Panics
 ///
-/// Panics if an invariant named in [`StateReconstructor::JUDGES`] is not one of the protocol's invariants.
+/// Panics if an invariant named in [`StateReconstructor::CHECKS`] is not one of the protocol's invariants.
 #[must_use]
 pub fn tracer<S: RunnableSubject, T: StateReconstructor<S::Protocol>>() -> Box<dyn TraceCodec> {
     let cluster = Cluster::new(vec![ConfigOf::<S>::default()]);
     let mut invariants = Vec::new();
-    for [name, _] in T::JUDGES {
+    for [name, _] in T::CHECKS {
         let property = S::PROPERTIES.iter().find(|property| property.name == *name);
         match property.map(|property| &property.check) {
             Some(CheckerFactory::Invariant(make)) => invariants.push((*name, make(&cluster))),
@@ -123,8 +123,8 @@ struct TypedTraceCodec<S: Subject, T> {
 }
 
 impl<S: Subject, T: StateReconstructor<S::Protocol>> TraceCodec for TypedTraceCodec<S, T> {
-    fn judges(&self) -> &'static [[&'static str; 2]] {
-        T::JUDGES
+    fn checks(&self) -> &'static [[&'static str; 2]] {
+        T::CHECKS
     }
 
     fn read(

@@ -169,7 +169,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
 
     /// Runs the history checkers on the operations in `observed`. The caller skips this if the same observations have
     /// already been checked.
-    pub(super) fn judge(&mut self, observed: &ClientObservations<O, R>) -> Result<(), Violation> {
+    pub(super) fn check(&mut self, observed: &ClientObservations<O, R>) -> Result<(), Violation> {
         let mut history = History::default();
         let mut has_result = false;
         for event in &observed.history {

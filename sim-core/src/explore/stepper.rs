@@ -344,7 +344,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecutor<P, C> {
         number(self.violations.len() - 1)
     }
 
-    fn judge(&mut self, memory: u32, call: u32, memo: &mut StepCache) -> CheckResult {
+    fn check(&mut self, memory: u32, call: u32, memo: &mut StepCache) -> CheckResult {
         let check_result = match (self.checker_states.get(memory), &self.calls[call as usize]) {
             (CheckerState::Invariant(name, invariant), Observation::Handler(call)) => {
                 let (name, mut invariant) = (*name, invariant.copy());
@@ -364,7 +364,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecutor<P, C> {
                 let check = &mut || {
                     self.client_checks.observe(&mut observed, events)?;
                     let is_known = self.checker_states.numbers.get(content(&observed)).is_some();
-                    if is_known { Ok(()) } else { self.client_checks.judge(&observed) }
+                    if is_known { Ok(()) } else { self.client_checks.check(&observed) }
                 };
                 without_panic("a checker of the history", check)
                     .map(|()| self.observed(observed, memo))
@@ -448,7 +448,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepExecutor for StepExecuto
                 memo.store_moves(local, envelope);
             }
             CacheMiss::Check { memory, call } => {
-                let check_result = self.judge(memory, call, memo);
+                let check_result = self.check(memory, call, memo);
                 memo.store_check(memory, call, check_result);
             }
         }

@@ -8,8 +8,8 @@ use crate::values::id::NodeId;
 /// Reads and writes the traces of one protocol.
 pub trait TraceCodec {
     /// Returns the invariants that can be checked from a trace. See
-    /// [`StateReconstructor::JUDGES`](crate::engine::StateReconstructor::JUDGES).
-    fn judges(&self) -> &'static [[&'static str; 2]];
+    /// [`StateReconstructor::CHECKS`](crate::engine::StateReconstructor::CHECKS).
+    fn checks(&self) -> &'static [[&'static str; 2]];
 
     /// Reads one of a node's events and returns the invariants that it violates, each with an explanation. An invariant
     /// is no longer checked after its first violation.

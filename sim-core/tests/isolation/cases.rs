@@ -16,8 +16,8 @@ fn allowed(text: &str) -> Vec<IsolationLevel> {
 
 /// Returns the checker's explanation of why a history violates `level`.
 fn reasons(level: IsolationLevel, text: &str) -> Vec<String> {
-    let judgement = check(level, &parse(text));
-    let PropertyResult::Violated(why) = judgement else { panic!("{text}: {judgement:?}") };
+    let result = check(level, &parse(text));
+    let PropertyResult::Violated(why) = result else { panic!("{text}: {result:?}") };
     let (_, reasons) = why.text.split_once("because\n").expect("reasons");
     reasons.lines().map(|line| line.trim().to_owned()).collect()
 }
@@ -175,6 +175,6 @@ fn all_reads_of_a_list_agree_on_its_order_and_show_each_append_once() {
 
 #[test]
 fn the_verdict_is_unknown_if_a_value_does_not_say_which_transaction_appended_it() {
-    let judgement = check(IsolationLevel::Snapshot, &parse("append x 1 | append x 1 | r x [1]"));
-    assert!(matches!(judgement, PropertyResult::NotChecked(_)), "{judgement:?}");
+    let result = check(IsolationLevel::Snapshot, &parse("append x 1 | append x 1 | r x [1]"));
+    assert!(matches!(result, PropertyResult::NotChecked(_)), "{result:?}");
 }

@@ -17,10 +17,10 @@ fn list(position: u64) -> char {
 }
 
 fn assert_two_are_shown(level: IsolationLevel, transactions: &[Transaction]) {
-    let judgement = check(level, transactions);
+    let result = check(level, transactions);
     let is_it =
-        matches!(&judgement, PropertyResult::Violated(why) if why.text.starts_with("these 2 "));
-    assert!(is_it, "{level:?}, {} transactions: {judgement:?}", transactions.len());
+        matches!(&result, PropertyResult::Violated(why) if why.text.starts_with("these 2 "));
+    assert!(is_it, "{level:?}, {} transactions: {result:?}", transactions.len());
 }
 
 #[test]

@@ -165,7 +165,7 @@ fn shapes() -> Vec<HistoryParameters> {
 fn compare<M>(
     shapes: Vec<HistoryParameters>,
     seeds: u64,
-    mut judge: impl FnMut(&History<Request, Reply>, &Verdict),
+    mut check: impl FnMut(&History<Request, Reply>, &Verdict),
 ) -> (u32, u32)
 where
     M: Model<Operation = Request, Result = Reply>,
@@ -186,7 +186,7 @@ where
                 Verdict::Violated(found) => assert!(!expected, "{found}\n{history:#?}"),
                 Verdict::Unknown { .. } => panic!("the checker gave up: {history:#?}"),
             }
-            judge(&history, &verdict);
+            check(&history, &verdict);
             *(if expected { &mut good } else { &mut bad }) += 1;
         }
     }

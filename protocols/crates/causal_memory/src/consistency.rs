@@ -62,7 +62,7 @@ impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
         }
         // Pass a search budget of zero. The checker can verify these consistency levels directly, without searching
         // through possible orderings of the operations.
-        match transactions.judge_keeping(self.0, RequiredOrder::Sessions, 0) {
+        match transactions.check_keeping(self.0, RequiredOrder::Sessions, 0) {
             Verdict::Holds => PropertyResult::Held,
             Verdict::Violated(finding) => explain(history, &finding).into(),
             Verdict::Exhausted => {

@@ -446,19 +446,19 @@ mod tests {
 
     #[test]
     fn a_reply_has_a_proposed_value() {
-        let judge = |reply| {
+        let check = |reply| {
             let id = request(1);
             let mut history = History::default();
             history.invoke(id, Request(Value(7)), Time::ZERO);
             history.complete(id.client, Outcome::Ok(Value(reply)), Time::ZERO);
             Validity.check(&history, CheckLimits::default())
         };
-        assert_eq!(judge(7), PropertyResult::Held);
+        assert_eq!(check(7), PropertyResult::Held);
         let wrong = Evidence::wrong_reply(
             request(1),
             "c1#1 returned value 8, which no client had proposed",
         );
-        assert_eq!(judge(8), wrong.into());
+        assert_eq!(check(8), wrong.into());
     }
 
     #[test]

@@ -59,7 +59,7 @@ pub(super) struct TracedCluster {
 impl StateReconstructor<Raft<Store>> for TracedCluster {
     type Event = TraceEvent;
 
-    const JUDGES: &'static [[&'static str; 2]] = &[
+    const CHECKS: &'static [[&'static str; 2]] = &[
         ["one_leader_per_term", "leader"],
         ["one_vote_per_term", "vote"],
         ["leader_append_only", "append"],

@@ -215,7 +215,7 @@ mod tests {
         history
     }
 
-    fn judge(
+    fn holds(
         mut checker: impl HistoryChecker<Request, Reply>,
         operations: &[(ClientOperation, Output, u64)],
     ) -> bool {
@@ -230,7 +230,7 @@ mod tests {
                 (ClientOperation::Put(X, 7), Output::Done, 1),
                 (ClientOperation::Put(X, 8), Output::Done, 2),
             ];
-            judge(BoundedStaleness, &[writes[0], writes[1], (nearby, Output::Value(7), 2)])
+            holds(BoundedStaleness, &[writes[0], writes[1], (nearby, Output::Value(7), 2)])
         };
         assert!(reads(1_500));
         assert!(!reads(500));
@@ -239,8 +239,8 @@ mod tests {
     #[test]
     fn a_client_reads_its_writes() {
         let write = (ClientOperation::Put(X, 7), Output::Done, 2);
-        assert!(judge(ReadYourWrites, &[write, (ClientOperation::Get(X), Output::Value(7), 2)]));
-        assert!(!judge(ReadYourWrites, &[write, (ClientOperation::Get(X), Output::Absent, 2)]));
+        assert!(holds(ReadYourWrites, &[write, (ClientOperation::Get(X), Output::Value(7), 2)]));
+        assert!(!holds(ReadYourWrites, &[write, (ClientOperation::Get(X), Output::Absent, 2)]));
     }
 
     /// Regression test for a case found by a sweep. An asynchronous write was acknowledged and then lost, and a delayed
@@ -251,11 +251,11 @@ mod tests {
             (ClientOperation::PutAsync(X, 7), Output::Done, 1),
             (ClientOperation::Put(X, 8), Output::Done, 2),
         ];
-        assert!(judge(
+        assert!(holds(
             ReadYourWrites,
             &[writes[0], writes[1], (ClientOperation::Get(X), Output::Value(7), 3)]
         ));
-        assert!(!judge(
+        assert!(!holds(
             ReadYourWrites,
             &[writes[0], writes[1], (ClientOperation::Get(X), Output::Value(7), 1)]
         ));
@@ -265,17 +265,17 @@ mod tests {
     fn only_leaseholder_operations_are_linearizable() {
         let write = (ClientOperation::PutBoth(X, Key(1), 7), Output::Done, 2);
         let nearby = ClientOperation::GetWithin(X, Duration::from_secs(5));
-        assert!(judge(
+        assert!(holds(
             LinearizabilityChecker,
             &[write, (ClientOperation::Get(Key(1)), Output::Value(7), 2)]
         ));
-        assert!(judge(LinearizabilityChecker, &[write, (nearby, Output::Absent, 0)]));
-        assert!(!judge(
+        assert!(holds(LinearizabilityChecker, &[write, (nearby, Output::Absent, 0)]));
+        assert!(!holds(
             LinearizabilityChecker,
             &[write, (ClientOperation::Get(Key(1)), Output::Absent, 2)]
         ));
         let write = (ClientOperation::PutAsync(X, 7), Output::Done, 2);
-        assert!(judge(
+        assert!(holds(
             LinearizabilityChecker,
             &[write, (ClientOperation::Get(X), Output::Absent, 2)]
         ));

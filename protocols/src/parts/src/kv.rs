@@ -117,11 +117,11 @@ const EXAMPLES: [&str; 4] = ["`put x 1`", "`get x`", "`delete x`", "`cas x 1 2`"
 /// Declares the `linearizable` property with a checker such as [`Kv::linearizable`].
 #[must_use]
 pub const fn linearizability<S: Subject>(
-    judge: fn() -> subject::HistoryCheckerOf<S>,
+    checker: fn() -> subject::HistoryCheckerOf<S>,
 ) -> Property<S> {
     let about = "every operation appears to take effect at a single instant between its request and \
      its reply";
-    Property::of_the_history("linearizable", about, judge)
+    Property::of_the_history("linearizable", about, checker)
 }
 
 impl Kv {

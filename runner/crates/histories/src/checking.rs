@@ -1,8 +1,8 @@
 //! The implementation of `sim check`, which reports every assumption behind its verdict.
 //!
-//! [`RecordedHistory::judge`] takes a history at face value. That is fine if the caller recorded the history and knows
-//! that it is complete. A file from another tool, however, may leave things unspecified: initial values, a bank's total
-//! balance, which reads are final, the order of events with equal timestamps, or the results of some operations.
+//! [`RecordedHistory::verdict`] takes a history at face value. That is fine if the caller recorded the history and
+//! knows that it is complete. A file from another tool, however, may leave things unspecified: initial values, a bank's
+//! total balance, which reads are final, the order of events with equal timestamps, or the results of some operations.
 //!
 //! [`RecordedHistory::check`] fills each gap with a conventional assumption, and reports what it assumed. If the
 //! history would pass only under some other assumption, the verdict is unknown.
@@ -302,7 +302,7 @@ impl RecordedHistory {
             (Model::Specified(_), None) => {
                 let request = CheckRequest::of(self, settings.model);
                 let request = CheckRequest { budget: settings.budget, ..request };
-                Ok(CheckReport::new(self.judge_while(&request, should_continue)?))
+                Ok(CheckReport::new(self.verdict_while(&request, should_continue)?))
             }
             _ => registers::check(self, settings, should_continue),
         }

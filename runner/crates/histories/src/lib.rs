@@ -35,7 +35,7 @@
 //!             {:process 1, :type :ok, :f :read, :value 2}";
 //! let mut history = sim_histories::read(file.as_bytes(), None).expect("a valid Jepsen history");
 //! let request = CheckRequest::about(&history).expect("reads and writes are known");
-//! let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else { panic!() };
+//! let Verdict::Violated(found) = history.verdict(&request).expect("the check applies") else { panic!() };
 //! assert_eq!(found.operations.len(), 3);
 //! ```
 

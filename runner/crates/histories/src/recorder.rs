@@ -198,7 +198,7 @@ mod tests {
         }
         let mut history = recorder.finish().expect("the history is complete");
         let check = CheckRequest::about(&history).expect("the model is detected");
-        let Ok(Verdict::Violated(found)) = history.judge(&check) else { panic!("a duplicate") };
+        let Ok(Verdict::Violated(found)) = history.verdict(&check) else { panic!("a duplicate") };
         assert_eq!(found.because, ["c1#4 and c1#9 both returned line 1"]);
         assert_eq!(history.request_at(found.operations[1].line), Some(request(9)));
     }

@@ -45,7 +45,7 @@ use super::{Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory};
 ///     );
 ///     let mut history = sim_histories::read(file.as_bytes(), None).expect("a valid Jepsen history");
 ///     let request = CheckRequest::of(&history, Model::specified::<Counter>());
-///     history.judge(&request).expect("the history only calls add and read")
+///     history.verdict(&request).expect("the history only calls add and read")
 /// };
 /// assert_eq!(check(3), Verdict::Holds);
 /// assert!(matches!(check(2), Verdict::Violated(_)));

@@ -40,7 +40,7 @@ fn checked_against(
     let mut request = CheckRequest::about(&history).expect("the model is detected");
     request.model = model.unwrap_or(request.model);
     request.consistency = consistency.unwrap_or(request.consistency);
-    history.judge(&request).expect("the check applies")
+    history.verdict(&request).expect("the check applies")
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn alone(text: &str, found: &ViolationExplanation) -> Verdict {
     let part: String = lines.map(|(_, line)| format!("{line}\n")).collect();
     let mut history = read(part.as_bytes(), None).expect("the history parses");
     let request = CheckRequest::about(&history).expect("the model is detected");
-    history.judge(&request).expect("the check applies")
+    history.verdict(&request).expect("the check applies")
 }
 
 fn event(process: u32, kind: &str, function: &str, value: &str) -> String {
@@ -135,7 +135,7 @@ fn a_lock_that_was_held_often_is_explained_by_a_few_operations() {
     text += &(event(2, "invoke", "acquire", "nil") + &event(2, "ok", "acquire", "nil"));
     let mut history = read(text.as_bytes(), None).expect("the history parses");
     let request = CheckRequest::about(&history).expect("locks are known");
-    let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else {
+    let Verdict::Violated(found) = history.verdict(&request).expect("the check applies") else {
         panic!("two hold the lock")
     };
     assert!(found.operations.len() <= 4, "{found:#?}");
@@ -159,7 +159,7 @@ fn the_read_that_shows_an_order_is_among_the_operations() {
         .collect();
     let mut history = read(text.as_bytes(), None).expect("the history parses");
     let request = CheckRequest::about(&history).expect("transactions are known");
-    let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else {
+    let Verdict::Violated(found) = history.verdict(&request).expect("the check applies") else {
         panic!("1 was there before 2")
     };
     assert_eq!(found.operations.len(), 3, "{found:#?}");
@@ -191,7 +191,7 @@ fn a_long_list_shows_the_elements_that_matter() {
     let text = adds + &text;
     let mut history = read(text.as_bytes(), None).expect("the history parses");
     let request = CheckRequest { model: Model::Set, ..CheckRequest::of(&history, Model::Set) };
-    let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else {
+    let Verdict::Violated(found) = history.verdict(&request).expect("the check applies") else {
         panic!("300 is missing")
     };
     assert!(found.operations.iter().all(|it| it.words.len() < 100), "{found:#?}");
@@ -206,7 +206,7 @@ fn operations_in_one_line_are_named_by_their_index() {
                 {:process 0, :type :ok, :f :read, :value 7, :index 13}]";
     let mut history = read(text.as_bytes(), None).expect("the history parses");
     let request = CheckRequest::about(&history).expect("reads and writes are known");
-    let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else {
+    let Verdict::Violated(found) = history.verdict(&request).expect("the check applies") else {
         panic!("nothing wrote 7")
     };
     assert_eq!(history.counted_by(), "index");
@@ -346,7 +346,7 @@ fn damaged_files_do_not_cause_a_panic() {
         for consistency in <Consistency as clap::ValueEnum>::value_variants() {
             let request =
                 CheckRequest { consistency: *consistency, budget: 1_000, ..request.clone() };
-            checked += usize::from(history.judge(&request).is_ok());
+            checked += usize::from(history.verdict(&request).is_ok());
         }
     }
     assert!(checked > 10_000, "{checked} verdicts");

@@ -140,7 +140,7 @@ pub(crate) fn check(
     should_continue: ShouldContinue<'_>,
 ) -> Verdict {
     let (level, required_order) = consistency.level();
-    match history.judge_while(level, required_order, budget, should_continue) {
+    match history.check_while(level, required_order, budget, should_continue) {
         CheckerVerdict::Holds => Verdict::Holds,
         CheckerVerdict::Exhausted => Verdict::Exhausted,
         CheckerVerdict::Unknown(why) => Verdict::Unknown(why),

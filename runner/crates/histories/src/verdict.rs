@@ -270,18 +270,18 @@ impl RecordedHistory {
     ///
     /// Returns an error if the history contains operations that the data type does not support, or if the consistency
     /// model does not apply to that data type.
-    pub fn judge(&mut self, request: &CheckRequest) -> Result<Verdict, HistoryError> {
-        self.judge_while(request, &|| true)
+    pub fn verdict(&mut self, request: &CheckRequest) -> Result<Verdict, HistoryError> {
+        self.verdict_while(request, &|| true)
     }
 
-    /// Like [`judge`](Self::judge), but gives up soon after `should_continue` returns `false`. Use this to limit time
-    /// or memory.
+    /// Like [`verdict`](Self::verdict), but gives up soon after `should_continue` returns `false`. Use this to limit
+    /// time or memory.
     ///
     /// # Errors
     ///
     /// Returns an error if the history contains operations that the data type does not support, or if the consistency
     /// model does not apply to that data type.
-    pub fn judge_while(
+    pub fn verdict_while(
         &mut self,
         request: &CheckRequest,
         should_continue: ShouldContinue<'_>,
@@ -368,7 +368,7 @@ impl RecordedHistory {
     }
 
     /// Returns all distinct anomalies: invalid reads, dependency cycles and one violation per object. The result is
-    /// empty if [`judge_while`](Self::judge_while) finds no violation.
+    /// empty if [`verdict_while`](Self::verdict_while) finds no violation.
     ///
     /// # Errors
     ///
@@ -380,7 +380,7 @@ impl RecordedHistory {
         should_continue: ShouldContinue<'_>,
     ) -> Result<Vec<ViolationExplanation>, HistoryError> {
         let CheckRequest { model, consistency, budget, .. } = request;
-        let Verdict::Violated(first) = self.judge_while(request, should_continue)? else {
+        let Verdict::Violated(first) = self.verdict_while(request, should_continue)? else {
             return Ok(Vec::new());
         };
         let all = match model {

@@ -216,7 +216,7 @@ impl<'a> PropertyChecks<'a> {
                     Some(within) if property == builtin::ANSWERED_WITHIN => {
                         reply_deadline::check(simulation, within)
                     }
-                    _ => simulation.judge(property, limits),
+                    _ => simulation.check(property, limits),
                 });
                 panics::quietly(|| catch_unwind(evaluate))
             });
@@ -307,7 +307,7 @@ impl<'a> PropertyChecks<'a> {
     fn is_event_limit_required(&self) -> bool {
         let settings = self.scenario.settings();
         settings.plan.limits.events < RunLimits::default().events
-            || settings.expect.judges(builtin::NO_RUNAWAY)
+            || settings.expect.checks(builtin::NO_RUNAWAY)
     }
 }
 

@@ -163,7 +163,7 @@ impl RunnableScenario {
         for property in &self.metadata.properties {
             let within = limit(property.name);
             let is_demanded = match property.kind {
-                PropertyKind::EachStep => expect.judges(property.name),
+                PropertyKind::EachStep => expect.checks(property.name),
                 PropertyKind::Eventually => within.is_some() && !drawn.skips_liveness,
                 PropertyKind::History => false,
             };
@@ -222,7 +222,7 @@ impl RunnableScenario {
         let properties =
             self.metadata.properties.iter().filter(move |property| property.kind == kind);
         let expect = &self.settings().expect;
-        properties.map(|property| property.name).filter(|property| expect.judges(property))
+        properties.map(|property| property.name).filter(|property| expect.checks(property))
     }
 
     /// Returns the information about the scenario that is needed to reach a verdict, in addition to its
@@ -278,15 +278,15 @@ impl RunnableScenario {
     /// Returns the properties that are checked after every step. A violation stops the run, so all of them held in any
     /// run that finished normally.
     pub(crate) fn step_properties(&self) -> Vec<&'static str> {
-        let mut judged: Vec<&str> = self.checked_properties(PropertyKind::EachStep).collect();
+        let mut checked: Vec<&str> = self.checked_properties(PropertyKind::EachStep).collect();
         let expect = &self.settings().expect;
         let builtin = [builtin::NO_PANIC, builtin::NO_RUNAWAY];
-        judged.extend(builtin.into_iter().filter(|property| expect.judges(property)));
-        judged.extend(self.scenario.restore_check.as_ref().map(|_| builtin::STATE_IS_RESTORED));
+        checked.extend(builtin.into_iter().filter(|property| expect.checks(property)));
+        checked.extend(self.scenario.restore_check.as_ref().map(|_| builtin::STATE_IS_RESTORED));
         if self.scripted() > 0 {
-            judged.push(builtin::SCRIPT);
+            checked.push(builtin::SCRIPT);
         }
-        judged
+        checked
     }
 
     /// The number of script lines with an expected result.

@@ -45,14 +45,15 @@ pub(crate) fn check(
         let _ends = signals::exit_on_signal(format!("the check of {}", names.join(", ")));
         let sources: Result<Vec<InputFile>, CheckError> =
             args.files.iter().map(|path| open(path)).collect();
-        let judged = sources.and_then(|sources| {
-            let judged = traced::check(catalogue, protocol, sources);
-            judged.map_err(|(file, error)| CheckError::new(&args.files[file], error))
+        let checked = sources.and_then(|sources| {
+            let checked = traced::check(catalogue, protocol, sources);
+            checked.map_err(|(file, error)| CheckError::new(&args.files[file], error))
         });
-        if let Ok(judged) = &judged {
-            verdicts.begin(&judged.text())?;
+        if let Ok(checked) = &checked {
+            verdicts.begin(&checked.text())?;
         }
-        verdicts.add(judged.map(|judged| (String::new(), judged.json(), judged.exit_code())))?;
+        verdicts
+            .add(checked.map(|checked| (String::new(), checked.json(), checked.exit_code())))?;
     } else {
         for path in &args.files {
             let _ends = signals::exit_on_signal(format!("the check of {}", name(path)));
@@ -75,16 +76,16 @@ fn finish(
     args: &CheckArgs,
     path: &Path,
 ) -> Result<RenderedVerdict, CheckError> {
-    let judged = decided.with_weaker_models(args);
+    let checked = decided.with_weaker_models(args);
     if let Some(page) = &args.html {
-        outputs::write(page, outputs::HTML, &check_report::page::page(&judged)).map_err(
+        outputs::write(page, outputs::HTML, &check_report::page::page(&checked)).map_err(
             |error| {
                 let (what, help) = (error.to_string(), "pass a different path to --html".into());
                 CheckError::new(path, HistoryError::Whole { what, help })
             },
         )?;
     }
-    let status = match &judged.verdict {
+    let status = match &checked.verdict {
         Verdict::Holds => CheckStatus::Held,
         Verdict::Violated(_) => CheckStatus::Violated,
         Verdict::Exhausted | Verdict::Unknown(_) => CheckStatus::NotChecked(
@@ -92,7 +93,7 @@ fn finish(
         ),
     };
     let code = Checklist::of_results([("the history", status)]).conclusion().kind().exit_code();
-    Ok((check_report::other_models(&judged), check_report::json(&judged), code))
+    Ok((check_report::other_models(&checked), check_report::json(&checked), code))
 }
 
 /// Prints each verdict and collects the exit codes.

@@ -11,7 +11,7 @@ use super::{
 impl TransactionHistory {
     /// Returns the anomalies that the consistency model forbids. The result contains every invalid read. For each
     /// strongly connected component of the dependency graph, it also contains one short cycle of each kind. See
-    /// [`judge_while`](Self::judge_while) for the meaning of `budget` and `should_continue`.
+    /// [`check_while`](Self::check_while) for the meaning of `budget` and `should_continue`.
     ///
     /// ```
     /// use sim_core::internal::check::consistency::{

@@ -24,7 +24,7 @@ use super::{Finding, witnesses};
 ///         [Access::Read { object: 0, value: Some(100) }, Access::Write { object: 0, value: left }];
 ///     history.add(session, CommitStatus::Committed, 0..9, &accesses);
 /// }
-/// let Verdict::Violated(found) = history.judge(ConsistencyModel::Snapshot, 1_000) else { panic!() };
+/// let Verdict::Violated(found) = history.check(ConsistencyModel::Snapshot, 1_000) else { panic!() };
 /// assert_eq!(found.anomaly, Anomaly::LostUpdate);
 /// assert_eq!(Anomaly::AbortedRead.code(), Some("G1a"));
 /// ```

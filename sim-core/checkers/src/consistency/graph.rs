@@ -21,7 +21,7 @@ use super::table::MultiMap;
 ///         [Access::Write { object: written, value: 7 }, Access::Read { object: read, value: Some(7) }];
 ///     history.add(session, CommitStatus::Committed, 0..9, &accesses);
 /// }
-/// let Verdict::Violated(found) = history.judge(ConsistencyModel::ReadCommitted, 1_000) else { panic!() };
+/// let Verdict::Violated(found) = history.check(ConsistencyModel::ReadCommitted, 1_000) else { panic!() };
 /// assert!(found.cycle.iter().map(|dependency| dependency.kind).eq([DependencyKind::Read, DependencyKind::Read]));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -51,7 +51,7 @@ pub enum DependencyKind {
 /// let mut history = TransactionHistory::default();
 /// history.add(0, CommitStatus::Committed, 0..1, &[Access::Write { object: 5, value: 7 }]);
 /// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 5, value: None }]);
-/// let verdict = history.judge_keeping(ConsistencyModel::Serializable, RequiredOrder::Time, 1_000);
+/// let verdict = history.check_keeping(ConsistencyModel::Serializable, RequiredOrder::Time, 1_000);
 /// let Verdict::Violated(found) = verdict else { panic!() };
 /// let time = Dependency { from: 0, to: 1, kind: DependencyKind::Time, object: None, since: None };
 /// let missed = Dependency { from: 1, to: 0, kind: DependencyKind::Missed, object: Some(5), since: None };

@@ -538,7 +538,7 @@ fn verdicts_match_the_definitions() {
         let history = transactions(&samples);
         for (&(level, included), count) in levels.iter().zip(&mut counts) {
             let expected = satisfies(&samples, level, included, &vec![Vec::new(); 4]);
-            let found = history.judge_keeping(level, included, 1_000_000);
+            let found = history.check_keeping(level, included, 1_000_000);
             let holds = match &found {
                 Verdict::Holds => true,
                 Verdict::Violated(_) => false,
@@ -623,7 +623,7 @@ fn a_proof_suffices_by_itself() {
         let samples = draw(&mut rng, round % 2 == 0);
         let history = transactions(&samples);
         for (level, included) in levels() {
-            let verdict = history.judge_keeping(level, included, 1_000_000);
+            let verdict = history.check_keeping(level, included, 1_000_000);
             let Verdict::Violated(found) = verdict else { continue };
             // Skip anomalies that consist of an invalid read, because the read itself proves the violation.
             if found.cycle.is_empty() && found.anomaly != Anomaly::NoOrder {
@@ -663,7 +663,7 @@ fn values_may_be_written_more_than_once() {
         {
             for included in all {
                 let expected = satisfies(&samples, level, included, &begins);
-                let found = history.judge_keeping(level, included, 1_000_000);
+                let found = history.check_keeping(level, included, 1_000_000);
                 let holds = match &found {
                     Verdict::Holds => true,
                     Verdict::Violated(_) => false,
@@ -737,7 +737,7 @@ fn an_order_of_registers_is_found_in_long_histories() {
             (ConsistencyModel::Snapshot, RequiredOrder::Time),
             (ConsistencyModel::Causal, RequiredOrder::Sessions),
         ] {
-            let verdict = history.judge_keeping(level, required_order, 1 << 20);
+            let verdict = history.check_keeping(level, required_order, 1 << 20);
             assert_eq!(verdict, Verdict::Holds, "{clients} clients, {level:?}, {required_order:?}");
         }
     }
@@ -757,14 +757,14 @@ fn a_violation_in_a_long_history_is_a_short_cycle() {
         history.add(session, CommitStatus::Committed, time..time + 1, &[access]);
     }
     let Verdict::Violated(found) =
-        history.judge_keeping(ConsistencyModel::Serializable, RequiredOrder::Time, 1 << 20)
+        history.check_keeping(ConsistencyModel::Serializable, RequiredOrder::Time, 1 << 20)
     else {
         panic!("2 replaced 1 before the read")
     };
     assert_eq!((found.anomaly, &*found.among), (Anomaly::StaleRead, &[5_000, 5_001, 5_002][..]));
     for required_order in [RequiredOrder::Nothing, RequiredOrder::Sessions] {
         let verdict =
-            history.judge_keeping(ConsistencyModel::Serializable, required_order, 1 << 20);
+            history.check_keeping(ConsistencyModel::Serializable, required_order, 1 << 20);
         assert_eq!(verdict, Verdict::Holds, "the read is only stale under real-time order");
     }
 }

@@ -372,7 +372,7 @@ impl KafkaLogChecker {
             history.add(operation.client, operation.status, operation.open.clone(), &accesses);
         }
         let verdict =
-            history.judge_keeping(ConsistencyModel::ReadCommitted, RequiredOrder::Time, 1 << 20);
+            history.check_keeping(ConsistencyModel::ReadCommitted, RequiredOrder::Time, 1 << 20);
         if let Verdict::Violated(found) = verdict {
             let among = found.among.iter().map(|index| operations[*index as usize].0);
             violations.push(Finding::new(Anomaly::Circle, among));

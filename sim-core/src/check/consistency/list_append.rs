@@ -89,7 +89,7 @@ impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O,
         // Convert one operation at a time. Each read returns a whole list, so together they take quadratic space.
         let record = |operation| TransactionRecord::of(operation, self.reading);
         let mut lists = ListInterner::default();
-        match lists.judge(&mut operations.iter().map(record), self.level, self.required_order) {
+        match lists.check(&mut operations.iter().map(record), self.level, self.required_order) {
             Verdict::Holds => {
                 self.verified = lists.verified;
                 PropertyResult::Held
@@ -173,7 +173,7 @@ struct InternedList {
 }
 
 impl ListInterner {
-    fn judge(
+    fn check(
         &mut self,
         records: &mut dyn Iterator<Item = TransactionRecord>,
         level: ConsistencyModel,
@@ -189,7 +189,7 @@ impl ListInterner {
                 return wrong.map_or_else(unknown, Verdict::Violated);
             }
         }
-        match history.judge_keeping(level, required_order, BUDGET) {
+        match history.check_keeping(level, required_order, BUDGET) {
             // The checker reports the most severe kind of cycle. Show a shorter cycle instead if there is one, because
             // it is easier to read.
             Verdict::Violated(found) if !found.cycle.is_empty() && found.among.len() > 2 => {

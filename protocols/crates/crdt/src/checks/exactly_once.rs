@@ -187,7 +187,7 @@ mod tests {
     #[test]
     fn a_counter_reads_no_more_than_was_asked_for() {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
-        let judge = |read: i64| {
+        let check = |read: i64| {
             let mut history = History::default();
             history.invoke(request(1), Command::Increment(5), at(1));
             history.complete(request(1).client, Outcome::Unknown, at(2));
@@ -196,10 +196,10 @@ mod tests {
             history.invoke(request(3), Command::Increment(9), at(5));
             counter_bounds_checker().check(&history, CheckLimits::default())
         };
-        assert_eq!([0, 5].map(judge), [PropertyResult::Held, PropertyResult::Held]);
+        assert_eq!([0, 5].map(check), [PropertyResult::Held, PropertyResult::Held]);
         let expected =
             "c1#2 read 6, but the updates requested by then allow only values from 0 to 5";
-        assert_eq!(judge(6), Evidence::wrong_reply(request(2), expected).into());
-        assert_ne!(judge(-1), PropertyResult::Held);
+        assert_eq!(check(6), Evidence::wrong_reply(request(2), expected).into());
+        assert_ne!(check(-1), PropertyResult::Held);
     }
 }

@@ -23,7 +23,7 @@ fn checked(text: &str, consistency: Option<Consistency>, initial: Option<&str>) 
     let mut request = CheckRequest::about(&history).expect("the model is detected");
     request.consistency = consistency.unwrap_or(request.consistency);
     request.initial = initial.map(str::to_owned);
-    history.judge(&request).unwrap_or_else(|error| panic!("{text}\n{error:?}"))
+    history.verdict(&request).unwrap_or_else(|error| panic!("{text}\n{error:?}"))
 }
 
 fn holds(text: &str, consistency: Option<Consistency>, initial: Option<&str>) -> bool {
@@ -229,7 +229,7 @@ fn a_write_that_returns_another_value_is_refused() {
         let mut history = read(text.as_bytes(), None).expect("the history parses");
         let mut request = CheckRequest::about(&history).expect("the model is detected");
         request.consistency = consistency;
-        let Err(HistoryError::Whole { what, .. }) = history.judge(&request) else {
+        let Err(HistoryError::Whole { what, .. }) = history.verdict(&request) else {
             panic!("{consistency:?}")
         };
         assert_eq!(what, "line 1: `write [nil 3]` returned [1 3]");

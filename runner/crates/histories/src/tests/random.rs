@@ -174,7 +174,7 @@ fn verdicts_match_brute_force() {
             let mut history = read(text.as_bytes(), None).expect("the history parses");
             let (consistency, initial) = (Consistency::Linearizable, begins.first().cloned());
             let request = CheckRequest { model, consistency, initial, budget: u64::MAX };
-            let holds = match history.judge(&request).expect("the check applies") {
+            let holds = match history.verdict(&request).expect("the check applies") {
                 Verdict::Holds => true,
                 Verdict::Violated(_) => false,
                 // Skip histories for which the checker has no verdict, either because no operation succeeded or because

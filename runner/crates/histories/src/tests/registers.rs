@@ -220,7 +220,7 @@ fn every_consistency_model_matches_brute_force() {
                     initial: Some("0".into()),
                     budget: u64::MAX,
                 };
-                let holds = match history.judge(&request).expect("the check applies") {
+                let holds = match history.verdict(&request).expect("the check applies") {
                     Verdict::Holds => true,
                     Verdict::Violated(_) => false,
                     other => panic!("{consistency:?}: {other:?}\n{text}"),

@@ -25,7 +25,7 @@ fn checked(text: &str) -> (&'static str, Verdict) {
     }
     let mut history = read(file.as_bytes(), None).expect("the history parses");
     let request = CheckRequest::about(&history).expect("the model is detected");
-    let verdict = history.judge(&request).unwrap_or_else(|wrong| panic!("{text}: {wrong:?}"));
+    let verdict = history.verdict(&request).unwrap_or_else(|wrong| panic!("{text}: {wrong:?}"));
     (request.model.name(), verdict)
 }
 

@@ -120,7 +120,7 @@ fn an_invariant_is_not_checked_if_no_state_is_published() {
         let silent = sweep(&[scripted_program(&[vec![init_ok()]])], &scenario);
         assert_eq!(silent.verdict().kind(), VerdictKind::Inconclusive, "{property}");
         let publishing = sweep(&[publishes(&[json!({ "x": 1, "role": "follower" })])], &scenario);
-        assert_eq!(publishing.judged[property], 1);
+        assert_eq!(publishing.checked[property], 1);
         let is_unused =
             publishing.warnings().iter().any(|text| text.contains("`state` has no effect"));
         assert_eq!(is_unused, property == "one_leader_per_term");

@@ -39,7 +39,7 @@ impl RunnableScenario {
     pub(crate) fn evidence_rule(&self) -> Option<EvidenceRule> {
         let (scenario, settings) = (&self.scenario, self.settings());
         let assertions = Some(builtin::ASSERTIONS)
-            .filter(|it| settings.expect.judges(it) && self.values.declarations().is_some());
+            .filter(|it| settings.expect.checks(it) && self.values.declarations().is_some());
         let properties: Vec<_> =
             self.checked_properties(PropertyKind::History).chain(assertions).collect();
         if self.is_exempt_from_evidence()

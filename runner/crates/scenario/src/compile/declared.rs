@@ -49,7 +49,7 @@ pub(crate) fn opt_in_properties(
 
 /// Adds the expectations without which a sweep could pass although its assertions or actions never ran.
 pub(crate) fn require(expect: &mut ExpectedProperties, actions: &Actions, values: &dyn ValueStore) {
-    if values.declarations().is_some_and(|it| it.has_assertions) && !expect.judges(ASSERTIONS) {
+    if values.declarations().is_some_and(|it| it.has_assertions) && !expect.checks(ASSERTIONS) {
         expect.always.push(ASSERTIONS);
     }
     for action in &actions.random {

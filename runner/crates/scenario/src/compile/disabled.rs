@@ -55,6 +55,6 @@ pub(super) fn unread_data(
     let mut of_history = metadata.properties.iter().filter(|it| it.kind == PropertyKind::History);
     let is_decided = ending.lists_durable
         || ending.allows_data_loss
-        || of_history.any(|it| expect.judges(it.name));
+        || of_history.any(|it| expect.checks(it.name));
     (!is_decided).then(|| "durable (list it to read the data back)".into())
 }

@@ -82,13 +82,13 @@ pub(super) fn ending(
         .saturating_add(if awaits_line { length } else { Duration::ZERO });
     let limit = limit.unwrap_or(default_limit).min(MAX_DURATION);
 
-    let is_strict_by_default = preset.is_some() || reply.is_some() || expect.judges(STAYS_UP);
+    let is_strict_by_default = preset.is_some() || reply.is_some() || expect.checks(STAYS_UP);
     let served_by = match &spec.served_by {
         Some(at) => Some(served_by(diagnostics, (topology, vocabulary), kind, at)),
         None => (section(&document.swarm).is_some() && kind.is_linux() && workload.has_requests)
             .then(ServedBy::new),
     };
-    let lists = |name| expect.judges(name) && vocabulary.is_ending_property(name);
+    let lists = |name| expect.checks(name) && vocabulary.is_ending_property(name);
     let (lists_durable, lists_still_works) = (lists(builtin::DURABLE), lists(builtin::STILL_WORKS));
     let is_listed = lists_durable || lists_still_works;
     let awaits_programs = workload.leaves_programs_alone(metadata, kind);
@@ -110,7 +110,7 @@ pub(super) fn ending(
             Some(true) | None => Strictness::Strict,
         },
         allows_data_loss: listed_properties(document).any(is_not_durable)
-            && !expect.judges(builtin::DURABLE),
+            && !expect.checks(builtin::DURABLE),
         generates_requests: given(&spec.generate_requests).unwrap_or(implements_mix)
             && !awaits_programs,
         awaits_programs,

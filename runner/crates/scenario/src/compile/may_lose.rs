@@ -30,7 +30,7 @@ pub(super) fn exemptions(
             ),
         }
     }
-    let is_checked = expect.judges(STATE_IS_RESTORED) && vocabulary.is_built_in(STATE_IS_RESTORED);
+    let is_checked = expect.checks(STATE_IS_RESTORED) && vocabulary.is_built_in(STATE_IS_RESTORED);
     if let Some(written) = written.as_ref().filter(|_| !is_checked) {
         let what = format!("`may_lose` has no effect without `{STATE_IS_RESTORED}`");
         let help = "list that property under `always`, or remove `may_lose`";

@@ -33,7 +33,7 @@ pub(super) fn check(
         list(tree, "nodes").iter().chain([tree]).filter_map(state_of).collect();
     let mut is_used = false;
     for property in WITH_FIELDS {
-        let is_checked = expect.judges(property) || expect.within(property).is_some();
+        let is_checked = expect.checks(property) || expect.within(property).is_some();
         if states.iter().any(|state| state.get(property).is_some()) {
             is_used |= is_checked;
         } else if is_checked && let Some(name) = mention(tree, property) {

@@ -183,7 +183,7 @@ impl SwarmRandomizer {
             && lacks(&["swarm", "faults", "triggered"])
             && lacks(&["swarm", "enable_chance"]);
         let checks_history = (metadata.properties.iter())
-            .any(|it| it.kind == PropertyKind::History && expect.judges(it.name));
+            .any(|it| it.kind == PropertyKind::History && expect.checks(it.name));
         // The checkers of external programs take the last reads of a run to be those of a settled cluster.
         let may_read = wants_final_reads
             && checks_history

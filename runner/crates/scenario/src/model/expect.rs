@@ -24,7 +24,7 @@ pub struct ExpectedProperties {
 impl ExpectedProperties {
     /// Returns whether a property is listed under `always` or `violated`. Such properties are checked in every run.
     #[must_use]
-    pub fn judges(&self, property: &str) -> bool {
+    pub fn checks(&self, property: &str) -> bool {
         self.always.contains(&property) || self.violated.contains(&property)
     }
 

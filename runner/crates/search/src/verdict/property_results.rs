@@ -134,7 +134,7 @@ fn of_property(
     property: &'static str,
 ) -> ExpectationResult {
     let is_unproven = !summary.is_lesson(property) && summary.unproven().contains(&property);
-    let runs = summary.judged.get(property).copied().filter(|_| !is_unproven).unwrap_or(0);
+    let runs = summary.checked.get(property).copied().filter(|_| !is_unproven).unwrap_or(0);
     let broken = summary.failures.get(property).map_or(0, |failures| failures.count);
     let undecided = summary.undecided.get(property).map_or(0, |undecided| undecided.count);
     let expects_violation = kind == ExpectationKind::Violated;
@@ -187,7 +187,7 @@ fn of_sample(
 ) -> ExpectationResult {
     let status = match is_met {
         Some(true) => CheckStatus::Held,
-        Some(false) if summary.judges_sometimes() => CheckStatus::Unmet(summary.why_unmet(item)),
+        Some(false) if summary.checks_sometimes() => CheckStatus::Unmet(summary.why_unmet(item)),
         Some(false) | None => summary.unchecked_status(item),
     };
     ExpectationResult {

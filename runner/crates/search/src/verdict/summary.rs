@@ -67,7 +67,7 @@ pub struct SweepSummary {
     /// The hit counts of each coverage point.
     pub reached: BTreeMap<&'static str, HitCounts>,
     /// For each property, the number of runs in which it was fully checked and found to hold.
-    pub judged: BTreeMap<&'static str, u64>,
+    pub checked: BTreeMap<&'static str, u64>,
     /// Which inputs each role handled and which role changes occurred, or `None` if coverage was not recorded.
     pub coverage: Option<Coverage>,
     /// For each decision in the scenario's `schedule` section, the number of runs in which it was applied.
@@ -272,7 +272,7 @@ impl SweepSummary {
             fingerprint: Fingerprint::default().value(),
             totals: RunCounters::default(),
             reached: BTreeMap::new(),
-            judged: BTreeMap::new(),
+            checked: BTreeMap::new(),
             coverage: None,
             latencies: Histogram::default(),
             refused: 0,
@@ -350,7 +350,7 @@ impl SweepSummary {
             self.coverage.get_or_insert_default().add(coverage);
         }
         for property in outcome.held() {
-            *self.judged.entry(property).or_default() += 1;
+            *self.checked.entry(property).or_default() += 1;
         }
         for (runs, taken) in self.taken.iter_mut().zip(&outcome.taken) {
             *runs += u64::from(*taken);
@@ -564,7 +564,7 @@ impl SweepSummary {
 
     /// Returns whether enough seeds have run for a coverage point that no run reached to count as a failure.
     #[must_use]
-    pub const fn judges_sometimes(&self) -> bool {
+    pub const fn checks_sometimes(&self) -> bool {
         self.ran >= self.expectations.enough_seeds
     }
 }

@@ -116,7 +116,7 @@ impl SweepSummary {
         checklist.doubt(self.estimates.iter().filter_map(contradicted_prediction));
         if self.conditions.is_schedule_optional && self.broken_runs() == 0 {
             checklist.qualify(self.unfired_triggers());
-        } else if !self.judges_sometimes() && self.broken_runs() == 0 {
+        } else if !self.checks_sometimes() && self.broken_runs() == 0 {
             let enough = grouped(self.expectations.enough_seeds);
             checklist.qualify(self.unfired_triggers().map(|VerdictReason { kind, text }| {
                 kind.with_text(format!(
@@ -401,7 +401,7 @@ impl SweepSummary {
                 ))
             }));
         }
-        if self.judges_sometimes() && !self.conditions.is_schedule_optional {
+        if self.checks_sometimes() && !self.conditions.is_schedule_optional {
             reasons.extend(self.unfired_triggers());
         }
         reasons

@@ -146,7 +146,7 @@ impl SweepSummary {
         let mut groups = self.unchecked.of(row.property).to_vec();
         let recorded = groups.iter().map(|group| group.runs).sum();
         let mut rest = tally.not_checked().saturating_sub(recorded);
-        let held = self.judged.get(row.property).copied().unwrap_or(0);
+        let held = self.checked.get(row.property).copied().unwrap_or(0);
         let without_result = match ending::PROPERTIES.contains(&row.property) {
             true => "the run had no ending that checked this",
             false => "the run ended earlier",

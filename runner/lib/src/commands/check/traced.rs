@@ -71,7 +71,7 @@ pub(super) fn check(
             violated.insert(property, InvariantResult::Violated { line, place, message, event });
         }
     }
-    let found = tracer.judges().iter().map(|&[property, needed]| {
+    let found = tracer.checks().iter().map(|&[property, needed]| {
         let found = match violated.remove(property) {
             Some(found) => found,
             None if kinds.contains_key(needed) => InvariantResult::Holds,

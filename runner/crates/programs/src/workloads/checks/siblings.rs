@@ -194,8 +194,8 @@ mod tests {
     use super::super::tests::{NO_FAULTS, history, verdict};
     use super::*;
 
-    fn outcome(judgement: PropertyResult) -> String {
-        match judgement {
+    fn outcome(result: PropertyResult) -> String {
+        match result {
             PropertyResult::Held => verdict(Ok(())),
             PropertyResult::Violated(why) => verdict(Err(why)),
             _ => "unknown".into(),

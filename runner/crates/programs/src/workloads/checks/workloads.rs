@@ -177,7 +177,7 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Pr
             evidence.text.push_str("\nA read of a key that has no value must return null, not 0.");
             evidence.into()
         }
-        judgement => judgement,
+        outcome => outcome,
     }
 }
 
@@ -253,7 +253,7 @@ pub(super) fn check_relevant(
                 ),
             )
         }
-        (judgement, _) => judgement,
+        (result, _) => result,
     }
 }
 

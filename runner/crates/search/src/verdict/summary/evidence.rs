@@ -39,7 +39,7 @@ impl SweepSummary {
 
     /// What the checker of each property verified, in the runs in which the property held.
     pub fn verified(&self) -> impl Iterator<Item = (&'static str, &Verified)> {
-        self.judged
+        self.checked
             .keys()
             .filter_map(|&property| Some((property, self.evidence.verified.get(property)?)))
     }

@@ -39,7 +39,8 @@ pub struct ShardSummary {
     #[serde(with = "SerdeCounters")]
     totals: RunCounters,
     reached: BTreeMap<InternedName, HitCounts>,
-    judged: BTreeMap<InternedName, u64>,
+    #[serde(rename = "judged")]
+    checked: BTreeMap<InternedName, u64>,
     coverage: Option<StoredCoverage>,
     taken: Vec<u64>,
     lengths: Vec<Histogram>,
@@ -176,8 +177,8 @@ impl ShardSummary {
                 .iter()
                 .map(|(&name, reached)| (InternedName(name), *reached))
                 .collect(),
-            judged: summary
-                .judged
+            checked: summary
+                .checked
                 .iter()
                 .map(|(&name, runs)| (InternedName(name), *runs))
                 .collect(),
@@ -247,8 +248,8 @@ impl ShardSummary {
         for (InternedName(point), reached) in self.reached {
             summary.reached.entry(point).or_default().add(reached);
         }
-        for (InternedName(property), runs) in self.judged {
-            *summary.judged.entry(property).or_default() += runs;
+        for (InternedName(property), runs) in self.checked {
+            *summary.checked.entry(property).or_default() += runs;
         }
         if let Some(covered) = self.coverage {
             summary.coverage.get_or_insert_default().add(&covered.coverage());

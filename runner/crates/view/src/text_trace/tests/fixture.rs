@@ -184,15 +184,15 @@ pub(super) fn run_as(
     render(names, plan.clone(), &plan, script, options, None)
 }
 
-/// Runs the script and returns the text trace. If `judge` is set, it is reported at the end of the trace as a violation
-/// found by a history checker.
+/// Runs the script and returns the text trace. If `complaint` is set, it is reported at the end of the trace as a
+/// violation found by a history checker.
 pub(super) fn render(
     names: &NodeNames,
     plan: Plan,
     base: &Plan,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
-    judge: Option<&str>,
+    complaint: Option<&str>,
 ) -> String {
     let _listening = capture(tracing::Level::TRACE);
     let scripted = plan.clients.count..u32::MAX;
@@ -206,8 +206,8 @@ pub(super) fn render(
     let mut simulation = Simulation::new(setup);
     simulation.follow(Box::new(ObserverAdapter(Rc::clone(&recorder))));
     simulation.run();
-    let judged = judge.map(|says| simulation.violation_at_end("linearizable", says.into()));
-    let violation = simulation.violation().cloned().or(judged);
+    let at_end = complaint.map(|says| simulation.violation_at_end("linearizable", says.into()));
+    let violation = simulation.violation().cloned().or(at_end);
     let mut report = RunReport {
         ended: simulation.now(),
         counters: simulation.counters().clone(),
@@ -231,7 +231,9 @@ pub(super) fn render(
         expected_violations: &[],
         expected_points: std::collections::BTreeMap::new(),
         scripted,
-        offending: judge.map(sim_run::trace::named_operations::operations_in).unwrap_or_default(),
+        offending: complaint
+            .map(sim_run::trace::named_operations::operations_in)
+            .unwrap_or_default(),
     };
     text_trace.render(&report, &mut output).expect("writing to a vector cannot fail");
     String::from_utf8(output).expect("the trace is UTF-8")
