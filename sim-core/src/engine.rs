@@ -47,7 +47,7 @@ use crate::subject::{ConfigOf, ResultOf, Subject, TaskOf};
 pub trait RunnableSubject:
     Subject<
         Protocol: Protocol<Config: DeserializeOwned + Default + Send + Sync>,
-        Client: Client<Self::Protocol, Task: Send + Sync, Told: Send + Sync>,
+        Client: Client<Self::Protocol, Task: Send + Sync, Reply: Send + Sync>,
     >
 {
 }

@@ -154,9 +154,9 @@ pub type ConfigOf<S> = <<S as Subject>::Protocol as Protocol>::Config;
 /// The client task type of the [`Subject`] `S`.
 pub type TaskOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Task;
 /// The type of the operations in the client history of `S`.
-pub type InvocationOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Asked;
+pub type InvocationOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Request;
 /// The type of the results in the client history of `S`.
-pub type ResultOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Told;
+pub type ResultOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Reply;
 /// The [`OperationTable`] for the clients of `S`.
 pub type OperationsOf<S> = OperationTable<TaskOf<S>, InvocationOf<S>, ResultOf<S>>;
 

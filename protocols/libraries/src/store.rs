@@ -66,7 +66,7 @@ impl KvStore {
 pub(crate) const fn properties<S>() -> [Property<S>; 11]
 where
     S: Subject<Protocol: RaftNode<Request = Command, Reply = Output> + Replica<Reign = Term>>,
-    S::Client: sim_core::client::Client<S::Protocol, Asked = Command, Told = Output>,
+    S::Client: sim_core::client::Client<S::Protocol, Request = Command, Reply = Output>,
 {
     [
         Property::always::<OneLeaderPerTerm>(

@@ -48,7 +48,7 @@ pub const OPERATIONS: OperationTable<Request, Request, Reply> = OperationTable {
         ["read"] => Ok(Request::Read),
         _ => Err("write `add 3` or `read`".into()),
     },
-    parse_told: |text| {
+    parse_reply: |text| {
         let reply = match text.trim().strip_prefix("added ") {
             Some(amount) => amount.parse().map(Reply::Added),
             None => text.trim().parse().map(Reply::Value),
@@ -116,7 +116,7 @@ impl HistoryChecker<Request, Reply> for CounterReadChecker {
         let (mut counter, mut checked) = (CounterChecker::default(), Vec::new());
         for operation in history.operations() {
             let open = operation.invoked.order..answered_at(operation);
-            match (operation.asked, &operation.outcome) {
+            match (operation.request, &operation.outcome) {
                 (_, Outcome::Refused) => continue,
                 (Request::Add(amount), Outcome::Ok(_)) if self.0 == ReadFreshness::Fresh => {
                     counter.add(CommitStatus::Committed, open, signed(amount));
@@ -142,7 +142,7 @@ impl HistoryChecker<Request, Reply> for CounterReadChecker {
     fn verified(&self, history: &History<Request, Reply>) -> Option<Verified> {
         let (mut verified, mut largest_amount, mut largest_sum) = (Verified::NOTHING, 1, 0);
         for operation in history.operations() {
-            match operation.asked {
+            match operation.request {
                 Request::Add(amount) => {
                     verified.count_write(matches!(operation.outcome, Outcome::Ok(_)));
                     largest_amount = amount.max(largest_amount);

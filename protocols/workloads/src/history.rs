@@ -17,7 +17,7 @@ impl<O: Debug, R: Debug> HistoryChecker<O, R> for ReplyKindChecker<O, R> {
     fn check(&mut self, history: &History<O, R>, limits: CheckLimits<'_>) -> PropertyResult {
         for operation in history.operations() {
             if let Outcome::Ok(reply) = &operation.outcome
-                && !(self.answers)(&operation.asked, reply)
+                && !(self.answers)(&operation.request, reply)
             {
                 let (id, operation) = (operation.id, describe_operation(operation));
                 return Evidence::wrong_reply(
@@ -46,7 +46,7 @@ pub(crate) enum ReadFreshness {
 
 /// Formats an operation for error messages, as in ``c1#2 `add 7` ``.
 pub(crate) fn describe_operation<O: Debug, R>(operation: &Operation<O, R>) -> String {
-    format!("{} `{:?}`", operation.id, operation.asked)
+    format!("{} `{:?}`", operation.id, operation.request)
 }
 
 /// Returns the reply's position in the history, or `u64::MAX` if there was no reply.

@@ -80,11 +80,11 @@ pub use self::convergence::Replica;
     note = "in its `impl Protocol`, set `type Request = {Q}` and `type Reply = {R}`"
 )]
 pub trait WorkloadSubject<Q, R>:
-    Subject<Client: Client<Self::Protocol, Asked = Q, Told = R>>
+    Subject<Client: Client<Self::Protocol, Request = Q, Reply = R>>
 {
 }
 
-impl<S: Subject<Client: Client<S::Protocol, Asked = Q, Told = R>>, Q, R> WorkloadSubject<Q, R>
+impl<S: Subject<Client: Client<S::Protocol, Request = Q, Reply = R>>, Q, R> WorkloadSubject<Q, R>
     for S
 {
 }

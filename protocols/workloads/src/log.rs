@@ -47,7 +47,7 @@ pub const OPERATIONS: OperationTable<Request, Request, Reply> = OperationTable {
         ["read"] => Ok(Request::Read),
         _ => Err("write `append 7` or `read`".into()),
     },
-    parse_told: |text| match text.trim() {
+    parse_reply: |text| match text.trim() {
         "done" => Ok(Reply::Done),
         _ => (numbers::parse(text).map(Reply::Entries))
             .ok_or_else(|| "write `done` or the entries, such as `[7 3]`".into()),

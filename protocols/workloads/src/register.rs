@@ -40,7 +40,7 @@ pub const OPERATIONS: OperationTable<Request, Request, Reply> = OperationTable {
         ["read"] => Ok(Request::Read),
         _ => Err("write `write 7` or `read`".into()),
     },
-    parse_told: |text| match text.trim() {
+    parse_reply: |text| match text.trim() {
         "done" => Ok(Reply::Done),
         "absent" => Ok(Reply::Value(None)),
         value => (value.parse().map(|value| Reply::Value(Some(value))))

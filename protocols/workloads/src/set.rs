@@ -44,7 +44,7 @@ pub const OPERATIONS: OperationTable<Request, Request, Reply> = OperationTable {
         ["read"] => Ok(Request::Read),
         _ => Err("write `add 7` or `read`".into()),
     },
-    parse_told: |text| match text.trim().strip_prefix("added ") {
+    parse_reply: |text| match text.trim().strip_prefix("added ") {
         Some(element) => parse_value(element).map(Reply::Added),
         None => (numbers::parse(text).map(Reply::Elements))
             .ok_or_else(|| "write `added 7` or the elements, such as `[3 7]`".into()),
@@ -113,7 +113,7 @@ impl HistoryChecker<Request, Reply> for SetReadChecker {
         let mut requested: BTreeMap<u64, u64> = BTreeMap::new();
         let mut acknowledged: Vec<(u64, &Operation<Request, Reply>)> = Vec::new();
         for add in history.operations().iter().filter(|item| item.outcome != Outcome::Refused) {
-            if let Request::Add(element) = add.asked {
+            if let Request::Add(element) = add.request {
                 requested.entry(element).or_insert(add.invoked.order);
                 acknowledged.extend((self.0 == ReadFreshness::Fresh).then_some((element, add)));
             }
@@ -147,7 +147,7 @@ impl HistoryChecker<Request, Reply> for SetReadChecker {
     fn verified(&self, history: &History<Request, Reply>) -> Option<Verified> {
         let mut verified = Verified::NOTHING;
         for operation in history.operations() {
-            match operation.asked {
+            match operation.request {
                 Request::Add(_) => {
                     verified.count_write(matches!(operation.outcome, Outcome::Ok(_)))
                 }

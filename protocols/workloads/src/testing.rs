@@ -84,12 +84,12 @@ pub(crate) fn assert_sound<S: Subject, M: Default>(
         let (reply, printed) = (apply(&mut state, id, &request), format!("{request:?}"));
         let parsed = (operations.parse)(&printed, &|_| None).expect(&printed);
         assert_eq!(format!("{parsed:?}"), printed);
-        assert_eq!((operations.parse_told)(&format!("{reply:?}")).as_ref(), Ok(&reply));
+        assert_eq!((operations.parse_reply)(&format!("{reply:?}")).as_ref(), Ok(&reply));
         history.invoke(id, request, Time::ZERO);
         history.complete(id.client, Outcome::Ok(reply), Time::ZERO);
     }
     assert!((operations.parse)("fly 7", &|_| None).is_err());
-    assert!((operations.parse_told)("who knows?").is_err());
+    assert!((operations.parse_reply)("who knows?").is_err());
     for property in properties {
         assert_eq!(check(property, &history), PropertyResult::Held, "{}", property.name);
     }

@@ -98,7 +98,7 @@ impl Subject for StubRegisterSubject {
             Some("put" | "get") => Ok(text.into()),
             _ => Err("an operation is `put KEY VALUE` or `get KEY`".into()),
         },
-        parse_told: |text| text.parse().map_err(|_| "an answer is a number".into()),
+        parse_reply: |text| text.parse().map_err(|_| "an answer is a number".into()),
         ..OperationTable::NONE
     };
     const POINTS: &'static [CoveragePoint] = &[

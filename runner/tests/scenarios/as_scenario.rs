@@ -225,7 +225,7 @@ fn requests_that_cannot_be_parsed_are_written_as_lines_that_generate_them_again(
             .map_err(|errors| errors.to_string())
     };
     let generated = prepare("clients: { count: 1, rate: 20/s }").unwrap();
-    let requests = generated.spell_out(0).asked.expect("a script can express them");
+    let requests = generated.spell_out(0).requests.expect("a script can express them");
     let script = |line: &str| format!("script: [{{ at: 0s, through: A, do: '{line}' }}]");
     let line = &requests[0].what;
     assert!(line.starts_with("\"\" [drawn "), "{line}");
@@ -249,7 +249,7 @@ fn every_generated_request_of_a_built_in_protocol_parses_as_it_is_printed() {
             metadata.name,
             mix.join(", ")
         );
-        let requests = prepare(&ScenarioSource::new("requests.yaml", text)).spell_out(0).asked;
+        let requests = prepare(&ScenarioSource::new("requests.yaml", text)).spell_out(0).requests;
         for request in requests.expect("a script can express them") {
             assert!(!request.what.contains(" [drawn "), "{}: {}", metadata.name, request.what);
         }

@@ -12,7 +12,7 @@ pub(super) const COLUMNS: usize = 76;
 pub(super) struct OperationRow {
     id: String,
     interval: String,
-    asked: String,
+    request: String,
     end: String,
 }
 
@@ -21,7 +21,7 @@ impl OperationRow {
         id: RequestId,
         invoked: HistoryTimestamp,
         ended: Option<HistoryTimestamp>,
-        asked: String,
+        request: String,
         end: String,
     ) -> Self {
         let millis = |moment: HistoryTimestamp| {
@@ -30,7 +30,7 @@ impl OperationRow {
         };
         let (invoked, ended) = (millis(invoked), ended.map(millis));
         let interval = format!("{invoked}..{}", ended.unwrap_or_default());
-        Self { id: id.to_string(), interval, asked, end }
+        Self { id: id.to_string(), interval, request, end }
     }
 }
 
@@ -38,7 +38,7 @@ impl OperationRow {
 pub(super) struct ColumnWidths {
     id: usize,
     interval: usize,
-    asked: usize,
+    request: usize,
     /// The last column of every row.
     ends: Vec<String>,
 }
@@ -51,15 +51,15 @@ impl ColumnWidths {
         let (id, interval) = (widest(|row| &row.id), widest(|row| &row.interval));
         let left = COLUMNS.saturating_sub(id + interval + 8);
         let end = widest(|row| &row.end).min(left / 2);
-        let asked = widest(|row| &row.asked).min(left - end);
-        Self { id, interval, asked, ends: rows.map(|row| row.end.clone()).collect() }
+        let request = widest(|row| &row.request).min(left - end);
+        Self { id, interval, request, ends: rows.map(|row| row.end.clone()).collect() }
     }
 
     pub(super) fn line(&self, f: &mut impl fmt::Write, row: &OperationRow) -> fmt::Result {
-        let Self { id, interval, asked, ref ends } = *self;
-        let end = fit_list(&row.end, ends, COLUMNS.saturating_sub(id + interval + asked + 8));
-        let text = fit(&row.asked, asked);
-        writeln!(f, "  {:id$}  {:interval$}  {text:asked$}  {end}", row.id, row.interval)
+        let Self { id, interval, request, ref ends } = *self;
+        let end = fit_list(&row.end, ends, COLUMNS.saturating_sub(id + interval + request + 8));
+        let text = fit(&row.request, request);
+        writeln!(f, "  {:id$}  {:interval$}  {text:request$}  {end}", row.id, row.interval)
     }
 }
 

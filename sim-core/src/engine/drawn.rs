@@ -45,9 +45,9 @@ impl RequestGeneratorArgs {
     }
 
     /// Regenerates the request from a script line. Returns `None` if the line has no `[drawn …]` suffix.
-    pub(super) fn repeat<Task: Debug, Asked, Told>(
+    pub(super) fn repeat<Task: Debug, Request, Reply>(
         line: &str,
-        operations: &OperationTable<Task, Asked, Told>,
+        operations: &OperationTable<Task, Request, Reply>,
     ) -> Option<Result<Task, String>> {
         let (printed, arguments) = line.strip_suffix(']')?.rsplit_once(MARK)?;
         let Self { kind, id, scope, random } = Self::parse(arguments)?;

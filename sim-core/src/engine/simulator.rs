@@ -134,7 +134,7 @@ pub struct OperationView<'a> {
     /// The request ID.
     pub id: RequestId,
     /// The operation that the client invoked.
-    pub asked: &'a dyn Debug,
+    pub request: &'a dyn Debug,
     /// The time at which the workload handed the request to the client. This is earlier than `invoked` if the client
     /// was still busy with another request.
     pub arrived: Time,
@@ -519,7 +519,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
 
     fn data_flow(&self, place: usize) -> DataFlow {
         let operation = &self.simulation().history().operations()[place];
-        S::data_flow(operation.id, &operation.asked, operation.outcome.result())
+        S::data_flow(operation.id, &operation.request, operation.outcome.result())
     }
 
     fn waiting(&self) -> Vec<Time> {
@@ -532,7 +532,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
 
     fn reading(&self, place: usize) -> Option<GenericOperation> {
         let operation = &self.simulation().history().operations()[place];
-        (S::OPERATIONS.reading)(operation.id, &operation.asked, operation.outcome.result())
+        (S::OPERATIONS.reading)(operation.id, &operation.request, operation.outcome.result())
     }
 
     fn check(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult {

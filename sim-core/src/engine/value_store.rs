@@ -282,7 +282,7 @@ where
     }
 
     fn result(&mut self, text: &str) -> Result<ResultId, String> {
-        let result = (S::OPERATIONS.parse_told)(text)?;
+        let result = (S::OPERATIONS.parse_reply)(text)?;
         Ok(keep(&mut self.results, result, ResultId))
     }
 

@@ -63,7 +63,7 @@ pub struct Counterexample {
     /// The crashes that occur between steps, rather than in the middle of a step.
     pub crashes: Vec<Fault>,
     /// The index and start time of each script line that is executed.
-    pub asked: Vec<(usize, Time)>,
+    pub requests: Vec<(usize, Time)>,
     /// The time at which the run ends.
     pub end: Time,
 }
@@ -93,7 +93,7 @@ pub(super) struct CounterexampleBuilder {
     lefts: SmallMap<NodeId, u64>,
     overrides: Vec<ScheduledDecision>,
     crashes: Vec<Fault>,
-    asked: Vec<(usize, Time)>,
+    requests: Vec<(usize, Time)>,
     /// The nodes that have crashed and not yet restarted.
     down: Vec<(NodeId, Outage)>,
 }
@@ -265,7 +265,7 @@ impl CounterexampleBuilder {
             Input::Receive(envelope) => self.arrived(content(envelope), step),
             Input::Timer(timer) => self.fired(node, &format!("{timer:?}")),
             Input::Synced(which) => self.sync_ended(node, *which),
-            Input::Ask(line, _) => self.asked.push((*line, self.now)),
+            Input::Ask(line, _) => self.requests.push((*line, self.now)),
         }
     }
 
@@ -358,8 +358,8 @@ impl CounterexampleBuilder {
             ScheduledDecision::Sync { machine: MachineId(sync.node.0), nth: sync.nth, is }
         });
         decisions.extend(syncs);
-        let (crashes, asked) = (self.crashes, self.asked);
-        Counterexample { property, message, decisions, crashes, asked, end }
+        let (crashes, requests) = (self.crashes, self.requests);
+        Counterexample { property, message, decisions, crashes, requests, end }
     }
 }
 

@@ -14,7 +14,7 @@ pub struct ExplorationModel<P: Protocol, C: Client<P>> {
     pub cluster: Cluster<P::Config>,
     /// The client requests. Each client sends its requests in order, one at a time, but requests from different clients
     /// can interleave in any way. Their expected results are only checked on request.
-    pub script: Vec<ScriptedTask<C::Task, C::Told>>,
+    pub script: Vec<ScriptedTask<C::Task, C::Reply>>,
     /// The invariants to check, each paired with its name.
     pub invariants: Vec<(&'static str, Box<dyn ExplorableInvariant<P>>)>,
     /// Limits on the number of crashes, duplicated messages and timer firings in each explored run.
@@ -23,9 +23,9 @@ pub struct ExplorationModel<P: Protocol, C: Client<P>> {
     /// [`Subject::alike`](crate::subject::Subject::alike).
     pub alike: fn(&Cluster<P::Config>, NodeId, NodeId) -> bool,
     /// Decides whether a reply reports a failure. See [`Subject::is_failure`](crate::subject::Subject::is_failure).
-    pub is_failure: fn(&C::Told) -> bool,
+    pub is_failure: fn(&C::Reply) -> bool,
     /// Decides whether a reply is of the named [kind](crate::subject::Subject::REPLY_KINDS).
-    pub is_of_kind: fn(&C::Told, &str) -> bool,
+    pub is_of_kind: fn(&C::Reply, &str) -> bool,
 }
 
 impl<P: Protocol, C: Client<P>> ExplorationModel<P, C> {

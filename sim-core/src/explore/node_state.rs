@@ -104,7 +104,7 @@ pub(super) struct StepResult<P: Protocol, C: Client<P>> {
     /// The handler calls, in order.
     pub(super) calls: Vec<HandlerCall<P>>,
     /// What the node's client did, in order.
-    pub(super) events: Vec<ClientEvent<C::Asked, C::Told>>,
+    pub(super) events: Vec<ClientEvent<C::Request, C::Reply>>,
     pub(super) choices: Vec<Choice>,
     /// Which writes survived if the node crashed. There is one entry for each part of the node's files that had
     /// unsynced writes.
@@ -423,8 +423,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
         for act in cx.acts {
             match act {
                 ClientAction::SetTimer { .. } | ClientAction::CancelTimer => {}
-                ClientAction::Invoke { id, asked } => {
-                    self.result.events.push(ClientEvent::Invoke(id, asked));
+                ClientAction::Invoke { id, request } => {
+                    self.result.events.push(ClientEvent::Invoke(id, request));
                 }
                 ClientAction::Complete { outcome } => {
                     client.is_busy = false;

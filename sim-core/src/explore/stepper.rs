@@ -85,13 +85,13 @@ struct StepInputs<P: Protocol, C: Client<P>> {
 /// The state of a checker on one explored execution path.
 enum CheckerState<P: Protocol, C: Client<P>> {
     Invariant(&'static str, Box<dyn ExplorableInvariant<P>>),
-    Clients(ClientObservations<C::Asked, C::Told>),
+    Clients(ClientObservations<C::Request, C::Reply>),
 }
 
 /// A part of a step that the checkers observe.
 enum Observation<P: Protocol, C: Client<P>> {
     Handler(HandlerCall<P>),
-    Clients(Vec<ClientEvent<C::Asked, C::Told>>),
+    Clients(Vec<ClientEvent<C::Request, C::Reply>>),
 }
 
 /// Runs a node's handlers to find every possible outcome of a step that is not yet cached.
@@ -108,7 +108,7 @@ pub(super) struct StepExecutor<P: Protocol, C: Client<P>> {
     /// All distinct checker states seen so far.
     checker_states: Interner<CheckerState<P, C>>,
     calls: Vec<Observation<P, C>>,
-    client_checks: ClientChecks<C::Asked, C::Told>,
+    client_checks: ClientChecks<C::Request, C::Reply>,
     sources: Vec<StepInputs<P, C>>,
     violations: Vec<(&'static str, String)>,
     /// The invariant checkers in their initial state, before they have observed any step.
@@ -394,7 +394,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecutor<P, C> {
 
     fn observed(
         &mut self,
-        observed: ClientObservations<C::Asked, C::Told>,
+        observed: ClientObservations<C::Request, C::Reply>,
         memo: &mut StepCache,
     ) -> u32 {
         let hash = content(&observed);

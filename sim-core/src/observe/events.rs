@@ -124,10 +124,10 @@ pub enum Event<'a> {
         /// The request ID.
         id: RequestId,
         /// The operation that the client invoked.
-        asked: &'a dyn Debug,
+        request: &'a dyn Debug,
     },
     /// A client sends a request.
-    Asked {
+    RequestSent {
         /// The operation that the request belongs to.
         id: RequestId,
         /// The request being sent. It is the same as the operation, unless the operation consists of several requests.
@@ -151,7 +151,7 @@ pub enum Event<'a> {
         /// The request ID.
         id: RequestId,
         /// The operation that the client had invoked.
-        asked: &'a dyn Debug,
+        request: &'a dyn Debug,
         /// The outcome that the client observed.
         outcome: Outcome<&'a dyn Debug>,
     },

@@ -29,7 +29,7 @@ pub struct Operation<O, R> {
     /// The ID of the request.
     pub id: RequestId,
     /// The operation that the client invoked.
-    pub asked: O,
+    pub request: O,
     /// When the operation was invoked.
     pub invoked: HistoryTimestamp,
     /// When the client got the result or gave up; `None` if it was still waiting at the end of the
@@ -48,7 +48,7 @@ pub struct Operation<O, R> {
 /// let (id, at) = (RequestId { client: ClientId(0), number: 1 }, Duration::from_millis);
 /// let mut history = History::default();
 /// history.invoke(id, "put", Time::ZERO + at(1));
-/// assert_eq!(history.open(id.client).map(|operation| operation.asked), Some("put"));
+/// assert_eq!(history.open(id.client).map(|operation| operation.request), Some("put"));
 /// history.complete(id.client, Outcome::Ok("done"), Time::ZERO + at(2));
 /// assert!(history.open(id.client).is_none());
 /// assert_eq!(history.operations()[0].outcome, Outcome::Ok("done"));
@@ -117,7 +117,7 @@ impl<O, R> History<O, R> {
     /// # Panics
     ///
     /// Panics if the client's previous operation has not completed. A client performs only one operation at a time.
-    pub fn invoke(&mut self, id: RequestId, asked: O, time: Time) {
+    pub fn invoke(&mut self, id: RequestId, request: O, time: Time) {
         let client = id.client.index();
         if self.open.len() <= client {
             self.open.resize(client + 1, None);
@@ -129,7 +129,7 @@ impl<O, R> History<O, R> {
         self.open[client] = Some(self.operations.len());
         let invoked = self.moment(time);
         let outcome = Outcome::Unknown;
-        self.operations.push(Operation { id, asked, invoked, ended: None, outcome });
+        self.operations.push(Operation { id, request, invoked, ended: None, outcome });
     }
 
     /// Records the outcome of a client's pending operation, and returns the operation.

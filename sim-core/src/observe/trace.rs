@@ -93,9 +93,9 @@ pub trait TraceObserver<P: Protocol, C: Client<P>> {
     ///     }
     /// }
     ///
-    /// let prints = |asked: u64| {
+    /// let prints = |request: u64| {
     ///     let prints = Rc::new(RefCell::new(Fingerprints::default()));
-    /// #   let setup = asking(&[asked]);
+    /// #   let setup = asking(&[request]);
     ///     let mut run = Simulation::new(setup);
     ///     run.follow(Box::new(prints.clone()));
     ///     run.run();
@@ -239,10 +239,10 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         /// The request ID.
         id: RequestId,
         /// The operation that the client invoked.
-        asked: &'a C::Asked,
+        request: &'a C::Request,
     },
     /// A client sends a request.
-    Asked {
+    RequestSent {
         /// The operation that the request belongs to.
         id: RequestId,
         /// The request being sent. It is the same as the operation, unless the operation consists of several requests.
@@ -266,9 +266,9 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         /// The request ID.
         id: RequestId,
         /// The operation that the client had invoked.
-        asked: &'a C::Asked,
+        request: &'a C::Request,
         /// The outcome that the client observed.
-        outcome: &'a Outcome<C::Told>,
+        outcome: &'a Outcome<C::Reply>,
     },
     /// A property is violated.
     Violated {

@@ -21,13 +21,13 @@ pub type NodeByName<'a> = &'a dyn Fn(&str) -> Option<NodeId>;
 ///         let number = text.strip_prefix("add ").and_then(|number| number.parse().ok());
 ///         number.ok_or_else(|| "write `add 7`".into())
 ///     },
-///     parse_told: |text| text.parse().map_err(|_| "write a number".into()),
+///     parse_reply: |text| text.parse().map_err(|_| "write a number".into()),
 ///     ..OperationTable::NONE
 /// };
 /// assert_eq!((OPERATIONS.parse)("add 7", &|_| None), Ok(7));
 /// assert!((OPERATIONS.parse)("add x", &|_| None).is_err());
 /// ```
-pub struct OperationTable<Task, Asked, Told> {
+pub struct OperationTable<Task, Request, Reply> {
     /// The operation names that a scenario can use in its `mix` setting.
     pub names: &'static [&'static str],
     /// The number of administrative operations, which must come last in `names`. Clients only use them if the scenario
@@ -38,13 +38,13 @@ pub struct OperationTable<Task, Asked, Told> {
     /// Parses an operation in a script. The error message describes the expected syntax.
     pub parse: fn(&str, NodeByName<'_>) -> Result<Task, String>,
     /// Parses an expected result in a script. The error message describes the expected syntax.
-    pub parse_told: fn(&str) -> Result<Told, String>,
+    pub parse_reply: fn(&str) -> Result<Reply, String>,
     /// Converts an operation and its result, if any, to a protocol-independent form for generic checkers. Returns
     /// `None` if there is no such form.
-    pub reading: fn(RequestId, &Asked, Option<&Told>) -> Option<GenericOperation>,
+    pub reading: fn(RequestId, &Request, Option<&Reply>) -> Option<GenericOperation>,
 }
 
-impl<Task, Asked, Told> OperationTable<Task, Asked, Told> {
+impl<Task, Request, Reply> OperationTable<Task, Request, Reply> {
     /// The table for a protocol that has no client operations.
     pub const NONE: Self = Self {
         names: &[],
@@ -53,7 +53,7 @@ impl<Task, Asked, Told> OperationTable<Task, Asked, Told> {
             unreachable!("cannot generate an operation: the protocol has no client operations")
         },
         parse: |_, _| Err("this protocol has no client operations".into()),
-        parse_told: |_| Err("this protocol cannot parse expected results".into()),
+        parse_reply: |_| Err("this protocol cannot parse expected results".into()),
         reading: |_, _, _| None,
     };
 

@@ -122,7 +122,7 @@ fn operations_of_a_busy_client_wait_and_run_in_order() {
     );
     let seen: Vec<(u64, u64, u32)> = operations(&run)
         .iter()
-        .map(|one| (one.asked, one.invoked.time.as_nanos() / 1_000_000, one.id.number))
+        .map(|one| (one.request, one.invoked.time.as_nanos() / 1_000_000, one.id.number))
         .collect();
     assert_eq!(seen, [(100, 10, 1), (101, 210, 2), (102, 410, 3), (103, 610, 4)]);
 }
@@ -162,7 +162,7 @@ fn an_answer_to_a_finished_operation_is_ignored() {
     assert!(
         operations(&run)
             .iter()
-            .all(|one| one.ended.is_none() || one.outcome == Outcome::Ok(one.asked + 1))
+            .all(|one| one.ended.is_none() || one.outcome == Outcome::Ok(one.request + 1))
     );
 }
 
@@ -525,8 +525,8 @@ fn a_workload_is_drawn_for_each_client_and_operation() {
     let different: std::collections::BTreeSet<u64> = drawn.iter().map(|drawn| drawn.1).collect();
     assert!(drawn.len() > 40 && different.len() == drawn.len());
     assert_eq!(drawn.iter().filter(|drawn| drawn.0 == "c2#3").count(), 1);
-    let asked: Vec<u64> = operations(&run).iter().map(|one| one.asked).collect();
-    assert_eq!(asked, drawn.iter().map(|drawn| drawn.1).collect::<Vec<_>>());
+    let request: Vec<u64> = operations(&run).iter().map(|one| one.request).collect();
+    assert_eq!(request, drawn.iter().map(|drawn| drawn.1).collect::<Vec<_>>());
 }
 
 #[test]

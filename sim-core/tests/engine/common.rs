@@ -202,8 +202,8 @@ fn describe<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> String {
         TraceEvent::DiskLost { machine: MachineId(me), writes } => {
             format!("s{me}! loses {writes:?}")
         }
-        TraceEvent::Invoked { id, asked } => format!("{id} invokes {asked:?}"),
-        TraceEvent::Asked { id, to, .. } => format!("{id} -> {to}"),
+        TraceEvent::Invoked { id, request } => format!("{id} invokes {request:?}"),
+        TraceEvent::RequestSent { id, to, .. } => format!("{id} -> {to}"),
         TraceEvent::Answered { from, id, answer, .. } => format!("{id} <- {from} {answer:?}"),
         TraceEvent::Completed { id, outcome, .. } => format!("{id} ends {outcome}"),
         TraceEvent::Violated { violation } => {

@@ -265,14 +265,14 @@ fn assert_replays(
     example: &Counterexample,
     make_invariant: impl Fn() -> Box<dyn sim_core::check::ExplorableInvariant<Node>>,
 ) {
-    let Counterexample { decisions, crashes, asked, end, message, .. } = example;
+    let Counterexample { decisions, crashes, requests, end, message, .. } = example;
     let property = example.property;
     let mut plan = Plan::calm(cluster.size(), *end);
     plan.network.link.latency = Counterexample::BEAT.into();
     plan.faults.clone_from(crashes);
     let mut setup = SimulationSetup::<Node, SingleReplyClient<Node>>::new(1, plan, cluster);
     setup.script =
-        asked.iter().map(|&(line, at)| ScriptedTask { at, ..script[line].clone() }).collect();
+        requests.iter().map(|&(line, at)| ScriptedTask { at, ..script[line].clone() }).collect();
     setup.invariants.push((property, make_invariant()));
     let schedule = Rc::new(RefCell::new(DecisionSchedule::new(decisions)));
     setup.decider = Some(schedule.clone());

@@ -23,8 +23,8 @@ struct SequentialClient;
 
 impl Client<TestNode> for SequentialClient {
     type Task = u64;
-    type Asked = u64;
-    type Told = u64;
+    type Request = u64;
+    type Reply = u64;
 
     fn new(_: &ClientSetup) -> Self {
         Self

@@ -125,7 +125,7 @@ pub(crate) fn history(transactions: &[Transaction]) -> History<Request, Reply> {
 
 pub(crate) fn reading(
     _: RequestId,
-    asked: &Request,
+    request: &Request,
     reply: Option<&Reply>,
 ) -> Option<GenericOperation> {
     let mut seen = reply.and_then(Option::as_ref).into_iter().flatten();
@@ -145,7 +145,7 @@ pub(crate) fn reading(
         given: Value::Nil,
         found: None,
         declined: reply.is_some_and(Option::is_none),
-        accesses: Some(asked.iter().map(access).collect()),
+        accesses: Some(request.iter().map(access).collect()),
     })
 }
 

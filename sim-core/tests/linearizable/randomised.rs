@@ -36,7 +36,7 @@ pub(crate) struct HistoryParameters {
 #[derive(Clone, Copy)]
 enum ClientState {
     Idle,
-    Waiting { asked: Request, reply: Option<Reply> },
+    Waiting { request: Request, reply: Option<Reply> },
 }
 
 /// Generates a history of concurrent clients using a shared map with atomic operations.
@@ -57,9 +57,9 @@ where
     M: Model<Operation = Request, Result = Reply>,
 {
     let mut states = StateByKey::<M>::new();
-    let mut apply = |asked: Request| {
-        let state = states.entry(M::key(&asked)).or_insert_with_key(M::initial);
-        let (after, reply) = M::apply(state, &asked);
+    let mut apply = |operation: Request| {
+        let state = states.entry(M::key(&operation)).or_insert_with_key(M::initial);
+        let (after, reply) = M::apply(state, &operation);
         *state = after;
         reply
     };
@@ -81,24 +81,30 @@ where
             ClientState::Idle if invoked == shape.operations => continue,
             ClientState::Idle => {
                 invoked += 1;
-                let asked = request(random, invoked);
-                if let Request::Put(_, value) | Request::Cas(_, _, value) = asked {
+                let operation = request(random, invoked);
+                if let Request::Put(_, value) | Request::Cas(_, _, value) = operation {
                     written.push(value);
                 }
-                (ClientState::Waiting { asked, reply: None }, Some(Event::Invoke(asked)))
+                (
+                    ClientState::Waiting { request: operation, reply: None },
+                    Some(Event::Invoke(operation)),
+                )
             }
-            ClientState::Waiting { asked, reply: None } if random.one_in(shape.failures) => {
+            ClientState::Waiting { request: operation, reply: None }
+                if random.one_in(shape.failures) =>
+            {
                 let refused = random.one_in(3);
                 if !refused && random.one_in(2) {
-                    late.push(asked);
+                    late.push(operation);
                 }
                 let outcome = if refused { Outcome::Refused } else { Outcome::Unknown };
                 (ClientState::Idle, Some(Event::Complete(outcome)))
             }
-            ClientState::Waiting { asked, reply: None } => {
+            ClientState::Waiting { request: operation, reply: None } => {
                 let wrong = shape.wrong_results.is_some_and(|one_in| random.one_in(one_in));
-                let reply = if wrong { make_up(random, asked, &written) } else { apply(asked) };
-                (ClientState::Waiting { asked, reply: Some(reply) }, None)
+                let reply =
+                    if wrong { make_up(random, operation, &written) } else { apply(operation) };
+                (ClientState::Waiting { request: operation, reply: Some(reply) }, None)
             }
             ClientState::Waiting { reply: Some(_), .. } if random.one_in(2 * shape.failures) => {
                 (ClientState::Idle, Some(Event::Complete(Outcome::Unknown)))
@@ -127,8 +133,8 @@ fn random_request(random: &mut XorShiftRng, shape: HistoryParameters, serial: u6
 
 /// Fabricates a result without applying the operation. A write is acknowledged, and a read returns an arbitrary value
 /// that may be stale, belong to another key or never have been stored.
-fn make_up(random: &mut XorShiftRng, asked: Request, written: &[u64]) -> Reply {
-    match asked {
+fn make_up(random: &mut XorShiftRng, request: Request, written: &[u64]) -> Reply {
+    match request {
         Request::Put(..) | Request::Delete(_) => Reply::Done,
         Request::Get(_) if random.one_in(4) => Reply::Value(None),
         Request::Get(_) => Reply::Value(Some(written[random.below(written.len() as u64) as usize])),

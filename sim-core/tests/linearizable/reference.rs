@@ -4,7 +4,7 @@ use super::*;
 
 /// An operation and the interval in which it may have taken effect.
 pub(crate) struct OperationInterval<'a, M: Model> {
-    asked: &'a M::Operation,
+    request: &'a M::Operation,
     /// The operation's result, if known.
     reply: Option<&'a M::Result>,
     invoked: u64,
@@ -35,9 +35,9 @@ pub(crate) fn orderable<M: Model>(
             return false;
         }
         let item = rest.remove(position);
-        let key = M::key(item.asked);
+        let key = M::key(item.request);
         let state = states.get(&key).cloned().unwrap_or_else(|| M::initial(&key));
-        let (after, result) = M::apply(&state, item.asked);
+        let (after, result) = M::apply(&state, item.request);
         let mut states = states.clone();
         states.insert(key, after);
         let fits = item.reply.is_none_or(|reply| *reply == result) && orderable(rest, &states);
@@ -49,13 +49,15 @@ pub(crate) fn orderable<M: Model>(
 pub(crate) fn item<M: Model>(
     operation: &Operation<M::Operation, M::Result>,
 ) -> Option<OperationInterval<'_, M>> {
-    let (asked, invoked) = (&operation.asked, operation.invoked.order);
+    let (request, invoked) = (&operation.request, operation.invoked.order);
     match &operation.outcome {
         Outcome::Refused => None,
-        Outcome::Unknown => Some(OperationInterval { asked, reply: None, invoked, returned: None }),
+        Outcome::Unknown => {
+            Some(OperationInterval { request, reply: None, invoked, returned: None })
+        }
         Outcome::Ok(reply) => {
             let returned = operation.ended.map(|moment| moment.order);
-            Some(OperationInterval { asked, reply: Some(reply), invoked, returned })
+            Some(OperationInterval { request, reply: Some(reply), invoked, returned })
         }
     }
 }
@@ -81,11 +83,11 @@ pub(crate) fn contradictory<M: Model>(
     let mut items = Vec::new();
     for (position, operation) in operations.iter().enumerate() {
         let Some(mut item) = item::<M>(operation) else { continue };
-        if M::key(&operation.asked) != *key || item.invoked > end {
+        if M::key(&operation.request) != *key || item.invoked > end {
             continue;
         }
         if item.returned.is_some_and(|returned| returned < begins) {
-            past.push(&operation.asked);
+            past.push(&operation.request);
             continue;
         }
         if !window.contains(&position) {
@@ -100,10 +102,10 @@ pub(crate) fn contradictory<M: Model>(
     let mut next = 0;
     while let Some((state, spent)) = starts.get(next).cloned() {
         assert!(starts.len() < 10_000, "the model has too many states");
-        let free = past.iter().map(|&asked| (asked, None));
-        let once = (0..early).filter(|&n| !spent[n]).map(|n| (items[n].asked, Some(n)));
-        for (asked, spends) in free.chain(once) {
-            let mut start = (M::apply(&state, asked).0, spent.clone());
+        let free = past.iter().map(|&request| (request, None));
+        let once = (0..early).filter(|&n| !spent[n]).map(|n| (items[n].request, Some(n)));
+        for (request, spends) in free.chain(once) {
+            let mut start = (M::apply(&state, request).0, spent.clone());
             if let Some(n) = spends {
                 start.1[n] = true;
             }

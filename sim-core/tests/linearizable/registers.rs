@@ -79,8 +79,8 @@ fn assert_valid(history: &History<Request, Reply>, order: &[usize]) {
     let (mut states, mut now) = (BTreeMap::new(), 0);
     for position in order {
         let operation = left.remove(position).expect("each operation is listed once");
-        let state = states.entry(RegisterModel::key(&operation.asked)).or_default();
-        let (after, reply) = RegisterModel::apply(state, &operation.asked);
+        let state = states.entry(RegisterModel::key(&operation.request)).or_default();
+        let (after, reply) = RegisterModel::apply(state, &operation.request);
         (*state, now) = (after, operation.invoked.order.max(now));
         if operation.outcome != Outcome::Unknown {
             assert_eq!(operation.outcome, Outcome::Ok(reply), "{order:?} {history:?}");
@@ -118,7 +118,7 @@ fn compare(seeds: u64, operations: u64, mut oracle: impl FnMut(&History<Request,
             }
             Verdict::Violated(found) => {
                 assert!(!oracle(&history), "{found}\n{history:?}");
-                assert!(found.states.iter().all(|it| it.expected != found.stuck.told), "{found}");
+                assert!(found.states.iter().all(|it| it.expected != found.stuck.reply), "{found}");
                 // The states are missing if locating the violation needed a budget.
                 if !found.states.is_empty() {
                     let Verdict::Violated(same) = general.check(&history) else {

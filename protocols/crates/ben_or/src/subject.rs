@@ -72,7 +72,7 @@ const OPERATIONS: OperationsOf<BenOrSubject> = OperationTable {
         let value = text.strip_prefix("propose ").and_then(value);
         value.map(Request).ok_or_else(|| "write `propose 0` or `propose 1`".into())
     },
-    parse_told: |text| {
+    parse_reply: |text| {
         value(text).ok_or_else(|| "the decision is 0 or 1: write `value 0` or `value 1`".into())
     },
     ..OperationTable::NONE

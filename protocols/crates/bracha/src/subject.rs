@@ -64,7 +64,7 @@ const OPERATIONS: OperationsOf<BrachaSubject> = OperationTable {
         let value = text.strip_prefix("broadcast ").and_then(|value| value.trim().parse().ok());
         value.map(Value).map(Request).ok_or_else(|| "write `broadcast 7`".into())
     },
-    parse_told: |_| Err("a broadcast returns no value: write `ok`".into()),
+    parse_reply: |_| Err("a broadcast returns no value: write `ok`".into()),
     ..OperationTable::NONE
 };
 

@@ -90,7 +90,7 @@ const OPERATIONS: OperationsOf<ByzantineGeneralsSubject> = OperationTable {
         Request(if draw.below(2) == 0 { BattleOrder::Retreat } else { BattleOrder::Attack })
     },
     parse: |text, _| order(text.strip_prefix("order ").ok_or("write `order attack`")?).map(Request),
-    parse_told: order,
+    parse_reply: order,
     ..OperationTable::NONE
 };
 

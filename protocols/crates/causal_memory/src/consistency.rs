@@ -40,7 +40,7 @@ impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
         }
         let mut transactions = TransactionHistory::default();
         for (operation, index) in operations.iter().zip(0..) {
-            let command = operation.asked.command;
+            let command = operation.request.command;
             let (fate, result) = match &operation.outcome {
                 Outcome::Ok(result) => (CommitStatus::Committed, Some(result)),
                 Outcome::Refused => (CommitStatus::Undone, None),
@@ -77,7 +77,7 @@ impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
 fn explain(history: &History<Request, OperationResult>, finding: &Finding) -> Evidence {
     let mut operations = finding.among.iter().map(|&index| {
         let operation = &history.operations()[index as usize];
-        let (id, command) = (operation.id, operation.asked.command);
+        let (id, command) = (operation.id, operation.request.command);
         format!("{id} {command:?}: {}", operation.outcome)
     });
     let text = format!("{}: {}", finding.anomaly, operations.join("; "));

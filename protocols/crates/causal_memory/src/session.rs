@@ -17,7 +17,7 @@ pub struct CausalPast {
 }
 
 impl Session<CausalMemoryNode, Command> for CausalPast {
-    type Told = OperationResult;
+    type Reply = OperationResult;
 
     fn ask(&self, command: &Command) -> Request {
         let read = command.key().and_then(|key| self.read.get(&key)).cloned().unwrap_or_default();

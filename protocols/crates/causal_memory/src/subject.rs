@@ -45,8 +45,8 @@ impl Subject for CausalMemorySubject {
             _ => Command::Store(kv::draw(operation, scope, id, draw)),
         },
         parse,
-        parse_told: |text| {
-            let values = (CausalStoreSubject::OPERATIONS.parse_told)(text)?;
+        parse_reply: |text| {
+            let values = (CausalStoreSubject::OPERATIONS.parse_reply)(text)?;
             Ok(OperationResult { values, newest: None })
         },
         reading: |_, request, result| {
@@ -203,7 +203,7 @@ mod tests {
     #[test]
     fn a_write_is_a_register_operation_even_with_siblings() {
         let operations = CausalMemorySubject::OPERATIONS;
-        let result = (operations.parse_told)("1 and 2").expect("two values");
+        let result = (operations.parse_reply)("1 and 2").expect("two values");
         for (text, is_register) in [("put x 1", true), ("delete x", true), ("get x", false)] {
             let request = TestClient::default().request_for(text);
             let id = RequestId { client: ClientId(0), number: 1 };

@@ -230,7 +230,7 @@ impl HistoryChecker<Request, OperationResult> for SessionGuarantees {
     ) -> PropertyResult {
         for operation in history.operations() {
             let Outcome::Ok(result) = &operation.outcome else { continue };
-            let Request { command, seen } = &operation.asked;
+            let Request { command, seen } = &operation.request;
             if command.is_read() && !result.seen.covers(seen) {
                 let (id, knows) = (operation.id, &result.seen);
                 return Evidence::wrong_reply(
@@ -252,7 +252,7 @@ fn replaced_value(history: &History<Request, OperationResult>) -> Option<Evidenc
     // A script may write a value twice, which can bring it back.
     let mut writes: BTreeMap<(Key, u64), u32> = BTreeMap::new();
     for operation in history.operations() {
-        if let Command::Put { key, value } = operation.asked.command {
+        if let Command::Put { key, value } = operation.request.command {
             *writes.entry((key, value)).or_default() += 1;
         }
     }
@@ -260,7 +260,7 @@ fn replaced_value(history: &History<Request, OperationResult>) -> Option<Evidenc
     let mut replaced: BTreeMap<(ClientId, Key, u64), RequestId> = BTreeMap::new();
     for operation in history.operations() {
         let Outcome::Ok(result) = &operation.outcome else { continue };
-        let (id, command) = (operation.id, operation.asked.command);
+        let (id, command) = (operation.id, operation.request.command);
         let (client, key) = (id.client, command.key());
         let received = received.entry((client, key)).or_default();
         if !command.is_read() {

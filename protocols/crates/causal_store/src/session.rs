@@ -12,7 +12,7 @@ use super::{CausalStore, Request, Siblings, VersionVector};
 pub struct CausalContext(BTreeMap<Key, VersionVector>);
 
 impl Session<CausalStore, Command> for CausalContext {
-    type Told = OperationResult;
+    type Reply = OperationResult;
 
     fn ask(&self, command: &Command) -> Request {
         let seen = self.0.get(&command.key()).cloned().unwrap_or_default();

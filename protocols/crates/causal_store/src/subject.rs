@@ -35,7 +35,7 @@ impl Subject for CausalStoreSubject {
         names: kv::OPERATIONS.names.split_at(3).0,
         draw: kv::OPERATIONS.draw,
         parse: kv::first_operations::<3>().parse,
-        parse_told: values,
+        parse_reply: values,
         reading: |_, request, result| Some(reading(&request.command, result)),
         ..OperationTable::NONE
     };

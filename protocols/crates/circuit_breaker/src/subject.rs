@@ -106,7 +106,7 @@ const OPERATIONS: OperationsOf<CircuitBreakerSubject> = OperationTable {
         "pay" => Ok(PaymentRequest),
         _ => Err("write `pay`; each request is a separate payment".into()),
     },
-    parse_told: |text| {
+    parse_reply: |text| {
         parse_word(
             text,
             &[PaymentOutcome::Paid, PaymentOutcome::TurnedAway, PaymentOutcome::Unanswered],
@@ -148,7 +148,7 @@ mod tests {
         assert_eq!((OPERATIONS.parse)("pay", &|_| None), Ok(PaymentRequest));
         assert!((OPERATIONS.parse)("pay x", &|_| None).is_err());
         for outcome in ["paid", "turned_away", "unanswered"] {
-            let told = (OPERATIONS.parse_told)(outcome).expect("a valid outcome");
+            let told = (OPERATIONS.parse_reply)(outcome).expect("a valid outcome");
             assert_eq!(format!("{told:?}"), outcome);
         }
     }

@@ -59,7 +59,7 @@ const OPERATIONS: OperationsOf<LogicalClocksSubject> = OperationTable {
         ["send", name] => parse_node(name, node).map(Request::Send),
         _ => Err("write `work` or `send B`".into()),
     },
-    parse_told: |_| Err("the reply is a timestamp, which depends on the run: write `ok`".into()),
+    parse_reply: |_| Err("the reply is a timestamp, which depends on the run: write `ok`".into()),
     ..OperationTable::NONE
 };
 

@@ -28,7 +28,7 @@ impl Subject for ConsistentHashingSubject {
         names: &["add", "remove", "replicas", "distribution"],
         draw,
         parse: |text, _| text.parse(),
-        parse_told: str::parse,
+        parse_reply: str::parse,
         ..OperationTable::NONE
     };
     const USAGE: subject::Usage = crate::usage::USAGE;

@@ -92,7 +92,7 @@ const OPERATIONS: OperationsOf<CrdtSubject> = OperationTable {
     names: &["increment", "decrement", "count", "add", "remove", "members", "write", "read"],
     draw,
     parse: |text, _| command(text),
-    parse_told: parse_reply,
+    parse_reply,
     reading: |_, command, reply| Some(reading(command, reply)),
     ..OperationTable::NONE
 };

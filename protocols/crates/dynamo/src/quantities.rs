@@ -127,7 +127,7 @@ fn lost_updates(
     let (mut counts, mut read) = (BTreeMap::new(), BTreeMap::new());
     let mut all = 0;
     for (operation, begins) in moments.into_values() {
-        let ClientOperation::Command { command, .. } = operation.asked.ask else { continue };
+        let ClientOperation::Command { command, .. } = operation.request.ask else { continue };
         let (key, client) = (command.key(), operation.id.client);
         let known: &mut u64 = read.entry((client, key)).or_default();
         match (command, &operation.outcome) {

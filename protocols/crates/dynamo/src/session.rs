@@ -12,7 +12,7 @@ use super::{ClientOperation, DynamoNode, Reply, Request, Siblings};
 pub struct CausalContext(BTreeMap<Key, DotSet>);
 
 impl Session<DynamoNode, ClientOperation> for CausalContext {
-    type Told = OperationResult;
+    type Reply = OperationResult;
 
     fn ask(&self, ask: &ClientOperation) -> Request {
         let seen = match ask {

@@ -51,7 +51,7 @@ impl Subject for DynamoSubject {
         orders: 2,
         draw,
         parse,
-        parse_told: OperationResult::parse,
+        parse_reply: OperationResult::parse,
         reading: |_, request, result| match request.ask {
             ClientOperation::Command { command, .. } => {
                 Some(kv::reading(&command, result.and_then(OperationResult::output).as_ref()))

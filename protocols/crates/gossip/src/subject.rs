@@ -39,7 +39,7 @@ impl Subject for GossipSubject {
         orders: 2,
         draw,
         parse,
-        parse_told: kv::parse_output,
+        parse_reply: kv::parse_output,
         reading: |_, request, told| match request {
             Request::Command(command) => Some(kv::reading(command, told)),
             Request::Add(_) | Request::Remove(_) => None,

@@ -284,13 +284,13 @@ impl HistoryChecker<Request, Reply> for LookupValidity {
     fn check(&mut self, history: &History<Request, Reply>, _: CheckLimits<'_>) -> PropertyResult {
         let mut stored = BTreeMap::new();
         for operation in history.operations() {
-            if let Request::Store(document) = operation.asked {
+            if let Request::Store(document) = operation.request {
                 stored.entry(document).or_insert(operation.invoked);
             }
         }
         for operation in history.operations() {
             let (Request::Find(asked), Outcome::Ok(Reply::Found(document))) =
-                (operation.asked, &operation.outcome)
+                (operation.request, &operation.outcome)
             else {
                 continue;
             };

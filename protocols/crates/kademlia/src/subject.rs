@@ -30,7 +30,7 @@ impl Subject for KademliaSubject {
         names: &["store", "find"],
         draw,
         parse,
-        parse_told,
+        parse_reply,
         ..OperationTable::NONE
     };
     const USAGE: subject::Usage = crate::usage::USAGE;
@@ -82,7 +82,7 @@ fn parse(text: &str, _: NodeByName<'_>) -> Result<Request, String> {
     request.ok_or_else(|| "write `store 7` or `find 7`, where 7 is any document number".into())
 }
 
-fn parse_told(text: &str) -> Result<Reply, String> {
+fn parse_reply(text: &str) -> Result<Reply, String> {
     let reply = match text.trim().split_once(' ') {
         Some(("stored", number)) => document(number).map(Reply::Stored),
         _ if text.trim() == "nothing" => Some(Reply::Nothing),
@@ -145,11 +145,11 @@ mod tests {
             );
         }
         for text in ["stored 7", "7", "nothing"] {
-            assert_eq!(parse_told(text).map(|reply| format!("{reply:?}")), Ok(text.into()));
+            assert_eq!(parse_reply(text).map(|reply| format!("{reply:?}")), Ok(text.into()));
         }
         for text in ["find", "find x", "put x 1", ""] {
             assert!(parse(text, &|_| None).is_err_and(|help| help.starts_with("write `store 7`")));
         }
-        assert!(parse_told("done").is_err());
+        assert!(parse_reply("done").is_err());
     }
 }

@@ -36,7 +36,7 @@ impl Subject for KraftSubject {
         orders: 1,
         draw,
         parse,
-        parse_told,
+        parse_reply,
         ..OperationTable::NONE
     };
     const USAGE: subject::Usage = crate::usage::USAGE;
@@ -122,12 +122,12 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
     }
 }
 
-fn parse_told(text: &str) -> Result<Reply, String> {
+fn parse_reply(text: &str) -> Result<Reply, String> {
     match text.trim() {
         "moved" => Ok(Reply::Moved),
         "superseded" => Ok(Reply::Superseded),
         "invalid" => Ok(Reply::Invalid),
-        _ => (ReplicatedLogSubject::OPERATIONS.parse_told)(text).map(Reply::Log).map_err(|_| {
+        _ => (ReplicatedLogSubject::OPERATIONS.parse_reply)(text).map(Reply::Log).map_err(|_| {
             "write `offset 3`, `7 at 3`, `nothing`, `moved`, `superseded` or `invalid`".into()
         }),
     }
@@ -183,9 +183,9 @@ mod tests {
             assert_eq!(parse(text, &node).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         for text in ["offset 3", "7 at 3", "nothing", "moved", "superseded", "invalid"] {
-            assert_eq!(parse_told(text).map(|value| format!("{value:?}")), Ok(text.into()));
+            assert_eq!(parse_reply(text).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         assert_eq!(parse("reassign n3,E", &node), Err("unknown node `E`".into()));
-        assert!(parse("reassign", &node).is_err() && parse_told("done").is_err());
+        assert!(parse("reassign", &node).is_err() && parse_reply("done").is_err());
     }
 }

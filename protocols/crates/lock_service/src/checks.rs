@@ -172,7 +172,7 @@ impl HistoryChecker<Operation, Reply> for HoldCountChecker {
     fn check(&mut self, history: &History<Operation, Reply>, _: CheckLimits<'_>) -> PropertyResult {
         let mut counts: SortedMap<(ClientId, Key), HoldCount> = SortedMap::new();
         for operation in history.operations() {
-            let (key, acquires) = match operation.asked {
+            let (key, acquires) = match operation.request {
                 Operation::Acquire(key, _) | Operation::Update(key) => (key, 1),
                 Operation::Release(key) => (key, 0),
                 Operation::Write(_) => continue,
@@ -183,11 +183,11 @@ impl HistoryChecker<Operation, Reply> for HoldCountChecker {
                     let before = if token == count.token { count.times } else { 0 };
                     let most = (before + count.unknown + acquires).saturating_sub(1 - acquires);
                     if times > most {
-                        let (id, asked) = (operation.id, operation.asked);
+                        let (id, request) = (operation.id, operation.request);
                         return Evidence::wrong_reply(
                             id,
                             format!(
-                                "after request {id} (`{asked:?}`), the lock's hold count was \
+                                "after request {id} (`{request:?}`), the lock's hold count was \
                              {times}, but should have been at most {most}"
                             ),
                         )

@@ -34,7 +34,7 @@ pub(super) const OPERATIONS: OperationTable<Operation, Operation, Reply> = Opera
     names: &["update", "acquire", "release", "write"],
     draw,
     parse: |text, _| parse(text),
-    parse_told,
+    parse_reply,
     ..OperationTable::NONE
 };
 
@@ -70,8 +70,8 @@ struct PendingOperation {
 
 impl Client<LockServiceNode> for LockClient {
     type Task = Operation;
-    type Asked = Operation;
-    type Told = Reply;
+    type Request = Operation;
+    type Reply = Reply;
 
     fn new(setup: &ClientSetup) -> Self {
         let target = setup.beside.unwrap_or(NodeId(setup.me.0));
@@ -288,7 +288,7 @@ const WORDS: &[Reply] = &[
     Reply::Fenced,
 ];
 
-fn parse_told(text: &str) -> Result<Reply, String> {
+fn parse_reply(text: &str) -> Result<Reply, String> {
     const HELP: &str = "write `#1 held 2` for a lock with token 1 that was acquired twice, or `released`, `not held`, \
                         `timed out`, `deadlock`, `written` or `fenced`";
     let held = || {

@@ -153,7 +153,7 @@ impl HistoryChecker<Operation, Reply> for NoEarlyTimeouts {
             else {
                 continue;
             };
-            let limit = match operation.asked {
+            let limit = match operation.request {
                 Operation::Acquire(_, limit) => limit,
                 _ => None,
             };
@@ -161,10 +161,10 @@ impl HistoryChecker<Operation, Reply> for NoEarlyTimeouts {
             // Allow 1% of slack, because the lock manager's clock may run fast.
             let least = limit.map(|limit| Duration::from_nanos(limit.as_nanos() / 100 * 99));
             if least.is_none_or(|least| waited < least) {
-                let (id, asked) = (operation.id, operation.asked);
+                let (id, request) = (operation.id, operation.request);
                 return Evidence::wrong_reply(
                     id,
-                    format!("request {id} (`{asked:?}`) timed out after only {waited}"),
+                    format!("request {id} (`{request:?}`) timed out after only {waited}"),
                 )
                 .into();
             }

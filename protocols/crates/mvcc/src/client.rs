@@ -71,7 +71,7 @@ pub(super) const OPERATIONS: OperationTable<Operation, Operation, OperationResul
         names: &["get", "put", "delete", "commit", "abort"],
         draw,
         parse: |text, _| parse(text),
-        parse_told,
+        parse_reply,
         ..OperationTable::NONE
     };
 
@@ -103,8 +103,8 @@ struct PendingOperation {
 
 impl Client<MvccNode> for ClientSession {
     type Task = Operation;
-    type Asked = Operation;
-    type Told = OperationResult;
+    type Request = Operation;
+    type Reply = OperationResult;
 
     fn new(setup: &ClientSetup) -> Self {
         let target = setup.beside.unwrap_or(NodeId(setup.me.0 % setup.nodes));
@@ -270,7 +270,7 @@ const WORDS: &[OperationResult] = &[
     OperationResult::Early,
 ];
 
-fn parse_told(text: &str) -> Result<OperationResult, String> {
+fn parse_reply(text: &str) -> Result<OperationResult, String> {
     const HELP: &str = "write a value, `absent`, `done`, `as of 3`, `committed at 4`, `conflict`, `expired` or `early`";
     let number = |text: &str| text.parse().map_err(|_| HELP.to_owned());
     if let Ok(result) = parse_word(text, WORDS) {

@@ -81,7 +81,7 @@ const OPERATIONS: OperationsOf<NakamotoSubject> = OperationTable {
         let coin = coin.trim().parse().map_err(|_| format!("`{coin}` is not a coin number"))?;
         Ok(Request(Payment { coin: CoinId(coin), to }))
     },
-    parse_told: |text| parse_word(text, &[Reply::Paid, Reply::Spent]),
+    parse_reply: |text| parse_word(text, &[Reply::Paid, Reply::Spent]),
     ..OperationTable::NONE
 };
 

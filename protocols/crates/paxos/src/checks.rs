@@ -249,7 +249,7 @@ impl HistoryChecker<Request, Value> for Validity {
                 continue;
             };
             let proposed = operations.iter().take_while(|other| other.invoked < ended);
-            if !proposed.into_iter().any(|other| other.asked == Request(*reply)) {
+            if !proposed.into_iter().any(|other| other.request == Request(*reply)) {
                 let id = operation.id;
                 return Evidence::wrong_reply(
                     id,

@@ -90,7 +90,7 @@ const OPERATIONS: OperationsOf<PaxosSubject> = OperationTable {
         let value = text.strip_prefix("propose ").ok_or("write `propose 7`")?;
         value_of(value).map(Request)
     },
-    parse_told: value_of,
+    parse_reply: value_of,
     ..OperationTable::NONE
 };
 

@@ -29,8 +29,8 @@ struct PendingRequest<M: StateMachine> {
 
 impl<M: StateMachine> Client<Pbft<M>> for PbftClient<M> {
     type Task = M::Command;
-    type Asked = M::Command;
-    type Told = M::Output;
+    type Request = M::Command;
+    type Reply = M::Output;
     const OVERLAPS: bool = true;
 
     fn new(_: &ClientSetup) -> Self {

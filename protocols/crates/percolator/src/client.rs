@@ -44,8 +44,8 @@ enum TransactionPhase {
 
 impl Client<PercolatorNode> for TransactionClient {
     type Task = Transaction;
-    type Asked = Transaction;
-    type Told = ReadResults;
+    type Request = Transaction;
+    type Reply = ReadResults;
     const OVERLAPS: bool = true;
 
     fn new(_: &ClientSetup) -> Self {

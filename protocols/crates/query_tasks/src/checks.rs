@@ -62,7 +62,7 @@ impl HistoryChecker<SumQuery, QueryResult> for ExactlyOnceChecker {
     ) -> PropertyResult {
         for operation in history.operations() {
             let Outcome::Ok(QueryResult(actual)) = operation.outcome else { continue };
-            let (SumQuery(rows), id) = (operation.asked, operation.id);
+            let (SumQuery(rows), id) = (operation.request, operation.id);
             let expected = RowRange { after: 0, to: rows }.sum();
             if actual != expected {
                 let off = if actual > expected {

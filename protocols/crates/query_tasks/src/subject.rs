@@ -26,7 +26,7 @@ impl Subject for QueryTasksSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["coordinator", "exchange", "worker"];
     const OPERATIONS: OperationsOf<Self> =
-        OperationTable { names: &["sum"], draw, parse, parse_told, ..OperationTable::NONE };
+        OperationTable { names: &["sum"], draw, parse, parse_reply, ..OperationTable::NONE };
     const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
@@ -80,7 +80,7 @@ fn parse(text: &str, _: NodeByName<'_>) -> Result<SumQuery, String> {
     rows.map(SumQuery).ok_or_else(|| "write `sum 100`, to add the rows 1 to 100".into())
 }
 
-fn parse_told(text: &str) -> Result<QueryResult, String> {
+fn parse_reply(text: &str) -> Result<QueryResult, String> {
     text.trim().parse().map(QueryResult).map_err(|_| "write the sum: `5050`".into())
 }
 
@@ -114,10 +114,10 @@ mod tests {
             parse("sum 100", &|_| None).map(|query| format!("{query:?}")),
             Ok("sum 100".into())
         );
-        assert_eq!(parse_told("5050").map(|total| format!("{total:?}")), Ok("5050".into()));
+        assert_eq!(parse_reply("5050").map(|total| format!("{total:?}")), Ok("5050".into()));
         for text in ["sum", "sum x", "sum -1", ""] {
             assert!(parse(text, &|_| None).is_err(), "{text}");
         }
-        assert!(parse_told("many").is_err());
+        assert!(parse_reply("many").is_err());
     }
 }

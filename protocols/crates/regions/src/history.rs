@@ -30,7 +30,7 @@ fn by_row(history: &ClientHistory) -> History<Command, Output> {
     let mut moments = Vec::new();
     for operation in operations {
         let put = |key, value| Command::Put { key, value };
-        let (first, second) = match operation.asked.ask {
+        let (first, second) = match operation.request.ask {
             ClientOperation::Put(key, value) | ClientOperation::PutAsync(key, value) => {
                 (put(key, value), None)
             }
@@ -42,7 +42,7 @@ fn by_row(history: &ClientHistory) -> History<Command, Output> {
             | ClientOperation::Move(..)
             | ClientOperation::Split(_) => continue,
         };
-        let is_async = matches!(operation.asked.ask, ClientOperation::PutAsync(..));
+        let is_async = matches!(operation.request.ask, ClientOperation::PutAsync(..));
         let outcome = match &operation.outcome {
             Outcome::Ok(reply) if !is_async => Outcome::Ok(reply.output),
             Outcome::Refused => Outcome::Refused,
@@ -72,7 +72,7 @@ fn by_row(history: &ClientHistory) -> History<Command, Output> {
 fn versions(history: &ClientHistory) -> BTreeMap<(Key, u64), Version> {
     let acknowledged = history.operations().iter().filter_map(|operation| {
         let Outcome::Ok(reply) = &operation.outcome else { return None };
-        match operation.asked.ask {
+        match operation.request.ask {
             ClientOperation::Put(key, value) | ClientOperation::PutBoth(key, _, value) => {
                 Some(((key, value), reply.version))
             }
@@ -88,7 +88,7 @@ fn read(
     operation: &Operation<Request, Reply>,
 ) -> Option<Version> {
     let Outcome::Ok(reply) = &operation.outcome else { return None };
-    let key = operation.asked.ask.key();
+    let key = operation.request.ask.key();
     match reply.output {
         Output::Value(value) => Some(*versions.get(&(key, value)).unwrap_or(&reply.version)),
         Output::Absent => Some(Version::default()),
@@ -112,7 +112,7 @@ impl HistoryChecker<Request, Reply> for BoundedStaleness {
                 ClientOperation::Put(key, _) | ClientOperation::PutBoth(key, ..),
                 Outcome::Ok(reply),
                 Some(ended),
-            ) = (operation.asked.ask, &operation.outcome, operation.ended)
+            ) = (operation.request.ask, &operation.outcome, operation.ended)
             {
                 let row = writes.entry(key).or_default();
                 let latest = row.last().map_or(reply.version, |(_, last)| reply.version.max(*last));
@@ -120,7 +120,7 @@ impl HistoryChecker<Request, Reply> for BoundedStaleness {
             }
         }
         for operation in history.operations() {
-            let ClientOperation::GetWithin(key, bound) = operation.asked.ask else { continue };
+            let ClientOperation::GetWithin(key, bound) = operation.request.ask else { continue };
             let (Some(found), Some(row)) = (read(&versions, operation), writes.get(&key)) else {
                 continue;
             };
@@ -157,7 +157,7 @@ impl HistoryChecker<Request, Reply> for ReadYourWrites {
         let mut seen: BTreeMap<(ClientId, Key), (Version, bool)> = BTreeMap::new();
         for operation in history.operations() {
             let Outcome::Ok(reply) = &operation.outcome else { continue };
-            let (id, ask) = (operation.id, operation.asked.ask);
+            let (id, ask) = (operation.id, operation.request.ask);
             let last = seen.get(&(id.client, ask.key())).copied();
             let found = match ask {
                 ClientOperation::Move(..) | ClientOperation::Split(_) => continue,

@@ -14,7 +14,7 @@ pub struct ClientSession(SortedMap<Key, Version>);
 const LEASEHOLDER_ONLY: Version = Version { epoch: Epoch(u64::MAX), length: 0 };
 
 impl Session<Server, ClientOperation> for ClientSession {
-    type Told = Reply;
+    type Reply = Reply;
 
     fn ask(&self, ask: &ClientOperation) -> Request {
         Request { ask: *ask, seen: self.0.get(&ask.key()).copied().unwrap_or_default() }

@@ -44,7 +44,7 @@ impl Subject for RegionsSubject {
         orders: 1,
         draw,
         parse,
-        parse_told: |text| Ok(Reply { output: parse_output(text)?, version: Version::default() }),
+        parse_reply: |text| Ok(Reply { output: parse_output(text)?, version: Version::default() }),
         reading,
     };
     const USAGE: subject::Usage = crate::usage::USAGE;

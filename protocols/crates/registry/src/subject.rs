@@ -58,7 +58,7 @@ const OPERATIONS: OperationsOf<RegistrySubject> = OperationTable {
     names: &["list", "watch"],
     draw: |kind, _, _, _| if kind == 0 { Request::List } else { Request::Watch },
     parse: |text, _| parse_word(text, &[Request::List, Request::Watch]),
-    parse_told: |text| match text.trim() {
+    parse_reply: |text| match text.trim() {
         "none" => Ok(ServiceList::default()),
         keys => keys
             .split(',')

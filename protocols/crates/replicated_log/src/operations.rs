@@ -38,7 +38,7 @@ pub(super) const OPERATIONS: OperationTable<Request, Request, Reply> = Operation
     names: &["produce", "consume"],
     draw,
     parse,
-    parse_told,
+    parse_reply,
     ..OperationTable::NONE
 };
 
@@ -60,7 +60,7 @@ fn parse(text: &str, _: NodeByName<'_>) -> Result<Request, String> {
     }
 }
 
-fn parse_told(text: &str) -> Result<Reply, String> {
+fn parse_reply(text: &str) -> Result<Reply, String> {
     let reply = match *text.split_whitespace().collect::<Vec<_>>().as_slice() {
         ["nothing"] => Some(Reply::Nothing),
         ["offset", offset] => offset.parse().ok().map(Reply::Offset),
@@ -94,13 +94,13 @@ mod tests {
             assert_eq!(parse(text, &|_| None).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         for text in ["offset 3", "7 at 3", "nothing"] {
-            assert_eq!(parse_told(text).map(|value| format!("{value:?}")), Ok(text.into()));
+            assert_eq!(parse_reply(text).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         for text in ["produce", "produce x", "consume -1", ""] {
             assert!(parse(text, &|_| None).is_err(), "{text}");
         }
         for text in ["3", "offset x", "7 at", ""] {
-            assert!(parse_told(text).is_err(), "{text}");
+            assert!(parse_reply(text).is_err(), "{text}");
         }
     }
 }

@@ -68,7 +68,7 @@ const OPERATIONS: OperationsOf<RetriesSubject> = OperationTable {
     names: &["call"],
     draw: |_, _, _, _| Request,
     parse: |text, _| parse_word(text, &[Request]),
-    parse_told: |text| parse_word(text, &[CallOutcome::Answered, CallOutcome::GaveUp]),
+    parse_reply: |text| parse_word(text, &[CallOutcome::Answered, CallOutcome::GaveUp]),
     ..OperationTable::NONE
 };
 
@@ -89,7 +89,7 @@ mod tests {
         assert_eq!((OPERATIONS.parse)("call", &|_| None), Ok(Request));
         assert!((OPERATIONS.parse)("call x", &|_| None).is_err());
         for outcome in ["answered", "gave up"] {
-            let parsed = (OPERATIONS.parse_told)(outcome).expect("a valid outcome");
+            let parsed = (OPERATIONS.parse_reply)(outcome).expect("a valid outcome");
             assert_eq!(format!("{parsed:?}"), outcome);
         }
     }

@@ -34,7 +34,7 @@ impl Subject for SagaSubject {
         orders: 2,
         draw,
         parse,
-        parse_told: |text| match text.trim() {
+        parse_reply: |text| match text.trim() {
             "defined" => Ok(Reply::Defined),
             "unknown" => Ok(Reply::Unknown),
             _ => parse_outcome(text).map(Reply::Ended),
@@ -215,7 +215,7 @@ mod tests {
         assert!(parsed("book").is_err() && parsed("cancel x").is_err());
         for outcome in ["booked", "sold_out", "given_up"] {
             let parsed_outcome =
-                (SagaSubject::OPERATIONS.parse_told)(outcome).expect("a valid outcome");
+                (SagaSubject::OPERATIONS.parse_reply)(outcome).expect("a valid outcome");
             assert_eq!(format!("{parsed_outcome:?}"), outcome);
         }
     }

@@ -62,7 +62,7 @@ const OPERATIONS: OperationsOf<SharedTextSubject> = OperationTable {
     names: &["type", "erase", "read"],
     draw,
     parse: |text, _| command(text),
-    parse_told: |text| {
+    parse_reply: |text| {
         Ok(match text.trim() {
             "done" => Reply::Done,
             "nothing" => Reply::Text(String::new()),

@@ -30,7 +30,7 @@ impl Subject for TransfersSubject {
         names: &["transfer", "balance", "audit"],
         draw,
         parse: |text, _| parse(text),
-        parse_told,
+        parse_reply,
         ..OperationTable::NONE
     };
     const USAGE: subject::Usage = crate::usage::USAGE;
@@ -115,7 +115,7 @@ fn parse(text: &str) -> Result<Request, String> {
     }
 }
 
-fn parse_told(text: &str) -> Result<Reply, String> {
+fn parse_reply(text: &str) -> Result<Reply, String> {
     let reply = match *text.split_whitespace().collect::<Vec<_>>() {
         ["done"] => Some(Reply::Done),
         ["insufficient"] => Some(Reply::Insufficient),
@@ -168,11 +168,11 @@ mod tests {
             assert_eq!(parse(text).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         for text in ["done", "insufficient", "70", "70 and 130"] {
-            assert_eq!(parse_told(text).map(|value| format!("{value:?}")), Ok(text.into()));
+            assert_eq!(parse_reply(text).map(|value| format!("{value:?}")), Ok(text.into()));
         }
         for text in ["transfer -1 from x to y", "transfer x y 30", "balance", "audit x and 7"] {
             assert!(parse(text).is_err(), "{text}");
         }
-        assert!(parse_told("70 and").is_err());
+        assert!(parse_reply("70 and").is_err());
     }
 }

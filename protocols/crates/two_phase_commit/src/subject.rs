@@ -89,7 +89,7 @@ const OPERATIONS: OperationsOf<TwoPhaseCommitSubject> = OperationTable {
         };
         names.split(',').map(participant).collect::<Result<_, _>>().map(Request)
     },
-    parse_told: |text| parse_word(text, &[Outcome::Committed, Outcome::Aborted]),
+    parse_reply: |text| parse_word(text, &[Outcome::Committed, Outcome::Aborted]),
     ..OperationTable::NONE
 };
 

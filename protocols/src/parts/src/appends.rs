@@ -140,7 +140,7 @@ pub const OPERATIONS: OperationTable<Command, Command, List> = OperationTable {
     names: &["append", "read"],
     draw,
     parse: |text, _| parse_command(text),
-    parse_told: parse_list,
+    parse_reply: parse_list,
     reading: |_, command, list| Some(reading(command, list)),
     ..OperationTable::NONE
 };

@@ -17,17 +17,17 @@ pub trait ReadWriteRequest: Clone + Hash + Debug + 'static {
 /// client.
 pub trait Session<P: Protocol, C>: Clone + Default + Hash + Debug + 'static {
     /// The result type recorded in the history.
-    type Told: Clone + Debug + Hash + PartialEq;
+    type Reply: Clone + Debug + Hash + PartialEq;
 
     /// Builds the request for `command`.
     fn ask(&self, command: &C) -> P::Request;
 
     /// Updates the session with the reply to `command`, and returns the result to record in the history.
-    fn hear(&mut self, command: &C, reply: P::Reply) -> Self::Told;
+    fn hear(&mut self, command: &C, reply: P::Reply) -> Self::Reply;
 }
 
 impl<P: Protocol<Request = C, Reply: PartialEq>, C: ReadWriteRequest> Session<P, C> for () {
-    type Told = P::Reply;
+    type Reply = P::Reply;
 
     fn ask(&self, command: &C) -> C {
         command.clone()
@@ -62,8 +62,8 @@ struct PendingRequest<C> {
 
 impl<P: Protocol, C: ReadWriteRequest, S: Session<P, C>> Client<P> for StickyClient<C, S> {
     type Task = C;
-    type Asked = P::Request;
-    type Told = S::Told;
+    type Request = P::Request;
+    type Reply = S::Reply;
     const OVERLAPS: bool = true;
 
     fn new(setup: &ClientSetup) -> Self {

@@ -96,7 +96,7 @@ pub const OPERATIONS: OperationTable<Command, Command, Output> = OperationTable 
     names: &["put", "get", "delete", "cas"],
     draw,
     parse: |text, _| parse_command(text),
-    parse_told: parse_output,
+    parse_reply: parse_output,
     reading: |_, command, output| Some(reading(command, output)),
     ..OperationTable::NONE
 };

@@ -86,7 +86,7 @@ pub const OPERATIONS: OperationTable<Request<Command>, Request<Command>, Reply<O
         orders: 5,
         draw,
         parse,
-        parse_told: |text| kv::parse_output(text).map(Reply::Applied),
+        parse_reply: |text| kv::parse_output(text).map(Reply::Applied),
         reading: |_, request, reply| reading(request, reply),
     };
 

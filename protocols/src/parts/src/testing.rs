@@ -101,7 +101,7 @@ pub fn sequential_history<Q, R>(
         let outcome = match reply {
             "?" => Outcome::Unknown,
             "refused" => Outcome::Refused,
-            reply => Outcome::Ok((operations.parse_told)(reply).expect(reply)),
+            reply => Outcome::Ok((operations.parse_reply)(reply).expect(reply)),
         };
         history.invoke(RequestId { client, number: 1 }, request, Time::ZERO);
         history.complete(client, outcome, Time::ZERO);

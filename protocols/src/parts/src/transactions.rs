@@ -41,7 +41,7 @@ pub const OPERATIONS: OperationTable<Transaction, Transaction, ReadResults> = Op
     names: &["read", "append", "append_locking"],
     draw,
     parse: |text, _| parse(text),
-    parse_told,
+    parse_reply,
     reading: |id, transaction, found| Some(reading(id, transaction, found)),
     ..OperationTable::NONE
 };
@@ -57,8 +57,8 @@ pub const OPERATIONS_ON_FRESH_KEYS: OperationTable<Transaction, Transaction, Rea
 /// order, because its author cannot know how words are ordered as keys.
 pub const OPERATIONS_WITH_SORTED_RESULTS: OperationTable<Transaction, Transaction, ReadResults> =
     OperationTable {
-        parse_told: |text| {
-            let mut results = parse_told(text)?;
+        parse_reply: |text| {
+            let mut results = parse_reply(text)?;
             results.0.sort_by_key(|(key, _)| *key);
             Ok(results)
         },
@@ -144,7 +144,7 @@ fn parse(text: &str) -> Result<Transaction, String> {
 }
 
 /// Parses the expected result of a scripted transaction, such as `x [c1#1 c2#1], y []`.
-fn parse_told(text: &str) -> Result<ReadResults, String> {
+fn parse_reply(text: &str) -> Result<ReadResults, String> {
     const HELP: &str = "write the appends to each key, such as `x [c1#1 c2#1], y []`";
     let id = |text: &str| {
         let (client, number) = text.strip_prefix('c')?.split_once('#')?;
@@ -230,10 +230,10 @@ mod tests {
             assert_eq!(format!("{:?}", parse(text).expect(text)), text);
         }
         let text = "x [c1#1 c2#7], y []";
-        assert_eq!(format!("{:?}", parse_told(text).expect(text)), text);
+        assert_eq!(format!("{:?}", parse_reply(text).expect(text)), text);
         assert!(parse("append x reading x").is_err() && parse("append x 7").is_err());
         for text in ["x", "x c1#1", "x [c0#1]", "x [7]"] {
-            assert!(parse_told(text).is_err(), "{text}");
+            assert!(parse_reply(text).is_err(), "{text}");
         }
     }
 
@@ -252,7 +252,7 @@ mod tests {
     #[test]
     fn a_transaction_reads_the_keys_that_it_appends_to() {
         let transaction = parse("append x reading y").expect("the transaction is valid");
-        let found = parse_told("x [c1#1], y []").expect("the lists are valid");
+        let found = parse_reply("x [c1#1], y []").expect("the lists are valid");
         let accesses = reading(request(7), &transaction, Some(&found))
             .accesses
             .expect("a transaction has accesses");

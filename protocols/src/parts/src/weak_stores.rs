@@ -47,7 +47,7 @@ impl<O, R> AsRegisters<O, R> {
     fn translate(&mut self, history: &History<O, R>) -> Result<(), Evidence> {
         let mut events = BTreeMap::new();
         for operation in history.operations() {
-            let Some(command) = (self.command)(&operation.asked) else { continue };
+            let Some(command) = (self.command)(&operation.request) else { continue };
             let id = operation.id;
             let outcome = match (&operation.outcome, command) {
                 (Outcome::Refused, _) => Outcome::Refused,

@@ -38,7 +38,7 @@ pub(crate) fn check(
         // Before reporting a violation, check whether the history passes with different initial values.
         if !try_other_initial_values(recorded, model, initial, budget, should_continue)? {
             let stuck = history.operations().iter().find(|it| it.id == found.stuck.id);
-            let object = stuck.map_or(Symbol::NIL, |operation| operation.asked.key.name());
+            let object = stuck.map_or(Symbol::NIL, |operation| operation.request.key.name());
             let about = (model, &*initial, object);
             return Ok(Verdict::Violated(explanation(recorded, about, &found, should_continue)));
         }

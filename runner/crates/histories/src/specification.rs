@@ -155,21 +155,21 @@ impl<S: Specification> linearizable::Model for SpecificationAdapter<S> {
     type Key = Symbol;
     type State = S::State;
 
-    fn key(asked: &Invocation) -> Symbol {
-        asked.object
+    fn key(request: &Invocation) -> Symbol {
+        request.object
     }
 
     fn initial(_: &Symbol) -> S::State {
         S::State::default()
     }
 
-    fn apply(state: &S::State, asked: &Invocation) -> (S::State, Value) {
-        let (state, response) = S::apply(state, asked.function, &asked.argument);
+    fn apply(state: &S::State, request: &Invocation) -> (S::State, Value) {
+        let (state, response) = S::apply(state, request.function, &request.argument);
         let response = match response {
-            Value::Nil if asked.repeats => Value::clone(&asked.argument),
+            Value::Nil if request.repeats => Value::clone(&request.argument),
             response => response,
         };
-        (state, if asked.has_result { response } else { Value::Nil })
+        (state, if request.has_result { response } else { Value::Nil })
     }
 }
 
@@ -190,7 +190,7 @@ fn check<S: Specification>(
             CheckerVerdict::Unknown { .. } => Verdict::Exhausted,
             CheckerVerdict::Violated(found) => {
                 let stuck = history.operations().iter().find(|it| it.id == found.stuck.id);
-                let object = stuck.map_or(Symbol::NIL, |operation| operation.asked.object);
+                let object = stuck.map_or(Symbol::NIL, |operation| operation.request.object);
                 let info = (Model::specified::<S>(), object);
                 Verdict::Violated(ViolationExplanation::of_object(recorded, info, &found, None))
             }

@@ -30,13 +30,13 @@ impl<'a> Counterexample<'a> {
             None => (self.found.among.clone(), self.reasons()),
         };
         let row = |index: u32| {
-            let Operation { id, asked, invoked, ended, outcome } = &operations[index as usize];
+            let Operation { id, request, invoked, ended, outcome } = &operations[index as usize];
             let ended = ended.filter(|_| matches!(outcome, Outcome::Ok(_)));
             OperationRow::new(
                 *id,
                 *invoked,
                 ended,
-                format!("{asked:?}"),
+                format!("{request:?}"),
                 format!("returned {outcome}"),
             )
         };

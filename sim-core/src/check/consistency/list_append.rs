@@ -32,9 +32,9 @@ pub type OperationConverter<O, R> = fn(RequestId, &O, Option<&R>) -> Option<Gene
 /// # use sim_core::{ClientId, Time};
 ///
 /// /// A transaction that reads one list and appends to another.
-/// type Asked = (&'static str, &'static str);
+/// type Request = (&'static str, &'static str);
 ///
-/// fn reading(id: RequestId, (read, append): &Asked, reply: Option<&Vec<u64>>) -> Option<GenericOperation> {
+/// fn reading(id: RequestId, (read, append): &Request, reply: Option<&Vec<u64>>) -> Option<GenericOperation> {
 ///     let object = |name: &str| Value::Name(name.to_owned());
 ///     let found = reply.map(|found| Value::List(found.iter().copied().map(Value::Number).collect()));
 ///     let accesses = vec![
@@ -138,7 +138,7 @@ impl TransactionRecord {
             Outcome::Refused => (CommitStatus::Undone, None),
             Outcome::Unknown => (CommitStatus::Unknown, None),
         };
-        let (status, accesses) = match reading(operation.id, &operation.asked, reply) {
+        let (status, accesses) = match reading(operation.id, &operation.request, reply) {
             Some(reading) if reading.declined && reply.is_some() => {
                 (CommitStatus::Undone, reading.accesses)
             }

@@ -39,7 +39,7 @@ impl Counterexample {
         // falls short, an update was lost.
         let number = |value: &str| value.parse::<i128>().ok();
         let (state, expected) = (number(state)?, number(expected)?);
-        match number(&self.stuck.told)?.cmp(&expected) {
+        match number(&self.stuck.reply)?.cmp(&expected) {
             Ordering::Equal => None,
             side if side == expected.cmp(&state) => Some("duplicate write"),
             _ => Some("lost write"),
@@ -49,7 +49,7 @@ impl Counterexample {
 
 impl FormattedOperation {
     fn verb(&self) -> &str {
-        self.asked.split(|letter: char| !letter.is_alphabetic()).next().unwrap_or_default()
+        self.request.split(|letter: char| !letter.is_alphabetic()).next().unwrap_or_default()
     }
 
     /// Whether `other` is a separate, concurrent operation with the same kind and result.
@@ -58,6 +58,6 @@ impl FormattedOperation {
             one.ended.is_some_and(|ended| ended.time <= other.invoked.time)
         };
         let overlap = !precedes(self, other) && !precedes(other, self);
-        self.id != other.id && overlap && (self.verb(), &self.told) == (other.verb(), &other.told)
+        self.id != other.id && overlap && (self.verb(), &self.reply) == (other.verb(), &other.reply)
     }
 }

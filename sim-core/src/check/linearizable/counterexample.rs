@@ -68,9 +68,9 @@ pub struct FormattedOperation {
     /// When the client received the result, or `None` if it never did.
     pub ended: Option<HistoryTimestamp>,
     /// The request, formatted as text.
-    pub asked: String,
+    pub request: String,
     /// The result that the client received.
-    pub told: String,
+    pub reply: String,
 }
 
 /// An operation in a partial linearization, with the resulting state.
@@ -112,13 +112,13 @@ pub(super) fn explain<M: Model>(
     let get = |position: u32| &operations[position as usize];
     let conflict = |state: &M::State| ConflictingState {
         state: plain(M::format_state(state)),
-        expected: format!("{:?}", M::apply(state, &get(stuck.due).asked).1),
+        expected: format!("{:?}", M::apply(state, &get(stuck.due).request).1),
     };
     let mut state = M::initial(key);
     let mut reached = Vec::new();
     let unseen = stuck.order.len().saturating_sub(REACHED);
     for (index, &position) in stuck.order.iter().enumerate() {
-        state = M::apply(&state, &get(position).asked).0;
+        state = M::apply(&state, &get(position).request).0;
         if index >= unseen {
             reached.push(LinearizedOperation {
                 entry: entry(get(position)),
@@ -153,8 +153,8 @@ fn entry<O: fmt::Debug, R: fmt::Debug>(operation: &Operation<O, R>) -> Formatted
             Outcome::Ok(_) => operation.ended,
             Outcome::Refused | Outcome::Unknown => None,
         },
-        asked: format!("{:?}", operation.asked),
-        told: operation.outcome.to_string(),
+        request: format!("{:?}", operation.request),
+        reply: operation.outcome.to_string(),
     }
 }
 
@@ -166,7 +166,7 @@ impl Counterexample {
         operations: &[Operation<M::Operation, M::Result>],
     ) {
         let access = |operation: &Operation<M::Operation, M::Result>| {
-            M::register_access(&operation.asked, operation.outcome.result())
+            M::register_access(&operation.request, operation.outcome.result())
         };
         let (earlier, rest) =
             operations.split_at(operations.partition_point(|it| it.invoked < self.stuck.invoked));
@@ -175,7 +175,7 @@ impl Counterexample {
         let Some(RegisterAccess::Read(value)) = access(read) else { return };
         let source = earlier.iter().rfind(|write| {
             write.outcome != Outcome::Refused
-                && M::key(&write.asked) == M::key(&read.asked)
+                && M::key(&write.request) == M::key(&read.request)
                 && matches!(access(write), Some(RegisterAccess::Write(new) | RegisterAccess::Swap { new, .. }) if new == value)
         });
         if let Some(source) = source
@@ -208,13 +208,13 @@ impl fmt::Display for Counterexample {
             writeln!(f, "  ({hidden} earlier operations are not shown)")?;
         }
         let row = |entry: &FormattedOperation, end| {
-            OperationRow::new(entry.id, entry.invoked, entry.ended, entry.asked.clone(), end)
+            OperationRow::new(entry.id, entry.invoked, entry.ended, entry.request.clone(), end)
         };
-        let told = |entry: &FormattedOperation| row(entry, format!("returned {}", entry.told));
+        let reply = |entry: &FormattedOperation| row(entry, format!("returned {}", entry.reply));
         let left = |placed: &LinearizedOperation| {
             row(&placed.entry, format!("state after: {}", placed.leaves))
         };
-        let window: Vec<_> = self.shown().iter().map(told).collect();
+        let window: Vec<_> = self.shown().iter().map(reply).collect();
         let reached: Vec<_> = self.reached.iter().map(left).collect();
         let columns = ColumnWidths::of(window.iter().chain(&reached));
         for row in &window {
@@ -229,8 +229,8 @@ impl fmt::Display for Counterexample {
         for row in &reached {
             columns.line(f, row)?;
         }
-        let told = fit(&self.stuck.told, COLUMNS - 38);
-        writeln!(f, "no valid order lets {} return `{told}`:", self.stuck.id)?;
+        let reply = fit(&self.stuck.reply, COLUMNS - 38);
+        writeln!(f, "no valid order lets {} return `{reply}`:", self.stuck.id)?;
         for ConflictingState { state, expected } in &self.states {
             let expected = fit(expected, 20);
             if state == NO_VALUE {

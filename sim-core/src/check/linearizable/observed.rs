@@ -7,14 +7,14 @@ use crate::observe::history::Operation;
 /// Counts the attempts to read and write, including those that are in no order because they failed.
 pub(super) fn attempts<M: Model>(operations: &[Operation<M::Operation, M::Result>]) -> Verified {
     let has_registers =
-        operations.iter().any(|it| M::register_access(&it.asked, it.outcome.result()).is_some());
+        operations.iter().any(|it| M::register_access(&it.request, it.outcome.result()).is_some());
     let mut verified = Verified::NOTHING;
-    for Operation { asked, outcome, .. } in operations {
+    for Operation { request, outcome, .. } in operations {
         let reads_register = || {
-            let (_, result) = M::apply(&M::initial(&M::key(asked)), asked);
-            M::register_access(asked, Some(&result)).is_some()
+            let (_, result) = M::apply(&M::initial(&M::key(request)), request);
+            M::register_access(request, Some(&result)).is_some()
         };
-        if !M::is_read(asked) {
+        if !M::is_read(request) {
             verified.writes += 1;
         } else if !has_registers || reads_register() {
             verified.reads += 1;
@@ -36,14 +36,14 @@ pub(super) fn count<M: Model>(
     verified: &mut Verified,
 ) {
     let Some(&first) = order.first() else { return };
-    let mut state = M::initial(&M::key(&operations[first as usize].asked));
+    let mut state = M::initial(&M::key(&operations[first as usize].request));
     // This is `None` as long as it equals `state`.
     let mut last_observed = None;
     for &position in order {
-        let Operation { asked, outcome, .. } = &operations[position as usize];
-        let (result, is_blind) = (outcome.result(), M::overwrites(asked));
+        let Operation { request, outcome, .. } = &operations[position as usize];
+        let (result, is_blind) = (outcome.result(), M::overwrites(request));
         if let (Some(result), Some(earlier), false) = (result, &last_observed, is_blind)
-            && M::apply(earlier, asked).1 != *result
+            && M::apply(earlier, request).1 != *result
         {
             verified.observed_writes += 1;
             last_observed = None;
@@ -52,14 +52,14 @@ pub(super) fn count<M: Model>(
                 return;
             }
         }
-        if M::is_read(asked) {
+        if M::is_read(request) {
             continue;
         }
-        let next = M::apply(&state, asked).0;
+        let next = M::apply(&state, request).0;
         let is_changed = next != state;
         if result.is_some() {
             verified.acknowledged_writes += u64::from(is_blind || is_changed);
-            match M::register_access(asked, result) {
+            match M::register_access(request, result) {
                 Some(RegisterAccess::Swap { .. }) => verified.successful_conditionals += 1,
                 // A model need not declare its reads.
                 None if !is_blind && !is_changed => verified.reads += 1,

@@ -45,11 +45,11 @@ impl<K: Ord> EventsByKey<K> {
         for (position, operation) in (0..).zip(operations) {
             let returned = match operation.outcome {
                 Outcome::Refused => continue,
-                Outcome::Unknown if M::is_read(&operation.asked) => continue,
+                Outcome::Unknown if M::is_read(&operation.request) => continue,
                 Outcome::Unknown => None,
                 Outcome::Ok(_) => operation.ended,
             };
-            let row = self.row(M::key(&operation.asked));
+            let row = self.row(M::key(&operation.request));
             self.put(operation.invoked.order, Event::Invoked(position), row);
             if let Some(returned) = returned {
                 self.put(returned.order, Event::Returned(position), row);

@@ -182,10 +182,10 @@ impl SearchPlan {
         operation: u32,
         operations: &[Operation<M::Operation, M::Result>],
     ) {
-        let asked = |position: u32| &operations[position as usize].asked;
+        let request = |position: u32| &operations[position as usize].request;
         let duplicate_of =
-            self.optional.iter().rposition(|s| asked(s.operation) == asked(operation));
-        if !M::overwrites(asked(operation)) {
+            self.optional.iter().rposition(|s| request(s.operation) == request(operation));
+        if !M::overwrites(request(operation)) {
             self.observers.push(to_u32(self.optional.len()));
         }
         self.optional.push(OptionalOperation {

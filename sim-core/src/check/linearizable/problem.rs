@@ -123,16 +123,16 @@ impl<'a, M: Model> SearchInput<'a, M> {
     }
 
     pub(super) fn is_read(&self, operation: u32) -> bool {
-        M::is_read(&self.get(operation).asked)
+        M::is_read(&self.get(operation).request)
     }
 
     pub(super) fn overwrites(&self, operation: u32) -> bool {
-        M::overwrites(&self.get(operation).asked)
+        M::overwrites(&self.get(operation).request)
     }
 
     pub(super) fn apply(&self, state: &M::State, operation: u32) -> (M::State, M::Result) {
         self.steps.set(self.steps.get() + 1);
-        M::apply(state, &self.get(operation).asked)
+        M::apply(state, &self.get(operation).request)
     }
 
     fn get(&self, operation: u32) -> &Operation<M::Operation, M::Result> {

@@ -116,7 +116,7 @@ impl RegisterHistory {
                 (Outcome::Ok(result), Some(ended)) => (Some(result), ended.order + 1),
                 _ => (None, NEVER),
             };
-            let access = match M::register_access(&operation.asked, result)? {
+            let access = match M::register_access(&operation.request, result)? {
                 RegisterAccess::Read(state) => Access::Read(number(state)?),
                 RegisterAccess::Write(state) => Access::Write(number(state)?),
                 RegisterAccess::Swap { expected, new } if expected == new => {

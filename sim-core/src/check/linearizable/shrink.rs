@@ -97,7 +97,7 @@ fn after_a_write<M: Model>(
     let due = get(*trial.returned().last()?).invoked;
     let recent = &candidates[candidates.len().saturating_sub(RECENT)..];
     let is_early = |operation: &u32| get(*operation).ended.is_some_and(|ended| ended < due);
-    let hides = |operation: &u32| M::overwrites(&get(*operation).asked) && is_early(operation);
+    let hides = |operation: &u32| M::overwrites(&get(*operation).request) && is_early(operation);
     let writes: Vec<u32> = recent.iter().rev().copied().filter(hides).collect();
     let mut count = 1;
     loop {

@@ -156,7 +156,7 @@ impl<'a, M: Model> SubhistoryChecker<'a, M> {
                 InclusionRequirement::Required if required.binary_search(&position).is_ok() => {
                     InclusionRequirement::Required
                 }
-                InclusionRequirement::Required if M::is_read(&operation.asked) => {
+                InclusionRequirement::Required if M::is_read(&operation.request) => {
                     InclusionRequirement::Absent
                 }
                 InclusionRequirement::Required => InclusionRequirement::Optional,
@@ -183,7 +183,7 @@ impl<'a, M: Model> SubhistoryChecker<'a, M> {
                 InclusionRequirement::Required if !excused(&position) => {
                     InclusionRequirement::Required
                 }
-                InclusionRequirement::Required if M::is_read(&operation.asked) => {
+                InclusionRequirement::Required if M::is_read(&operation.request) => {
                     InclusionRequirement::Absent
                 }
                 InclusionRequirement::Required => InclusionRequirement::Optional,
@@ -247,15 +247,16 @@ impl<'a, M: Model> SubhistoryChecker<'a, M> {
     fn starts_with_blind_write(&self, window: &[u32]) -> bool {
         let first = self.get(window[0]);
         let is_later = |&other: &u32| returned(first) < self.get(other).invoked.order;
-        M::overwrites(&first.asked) && window[1..].iter().all(is_later)
+        M::overwrites(&first.request) && window[1..].iter().all(is_later)
     }
 
     fn distinct_writes(&self) -> Vec<u32> {
         let mut kinds = Vec::<u32>::new();
         for &operation in &self.returned {
-            let asked = &self.get(operation).asked;
-            let is_asked = |&other: &u32| self.get(other).asked == *asked;
-            if !M::is_read(asked) && (kinds.len() > MAX_START_STATES || !kinds.iter().any(is_asked))
+            let request = &self.get(operation).request;
+            let is_asked = |&other: &u32| self.get(other).request == *request;
+            if !M::is_read(request)
+                && (kinds.len() > MAX_START_STATES || !kinds.iter().any(is_asked))
             {
                 kinds.push(operation);
             }
@@ -298,14 +299,14 @@ impl<'a, M: Model> SubhistoryChecker<'a, M> {
                 once.map(|optional_op| (optional_ops[optional_op].operation, Some(optional_op)));
             let often = past.iter().map(|&operation| (operation, None));
             for (operation, spends) in often.chain(once) {
-                let asked = &self.operations[operation as usize].asked;
+                let request = &self.operations[operation as usize].request;
                 // A blind write always produces the same state, so it only needs to be applied to the initial state.
-                if next > 0 && M::overwrites(asked) {
+                if next > 0 && M::overwrites(request) {
                     continue;
                 }
                 self.effort = self.effort.checked_sub(1)?;
                 self.buffers.steps += 1;
-                let (after, _) = M::apply(&state, asked);
+                let (after, _) = M::apply(&state, request);
                 if after == state {
                     continue;
                 }

@@ -32,25 +32,25 @@ pub(super) fn find<M: Model>(
     initial: &M::State,
 ) {
     let problem = SearchInput::<M>::new(plan, operations);
-    let asked = |operation: u32| &operations[operation as usize].asked;
+    let request = |operation: u32| &operations[operation as usize].request;
     let optional_ops = plan.optional();
     let is_kept = |left: &M::State| {
         let mut observers =
             plan.observers().iter().map(|&index| optional_ops[index as usize].operation);
-        observers.all(|operation| M::apply(left, asked(operation)).0 == *left)
+        observers.all(|operation| M::apply(left, request(operation)).0 == *left)
     };
     let overwrites = (0..)
         .zip(optional_ops)
-        .filter(|(_, optional_op)| M::overwrites(asked(optional_op.operation)));
+        .filter(|(_, optional_op)| M::overwrites(request(optional_op.operation)));
     let left = overwrites
-        .map(|(index, optional_op)| (index, M::apply(initial, asked(optional_op.operation)).0));
+        .map(|(index, optional_op)| (index, M::apply(initial, request(optional_op.operation)).0));
     let left: Vec<(usize, M::State)> = left.filter(|(_, left)| is_kept(left)).collect();
     // Returns whether `operation` leaves `state` unchanged, or `None` if the operation would not produce its recorded
     // result in that state.
     let keeps = |state: &M::State, operation| {
         problem.apply_required(state, operation).map(|after| after == *state)
     };
-    let observers = || plan.required().filter(|&operation| !M::overwrites(asked(operation)));
+    let observers = || plan.required().filter(|&operation| !M::overwrites(request(operation)));
     let is_inert =
         |(_, left): &&(usize, M::State)| observers().all(|it| keeps(left, it) != Some(false));
     let Some((_, first)) = left.iter().find(is_inert) else { return };
@@ -58,7 +58,7 @@ pub(super) fn find<M: Model>(
     // An operation that never returns can be linearized at any time, so treat it as returning last.
     let returns = (1..).take(plan.returns().len()).chain(std::iter::repeat(u32::MAX));
     for (operation, next) in plan.required().zip(returns) {
-        if M::overwrites(asked(operation)) {
+        if M::overwrites(request(operation)) {
             continue;
         }
         let kept = keeps(first, operation);

@@ -164,7 +164,7 @@ impl<S: Subject> Continuation for TypedSimulator<'_, S> {
             (&simulation.history().operations()[index], simulation.request_log());
         OperationView {
             id: operation.id,
-            asked: &operation.asked,
+            request: &operation.request,
             arrived: simulation.arrived(index),
             invoked: operation.invoked,
             ended: operation.ended,
@@ -180,7 +180,7 @@ impl<S: Subject> Continuation for TypedSimulator<'_, S> {
 
     fn data_accesses(&self, index: usize) -> Vec<DataAccess> {
         let operation = &self.simulation().history().operations()[index];
-        S::data_accesses(operation.id, &operation.asked, operation.outcome.result())
+        S::data_accesses(operation.id, &operation.request, operation.outcome.result())
     }
 
     fn activity(&self) -> &Activity {

@@ -118,9 +118,11 @@ impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAda
                 TraceEvent::DiskLost { machine, writes } => {
                     Event::DiskLost { machine: *machine, writes }
                 }
-                TraceEvent::Invoked { id, asked } => Event::Invoked { id: *id, asked: *asked },
-                TraceEvent::Asked { id, request, to } => {
-                    Event::Asked { id: *id, request: *request, to: *to }
+                TraceEvent::Invoked { id, request } => {
+                    Event::Invoked { id: *id, request: *request }
+                }
+                TraceEvent::RequestSent { id, request, to } => {
+                    Event::RequestSent { id: *id, request: *request, to: *to }
                 }
                 TraceEvent::Answered { client, from, id, answer } => {
                     let answer: NodeResponse<&dyn Debug> = match answer {
@@ -129,8 +131,8 @@ impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAda
                     };
                     Event::Answered { client: *client, from: *from, id: *id, answer }
                 }
-                TraceEvent::Completed { id, asked, outcome } => {
-                    Event::Completed { id: *id, asked: *asked, outcome: outcome.untyped() }
+                TraceEvent::Completed { id, request, outcome } => {
+                    Event::Completed { id: *id, request: *request, outcome: outcome.untyped() }
                 }
                 TraceEvent::Violated { violation } => Event::Violated { violation },
             },

@@ -23,7 +23,7 @@ impl<O, R> History<O, R> {
     /// }
     /// let number = |text: &&str| text.parse::<u64>().ok();
     /// let numbers = history.project(number, number).unwrap();
-    /// assert_eq!((numbers.operations()[0].asked, numbers.operations()[0].invoked.order), (7, 1));
+    /// assert_eq!((numbers.operations()[0].request, numbers.operations()[0].invoked.order), (7, 1));
     /// ```
     #[doc(hidden)]
     pub fn project<P, Q>(
@@ -37,7 +37,7 @@ impl<O, R> History<O, R> {
             ..History::default()
         };
         for operation in &self.operations {
-            let Some(asked) = request(&operation.asked) else { continue };
+            let Some(invocation) = request(&operation.request) else { continue };
             let outcome = match &operation.outcome {
                 Outcome::Ok(result) => Outcome::Ok(reply(result).ok_or((operation, result))?),
                 Outcome::Refused => Outcome::Refused,
@@ -47,7 +47,7 @@ impl<O, R> History<O, R> {
                 part.operations.reserve(self.operations.len());
             }
             let Operation { id, invoked, ended, .. } = *operation;
-            part.operations.push(Operation { id, asked, invoked, ended, outcome });
+            part.operations.push(Operation { id, request: invocation, invoked, ended, outcome });
         }
         if part.operations.len() < self.operations.len() {
             part.renumber();

@@ -29,7 +29,7 @@ impl LoadCount {
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Counts the request that a client is about to complete.
     #[cold]
-    pub(super) fn count_request(&mut self, client: ClientId, outcome: &Outcome<C::Told>) {
+    pub(super) fn count_request(&mut self, client: ClientId, outcome: &Outcome<C::Reply>) {
         let now = self.state.now;
         let is_load = !self.state.ending.has_begun
             && now < self.state.plan.clients.until

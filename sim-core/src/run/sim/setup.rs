@@ -30,11 +30,11 @@ pub struct SimulationSetup<P: Protocol, C: Client<P>> {
     /// The function that generates the clients' random tasks, or `None` if all requests come from `script`.
     pub workload: Option<Rc<Workload<C::Task>>>,
     /// Client operations that are submitted at fixed times.
-    pub script: Vec<ScriptedTask<C::Task, C::Told>>,
+    pub script: Vec<ScriptedTask<C::Task, C::Reply>>,
     /// Which tasks of `workload` and `script` are administrative, if any can be.
     pub admin_tasks: Option<Rc<AdminTasks>>,
     /// Whether a result reports a failure.
-    pub is_failure: fn(&C::Told) -> bool,
+    pub is_failure: fn(&C::Reply) -> bool,
     /// The properties that must hold after every step, by name.
     pub invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
     /// The liveness properties. Each entry holds the property's name, how soon after the last fault it must hold, and

@@ -20,7 +20,7 @@ pub(super) struct ReplySwapper {
     /// No reply is replaced before this time.
     after: Time,
     /// The sequence number and kind of each client's latest request.
-    asked: SmallMap<ClientId, (u32, usize)>,
+    requests: SmallMap<ClientId, (u32, usize)>,
     kinds: Vec<RecordedReplies>,
     /// The kind of request whose reply will be replaced, as an index into `kinds`.
     chosen: Option<usize>,
@@ -42,8 +42,8 @@ impl ReplySwapper {
         let mut draw = keys.swarm.about(content("a reply is swapped")).draw();
         let served = plan.clients.until.min(plan.end).since(Time::ZERO);
         let after = Time::ZERO + draw.between(Duration::ZERO, served);
-        let (asked, kinds) = (SmallMap::default(), Vec::new());
-        Self { draw, after, asked, kinds, chosen: None, is_done: false }
+        let (requests, kinds) = (SmallMap::default(), Vec::new());
+        Self { draw, after, requests, kinds, chosen: None, is_done: false }
     }
 
     /// Returns the kind of request whose reply was replaced, or `None` if no reply has been replaced yet.
@@ -60,7 +60,7 @@ impl ReplySwapper {
             self.kinds.push(RecordedReplies { name, replies: Vec::new() });
             self.kinds.len() - 1
         });
-        self.asked.insert(id.client, (id.number, kind));
+        self.requests.insert(id.client, (id.number, kind));
     }
 
     /// Records each reply in `effects`. If the time chosen for the swap has been reached, replaces one of them with a
@@ -83,7 +83,8 @@ impl ReplySwapper {
         own: u64,
         reply: Box<dyn Any>,
     ) -> Option<&dyn Any> {
-        let &(_, kind) = self.asked.get(&id.client).filter(|(number, _)| *number == id.number)?;
+        let &(_, kind) =
+            self.requests.get(&id.client).filter(|(number, _)| *number == id.number)?;
         let kinds = self.kinds.len();
         let replies = &mut self.kinds[kind].replies;
         if replies.len() < MEMORY && replies.iter().all(|(other, _)| *other != own) {

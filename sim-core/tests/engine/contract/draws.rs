@@ -288,7 +288,7 @@ fn rule_6_an_extra_client_does_not_affect_other_clients() {
         let of_first = |id: RequestId| id.client == ClientId(0);
         let operations = run.history().operations().iter().filter(|one| of_first(one.id));
         operations
-            .map(|one| (one.asked, one.invoked.time, one.ended.map(|end| end.time)))
+            .map(|one| (one.request, one.invoked.time, one.ended.map(|end| end.time)))
             .collect::<Vec<_>>()
     };
     assert!(told(1).len() > 20);

@@ -21,8 +21,8 @@ struct QuorumClient {
 
 impl Client<TestNode> for QuorumClient {
     type Task = u64;
-    type Asked = u64;
-    type Told = u64;
+    type Request = u64;
+    type Reply = u64;
 
     fn new(_: &ClientSetup) -> Self {
         Self::default()

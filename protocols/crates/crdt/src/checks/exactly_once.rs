@@ -106,19 +106,21 @@ impl HistoryChecker<Command, Reply> for CounterBoundsChecker {
         let operations = history.operations();
         let mut reads: Vec<_> = operations
             .iter()
-            .filter_map(|operation| match (operation.asked, &operation.outcome, operation.ended) {
-                (Command::Count, Outcome::Ok(Reply::Number(value)), Some(ended)) => {
-                    Some((ended, operation.id, *value))
+            .filter_map(|operation| {
+                match (operation.request, &operation.outcome, operation.ended) {
+                    (Command::Count, Outcome::Ok(Reply::Number(value)), Some(ended)) => {
+                        Some((ended, operation.id, *value))
+                    }
+                    _ => None,
                 }
-                _ => None,
             })
             .collect();
         reads.sort_unstable();
         let mut updates = operations.iter().peekable();
         let (mut least, mut most) = (0, 0);
         for (ended, id, value) in reads {
-            while let Some(asked) = updates.next_if(|operation| operation.invoked < ended) {
-                let amount = asked.asked.amount();
+            while let Some(update) = updates.next_if(|operation| operation.invoked < ended) {
+                let amount = update.request.amount();
                 least += amount.min(0);
                 most += amount.max(0);
             }

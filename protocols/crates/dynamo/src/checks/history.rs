@@ -15,7 +15,7 @@ pub struct NoStaleQuorumReads;
 
 /// Returns the key and result of `operation` if it succeeded at level `quorum` or `all`.
 fn at_quorum(operation: &Operation<Request, OperationResult>) -> Option<(Key, &OperationResult)> {
-    match (&operation.asked.ask, &operation.outcome) {
+    match (&operation.request.ask, &operation.outcome) {
         (ClientOperation::Command { command, level }, Outcome::Ok(result))
             if *level >= ConsistencyLevel::Quorum =>
         {
@@ -81,7 +81,7 @@ impl HistoryChecker<Request, OperationResult> for NoReadsOfRejectedWrites {
         let (mut refused, mut written) = (BTreeMap::new(), BTreeSet::new());
         for operation in history.operations() {
             let ClientOperation::Command { command: Command::Put { key, value }, .. } =
-                operation.asked.ask
+                operation.request.ask
             else {
                 continue;
             };
@@ -98,7 +98,7 @@ impl HistoryChecker<Request, OperationResult> for NoReadsOfRejectedWrites {
             let (
                 ClientOperation::Command { command: Command::Get { key }, .. },
                 Outcome::Ok(result),
-            ) = (operation.asked.ask, &operation.outcome)
+            ) = (operation.request.ask, &operation.outcome)
             else {
                 continue;
             };

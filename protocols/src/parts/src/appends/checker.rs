@@ -34,10 +34,10 @@ impl HistoryChecker<Command, List> for Checker {
         let mut lists = BTreeMap::<Key, ListHistory<'_>>::new();
         for operation in history.operations() {
             self.verified.reads += 1;
-            if operation.asked.element.is_some() {
+            if operation.request.element.is_some() {
                 self.verified.count_write(matches!(operation.outcome, Outcome::Ok(_)));
             }
-            lists.entry(operation.asked.key).or_default().add(operation);
+            lists.entry(operation.request.key).or_default().add(operation);
         }
         let mut result = PropertyResult::Held;
         for list in lists.values_mut() {
@@ -80,7 +80,7 @@ struct Reply<'a> {
 
 impl<'a> ListHistory<'a> {
     fn add(&mut self, operation: &'a Operation) {
-        if let Some(element) = operation.asked.element {
+        if let Some(element) = operation.request.element {
             let append = self.appends.entry(element).or_insert(operation);
             // A script may send a refused request again.
             if is_refused(append) {
@@ -173,7 +173,7 @@ impl<'a> ListHistory<'a> {
     /// Counts the appends that another operation observed.
     fn observed_writes(&self) -> u64 {
         let of_others = |reply: &Reply<'_>| {
-            reply.elements.len().saturating_sub(reply.operation.asked.element.is_some().into())
+            reply.elements.len().saturating_sub(reply.operation.request.element.is_some().into())
         };
         self.replies.iter().map(of_others).max().unwrap_or(0) as u64
     }
@@ -181,7 +181,7 @@ impl<'a> ListHistory<'a> {
 
 impl Reply<'_> {
     fn check_own_element(self) -> Result<(), Evidence> {
-        match self.operation.asked.element {
+        match self.operation.request.element {
             Some(element) if self.elements.last() != Some(&element) => {
                 let reply = self.describe(self.elements.len());
                 let text = format!("{reply}, which does not end with {element}");
@@ -217,5 +217,5 @@ const fn is_refused(operation: &Operation) -> bool {
 }
 
 fn describe(operation: &Operation) -> String {
-    format!("{} `{:?}`", operation.id, operation.asked)
+    format!("{} `{:?}`", operation.id, operation.request)
 }

@@ -98,8 +98,8 @@ fn random_history(rng: &mut KeyedRng) -> History<Command, List> {
         } else {
             let age = if rng.below(4) == 0 { below(4, rng) as usize } else { 0 };
             let state = &states[states.len().saturating_sub(age + 1)];
-            let (state, reply) = ListModel::apply(state, &open.asked);
-            states.extend(open.asked.element.map(|_| state));
+            let (state, reply) = ListModel::apply(state, &open.request);
+            states.extend(open.request.element.map(|_| state));
             replies[client.index()] = Some(reply);
         }
     }

@@ -66,9 +66,9 @@ impl<Q: Routed, R: Routed> HistoryChecker<Q, R> for Checker<Q, R> {
 }
 
 fn wrong_kind<Q: Routed, R: Routed>((operation, reply): (&Operation<Q, R>, &R)) -> Evidence {
-    let Operation { id, asked, .. } = operation;
+    let Operation { id, request, .. } = operation;
     let text =
-        format!("{id} `{asked:?}` returned `{reply:?}`, which is not an answer to that request");
+        format!("{id} `{request:?}` returned `{reply:?}`, which is not an answer to that request");
     Evidence::wrong_reply(*id, text)
 }
 

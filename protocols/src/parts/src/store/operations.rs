@@ -27,7 +27,7 @@ pub const OPERATIONS: OperationTable<Command, Command, Output> = OperationTable 
     parse: |text, nodes| {
         Ok(parse(&kv::OPERATIONS, text, nodes)?.either(Command::from, Command::from))
     },
-    parse_told: parse_output,
+    parse_reply: parse_output,
     reading: |_, command, output| Some(reading(command, output)),
 };
 
@@ -49,7 +49,7 @@ pub const OPERATIONS_WITH_ADMIN: OperationTable<Request<Command>, Request<Comman
             let parsed = parse(&request::OPERATIONS, text, nodes)?;
             Ok(parsed.either(widen, |command| Request::Command(command.into())))
         },
-        parse_told: |text| parse_output(text).map(Reply::Applied),
+        parse_reply: |text| parse_output(text).map(Reply::Applied),
         reading: |_, request, reply| match request {
             Request::Command(command) => Some(reading(command, reply.and_then(Reply::output))),
             Request::Order(_) => None,

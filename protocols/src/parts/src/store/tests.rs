@@ -35,7 +35,7 @@ fn requests_and_replies_are_parsed_as_they_are_printed() {
         let (text, output) = (format!("{command:?}"), store.apply(&command));
         assert!(text.starts_with(name), "{text}");
         assert_eq!((OPERATIONS.parse)(&text, &|_| None), Ok(command));
-        assert_eq!((OPERATIONS.parse_told)(&format!("{output:?}")), Ok(output));
+        assert_eq!((OPERATIONS.parse_reply)(&format!("{output:?}")), Ok(output));
     }
     for (kind, name) in OPERATIONS_WITH_ADMIN.names.iter().enumerate() {
         assert!(format!("{:?}", draw(&OPERATIONS_WITH_ADMIN, kind)).starts_with(name), "{name}");

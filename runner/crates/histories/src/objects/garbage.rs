@@ -23,8 +23,8 @@ pub(crate) fn find(
     let mut texts: HashMap<(u32, Rc<str>), (), FastHasher> = HashMap::default();
     let mut lengths: Vec<usize> = Vec::new();
     for operation in history.operations() {
-        let object = operation.asked.index;
-        match &operation.asked.function {
+        let object = operation.request.index;
+        match &operation.request.function {
             ObjectOperation::Write(value)
             | ObjectOperation::Cas(_, value)
             | ObjectOperation::Add(value)
@@ -38,9 +38,9 @@ pub(crate) fn find(
             _ => {}
         }
     }
-    let garbage = move |asked: &Invocation, response: &Response| {
-        let unknown = |value: &Symbol| !values.contains_key(&(asked.index, *value));
-        match (&asked.function, response, &asked.key) {
+    let garbage = move |request: &Invocation, response: &Response| {
+        let unknown = |value: &Symbol| !values.contains_key(&(request.index, *value));
+        match (&request.function, response, &request.key) {
             (
                 ObjectOperation::Read,
                 Response::Value(value),
@@ -59,7 +59,7 @@ pub(crate) fn find(
             (ObjectOperation::Read, Response::Text(text), _) if !text.is_empty() => {
                 let is_end = |length: &usize| {
                     let end = text.len().checked_sub(*length).and_then(|from| text.get(from..));
-                    end.is_some_and(|end| texts.contains_key(&(asked.index, end.into())))
+                    end.is_some_and(|end| texts.contains_key(&(request.index, end.into())))
                 };
                 (!lengths.iter().any(is_end)).then_some(Symbol::NIL)
             }
@@ -68,7 +68,7 @@ pub(crate) fn find(
     };
     history.operations().iter().filter_map(move |operation| match &operation.outcome {
         Outcome::Ok(response) => {
-            garbage(&operation.asked, response).map(|value| (operation.id.number as usize, value))
+            garbage(&operation.request, response).map(|value| (operation.id.number as usize, value))
         }
         Outcome::Refused | Outcome::Unknown => None,
     })

@@ -18,9 +18,9 @@ pub(crate) fn find(history: &History<Invocation, Response>) -> Vec<(usize, usize
     let mut removed: Vec<(u32, Symbol)> = Vec::new();
     let mut moments: Vec<(HistoryTimestamp, usize)> = Vec::new();
     for (index, operation) in operations.iter().enumerate() {
-        match (&operation.asked.function, &operation.outcome, operation.ended) {
+        match (&operation.request.function, &operation.outcome, operation.ended) {
             (ObjectOperation::Remove(element), ..) => {
-                removed.push((operation.asked.index, *element))
+                removed.push((operation.request.index, *element))
             }
             (ObjectOperation::Add(_), Outcome::Ok(_), Some(ended)) => moments.push((ended, index)),
             (ObjectOperation::Read, Outcome::Ok(Response::Members(_)), _) => {
@@ -34,19 +34,19 @@ pub(crate) fn find(history: &History<Invocation, Response>) -> Vec<(usize, usize
     let mut added: BTreeMap<u32, ValueSet> = BTreeMap::new();
     let mut missing = Vec::new();
     for (moment, index) in moments {
-        let Operation { asked, outcome, .. } = &operations[index];
-        let known = added.entry(asked.index).or_default();
-        match (&asked.function, outcome) {
+        let Operation { request, outcome, .. } = &operations[index];
+        let known = added.entry(request.index).or_default();
+        match (&request.function, outcome) {
             (ObjectOperation::Add(element), _)
-                if removed.binary_search(&(asked.index, *element)).is_err() =>
+                if removed.binary_search(&(request.index, *element)).is_err() =>
             {
                 *known = known.with(*element);
             }
             (_, Outcome::Ok(Response::Members(found))) => {
                 let Some(element) = found.lacks(known) else { continue };
                 let is_match = |add: &&Operation<Invocation, Response>| {
-                    add.asked.index == asked.index
-                        && add.asked.function == ObjectOperation::Add(element)
+                    add.request.index == request.index
+                        && add.request.function == ObjectOperation::Add(element)
                         && matches!(add.outcome, Outcome::Ok(_))
                         && add.ended.is_some_and(|ended| ended < moment)
                 };

@@ -227,11 +227,11 @@ const fn result(entry: &HistoryEntry) -> Option<&Value> {
 
 /// Formats an operation with its outcome, such as `c1#3 acquire: 7`.
 fn describe(entry: &HistoryEntry) -> String {
-    match (&entry.asked, result(entry)) {
+    match (&entry.request, result(entry)) {
         (Operation::Read(_), Some(Value::Null)) => {
-            format!("{} {:?}: the key does not exist", entry.id, entry.asked)
+            format!("{} {:?}: the key does not exist", entry.id, entry.request)
         }
-        _ => format!("{} {:?}: {}", entry.id, entry.asked, entry.outcome),
+        _ => format!("{} {:?}: {}", entry.id, entry.request, entry.outcome),
     }
 }
 
@@ -246,7 +246,7 @@ fn evidence(anomaly: &'static str, details: &str, operations: &[&HistoryEntry]) 
 pub(crate) fn well_formed(history: &[HistoryEntry]) -> Result<(), Evidence> {
     history.iter().try_for_each(|entry| match &entry.outcome {
         Outcome::Ok(OperationResult::Malformed(why)) => {
-            Err(Evidence::wrong_reply(entry.id, format!("{} {:?}: {why}", entry.id, entry.asked)))
+            Err(Evidence::wrong_reply(entry.id, format!("{} {:?}: {why}", entry.id, entry.request)))
         }
         _ => Ok(()),
     })
@@ -274,7 +274,7 @@ mod tests {
             };
             HistoryEntry {
                 id: RequestId { client: ClientId(words[0].parse().unwrap()), number },
-                asked: Operation::from_script(words[3]),
+                request: Operation::from_script(words[3]),
                 invoked: moment(words[1]),
                 ended: Some(moment(words[2])),
                 outcome: match result {

@@ -40,8 +40,8 @@ pub(crate) trait WorkloadNode: Protocol<Request = Request, Reply = Request> {
 
 impl<P: WorkloadNode> Client<P> for WorkloadClient {
     type Task = Operation;
-    type Asked = Operation;
-    type Told = OperationResult;
+    type Request = Operation;
+    type Reply = OperationResult;
     // This depends on the operation.
     const OVERLAPS: bool = false;
 

@@ -149,7 +149,7 @@ impl Operation {
         orders: NAMES.len() - 1,
         draw,
         parse: |text, _| parse(text),
-        parse_told: |text| {
+        parse_reply: |text| {
             let value = wide::parse(text).map_err(|_| "write the value as JSON: `value [1, 2]`")?;
             Ok(OperationResult::Value(value))
         },

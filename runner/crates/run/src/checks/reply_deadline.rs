@@ -47,7 +47,7 @@ fn deadline_violation(
     within: Duration,
     end: Time,
 ) -> Option<String> {
-    let OperationView { id, asked, arrived, ended, outcome, .. } = operation;
+    let OperationView { id, request, arrived, ended, outcome, .. } = operation;
     let took = ended.map_or(end, |ended| ended.time).since(*arrived);
     let is_given_up = ended.is_some() && !matches!(outcome, Outcome::Ok(_));
     if took <= within && !is_given_up {
@@ -55,12 +55,12 @@ fn deadline_violation(
     }
     let time = length(took);
     Some(match (outcome, ended) {
-        (Outcome::Ok(_), _) => format!("{id} {asked:?} was answered only after {time}"),
+        (Outcome::Ok(_), _) => format!("{id} {request:?} was answered only after {time}"),
         (_, Some(_)) => {
-            format!("{id} {asked:?} was not answered: its outcome was {outcome} after {time}")
+            format!("{id} {request:?} was not answered: its outcome was {outcome} after {time}")
         }
         (_, None) => format!(
-            "{id} {asked:?} was not answered: it had been waiting {time} when the run ended"
+            "{id} {request:?} was not answered: it had been waiting {time} when the run ended"
         ),
     })
 }

@@ -21,7 +21,7 @@ use crate::choices::variation::{chosen_delivery, next};
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct ExplicitChoices {
     /// The generated operations in chronological order, or `None` if a script cannot express all of them.
-    pub asked: Option<Vec<GeneratedOperation>>,
+    pub requests: Option<Vec<GeneratedOperation>>,
     /// The start of every handler call, in chronological order.
     pub steps: Vec<StepStart>,
     /// The mid-step crashes caused by timed faults, in chronological order.
@@ -110,7 +110,7 @@ impl ChoiceRecorder {
             crash_after: None,
             cuts: BTreeMap::new(),
             sprung: Vec::new(),
-            choices: ExplicitChoices { asked: Some(Vec::new()), ..ExplicitChoices::default() },
+            choices: ExplicitChoices { requests: Some(Vec::new()), ..ExplicitChoices::default() },
         }
     }
 
@@ -195,7 +195,7 @@ impl Observer for ChoiceRecorder {
         self.choices.steps.extend(begun);
         for (client, what) in self.given.drain(..) {
             let asked = GeneratedOperation { at, by: client.to_string(), what };
-            self.choices.asked.get_or_insert_default().push(asked);
+            self.choices.requests.get_or_insert_default().push(asked);
         }
     }
 }

@@ -50,7 +50,7 @@ impl Ending<'_> {
             }
             _ => "got no result".to_owned(),
         };
-        format!("{} `{}` {outcome}", operation.id, self.quote(operation.asked))
+        format!("{} `{}` {outcome}", operation.id, self.quote(operation.request))
     }
 
     pub(crate) fn failed_request(&self, miss: &Miss, route: Route) -> Symptom {
@@ -86,7 +86,7 @@ impl Ending<'_> {
         let text = format!(
             "lost write: {} `{}` was acknowledged at {}, but {symptom}: {}",
             write.id,
-            self.quote(write.asked),
+            self.quote(write.request),
             length(write.ended.unwrap_or(write.invoked).time.since(Time::ZERO)),
             self.describe(read)
         );

@@ -48,7 +48,7 @@ impl RoundTripRecorder {
 impl Observer for RoundTripRecorder {
     fn happened(&mut self, _: Time, event: &Event<'_>) {
         match event {
-            Event::Asked { id, .. } => {
+            Event::RequestSent { id, .. } => {
                 self.requested_at.entry(*id).or_insert(self.caused_by_step.len());
             }
             Event::Input { machine, input, .. } => {

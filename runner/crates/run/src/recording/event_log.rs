@@ -233,7 +233,7 @@ impl Observer for EventLogRecorder {
                 self.cause(&text);
             }
             EngineEvent::Invoked { id, .. } => self.cause(&format!("{} asks", id.client)),
-            EngineEvent::Asked { id, to, .. } => {
+            EngineEvent::RequestSent { id, to, .. } => {
                 let to = self.names.node(*to);
                 if self.label.is_empty() {
                     self.cause(&format!("{} asks again", id.client));

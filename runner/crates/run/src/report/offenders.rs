@@ -25,7 +25,7 @@ pub(crate) fn look_up(simulation: &dyn Simulator, ids: &[RequestId]) -> Vec<Offe
             let request = GeneratedOperation {
                 at: operation.arrived,
                 by: operation.id.client.to_string(),
-                what: format!("{:?}", operation.asked),
+                what: format!("{:?}", operation.request),
             };
             offenders.push(Offender { request, ended: operation.ended.map(|it| it.time) });
         }

@@ -15,7 +15,7 @@ pub struct Operation {
     /// The ID of the request, which consists of the client and a sequence number.
     pub id: RequestId,
     /// The operation and its arguments, as text.
-    pub asked: String,
+    pub request: String,
     /// When the operation was invoked.
     pub invoked: HistoryTimestamp,
     /// When the client got a result or gave up, or `None` if it was still waiting at the end of the run.
@@ -23,7 +23,7 @@ pub struct Operation {
     /// How the operation ended.
     pub how: OperationStatus,
     /// The formatted reply, if there was one.
-    pub told: Option<String>,
+    pub reply: Option<String>,
     /// A protocol-independent representation of the operation, if the protocol provides one.
     pub reading: Option<GenericOperation>,
 }
@@ -61,24 +61,24 @@ impl Operation {
 
 /// Returns the client operations of a finished run, in the order in which they were invoked.
 pub(crate) fn operations_of(run: &dyn Simulator, names: &NodeNames) -> Vec<Operation> {
-    let mut told = Vec::new();
+    let mut reply = Vec::new();
     run.operations(&mut |operation| {
         let (how, result) = match operation.outcome {
             OperationOutcome::Ok(result) => (OperationStatus::Ok, Some(result)),
             OperationOutcome::Refused => (OperationStatus::Refused, None),
             OperationOutcome::Unknown => (OperationStatus::Unknown, None),
         };
-        told.push(Operation {
+        reply.push(Operation {
             id: operation.id,
-            asked: names.format(format_args!("{:?}", operation.asked)),
+            request: names.format(format_args!("{:?}", operation.request)),
             invoked: operation.invoked,
             ended: operation.ended,
             how,
-            told: result.map(|result| names.format(format_args!("{result:?}"))),
-            reading: run.reading(told.len()),
+            reply: result.map(|result| names.format(format_args!("{result:?}"))),
+            reading: run.reading(reply.len()),
         });
     });
-    told
+    reply
 }
 
 impl RunnableScenario {

@@ -14,7 +14,7 @@ use crate::measures::staleness::staleness;
 /// The measurements of a finished run that are collected outside the engine.
 pub(crate) struct RunMeasurements<'a> {
     /// The results of the clients' operations.
-    pub(crate) asked: &'a OperationStats,
+    pub(crate) operations: &'a OperationStats,
     pub(crate) service: &'a RunService,
     /// The mean number of round trips, as a `(numerator, denominator)` pair. Only meaningful if the scenario measures
     /// round trips.
@@ -52,7 +52,7 @@ impl QuantitySource {
 
     /// Reads the quantity from a finished run.
     pub(crate) fn read(&self, run: &dyn Simulator, known: &RunMeasurements<'_>) -> MeasuredValue {
-        let latencies = &known.asked.latencies;
+        let latencies = &known.operations.latencies;
         match self {
             Self::Point(point) => {
                 let mut reached = run.counters().reached.iter().zip(run.first_reached());
@@ -63,13 +63,15 @@ impl QuantitySource {
             Self::Latency => MeasuredValue::Lengths(latencies.clone()),
             Self::Messages => MeasuredValue::Ratio(run.counters().sent, latencies.len() as u64),
             Self::RoundTrips => MeasuredValue::Ratio(known.round_trips.0, known.round_trips.1),
-            Self::Answered => MeasuredValue::Ratio(latencies.len() as u64, known.asked.count()),
+            Self::Answered => {
+                MeasuredValue::Ratio(latencies.len() as u64, known.operations.count())
+            }
             Self::Succeeded => {
                 let requests = known.service.requests;
                 MeasuredValue::Ratio(requests.succeeded, requests.total())
             }
             Self::LongestOutage => {
-                let has_requests = known.asked.count() + known.service.requests.total() > 0;
+                let has_requests = known.operations.count() + known.service.requests.total() > 0;
                 let outage = has_requests.then(|| known.service.outages.longest().length());
                 MeasuredValue::Lengths(Vec::from_iter(outage))
             }

@@ -71,7 +71,7 @@ impl<'a> Statistics<'a> {
             service.extent = Extent::of_run(simulation, self.scenario.metadata.runs_programs);
         }
         let round_trips = self.round_trips.borrow().round_trips();
-        let known = RunMeasurements { asked: &operations, service: &service, round_trips };
+        let known = RunMeasurements { operations: &operations, service: &service, round_trips };
         let (time, event) = (simulation.now(), simulation.counters().events);
         RunReport {
             seed,

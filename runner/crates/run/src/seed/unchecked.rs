@@ -54,7 +54,7 @@ impl RunnableScenario {
                     sim_scenario::fault_entries(self.names(), run.plan(), &recorder.sprung);
                 (choices, shown.take(), generated.take())
             });
-        choices.asked = choices.asked.and_then(|requests| {
+        choices.requests = choices.requests.and_then(|requests| {
             let in_script = |(number, request): (usize, GeneratedOperation)| {
                 if self.parses_to(&request.what, &shown[number]) {
                     return Some(request);

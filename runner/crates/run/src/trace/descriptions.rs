@@ -331,15 +331,15 @@ pub fn headline(event: &Event<'_>) -> String {
         Event::DiskLost { machine, writes } => {
             format!("{} disk {}", environment.machine(*machine), lost(&environment, writes))
         }
-        Event::Invoked { id, asked } => format!("{} invokes {id} {asked:?}", id.client),
-        Event::Asked { id, request, to } => {
+        Event::Invoked { id, request } => format!("{} invokes {id} {request:?}", id.client),
+        Event::RequestSent { id, request, to } => {
             format!("{} => {} {id} {request:?}", id.client, environment.node(*to))
         }
         Event::Answered { client, from, id, answer: told } => {
             format!("{client} <= {} {id} {}", environment.node(*from), answer(&environment, told).0)
         }
-        Event::Completed { id, asked, outcome } => {
-            format!("{} {id} {asked:?} = {outcome}", id.client)
+        Event::Completed { id, request, outcome } => {
+            format!("{} {id} {request:?} = {outcome}", id.client)
         }
         Event::Violated { violation } => {
             format!("violated {}: {}", violation.property, violation.message)

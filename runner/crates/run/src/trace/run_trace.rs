@@ -295,13 +295,13 @@ pub struct Operation {
     /// The ID of the request, which consists of the client and a sequence number.
     pub id: RequestId,
     /// The operation and its arguments, as text.
-    pub asked: String,
+    pub request: String,
     /// The event that invoked the operation.
     pub invoked: EventId,
     /// The event that completed the operation, or `None` if it was still pending when the run ended.
     pub completed: Option<EventId>,
     /// The reply as text, or the word `refused` or `unknown`. `None` if the operation never completed.
-    pub told: Option<String>,
+    pub reply: Option<String>,
     /// Whether the client got a reply.
     pub is_ok: bool,
     /// Whether the violation message names this operation as a cause of the violation.

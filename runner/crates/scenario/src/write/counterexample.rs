@@ -64,7 +64,7 @@ fn script(tree: &Node, found: &Counterexample) -> Vec<Node> {
     lines.sort_by_key(|line| {
         line.get("at").and_then(Node::text).and_then(|at| at.parse::<Duration>().ok())
     });
-    let begun = found.asked.iter().map(|&(line, at)| {
+    let begun = found.requests.iter().map(|&(line, at)| {
         let mut line = lines[line].clone();
         line.set("at", Some(since_start(at)));
         if found.property != builtin::SCRIPT {

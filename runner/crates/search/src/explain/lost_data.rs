@@ -185,11 +185,11 @@ impl OffendingRequest {
             Some(&EventKind::Received(id)) => {
                 (Some(run.message(id).sent), Some(run.message(id).text.to_string()))
             }
-            _ => (end, operation.told.clone()),
+            _ => (end, operation.reply.clone()),
         };
         Self {
             id: operation.id.to_string(),
-            operation: operation.asked.clone(),
+            operation: operation.request.clone(),
             invoked_ns: time(operation.invoked),
             answered_ns: sent.map(time),
             reply: end.map(time).zip(text),

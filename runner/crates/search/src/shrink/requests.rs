@@ -59,7 +59,7 @@ pub(super) fn convert_to_script(search: &mut Shrinker<'_>) -> bool {
         return false;
     }
     let Some(scenario) = search.oracle.load(&best) else { return false };
-    let Some(asked) = scenario.spell_out(best.seed).asked else {
+    let Some(asked) = scenario.spell_out(best.seed).requests else {
         search.cannot_write_requests = true;
         return false;
     };

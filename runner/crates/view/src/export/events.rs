@@ -133,8 +133,8 @@ fn operation(run: &RunTrace, id: usize) -> Json {
     json!({
         "type": "operation",
         "id": operation.id.to_string(),
-        "asked": operation.asked,
-        "told": operation.told,
+        "asked": operation.request,
+        "told": operation.reply,
         "is_ok": operation.is_ok,
         "is_blamed": operation.is_blamed,
         "invoked": operation.invoked.0,

@@ -182,7 +182,7 @@ impl<'a> HistoryExporter<'a> {
 
 /// Formats an operation for use in an error message.
 pub(super) fn quoted(operation: &Operation) -> String {
-    format!("`{}` ({})", clipped(&operation.asked, 60), operation.id)
+    format!("`{}` ({})", clipped(&operation.request, 60), operation.id)
 }
 
 /// Adds an extra key to the first operation in the export, to tell `sim check` which check to run. A key is used

@@ -147,10 +147,10 @@ fn to_jepsen(operation: &Operation) -> JepsenOperation {
     let Some(reading) = &operation.reading else {
         // The protocol provides no generic form of this operation, so export its printed text and use the first word as
         // the function name. Such an operation can only be checked with a custom model.
-        let name = operation.asked.split_whitespace().next().unwrap_or_default();
+        let name = operation.request.split_whitespace().next().unwrap_or_default();
         let function = if is_keyword(name) { name.to_lowercase() } else { "operation".to_owned() };
-        let invoked = EdnValue::Text(operation.asked.clone());
-        let returned = operation.told.clone().map_or(EdnValue::Nil, EdnValue::Text);
+        let invoked = EdnValue::Text(operation.request.clone());
+        let returned = operation.reply.clone().map_or(EdnValue::Nil, EdnValue::Text);
         return JepsenOperation::new(&function, None, invoked, returned);
     };
     if is_transaction(reading) {

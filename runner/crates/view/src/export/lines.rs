@@ -17,9 +17,11 @@ use super::maelstrom::MaelstromOperation;
 struct OperationRecord<'a> {
     id: String,
     client: String,
-    asked: &'a str,
+    #[serde(rename = "asked")]
+    request: &'a str,
     outcome: &'static str,
-    told: Option<&'a str>,
+    #[serde(rename = "told")]
+    reply: Option<&'a str>,
     invoked_ns: Json,
     invoked_order: u64,
     ended_ns: Option<Json>,
@@ -93,9 +95,9 @@ pub(super) fn history(history: &[Operation], is_maelstrom: bool) -> String {
         let line = OperationRecord {
             id: operation.id.to_string(),
             client: operation.client().to_string(),
-            asked: &operation.asked,
+            request: &operation.request,
             outcome: operation.how.word(),
-            told: operation.told.as_deref(),
+            reply: operation.reply.as_deref(),
             invoked_ns: exact(operation.invoked.time.as_nanos()),
             invoked_order: operation.invoked.order,
             ended_ns: operation.ended.map(|moment| exact(moment.time.as_nanos())),

@@ -147,11 +147,11 @@ mod tests {
         };
         let text = text(vec![Operation {
             id: RequestId { client: ClientId(0), number: 1 },
-            asked: String::new(),
+            request: String::new(),
             invoked: HistoryTimestamp { time: Time::ZERO, order: 1 },
             ended: Some(HistoryTimestamp { time: Time::ZERO, order: 2 }),
             how,
-            told: None,
+            reply: None,
             reading: Some(reading),
         }]);
         text.rsplit_once(":type :").expect("the history has a completion").1.trim_end().to_owned()

@@ -197,12 +197,12 @@ fn operations(run: &RunTrace, events: &mut EventWriter<'_>) {
     for operation in &run.operations {
         let (begun, ended) = (run.event(operation.invoked).time, operation.completed);
         let ended = ended.map_or_else(|| run.end(), |id| run.event(id).time);
-        let told = operation.told.as_deref().unwrap_or("no reply yet");
+        let reply = operation.reply.as_deref().unwrap_or("no reply yet");
         events.push(json!({
-            "ph": "X", "cat": "operation", "name": format!("{} {}", operation.id, operation.asked),
+            "ph": "X", "cat": "operation", "name": format!("{} {}", operation.id, operation.request),
             "pid": process(run, Some(Endpoint::Client(operation.id.client))), "tid": OPERATIONS,
             "ts": us(begun), "dur": length_us(ended.since(begun).as_nanos()),
-            "args": { "told": told, "blamed": operation.is_blamed },
+            "args": { "told": reply, "blamed": operation.is_blamed },
         }));
     }
 }

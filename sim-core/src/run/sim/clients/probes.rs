@@ -21,7 +21,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Records that a client is completing its operation.
     #[inline(never)]
-    pub(super) fn record_activity(&mut self, client: ClientId, outcome: &Outcome<C::Told>) {
+    pub(super) fn record_activity(&mut self, client: ClientId, outcome: &Outcome<C::Reply>) {
         let (state, ending) = (&mut self.clients[client.index()], &mut self.state.ending);
         let Some(id) = self.history.open(client).map(|open| open.id) else { return };
         if !matches!(outcome, Outcome::Ok(_)) {
@@ -77,12 +77,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Returns the operation that a new client would invoke for `task`.
-    pub(crate) fn invocation_of(&self, task: C::Task) -> Option<C::Asked> {
+    pub(crate) fn invocation_of(&self, task: C::Task) -> Option<C::Request> {
         let settings = &self.state.plan.clients;
         let mut client = self.new_probe_client(NodeId(0), settings.timeout, settings.retry);
         client.machine.next(&mut client.cx, task);
         client.cx.acts.iter().find_map(|action| match action {
-            ClientAction::Invoke { asked, .. } => Some(asked.clone()),
+            ClientAction::Invoke { request, .. } => Some(request.clone()),
             _ => None,
         })
     }

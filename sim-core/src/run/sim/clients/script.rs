@@ -23,7 +23,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         for client in &self.clients {
             unfinished.extend(client.expected.map(|position| (position, true)));
             if let Some((position, open)) = client.expected.zip(self.history.open(client.me())) {
-                descriptions.insert(position, format!("{} {:?}", open.id, open.asked));
+                descriptions.insert(position, format!("{} {:?}", open.id, open.request));
             }
         }
         let sent: BTreeMap<_, _> = unfinished.iter().copied().collect();

@@ -49,7 +49,7 @@ pub(super) fn record(
         if status == Some(CommitStatus::Unknown) {
             processes.remove(&operation.id.client.0);
         }
-        let payload = payload(&operation.asked, result(operation).filter(|_| is_return));
+        let payload = payload(&operation.request, result(operation).filter(|_| is_return));
         recorder.add(process, operation.id, status, &payload, is_final(operation))?;
     }
     recorder.finish()

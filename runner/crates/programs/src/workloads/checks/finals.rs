@@ -45,11 +45,11 @@ pub(super) fn check(
     check: impl Fn(FinalReadFilter<'_>) -> PropertyResult,
 ) -> PropertyResult {
     let is_write =
-        |entry: &&HistoryEntry| !entry.asked.is_read() && entry.outcome != Outcome::Refused;
+        |entry: &&HistoryEntry| !entry.request.is_read() && entry.outcome != Outcome::Refused;
     let writes: Vec<&HistoryEntry> = operations.iter().copied().filter(is_write).collect();
     let is_read = |entry: &HistoryEntry| {
-        entry.asked.is_read()
-            && !matches!(entry.asked, Operation::Assign(_))
+        entry.request.is_read()
+            && !matches!(entry.request, Operation::Assign(_))
             && result(entry).is_some()
     };
     let reads = || operations.iter().copied().filter(|entry| is_read(entry));
@@ -72,14 +72,14 @@ pub(super) fn check(
     if writes.is_empty() && matches!(settled, PropertyResult::NotChecked(_)) {
         return PropertyResult::not_checked(ReasonKind::NothingToCheck, "no write was sent");
     }
-    let declared: Vec<&HistoryEntry> = reads().filter(|read| is_declared(&read.asked)).collect();
+    let declared: Vec<&HistoryEntry> = reads().filter(|read| is_declared(&read.request)).collect();
     if let Some((read, write)) = declared.iter().find_map(|read| Some((read, unfinished(read)?))) {
         return PropertyResult::not_checked(
             ReasonKind::Precondition,
             format!(
                 "the final read {} `{:?}` began before {} `{:?}` had ended; send it at least {PAUSE} after \
              all writes and faults",
-                read.id, read.asked, write.id, write.asked
+                read.id, read.request, write.id, write.request
             ),
         );
     }
@@ -90,19 +90,20 @@ pub(super) fn check(
     // write. If these reads are up to date, the check passes. If they are stale, the result is inconclusive, because
     // the nodes might have converged later. The ending repeats its reads until they have, so each one replaces the
     // same client's previous one.
-    let reader = |read: &HistoryEntry| match read.asked {
+    let reader = |read: &HistoryEntry| match read.request {
         Operation::Get(key, _) => (read.id.client, key),
         _ => (read.id.client, 0),
     };
     let latest: BTreeMap<_, _> = reads().map(|read| (reader(read), read.id)).collect();
     let is_late = |read: &HistoryEntry| {
         is_read(read)
-            && (declared.is_empty() && latest[&reader(read)] == read.id || is_declared(&read.asked))
+            && (declared.is_empty() && latest[&reader(read)] == read.id
+                || is_declared(&read.request))
             && unfinished(read).is_none()
     };
     let fix = format!("send `{example}` at least {PAUSE} after all writes and faults");
     if !reads().any(is_late) {
-        let was_sent = operations.iter().any(|entry| is_declared(&entry.asked));
+        let was_sent = operations.iter().any(|entry| is_declared(&entry.request));
         let fix = if was_sent { "the replay shows how the nodes replied" } else { &fix };
         return PropertyResult::not_checked(
             ReasonKind::NoProgress,
@@ -123,11 +124,11 @@ pub(super) fn check(
 /// Returns whether a read is meant to observe the final state. A `drain` cannot be marked `finally`, so it counts as
 /// final if it reads every log that was written to.
 fn is_meant_as_final(read: &HistoryEntry, writes: &[&HistoryEntry]) -> bool {
-    match read.asked {
+    match read.request {
         Operation::Drain(keys) => {
-            !writes.iter().any(|it| matches!(it.asked, Operation::Send(key, _) if key >= keys))
+            !writes.iter().any(|it| matches!(it.request, Operation::Send(key, _) if key >= keys))
         }
-        _ => is_declared(&read.asked),
+        _ => is_declared(&read.request),
     }
 }
 

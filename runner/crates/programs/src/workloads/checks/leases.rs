@@ -48,7 +48,7 @@ fn claims(history: &[HistoryEntry]) -> BTreeMap<ClientId, Vec<LockAttempt<'_>>> 
     let mut claims: BTreeMap<ClientId, Vec<LockAttempt<'_>>> = BTreeMap::new();
     for entry in history {
         let own = claims.entry(entry.id.client).or_default();
-        match (&entry.asked, &entry.outcome) {
+        match (&entry.request, &entry.outcome) {
             (Operation::Acquire, Outcome::Ok(_) | Outcome::Unknown) => {
                 own.push(LockAttempt { acquire: entry, release: None });
             }
@@ -126,7 +126,7 @@ pub(crate) fn refused_only_if_held(history: &[HistoryEntry]) -> Result<(), Evide
     let claims = claims(history);
     for refused in history {
         let (Operation::Acquire, Outcome::Refused, Some(ended)) =
-            (&refused.asked, &refused.outcome, refused.ended)
+            (&refused.request, &refused.outcome, refused.ended)
         else {
             continue;
         };

@@ -81,7 +81,7 @@ fn precedes(first: &HistoryEntry, second: &HistoryEntry) -> bool {
 
 /// Returns the key and the result of a successful read.
 fn value_read(entry: &HistoryEntry) -> Option<(u32, &Value)> {
-    match entry.asked {
+    match entry.request {
         Operation::Read(key) | Operation::ReadExisting(key) => Some((key, result(entry)?)),
         _ => None,
     }
@@ -89,7 +89,7 @@ fn value_read(entry: &HistoryEntry) -> Option<(u32, &Value)> {
 
 /// Returns the key and the value of a write that may have taken effect.
 const fn value_written(entry: &HistoryEntry) -> Option<(u32, u64)> {
-    match (&entry.asked, &entry.outcome) {
+    match (&entry.request, &entry.outcome) {
         (_, Outcome::Refused) => None,
         (Operation::Write(key, value) | Operation::Cas(key, _, value), _) => Some((*key, *value)),
         _ => None,

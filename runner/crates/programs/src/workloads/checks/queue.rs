@@ -55,7 +55,7 @@ fn final_drain<'a>(
     faults_ended: LastFaultEnd,
 ) -> Option<&'a HistoryEntry> {
     let drains = || {
-        operations.iter().copied().filter(|it| it.asked == Server(Drain) && result(it).is_some())
+        operations.iter().copied().filter(|it| it.request == Server(Drain) && result(it).is_some())
     };
     let last = acknowledged(operations).map(|(_, enqueue)| enqueue).max_by_key(|it| it.ended);
     drains()
@@ -71,7 +71,7 @@ fn is_overdue(enqueue: &HistoryEntry, drain: &HistoryEntry, faults_ended: LastFa
 }
 
 fn without_drain(operations: &[&HistoryEntry]) -> PropertyResult {
-    match operations.iter().rfind(|entry| entry.asked == Server(Drain)) {
+    match operations.iter().rfind(|entry| entry.request == Server(Drain)) {
         Some(drain) => PropertyResult::not_checked(
             ReasonKind::NoProgress,
             format!("every drain failed, most recently {}; the replay shows its reply", drain.id),
@@ -93,7 +93,7 @@ fn needs_drain(why: &str) -> PropertyResult {
 fn acknowledged<'a>(
     operations: &[&'a HistoryEntry],
 ) -> impl DoubleEndedIterator<Item = (u64, &'a HistoryEntry)> {
-    operations.iter().filter_map(|entry| match entry.asked {
+    operations.iter().filter_map(|entry| match entry.request {
         Server(Enqueue(element)) => result(entry).map(|_| (element, *entry)),
         _ => None,
     })
@@ -163,7 +163,7 @@ impl<'a> DrainedQueue<'a> {
 
     /// Returns the earliest time at which the element of `enqueue` can have been in the queue.
     fn since(&self, enqueue: &HistoryEntry) -> Time {
-        let Server(Enqueue(element)) = enqueue.asked else {
+        let Server(Enqueue(element)) = enqueue.request else {
             unreachable!("only enqueues go missing")
         };
         self.first_enqueues[&element].invoked.time
@@ -179,7 +179,7 @@ impl<'a> DrainedQueue<'a> {
         let mut deadlines: Vec<Time> = self
             .operations
             .iter()
-            .filter(|it| it.asked == Server(kind) && it.invoked < end)
+            .filter(|it| it.request == Server(kind) && it.invoked < end)
             .filter(|it| it.outcome != Outcome::Refused && result(it).is_none())
             .filter_map(|it| (self.delivery)(it.id))
             .filter(|delivery| delivery.received <= end.time)

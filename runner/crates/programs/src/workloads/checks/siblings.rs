@@ -20,7 +20,7 @@ struct PutOperationIndex<'a>(BTreeMap<(u32, u64), (&'a HistoryEntry, Vec<u64>)>)
 
 /// Returns the key and the values of a successful get.
 fn read(entry: &HistoryEntry) -> Option<(u32, Vec<u64>)> {
-    let Operation::Get(key, _) = entry.asked else { return None };
+    let Operation::Get(key, _) = entry.request else { return None };
     Some((key, result(entry)?.as_array()?.iter().filter_map(Value::as_u64).collect()))
 }
 
@@ -32,7 +32,7 @@ fn check_final_state(
     rule: fn(&[HistoryEntry], FinalReadFilter<'_>) -> Result<(), Evidence>,
 ) -> PropertyResult {
     let is_relevant =
-        |entry: &&HistoryEntry| matches!(entry.asked, Operation::Get(..) | Operation::Put(..));
+        |entry: &&HistoryEntry| matches!(entry.request, Operation::Get(..) | Operation::Put(..));
     let operations: Vec<&HistoryEntry> = history.iter().filter(is_relevant).collect();
     finals::check(&operations, faults_ended, "get 0 finally", |is_final| {
         to_check_result(rule(history, is_final))
@@ -46,7 +46,7 @@ fn with_unique_values(
 ) -> PropertyResult {
     let mut values = UniqueValues::default();
     for entry in history {
-        if let Operation::Put(key, value) = entry.asked {
+        if let Operation::Put(key, value) = entry.request {
             values.add((key, value), entry.id, entry.outcome == Outcome::Refused);
         }
     }
@@ -60,7 +60,7 @@ impl<'a> PutOperationIndex<'a> {
         for entry in history.iter().filter(|entry| !matches!(entry.outcome, Outcome::Refused)) {
             if let Some((key, values)) = read(entry) {
                 last_read.insert((entry.id.client, key), values);
-            } else if let Operation::Put(key, value) = entry.asked {
+            } else if let Operation::Put(key, value) = entry.request {
                 let seen = last_read.get(&(entry.id.client, key)).cloned().unwrap_or_default();
                 puts.insert((key, value), (entry, seen));
             }
@@ -92,7 +92,7 @@ pub(crate) fn no_lost_write(
     faults_ended: LastFaultEnd,
 ) -> PropertyResult {
     with_unique_values(history, || {
-        if history.iter().any(|entry| finals::is_declared(&entry.asked)) {
+        if history.iter().any(|entry| finals::is_declared(&entry.request)) {
             check_final_state(history, faults_ended, returns_puts)
         } else {
             to_check_result(returns_puts(history, &|_| false))
@@ -106,7 +106,7 @@ fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Resu
     let mut all: BTreeMap<u32, Vec<(&HistoryEntry, u64)>> = BTreeMap::new();
     let mut own: BTreeMap<(ClientId, u32), Vec<(&HistoryEntry, u64)>> = BTreeMap::new();
     for entry in history {
-        if let (Operation::Put(key, value), Some(_)) = (&entry.asked, result(entry)) {
+        if let (Operation::Put(key, value), Some(_)) = (&entry.request, result(entry)) {
             all.entry(*key).or_default().push((entry, *value));
             own.entry((entry.id.client, *key)).or_default().push((entry, *value));
         }

@@ -10,7 +10,7 @@ use crate::workloads::operation::Operation;
 
 /// Checks that all replies for a slot contain the same value, and that a client proposed this value for that slot.
 pub(crate) fn one_value_chosen(history: &[HistoryEntry]) -> Result<(), Evidence> {
-    let proposal = |entry: &HistoryEntry| match entry.asked {
+    let proposal = |entry: &HistoryEntry| match entry.request {
         Operation::Propose(slot, value) => Some((slot, value)),
         _ => None,
     };

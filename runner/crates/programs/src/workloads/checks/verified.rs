@@ -15,15 +15,15 @@ pub(super) type VerifiedCounter = fn(&[HistoryEntry]) -> Verified;
 pub(crate) fn registers(history: &[HistoryEntry]) -> Verified {
     use Operation::{Cas, Read, ReadExisting, Write};
     count(history, Model::CasRegister, |entry| {
-        matches!(entry.asked, Read(_) | ReadExisting(_) | Write(..) | Cas(..))
+        matches!(entry.request, Read(_) | ReadExisting(_) | Write(..) | Cas(..))
     })
 }
 
 pub(crate) fn transactions(history: &[HistoryEntry]) -> Verified {
     let is_append = |access: &Access| matches!(access, Access::Append(..));
-    let appends = |entry: &HistoryEntry| matches!(&entry.asked, Operation::Txn(all) if all.iter().any(is_append));
+    let appends = |entry: &HistoryEntry| matches!(&entry.request, Operation::Txn(all) if all.iter().any(is_append));
     let model = if history.iter().any(appends) { Model::ListAppend } else { Model::RwRegister };
-    count(history, model, |entry| matches!(entry.asked, Operation::Txn(_)))
+    count(history, model, |entry| matches!(entry.request, Operation::Txn(_)))
 }
 
 pub(crate) fn messages(history: &[HistoryEntry]) -> Verified {
@@ -40,27 +40,27 @@ pub(crate) fn elements(history: &[HistoryEntry]) -> Verified {
 
 pub(crate) fn counter(history: &[HistoryEntry]) -> Verified {
     count(history, workload("pn-counter"), |entry| {
-        matches!(entry.asked, Operation::Add(_) | Operation::Count(_))
+        matches!(entry.request, Operation::Add(_) | Operation::Count(_))
     })
 }
 
 pub(crate) fn logs(history: &[HistoryEntry]) -> Verified {
     count(history, workload("kafka"), |entry| {
-        matches!(entry.asked, Operation::Send(..) | Operation::Poll(_) | Operation::Drain(_))
+        matches!(entry.request, Operation::Send(..) | Operation::Poll(_) | Operation::Drain(_))
     })
 }
 
 pub(super) fn bank(history: &[HistoryEntry]) -> Verified {
     use ServerOperation::{Balances, Transfer};
     count(history, workload("bank"), |entry| {
-        matches!(entry.asked, Operation::Server(Transfer(..) | Balances))
+        matches!(entry.request, Operation::Server(Transfer(..) | Balances))
     })
 }
 
 pub(super) fn queue(history: &[HistoryEntry]) -> Verified {
     use ServerOperation::{Dequeue, Drain, Enqueue};
     count(history, workload("total-queue"), |entry| {
-        matches!(entry.asked, Operation::Server(Enqueue(_) | Dequeue | Drain))
+        matches!(entry.request, Operation::Server(Enqueue(_) | Dequeue | Drain))
     })
 }
 
@@ -68,7 +68,7 @@ pub(crate) fn siblings(history: &[HistoryEntry]) -> Verified {
     let (mut verified, mut written, mut read) =
         (Verified::NOTHING, BTreeSet::new(), BTreeSet::new());
     for entry in history {
-        match entry.asked {
+        match entry.request {
             Operation::Put(key, value) => {
                 verified.count_write(result(entry).is_some());
                 written.insert((key, value));
@@ -87,7 +87,7 @@ pub(crate) fn siblings(history: &[HistoryEntry]) -> Verified {
 
 pub(crate) fn grants(history: &[HistoryEntry]) -> Verified {
     let is_grant = |entry: &&HistoryEntry| {
-        entry.asked == Operation::Acquire && result(entry).is_some_and(Value::is_number)
+        entry.request == Operation::Acquire && result(entry).is_some_and(Value::is_number)
     };
     let mut verified = Verified::NOTHING;
     verified.successful_conditionals = history.iter().filter(is_grant).count() as u64;
@@ -111,7 +111,7 @@ pub(crate) fn proposals(history: &[HistoryEntry]) -> Verified {
 }
 
 fn replies(history: &[HistoryEntry], is_relevant: fn(&Operation) -> bool) -> Verified {
-    let relevant = history.iter().filter(|entry| is_relevant(&entry.asked));
+    let relevant = history.iter().filter(|entry| is_relevant(&entry.request));
     let mut verified = Verified::NOTHING;
     verified.other_replies = relevant.filter_map(result).count() as u64;
     verified
@@ -123,9 +123,9 @@ fn set(
     is_read: fn(&Operation) -> bool,
 ) -> Verified {
     // The last read returns every element, and converting all reads would take as long as the check.
-    let last = history.iter().rfind(|entry| is_read(&entry.asked) && result(entry).is_some());
+    let last = history.iter().rfind(|entry| is_read(&entry.request) && result(entry).is_some());
     let mut verified = count(history, workload("g-set"), |entry| {
-        is_add(&entry.asked) || last.is_some_and(|last| last.id == entry.id)
+        is_add(&entry.request) || last.is_some_and(|last| last.id == entry.id)
     });
     // `finals` has required a read after the workload's additions, so any later one is a probe of the ending.
     verified.uncovered_elements = 0;

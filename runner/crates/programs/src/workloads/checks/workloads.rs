@@ -87,8 +87,8 @@ pub(crate) fn logs_keep_order(
     check_relevant(history, is_relevant, |operations| {
         // Leave commits out of the checked history, because their effect is only visible in later polls.
         let others: Vec<&HistoryEntry> =
-            operations.iter().copied().filter(|entry| entry.asked != Operation::Commit).collect();
-        let keys = others.iter().filter_map(|entry| match entry.asked {
+            operations.iter().copied().filter(|entry| entry.request != Operation::Commit).collect();
+        let keys = others.iter().filter_map(|entry| match entry.request {
             Operation::Send(key, _) => Some(u64::from(key) + 1),
             _ => None,
         });
@@ -111,9 +111,9 @@ pub(crate) fn linearizable(history: &[HistoryEntry], limits: CheckLimits<'_>) ->
     let is_relevant = |operation: &Operation| {
         is_read(operation) || matches!(operation, Operation::Write(..) | Operation::Cas(..))
     };
-    let has_cas = history.iter().any(|entry| matches!(entry.asked, Operation::Cas(..)));
+    let has_cas = history.iter().any(|entry| matches!(entry.request, Operation::Cas(..)));
     let was_read = |value: Value| {
-        history.iter().any(|entry| is_read(&entry.asked) && result(entry) == Some(&value))
+        history.iter().any(|entry| is_read(&entry.request) && result(entry) == Some(&value))
     };
     let initial = if was_read(Value::Null) {
         NOTHING
@@ -143,10 +143,10 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Pr
     let has = |predicate: fn(&Access) -> bool| {
         history
             .iter()
-            .any(|entry| matches!(&entry.asked, Operation::Txn(all) if all.iter().any(predicate)))
+            .any(|entry| matches!(&entry.request, Operation::Txn(all) if all.iter().any(predicate)))
     };
     let was_read = |value: &dyn Fn(&Value) -> bool| {
-        let replies = history.iter().filter(|entry| matches!(entry.asked, Operation::Txn(_)));
+        let replies = history.iter().filter(|entry| matches!(entry.request, Operation::Txn(_)));
         let mut accesses = replies.filter_map(|entry| result(entry)?.as_array()).flatten();
         accesses.any(|access| access[0] == "r" && value(&access[2]))
     };
@@ -230,7 +230,7 @@ pub(super) fn check_relevant(
     check: impl Fn(&[&HistoryEntry]) -> PropertyResult,
 ) -> PropertyResult {
     let operations: Vec<&HistoryEntry> =
-        history.iter().filter(|entry| is_relevant(&entry.asked)).collect();
+        history.iter().filter(|entry| is_relevant(&entry.request)).collect();
     if history.is_empty() {
         return PropertyResult::Held;
     }

@@ -24,7 +24,7 @@ impl RunTrace {
                 format!("crashes mid-step, after {done} of {of} effects")
             }
             EventKind::FaultBegins { text, .. } | EventKind::FaultEnds { text, .. } => text.clone(),
-            EventKind::Invoked(request) => format!("invokes {request} {}", self.asked(id)),
+            EventKind::Invoked(request) => format!("invokes {request} {}", self.request(id)),
             EventKind::Waited => String::from("times out"),
             EventKind::Violation { property, message } => format!("VIOLATED {property}: {message}"),
         }
@@ -86,9 +86,9 @@ impl RunTrace {
         }
     }
 
-    fn asked(&self, invoked: EventId) -> &str {
+    fn request(&self, invoked: EventId) -> &str {
         let place = self.operations.binary_search_by_key(&invoked, |operation| operation.invoked);
-        place.map_or("", |place| &self.operations[place].asked)
+        place.map_or("", |place| &self.operations[place].request)
     }
 }
 

@@ -251,13 +251,15 @@ impl TraceRecorder {
             }
             EngineEvent::Crashed { machine, cut } => self.crashed(time, *machine, *cut),
             EngineEvent::DiskLost { machine, writes } => self.disk_lost(time, *machine, writes),
-            EngineEvent::Invoked { id, asked } => self.invoked(time, *id, *asked),
-            EngineEvent::Asked { id, request, to } => self.request_sent(time, *id, *request, *to),
+            EngineEvent::Invoked { id, request } => self.invoked(time, *id, *request),
+            EngineEvent::RequestSent { id, request, to } => {
+                self.request_sent(time, *id, *request, *to)
+            }
             EngineEvent::Answered { from, id, answer, .. } => {
                 self.answered(time, *from, *id, answer)
             }
-            EngineEvent::Completed { id, asked, outcome } => {
-                self.completed(time, *id, *asked, outcome);
+            EngineEvent::Completed { id, request, outcome } => {
+                self.completed(time, *id, *request, outcome);
             }
             EngineEvent::Violated { violation } => self.violated(time, violation),
             EngineEvent::Ending { phase } => self.ending_phase(time, *phase),

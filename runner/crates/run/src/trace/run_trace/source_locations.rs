@@ -57,7 +57,7 @@ impl SourceLocationRecorder {
         let place = match what {
             EngineEvent::Effect { machine, .. } => Endpoint::Machine(*machine),
             EngineEvent::Invoked { id, .. }
-            | EngineEvent::Asked { id, .. }
+            | EngineEvent::RequestSent { id, .. }
             | EngineEvent::Completed { id, .. } => Endpoint::Client(id.client),
             // Leave the current source location unchanged, because these events refer to the message that was just
             // sent.

@@ -191,7 +191,7 @@ fn a_stale_read_is_blamed_where_it_returned() {
         .iter()
         .max_by_key(|operation| operation.completed)
         .expect("there are two operations");
-    assert_eq!((read.asked.as_str(), read.told.as_deref()), ("get z", Some("absent")));
+    assert_eq!((read.request.as_str(), read.reply.as_deref()), ("get z", Some("absent")));
     assert_eq!(violation.cause.or(violation.before), read.completed);
     assert!(trace.outcome.violated().is_some());
 }

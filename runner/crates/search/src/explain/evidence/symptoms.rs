@@ -56,7 +56,7 @@ impl Symptoms {
         let last = last.filter(|_| event.place.is_none() && !lacks_progress);
         steps.truncate(MAX_REPLIES + usize::from(violating_step.is_some()));
         let operations =
-            blamed.iter().flat_map(|it| [&*it.asked, it.told.as_deref().unwrap_or("")]);
+            blamed.iter().flat_map(|it| [&*it.request, it.reply.as_deref().unwrap_or("")]);
         let words = operations.chain([message]).flat_map(words).map(str::to_owned);
         Self {
             violating_step,

@@ -91,8 +91,8 @@ impl DrawnRun {
         let operations: Vec<_> = offending
             .map(|operation| OffendingOperation {
                 id: operation.id.to_string(),
-                request: operation.asked.clone(),
-                result: operation.told.clone(),
+                request: operation.request.clone(),
+                result: operation.reply.clone(),
                 is_answered: operation.is_ok,
                 start: moment(operation.invoked),
                 end: operation.completed.map(moment),

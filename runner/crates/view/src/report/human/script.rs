@@ -38,7 +38,7 @@ pub(super) fn script(operations: &[(String, Operation)], seed: u64, limit: usize
     let shown = most_informative(operations, limit);
     for (sender, operation) in &shown {
         let time = operation.invoked.time.since(Time::ZERO).to_string();
-        let text = readable(&format!("{sender}: {} -> {}", operation.asked, result(operation)));
+        let text = readable(&format!("{sender}: {} -> {}", operation.request, result(operation)));
         let rows = wrapped(&clipped(&text, LENGTH), WIDTH - INDENT);
         let labels = [&*time].into_iter().chain(std::iter::repeat(""));
         lines.extend(labels.zip(rows).map(|(label, row)| format!("{label:>10}  {row}")));
@@ -51,7 +51,7 @@ pub(super) fn script(operations: &[(String, Operation)], seed: u64, limit: usize
 }
 
 fn result(operation: &Operation) -> &str {
-    match (operation.how, operation.told.as_deref()) {
+    match (operation.how, operation.reply.as_deref()) {
         (OperationStatus::Ok, Some(reply)) if !reply.is_empty() => reply,
         (OperationStatus::Unknown, _) => "no reply",
         (how, _) => how.word(),

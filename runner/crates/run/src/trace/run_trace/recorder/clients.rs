@@ -26,18 +26,18 @@ pub(super) struct PendingOperation {
 }
 
 impl TraceRecorder {
-    pub(super) fn invoked(&mut self, time: Time, id: RequestId, asked: &dyn Debug) {
-        let (me, asked) = (Some(Endpoint::Client(id.client)), self.environment.print(asked));
+    pub(super) fn invoked(&mut self, time: Time, id: RequestId, request: &dyn Debug) {
+        let (me, request) = (Some(Endpoint::Client(id.client)), self.environment.print(request));
         let line = TraceLine::new(
             "invokes",
-            format!("{id} {asked}"),
+            format!("{id} {request}"),
             LineKind::Operation,
             LineStyle::Plain,
         );
         self.write_cause(time, me, line.about(id));
         self.trace_buffer.mark_send(Some(id));
         let invoked = self.record_event(time, me, EventKind::Invoked(id), self.now);
-        let open = self.begin_operation(time, id, asked, invoked);
+        let open = self.begin_operation(time, id, request, invoked);
         self.open.insert(id, open);
     }
 
@@ -45,13 +45,21 @@ impl TraceRecorder {
         &mut self,
         since: Time,
         id: RequestId,
-        asked: String,
+        request: String,
         invoked: EventId,
     ) -> PendingOperation {
-        let (number, request) = (self.operations.next(), asked.clone());
-        let (completed, told, is_ok, is_blamed) = (None, None, false, false);
-        self.operations.push(Operation { id, asked, invoked, completed, told, is_ok, is_blamed });
-        PendingOperation { number, since, request, is_retry: false }
+        let (number, text) = (self.operations.next(), request.clone());
+        let (completed, reply, is_ok, is_blamed) = (None, None, false, false);
+        self.operations.push(Operation {
+            id,
+            request,
+            invoked,
+            completed,
+            reply,
+            is_ok,
+            is_blamed,
+        });
+        PendingOperation { number, since, request: text, is_retry: false }
     }
 
     /// Records a client request, which may be a first attempt, a copy for another node, or a retry.
@@ -117,36 +125,36 @@ impl TraceRecorder {
         &mut self,
         time: Time,
         id: RequestId,
-        asked: &dyn Debug,
+        request: &dyn Debug,
         outcome: &Outcome<&dyn Debug>,
     ) {
         let now = self.current_client_event(time, id.client);
-        let asked = self.environment.print(asked);
+        let request = self.environment.print(request);
         // If the operation is not being tracked, it was invoked before recording started, so create its entry now.
         let open = self
             .open
             .remove(&id)
-            .unwrap_or_else(|| self.begin_operation(time, id, asked.clone(), now));
+            .unwrap_or_else(|| self.begin_operation(time, id, request.clone(), now));
         self.add(Effect::Completed(id));
         if let Some(operation) = self.operations.get(open.number) {
             operation.completed = Some(now);
-            operation.told = Some(self.environment.names.format(format_args!("{outcome}")));
+            operation.reply = Some(self.environment.names.format(format_args!("{outcome}")));
             operation.is_ok = matches!(outcome, Outcome::Ok(_));
         }
         let me = Some(Endpoint::Client(id.client));
         let after = durations::length(time.since(open.since));
         let mut topic = LineTopic::Other;
         let (op, text, line_style) = match outcome {
-            Outcome::Ok(told) => {
-                let told = self.environment.print(told);
+            Outcome::Ok(reply) => {
+                let reply = self.environment.print(reply);
                 let latency = format!(" after {after}");
-                let text = format!("{id} {asked} = {told}{latency}");
+                let text = format!("{id} {request} = {reply}{latency}");
                 topic = LineTopic::Reply { latency_bytes: latency.len() };
                 // If the previous trace line shows a reply that is identical to the operation's result, merge the reply
                 // and the completion into one line.
                 if let Some(block) = self.trace_buffer.open().filter(|block| block.actor == me)
                     && let [line] = block.lines.as_mut_slice()
-                    && line.text == format!("{id} {told}")
+                    && line.text == format!("{id} {reply}")
                 {
                     (line.text, line.line_style, line.sort, line.topic) =
                         (text, LineStyle::Good, LineKind::Operation, topic);
@@ -156,11 +164,11 @@ impl TraceRecorder {
             }
             Outcome::Refused => (
                 "refused",
-                format!("{id} {asked} after {after}; it had no effect"),
+                format!("{id} {request} after {after}; it had no effect"),
                 LineStyle::Warning,
             ),
             Outcome::Unknown => {
-                let text = format!("{id} {asked} after {after}; it may still take effect");
+                let text = format!("{id} {request} after {after}; it may still take effect");
                 ("no reply", text, LineStyle::Warning)
             }
         };
