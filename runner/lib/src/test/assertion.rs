@@ -98,7 +98,7 @@ fn failure_of(
     {
         let mut trace = Vec::new();
         let told = text_trace::write(
-            &scenario,
+            scenario,
             shown.seed,
             None,
             &TextTraceOptions::default(),

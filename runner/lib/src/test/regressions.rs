@@ -129,7 +129,7 @@ fn limit_advice(
             );
             wrapped(&sentence, WIDTH)
         }
-        _ => own.first().map(|(_, it)| default_limit::advice(&*it, property)).unwrap_or_default(),
+        _ => own.first().map(|(_, it)| default_limit::advice(it, property)).unwrap_or_default(),
     }
 }
 

@@ -125,7 +125,7 @@ fn header(report: &SweepReport<'_>, session: &ExecutionDetails<'_>, layout: Layo
         lines.push(format!("  with {one}"));
     }
     for program in &report.prepared.compiled().config_usage.native_programs {
-        lines.push(format!("  runs {}", visible(&program)));
+        lines.push(format!("  runs {}", visible(program)));
     }
     if let Some(roles) = report.prepared.roles().filter(|_| layout.has_context) {
         let roles = wrapped(&format!("initial roles: {roles}"), WIDTH - 2);
