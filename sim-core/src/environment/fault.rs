@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use self::AvailabilityChange::{Begins, Ends};
+use self::FaultDurationKind::{Instant, Lasts};
 use crate::environment::adversary::{ByzantineAttack, ByzantineBehaviour};
 use crate::environment::network::LinkSettings;
 use crate::values::id::{Endpoint, MachineId, NodeId};
@@ -339,106 +341,87 @@ pub enum AvailabilityChange {
     Ends,
 }
 
-/// The categories under which faults are counted. Shards store the counts by position, so a new category goes at the end.
-///
-/// ```
-/// use sim_core::internal::fault::{FaultCategory, FaultKind};
-///
-/// let heal = FaultKind::Heal.category();
-/// assert_eq!((heal, heal.name()), (FaultCategory::Heal, "heal"));
-/// // Each category's discriminant is its index in the fault counters.
-/// assert!((0..).zip(FaultCategory::ALL).all(|(place, category)| category as usize == place));
-/// ```
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum FaultCategory {
+/// Declares [`FaultCategory`] from a table, so that its list of all categories cannot miss one.
+macro_rules! fault_categories {
+    ($($(#[$doc:meta])* $category:ident => $row:expr,)*) => {
+        /// The categories under which faults are counted. Reports list them in this order.
+        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+        pub enum FaultCategory {
+            $($(#[$doc])* $category,)*
+        }
+
+        impl FaultCategory {
+            /// All fault categories. The discriminant of each is its index here and in the fault counters.
+            pub const ALL: [Self; [$(FaultCategory::$category),*].len()] = [$(Self::$category),*];
+
+            const fn row(self) -> (&'static str, FaultDurationKind, Option<AvailabilityChange>) {
+                match self {
+                    $(Self::$category => $row,)*
+                }
+            }
+        }
+    };
+}
+
+// Each row has the category's name, whether it lasts, and whether it begins or ends an outage.
+fault_categories! {
     /// The network is split into groups that cannot reach each other.
-    Partition,
+    Partition => ("partition", Lasts, None),
     /// A link drops all messages in one direction.
-    Cut,
+    Cut => ("cut", Lasts, None),
     /// A link holds back its messages, and delivers them later.
-    Clog,
+    Clog => ("clog", Lasts, None),
     /// A change to a link's settings.
-    Link,
+    Link => ("link", Lasts, None),
     /// A process crashes, and loses its volatile state.
-    Crash,
+    Crash => ("crash", Lasts, Some(Begins)),
     /// A crashed process is restarted.
-    Restart,
+    Restart => ("restart", Instant, Some(Ends)),
     /// A process is restarted with a new configuration.
-    Upgrade,
+    Upgrade => ("upgrade", Lasts, Some(Begins)),
     /// A process is suspended, and its inputs are queued.
-    Pause,
+    Pause => ("pause", Lasts, Some(Begins)),
     /// A paused process resumes.
-    Resume,
+    Resume => ("resume", Instant, Some(Ends)),
     /// A node starts for the first time partway through the run.
-    Start,
+    Start => ("start", Instant, None),
     /// A node leaves the cluster.
-    Leave,
+    Leave => ("leave", Instant, None),
     /// A wall clock jumps forwards or backwards.
-    ClockJump,
+    ClockJump => ("clock_jump", Instant, None),
     /// A node's clocks stop advancing.
-    ClockStops,
+    ClockStops => ("clock_stops", Lasts, None),
     /// A disk whose syncs fail.
-    DiskFails,
+    DiskFails => ("disk_fails", Lasts, None),
     /// A full disk.
-    DiskFull,
+    DiskFull => ("disk_full", Lasts, None),
     /// A slow disk.
-    DiskSlow,
+    DiskSlow => ("disk_slow", Lasts, None),
     /// A disk with a corrupt record or sector.
-    DiskCorruption,
+    DiskCorruption => ("disk_corruption", Instant, None),
     /// A disk that lost all data.
-    DiskWipe,
+    DiskWipe => ("disk_wipe", Instant, None),
     /// A rarely taken code path is enabled (see [`Context::buggify`](crate::Context::buggify)).
-    Buggify,
+    Buggify => ("buggify", Lasts, None),
     /// A node becomes Byzantine.
-    Byzantine,
+    Byzantine => ("byzantine", Lasts, None),
     /// All active network faults are ended.
-    Heal,
+    Heal => ("heal", Instant, None),
     /// A single message is dropped by an event-triggered fault.
-    Drop,
+    Drop => ("drop", Instant, None),
     /// A single message is delayed by an event-triggered fault.
-    Delay,
+    Delay => ("delay", Instant, None),
     /// A single message is duplicated by an event-triggered fault.
-    Copy,
+    Copy => ("copy", Instant, None),
     /// A process is killed, while its machine keeps running.
-    Kill,
+    Kill => ("kill", Lasts, Some(Begins)),
     /// A disk that completes no sync.
-    DiskStalls,
+    DiskStalls => ("disk_stalls", Lasts, None),
     /// The TCP connections of a machine break.
-    BreakConnections,
+    BreakConnections => ("break_connections", Instant, None),
 }
 
 impl FaultCategory {
-    /// All fault categories, in the order in which the fault counters are indexed.
-    pub const ALL: [Self; 27] = [
-        Self::Partition,
-        Self::Cut,
-        Self::Clog,
-        Self::Link,
-        Self::Crash,
-        Self::Restart,
-        Self::Upgrade,
-        Self::Pause,
-        Self::Resume,
-        Self::Start,
-        Self::Leave,
-        Self::ClockJump,
-        Self::ClockStops,
-        Self::DiskFails,
-        Self::DiskFull,
-        Self::DiskSlow,
-        Self::DiskCorruption,
-        Self::DiskWipe,
-        Self::Buggify,
-        Self::Byzantine,
-        Self::Heal,
-        Self::Drop,
-        Self::Delay,
-        Self::Copy,
-        Self::Kill,
-        Self::DiskStalls,
-        Self::BreakConnections,
-    ];
-
     /// Returns the name used for this category in scenarios and traces.
     #[must_use]
     pub const fn name(self) -> &'static str {
@@ -448,7 +431,7 @@ impl FaultCategory {
     /// Returns whether faults in this category last for a period of time, rather than being instantaneous.
     #[must_use]
     pub const fn has_an_end(self) -> bool {
-        matches!(self.row().1, FaultDurationKind::Lasts)
+        matches!(self.row().1, Lasts)
     }
 
     /// Returns whether this is a crash or a kill. Both leave a node down until the fault ends or the node is restarted.
@@ -470,40 +453,6 @@ impl FaultCategory {
     #[must_use]
     pub const fn outage(self) -> Option<AvailabilityChange> {
         self.row().2
-    }
-
-    const fn row(self) -> (&'static str, FaultDurationKind, Option<AvailabilityChange>) {
-        use AvailabilityChange::{Begins, Ends};
-        use FaultDurationKind::{Instant, Lasts};
-        match self {
-            Self::Partition => ("partition", Lasts, None),
-            Self::Cut => ("cut", Lasts, None),
-            Self::Clog => ("clog", Lasts, None),
-            Self::Link => ("link", Lasts, None),
-            Self::Crash => ("crash", Lasts, Some(Begins)),
-            Self::Restart => ("restart", Instant, Some(Ends)),
-            Self::Upgrade => ("upgrade", Lasts, Some(Begins)),
-            Self::Pause => ("pause", Lasts, Some(Begins)),
-            Self::Resume => ("resume", Instant, Some(Ends)),
-            Self::Start => ("start", Instant, None),
-            Self::Leave => ("leave", Instant, None),
-            Self::ClockJump => ("clock_jump", Instant, None),
-            Self::ClockStops => ("clock_stops", Lasts, None),
-            Self::DiskFails => ("disk_fails", Lasts, None),
-            Self::DiskFull => ("disk_full", Lasts, None),
-            Self::DiskSlow => ("disk_slow", Lasts, None),
-            Self::DiskCorruption => ("disk_corruption", Instant, None),
-            Self::DiskWipe => ("disk_wipe", Instant, None),
-            Self::Buggify => ("buggify", Lasts, None),
-            Self::Byzantine => ("byzantine", Lasts, None),
-            Self::Heal => ("heal", Instant, None),
-            Self::Drop => ("drop", Instant, None),
-            Self::Delay => ("delay", Instant, None),
-            Self::Copy => ("copy", Instant, None),
-            Self::Kill => ("kill", Lasts, Some(Begins)),
-            Self::DiskStalls => ("disk_stalls", Lasts, None),
-            Self::BreakConnections => ("break_connections", Instant, None),
-        }
     }
 }
 
