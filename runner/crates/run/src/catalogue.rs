@@ -34,6 +34,7 @@ impl Catalogue {
     }
 
     /// Adds a protocol whose engine was instantiated in another crate.
+    #[doc(hidden)]
     #[must_use]
     pub fn with_engine(mut self, engine: Box<dyn Engine>) -> Self {
         self.entries.push(RegisteredProtocol {
@@ -46,6 +47,7 @@ impl Catalogue {
     }
 
     /// Lets the protocol that was added last add keys to each of its scenarios, such as the nodes of a compose file.
+    #[doc(hidden)]
     #[must_use]
     pub fn with_completion(mut self, complete: fn(&mut sim_yaml::Node)) -> Self {
         self.entries.last_mut().expect("a protocol has been added").completion = Some(complete);
@@ -70,18 +72,21 @@ impl Catalogue {
     }
 
     /// Sets the scenarios that can be run by name without a file.
+    #[doc(hidden)]
     #[must_use]
     pub fn with_scenarios(self, scenarios: BuiltInScenarios) -> Self {
         Self { scenarios, ..self }
     }
 
     /// The scenarios that can be run by name without a file.
+    #[doc(hidden)]
     pub fn scenarios(&self) -> BuiltInScenarios {
         self.scenarios
     }
 
     /// Reads a scenario from the file at `path`. If there is no such file, looks for a built-in scenario with that
     /// name.
+    #[doc(hidden)]
     pub fn read(&self, path: impl AsRef<Path>) -> Result<ScenarioSource, ScenarioErrors> {
         Ok(self.migrated(ScenarioSource::find(path, self.scenarios())?)?.located())
     }
@@ -90,6 +95,7 @@ impl Catalogue {
     ///
     /// # Errors
     /// Fails if the code of the scenario's protocol still has one of its former names.
+    #[doc(hidden)]
     pub fn migrated(&self, source: ScenarioSource) -> Result<ScenarioSource, ScenarioErrors> {
         if let Some(entry) = self.protocol_of(&source) {
             migrate::check_renames(&entry.metadata, &mut *entry.engine.values())?;
@@ -99,12 +105,14 @@ impl Catalogue {
     }
 
     /// Returns a protocol's former names, for the migration.
+    #[doc(hidden)]
     pub fn renames(&self, protocol: &str) -> Renames {
         let entry = self.entries.iter().find(|entry| entry.metadata.name == protocol);
         entry.map_or(Renames::NONE, |entry| entry.metadata.renames)
     }
 
     /// Returns the declarations and parsers of the protocol with this name.
+    #[doc(hidden)]
     pub fn usage_of(&self, protocol: &str) -> Option<crate::scenario::usage::ProtocolUsage<'_>> {
         let entry = self.entries.iter().find(|entry| entry.metadata.name == protocol)?;
         Some(crate::scenario::usage::ProtocolUsage {
@@ -120,6 +128,7 @@ impl Catalogue {
     }
 
     /// Applies overrides, and warns about names that may be misspelt.
+    #[doc(hidden)]
     pub fn overridden(
         &self,
         source: ScenarioSource,
@@ -143,22 +152,26 @@ impl Catalogue {
     }
 
     /// The custom models that were added with [`with_model`](Self::with_model).
+    #[doc(hidden)]
     pub fn models(&self) -> &[Model] {
         &self.models
     }
 
     /// Iterates over the protocols in the order in which they were added.
+    #[doc(hidden)]
     pub fn entries(&self) -> impl Iterator<Item = &RegisteredProtocol> {
         self.entries.iter()
     }
 
     /// Looks up the protocol that a scenario uses.
+    #[doc(hidden)]
     pub fn entry_of(&self, scenario: &RunnableScenario) -> Option<&RegisteredProtocol> {
         self.entries().find(|entry| entry.metadata.name == scenario.metadata.name)
     }
 
     /// Returns the flaw that the scenario enables, if any. A flaw is a known bug that can be switched on. `text` is the
     /// scenario's source text.
+    #[doc(hidden)]
     pub fn flaw_of(&self, scenario: &RunnableScenario, text: &str) -> Option<&'static Flaw> {
         let tree = sim_scenario::tree_of(text);
         let named = tree.get("config")?.get("flaw")?.text()?;
@@ -166,6 +179,7 @@ impl Catalogue {
     }
 
     /// Builds the JSON schema for scenario files that use any of the registered protocols.
+    #[doc(hidden)]
     pub fn json_schema(&self) -> Value {
         let protocols = self.entries().map(|entry| [entry.metadata.name, entry.metadata.guarantee]);
         let protocols: Vec<[&str; 2]> = protocols.collect();
@@ -185,6 +199,7 @@ impl Catalogue {
     }
 
     /// Like [`prepare`](Self::prepare), for a scenario that has been parsed.
+    #[doc(hidden)]
     pub fn prepare_parsed(
         &self,
         parsed: &ParsedScenario<'_>,
