@@ -97,13 +97,8 @@ fn failure_of(
     } else if let Some(shown) = summary.failures.keys().find_map(|property| summary.shown(property))
     {
         let mut trace = Vec::new();
-        let told = text_trace::write(
-            scenario,
-            shown.seed,
-            None,
-            &TextTraceOptions::default(),
-            &mut trace,
-        );
+        let told =
+            text_trace::write(scenario, shown.seed, None, &TextTraceOptions::default(), &mut trace);
         told.expect("writing to memory cannot fail");
         report = format!("{report}\n\n{}", String::from_utf8_lossy(&trace));
     }
