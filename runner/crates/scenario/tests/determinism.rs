@@ -263,6 +263,7 @@ fn reseeding_changes_nothing_before_its_time_and_much_after_it() {
         let plans = [&other, &straight].map(|run| {
             let mut plan = run.plan().clone();
             plan.faults.truncate(planned);
+            plan.reseeds.clear();
             format!("{plan:?}")
         });
         assert_eq!(plans[0], plans[1], "seed {seed}: the plan stays the same");
