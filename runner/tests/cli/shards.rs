@@ -158,6 +158,26 @@ fn a_shard_that_was_damaged_on_its_way_is_refused() {
 }
 
 #[test]
+fn an_old_shard_is_merged_although_its_scenario_is_now_refused() {
+    let sandbox = Sandbox::new();
+    let rule = "rules: { required_faults: 0 }";
+    let text = "protocol: kraft\nnodes: 3\nrun: { for: 4s }\nexpect: { always: all }\n";
+    sandbox.write("few.yaml", text);
+    let _ = sandbox.sim(&["run", "few.yaml"]).assert_code(2);
+    sandbox.write("few.yaml", &format!("{text}{rule}\n"));
+    let run = ["run", "few.yaml", "--seeds", "2", "--shard", "1/1", "--out", "night"];
+    let _ = sandbox.sim(&run).assert_code(0);
+
+    // Earlier releases ran this scenario without the rule.
+    let path = sandbox.at("night/few/shards/1-of-1.shard");
+    let mut old = of_schema_1(&fs::read(&path).expect("the shard is readable"));
+    let start = old.windows(rule.len()).position(|bytes| bytes == rule.as_bytes());
+    old[start.expect("the shard has its scenario")] = b'#';
+    fs::write(&path, old).expect("the shard is writable");
+    let _ = sandbox.sim(&["merge", "night"]).assert_code(0);
+}
+
+#[test]
 fn different_binaries_of_one_version_are_distinguished() {
     let sandbox = Sandbox::new();
     let sweep = ["run", AGREE, "--seeds", "4", "--out", "night", "--shard"];

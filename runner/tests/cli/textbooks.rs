@@ -61,7 +61,7 @@ fn an_error_that_entries_share_is_printed_once() {
 #[test]
 fn the_scenario_of_a_stored_run_keeps_what_a_written_one_may_not_have() {
     let script = "script: [{ at: 1s, through: A, do: get x, expect: timeout }]\n";
-    for (protocol, rest, code) in [("raft", script, 1), ("kraft", "", 3)] {
+    for (protocol, rest, code) in [("raft", script, 1), ("kraft", "", 0)] {
         run(&Sandbox::new(), protocol, rest, 2);
         let stored = format!("{rest}rules: {{ required_faults: 0 }}\n");
         let output = run(&Sandbox::new(), protocol, &stored, code);
@@ -73,10 +73,13 @@ fn the_scenario_of_a_stored_run_keeps_what_a_written_one_may_not_have() {
 fn a_drift_can_be_a_time_per_day_unless_it_would_be_rounded() {
     let drift =
         |drift, code| run(&Sandbox::new(), "raft", &format!("clock: {{ drift: {drift} }}\n"), code);
-    assert!(drift("5ms/day", 2).contains("the next larger drift is 1ppm"));
-    assert!(drift("0ppm..2s/day", 2).contains("the next larger drift is 24ppm"));
-    let of_lease = run(&Sandbox::new(), "raft", "config: { max_clock_drift: 5ms/day }\n", 2);
-    assert!(of_lease.contains("the next larger drift is 1ppm"), "{of_lease}");
+    let suggests = |output: String, ppm: &str| {
+        let words = Vec::from_iter(output.split_whitespace()).join(" ");
+        assert!(words.contains(&format!("the next larger drift is {ppm}")), "{output}");
+    };
+    suggests(drift("5ms/day", 2), "1ppm");
+    suggests(drift("0ppm..2s/day", 2), "24ppm");
+    suggests(run(&Sandbox::new(), "raft", "config: { max_clock_drift: 5ms/day }\n", 2), "1ppm");
     assert!(!drift("0ppm..864ms/day", 0).contains("warning"));
 }
 

@@ -224,6 +224,9 @@ pub struct ShardHeader {
     pub jobs: usize,
     /// The aggregated results of the shard's runs.
     pub sums: ShardSummary,
+    /// The scenario in a form that accepts whatever it ran with. Only a migration sets this.
+    #[serde(default, skip_serializing)]
+    pub lenient_text: Option<String>,
 }
 
 impl ShardHeader {
@@ -287,8 +290,15 @@ impl ShardWriter {
         // Only a repetition of the same runs makes a shard obsolete.
         let origin = format!("shard {}..{} {}", sweep.seeds.start, sweep.seeds.end, sweep.text);
         let shard = shard.number;
-        let header =
-            ShardHeader { schema: migrate::SHARD_SCHEMA, shard, sweep, elapsed_ms, jobs, sums };
+        let header = ShardHeader {
+            schema: migrate::SHARD_SCHEMA,
+            shard,
+            sweep,
+            elapsed_ms,
+            jobs,
+            sums,
+            lenient_text: None,
+        };
         let header = serde_json::to_string(&header)?;
         let write = |file: &mut dyn io::Write| {
             failed?;

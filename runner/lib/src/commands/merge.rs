@@ -30,6 +30,7 @@ use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{ExecutionDetails, SweepReport, human, no_result};
 use sim_view::terminal::ColorMode;
 
+use super::planned::SweepPlan;
 use super::reports::ReportWriter;
 use crate::args::{FormatArg, FormatArgParser};
 use crate::results::{self, ResultsFolder};
@@ -213,7 +214,7 @@ fn collect(
     args: &MergeArgs,
 ) -> anyhow::Result<(ScenarioSource, BTreeMap<usize, Shards>)> {
     let mut first: Option<(SweepParameters, ScenarioSource, PathBuf)> = None;
-    let mut cells = BTreeMap::new();
+    let (mut cells, mut lenient_text) = (BTreeMap::<_, Shards>::new(), None);
     let check = |(one, known): (&Path, &SweepParameters),
                  (other, sweep): (&Path, &SweepParameters)| {
         let Some(why) = known.difference(sweep, args.any_build) else { return Ok(()) };
@@ -238,6 +239,7 @@ fn collect(
             });
             check((first, known), (&path, &header.sweep))?;
             known.inputs.extend(header.sweep.inputs.clone());
+            lenient_text = lenient_text.or(header.lenient_text);
             let index = header.sweep.cell.as_ref().map_or(0, |cell| cell.index);
             let new = || Shards { sweep: header.sweep.clone(), files: BTreeMap::new() };
             let Shards { sweep, files } = cells.entry(index).or_insert_with(new);
@@ -250,9 +252,16 @@ fn collect(
             }
         }
     }
-    let Some((_, source, _)) = first else {
+    let Some((_, mut source, _)) = first else {
         bail!("these folders contain no shards; create one with: sim run SCENARIO --shard 1/100");
     };
+    // The user cannot correct the scenario of runs that have already happened.
+    if let Some(text) = lenient_text
+        && SweepPlan::of(catalogue, &source, false).is_err()
+    {
+        source.text = text;
+        cells.values_mut().flat_map(|it| &mut it.sweep.cell).for_each(|cell| cell.text = None);
+    }
     Ok((source, cells))
 }
 

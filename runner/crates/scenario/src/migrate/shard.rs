@@ -56,17 +56,20 @@ fn migrate_scenario(header: &mut Value, schema: u64, renames: Renames) {
     let kernel = defaults::kernel(failure_schema).or_else(|| is_third_kernel.then_some(3));
     let mut document = Document::new(stored);
     defaults::restore(&mut document, failure_schema);
-    let mut document = Document::new(finish(document, kernel, &|_| renames));
-    // If its meaning had to be written out, the hash of a cell's text no longer applies.
-    if document.text() != stored
-        && let Some(hash) = header.pointer_mut("/sweep/cell/text")
-    {
-        *hash = Value::Null;
-    }
+    let text = finish(document, kernel, &|_| renames);
+    let has_changed = text != stored;
     if schema < 7 {
-        defaults::accept_as_it_ran(&mut document);
+        let mut lenient = Document::new(&text);
+        defaults::accept_as_it_ran(&mut lenient);
+        header["lenient_text"] = lenient.into_text().into();
     }
-    header["sweep"]["text"] = document.into_text().into();
+    if has_changed {
+        header["sweep"]["text"] = text.into();
+        // The hash of a cell's text no longer applies.
+        if let Some(hash) = header.pointer_mut("/sweep/cell/text") {
+            *hash = Value::Null;
+        }
+    }
     if let Some(Value::Array(overrides)) = header.pointer_mut("/sweep/scenario/overrides") {
         let is_version = |given: &&str| {
             ["config.kernel=", "swarm.version="].iter().any(|key| given.starts_with(key))

@@ -224,13 +224,12 @@ fn an_old_shard_is_accepted_as_it_ran() {
     let text = "swarm: all\nfaults: [{ crash: A }]\n";
     let migrated = |schema: u64| {
         let header = shard(&json!({ "schema": schema, "sweep": { "text": text } }).to_string());
-        serde_json::from_str::<Value>(&header).unwrap()["sweep"]["text"]
-            .as_str()
-            .unwrap()
-            .to_owned()
+        serde_json::from_str::<Value>(&header).unwrap()
     };
-    assert_means(&migrated(6), &format!("{text}rules: {{ required_faults: 1 }}"));
-    assert_eq!(migrated(7), text);
+    let lenient = format!("{text}rules: {{ required_faults: 1 }}");
+    assert_means(migrated(6)["lenient_text"].as_str().unwrap(), &lenient);
+    assert_eq!(migrated(6)["sweep"]["text"], text);
+    assert!(migrated(7)["lenient_text"].is_null());
 }
 
 #[test]
