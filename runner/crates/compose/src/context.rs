@@ -5,12 +5,16 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use crate::document::Document;
+use crate::host_environment::how_to_set;
 use crate::source::{Decoding, Position, read_text};
-use crate::{Diagnostic, Project};
+use crate::{Diagnostic, HostEnvironment, Project};
 
 #[derive(Default)]
 pub(crate) struct Context {
     pub(crate) variables: BTreeMap<String, String>,
+    pub(crate) environment: HostEnvironment,
+    /// The variables that have been taken from that environment.
+    pub(crate) inherited: BTreeMap<String, String>,
     /// The files that `extends` has named, so that each is parsed once for each set of [variables](Position::variables).
     pub(crate) documents: BTreeMap<(PathBuf, Rc<BTreeMap<String, String>>), Document>,
     pub(crate) included_projects: usize,
@@ -28,8 +32,8 @@ pub(crate) struct Context {
 }
 
 impl Context {
-    /// Looks up a variable, and records that the project refers to it.
-    pub(crate) fn variable(
+    /// Looks up a variable that the scenario or the project sets, and records that the project refers to it.
+    pub(crate) fn own_variable(
         &mut self,
         name: &str,
         at: &Position,
@@ -40,6 +44,34 @@ impl Context {
         Ok(value)
     }
 
+    /// Looks up a variable for a reference that has no default.
+    pub(crate) fn variable(
+        &mut self,
+        name: &str,
+        at: &Position,
+    ) -> Result<Option<String>, Diagnostic> {
+        match self.own_variable(name, at)? {
+            None => self.inherit(name, at),
+            value => Ok(value),
+        }
+    }
+
+    /// Takes a variable from the environment, if that has it.
+    pub(crate) fn inherit(
+        &mut self,
+        name: &str,
+        at: &Position,
+    ) -> Result<Option<String>, Diagnostic> {
+        let Some(value) = self.environment.get(name) else { return Ok(None) };
+        let value = value.clone().into_string().map_err(|_| {
+            let what = format!("the environment variable `{name}` is not UTF-8");
+            at.diagnostic(what, "set it to text in that encoding")
+        })?;
+        self.charge(value.len(), at)?;
+        self.inherited.insert(name.into(), value.clone());
+        Ok(Some(value))
+    }
+
     /// Records why the project cannot run. Reading continues, so that the user learns all reasons at once.
     pub(crate) fn refuse(&mut self, refusal: Diagnostic) {
         if self.refusals.len() < MAX_REFUSALS && !self.refusals.contains(&refusal) {
@@ -47,10 +79,10 @@ impl Context {
         }
     }
 
-    /// Like [`refuse`](Self::refuse), but only once for each variable.
-    pub(crate) fn refuse_variable(&mut self, name: &str, refusal: Diagnostic) {
+    /// Like [`refuse`](Self::refuse), for a variable that has no value. Each is only reported once.
+    pub(crate) fn refuse_variable(&mut self, name: &str, at: &Position, what: impl AsRef<str>) {
         if self.refused_variables.insert(name.into()) {
-            self.refuse(refusal);
+            self.refuse(at.diagnostic(what, how_to_set(name)));
         }
     }
 
@@ -100,7 +132,7 @@ impl Context {
         let Some(rest) = path.strip_prefix('~') else { return Ok(at.resolve(path)) };
         let home = self.variable("HOME", at)?.unwrap_or_else(|| {
             let what = "`~` needs the variable `HOME`, which is not set";
-            self.refuse_variable("HOME", at.diagnostic(what, SET_VARIABLE));
+            self.refuse_variable("HOME", at, what);
             "~".into()
         });
         Ok(at.resolve(&format!("{home}/{rest}")))
@@ -129,7 +161,5 @@ impl Context {
     }
 }
 
-pub(crate) const SET_VARIABLE: &str =
-    "set it in the scenario's `config.vars`, or in `.env` beside the compose file";
 const MAX_REFUSALS: usize = 50;
 const MAX_EXPANDED_BYTES: usize = 16 << 20;

@@ -3,10 +3,12 @@
 use std::collections::BTreeMap;
 
 use crate::Diagnostic;
-use crate::context::{Context, SET_VARIABLE};
+use crate::context::Context;
+use crate::host_environment::how_to_set;
 use crate::source::Position;
 
-/// Expands `text`. A variable that the project does not set is looked up in each of `fallbacks`.
+/// Expands `text`. A variable that the project does not set is looked up in each of `fallbacks`, and then in the
+/// environment.
 pub(crate) fn interpolate(
     cx: &mut Context,
     text: &str,
@@ -54,13 +56,13 @@ impl Expansion<'_> {
         if name.is_empty() {
             return Err(self.invalid());
         }
-        let value = self.look_up(name)?;
+        let value = self.look_up(name, modifier.starts_with('-') || modifier.starts_with(":-"))?;
         if modifier.is_empty() {
             if value.is_none() {
                 self.cx.warn(
                     self.at,
                     format!("the variable `{name}` is not set, so it is empty"),
-                    SET_VARIABLE,
+                    how_to_set(name),
                 );
             }
             return Ok(value.unwrap_or_default());
@@ -79,20 +81,26 @@ impl Expansion<'_> {
                 let separator = if reason.is_empty() { "" } else { ": " };
                 let what =
                     format!("the required variable `{name}` has no value{separator}{reason}");
-                self.cx.refuse_variable(name, self.at.diagnostic(what, SET_VARIABLE));
+                self.cx.refuse_variable(name, self.at, what);
                 Ok(String::new())
             }
             _ => Err(self.invalid()),
         }
     }
 
-    fn look_up(&mut self, name: &str) -> Result<Option<String>, Diagnostic> {
-        if let Some(value) = self.cx.variable(name, self.at)? {
+    fn look_up(&mut self, name: &str, has_default: bool) -> Result<Option<String>, Diagnostic> {
+        if let Some(value) = self.cx.own_variable(name, self.at)? {
             return Ok(Some(value));
         }
-        let value = self.fallbacks.iter().find_map(|variables| variables.get(name));
-        self.cx.charge(value.map_or(0, String::len), self.at)?;
-        Ok(value.cloned())
+        if let Some(value) = self.fallbacks.iter().find_map(|variables| variables.get(name)) {
+            self.cx.charge(value.len(), self.at)?;
+            return Ok(Some(value.clone()));
+        }
+        // A server with `${PASSWORD:?}` and its client with `${PASSWORD:-test}` must agree, as they do under Compose.
+        if has_default && !self.cx.inherited.contains_key(name) {
+            return Ok(None);
+        }
+        self.cx.inherit(name, self.at)
     }
 
     fn invalid(&self) -> Diagnostic {

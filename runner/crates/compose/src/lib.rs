@@ -1,6 +1,6 @@
 //! Reads a compose file into services that can be simulated. Start at [`Project::read`].
 //!
-//! Each key is used, reported with its position, or refused. The process's environment is never read.
+//! Each key is used, reported with its position, or refused. The caller supplies the [environment](HostEnvironment).
 
 mod command;
 mod context;
@@ -11,6 +11,7 @@ mod document;
 mod env_file;
 mod environment;
 mod health;
+mod host_environment;
 mod interpolation;
 mod item;
 mod keys;
@@ -30,6 +31,7 @@ mod volumes;
 pub use dependencies::Condition;
 pub use diagnostic::Diagnostic;
 pub use health::HealthCheck;
+pub use host_environment::HostEnvironment;
 pub use mounts::{Mount, MountSource};
 pub use project::{Inspection, Project};
 pub use restart::RestartPolicy;

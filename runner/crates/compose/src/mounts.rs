@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::context::{Context, SET_VARIABLE};
+use crate::context::Context;
 use crate::definition::Definition;
+use crate::host_environment::how_to_set;
 use crate::item::Item;
 use crate::source::real_path;
 use crate::volumes::{Claim, Storage};
@@ -229,7 +230,7 @@ impl Reader<'_> {
                 self.cx.variable(name, &variable.at)?.map(MountSource::Text).ok_or_else(|| {
                     variable.at.diagnostic(
                         format!("the required variable `{name}` has no value"),
-                        SET_VARIABLE,
+                        how_to_set(name),
                     )
                 })
             }

@@ -9,7 +9,7 @@ use crate::document::{ParsedFile, not_a_compose_file};
 use crate::env_file::{self, Format};
 use crate::item::Item;
 use crate::source::{Decoding, Position, real_path};
-use crate::{Diagnostic, Service, Volume, dependencies, keys, loader, network, overrides, volumes};
+use crate::{Diagnostic, HostEnvironment, Service, Volume, dependencies, keys, loader, network, overrides, volumes};
 
 /// The services of a compose file.
 #[derive(Clone, Debug, Default)]
@@ -39,12 +39,14 @@ pub struct Inspection {
     pub project: Option<Project>,
     /// Why the project is invalid or cannot be simulated.
     pub refusals: Vec<Diagnostic>,
+    /// The variables that came from the environment. The project and the refusals can contain their values.
+    pub inherited: BTreeMap<String, String>,
 }
 
 impl Project {
     /// Reads a compose file, and the [override files](Self::implied_overrides) that Compose would add to it.
     ///
-    /// Variables come from `variables`, then from `.env` beside the file, never from the process's environment.
+    /// Variables come from `variables`, then from `.env` beside the file. The environment is empty.
     /// `COMPOSE_PROFILES` among them selects profiles.
     ///
     /// # Errors
@@ -52,7 +54,7 @@ impl Project {
     /// Returns the first reason why the project is invalid or cannot be simulated.
     pub fn read(file: &Path, variables: &BTreeMap<String, String>) -> Result<Self, Diagnostic> {
         let overrides = Self::implied_overrides(file, variables);
-        let Inspection { project, refusals } = Self::inspect(file, &overrides, variables);
+        let Inspection { project, refusals, .. } = Self::inspect(file, &overrides, variables, &HostEnvironment::default());
         match refusals.into_iter().next() {
             Some(refusal) => Err(refusal),
             None => Ok(project.expect("only a refusal keeps a project from being read")),
@@ -83,13 +85,23 @@ impl Project {
         file: &Path,
         overrides: &[PathBuf],
         variables: &BTreeMap<String, String>,
+        environment: &HostEnvironment,
     ) -> Inspection {
-        let mut cx = Context::default();
-        cx.variables.clone_from(variables);
-        let project = read_project(&mut cx, file, overrides);
-        let project = cx.or_refuse(project).flatten();
-        let refusals = std::mem::take(&mut cx.refusals);
-        Inspection { project: project.map(|it| cx.complete(it)), refusals }
+        let mut inherited = BTreeMap::new();
+        loop {
+            let mut cx = Context::default();
+            (cx.variables, cx.environment) = (variables.clone(), environment.clone());
+            cx.inherited.clone_from(&inherited);
+            let project = read_project(&mut cx, file, overrides);
+            // An inherited variable also replaces the defaults of the references that were read before it.
+            if cx.inherited.len() > inherited.len() {
+                inherited = cx.inherited;
+                continue;
+            }
+            let project = cx.or_refuse(project).flatten();
+            let refusals = std::mem::take(&mut cx.refusals);
+            return Inspection { project: project.map(|it| cx.complete(it)), refusals, inherited };
+        }
     }
 }
 
@@ -106,6 +118,12 @@ fn read_project(
         files.push(ParsedFile::new(position.relative_to(&start.resolve(".")))?);
     }
     read_variables(cx, &start)?;
+    for name in cx.environment.required.clone() {
+        if cx.variable(&name, &start)?.is_none() {
+            let what = format!("the variable `{name}` is not set, but the run needs it (`config.from_environment`)");
+            cx.refuse_variable(&name, &start, what);
+        }
+    }
     overrides::check_listed(cx, &start, file, overrides)?;
     let name = project_name(cx, &files)?;
     cx.variables.insert(PROJECT_NAME.into(), name.clone());

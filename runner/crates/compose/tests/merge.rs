@@ -139,7 +139,7 @@ fn read(files: &[(&str, &str)]) -> Project {
     }
     let (file, variables) = (folder.path().join("compose.yaml"), [].into());
     let overrides = Project::implied_overrides(&file, &variables);
-    let inspection = Project::inspect(&file, &overrides, &variables);
+    let inspection = Project::inspect(&file, &overrides, &variables, &Default::default());
     assert_eq!(inspection.refusals, []);
     inspection.project.expect("a project")
 }

@@ -139,7 +139,7 @@ fn all_refusals_are_listed() {
     let file = folder.path().join("compose.yaml");
     let inspect = |keys: &str| {
         fs::write(&file, project(keys)).unwrap();
-        Project::inspect(&file, &[], &[].into())
+        Project::inspect(&file, &[], &[].into(), &Default::default())
     };
     let inspection = inspect("privileged: true, pid: host, env_file: no, volumes: ['/sys:/s']");
     assert_eq!(inspection.refusals.len(), 4, "{:?}", inspection.refusals);

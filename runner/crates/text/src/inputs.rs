@@ -13,6 +13,7 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::internal::hash::content;
 
+use crate::secrets;
 use crate::words::hex;
 
 thread_local! {
@@ -33,7 +34,7 @@ pub fn of_all_runs() -> BTreeMap<String, String> {
     let folder = std::env::current_dir().unwrap_or_default();
     let entry = |path: &PathBuf| {
         let name = path.strip_prefix(&folder).unwrap_or(path);
-        Some((name.display().to_string(), hash(path).ok()?))
+        Some((secrets::masked(&name.to_string_lossy()).into_owned(), hash(path).ok()?))
     };
     ALL_NOTED.lock().unwrap_or_else(PoisonError::into_inner).iter().filter_map(entry).collect()
 }

@@ -14,6 +14,7 @@ pub mod intern;
 pub mod names;
 pub mod outputs;
 pub mod paths;
+pub mod secrets;
 pub mod stamps;
 pub mod start_folders;
 pub mod suggest;

@@ -118,7 +118,7 @@ impl fmt::Debug for Packet {
         }
         let bytes = self.bytes();
         if f.alternate() {
-            return write!(f, " \"{}\"", bytes.escape_ascii());
+            return write!(f, " \"{}\"", sim_text::secrets::masked(&bytes.escape_ascii().to_string()));
         }
         if let Some((line, body)) = http_parts(bytes) {
             write!(f, " {line:?}")?;
@@ -157,7 +157,7 @@ fn printable_text(bytes: &[u8]) -> Option<String> {
     let text = Vec::from_iter(runs).join(" ");
     // Such runs make up about a twentieth of random bytes.
     let is_mostly_text = text.len() > 1 && 6 * text.len() >= bytes.len().min(EXAMINED);
-    is_mostly_text.then(|| text.chars().take(SHOWN).collect())
+    is_mostly_text.then(|| sim_text::secrets::masked(&text).chars().take(SHOWN).collect())
 }
 
 #[cfg(test)]

@@ -221,9 +221,10 @@ fn unsupported(line: &str) -> Option<&'static str> {
     UNSUPPORTED.iter().find(|(words, _)| line.contains(words)).map(|(_, explanation)| *explanation)
 }
 
-/// Truncates a line of program output so that it is short enough to quote.
+/// Truncates a line of program output so that it is short enough to quote, and masks its secrets.
 pub(crate) fn clipped(line: &str) -> String {
     const LONGEST: usize = 200;
+    let line = sim_text::secrets::masked(line);
     match line.char_indices().nth(LONGEST) {
         Some((end, _)) => format!("{}…", &line[..end]),
         None => line.into(),

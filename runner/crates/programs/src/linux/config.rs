@@ -57,6 +57,8 @@ pub(crate) struct Config {
     pub(super) control_runs: Option<ControlRuns>,
     /// The compose files whose services become nodes.
     pub(super) compose: Option<ComposeFiles>,
+    /// The variables of the project that came from the environment, without which it is refused.
+    pub(super) from_environment: Vec<String>,
     /// Whether a project's first start is an installation, from which all runs begin.
     pub(super) reuse_first_start: bool,
     /// The date at which the wall clocks start.

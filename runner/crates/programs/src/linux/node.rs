@@ -37,6 +37,7 @@ use sim_os::net::Packet;
 use sim_os::{Disk, SharedVolume, SyncTicket};
 use sim_probe::machine::RunLink;
 use sim_text::intern::intern;
+use sim_text::secrets::masked;
 
 pub(crate) use self::completion::complete;
 use self::host::{ActionRun, Host, HostInput, HostOutput, SharedHost};
@@ -79,7 +80,7 @@ impl ConfigError {
         Self {
             node,
             key,
-            what: what.into(),
+            what: masked(&what.into()).into_owned(),
             fix: fix.into(),
             violation: None,
             kind: ReasonKind::Unsupported,
@@ -233,7 +234,7 @@ impl Protocol for Server {
         host.copy_test_files().unwrap_or_else(|it| it.end_run());
         host.join_project(&project, self.installation.plans());
         self.pause_only.0.iter().for_each(|pauses| host.pause_only(pauses));
-        self.plan.warnings.iter().for_each(|text| warn(Warning::new(text, text)));
+        self.plan.warnings.iter().for_each(|text| warn(Warning::new(masked(text), masked(text))));
         host.set_wall_deficit(cx.machine().wall_deficit);
         host.is_starting_up = self.plan.cluster.has_startup() && !host.resume_tests(cx.now());
         let host = self.host.insert(Rc::new(host.into()));
@@ -393,10 +394,10 @@ impl Server {
             HostOutput::Reply(id, reply) => cx.reply(id, reply),
             HostOutput::Reached(point) => cx.reached(point),
             HostOutput::Role(role) => self.role = role,
-            HostOutput::ServerLog(line) => tracing::info!(target: "server", "{line}"),
-            HostOutput::ClientLog(line) => tracing::info!(target: "client", "{line}"),
-            HostOutput::ActionLog(line) => tracing::info!(target: "action", "{line}"),
-            HostOutput::TestLog(line) => tracing::info!(target: "test", "{line}"),
+            HostOutput::ServerLog(line) => tracing::info!(target: "server", "{}", masked(&line)),
+            HostOutput::ClientLog(line) => tracing::info!(target: "client", "{}", masked(&line)),
+            HostOutput::ActionLog(line) => tracing::info!(target: "action", "{}", masked(&line)),
+            HostOutput::TestLog(line) => tracing::info!(target: "test", "{}", masked(&line)),
             HostOutput::AssertionFailed(evidence) => fail_assertion(evidence),
             HostOutput::ChildCrashed(report) => self.on_failure(report),
             HostOutput::Exited(report) => {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use sim_text::start_folders::join;
 use sim_text::words::many;
-use sim_text::{inputs, paths};
+use sim_text::{inputs, paths, secrets};
 
 /// The maximum number of files to list in a message.
 const MAX_LISTED: usize = 5;
@@ -26,7 +26,7 @@ impl FileHashes {
                     true => file.clone(),
                     false => paths::relative(&paths::absolute(folder), &paths::absolute(file)),
                 };
-            (name.to_string_lossy().into_owned(), hash)
+            (secrets::masked(&name.to_string_lossy()).into_owned(), hash)
         };
         Self(files.iter().map(entry).collect())
     }
@@ -39,9 +39,9 @@ impl FileHashes {
     /// Returns a description of the files that have changed since the run was saved, or `None` if there are no changes.
     /// `read` is the set of files that were read during the replay.
     pub fn changes(&self, read: &BTreeSet<PathBuf>, folder: &Path) -> Option<String> {
-        let file = |path: &String| match inputs::is_declared(Path::new(path)) {
-            true => PathBuf::from(path),
-            false => join(folder, path),
+        let file = |path: &String| {
+            let path = secrets::unmasked(path);
+            if inputs::is_declared(Path::new(&path)) { path.into() } else { join(folder, &path) }
         };
         let change = |(path, saved): (&String, &String)| match inputs::hash(&file(path)) {
             Ok(hash) => (hash != *saved).then(|| format!("{path} has changed")),

@@ -69,7 +69,8 @@ impl EnvironmentWithNames {
         let says = |text: &str| -> String {
             text.chars().filter(|letter| !letter.is_whitespace() && *letter != ',').collect()
         };
-        whole.filter(|whole| says(whole) != says(&text)).unwrap_or(text)
+        let text = whole.filter(|whole| says(whole) != says(&text)).unwrap_or(text);
+        sim_text::secrets::masked(&text).into_owned()
     }
 
     /// Pretty-prints the state of a process.

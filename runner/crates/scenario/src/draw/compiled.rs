@@ -75,6 +75,8 @@ pub struct CompiledScenario {
     pub(crate) generators: GeneratorSettings,
     /// The defaults of `swarm: all`, if the scenario uses it.
     pub(crate) preset: Option<Preset>,
+    /// The list of the environment variables that the config depends on, which the text may lack.
+    pub(crate) inherited_variables: Option<sim_yaml::Node>,
     pub(crate) pending_startup: Option<PendingStartup>,
 }
 

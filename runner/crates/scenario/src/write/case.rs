@@ -19,6 +19,9 @@ use crate::compile::merged;
 use crate::draw::{Case, CompiledScenario, GeneratedRequest, may_stop_serving};
 use crate::read::yaml;
 
+/// The key of the config that lists the environment variables without which a scenario is refused.
+pub(crate) const FROM_ENVIRONMENT: &str = "from_environment";
+
 /// Returns the standalone scenario of a seed, with `decisions` added to its schedule. `text` is that of `scenario`.
 ///
 /// The patterns name every field, so a new field of the plan or the rules does not compile until it is written.
@@ -81,6 +84,9 @@ pub fn standalone_scenario(
     let about = builder.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
     builder.set("about", about);
     builder.nodes(&RootRngKeys::new(seed));
+    if let Some(names) = scenario.inherited_variables.clone() {
+        builder.config(&map([(FROM_ENVIRONMENT, names)]));
+    }
     let has_swarm = builder.get("swarm").is_some();
     if has_swarm {
         builder.set("swarm", None);

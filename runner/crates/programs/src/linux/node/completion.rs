@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-use sim_compose::Service;
+use sim_compose::{Inspection, Service};
 use sim_text::start_folders::StartFolders;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
@@ -16,6 +16,7 @@ use crate::linux::config::ComposeFiles;
 /// The longest name that a scenario allows for a node.
 const LONGEST_NAME: usize = 20;
 
+const FROM_ENVIRONMENT: &str = "from_environment";
 const SPARED: &str = "no_random_faults";
 
 pub(crate) fn complete(tree: &mut Node) {
@@ -101,10 +102,15 @@ impl Scenario<'_> {
             (None, Some(first)) => ComposeFiles::Listed(first, listed.collect()),
             (file, _) => ComposeFiles::Single(file.unwrap_or_default().into()),
         };
-        let inspection = files.inspect(&StartFolders::current(), &variables.collect());
-        let Some(project) = inspection.ok().and_then(|it| it.project) else {
+        let required = config.get(FROM_ENVIRONMENT).into_iter().flat_map(Node::items);
+        let required = Vec::from_iter(required.filter_map(|it| it.text().map(String::from)));
+        let inspection = files.inspect(&StartFolders::current(), &variables.collect(), &required);
+        let Ok(Inspection { project: Some(project), inherited, .. }) = inspection else {
             return self.fill(&["nodes"], list(vec![scalar("n0")]));
         };
+        for name in inherited.keys().filter(|name| !required.contains(name)) {
+            self.require_variable(name);
+        }
         let plain_test = config.get("test").filter(|it| it.value != Value::Null);
         let tests = entries("tests").map(|(_, test)| test).chain(plain_test);
         let places: Vec<Option<&str>> = tests.map(|test| test.get("on")?.text()).collect();
@@ -134,6 +140,15 @@ impl Scenario<'_> {
         {
             fill(node, &[SPARED], scalar("true"), &span);
             fill(node, &["config", "host"], scalar(TESTER), &span);
+        }
+    }
+
+    /// Lists a variable of the environment, so that no scenario that is stored for a run can run without it.
+    fn require_variable(&mut self, name: &str) {
+        self.fill(&["config", FROM_ENVIRONMENT], list(Vec::new()));
+        let names = self.tree.get_mut("config").and_then(|it| it.get_mut(FROM_ENVIRONMENT));
+        if let Some(Node { value: Value::List(names), .. }) = names {
+            names.push(with_span(scalar(name), &self.span));
         }
     }
 

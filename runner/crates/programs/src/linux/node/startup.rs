@@ -194,7 +194,7 @@ impl Startup<'_> {
                 None => {}
                 Some(HostOutput::Write(operation)) => host.write_before_start(&operation),
                 Some(HostOutput::ServerLog(line) | HostOutput::TestLog(line)) => {
-                    tracing::info!(target: "start-up", "{}: {line}", plan.host());
+                    tracing::info!(target: "start-up", "{}: {}", plan.host(), sim_text::secrets::masked(&line));
                 }
                 Some(HostOutput::AssertionFailed(evidence)) => fail_assertion(evidence),
                 // Unless a start was slow, no fault has occurred, so the project cannot work at all.

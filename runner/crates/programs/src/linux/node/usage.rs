@@ -6,6 +6,7 @@ use sim_core::internal::hash;
 use sim_core::internal::subject::MachinePrograms;
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
 use sim_probe::test_kind::TestKind;
+use sim_text::secrets;
 
 use super::LaunchPlan;
 use super::plan::directories_of;
@@ -37,7 +38,7 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
             roles: names(&plan.roles),
             points: names(&plan.points),
         },
-        ConfigDiagnosticKind::NativeProgram { path: program.into() },
+        ConfigDiagnosticKind::NativeProgram { path: secrets::masked(program).into_owned() },
     ] {
         review.remark(node, fact, "");
     }
@@ -105,6 +106,10 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
             what.into(),
             "remove it; the first start of a server is always reused".into(),
         );
+    }
+    if !config.from_environment.is_empty() && !plan.cluster.is_project {
+        let what = "`from_environment` has no effect, because there is no compose project";
+        warn("from_environment", what.into(), "remove it".into());
     }
     if config.start_delay.is_some() && !plan.cluster.is_project {
         let what = "`start_delay` has no effect, because there is no compose project";

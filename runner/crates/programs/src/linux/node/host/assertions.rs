@@ -114,7 +114,8 @@ impl Host {
 
     /// Reports that the assertion called `name` has failed.
     pub(super) fn fail(&mut self, name: impl Into<String>, text: String) {
-        self.events.push(HostOutput::AssertionFailed(Evidence::anomaly(name.into(), text)));
+        let [name, text] = [name.into(), text].map(|it| sim_text::secrets::masked(&it).into_owned());
+        self.events.push(HostOutput::AssertionFailed(Evidence::anomaly(name, text)));
     }
 
     /// Returns the error with which every run reports an assertion that failed during the installation.

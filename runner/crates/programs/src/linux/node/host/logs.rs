@@ -14,7 +14,7 @@ const EXAMINED_BYTES: usize = 4096;
 impl Host {
     /// Reports a line in the log called `name`, if a tool is listening.
     pub(in crate::linux::node) fn report_log(&self, name: &'static str, line: &str) {
-        self.probe.iter().for_each(|probe| probe.log(name, line));
+        self.probe.iter().for_each(|probe| probe.log(name, &sim_text::secrets::masked(line)));
     }
 
     pub(super) fn on_server_log(&mut self, line: &str) {

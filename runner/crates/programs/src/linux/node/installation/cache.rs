@@ -33,7 +33,8 @@ pub(super) fn load_or_install(
     install: impl FnOnce() -> Result<InstalledDisks, ConfigError>,
 ) -> Result<InstalledDisks, ConfigError> {
     // An entry has neither the logs that a listener wants nor the output of an SDK.
-    if sim_probe::installation_listener().is_some() {
+    // Its key and its disks would hold the secrets, and CI uploads the cache.
+    if sim_probe::installation_listener().is_some() || plans[0].cluster.has_secrets {
         return install();
     }
     let Some((cache, key)) = DiskCache::of_user(SUFFIX).zip(key(plans)) else { return install() };

@@ -8,6 +8,8 @@ use sim_compose::{Project, Service};
 use sim_core::{Duration, NodeId};
 use sim_linux::GuestOptions;
 use sim_probe::test_kind::TestKind;
+use sim_text::secrets;
+use sim_text::words::listed;
 
 use super::volumes::InitialVolumes;
 use super::{ConfigError, LaunchPlan, project};
@@ -34,8 +36,10 @@ pub(crate) struct ClusterMetadata {
     pub(crate) longest_grace_period: Option<Duration>,
     /// Whether the start-up lasts until a program has reported `setup_complete`.
     pub(crate) awaits_setup_complete: bool,
-    /// The files from which the project was read.
+    /// The files and the environment variables from which the project was read.
     pub(crate) inputs: Vec<PathBuf>,
+    /// Whether there is such a variable.
+    pub(crate) has_secrets: bool,
 }
 
 impl ClusterMetadata {
@@ -59,6 +63,8 @@ impl ClusterMetadata {
 pub(super) struct ClusterLayout<'a> {
     pub(super) configs: &'a [Config],
     pub(super) project: Option<Project>,
+    /// The names of the variables that the project takes from the environment.
+    inherited: Vec<String>,
     pub(super) volumes: InitialVolumes,
     /// The options that are the same on all machines.
     pub(super) network: GuestOptions,
@@ -66,8 +72,14 @@ pub(super) struct ClusterLayout<'a> {
 
 impl<'a> ClusterLayout<'a> {
     fn new(configs: &'a [Config]) -> Result<Self, ConfigError> {
-        let (project, volumes) = (project::read(configs)?, InitialVolumes::default());
-        let mut layout = Self { configs, project, volumes, network: GuestOptions::default() };
+        let (project, inherited) = project::read(configs)?.unzip();
+        let mut layout = Self {
+            configs,
+            project,
+            inherited: inherited.unwrap_or_default(),
+            volumes: InitialVolumes::default(),
+            network: GuestOptions::default(),
+        };
         layout.check_services()?;
         layout.assign_addresses()?;
         layout.assign_names();
@@ -101,7 +113,7 @@ impl<'a> ClusterLayout<'a> {
         let first = &self.configs[0];
         for (node, config) in self.nodes() {
             if config.compose != first.compose
-                || config.compose.is_some() && config.vars != first.vars
+                || config.compose.is_some() && (&config.vars, &config.from_environment) != (&first.vars, &first.from_environment)
             {
                 let what = "`compose` and its `vars` must be the same on all nodes";
                 return Err(ConfigError::new(
@@ -284,6 +296,7 @@ impl LaunchPlan {
             layout.nodes().map(|(node, _)| Self::new(node, &layout)).collect::<Result<_, _>>()?;
         let tests = || plans.iter().flat_map(|plan| &plan.tests);
         let has_template = tests().any(|test| test.template.is_some());
+        let files = layout.project.iter().flat_map(|it| &it.files).cloned();
         let cluster = ClusterMetadata {
             has_client: configs.iter().any(|it| it.client.is_some()),
             has_test_commands: tests().next().is_some(),
@@ -300,7 +313,8 @@ impl LaunchPlan {
                 .iter()
                 .find_map(|it| it.setup_complete)
                 .unwrap_or(has_template),
-            inputs: layout.project.iter().flat_map(|it| &it.files).cloned().collect(),
+            inputs: files.chain(layout.inherited.iter().map(|name| secrets::input(name))).collect(),
+ has_secrets: !layout.inherited.is_empty(),
         };
         let has_check = cluster.has_client
             || cluster.has_test_commands
@@ -317,6 +331,11 @@ impl LaunchPlan {
         }
         let warnings = layout.project.iter().flat_map(|it| &it.warnings);
         plans[0].warnings.extend(warnings.map(|it| format!("{}; {}", it.what, it.fix)));
+        if cluster.has_secrets {
+            let names = Vec::from_iter(layout.inherited.iter().map(|name| format!("`{name}`")));
+            let text = format!("a replay needs the same {} in its environment", listed(&names));
+            plans[0].warnings.push(text);
+        }
         plans[0].warnings.extend(layout.volumes.warnings.iter().cloned());
         plans.iter_mut().for_each(|plan| plan.cluster = cluster.clone());
         Ok(plans)

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use sim_compose::{Inspection, Project};
+use sim_compose::{HostEnvironment, Inspection, Project};
 use sim_core::NodeId;
+use sim_text::secrets;
 use sim_text::start_folders::StartFolders;
 
 use super::ConfigError;
@@ -36,20 +37,39 @@ impl ComposeFiles {
         &self,
         folders: &StartFolders,
         variables: &BTreeMap<String, String>,
+        required: &[String],
     ) -> Result<Inspection, String> {
         let (file, overrides) = self.paths(folders, variables)?;
-        Ok(Project::inspect(&file, &overrides, variables))
+        Ok(inspect(&file, &overrides, variables, required))
     }
 }
 
-/// Reads the project, if there is one. An error lists all refusals, or all missing images.
-pub(super) fn read(configs: &[Config]) -> Result<Option<Project>, ConfigError> {
+/// Reads a project in the environment of this process, and keeps what it inherits out of all output.
+fn inspect(
+    file: &Path,
+    overrides: &[PathBuf],
+    variables: &BTreeMap<String, String>,
+    required: &[String],
+) -> Inspection {
+    let environment =
+        HostEnvironment { values: std::env::vars_os().collect(), required: required.into() };
+    let mut inspection = Project::inspect(file, overrides, variables, &environment);
+    inspection.inherited.iter().for_each(|(name, value)| secrets::declare(name, value));
+    for refusal in &mut inspection.refusals {
+        refusal.what = secrets::masked(&refusal.what).into_owned();
+    }
+    inspection
+}
+
+/// Reads the project, if there is one, and returns it with the names of the variables that it inherits. An error lists all
+/// refusals, or all missing images.
+pub(super) fn read(configs: &[Config]) -> Result<Option<(Project, Vec<String>)>, ConfigError> {
     let config = &configs[0];
     let Some(files) = &config.compose else { return Ok(None) };
     let error = |what, fix| ConfigError::new(NodeId(0), "compose", what, fix);
     let ambiguous = |text: String| ConfigError::from_message(NodeId(0), "compose", &text);
     let (file, overrides) = files.paths(&config.folders, &config.vars).map_err(ambiguous)?;
-    let Inspection { project, refusals, .. } = Project::inspect(&file, &overrides, &config.vars);
+    let Inspection { project, refusals, inherited, .. } = inspect(&file, &overrides, &config.vars, &config.from_environment);
     if let Some((first, others)) = refusals.split_first() {
         let others = others.iter().map(|it| format!("\nalso: {}; {}", it.what, it.fix));
         return Err(error(first.what.clone(), first.fix.clone() + &String::from_iter(others)));
@@ -62,7 +82,7 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<Project>, ConfigError> {
     };
     let missing =
         BTreeMap::from_iter(configs.iter().filter_map(image_of).filter(|it| it.1.is_missing));
-    let Some(first) = missing.values().next() else { return Ok(Some(project)) };
+    let Some(first) = missing.values().next() else { return Ok(Some((project, inherited.into_keys().collect()))) };
     let others = Vec::from_iter(missing.keys().skip(1).map(|name| format!("`{name}`")));
     let what = match others.is_empty() {
         true => first.what.clone(),
@@ -92,7 +112,7 @@ pub(crate) fn review_project(
                 .push(shown_files[0].with_file_name(file.strip_prefix(folder).unwrap_or(file)));
         }
     }
-    let Inspection { project, refusals, .. } = Project::inspect(file, &overrides, &variables);
+    let Inspection { project, refusals, .. } = inspect(file, &overrides, &variables, &[]);
     let command = project.map(|project| {
         let images =
             project.services.iter().map(|it| it.image.as_str()).filter(|it| !it.is_empty());
