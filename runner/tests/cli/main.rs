@@ -10,6 +10,7 @@ mod budgets;
 mod check_evidence;
 mod checks;
 mod checks_in_depth;
+mod compose_images;
 mod compose_projects;
 mod compose_secrets;
 mod connections;

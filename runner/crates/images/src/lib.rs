@@ -38,4 +38,4 @@ pub use config::{HealthCheck, ImageConfig};
 pub use entry::{Entry, EntryKind};
 pub use error::ImageError;
 pub use image::Image;
-pub use name::is_path;
+pub use name::{is_path, pinned_archive};

@@ -35,6 +35,8 @@ impl Name {
     pub(crate) fn matches_file(&self, stem: &str) -> bool {
         stem == conventional(self)
             || self.version == "latest" && stem == conventional(&self.repository)
+            // A digest identifies the image, whichever registry and tag precede it.
+            || self.is_pinned() && stem.ends_with(&format!("_{}", conventional(&self.version)))
     }
 
     pub(crate) fn is_pinned(&self) -> bool {
@@ -59,6 +61,16 @@ pub(crate) fn archive_stem(name: &str) -> Option<&str> {
     [".tar", ".tar.gz", ".tgz", ".tar.zst", ".tzst", ".tar.xz", ".tar.bz2"]
         .iter()
         .find_map(|extension| name.strip_suffix(extension))
+}
+
+/// If an image is pinned by its digest, returns the file in which it is found, and the name to give to `docker save`.
+///
+/// Docker's classic store saves neither a name nor the registry's digest for such an image (`parseNames` in Moby's
+/// `daemon/internal/image/tarexport/save.go`), so only the name of its file identifies it.
+#[must_use]
+pub fn pinned_archive(reference: &str) -> Option<(String, String)> {
+    let name = Name::parse(reference).filter(Name::is_pinned)?;
+    Some((conventional(&name) + ".tar", name.to_string()))
 }
 
 /// Whether a reference to an image is a path, and not a name.

@@ -11,6 +11,9 @@ use sim_text::words::{listed, many};
 /// The maximum number of lines that are listed for a repeated error.
 const MAX_REPEATED_LINES: usize = 8;
 
+/// What precedes each line of a shell command at the end of a suggestion. It must be pasted, so it is never wrapped or clipped.
+const COMMAND_LINE: &str = "\n$ ";
+
 impl fmt::Display for ScenarioErrors {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (position, (problem, repeats)) in self.distinct().into_iter().enumerate() {
@@ -96,10 +99,12 @@ fn show_help(
     problem: &ScenarioDiagnostic,
     long: LongWordPolicy,
 ) -> fmt::Result {
-    match &problem.suggestion {
-        Some(help) => write!(f, "\n  {}", wrap(words(&format!("help: {help}"), long), 2, 8)),
-        None => Ok(()),
-    }
+    let Some(help) = &problem.suggestion else { return Ok(()) };
+    let help = help.to_string();
+    let mut parts = help.split(COMMAND_LINE);
+    let sentence = format!("help: {}", parts.next().unwrap_or_default());
+    write!(f, "\n  {}", wrap(words(&sentence, long), 2, 8))?;
+    parts.try_for_each(|line| write!(f, "\n        {}", line.replace(char::is_control, "\u{fffd}")))
 }
 
 /// A source line with a highlighted range.

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use sim_compose::{HostEnvironment, Inspection, Project};
 use sim_core::NodeId;
+use sim_images::pinned_archive;
 use sim_text::secrets;
 use sim_text::start_folders::StartFolders;
 
@@ -92,7 +93,7 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<(Project, Vec<String>)>,
     let folder = &images_folder(config.images.as_deref(), &config.folders).map_err(ambiguous)?;
     let command =
         save_command(&project, (&paths, &config.vars), &missing.into_keys().collect(), folder);
-    Err(error(what, format!("run `{command}`")))
+    Err(error(what, format!("run this command:\n$ {}", command.replace(" && ", " &&\n$   "))))
 }
 
 /// Returns the refusals of a project that consists of `files`, and the command that saves its images, if those are known. The
@@ -126,7 +127,7 @@ pub(crate) fn review_project(
     (refusals.iter().map(|it| format!("{}; {}", it.what, it.fix)).collect(), command)
 }
 
-/// Returns a shell command that builds or pulls these images, and saves them in a new file in `folder`.
+/// Returns a shell command that builds or pulls these images, and saves them in `folder`.
 fn save_command(
     project: &Project,
     (files, variables): (&[PathBuf], &BTreeMap<String, String>),
@@ -152,13 +153,17 @@ fn save_command(
         );
     let archive =
         names.map(|name| folder.join(name)).find(|it| !it.exists()).expect("some name is free");
-    let images = Vec::from_iter(images.iter().map(|image| quoted(image)));
+    let save = |file: &Path, names: &str| format!("docker save -o {} {names}", path(file));
+    let tagged = images.iter().filter(|image| pinned_archive(image).is_none());
+    let tagged = Vec::from_iter(tagged.map(|image| quoted(image)));
+    let pinned = BTreeSet::from_iter(images.iter().filter_map(|image| pinned_archive(image)));
     let steps = [
         (!built.is_empty()).then(|| format!("{assignments}docker compose{options} build")),
         (!pulled.is_empty())
             .then(|| format!("{assignments}docker compose{options} pull {}", pulled.join(" "))),
         Some(format!("mkdir -p {}", path(folder))),
-        Some(format!("docker save -o {} {}", path(&archive), images.join(" "))),
+        (!tagged.is_empty()).then(|| save(&archive, &tagged.join(" "))),
     ];
-    Vec::from_iter(steps.into_iter().flatten()).join(" && ")
+    let pinned = pinned.iter().map(|(file, name)| save(&folder.join(file), &quoted(name)));
+    Vec::from_iter(steps.into_iter().flatten().chain(pinned)).join(" && ")
 }
