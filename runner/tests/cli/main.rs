@@ -11,6 +11,7 @@ mod check_evidence;
 mod checks;
 mod checks_in_depth;
 mod compose_images;
+mod compose_mounts;
 mod compose_projects;
 mod compose_secrets;
 mod connections;

@@ -20,7 +20,7 @@ const FOLDER: &str = ".sim-stamps";
 pub const OWNER: &str = "owner";
 
 /// Returns whether a path is a folder that only exists for results: a scenario has claimed it, it holds stamps, or it contains
-/// such folders and nothing else. Symbolic links are not followed.
+/// [outputs](is_output) and nothing else. Symbolic links are not followed.
 pub fn is_results_folder(path: &Path) -> bool {
     if !path.symlink_metadata().is_ok_and(|it| it.is_dir()) {
         return false;
@@ -28,11 +28,16 @@ pub fn is_results_folder(path: &Path) -> bool {
     let has_only_results = |entries: fs::ReadDir| {
         let mut entries = entries.peekable();
         entries.peek().is_some()
-            && entries.all(|entry| entry.is_ok_and(|it| is_results_folder(&it.path())))
+            && entries.all(|entry| entry.is_ok_and(|it| is_output(&it.path())))
     };
     path.ends_with(FOLDER)
         || path.join(FOLDER).join(OWNER).exists()
         || fs::read_dir(path).is_ok_and(has_only_results)
+}
+
+/// Returns whether a path is a [folder of results](is_results_folder), or a file that `sim` has written, such as a report.
+pub fn is_output(path: &Path) -> bool {
+    is_results_folder(path) || is_stamped(path)
 }
 
 /// Makes an empty folder a [folder of results](is_results_folder), as it will be once it has the first of them.

@@ -104,12 +104,7 @@ fn shared_mount_point(
 /// Reads the source of a bind mount. Returns `None` if it does not exist, in which case Docker creates a directory.
 fn read_bind(source: &Path, warnings: &mut Vec<String>) -> Result<Option<FileTree>, ConfigError> {
     // A sweep must not change what later runs see.
-    let results = Path::new("results").canonicalize().ok();
-    let is_hidden = |path: &Path| {
-        path.ends_with(".git")
-            || path.ends_with("results") && path.canonicalize().ok() == results
-            || stamps::is_results_folder(path)
-    };
+    let is_hidden = |path: &Path| path.ends_with(".git") || stamps::is_output(path);
     match FileTree::of_host(source, is_hidden) {
         Ok(tree) => Ok(Some(tree)),
         Err(cause) if cause.kind() == ErrorKind::NotFound => {
