@@ -7,7 +7,7 @@ use std::rc::Rc;
 use crate::document::Document;
 use crate::host_environment::how_to_set;
 use crate::source::{Decoding, Position, read_text};
-use crate::{Diagnostic, HostEnvironment, Project};
+use crate::{Diagnostic, HostEnvironment, IgnoredKey, Project};
 
 #[derive(Default)]
 pub(crate) struct Context {
@@ -28,6 +28,7 @@ pub(crate) struct Context {
     /// The first warning of each kind, and the number of occurrences.
     warnings: Vec<(Diagnostic, usize)>,
     warning_indices: BTreeMap<String, usize>,
+    not_simulated: Vec<IgnoredKey>,
     expanded_bytes: usize,
 }
 
@@ -148,6 +149,14 @@ impl Context {
         }
     }
 
+    /// Records that a key is not simulated, unless it has occurred before.
+    pub(crate) fn ignore(&mut self, at: &Position, name: impl Into<String>) {
+        let name = name.into();
+        if self.not_simulated.len() < MAX_IGNORED && self.not_simulated.iter().all(|it| it.name != name) {
+            self.not_simulated.push(IgnoredKey { name, place: at.line() });
+        }
+    }
+
     /// Adds what has accumulated to a project.
     pub(crate) fn complete(self, project: Project) -> Project {
         let mut warnings = Vec::new();
@@ -157,9 +166,11 @@ impl Context {
             }
             warnings.push(warning);
         }
-        Project { warnings, used_variables: self.used_variables, files: self.files, ..project }
+        Project { warnings, not_simulated: self.not_simulated, used_variables: self.used_variables, files: self.files, ..project }
     }
 }
 
 const MAX_REFUSALS: usize = 50;
+/// This is more than the specification has, but a file can invent any number of mount options.
+const MAX_IGNORED: usize = 200;
 const MAX_EXPANDED_BYTES: usize = 16 << 20;

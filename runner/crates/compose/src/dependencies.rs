@@ -39,11 +39,7 @@ pub(crate) fn resolve(
         for (name, Dependency { condition, is_required, at }) in read(cx, definition)? {
             if let Some(&target) = indices.get(name.as_str()) {
                 if !is_required {
-                    cx.warn(
-                        &at,
-                        "`required: false` is ignored for a service that is enabled",
-                        keys::CHECK_RELIANCE,
-                    );
+                    cx.ignore(&at, "`depends_on.required`");
                 }
                 services[index].dependencies.push((name, condition));
                 edges[index].push((target, at));

@@ -10,6 +10,16 @@ pub struct Diagnostic {
     pub fix: String,
 }
 
+/// A key that is accepted, but not simulated.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct IgnoredKey {
+    /// The key in backticks, with a qualifier if only some of its values are affected.
+    pub name: String,
+    /// Its first occurrence, as `file:line`.
+    pub place: String,
+}
+
 /// Suggests the name in `known` that is closest to `word`, or returns `fallback` if none is close.
 pub(crate) fn suggest<'a>(
     word: &str,

@@ -21,8 +21,7 @@ impl Keys {
         for entry in map.entries()? {
             let is_in = |keys: &str| keys.split_whitespace().any(|key| *key == *entry.key);
             if is_in(self.ignored) && !is_in(UNNOTICED) {
-                let (effect, fix) = consequence(&entry.key);
-                cx.warn(&entry.at, format!("`{}{}` {effect}", self.prefix, entry.key), fix);
+                cx.ignore(&entry.at, format!("`{}{}`", self.prefix, entry.key));
             }
         }
         Ok(())
@@ -44,17 +43,6 @@ impl Keys {
 /// The ignored keys that no program in a container can notice. An image that has not been built is an error of its own.
 const UNNOTICED: &str = "annotations attach build develop label_file labels logging pull_policy \
                          pull_refresh_after version";
-
-fn consequence(key: &str) -> (&'static str, &'static str) {
-    match key {
-        "pre_start" | "post_start" | "pre_stop" => {
-            ("is not run", "move its commands into the entrypoint or a one-off service")
-        }
-        _ => ("is ignored", CHECK_RELIANCE),
-    }
-}
-
-pub(crate) const CHECK_RELIANCE: &str = "check that the test does not rely on it";
 
 pub(crate) const PROJECT: Keys = Keys {
     prefix: "",

@@ -29,7 +29,7 @@ mod source;
 mod volumes;
 
 pub use dependencies::Condition;
-pub use diagnostic::Diagnostic;
+pub use diagnostic::{Diagnostic, IgnoredKey};
 pub use health::HealthCheck;
 pub use host_environment::HostEnvironment;
 pub use mounts::{Mount, MountSource};

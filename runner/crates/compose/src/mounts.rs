@@ -139,11 +139,7 @@ impl Reader<'_> {
             "bind" => claim(item, target, self.bind(item, source)?, is_read_only).map(Some),
             "tmpfs" => claim(item, target, MountSource::Memory, is_read_only).map(Some),
             name @ ("image" | "npipe" | "cluster") => {
-                self.cx.warn(
-                    &kind.at,
-                    format!("mounts of type `{name}` are ignored"),
-                    "use a bind mount",
-                );
+                self.cx.ignore(&kind.at, format!("mounts of type `{name}`"));
                 Ok(None)
             }
             _ => Err(kind.expected("`volume`, `bind` or `tmpfs`")),
@@ -157,11 +153,7 @@ impl Reader<'_> {
             match option.split('=').next().unwrap_or_default() {
                 "ro" | "rw" => is_read_only = option == "ro",
                 "nocopy" => {}
-                name => self.cx.warn(
-                    &item.at,
-                    format!("the mount option `{name}` is ignored"),
-                    keys::CHECK_RELIANCE,
-                ),
+                name => self.cx.ignore(&item.at, format!("the mount option `{name}`")),
             }
         }
         is_read_only

@@ -31,11 +31,7 @@ pub(crate) fn read(
         if *addressed_network.get_or_insert_with(|| network.key.clone()) == network.key {
             service.address = Some(address);
         } else {
-            cx.warn(
-                &item.at,
-                "only the first `ipv4_address` of a service is used",
-                "connect to that address, or by name",
-            );
+            cx.ignore(&item.at, "a second `ipv4_address`");
         }
     }
     for entry in definition.named("extra_hosts")? {
@@ -90,8 +86,7 @@ fn read_host(
     for address in addresses {
         let address = address.trim_matches(['[', ']']);
         if address == "host-gateway" || address.parse::<Ipv6Addr>().is_ok() {
-            let what = "`host-gateway` and IPv6 addresses in `extra_hosts` are ignored";
-            cx.warn(&entry.at, what, "use the IPv4 address of a service");
+            cx.ignore(&entry.at, "`extra_hosts` with `host-gateway` or IPv6");
         } else {
             hosts.push((name.into(), address.parse().map_err(|_| invalid())?));
         }

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use crate::context::Context;
 use crate::definition::Definition;
 use crate::item::Item;
-use crate::{Diagnostic, keys};
+use crate::Diagnostic;
 
 /// Returns the container's port for each port of the host.
 pub(crate) fn read(
@@ -17,14 +17,13 @@ pub(crate) fn read(
     for item in definition.items("ports")? {
         let (host, container, protocol) = parts(item);
         if !protocol.eq_ignore_ascii_case("tcp") {
-            let what = "only TCP ports are published";
-            cx.warn(&item.at, what, "connect to the service by its name");
+            cx.ignore(&item.at, "`ports` other than TCP");
         } else if let Some((host, container)) = range(host).zip(range(container)) {
             cx.charge(container.len() * size_of::<(u16, u16)>(), &item.at)?;
             published.extend(host.zip(container));
         // Without a port of the host, Docker chooses one, which a script cannot know.
         } else if !host.is_empty() {
-            cx.warn(&item.at, "an invalid entry of `ports` is ignored", keys::CHECK_RELIANCE);
+            cx.warn(&item.at, "an invalid entry of `ports` is ignored", "write `HOST:CONTAINER`");
         }
     }
     Ok(published)

@@ -9,7 +9,7 @@ use crate::document::{ParsedFile, not_a_compose_file};
 use crate::env_file::{self, Format};
 use crate::item::Item;
 use crate::source::{Decoding, Position, real_path};
-use crate::{Diagnostic, HostEnvironment, Service, Volume, dependencies, keys, loader, network, overrides, volumes};
+use crate::{Diagnostic, HostEnvironment, IgnoredKey, Service, Volume, dependencies, keys, loader, network, overrides, volumes};
 
 /// The services of a compose file.
 #[derive(Clone, Debug, Default)]
@@ -23,7 +23,9 @@ pub struct Project {
     pub start_order: Vec<usize>,
     /// The storage behind the services' volumes and bind mounts.
     pub volumes: Vec<Volume>,
-    /// One warning for each kind of key that is not simulated, and for each variable that is not set.
+    /// The keys that a program could notice, but that have no effect here.
+    pub not_simulated: Vec<IgnoredKey>,
+    /// What is probably a mistake under Compose too, such as a variable that is not set.
     pub warnings: Vec<Diagnostic>,
     /// The variables that were looked up, whether or not they were set.
     pub used_variables: BTreeSet<String>,

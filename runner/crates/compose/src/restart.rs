@@ -31,7 +31,7 @@ impl RestartPolicy {
         if let Self::OnFailure(_) = policy {
             return Ok(Self::limited(limit.number()?));
         }
-        cx.warn(&limit.at, "`max_attempts` is ignored", "use it with `condition: on-failure`");
+        cx.ignore(&limit.at, "`max_attempts` without `on-failure`");
         Ok(policy)
     }
 

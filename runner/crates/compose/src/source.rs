@@ -48,11 +48,16 @@ impl Position {
         if path.as_os_str().is_empty() { ".".into() } else { path }
     }
 
+    /// Returns `file:line`.
+    pub(crate) fn line(&self) -> String {
+        let before = self.text.get(..self.offset).unwrap_or_default();
+        format!("{}:{}", self.file.display(), before.matches('\n').count() + 1)
+    }
+
     pub(crate) fn diagnostic(&self, what: impl AsRef<str>, fix: impl Into<String>) -> Diagnostic {
         let before = self.text.get(..self.offset).unwrap_or_default();
-        let line = before.matches('\n').count() + 1;
         let column = before.chars().rev().take_while(|&c| c != '\n').count() + 1;
-        let what = format!("{}:{line}:{column}: {}", self.file.display(), what.as_ref());
+        let what = format!("{}:{column}: {}", self.line(), what.as_ref());
         Diagnostic { what, fix: fix.into() }
     }
 }

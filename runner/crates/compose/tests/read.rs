@@ -78,14 +78,15 @@ fn mounts_are_normalised_and_sorted() {
 
 #[test]
 fn warnings_have_a_position_and_a_count_in_each_encoding() {
-    let service = "{image: i, cpuset: '0', labels: [a], build: ., volumes: ['./a:/a', './a/b:/b']}";
-    let other = service.replace("./a", "./c");
-    let text = format!("\u{feff}services:\r\n  a: {service}\r\n  b: {other}\r\n");
+    let service = "{image: i, cpuset: '0', labels: [a], build: ., user: $NO, ports: ['1:1/udp']}";
+    let text = format!("\u{feff}services:\r\n  a: {service}\r\n  b: {service}\r\n");
     let utf16 = |bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect::<Vec<_>>();
     for bytes in [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes), text.clone().into_bytes()] {
-        let warnings = read(bytes, &[]).unwrap().warnings;
-        assert!(warnings[0].what.ends_with(":2:17: `cpuset` is ignored (2 times)"));
-        assert!(warnings[1].what.ends_with("gets separate copies (2 times)"));
+        let Project { warnings, not_simulated, .. } = read(bytes, &[]).unwrap();
+        assert!(warnings[0].what.ends_with(":2:59: the variable `NO` is not set, so it is empty (2 times)"), "{warnings:?}");
+        let names = Vec::from_iter(not_simulated.iter().map(|it| &it.name));
+        assert_eq!(names, ["`cpuset`", "`ports` other than TCP"]);
+        assert!(not_simulated[0].place.ends_with("compose.yaml:2"));
     }
 }
 

@@ -12,6 +12,20 @@ int main(void) {
 }";
 
 #[test]
+#[ignore = "needs ptrace"]
+fn the_keys_that_are_not_simulated_share_one_line_under_ptrace() {
+    let report = |keys: &str| {
+        let test = "--set=config.tests.finally_list={ on: db, run: ls }";
+        let sandbox = project(&format!("command: sleep 999, labels: [a], {keys}"));
+        sandbox.sim(&["run", "a.yaml", test]).assert_code(0).words()
+    };
+    let text = report("ulimits: { nofile: 9 },\n    tmpfs: '/a:size=1m'");
+    let line = "not simulated in compose.yaml: `ulimits` (line 2), the mount option `size` (line 3)";
+    assert!(text.contains(line), "{text}");
+    assert!(!report("tmpfs: /a").contains("not simulated"));
+}
+
+#[test]
 #[ignore = "needs ptrace and cc"]
 fn doing_without_huge_pages_gets_no_warning_under_ptrace() {
     let sandbox = project("command: sleep 999");

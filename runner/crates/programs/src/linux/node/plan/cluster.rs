@@ -331,6 +331,7 @@ impl LaunchPlan {
         }
         let warnings = layout.project.iter().flat_map(|it| &it.warnings);
         plans[0].warnings.extend(warnings.map(|it| format!("{}; {}", it.what, it.fix)));
+        plans[0].warnings.extend(layout.project.as_ref().and_then(project::not_simulated));
         if cluster.has_secrets {
             let names = Vec::from_iter(layout.inherited.iter().map(|name| format!("`{name}`")));
             let text = format!("a replay needs the same {} in its environment", listed(&names));

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use sim_compose::{HostEnvironment, Inspection, Project};
+use sim_compose::{HostEnvironment, IgnoredKey, Inspection, Project};
 use sim_core::NodeId;
 use sim_images::pinned_archive;
 use sim_text::secrets;
@@ -94,6 +94,17 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<(Project, Vec<String>)>,
     let command =
         save_command(&project, (&paths, &config.vars), &missing.into_keys().collect(), folder);
     Err(error(what, format!("run this command:\n$ {}", command.replace(" && ", " &&\n$   "))))
+}
+
+/// Lists the keys that are not simulated in one sentence, if there are any. A file is only named if it is not the main one.
+pub(super) fn not_simulated(project: &Project) -> Option<String> {
+    let main = project.files.first()?.display().to_string();
+    let describe = |key: &IgnoredKey| match key.place.rsplit_once(':') {
+        Some((file, line)) if file == main => format!("{} (line {line})", key.name),
+        _ => format!("{} ({})", key.name, key.place),
+    };
+    let keys = Vec::from_iter(project.not_simulated.iter().map(describe)).join(", ");
+    (!keys.is_empty()).then(|| format!("not simulated in {main}: {keys}"))
 }
 
 /// Returns the refusals of a project that consists of `files`, and the command that saves its images, if those are known. The
