@@ -1,7 +1,7 @@
 //! Finds the storage behind the mounts of all services, and which of it they share.
 
-use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 
 use crate::context::Context;
 use crate::definition::Definition;
@@ -16,7 +16,7 @@ pub struct Volume {
     pub name: String,
     /// The path on the host, as in [`MountSource::Bind`], unless it is a volume.
     pub host_path: Option<PathBuf>,
-    /// Whether a service can write files of it that another service has mounted.
+    /// Whether files of it can be written through one mount and seen through another, in any service.
     pub is_shared: bool,
 }
 
@@ -98,6 +98,8 @@ fn inherited(definition: &Definition, earlier: &[(&str, Claim)]) -> Result<Vec<C
 
 /// Returns the volumes, and sets the part of each mount that has storage.
 fn find_volumes(cx: &mut Context, claims: &mut [(&str, Claim)]) -> Result<Vec<Volume>, Diagnostic> {
+    let targets = claims.iter().map(|(service, claim)| (*service, claim.mount.target.clone().into()));
+    let targets = Targets::from_iter(targets);
     let mut sorted: Vec<_> = claims
         .iter_mut()
         .filter_map(|(service, claim)| Some((claim.storage.clone()?, *service, claim)))
@@ -129,7 +131,7 @@ fn find_volumes(cx: &mut Context, claims: &mut [(&str, Claim)]) -> Result<Vec<Vo
                 host_path.is_none() && is_empty != Some(true) && !has_nocopy(&claim.item);
             claim.mount.part = Some(VolumePart { index: volumes.len(), path, copies_image });
         }
-        volumes.push(Volume { name, host_path, is_shared: is_shared(cx, group) });
+        volumes.push(Volume { name, host_path, is_shared: is_shared(cx, group, &targets) });
         rest = later;
     }
     Ok(volumes)
@@ -141,24 +143,42 @@ fn has_nocopy(item: &Item) -> bool {
     options.is_some_and(|options| options.split(',').any(|option| option == "nocopy"))
 }
 
-/// Whether a service can write what another has mounted. `group` is sorted by storage.
-fn is_shared(cx: &mut Context, group: &[(Storage, &str, &mut Claim)]) -> bool {
-    let mut mounted_twice = None;
+/// The service and the target of each mount.
+type Targets<'a> = BTreeSet<(&'a str, PathBuf)>;
+
+/// Whether one mount can write what another shows. `group` is sorted by storage.
+fn is_shared(cx: &mut Context, group: &[(Storage, &str, &mut Claim)], targets: &Targets<'_>) -> bool {
+    let mut is_shared = false;
     for (index, (outer, service, claim)) in group.iter().enumerate() {
         let inside = group[index + 1..].iter().take_while(|(inner, ..)| outer.contains(inner));
-        for (_, other_service, other) in inside {
-            match claim.mount.is_read_only && other.mount.is_read_only {
-                true => {}
-                false if service == other_service => mounted_twice = Some(&other.item.at),
-                false => return true,
+        for (inner, other_service, other) in inside {
+            if claim.mount.is_read_only && other.mount.is_read_only {
+                continue;
             }
+            let path = inner.path.strip_prefix(&outer.path).expect("the outer one contains it");
+            is_shared |= service != other_service || {
+                // With `.:/app` and `./data:/app/data`, the second mount covers the only other way to its files.
+                let mut ways = path.ancestors().filter(|it| *it != Path::new(""));
+                let target = Path::new(&claim.mount.target);
+                !ways.any(|it| targets.contains(&(*service, target.join(it))))
+            };
         }
     }
-    if let Some(at) = mounted_twice {
-        let what = "a service mounts the same files twice, and gets separate copies";
-        cx.warn(at, what, "add `:ro` to each mount that is only read");
+    if is_shared {
+        report_unprotected(cx, group);
     }
-    false
+    is_shared
+}
+
+/// A machine knows a shared file by its inode, so it cannot tell through which mount a program has opened it.
+fn report_unprotected(cx: &mut Context, group: &[(Storage, &str, &mut Claim)]) {
+    let with_mode = |is_read_only| group.iter().filter(move |it| it.2.mount.is_read_only == is_read_only);
+    for (storage, service, claim) in with_mode(true) {
+        let mut writable = with_mode(false).filter(|(_, owner, _)| owner == service);
+        if writable.any(|(other, ..)| other.contains(storage) || storage.contains(other)) {
+            return cx.ignore(&claim.item.at, "`ro` on files that the service also mounts as writable");
+        }
+    }
 }
 
 /// A volume's number must fit into that of an inode. The limit on the size of a file allows about as many.
