@@ -12,6 +12,7 @@ mod checks;
 mod checks_in_depth;
 mod compose_images;
 mod compose_mounts;
+mod compose_networks;
 mod compose_projects;
 mod compose_secrets;
 mod connections;

@@ -57,10 +57,11 @@ pub(crate) fn resolve(
             }
         }
         for link in definition.items("links")? {
-            if let Some((name, alias)) = link.text()?.split_once(':')
-                && let Some(&target) = indices.get(name)
-            {
+            let text = link.text()?;
+            let (name, alias) = text.split_once(':').unwrap_or((text, text));
+            if let Some(&target) = indices.get(name) {
                 services[target].add_alias(alias);
+                services[index].links.push((alias.into(), name.into()));
             }
         }
     }

@@ -41,8 +41,8 @@ impl Keys {
 }
 
 /// The ignored keys that no program in a container can notice. An image that has not been built is an error of its own.
-const UNNOTICED: &str = "annotations attach build develop label_file labels logging pull_policy \
-                         pull_refresh_after version";
+const UNNOTICED: &str = "annotations attach attachable build develop label_file labels logging \
+                         pull_policy pull_refresh_after version";
 
 pub(crate) const PROJECT: Keys = Keys {
     prefix: "",
@@ -55,12 +55,12 @@ pub(crate) const SERVICE: Keys = Keys {
            entrypoint env_file environment expose extends extra_hosts gpus healthcheck hostname \
            image init links networks ports privileged profiles provider read_only restart scale \
            secrets stop_grace_period stop_signal tmpfs use_api_socket user volumes volumes_from \
-           working_dir",
+           working_dir network_mode",
     ignored: "annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent \
               cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares \
               cpus cpuset credential_spec develop dns dns_opt dns_search domainname \
               external_links group_add ipc isolation label_file labels logging mac_address \
-              mem_limit mem_reservation mem_swappiness memswap_limit models network_mode \
+              mem_limit mem_reservation mem_swappiness memswap_limit models \
               oom_kill_disable oom_score_adj pid pids_limit platform post_start pre_start \
               pre_stop pull_policy pull_refresh_after runtime security_opt shm_size stdin_open \
               storage_opt sysctls tty ulimits userns_mode uts",
@@ -89,8 +89,8 @@ pub(crate) const RESTART_POLICY: Keys = Keys {
 };
 pub(crate) const NETWORK: Keys = Keys {
     prefix: "networks.",
-    read: "attachable driver driver_opts enable_ipv4 enable_ipv6 external internal ipam labels name",
-    ignored: "",
+    read: "driver external internal name",
+    ignored: "attachable driver_opts enable_ipv4 enable_ipv6 ipam labels",
 };
 pub(crate) const ATTACHMENT: Keys = Keys {
     prefix: "networks.",

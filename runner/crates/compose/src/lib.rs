@@ -33,6 +33,7 @@ pub use diagnostic::{Diagnostic, IgnoredKey};
 pub use health::HealthCheck;
 pub use host_environment::HostEnvironment;
 pub use mounts::{Mount, MountSource};
+pub use network::Attachment;
 pub use project::{Inspection, Project};
 pub use restart::RestartPolicy;
 pub use service::Service;

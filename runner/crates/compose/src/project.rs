@@ -197,9 +197,10 @@ fn check_sections(cx: &mut Context, root: &Item) -> Result<(), Diagnostic> {
             section.entries()?.iter().try_for_each(|entry| keys.check(cx, entry))?;
         }
     }
-    if let Some(networks) = root.get("networks") {
-        let what = "the settings of `networks` are ignored: all services share one network";
-        cx.warn(&networks.at, what, "use a partition to keep services apart");
+    for network in root.get("networks").map_or(Ok(&[][..]), Item::entries)? {
+        if let Some(driver) = network.get("driver").filter(|it| it.text() != Ok("bridge")) {
+            cx.ignore(&driver.at, "`networks.driver`");
+        }
     }
     Ok(())
 }

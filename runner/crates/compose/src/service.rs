@@ -7,7 +7,7 @@ use crate::context::Context;
 use crate::definition::Definition;
 use crate::item::Item;
 use crate::{
-    Condition, Diagnostic, HealthCheck, Mount, RestartPolicy, command, environment, keys, network,
+    Attachment, Condition, Diagnostic, HealthCheck, Mount, RestartPolicy, command, environment, keys, network,
     ports, refusals,
 };
 
@@ -21,8 +21,14 @@ pub struct Service {
     pub image: String,
     /// The name that it has for itself.
     pub hostname: Option<String>,
-    /// Its other names, from `container_name`, network aliases and other services' `links`. Services can share an alias.
+    /// Its other names on all networks together, from `container_name`, network aliases and other services' `links`. Services can share an alias.
     pub aliases: Vec<String>,
+    /// The name of its container, which is `PROJECT-SERVICE-1` unless it has chosen one.
+    pub container_name: String,
+    /// Its networks, in the order in which it looks names up. With `network_mode: none`, there are none.
+    pub networks: Vec<Attachment>,
+    /// The name under which it links to another service, and that service.
+    pub links: Vec<(String, String)>,
     /// Its fixed address.
     pub address: Option<Ipv4Addr>,
     /// Additional entries in its `/etc/hosts`.
@@ -101,7 +107,7 @@ impl Service {
             restart: RestartPolicy::read(cx, definition)?,
             ..Self::default()
         };
-        network::read(cx, root, definition, &mut service)?;
+        network::read(cx, (root, project), definition, &mut service)?;
         Ok(service)
     }
 

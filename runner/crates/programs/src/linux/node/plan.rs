@@ -3,6 +3,7 @@
 mod actions;
 mod cluster;
 mod container;
+mod networks;
 mod patterns;
 mod programs;
 mod project;
@@ -33,6 +34,7 @@ use self::actions::Action;
 pub(super) use self::actions::Work;
 use self::cluster::{ClusterLayout, ClusterMetadata};
 pub(super) use self::container::open_image;
+use self::networks::Peers;
 use self::patterns::SlashedPattern;
 pub(super) use self::programs::{directories_of, installation_advice};
 pub(crate) use self::project::review_project;
@@ -77,8 +79,7 @@ pub(super) struct CrashTest {
 pub(super) struct LaunchPlan {
     pub(super) image: HostFileSystemView,
     pub(super) machine: GuestOptions,
-    /// The names under which a name server knows the node, starting with its host name.
-    pub(super) names: Vec<String>,
+    pub(super) peers: Peers,
     /// The files that are on the disk before the set-up script runs.
     pub(super) files: Vec<FileOperation>,
     pub(super) setup: Option<Command>,
@@ -227,7 +228,7 @@ impl LaunchPlan {
         Ok(Self {
             image,
             machine,
-            names: layout.names_of(node),
+            peers: layout.peers_of(node),
             files,
             setup,
             prepare,

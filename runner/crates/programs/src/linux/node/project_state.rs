@@ -162,12 +162,12 @@ impl ProjectState {
         self.0.borrow().version
     }
 
-    /// Returns the records of the name server. Moby removes those of a container whenever it exits: `handleContainerExit` in
+    /// Returns the records of a node's name server. Moby removes those of a container whenever it exits: `handleContainerExit` in
     /// `daemon/monitor.go` calls `Cleanup`, which ends in `updateSvcRecord` in `daemon/libnetwork/network.go`.
-    pub(super) fn records(&self) -> Vec<(String, Ipv4Addr)> {
-        let members = self.0.borrow();
-        let named = members.by_node.iter().filter(|it| it.has_names());
-        named.flat_map(|it| it.plan.names.iter().map(|name| (name.clone(), it.address()))).collect()
+    pub(super) fn records(&self, viewer: NodeId) -> Vec<(String, Ipv4Addr)> {
+        let members = &self.0.borrow().by_node;
+        let names = members[viewer.index()].plan.peers.names(|it| members[it.index()].has_names());
+        names.into_iter().map(|(name, it)| (name.into(), members[it.index()].address())).collect()
     }
 
     /// Returns every address that a node has had.

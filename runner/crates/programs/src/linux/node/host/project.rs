@@ -85,7 +85,7 @@ impl Host {
             for address in state.addresses() {
                 project.peer_at(address);
             }
-            self.guest.update_network(project.addresses.clone(), state.records());
+            self.guest.update_network(project.addresses.clone(), state.records(self.plan.node()));
         }
     }
 
@@ -114,7 +114,7 @@ impl Host {
         self.guest.on_packet(from, packet);
     }
 
-    /// Removes the machine's outgoing packets, and returns those whose address belongs to a node.
+    /// Removes the machine's outgoing packets, and returns those whose address belongs to a node that it can reach.
     pub(super) fn take_packets(&mut self) -> Vec<(NodeId, Packet)> {
         let mut packets = self.guest.take_packets();
         if let Some(ProjectView { state, addresses, .. }) = &self.service.project {
@@ -122,6 +122,7 @@ impl Host {
                 state.node_at(addresses[to.index()]).map(|node| *to = node).is_some()
             });
         }
+        packets.retain(|(to, _)| self.plan.peers.can_reach(*to));
         packets
     }
 }

@@ -88,7 +88,7 @@ impl<'a> ClusterLayout<'a> {
         Ok(layout)
     }
 
-    fn nodes(&self) -> impl Iterator<Item = (NodeId, &'a Config)> + use<'a> {
+    pub(super) fn nodes(&self) -> impl Iterator<Item = (NodeId, &'a Config)> + use<'a> {
         (0..).map(NodeId).zip(self.configs)
     }
 
@@ -216,34 +216,19 @@ impl<'a> ClusterLayout<'a> {
             .filter(|name| others.any(|it| it.hostname.as_ref().unwrap_or(&it.name) == *name))
     }
 
-    /// Docker's name server also knows a container by the name that Compose gives it, and each name with that of the network.
+    /// The name server of a container that is not a service also has the names that `/etc/hosts` lacks.
     fn assign_container_names(&mut self) {
-        let Some(Project { name: project, .. }) = &self.project else { return };
-        let mut further = Vec::new();
+        let mut further = BTreeSet::new();
         for (node, service) in
             self.nodes().filter_map(|(node, _)| Some((node, self.service(node)?)))
         {
-            let (address, container) =
-                (self.network.address_of(node.0), format!("{project}-{}-1", service.name));
-            let names = [&service.name, &container].into_iter().chain(&service.aliases);
-            further.extend(names.map(|name| (format!("{name}.{project}_default"), address)));
-            further.extend(
-                self.ambiguous_hostname(node)
-                    .cloned()
-                    .into_iter()
-                    .chain([container])
-                    .map(|name| (name, address)),
-            );
+            let address = self.network.address_of(node.0);
+            let names = service.networks.iter().flat_map(|it| self.names_on(node, service, it));
+            let names = names.filter(|name| *name != self.network.hosts[node.index()]);
+            further.extend(names.map(|name| (name, address)));
         }
-        self.network.further_names = further;
-    }
-
-    /// Returns the names that a name server has for a node, starting with its host name.
-    pub(super) fn names_of(&self, node: NodeId) -> Vec<String> {
-        let GuestOptions { hosts, aliases, further_names, .. } = &self.network;
-        let address = self.network.address_of(node.0);
-        let others = aliases.iter().chain(further_names).filter(|(_, it)| *it == address);
-        [&hosts[node.index()]].into_iter().chain(others.map(|(name, _)| name)).cloned().collect()
+        further.retain(|record| !self.network.aliases.contains(record));
+        self.network.further_names = further.into_iter().collect();
     }
 
     /// Returns the network as a node finds it when it boots. The `/etc/hosts` of a service has no other service, as in
