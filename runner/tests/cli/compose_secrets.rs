@@ -20,7 +20,8 @@ fn leaking_project() -> Sandbox {
 }
 
 fn with_secret(sandbox: &Sandbox, arguments: &str) -> CommandOutput {
-    let output = sandbox.shell(&format!("DB_PASSWORD={VALUE} SIM_CACHE_DIR=cache $SIM {arguments}"));
+    let output =
+        sandbox.shell(&format!("DB_PASSWORD={VALUE} SIM_CACHE_DIR=cache $SIM {arguments}"));
     assert!(!output.out.contains(VALUE) && !output.err.contains(VALUE), "{}", output.out);
     output
 }
@@ -61,4 +62,36 @@ fn a_stored_run_is_refused_without_its_secret_under_ptrace() {
         assert!(error.contains("`DB_PASSWORD` is not set"), "{error}");
         assert!(error.contains("in the environment, or in `.env`"), "{error}");
     }
+}
+
+/// Sends the value of `A` to the second service.
+const SEND: &str = r#"
+#include <arpa/inet.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+int main(void) {
+    struct sockaddr_in to = { AF_INET, htons(9), { inet_addr("10.0.0.2") } };
+    char *text = getenv("A");
+    sendto(socket(AF_INET, SOCK_DGRAM, 0), text, strlen(text), 0, (struct sockaddr *)&to, sizeof to);
+    sleep(1);
+    return 1;
+}"#;
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn packets_and_the_names_of_files_are_masked_under_ptrace() {
+    let sandbox = &leaking_project();
+    let services = "services:
+  db: { image: tools, command: sleep 999, environment: { A: $DB_PASSWORD }, volumes: ['./$DB_PASSWORD:/check'] }
+  web: { image: tools, command: sleep 999 }";
+    sandbox.write("compose.yaml", services);
+    sandbox.write(VALUE, "send");
+    sandbox.write("send.c", SEND);
+    sandbox.shell("cc send.c -o images/tools/bin/send").assert_code(0);
+    with_secret(sandbox, &format!("run a.yaml {TEST}")).assert_code(1);
+    let saved = "results/a/failures/assertions-0.json";
+    let trace = with_secret(sandbox, &format!("replay {saved} --all")).assert_code(1).words();
+    assert!(trace.contains(r#"Datagram "${DB_PASSWORD}""#) && !trace.contains("differ"), "{trace}");
+    assert!(!sandbox.read(saved).contains(VALUE));
 }

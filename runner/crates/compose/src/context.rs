@@ -152,8 +152,14 @@ impl Context {
     /// Records that a key is not simulated, unless it has occurred before.
     pub(crate) fn ignore(&mut self, at: &Position, name: impl Into<String>) {
         let name = name.into();
-        if self.not_simulated.len() < MAX_IGNORED && self.not_simulated.iter().all(|it| it.name != name) {
-            self.not_simulated.push(IgnoredKey { name, place: at.line() });
+        if self.not_simulated.len() < MAX_IGNORED
+            && self.not_simulated.iter().all(|it| it.name != name)
+        {
+            self.not_simulated.push(IgnoredKey {
+                name,
+                file: at.file.to_path_buf(),
+                line: at.line(),
+            });
         }
     }
 
@@ -166,7 +172,13 @@ impl Context {
             }
             warnings.push(warning);
         }
-        Project { warnings, not_simulated: self.not_simulated, used_variables: self.used_variables, files: self.files, ..project }
+        Project {
+            warnings,
+            not_simulated: self.not_simulated,
+            used_variables: self.used_variables,
+            files: self.files,
+            ..project
+        }
     }
 }
 

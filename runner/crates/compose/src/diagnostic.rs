@@ -16,8 +16,10 @@ pub struct Diagnostic {
 pub struct IgnoredKey {
     /// The key in backticks, with a qualifier if only some of its values are affected.
     pub name: String,
-    /// Its first occurrence, as `file:line`.
-    pub place: String,
+    /// The file of its first occurrence.
+    pub file: std::path::PathBuf,
+    /// The line of that occurrence.
+    pub line: usize,
 }
 
 /// Suggests the name in `known` that is closest to `word`, or returns `fallback` if none is close.

@@ -13,7 +13,7 @@ use crate::Diagnostic;
 /// A byte offset in a file's decoded text.
 #[derive(Clone)]
 pub(crate) struct Position {
-    file: Rc<Path>,
+    pub(crate) file: Rc<Path>,
     /// The folder in which relative paths start.
     folder: Rc<Path>,
     /// The variables that an included file has in addition to those of the project.
@@ -48,16 +48,14 @@ impl Position {
         if path.as_os_str().is_empty() { ".".into() } else { path }
     }
 
-    /// Returns `file:line`.
-    pub(crate) fn line(&self) -> String {
-        let before = self.text.get(..self.offset).unwrap_or_default();
-        format!("{}:{}", self.file.display(), before.matches('\n').count() + 1)
+    pub(crate) fn line(&self) -> usize {
+        self.text.get(..self.offset).unwrap_or_default().matches('\n').count() + 1
     }
 
     pub(crate) fn diagnostic(&self, what: impl AsRef<str>, fix: impl Into<String>) -> Diagnostic {
         let before = self.text.get(..self.offset).unwrap_or_default();
         let column = before.chars().rev().take_while(|&c| c != '\n').count() + 1;
-        let what = format!("{}:{column}: {}", self.line(), what.as_ref());
+        let what = format!("{}:{}:{column}: {}", self.file.display(), self.line(), what.as_ref());
         Diagnostic { what, fix: fix.into() }
     }
 }

@@ -83,10 +83,15 @@ fn warnings_have_a_position_and_a_count_in_each_encoding() {
     let utf16 = |bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect::<Vec<_>>();
     for bytes in [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes), text.clone().into_bytes()] {
         let Project { warnings, not_simulated, .. } = read(bytes, &[]).unwrap();
-        assert!(warnings[0].what.ends_with(":2:59: the variable `NO` is not set, so it is empty (2 times)"), "{warnings:?}");
+        assert!(
+            warnings[0]
+                .what
+                .ends_with(":2:59: the variable `NO` is not set, so it is empty (2 times)"),
+            "{warnings:?}"
+        );
         let names = Vec::from_iter(not_simulated.iter().map(|it| &it.name));
         assert_eq!(names, ["`cpuset`", "`ports` other than TCP"]);
-        assert!(not_simulated[0].place.ends_with("compose.yaml:2"));
+        assert!(not_simulated[0].file.ends_with("compose.yaml") && not_simulated[0].line == 2);
     }
 }
 

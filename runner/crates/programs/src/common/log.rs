@@ -223,8 +223,12 @@ fn unsupported(line: &str) -> Option<&'static str> {
 
 /// Truncates a line of program output so that it is short enough to quote, and masks its secrets.
 pub(crate) fn clipped(line: &str) -> String {
+    truncated(&sim_text::secrets::masked(line))
+}
+
+/// Like [`clipped`], for a name that is compared with the scenario, and so must not depend on the environment.
+pub(crate) fn truncated(line: &str) -> String {
     const LONGEST: usize = 200;
-    let line = sim_text::secrets::masked(line);
     match line.char_indices().nth(LONGEST) {
         Some((end, _)) => format!("{}…", &line[..end]),
         None => line.into(),

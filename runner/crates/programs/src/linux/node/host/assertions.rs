@@ -9,7 +9,7 @@ use sim_probe::assertions::{AssertionKind, AssertionOutcome};
 use sim_text::intern::intern;
 
 use super::{ConfigError, Host, HostOutput};
-use crate::common::log::clipped;
+use crate::common::log::{clipped, truncated};
 use crate::common::reports::{Report, SdkAssertion, is_setup_complete};
 use crate::linux::node::plan::{SDK_CHANNEL, SDK_OUTPUT, TestCommand};
 
@@ -114,7 +114,8 @@ impl Host {
 
     /// Reports that the assertion called `name` has failed.
     pub(super) fn fail(&mut self, name: impl Into<String>, text: String) {
-        let [name, text] = [name.into(), text].map(|it| sim_text::secrets::masked(&it).into_owned());
+        let [name, text] =
+            [name.into(), text].map(|it| sim_text::secrets::masked(&it).into_owned());
         self.events.push(HostOutput::AssertionFailed(Evidence::anomaly(name, text)));
     }
 
@@ -133,7 +134,7 @@ impl Host {
     }
 
     fn point(&mut self, name: &str) -> Result<&'static str, String> {
-        let point = intern(&clipped(name));
+        let point = intern(&truncated(name));
         self.reported_points.insert(point);
         if self.reported_points.len() > MAX_POINTS {
             return Err(format!(

@@ -55,7 +55,10 @@ fn inspect(
     let environment =
         HostEnvironment { values: std::env::vars_os().collect(), required: required.into() };
     let mut inspection = Project::inspect(file, overrides, variables, &environment);
-    inspection.inherited.iter().for_each(|(name, value)| secrets::declare(name, value));
+    for (name, value) in &inspection.inherited {
+        // The files below a relative path are named without its dot.
+        secrets::declare(name, value.trim_start_matches("./"));
+    }
     for refusal in &mut inspection.refusals {
         refusal.what = secrets::masked(&refusal.what).into_owned();
     }
@@ -70,7 +73,8 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<(Project, Vec<String>)>,
     let error = |what, fix| ConfigError::new(NodeId(0), "compose", what, fix);
     let ambiguous = |text: String| ConfigError::from_message(NodeId(0), "compose", &text);
     let (file, overrides) = files.paths(&config.folders, &config.vars).map_err(ambiguous)?;
-    let Inspection { project, refusals, inherited, .. } = inspect(&file, &overrides, &config.vars, &config.from_environment);
+    let Inspection { project, refusals, inherited, .. } =
+        inspect(&file, &overrides, &config.vars, &config.from_environment);
     if let Some((first, others)) = refusals.split_first() {
         let others = others.iter().map(|it| format!("\nalso: {}; {}", it.what, it.fix));
         return Err(error(first.what.clone(), first.fix.clone() + &String::from_iter(others)));
@@ -83,7 +87,9 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<(Project, Vec<String>)>,
     };
     let missing =
         BTreeMap::from_iter(configs.iter().filter_map(image_of).filter(|it| it.1.is_missing));
-    let Some(first) = missing.values().next() else { return Ok(Some((project, inherited.into_keys().collect()))) };
+    let Some(first) = missing.values().next() else {
+        return Ok(Some((project, inherited.into_keys().collect())));
+    };
     let others = Vec::from_iter(missing.keys().skip(1).map(|name| format!("`{name}`")));
     let what = match others.is_empty() {
         true => first.what.clone(),
@@ -98,13 +104,13 @@ pub(super) fn read(configs: &[Config]) -> Result<Option<(Project, Vec<String>)>,
 
 /// Lists the keys that are not simulated in one sentence, if there are any. A file is only named if it is not the main one.
 pub(super) fn not_simulated(project: &Project) -> Option<String> {
-    let main = project.files.first()?.display().to_string();
-    let describe = |key: &IgnoredKey| match key.place.rsplit_once(':') {
-        Some((file, line)) if file == main => format!("{} (line {line})", key.name),
-        _ => format!("{} ({})", key.name, key.place),
+    let main = project.files.first()?;
+    let describe = |IgnoredKey { name, file, line, .. }: &IgnoredKey| match file == main {
+        true => format!("{name} (line {line})"),
+        false => format!("{name} ({}:{line})", file.display()),
     };
     let keys = Vec::from_iter(project.not_simulated.iter().map(describe)).join(", ");
-    (!keys.is_empty()).then(|| format!("not simulated in {main}: {keys}"))
+    (!keys.is_empty()).then(|| format!("not simulated in {}: {keys}", main.display()))
 }
 
 /// Returns the refusals of a project that consists of `files`, and the command that saves its images, if those are known. The
