@@ -24,9 +24,9 @@ fn the_command_that_saves_a_pinned_image_can_be_pasted() {
     let (_, command) = error.split_once("run this command:").expect(&error);
     assert!(command.contains(&format!("images/app_sha256_{hex}.tar app@sha256:{hex}")), "{error}");
     sandbox.shell(&format!("{DOCKER}{command}")).assert_code(0);
-    assert!(run().contains("no entrypoint"), "{}", run());
+    assert!(run().contains("give it a `command`"), "{}", run());
 
     // This is the name that the recipe for CI gives it.
     sandbox.shell(&format!("mv images/app_* images/app_1_sha256_{hex}.tar")).assert_code(0);
-    assert!(run().contains("no entrypoint"), "{}", run());
+    assert!(run().contains("give it a `command`"), "{}", run());
 }

@@ -25,7 +25,7 @@ const PROJECT: &str = "
 name: shop
 x-usual: &usual { image: tools, command: sleep 999 }
 services:
-  db: { <<: *usual, networks: { back: { aliases: [store, pool] } }, ports: ['81:80'] }
+  db: { <<: *usual, networks: { back: { aliases: [store, pool] } } }
   app: { <<: *usual, networks: { back: { aliases: [inner] }, front: }, links: ['db:sql'] }
   web: { <<: *usual, networks: { same: { aliases: [pool] } } }
   plain: *usual
@@ -58,13 +58,20 @@ fn services_only_see_each_other_on_a_shared_network_under_ptrace() {
     sandbox.write("knock.c", KNOCK);
     sandbox.shell("cc knock.c -o images/tools/bin/knock").assert_code(0);
     for (service, script) in [
-        ("app", "for n in db store sql db.shop_back shop-db-1; do is $n 10.0.0.1; done; is pool 10.0.0.3; knock 10.0.0.1; knock 10.0.0.3; unknown db.outer plain"),
-        ("web", "is app.outer 10.0.0.2; knock 10.0.0.2; unknown db inner sql plain; silent 1 4 5 6"),
+        (
+            "app",
+            "for n in db store sql db.shop_back shop-db-1; do is $n 10.0.0.1; done; \
+             is pool 10.0.0.3; knock 10.0.0.1; knock 10.0.0.3; unknown db.outer plain",
+        ),
+        (
+            "web",
+            "is app.outer 10.0.0.2; knock 10.0.0.2; unknown db inner sql plain; silent 1 4 5 6",
+        ),
         ("db", "is inner 10.0.0.2; is pool 10.0.0.1; unknown sql web; silent 3"),
         ("alone", "knock 127.0.0.1; unknown plain; silent 4"),
         ("old", "knock 10.0.0.7; unknown older; silent 4"),
     ] {
-        check(sandbox, service, script, (0, "publishes no port of a service whose networks"));
+        check(sandbox, service, script, (0, "PASSED"));
     }
     check(sandbox, "web", "is db 10.0.0.1", (1, "finally_a on web failed"));
 }

@@ -53,9 +53,9 @@ pub(crate) const SERVICE: Keys = Keys {
     prefix: "",
     read: "command configs container_name depends_on deploy device_cgroup_rules devices \
            entrypoint env_file environment expose extends extra_hosts gpus healthcheck hostname \
-           image init links networks ports privileged profiles provider read_only restart scale \
-           secrets stop_grace_period stop_signal tmpfs use_api_socket user volumes volumes_from \
-           working_dir network_mode",
+           image init links network_mode networks ports privileged profiles provider read_only \
+           restart scale secrets stop_grace_period stop_signal tmpfs use_api_socket user volumes \
+           volumes_from working_dir",
     ignored: "annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent \
               cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares \
               cpus cpuset credential_spec develop dns dns_opt dns_search domainname \

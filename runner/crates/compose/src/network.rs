@@ -32,7 +32,8 @@ impl Attachment {
             return Ok(Self::new(usual));
         };
         let is_external = network.get("external").is_some_and(|it| it.boolean() != Ok(false));
-        let name = network.get_text("name")?.or(network.get_text("external.name")?);
+        let name = network.get("name").or_else(|| network.get("external.name"));
+        let name = name.map(Item::text).transpose()?;
         let name = name.filter(|it| !it.is_empty()).or_else(|| is_external.then_some(key));
         let is_internal = network.get("internal").map_or(Ok(false), Item::boolean)?;
         Ok(Self { is_internal, ..Self::new(name.unwrap_or(&usual)) })
@@ -64,7 +65,9 @@ pub(crate) fn read(
         keys::ATTACHMENT.check(cx, &network)?;
         let aliases = network.get("aliases").map_or(Ok(Vec::new()), Item::texts)?;
         aliases.iter().for_each(|alias| service.add_alias(alias));
-        service.networks.push(Attachment { aliases, ..Attachment::to(root, project, &network.key)? });
+        service
+            .networks
+            .push(Attachment { aliases, ..Attachment::to(root, project, &network.key)? });
         let Some(item) = network.get("ipv4_address").filter(|item| item.text() != Ok("")) else {
             continue;
         };

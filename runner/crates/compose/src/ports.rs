@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use crate::Diagnostic;
 use crate::context::Context;
 use crate::definition::Definition;
 use crate::item::Item;
-use crate::Diagnostic;
 
 /// Returns the container's port for each port of the host.
 pub(crate) fn read(

@@ -9,7 +9,10 @@ use crate::document::{ParsedFile, not_a_compose_file};
 use crate::env_file::{self, Format};
 use crate::item::Item;
 use crate::source::{Decoding, Position, real_path};
-use crate::{Diagnostic, HostEnvironment, IgnoredKey, Service, Volume, dependencies, keys, loader, network, overrides, volumes};
+use crate::{
+    Diagnostic, HostEnvironment, IgnoredKey, Service, Volume, dependencies, keys, loader, network,
+    overrides, volumes,
+};
 
 /// The services of a compose file.
 #[derive(Clone, Debug, Default)]
@@ -56,7 +59,8 @@ impl Project {
     /// Returns the first reason why the project is invalid or cannot be simulated.
     pub fn read(file: &Path, variables: &BTreeMap<String, String>) -> Result<Self, Diagnostic> {
         let overrides = Self::implied_overrides(file, variables);
-        let Inspection { project, refusals, .. } = Self::inspect(file, &overrides, variables, &HostEnvironment::default());
+        let Inspection { project, refusals, .. } =
+            Self::inspect(file, &overrides, variables, &HostEnvironment::default());
         match refusals.into_iter().next() {
             Some(refusal) => Err(refusal),
             None => Ok(project.expect("only a refusal keeps a project from being read")),
@@ -122,7 +126,9 @@ fn read_project(
     read_variables(cx, &start)?;
     for name in cx.environment.required.clone() {
         if cx.variable(&name, &start)?.is_none() {
-            let what = format!("the variable `{name}` is not set, but the run needs it (`config.from_environment`)");
+            let what = format!(
+                "the variable `{name}` is not set, but the run needs it (`config.from_environment`)"
+            );
             cx.refuse_variable(&name, &start, what);
         }
     }

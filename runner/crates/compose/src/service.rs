@@ -7,8 +7,8 @@ use crate::context::Context;
 use crate::definition::Definition;
 use crate::item::Item;
 use crate::{
-    Attachment, Condition, Diagnostic, HealthCheck, Mount, RestartPolicy, command, environment, keys, network,
-    ports, refusals,
+    Attachment, Condition, Diagnostic, HealthCheck, Mount, RestartPolicy, command, environment,
+    keys, network, ports, refusals,
 };
 
 /// A container to run.

@@ -98,7 +98,8 @@ fn inherited(definition: &Definition, earlier: &[(&str, Claim)]) -> Result<Vec<C
 
 /// Returns the volumes, and sets the part of each mount that has storage.
 fn find_volumes(cx: &mut Context, claims: &mut [(&str, Claim)]) -> Result<Vec<Volume>, Diagnostic> {
-    let targets = claims.iter().map(|(service, claim)| (*service, claim.mount.target.clone().into()));
+    let targets =
+        claims.iter().map(|(service, claim)| (*service, claim.mount.target.clone().into()));
     let targets = Targets::from_iter(targets);
     let mut sorted: Vec<_> = claims
         .iter_mut()
@@ -147,36 +148,40 @@ fn has_nocopy(item: &Item) -> bool {
 type Targets<'a> = BTreeSet<(&'a str, PathBuf)>;
 
 /// Whether one mount can write what another shows. `group` is sorted by storage.
-fn is_shared(cx: &mut Context, group: &[(Storage, &str, &mut Claim)], targets: &Targets<'_>) -> bool {
-    let mut is_shared = false;
+fn is_shared<'a>(
+    cx: &mut Context,
+    group: &[(Storage, &'a str, &mut Claim)],
+    targets: &Targets<'a>,
+) -> bool {
     for (index, (outer, service, claim)) in group.iter().enumerate() {
         let inside = group[index + 1..].iter().take_while(|(inner, ..)| outer.contains(inner));
         for (inner, other_service, other) in inside {
-            if claim.mount.is_read_only && other.mount.is_read_only {
-                continue;
-            }
-            let path = inner.path.strip_prefix(&outer.path).expect("the outer one contains it");
-            is_shared |= service != other_service || {
-                // With `.:/app` and `./data:/app/data`, the second mount covers the only other way to its files.
-                let mut ways = path.ancestors().filter(|it| *it != Path::new(""));
+            // With `.:/app` and `./data:/app/data`, the second mount covers the only other way to its files.
+            let is_covered = || {
+                let path = inner.path.strip_prefix(&outer.path).expect("the outer one contains it");
+                let mut folders = path.ancestors().filter(|it| *it != Path::new(""));
                 let target = Path::new(&claim.mount.target);
-                !ways.any(|it| targets.contains(&(*service, target.join(it))))
+                folders.any(|it| targets.contains(&(*service, target.join(it))))
             };
+            let can_change = !claim.mount.is_read_only || !other.mount.is_read_only;
+            if can_change && (service != other_service || !is_covered()) {
+                report_unprotected(cx, group);
+                return true;
+            }
         }
     }
-    if is_shared {
-        report_unprotected(cx, group);
-    }
-    is_shared
+    false
 }
 
 /// A machine knows a shared file by its inode, so it cannot tell through which mount a program has opened it.
 fn report_unprotected(cx: &mut Context, group: &[(Storage, &str, &mut Claim)]) {
-    let with_mode = |is_read_only| group.iter().filter(move |it| it.2.mount.is_read_only == is_read_only);
+    let with_mode =
+        |is_read_only| group.iter().filter(move |it| it.2.mount.is_read_only == is_read_only);
     for (storage, service, claim) in with_mode(true) {
         let mut writable = with_mode(false).filter(|(_, owner, _)| owner == service);
         if writable.any(|(other, ..)| other.contains(storage) || storage.contains(other)) {
-            return cx.ignore(&claim.item.at, "`ro` on files that the service also mounts as writable");
+            return cx
+                .ignore(&claim.item.at, "`ro` on files that the service also mounts as writable");
         }
     }
 }

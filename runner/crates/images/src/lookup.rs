@@ -198,7 +198,9 @@ fn missing(name: &Name, folder: &Path, others: BTreeSet<String>) -> ImageError {
     let prepare =
         if folder.is_dir() { String::new() } else { format!("mkdir -p {} && ", quote(folder)) };
     let file = quote(&folder.join(name::conventional(name) + ".tar"));
-    let fix = format!("pull or build it, then run this command:\n$ {prepare}docker save -o {file} {name}");
+    let fix = format!(
+        "pull or build it, then run this command:\n$ {prepare}docker save -o {file} {name}"
+    );
     ImageError { what, fix, is_missing: true }
 }
 

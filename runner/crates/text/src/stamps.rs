@@ -27,8 +27,7 @@ pub fn is_results_folder(path: &Path) -> bool {
     }
     let has_only_results = |entries: fs::ReadDir| {
         let mut entries = entries.peekable();
-        entries.peek().is_some()
-            && entries.all(|entry| entry.is_ok_and(|it| is_output(&it.path())))
+        entries.peek().is_some() && entries.all(|entry| entry.is_ok_and(|it| is_output(&it.path())))
     };
     path.ends_with(FOLDER)
         || path.join(FOLDER).join(OWNER).exists()

@@ -20,7 +20,8 @@ fn the_keys_that_are_not_simulated_share_one_line_under_ptrace() {
         sandbox.sim(&["run", "a.yaml", test]).assert_code(0).words()
     };
     let text = report("ulimits: { nofile: 9 },\n    tmpfs: '/a:size=1m'");
-    let line = "not simulated in compose.yaml: `ulimits` (line 2), the mount option `size` (line 3)";
+    let line =
+        "not simulated in compose.yaml: `ulimits` (line 2), the mount option `size` (line 3)";
     assert!(text.contains(line), "{text}");
     assert!(!report("tmpfs: /a").contains("not simulated"));
 }

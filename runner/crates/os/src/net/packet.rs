@@ -118,7 +118,11 @@ impl fmt::Debug for Packet {
         }
         let bytes = self.bytes();
         if f.alternate() {
-            return write!(f, " \"{}\"", sim_text::secrets::masked(&bytes.escape_ascii().to_string()));
+            return write!(
+                f,
+                " \"{}\"",
+                sim_text::secrets::masked(&bytes.escape_ascii().to_string())
+            );
         }
         if let Some((line, body)) = http_parts(bytes) {
             write!(f, " {line:?}")?;

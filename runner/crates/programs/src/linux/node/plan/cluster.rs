@@ -113,7 +113,9 @@ impl<'a> ClusterLayout<'a> {
         let first = &self.configs[0];
         for (node, config) in self.nodes() {
             if config.compose != first.compose
-                || config.compose.is_some() && (&config.vars, &config.from_environment) != (&first.vars, &first.from_environment)
+                || config.compose.is_some()
+                    && (&config.vars, &config.from_environment)
+                        != (&first.vars, &first.from_environment)
             {
                 let what = "`compose` and its `vars` must be the same on all nodes";
                 return Err(ConfigError::new(
@@ -299,7 +301,7 @@ impl LaunchPlan {
                 .find_map(|it| it.setup_complete)
                 .unwrap_or(has_template),
             inputs: files.chain(layout.inherited.iter().map(|name| secrets::input(name))).collect(),
- has_secrets: !layout.inherited.is_empty(),
+            has_secrets: !layout.inherited.is_empty(),
         };
         let has_check = cluster.has_client
             || cluster.has_test_commands

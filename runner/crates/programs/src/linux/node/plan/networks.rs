@@ -60,7 +60,8 @@ impl ClusterLayout<'_> {
                 (Some(own), Some(other)) => {
                     let mut is_connected = false;
                     for (rank, mine) in (1..).zip(&own.networks) {
-                        for theirs in other.networks.iter().filter(|it| it.network == mine.network) {
+                        for theirs in other.networks.iter().filter(|it| it.network == mine.network)
+                        {
                             add(self.names_on(node, other, theirs), rank);
                             is_connected = true;
                         }
@@ -93,7 +94,8 @@ impl ClusterLayout<'_> {
             return Vec::new();
         }
         let written = [&service.name, &service.container_name].into_iter().chain(&service.hostname);
-        let names = Vec::from_iter(self.configured_names(node).chain(written.chain(&on.aliases).cloned()));
+        let names =
+            Vec::from_iter(self.configured_names(node).chain(written.chain(&on.aliases).cloned()));
         let qualified = Vec::from_iter(names.iter().map(|name| format!("{name}.{}", on.network)));
         [names, qualified].concat()
     }

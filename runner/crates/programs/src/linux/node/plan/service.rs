@@ -99,7 +99,8 @@ impl LaunchPlanBuilder<'_> {
 /// Returns the grace period of the service that a node runs, without building its plan.
 pub(in crate::linux) fn stop_grace_period(config: &Config) -> Option<Duration> {
     let (name, files) = config.service.as_ref().zip(config.compose.as_ref())?;
-    let project = files.inspect(&config.folders, &config.vars, &config.from_environment).ok()?.project?;
+    let project =
+        files.inspect(&config.folders, &config.vars, &config.from_environment).ok()?.project?;
     project.services.iter().find(|it| it.name == *name).map(grace_period_of)
 }
 
