@@ -11,6 +11,7 @@ mod journal;
 mod losses;
 mod model;
 mod tree;
+mod volume;
 mod writeback;
 
 use std::any::Any;
@@ -31,8 +32,10 @@ use self::losses::RequestHistory;
 pub use self::model::CrashModel;
 pub use self::tree::Snapshot;
 pub(crate) use self::tree::{Attributes, Body, Change, Entry, Parent, StoredInode};
+pub(crate) use self::volume::{Rollback, VolumeCache, VolumeSync};
 pub(crate) use self::writeback::FileEvent;
-use crate::InodeId;
+use crate::fs::WritableVolume;
+use crate::{InodeId, SharedVolume};
 
 pub(crate) const PAGE: usize = 4_096;
 
@@ -85,6 +88,8 @@ pub(crate) struct State {
     kernel_memory: Option<Box<dyn Any + Send>>,
     notes: Option<Box<dyn Any + Send>>,
     has_rotted: bool,
+    /// The shared volumes that a power cut of this machine can affect.
+    pub(crate) volumes: Vec<WritableVolume>,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -110,6 +115,7 @@ pub(crate) enum Request {
     },
     Event(InodeId, FileEvent),
     Sync(SyncRequest),
+    SyncVolume(SharedVolume, VolumeSync),
 }
 
 #[derive(Clone)]
@@ -129,7 +135,8 @@ impl Request {
             | Self::Copy(..)
             | Self::Release(_)
             | Self::Event(..)
-            | Self::Sync(_) => 0,
+            | Self::Sync(_)
+            | Self::SyncVolume(..) => 0,
         }
     }
 }
@@ -218,10 +225,21 @@ impl Disk {
         self.mount_point.is_some() && !self.state().is_attached
     }
 
+    /// Whether a fault can ever reach the disk.
+    pub(crate) const fn is_simulated(&self) -> bool {
+        self.mount_point.is_some()
+    }
+
     /// Whether a fault has corrupted a sector.
     #[must_use]
     pub fn has_rotted(&self) -> bool {
         self.state().has_rotted
+    }
+
+    /// Returns the disk as the engine sees it.
+    #[cfg(test)]
+    pub(crate) fn model(&self) -> &dyn FileSystemModel {
+        &*self.shared
     }
 
     pub(crate) fn state(&self) -> MutexGuard<'_, State> {
@@ -274,7 +292,12 @@ impl State {
         let is_next = self.queue.front().is_some_and(|next| next.operation == operation);
         if is_next && let Some(queued) = self.queue.pop_front() {
             self.queued_bytes -= queued.request.cost();
-            self.cache.execute(queued, completion);
+            match &queued.request {
+                Request::SyncVolume(volume, sync) => {
+                    volume.with_cache(|it| it.sync(sync, completion))
+                }
+                _ => self.cache.execute(queued, completion),
+            }
         }
         is_next
     }
@@ -341,6 +364,10 @@ impl FileSystemModel for SharedState {
     fn crash(&self, losses: &mut dyn Losses) {
         let mut state = self.lock();
         state.cache.crash(losses);
+        let State { volumes, cache, now, .. } = &mut *state;
+        for rollback in volumes.iter_mut().filter_map(|it| it.cut_power(*now, losses)) {
+            cache.lost_under = cache.lost_under.or(rollback.lost_under);
+        }
         state.power = Power::Off;
         state.is_overcommitted = false;
         state.shared_memory = Snapshot::default();

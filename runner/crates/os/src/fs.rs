@@ -29,6 +29,7 @@ pub use self::shared::SharedPages;
 pub use self::store::SyncScope;
 use self::store::Unsynced;
 use self::volumes::Volumes;
+pub(crate) use self::volumes::WritableVolume;
 pub use self::volumes::{SharedVolume, VolumeConflict, VolumeMount, VolumeUse, VolumeView};
 use crate::disk::{Attributes, Body, Request, Sequence};
 use crate::journal::EffectLog;
@@ -345,7 +346,7 @@ impl FileSystem {
         }
     }
 
-    /// Whether a file or directory belongs to a mount such as `/dev/shm` or to a shared volume, and so is never written to the disk.
+    /// Whether a file or directory belongs to a mount such as `/dev/shm` or to a shared volume, and so is never written to this disk.
     #[must_use]
     pub fn is_in_memory(&self, ino: InodeId) -> bool {
         matches!(self.inodes[&ino].location, Location::Memory | Location::Shared(_))
@@ -503,6 +504,7 @@ impl FileSystem {
         if inode.location == Location::Disk {
             self.submit(Request::Release(ino), None);
         }
+        self.release_shared_if_private(ino);
         self.inodes.remove(&ino);
     }
 

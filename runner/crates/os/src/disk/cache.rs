@@ -12,7 +12,7 @@ use super::losses::RequestHistory;
 use super::writeback::Writeback;
 use super::{
     CHANGE_OVERHEAD, Change, CrashModel, Entry, PAGE, Parent, Queued, Request, Sequence, Snapshot,
-    pages_of,
+    StoredInode, pages_of,
 };
 use crate::InodeId;
 
@@ -125,7 +125,17 @@ impl PageCache {
             Request::Change { change, date } => self.change(Pending { sequence, date, change }),
             Request::Event(ino, event) => self.note_event(ino, event),
             Request::Sync(sync) => self.sync(sequence, sync, completion),
+            Request::SyncVolume(..) => {}
         }
+    }
+
+    /// Adds an inode with these names, as if it had always been on the disk.
+    pub(super) fn adopt(&mut self, ino: InodeId, inode: &StoredInode, names: &[Entry]) {
+        for snapshot in [&mut self.visible, &mut self.durable] {
+            snapshot.inodes.insert(ino, inode.clone());
+            snapshot.entries.extend(names.iter().map(|name| (name.clone(), ino)));
+        }
+        (0..=names.len()).for_each(|_| self.retain(ino));
     }
 
     /// Releases the inodes that were only alive because a process had them open.

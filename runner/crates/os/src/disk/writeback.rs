@@ -114,6 +114,11 @@ impl Writeback {
         self.phases.get_or_insert(TimerPhases { commit, writeback });
     }
 
+    /// Lets the timers fire together with those of `other`, unless they are already running.
+    pub(super) fn share_timers(&mut self, other: &Self) {
+        self.phases = self.phases.or(other.phases);
+    }
+
     /// Notes that a commit may begin now. It does not wait for the transfers in flight, because the default option
     /// `dioread_nolock` gives them unwritten extents. Those read as zeros until a later transaction converts them.
     pub(super) fn begin_commit(&mut self) {

@@ -153,7 +153,7 @@ impl FileSystem {
     /// Moves an inode to the disk, if it is still in a container's image.
     pub(super) fn copy_up(&mut self, ino: InodeId) -> Result<()> {
         if ino.volume().is_some() && self.is_in_writable_mount(ino) {
-            return self.load_contents(ino);
+            return self.load_contents(ino).map(|()| self.adopt_shared(ino));
         }
         let inode = &self.inodes[&ino];
         let link = inode.links.first().filter(|_| inode.location == Location::Lower);

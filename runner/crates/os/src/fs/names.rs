@@ -222,6 +222,7 @@ impl FileSystem {
         self.attach(to.parent, &to.name, ino);
         to.ino.into_iter().for_each(|old| self.publish_removal(old, to.link()));
         self.store_name(ino, Some(from.link()), Some(to.link()))?;
+        to.ino.into_iter().for_each(|old| self.release_shared_if_unnamed(old));
         to.ino.into_iter().for_each(|old| self.free_if_unused(old));
         Ok(())
     }
@@ -254,6 +255,7 @@ impl FileSystem {
         if location == Location::Disk {
             self.submit(Request::Create(ino, self.inodes[&ino].to_stored()), None);
         }
+        self.submit_shared(ino, || Request::Create(ino, self.inodes[&ino].to_stored()));
         Ok(ino)
     }
 

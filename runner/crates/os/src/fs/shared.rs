@@ -63,7 +63,9 @@ impl FileSystem {
 
     /// Writes the changes in all mapped files back to the disk's cache.
     pub fn write_back_all(&mut self) -> Result<()> {
-        let stored = self.shared.keys().filter(|ino| self.stored_name(**ino).is_some());
+        let is_stored =
+            |ino: &&InodeId| ino.volume().is_some() || self.stored_name(**ino).is_some();
+        let stored = self.shared.keys().filter(is_stored);
         stored.copied().collect::<Vec<_>>().into_iter().try_for_each(|ino| self.write_back(ino))
     }
 

@@ -69,18 +69,19 @@ impl FileSystem {
         }
         match self.stored_name(change.ino()) {
             Some(name) => self.store(change, Some(operation(name))),
-            None => Ok(0),
+            None => self.store_shared(change).map(|()| 0),
         }
     }
 
     pub(super) fn store_attributes(&mut self, ino: InodeId) -> Result<()> {
         self.inode_mut(ino).attributes.changed = self.journal.date;
         self.publish(ino, || VolumeChange::Attributes(self.inodes[&ino].attributes.clone().into()));
-        if self.stored_name(ino).is_some() {
-            let attributes = Box::new(self.inodes[&ino].attributes.clone());
-            self.inode_mut(ino).unsynced.metadata =
-                self.store(Change::Attributes { ino, attributes }, None)?;
+        let change =
+            Change::Attributes { ino, attributes: self.inodes[&ino].attributes.clone().into() };
+        if self.stored_name(ino).is_none() {
+            return self.store_shared(change);
         }
+        self.inode_mut(ino).unsynced.metadata = self.store(change, None)?;
         Ok(())
     }
 
@@ -97,6 +98,9 @@ impl FileSystem {
         self.inode_mut(ino).attributes.changed = date;
         self.publish_name(ino, from, to);
         if self.inodes[&ino].location != Location::Disk {
+            let entry = |(parent, name): (_, &str)| Box::new((Parent::Stored(parent), name.into()));
+            self.store_shared(Change::Name { ino, from: from.map(entry), to: to.map(entry) })?;
+            self.release_shared_if_unnamed(ino);
             return Ok(());
         }
         let is_directory = self.directory(ino).is_ok();
@@ -119,7 +123,8 @@ impl FileSystem {
 
     /// Reports an event to the disk, if it matters to its model.
     pub(crate) fn store_event(&mut self, ino: InodeId, event: FileEvent) {
-        if self.model() != CrashModel::Ext4 || self.inodes[&ino].location != Location::Disk {
+        let is_on_disk = self.inodes[&ino].location == Location::Disk;
+        if self.model() != CrashModel::Ext4 || !is_on_disk && ino.volume().is_none() {
             return;
         }
         let is_emptied = &mut self.inode_mut(ino).unsynced.is_emptied;
@@ -129,7 +134,11 @@ impl FileSystem {
             FileEvent::Closed => *is_emptied = false,
             FileEvent::WrittenDirectly(_) | FileEvent::Replaces => {}
         }
-        self.submit(Request::Event(ino, event), None);
+        if is_on_disk {
+            self.submit(Request::Event(ino, event), None);
+        } else {
+            self.submit_shared(ino, || Request::Event(ino, event));
+        }
     }
 
     /// Stores a direct write that was in flight when its process was killed. Does nothing at any other time.
@@ -220,6 +229,9 @@ impl FileSystem {
 
     /// Requests a sync of a part of a file. A directory is always synced as a whole.
     pub fn sync_part(&mut self, ino: InodeId, scope: SyncScope) -> Result<()> {
+        if ino.volume().is_some() {
+            return self.sync_shared(ino, &scope);
+        }
         if self.is_in_memory(ino) {
             return Ok(());
         }
@@ -253,6 +265,7 @@ impl FileSystem {
             self.sync_file(ino, SyncScope::ALL);
         }
         self.commit_all();
+        self.sync_volumes();
         Ok(())
     }
 

@@ -2,17 +2,20 @@
 //!
 //! Each machine has a replica of the tree in memory, with the same inode numbers, and all replicas share the pages of the files.
 //! A machine appends its changes to the tree's [log], and applies those of the others before each of its steps. Only one machine
-//! runs at a time, so every call sees all earlier changes. Nothing reaches a disk, so no fault loses any.
+//! runs at a time, so every call sees all earlier changes. The volume has one page cache, which decides their
+//! [durability].
 //!
 //! Locks, sockets, pipes and mapped pages live in the kernel of one machine. If two machines use them at once, that is a
 //! [`VolumeConflict`], and the run must not continue.
 
+mod durability;
 mod log;
 mod replica;
 mod subscription;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub(crate) use self::durability::WritableVolume;
 pub(super) use self::log::VolumeChange;
 use self::subscription::{FIRST_NEW_NUMBER, Subscription};
 pub use self::subscription::{SharedVolume, VolumeUse};
@@ -147,6 +150,7 @@ impl FileSystem {
                 self.volumes.mount_points.entry(root).or_insert(point);
             }
         }
+        self.connect_volumes_to_disk(name, mounts);
         self.apply_shared_changes()
     }
 
@@ -254,5 +258,7 @@ impl FileSystem {
     }
 }
 
+#[cfg(test)]
+mod power_cut_tests;
 #[cfg(test)]
 mod tests;

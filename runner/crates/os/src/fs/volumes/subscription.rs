@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use super::log::{Log, Position, START, Subject, VolumeChange};
 use crate::InodeId;
+use crate::disk::VolumeCache;
 use crate::disk::encoding::{Reader, Writer};
 
 /// New inodes have numbers from this one on, and initial entries lower ones.
@@ -26,11 +27,15 @@ struct State {
     uses: BTreeMap<InodeId, BTreeSet<(usize, VolumeUse)>>,
     /// The inodes that have no name, and stay in the log until no machine uses them.
     orphans: BTreeSet<InodeId>,
+    cache: VolumeCache,
+    power_cuts: u64,
 }
 
 struct Subscriber {
     machine: String,
     position: Position,
+    /// Whether it can write the volume, and its container is running.
+    is_writer: bool,
 }
 
 /// A way in which a machine uses a file.
@@ -78,8 +83,43 @@ impl SharedVolume {
     pub(super) fn subscribe(&self, machine: &str) -> Subscription {
         let subscribers = &mut self.state().subscribers;
         let id = subscribers.last_key_value().map_or(0, |(id, _)| id + 1);
-        subscribers.insert(id, Subscriber { machine: machine.into(), position: START });
-        Subscription { volume: self.clone(), id }
+        subscribers
+            .insert(id, Subscriber { machine: machine.into(), position: START, is_writer: false });
+        Subscription { volume: self.clone(), id, name: None, can_write: false }
+    }
+
+    pub(crate) fn with_cache<R>(&self, access: impl FnOnce(&mut VolumeCache) -> R) -> R {
+        access(&mut self.state().cache)
+    }
+
+    /// Returns a running machine other than this one that can write the volume.
+    pub(super) fn other_writer(&self, machine: &str) -> Option<String> {
+        let state = self.state();
+        let other = state.subscribers.values().find(|it| it.is_writer && it.machine != machine);
+        other.map(|it| it.machine.clone())
+    }
+
+    /// Returns how often the volume has lost power.
+    pub(super) fn power_cuts(&self) -> u64 {
+        self.state().power_cuts
+    }
+
+    /// Publishes the effect of a power cut, after which the inodes that are `gone` have no name.
+    pub(super) fn roll_back(
+        &self,
+        changes: Vec<(InodeId, VolumeChange)>,
+        gone: impl Iterator<Item = InodeId>,
+    ) {
+        let mut state = self.state();
+        state.power_cuts += 1;
+        for (ino, change) in changes {
+            if let VolumeChange::Created(_) = change {
+                state.orphans.remove(&ino);
+            }
+            let author = state.log.end();
+            state.log.append(ino, change, author);
+        }
+        gone.for_each(|ino| state.note_orphan(ino));
     }
 
     /// Appends the changes to `bytes`, in a form that only this build may read.
@@ -112,6 +152,14 @@ impl State {
         log
     }
 
+    /// An initial entry stays, because any machine may have mounted it by itself.
+    fn note_orphan(&mut self, ino: InodeId) {
+        if !ino.is_initial_entry() {
+            self.orphans.insert(ino);
+            self.forget_if_unreachable(ino);
+        }
+    }
+
     fn forget_if_unreachable(&mut self, ino: InodeId) {
         if !self.uses.contains_key(&ino) && self.orphans.remove(&ino) {
             self.log.forget(ino);
@@ -121,8 +169,11 @@ impl State {
 
 /// The connection of one boot of a machine to a volume. Its uses of files end with it.
 pub(super) struct Subscription {
-    volume: SharedVolume,
+    pub(super) volume: SharedVolume,
     id: usize,
+    /// What the paths of the volume start with in traces.
+    pub(super) name: Option<String>,
+    pub(super) can_write: bool,
 }
 
 impl Subscription {
@@ -130,6 +181,12 @@ impl Subscription {
         let mut state = self.volume.state();
         state.created += 1;
         FIRST_NEW_NUMBER + state.created
+    }
+
+    pub(super) fn set_running(&self, is_running: bool) {
+        let subscribers = &mut self.volume.state().subscribers;
+        subscribers.get_mut(&self.id).expect("it is subscribed").is_writer =
+            is_running && self.can_write;
     }
 
     /// Whether other machines can have this inode.
@@ -159,13 +216,9 @@ impl Subscription {
         self.volume.state().log.remove(ino, Subject::Contents);
     }
 
-    /// Notes that an inode has lost its last name. An initial entry stays, because any machine may have mounted it by itself.
+    /// Notes that an inode has lost its last name.
     pub(super) fn note_orphan(&self, ino: InodeId) {
-        if !ino.is_initial_entry() {
-            let mut state = self.volume.state();
-            state.orphans.insert(ino);
-            state.forget_if_unreachable(ino);
-        }
+        self.volume.state().note_orphan(ino);
     }
 
     /// Returns the changes of other subscriptions since the last call.

@@ -13,11 +13,20 @@ const ROOT: InodeId = InodeId::ROOT;
 
 /// Boots a machine that has the volume's directory `source` at `/v`. The volume begins with the directory `/d`.
 fn boot(volume: &SharedVolume, source: &str, is_read_only: bool) -> FileSystem {
-    let settings =
-        FileSystemSettings { model: CrashModel::Ext4, stores_directories: true, is_limited: true };
+    let disk = Disk::with_files(None, Vec::new());
+    boot_on(volume, ("a machine", &disk, CrashModel::Ext4), source, is_read_only)
+}
+
+pub(super) fn boot_on(
+    volume: &SharedVolume,
+    (name, disk, model): (&str, &Disk, CrashModel),
+    source: &str,
+    is_read_only: bool,
+) -> FileSystem {
+    let settings = FileSystemSettings { model, stores_directories: true, is_limited: true };
     let mut fs = FileSystem::new(Arc::new(EmptyImage), settings);
     fs.install("v", BuiltinFsEntry::Directory).unwrap();
-    fs.mount_disk(&Disk::with_files(None, Vec::new())).unwrap();
+    fs.mount_disk(disk).unwrap();
     let directory = LayerEntry {
         number: 0,
         kind: LayerKind::Directory,
@@ -29,11 +38,11 @@ fn boot(volume: &SharedVolume, source: &str, is_read_only: bool) -> FileSystem {
     let view = VolumeView::new(volume, vec![("", &directory), ("/d", &directory)], String::new());
     let (target, source) = ("/v".into(), source.into());
     let mount = VolumeMount::Shared { target, volume: volume.number(), source, is_read_only };
-    fs.mount_volumes("a machine", &[view], &[mount]).unwrap();
+    fs.mount_volumes(name, &[view], &[mount]).unwrap();
     fs
 }
 
-fn create(fs: &mut FileSystem, path: &str) -> Result<InodeId> {
+pub(super) fn create(fs: &mut FileSystem, path: &str) -> Result<InodeId> {
     let flags = OpenFlags { write: true, ..OpenFlags::default() };
     fs.open(ROOT, path, OpenOptions { flags, create: Some(0o644), ..OpenOptions::default() })
 }

@@ -77,7 +77,7 @@ impl InitialVolumes {
         );
         if !shared.is_empty() {
             warnings.push(format!(
-                "storage that services share has no disk faults: {}",
+                "storage that services share is never full, wiped or corrupted: {}",
                 shared.join(", ")
             ));
         }
