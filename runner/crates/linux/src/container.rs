@@ -1,5 +1,6 @@
 //! Starts programs on a machine whose files come from a container's image.
 
+mod processes;
 mod root;
 mod tree;
 mod users;
@@ -81,6 +82,7 @@ impl Guest {
     /// Discards what a container keeps in memory, as its runtime does when the main program has ended.
     pub fn reset_container(&mut self) {
         if self.is_container() {
+            self.main_job = None;
             self.machine.fs().clear_memory();
             self.shared_memory.segments.clear();
             self.semaphores = Semaphores::default();

@@ -186,6 +186,8 @@ pub struct Guest {
     pub(crate) last_tid: Tid,
     /// The ID of the [init process](INIT).
     pub(crate) init: Tid,
+    /// The main program, if it is a child of that process.
+    pub(crate) main_job: Option<JobId>,
     pub(crate) listening_jobs: BTreeSet<JobId>,
     pub(crate) child_waits: BTreeMap<JobId, ChildWait>,
     /// The file of [`Self::watch_file`], until a program reads it.
@@ -277,6 +279,7 @@ impl Guest {
             threads: ThreadTable::default(),
             current: init,
             init,
+            main_job: None,
             listening_jobs: BTreeSet::new(),
             child_waits: BTreeMap::new(),
             unread_file: None,
@@ -289,15 +292,16 @@ impl Guest {
 
     /// Loads a program into a new process in its own session, without running it yet.
     pub fn spawn(&mut self, command: &Command) -> Result<JobId, Termination> {
-        self.last_tid += 1;
-        self.create_job(self.last_tid, command)?;
+        let pid = self.next_tid();
+        self.create_job(pid, command)?;
         self.load_job(command)
     }
 
     /// Like [`spawn`](Self::spawn), for the machine's main program, of which only one may run at a time.
     pub fn spawn_main(&mut self, command: &Command) -> Result<JobId, Termination> {
+        self.renew_process_ids();
         if !self.options.is_main_init {
-            return self.spawn(command);
+            return self.spawn(command).inspect(|job| self.main_job = Some(*job));
         }
         self.create_job(INIT, command)?;
         self.process.signals.is_init = true;
@@ -314,6 +318,7 @@ impl Guest {
 
     /// Creates the first process of a job, with an empty tracee, and makes it the current process.
     pub(crate) fn create_job(&mut self, pid: Tid, command: &Command) -> Result<(), Termination> {
+        self.forget_job(JobId(pid));
         self.switch_to(self.init);
         let streams =
             if command.is_server { DescriptorTable::of_server } else { DescriptorTable::standard };

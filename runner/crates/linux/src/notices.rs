@@ -91,6 +91,12 @@ impl Notices {
         }
     }
 
+    /// Discards the declined calls of an earlier job with this ID.
+    pub(crate) fn forget(&mut self, job: JobId) {
+        self.declined.retain(|(other, _)| *other != job.0);
+        self.suspects.remove(&job.0);
+    }
+
     pub(crate) fn push(&mut self, notice: Notice) {
         self.unreported.push(notice);
     }

@@ -59,8 +59,7 @@ impl Guest {
             StartKind::FirstOfNode
                 if command.executable.is_python && !self.boot_id.is_multiple_of(FRESH_ODDS) =>
             {
-                self.last_tid += 1;
-                (self.last_tid, None, HASH_SEED_BYTES, None)
+                (self.next_tid(), None, HASH_SEED_BYTES, None)
             }
             StartKind::Client { earlier_starts: number @ ..CLIENT_STARTS }
                 if command.executable.allows_prestart =>

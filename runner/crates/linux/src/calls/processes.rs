@@ -116,7 +116,7 @@ impl Guest {
         let has_zombie = self.zombies.values().any(|it| which.includes(it.pid, it.group));
         match signal {
             _ if targets.is_empty() && !has_zombie => fail(libc::ESRCH),
-            _ if targets == [self.init] => fail(libc::EPERM),
+            _ if targets == [self.init] => self.signal_init(signal),
             0 => Ok(0),
             1..=64 => {
                 // Only a process outside a container can force a signal on its process 1; see pid_namespaces(7).

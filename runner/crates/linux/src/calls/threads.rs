@@ -52,8 +52,8 @@ impl Guest {
         if self.threads.len() >= MAX_THREADS {
             return Err(Termination::Failed("it exceeded the limit of 1,000 threads".into()).into());
         }
-        self.last_tid += 1;
-        let (tid, parent) = (self.last_tid, self.thread());
+        let tid = self.next_tid();
+        let parent = self.thread();
         let pid = if kind == THREAD_FLAGS { parent.pid } else { tid };
         let mut child = Thread::new(pid, parent.registers, parent.name.clone());
         child.extended = self.tracee.extended_state()?;
