@@ -2,7 +2,12 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+mod health_checks;
+mod hooks;
 mod life_cycle;
+mod reboots;
+mod restart_policies;
+mod shared_volumes;
 
 use super::containers::{CRASH, expect, project};
 use super::sandbox::Sandbox;
@@ -31,13 +36,13 @@ fn script(service: &str, name: &str, text: &str) -> String {
 #[ignore = "needs ptrace"]
 fn a_shared_volume_starts_with_the_image_and_survives_a_power_cut_under_ptrace() {
     let sandbox = &two_services("volumes: ['v:/etc/app']", "volumes: ['v:/media:ro']");
-    let write = script("db", "first_write", "cd /etc/app; echo new >>a; mv b d; rm c");
+    let write = script("db", "first_write", "cd /etc/app; echo new >>a; mv b d; rm c; sync");
     let read = script(
         "web",
         "finally_read",
         r#"cd /media; test "$(echo * $(cat a))" = "a d old new"; if touch e; then exit 1; fi"#,
     );
-    expect(sandbox, &[CRASH, &write, &read], 0, "share has no disk faults: `v`");
+    expect(sandbox, &[CRASH, &write, &read], 0, "never full, wiped or corrupted: `v`");
     expect(sandbox, &[CRASH, &read], 1, "finally_read on web failed");
 }
 
@@ -161,7 +166,7 @@ fn a_table_needs_a_message_between_its_nodes_under_ptrace() {
 #[ignore = "needs ptrace"]
 fn the_first_start_is_reused_until_a_file_changes_under_ptrace() {
     let sandbox = &two_services(
-        "command: sh /start, stop_signal: SIGQUIT, volumes: ['v:/v', './start:/start']",
+        "command: sh /start, stop_signal: SIGQUIT, stop_grace_period: 30s, volumes: ['v:/v', './start:/start']",
         "volumes: ['v:/v'], depends_on: [db]",
     );
     let start = |word| {

@@ -161,7 +161,7 @@ fn a_service_must_recover_under_ptrace() {
         ("true", "no", 0, "PASSED"),
         ("sleep 999", "no", 1, "FAILED: still_works"),
         ("exit 0", "no", 1, "FAILED: stays_up"),
-        ("exit 1", "always", 1, "FAILED: still_works"),
+        ("exit 1", "always", 1, "FAILED: stays_up"),
         ("rm /used; exit 1", "always", 0, "PASSED"),
     ] {
         let keys = format!(

@@ -53,16 +53,16 @@ pub(crate) const SERVICE: Keys = Keys {
     prefix: "",
     read: "command configs container_name depends_on deploy device_cgroup_rules devices \
            entrypoint env_file environment expose extends extra_hosts gpus healthcheck hostname \
-           image init links network_mode networks ports privileged profiles provider read_only \
-           restart scale secrets stop_grace_period stop_signal tmpfs use_api_socket user volumes \
-           volumes_from working_dir",
+           image init links network_mode networks ports post_start pre_stop privileged profiles \
+           provider read_only restart scale secrets stop_grace_period stop_signal tmpfs \
+           use_api_socket user volumes volumes_from working_dir",
     ignored: "annotations attach blkio_config build cap_add cap_drop cgroup cgroup_parent \
               cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares \
               cpus cpuset credential_spec develop dns dns_opt dns_search domainname \
               external_links group_add ipc isolation label_file labels logging mac_address \
               mem_limit mem_reservation mem_swappiness memswap_limit models \
-              oom_kill_disable oom_score_adj pid pids_limit platform post_start pre_start \
-              pre_stop pull_policy pull_refresh_after runtime security_opt shm_size stdin_open \
+              oom_kill_disable oom_score_adj pid pids_limit platform pre_start \
+              pull_policy pull_refresh_after runtime security_opt shm_size stdin_open \
               storage_opt sysctls tty ulimits userns_mode uts",
 };
 pub(crate) const INCLUDE: Keys =
@@ -77,6 +77,8 @@ pub(crate) const HEALTH_CHECK: Keys = Keys {
     read: "disable interval retries start_interval start_period test timeout",
     ignored: "",
 };
+pub(crate) const HOOK: Keys =
+    Keys { prefix: "", read: "command environment user working_dir", ignored: "privileged" };
 pub(crate) const DEPLOY: Keys = Keys {
     prefix: "deploy.",
     read: "replicas restart_policy",

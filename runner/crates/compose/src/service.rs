@@ -55,6 +55,10 @@ pub struct Service {
     pub stop_signal: Option<String>,
     /// How long it may take to obey that signal.
     pub stop_grace_period: Option<std::time::Duration>,
+    /// What Compose runs in it after starting it.
+    pub post_start: Vec<crate::Hook>,
+    /// What Compose runs in it before stopping it.
+    pub pre_stop: Vec<crate::Hook>,
     /// Whether Compose builds its image.
     pub is_built: bool,
     /// Changes to the image's health check.
@@ -102,6 +106,8 @@ impl Service {
                 .get("stop_grace_period")
                 .map(crate::health::duration)
                 .transpose()?,
+            post_start: crate::hooks::read(cx, definition, "post_start")?,
+            pre_stop: crate::hooks::read(cx, definition, "pre_stop")?,
             is_built,
             health_check: HealthCheck::read(cx, definition)?,
             restart: RestartPolicy::read(cx, definition)?,

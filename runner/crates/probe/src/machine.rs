@@ -27,6 +27,7 @@ pub const POLL_INTERVAL: Duration = Duration::from_millis(250);
 pub struct RunLink {
     report: Rc<RefCell<MachineReport>>,
     orders: Rc<Cell<Orders>>,
+    faults: Rc<Cell<FaultActivity>>,
     stalls: Rc<RefCell<RunStalls>>,
     load: Rc<RefCell<TestLoad>>,
 }
@@ -38,6 +39,7 @@ impl RunLink {
         Self {
             report: supervision.of_machine(),
             orders: supervision.of_run(),
+            faults: supervision.of_run(),
             stalls: supervision.of_run(),
             load: supervision.of_run(),
         }
@@ -83,6 +85,22 @@ impl RunLink {
         self.orders.set(orders);
     }
 
+    /// Returns what is known about the faults of the run.
+    #[must_use]
+    pub fn faults(&self) -> FaultActivity {
+        self.faults.get()
+    }
+
+    /// Records that a fault or an operator's action has begun, has ended, or is still having an effect.
+    pub fn note_fault(&self) {
+        self.faults.update(|it| FaultActivity { changes: it.changes + 1, ..it });
+    }
+
+    /// Records whether any fault is in force. Only the runner calls this.
+    pub fn set_fault_active(&self, is_active: bool) {
+        self.faults.update(|it| FaultActivity { is_active, ..it });
+    }
+
     /// Records that a program has missed a deadline. Returns whether its node should now stop the run with `failure`.
     #[must_use]
     pub fn enforce_deadline(&self, failure: FailureKind) -> bool {
@@ -105,6 +123,18 @@ pub struct Orders {
     pub ignores_deadlines: bool,
     /// For how long a smoke test that fails is repeated in the final check.
     pub smoke_limit: Duration,
+    /// The limit of the ending, unless the run has no ending.
+    pub ending_limit: Option<Duration>,
+}
+
+/// What the machines of a run know about its faults. It holds no times, because each machine has its own clock.
+#[non_exhaustive]
+#[derive(Clone, Copy, Default, Debug)]
+pub struct FaultActivity {
+    /// Grows whenever a fault or an action begins or ends.
+    pub changes: u64,
+    /// Whether a fault is in force.
+    pub is_active: bool,
 }
 
 /// How far a run has got.
@@ -115,7 +145,7 @@ pub enum Stage {
     Scheduled,
     /// The ending has begun, so no more test commands are drawn.
     Ending,
-    /// All faults have ended, and each service must show again that it is healthy.
+    /// All faults have ended, and each service must have passed a health check that began after them.
     Recovery,
     /// Every node is ready, so the final test command can run.
     FinalCheck,
@@ -153,6 +183,8 @@ pub struct MachineReport {
     pub unresolved_names: BTreeMap<String, Option<String>>,
     /// The latest delay of a restart policy that backs off.
     pub restart_delay: Duration,
+    /// The longest time between two health checks, or zero if there are none.
+    pub health_interval: Duration,
     /// Whether the check of a crash test asked for the workload's output, and found none.
     pub has_check_without_input: bool,
     /// The deadline of an unfinished check that may be waiting for another node. The machine does not enforce it.

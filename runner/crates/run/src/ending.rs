@@ -420,10 +420,15 @@ impl<'a> Ending<'a> {
         // A service may take at least twice as long to recover as its first start took.
         let first_start = self.machines.final_check().map(|it| it.first_start).unwrap_or_default();
         let start = self.prober.run.now();
+        let is_waiting = |node: &NodeId| {
+            matches!(self.prober.run.node(*node).readiness, Some(Readiness::Waiting(_)))
+        };
+        let intervals = self.machines.health_intervals(nodes.iter().copied().filter(is_waiting));
         let earliest = start.saturating_add(first_start + first_start);
         loop {
             let before = self.prober.run.now();
-            let (symptom, now) = (self.await_readiness_once(nodes)?, self.prober.run.now());
+            let symptom = self.await_readiness_once(nodes, intervals)?;
+            let now = self.prober.run.now();
             // A service cannot recover while its restart policy makes it wait, so that time does not count.
             let has_waited = before >= start.saturating_add(self.machines.restart_delays());
             if symptom.is_none() || now >= earliest && has_waited || now == before {
@@ -433,11 +438,15 @@ impl<'a> Ending<'a> {
         }
     }
 
-    fn await_readiness_once(&mut self, nodes: &[NodeId]) -> Result<Option<Symptom>, Stopped> {
+    fn await_readiness_once(
+        &mut self,
+        nodes: &[NodeId],
+        extra_time: Duration,
+    ) -> Result<Option<Symptom>, Stopped> {
         let mut waiting = nodes.to_vec();
         waiting.retain(|node| !self.rule.ignored.contains(node));
         let mut symptom = None;
-        self.prober.wait_until(|run| {
+        self.prober.wait_longer(extra_time, |run| {
             symptom = None;
             waiting.retain(|&node| {
                 let Some(Readiness::Waiting(state)) = run.node(node).readiness else {

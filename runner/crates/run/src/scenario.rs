@@ -4,6 +4,7 @@ mod description;
 mod evidence_rule;
 pub mod expectations;
 mod exploration;
+mod fault_watch;
 pub mod fault_windows;
 pub(crate) mod hidden;
 pub(crate) mod machines;

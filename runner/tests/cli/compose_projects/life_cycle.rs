@@ -3,7 +3,7 @@
 use super::{Sandbox, expect, project, script, two_services};
 
 /// These tests expect the effects of their faults, so they would fail in a control run.
-const NEEDS_FAULTS: &str = "config.control_runs=none";
+pub(super) const NEEDS_FAULTS: &str = "config.control_runs=none";
 
 /// Creates a project in which `db` is an echo server, and `web` has these keys.
 fn with_server(web: &str) -> Sandbox {
@@ -14,7 +14,7 @@ fn with_server(web: &str) -> Sandbox {
 }
 
 /// Returns the override for a final command on `web`, which compares the words of a file with `expected`.
-fn has_words(file: &str, expected: &str) -> String {
+pub(super) fn has_words(file: &str, expected: &str) -> String {
     script("web", "finally_read", &format!(r#"test "$(echo $(cat {file}))" = "{expected}""#))
 }
 
@@ -212,7 +212,7 @@ volumes: {{ v: {{}} }}"
 fn a_completed_job_only_runs_again_after_a_power_cut_of_all_under_ptrace() {
     let sandbox = &project("");
     let text = "services:
-          job: { image: tools, command: sh -c 'echo ran >>/v/log', volumes: ['v:/v'] }
+          job: { image: tools, command: sh -c 'echo ran >>/v/log; sync', volumes: ['v:/v'] }
           web: { image: tools, command: sleep 999, volumes: ['v:/v'] }
           app:
             image: tools
@@ -220,7 +220,9 @@ fn a_completed_job_only_runs_again_after_a_power_cut_of_all_under_ptrace() {
             depends_on: { job: { condition: service_completed_successfully } }
 volumes: { v: {} }";
     sandbox.write("compose.yaml", text);
-    for (nodes, log) in [("job,app", "ran ran"), ("app,job", "ran ran"), ("job", "ran")] {
+    for (nodes, log) in
+        [("job,app", "ran ran"), ("app,job", "ran ran"), ("app", "ran ran"), ("job", "ran")]
+    {
         let fault = format!("faults=[{{ crash: '{nodes}', at: 1s, until: 2s }}]");
         let check = has_words("/v/log", log);
         expect(sandbox, &[NEEDS_FAULTS, &check, &fault], 0, "PASSED");

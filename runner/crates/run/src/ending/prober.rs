@@ -338,9 +338,18 @@ impl<'a> Prober<'a> {
     /// Continues the run until a condition holds, or the limit and a timeout have passed.
     pub(crate) fn wait_until(
         &mut self,
+        condition: impl FnMut(&dyn Continuation) -> bool,
+    ) -> Result<(), Stopped> {
+        self.wait_longer(Duration::ZERO, condition)
+    }
+
+    /// Like [`wait_until`](Self::wait_until), with a limit that is longer by `extra_time`.
+    pub(crate) fn wait_longer(
+        &mut self,
+        extra_time: Duration,
         mut condition: impl FnMut(&dyn Continuation) -> bool,
     ) -> Result<(), Stopped> {
-        let deadline = self.run.now().saturating_add(self.patience());
+        let deadline = self.run.now().saturating_add(self.patience()).saturating_add(extra_time);
         while !condition(self.run) && self.run.now() < deadline {
             self.pause(self.ticks(1))?;
         }

@@ -105,6 +105,12 @@ impl Machines {
         self.reports().fold(Duration::ZERO, |sum, (_, it)| sum.saturating_add(it.restart_delay))
     }
 
+    /// Returns how long the health checks of these nodes can delay the proof of a recovery. Each may only start after another.
+    pub(crate) fn health_intervals(&self, nodes: impl Iterator<Item = NodeId>) -> Duration {
+        let intervals = nodes.filter_map(|node| Some(self.report(node)?.health_interval));
+        intervals.fold(Duration::ZERO, Duration::saturating_add)
+    }
+
     /// Whether there are servers that only other programs test, all of which had finished before `time`.
     pub(crate) fn were_servers_untested_from(&self, time: Time) -> bool {
         let (servers, tests): (Vec<_>, Vec<_>) =

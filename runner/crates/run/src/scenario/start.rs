@@ -3,15 +3,17 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use sim_core::Time;
 use sim_core::internal::decide::SharedDecider;
 use sim_core::internal::engine::{RunInputs, Simulator};
 use sim_core::internal::events::Observer;
 use sim_core::internal::schedule::DecisionSchedule;
+use sim_core::{NodeId, Time};
+use sim_probe::machine::RunLink;
 use sim_scenario::PlannedAction;
 use sim_scenario::ending::EndingRules;
 
 use super::RunnableScenario;
+use super::fault_watch::FaultWatch;
 use crate::choices::chained::chained;
 use crate::choices::variation::RunVariation;
 use crate::process::{panics, watch};
@@ -43,10 +45,7 @@ impl RunSetup {
     }
 
     pub(crate) fn add_observer(&mut self, observer: Box<dyn Observer>) {
-        self.observer = Some(match self.observer.take() {
-            Some(earlier) => Box::new(vec![earlier, observer]),
-            None => observer,
-        });
+        self.observer = Some(joined(self.observer.take(), observer));
     }
 
     /// Takes the random decisions from `recording`, if there is one.
@@ -60,6 +59,13 @@ impl RunSetup {
         self.schedule = scenario.schedule_with(&variation.chosen);
         self.inputs.plan.reseeds.clone_from(&variation.reseeds);
         self.cutoff = variation.until.unwrap_or(Time::MAX);
+    }
+}
+
+fn joined(earlier: Option<Box<dyn Observer>>, observer: Box<dyn Observer>) -> Box<dyn Observer> {
+    match earlier {
+        Some(earlier) => Box::new(vec![earlier, observer]),
+        None => observer,
     }
 }
 
@@ -100,7 +106,16 @@ impl RunnableScenario {
             {
                 load.rests.clone_from(&timing.rests);
             }
-            if let Some(observer) = setup.observer {
+            let mut observer = setup.observer;
+            if self.scenario.kind().is_linux()
+                && let Some(run) = simulation.continuation()
+                && let Some(supervision) = run.supervision(NodeId(0))
+            {
+                let link = RunLink::of(&supervision);
+                link.order(|orders| orders.ending_limit = setup.ending.as_ref().map(|it| it.limit));
+                observer = Some(joined(observer, Box::new(FaultWatch::new(link))));
+            }
+            if let Some(observer) = observer {
                 simulation.follow(observer);
             }
             drive(&mut **simulation, attached)

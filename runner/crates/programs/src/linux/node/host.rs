@@ -11,6 +11,8 @@ mod disk_errors;
 mod effects;
 mod exits;
 mod freezing;
+mod health;
+mod hooks;
 mod interface;
 mod interruptions;
 mod life_cycle;
@@ -19,6 +21,7 @@ mod moments;
 mod progress;
 mod project;
 mod readiness;
+mod recovery;
 mod service;
 mod shared;
 mod stalls;
@@ -45,6 +48,7 @@ use self::freezing::FreezeState;
 pub(super) use self::interface::{HostInput, HostOutput};
 use self::logs::LogLine;
 use self::progress::Progress;
+use self::recovery::SeenFaults;
 use self::service::{ServiceHistory, ServiceState};
 pub(super) use self::shared::SharedHost;
 use self::test_commands::MachineTests;
@@ -75,9 +79,10 @@ const WRITING: &str = "writing";
 
 /// The number of the device through which the lines of actions bypass the server's log and the disk.
 const ACTION_CHANNEL: u8 = SDK_CHANNEL + 1;
-/// The output of the health check has the next number, and each running test command one of the remaining ones.
+/// The output of the health check and of a hook have the next numbers, and each running test command one of the remaining ones.
 const HEALTH_CHANNEL: u8 = ACTION_CHANNEL + 1;
-const TEST_CHANNELS: u8 = HEALTH_CHANNEL + 1;
+const HOOK_CHANNEL: u8 = HEALTH_CHANNEL + 1;
+const TEST_CHANNELS: u8 = HOOK_CHANNEL + 1;
 
 /// The stage that the server has reached in its life cycle.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -166,6 +171,7 @@ pub(super) struct Host {
     /// Whether the server has logged its `done` line since it last started.
     is_done: bool,
     service: ServiceState,
+    faults: SeenFaults,
     tests: MachineTests,
     pending_syncs: u32,
     disk_errors: DiskErrors,
@@ -209,6 +215,7 @@ impl Host {
             progress: Progress::default(),
             is_done: false,
             service: ServiceState::default(),
+            faults: SeenFaults::default(),
             tests: MachineTests::default(),
             pending_syncs: 0,
             disk_errors: DiskErrors::default(),
@@ -260,7 +267,8 @@ impl Host {
         wall: Time,
         input: HostInput,
     ) -> Result<Vec<HostOutput>, ConfigError> {
-        let was_node_paused = self.take_thaw() || self.was_paused(now);
+        let has_thawed = self.take_thaw();
+        let was_node_paused = has_thawed || self.was_paused(now);
         self.progress.was_paused = was_node_paused || self.now < self.actions.paused_until;
         if was_node_paused {
             self.excuse_pause_of_shutdown(now);
@@ -269,6 +277,11 @@ impl Host {
         self.excuse_delays_of_giving_up(now);
         self.now = now;
         self.guest.set_clocks(now, wall.saturating_add(self.plan.date_offset));
+        self.look_at_faults(now);
+        if has_thawed {
+            self.resume_health_checks(now);
+            self.excuse_pause_of_hooks(now);
+        }
         let result = self.advance(now, input);
         let events = std::mem::take(&mut self.events);
         // A program often exits right after a failed assertion, which must not turn the violation into an error.
@@ -336,10 +349,12 @@ impl Host {
         }
     }
 
-    /// Returns the channel of a job's output, if it is a health check or a test command.
+    /// Returns the channel of a job's output, if it is a health check, a hook or a test command.
     fn channel_of(&self, job: JobId) -> Option<u8> {
-        if self.service.check == Some(job) {
+        if self.service.health.job() == Some(job) {
             Some(HEALTH_CHANNEL)
+        } else if self.service.hooks.job() == Some(job) {
+            Some(HOOK_CHANNEL)
         } else {
             self.tests.channel_of(job)
         }
@@ -360,9 +375,9 @@ impl Host {
         [
             self.guest.deadline(),
             restart,
-            self.actions.deadline(),
+            self.actions.deadline().filter(|_| self.service.hooks.deadline().is_none()),
             self.crash_test.deadline(),
-            self.service.deadline,
+            self.service.next_step(),
             self.tests.deadline(),
         ]
         .into_iter()
@@ -423,7 +438,7 @@ impl Host {
                 self.begin_action(now, run)?;
             }
             HostInput::Test(test) => self.start_test(test)?,
-            HostInput::Stop => self.stop(),
+            HostInput::Stop => self.stop()?,
             HostInput::SyncAll => self.sync_all()?,
             HostInput::Timer if matches!(self.phase, ServerPhase::RestartsAt(at) if at <= now) => {
                 self.start_server()?
@@ -511,7 +526,7 @@ impl Host {
         match job {
             Some(job) if self.plan.service.is_some() => {
                 self.phase = ServerPhase::Starting(job);
-                self.on_service_start(self.now);
+                self.on_service_start(self.now)?;
             }
             Some(job) if self.plan.ready.is_some() => self.phase = ServerPhase::Starting(job),
             job => self.become_ready(job),
@@ -524,20 +539,22 @@ impl Host {
         self.events.extend(server.map(|_| HostOutput::Reached(READY)));
     }
 
-    fn stop(&mut self) {
+    fn stop(&mut self) -> Result<(), ConfigError> {
         if let Some(client) = self.client.take() {
             self.guest.kill_job(client);
         }
         self.cancel_health_check();
+        self.service.deadline = None;
         self.phase = match self.phase.job() {
             Some(server) => {
                 // `forbid` does not apply to the shutdown of an installation.
                 self.report_cut_off_line();
-                self.guest.ask_to_stop(server, self.plan.stop_signal);
+                self.begin_stop(server)?;
                 ServerPhase::Stopping
             }
             None => ServerPhase::Stopped,
         };
+        Ok(())
     }
 
     fn reach_if_declared(&mut self, point: &'static str) {

@@ -4,7 +4,8 @@
 //! a `setup` request one after another. Then the servers are shut down. The result depends only on the
 //! configs and the host's files, so it is the same for every seed, thread and shard.
 //!
-//! A compose project is only installed with `config.reuse_first_start`. Its services then start in the order of their dependencies.
+//! A compose project is only installed with `config.reuse_first_start`. Its services then start in the order of their dependencies,
+//! and stop in the reverse order.
 
 mod cache;
 mod monitor;
@@ -31,7 +32,7 @@ use self::monitor::InstallationMonitor;
 pub(super) use self::monitor::cpu_limit;
 use super::host::{Host, HostInput, HostOutput, ServerPhase};
 use super::ideal_network::IdealNetwork;
-use super::start_order::{START_LIMIT, StartOrder};
+use super::start_order::{StartOrder, StopOrder, start_limit};
 use super::{ConfigError, LaunchPlan};
 use crate::common::log::clipped;
 use crate::common::pause_list::PauseList;
@@ -42,18 +43,18 @@ use crate::workloads::message::Request;
 const READY_LIMIT: Duration = Duration::from_secs(50);
 /// The simulated time that is reserved for shutting them down.
 const STOP_LIMIT: Duration = Duration::from_secs(10);
-/// The same for a project, unless a service has a longer grace period. Waiting for one that ignores its signal costs little.
+/// The same for a project, unless the grace periods of its services add up to more.
 const PROJECT_STOP_LIMIT: Duration = Duration::from_secs(60);
 
 fn stop_limit(plan: &LaunchPlan) -> Duration {
-    let grace = plan.cluster.longest_grace_period.map_or(Duration::ZERO, |it| RETRY + it);
+    let grace = RETRY + plan.cluster.stop_time;
     if plan.cluster.reuses_first_start { PROJECT_STOP_LIMIT.max(grace) } else { STOP_LIMIT }
 }
 
 /// Returns the total simulated time allowed for the installation of a node's cluster.
 pub(super) fn time_limit(plan: &LaunchPlan) -> Duration {
     let ready =
-        if plan.cluster.reuses_first_start { START_LIMIT + READY_LIMIT } else { READY_LIMIT };
+        if plan.cluster.reuses_first_start { start_limit(plan) + READY_LIMIT } else { READY_LIMIT };
     ready + stop_limit(plan)
 }
 
@@ -240,6 +241,8 @@ fn without_run_settings(config: &Config) -> Config {
 struct ClusterInstaller {
     hosts: Vec<Host>,
     order: StartOrder,
+    /// Set once the shutdown has begun.
+    stop_order: Option<StopOrder>,
     network: IdealNetwork,
     /// The reply to the current `setup` request.
     reply: Option<Request>,
@@ -277,6 +280,7 @@ impl ClusterInstaller {
         Ok(Self {
             hosts,
             order: StartOrder::new(plans.len()),
+            stop_order: None,
             network: IdealNetwork::default(),
             reply: None,
             probes,
@@ -307,7 +311,7 @@ impl ClusterInstaller {
         self.start_servers();
         if self.hosts[0].plan.cluster.is_project {
             self.hosts.iter_mut().for_each(|host| host.is_starting_up = true);
-            self.run_until(Time::ZERO + START_LIMIT, |it| {
+            self.run_until(Time::ZERO + start_limit(&self.hosts[0].plan), |it| {
                 StartOrder::are_ready(&Vec::from_iter(&it.hosts))
             })?;
             let hosts = Vec::from_iter(&self.hosts);
@@ -322,14 +326,15 @@ impl ClusterInstaller {
         }
         let plan = self.hosts[0].plan.clone();
         let clients_end = Time::ZERO + (time_limit(&plan) - stop_limit(&plan));
-        for node in nodes.clone() {
+        for node in nodes {
             if self.hosts[node].plan.client.is_some() {
                 self.set_up_client(node, clients_end)?;
             }
         }
         // Give the replicas time to catch up, and then stop the servers. A server that ignores `SIGTERM` is killed when
         // the time limit expires.
-        nodes.for_each(|node| self.network.send(node, RETRY, HostInput::Stop));
+        self.stop_order = Some(StopOrder::new(self.hosts.len()));
+        self.stop_servers(RETRY);
         let end = self.network.now + stop_limit(&plan);
         self.run_until(end, |it| it.hosts.iter().all(|host| host.phase == ServerPhase::Stopped))?;
         for host in self.hosts.iter().filter(|host| host.phase != ServerPhase::Stopped) {
@@ -342,6 +347,21 @@ impl ClusterInstaller {
     fn start_servers(&mut self) {
         for node in self.order.take_startable(&Vec::from_iter(&self.hosts)) {
             self.network.send(node, Duration::ZERO, HostInput::SetUp);
+        }
+    }
+
+    fn has_stopped_service(&self) -> bool {
+        let is_stopped =
+            |it: &Host| matches!(it.phase, ServerPhase::Stopping | ServerPhase::Stopped);
+        self.stop_order.is_some()
+            && self.hosts.iter().any(|it| it.plan.service.is_some() && is_stopped(it))
+    }
+
+    /// Stops the servers on which no running one depends, if the shutdown has begun.
+    fn stop_servers(&mut self, delay: Duration) {
+        let nodes = self.stop_order.as_mut().map(|it| it.take_stoppable(&self.hosts));
+        for node in nodes.unwrap_or_default() {
+            self.network.send(node, delay, HostInput::Stop);
         }
     }
 
@@ -401,6 +421,10 @@ impl ClusterInstaller {
                     HostOutput::AssertionFailed(evidence) => {
                         return Err(self.hosts[node].failed_installation(evidence));
                     }
+                    // While it waits for its turn, a service can lose another that it uses without depending on it.
+                    HostOutput::Exited(_) if self.has_stopped_service() => {
+                        self.network.send(node, Duration::ZERO, HostInput::Stop);
+                    }
                     HostOutput::Exited(report) => {
                         return Err(exited(&self.hosts[node].plan, report));
                     }
@@ -408,6 +432,7 @@ impl ClusterInstaller {
                 }
             }
             self.start_servers();
+            self.stop_servers(Duration::ZERO);
             self.monitor.after_step(node, &self.hosts, self.network.now)?;
         }
         Ok(())

@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use sim_compose::Condition;
-use sim_core::NodeId;
+use sim_core::{Duration, NodeId};
 
 use super::LaunchPlan;
 use super::plan::ServicePlan;
@@ -23,6 +23,8 @@ struct Members {
     addresses: Vec<Ipv4Addr>,
     /// Counts the changes of names and addresses.
     version: u64,
+    /// Set from a power cut of all services until the first of them boots.
+    is_power_off: bool,
 }
 
 struct Member {
@@ -32,6 +34,9 @@ struct Member {
     has_completed: bool,
     /// Set from a power cut of all services until this one has started again.
     is_awaiting_start: bool,
+    /// These two are from the last status, and so outlast the machine.
+    is_restarted_by_daemon: bool,
+    restart_delay: Duration,
 }
 
 /// What a machine that is up says about its service.
@@ -40,6 +45,12 @@ pub(super) struct ServiceStatus {
     pub(super) is_running: bool,
     pub(super) is_ready: bool,
     pub(super) has_completed: bool,
+    /// Whether its `post_start` hooks have yet to succeed.
+    pub(super) awaits_hooks: bool,
+    /// Whether the daemon would start it again if the power failed now.
+    pub(super) is_restarted_by_daemon: bool,
+    /// The latest delay of its restart policy.
+    pub(super) restart_delay: Duration,
     /// Completes a sentence about a service that is not ready. It is only set while another may be waiting for it.
     pub(super) obstacle: Option<String>,
 }
@@ -68,7 +79,9 @@ impl Member {
     fn meets(&self, condition: Condition) -> bool {
         match condition {
             _ if self.has_completed => true,
-            Condition::Started => !self.is_awaiting_start,
+            _ if self.is_awaiting_start => false,
+            _ if self.status.as_ref().is_some_and(|it| it.awaits_hooks) => false,
+            Condition::Started => true,
             Condition::Healthy => self.status.as_ref().is_some_and(|it| it.is_ready),
             Condition::Completed => false,
         }
@@ -84,7 +97,8 @@ impl ProjectState {
 
     /// Records that a machine has booted. `plans` are those of all nodes, which an upgrade may have changed.
     pub(super) fn on_boot(&self, node: NodeId, plans: &[Arc<LaunchPlan>]) {
-        let Members { by_node, addresses, version } = &mut *self.0.borrow_mut();
+        let Members { by_node, addresses, version, is_power_off } = &mut *self.0.borrow_mut();
+        *is_power_off = false;
         for (index, plan) in plans.iter().enumerate() {
             let plan = plan.clone();
             if !addresses.contains(&plan.address()) {
@@ -97,6 +111,8 @@ impl ProjectState {
                     status: None,
                     has_completed: false,
                     is_awaiting_start: false,
+                    is_restarted_by_daemon: false,
+                    restart_delay: Duration::ZERO,
                 }),
             }
         }
@@ -108,24 +124,48 @@ impl ProjectState {
         let Members { by_node, version, .. } = &mut *self.0.borrow_mut();
         let member = &mut by_node[node.index()];
         let had_names = member.has_names();
-        member.has_completed = status.has_completed;
         member.is_awaiting_start &= !status.is_running;
+        // Until then, the state at the power cut decides how the service starts.
+        if !member.is_awaiting_start {
+            member.has_completed = status.has_completed;
+            member.is_restarted_by_daemon = status.is_restarted_by_daemon;
+        }
+        member.restart_delay = status.restart_delay;
         member.status = Some(status);
         *version += u64::from(member.has_names() != had_names);
     }
 
     /// Records that a machine was killed, or has lost power.
     pub(super) fn on_end(&self, node: NodeId, is_power_cut: bool) {
-        let Members { by_node, version, .. } = &mut *self.0.borrow_mut();
+        let Members { by_node, version, is_power_off, .. } = &mut *self.0.borrow_mut();
         by_node[node.index()].status = None;
         *version += 1;
-        if is_power_cut && by_node.iter().all(|it| it.status.is_none() || !it.is_under_test()) {
-            for member in by_node.iter_mut().filter(|it| it.status.is_none()) {
-                // `docker compose up` starts every container that is not running, including a job that has completed.
+        let is_down = |it: &Member| it.status.is_none() || it.is_awaiting_start;
+        if is_power_cut && by_node.iter().all(|it| is_down(it) || !it.is_under_test()) {
+            *is_power_off = true;
+            // `docker compose up` starts every container that is not running. A completed job has nothing that a fault could
+            // stop, so it does not matter whether the fault has named it.
+            for member in by_node.iter_mut().filter(|it| it.status.is_none() || it.has_completed) {
                 (member.is_awaiting_start, member.has_completed) =
                     (member.plan.service.is_some(), false);
             }
         }
+    }
+
+    /// Whether the power has returned after a cut of all services, and this one has yet to start.
+    pub(super) fn is_due_to_start(&self, node: NodeId) -> bool {
+        self.is_awaiting_start(node) && !self.0.borrow().is_power_off
+    }
+
+    /// Whether a service that has gone down is started by the daemon, and not by Compose.
+    pub(super) fn is_restarted_by_daemon(&self, node: NodeId) -> bool {
+        self.0.borrow().by_node[node.index()].is_restarted_by_daemon
+    }
+
+    /// Returns how long restart policies can delay a recovery. Each service may only succeed once another has.
+    pub(super) fn restart_delays(&self) -> Duration {
+        let members = self.0.borrow();
+        members.by_node.iter().fold(Duration::ZERO, |sum, it| sum + it.restart_delay)
     }
 
     /// Whether a service has yet to start after a power cut of all services.
@@ -139,12 +179,28 @@ impl ProjectState {
     }
 
     /// Returns the dependency for which a service must wait, as in `startService` of Compose's
-    /// `pkg/compose/convergence.go`. A service that returns on its own waits for nothing.
+    /// `pkg/compose/convergence.go`. The daemon knows nothing of `depends_on`, so a service that it restarts waits for nothing;
+    /// see `restore` in Moby's `daemon/daemon.go`.
     pub(super) fn unmet_dependency(&self, node: NodeId) -> Option<NodeId> {
         let members = &self.0.borrow().by_node;
-        let member = Some(&members[node.index()]).filter(|it| it.is_awaiting_start)?;
-        let mut dependencies = member.plan.service.iter().flat_map(|it| &it.dependencies);
-        dependencies.find(|(other, it)| !members[other.index()].meets(*it)).map(|(other, _)| *other)
+        let member = &members[node.index()];
+        if !member.is_awaiting_start || member.is_restarted_by_daemon {
+            return None;
+        }
+        let (mut awaited, mut next) = (vec![node], 0);
+        while let Some(member) = awaited.get(next).map(|it| &members[it.index()]) {
+            next += 1;
+            for &(other, condition) in member.plan.service.iter().flat_map(|it| &it.dependencies) {
+                if !members[other.index()].meets(condition) {
+                    return Some(other);
+                }
+                // Compose waits for the dependencies of a service even if the daemon has started it already.
+                if members[other.index()].is_restarted_by_daemon && !awaited.contains(&other) {
+                    awaited.push(other);
+                }
+            }
+        }
+        None
     }
 
     /// Names a service that is awaited, and says what is wrong with it.

@@ -20,7 +20,7 @@ use sim_text::inputs;
 use super::host::{Host, HostInput, HostOutput, SharedHost};
 use super::ideal_network::IdealNetwork;
 use super::installation::cpu_limit;
-use super::start_order::{START_LIMIT, StartOrder};
+use super::start_order::{StartOrder, start_limit};
 use super::test_run::TestRun;
 use super::test_schedule::TestSchedule;
 use super::{ConfigError, LaunchPlan};
@@ -94,7 +94,7 @@ impl Startup<'_> {
         let shared = || tests.lock().unwrap_or_else(PoisonError::into_inner);
         self.hosts.iter_mut().for_each(|host| host.join_tests(&tests));
         self.start_servers();
-        if !self.run_for(START_LIMIT, |it| StartOrder::are_ready(&it.hosts))? {
+        if !self.run_for(start_limit(&self.plans[0]), |it| StartOrder::are_ready(&it.hosts))? {
             return Err(self.plans[0].failed_service(&self.order.obstacle(&self.hosts)));
         }
         self.request_final_check();

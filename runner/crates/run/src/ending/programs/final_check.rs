@@ -1,4 +1,4 @@
-//! The last part of an ending, in which containers repeat their health checks and a final test command runs.
+//! The last part of an ending, in which containers show that they are healthy and a final test command runs.
 
 use sim_probe::machine::{POLL_INTERVAL, Stage};
 

@@ -13,7 +13,6 @@ use sim_linux::{JobId, Termination};
 use super::assertions::warn_unless_reached;
 use super::{ConfigError, Host, HostOutput, ServerPhase, cannot_run, damage};
 use crate::common::log::LogExcerpt;
-use crate::linux::config::StopSignal;
 use crate::linux::node::plan::Work;
 use crate::maelstrom::published::ROLES;
 use crate::workloads::message::Request;
@@ -90,6 +89,7 @@ impl Host {
         let text = format!("every attempt at `{}` failed or did not finish", run.name);
         warn(Warning::new(run.name, text).with_kind(WarningKind::AttemptedPoint));
         let config = &action.config;
+        self.link.note_fault();
         match (self.phase.job(), config.pause) {
             (_, None) if config.restart.is_none() => return self.work(now, run),
             // An action that has waited for a paused node can still arrive in a control run.
@@ -107,6 +107,7 @@ impl Host {
                 let length = pause.draw(&mut run.draw);
                 self.guest.pause(server, now + length);
                 self.actions.paused_until = self.actions.paused_until.max(now + length);
+                self.resume_health_checks(now);
                 self.on_action_log(format!("the server is paused for {length}"));
                 self.answer(&run, Ok(()));
             }
@@ -118,10 +119,14 @@ impl Host {
             (Some(server), None) => {
                 self.note_interruption();
                 self.actions.has_stopped_server = true;
-                self.guest.ask_to_stop(
-                    server,
-                    config.signal.map_or(plan.stop_signal, StopSignal::number),
-                );
+                // With a signal of its own, the action stands for `docker kill`, which runs no hook.
+                match config.signal {
+                    Some(signal) => {
+                        self.cancel_hooks();
+                        self.send_stop_signal(server, signal.number());
+                    }
+                    None => self.begin_stop(server)?,
+                }
                 self.phase = ServerPhase::Stopping;
                 let grace = config.shutdown_grace(plan.stop_grace_period());
                 // A program that is the test must shut down in time, which it cannot do during a pause.
@@ -151,6 +156,13 @@ impl Host {
         }
     }
 
+    /// The time of a `pre_stop` hook does not count towards the grace period.
+    pub(super) fn begin_grace_again(&mut self) {
+        if let Some(shutdown) = &mut self.actions.shutdown {
+            shutdown.kill_at = self.now + shutdown.grace;
+        }
+    }
+
     pub(super) fn kill_if_overdue(&mut self, now: Time) -> Result<(), ConfigError> {
         if let Some((job, _)) = self.actions.blocking_script.filter(|(_, kill_at)| *kill_at <= now)
         {
@@ -165,7 +177,8 @@ impl Host {
             self.on_action_log(text);
             self.finish(now, run, Err((FAILED, failure)));
         }
-        let Some(shutdown) = self.actions.shutdown.as_ref().filter(|it| it.kill_at <= now) else {
+        let is_overdue = |it: &&Shutdown| it.kill_at <= now && !self.service.hooks.is_running();
+        let Some(shutdown) = self.actions.shutdown.as_ref().filter(is_overdue) else {
             return Ok(());
         };
         let (server, name, grace) = (shutdown.server, shutdown.run.name, shutdown.grace);
@@ -280,6 +293,7 @@ impl Host {
     }
 
     fn answer(&mut self, run: &ActionRun, result: Result<(), (u32, String)>) {
+        self.link.note_fault();
         let reply = match result {
             Ok(()) => {
                 self.events.push(HostOutput::Reached(run.name));

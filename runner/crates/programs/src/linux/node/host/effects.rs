@@ -3,7 +3,7 @@
 use sim_linux::Notice;
 use sim_os::Effect;
 
-use super::{ACTION_CHANNEL, ConfigError, HEALTH_CHANNEL, Host, HostOutput, SYNCING};
+use super::{ACTION_CHANNEL, ConfigError, HEALTH_CHANNEL, HOOK_CHANNEL, Host, HostOutput, SYNCING};
 use crate::common::notices::warn_of;
 use crate::linux::node::plan::{SDK_CHANNEL, SDK_OUTPUT};
 
@@ -22,7 +22,8 @@ impl Host {
             Effect::ServerLog(line) => self.on_server_log(&line),
             Effect::Channel(SDK_CHANNEL, line) => self.on_sdk_line(&line)?,
             Effect::Channel(ACTION_CHANNEL, line) => self.on_action_log(line),
-            Effect::Channel(HEALTH_CHANNEL, line) => self.service.check_log.add(&line),
+            Effect::Channel(HEALTH_CHANNEL, line) => self.service.health.log.add(&line),
+            Effect::Channel(HOOK_CHANNEL, line) => self.on_hook_output(line),
             Effect::Channel(channel, line) => self.on_test_output(channel, line),
             Effect::Log(line) => self.on_client_log(line),
             // Antithesis's SDK for Python announces its output file on standard output, and adds an empty line.

@@ -6,7 +6,9 @@ use sim_core::report::ReasonKind;
 use sim_core::{Duration, Time};
 use sim_linux::{JobExit, JobId, Leftover, Termination};
 
-use super::{ConfigError, HEALTH_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase};
+use super::{
+    ConfigError, HEALTH_CHANNEL, HOOK_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase,
+};
 use crate::linux::config::StopSignal;
 use crate::linux::node::plan::installation_advice;
 
@@ -16,6 +18,8 @@ const CHILDREN_LIMIT: Duration = Duration::from_secs(1);
 impl Host {
     /// Handles an exit of the server that its config provides for. Returns `false` if it is a failure.
     fn accept_exit(&mut self, now: Time, exit: &JobExit) -> Result<bool, ConfigError> {
+        self.cancel_health_check();
+        self.interrupt_post_start()?;
         self.guest.reset_container();
         let has_finished = self.is_done && exit.status == Termination::Exited(0);
         // The child may have hung, or may have been about to log a line.
@@ -65,9 +69,10 @@ impl Host {
     ) -> Result<(), ConfigError> {
         match self.channel_of(exit.job) {
             Some(HEALTH_CHANNEL) => {
-                self.service.check_log.add(&format!("({})", exit.end));
+                self.service.health.log.add(&format!("({})", exit.end));
                 return self.on_health_result(now, exit.status == Termination::Exited(0));
             }
+            Some(HOOK_CHANNEL) => return self.on_hook_exit(&exit.end),
             Some(channel) => return self.on_test_exit(channel, &exit.end, stack),
             None if self.phase.job() == Some(exit.job) && self.accept_exit(now, &exit)? => {
                 return Ok(());
@@ -115,7 +120,10 @@ impl Host {
                 };
                 return Err(self.plan.error("setup", what, &fix));
             }
-            ServerPhase::Stopping if self.is_installing => self.phase = ServerPhase::Stopped,
+            ServerPhase::Stopping if self.is_installing => {
+                self.cancel_hooks();
+                self.phase = ServerPhase::Stopped;
+            }
             _ if matches!(end, Termination::Unsupported(_)) => {
                 let what = format!("the server on {host} ended: {end}{log}");
                 return Err(self.plan.error(
@@ -158,7 +166,15 @@ impl Host {
             _ => {
                 let policy = self.plan.service.as_ref().map(|service| service.restart);
                 let policy = policy.filter(|_| !self.is_starting_up && !end.is_crash());
-                let hint = if matches!(policy, Some(RestartPolicy::OnFailure(Some(_))))
+                let unexcused = self.why_not_excused(now).filter(|_| {
+                    policy.is_some_and(|it| it != RestartPolicy::Never)
+                        && end != Termination::Exited(0)
+                });
+                let hint = if let Some(why) = unexcused {
+                    &format!(
+                        "\na `restart` policy only excuses a failure that a fault can explain, but {why}"
+                    )
+                } else if matches!(policy, Some(RestartPolicy::OnFailure(Some(_))))
                     && end != Termination::Exited(0)
                 {
                     "\nits `restart` policy has no attempts left"

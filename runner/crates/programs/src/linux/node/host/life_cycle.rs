@@ -1,9 +1,11 @@
 //! Starts and stops a container as Docker does.
 
+use sim_compose::RestartPolicy;
 use sim_core::{Duration, NodeId, Time};
+use sim_linux::JobId;
 use sim_probe::machine::POLL_INTERVAL;
 
-use super::{ConfigError, Host, HostInput};
+use super::{ConfigError, Host, HostInput, ServerPhase};
 
 const FIRST_DELAY: Duration = Duration::from_millis(100);
 const LONGEST_DELAY: Duration = Duration::from_secs(60);
@@ -50,9 +52,60 @@ impl Host {
     pub(super) fn end_container(&mut self) {
         if self.is_container() {
             self.cancel_health_check();
+            self.service.deadline = None;
+            self.cancel_hooks();
+            self.expect_post_start();
             self.kill_tests_in_container();
             self.guest.reset_container();
             self.service.backoff = RestartBackoff::default();
+        }
+    }
+
+    /// Whether the daemon would start the container after a reboot. `restore` in Moby's `daemon/daemon.go` gives one that was
+    /// running the exit code 255, and then asks its policy.
+    pub(super) fn is_restarted_by_daemon(&self) -> bool {
+        match self.plan.service.as_ref().map(|it| it.restart) {
+            None | Some(RestartPolicy::Never) => false,
+            Some(RestartPolicy::OnFailure(limit)) => {
+                !self.has_completed() && limit.is_none_or(|it| self.service.backoff.attempts < it)
+            }
+            Some(RestartPolicy::Always) => true,
+        }
+    }
+
+    /// Starts a completed job again after a power cut of all services that has spared its machine.
+    pub(super) fn repeat_job_if_due(&mut self, now: Time) -> Result<(), ConfigError> {
+        let Some(project) = &self.service.project else { return Ok(()) };
+        if !self.has_completed() || !project.state.is_due_to_start(self.plan.node()) {
+            return Ok(());
+        }
+        if !project.state.is_restarted_by_daemon(self.plan.node()) {
+            self.expect_post_start();
+        }
+        self.supervisor().service.has_completed = false;
+        (self.phase, self.service.backoff) = (ServerPhase::Stopped, RestartBackoff::default());
+        self.accept(now, HostInput::Start)
+    }
+
+    /// Sends the stop signal, with which the grace period begins.
+    pub(super) fn send_stop_signal(&mut self, server: JobId, signal: i32) {
+        self.guest.ask_to_stop(server, signal);
+        if self.is_installing {
+            self.service.kill_at = self.plan.stop_grace_period().map(|it| (server, self.now + it));
+        }
+    }
+
+    /// Kills a service that has outlasted its grace period at the end of the first start.
+    pub(super) fn kill_after_grace_period(&mut self, now: Time) {
+        if let Some((server, _)) = self.service.kill_at.take_if(|(_, at)| *at <= now)
+            && self.phase == ServerPhase::Stopping
+        {
+            self.report_log(
+                "sim",
+                "the server has not stopped within its `stop_grace_period`, and is killed",
+            );
+            self.guest.kill_job(server);
+            self.phase = ServerPhase::Stopped;
         }
     }
 

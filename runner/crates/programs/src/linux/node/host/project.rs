@@ -50,6 +50,9 @@ impl Host {
             let addresses = plans.iter().map(|plan| plan.address()).collect();
             self.service.project =
                 Some(ProjectView { state: state.clone(), addresses, version: None });
+            if !state.is_restarted_by_daemon(self.plan.node()) {
+                self.expect_post_start();
+            }
         }
     }
 
@@ -70,14 +73,21 @@ impl Host {
     /// Tells the project about this service, and the machine about the others.
     pub(super) fn update_project(&mut self) {
         let Some(state) = self.service.project.as_ref().map(|it| it.state.clone()) else { return };
-        let is_ready = self.is_ready();
+        let (is_ready, awaits_hooks) = (self.is_ready(), self.awaits_post_start());
+        let restart_delay = self.link.report().restart_delay;
         let status = ServiceStatus {
             is_running: self.is_container_running(),
             is_ready,
             has_completed: self.has_completed(),
-            obstacle: (!is_ready && state.is_starting()).then(|| self.why_service_waits()),
+            awaits_hooks,
+            is_restarted_by_daemon: self.is_restarted_by_daemon(),
+            restart_delay,
+            obstacle: ((!is_ready || awaits_hooks) && state.is_starting())
+                .then(|| self.why_service_waits()),
         };
+        let is_running = status.is_running;
         state.publish(self.plan.node(), status);
+        self.guest.machine().fs().set_running(is_running);
         if let Some(project) = &mut self.service.project
             && project.version != Some(state.version())
         {

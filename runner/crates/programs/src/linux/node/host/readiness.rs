@@ -7,6 +7,11 @@ use super::{CrashTestPhase, Host, ServerPhase};
 
 impl Host {
     pub(in crate::linux::node) const fn is_ready(&self) -> bool {
+        self.is_up() && !self.service.hooks.is_running()
+    }
+
+    /// Whether the machine is ready, apart from a hook that may still be running.
+    pub(super) const fn is_up(&self) -> bool {
         matches!(self.phase, ServerPhase::Ready(_)) || self.service.is_periodic
     }
 
@@ -31,7 +36,7 @@ impl Host {
             ServerPhase::Starting(_) if self.plan.ready.is_some() => {
                 waiting("has not logged its `ready` line")
             }
-            _ if !self.is_ready() && self.plan.service.is_some() => {
+            _ if !self.is_ready() && self.plan.service.is_some() || self.awaits_health_check() => {
                 waiting(&self.why_service_waits())
             }
             _ if !self.is_ready() => waiting("has a server that exited or deadlocked"),

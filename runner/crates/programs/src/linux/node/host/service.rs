@@ -7,21 +7,16 @@ use sim_core::{Duration, Time};
 use sim_linux::{JobExit, JobId, Termination};
 use sim_probe::machine::Stage;
 
+use super::health::HealthState;
+use super::hooks::HookState;
 use super::life_cycle::{PostponedStart, RestartBackoff, TIME_TO_STAY_UP};
 use super::project::ProjectView;
-use super::{ConfigError, HEALTH_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase};
-use crate::common::log::LogExcerpt;
+use super::{ConfigError, Host, HostOutput, RESTART_DELAY, ServerPhase};
 use crate::linux::EXITED;
-use crate::linux::node::plan::HealthCheck;
+use crate::linux::node::plan::ServicePlan;
 
 /// A service without a health check that does not listen within this time is taken to be a worker, and counts as ready.
 const TIME_TO_LISTEN: Duration = Duration::from_secs(5);
-
-/// After the start-up, a health check only tells `sim` when to go on, so it need not wait for a long interval.
-const LONGEST_INTERVAL: Duration = Duration::from_secs(1);
-
-/// The same for the start-up, whose length is limited.
-const LONGEST_FIRST_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Restarting a service for this long leaves the others half of the ending to recover.
 const LONGEST_DOUBTFUL_DELAY: Duration = Duration::from_secs(30);
@@ -41,14 +36,15 @@ pub(super) struct ServiceHistory {
 /// The state of a service since its machine started.
 #[derive(Default)]
 pub(super) struct ServiceState {
-    started: Time,
+    pub(super) started: Time,
     /// Why the service last failed, if it has.
     failure: Option<Termination>,
-    /// When to start a health check, to give up on the running one, or to look at a service that has none.
+    /// When to look again at a service that is waiting to start, or to count as ready.
     pub(super) deadline: Option<Time>,
-    pub(super) check: Option<JobId>,
-    pub(super) check_log: LogExcerpt,
-    failed_checks: u32,
+    pub(super) health: HealthState,
+    pub(super) hooks: HookState,
+    /// The server that is shutting down at the end of the first start, and when its grace period ends.
+    pub(super) kill_at: Option<(JobId, Time)>,
     has_seen_recovery: bool,
     /// Whether the service is a job that its policy restarts after each success.
     pub(super) is_periodic: bool,
@@ -60,44 +56,42 @@ pub(super) struct ServiceState {
     pub(super) project: Option<ProjectView>,
 }
 
-impl Host {
-    fn health_check(&self) -> Option<&HealthCheck> {
-        self.plan.service.as_ref()?.health_check.as_ref()
+impl ServiceState {
+    pub(super) fn next_step(&self) -> Option<Time> {
+        let kill_at = self.kill_at.map(|(_, at)| at);
+        [self.deadline, self.health.deadline, self.hooks.deadline(), kill_at]
+            .into_iter()
+            .flatten()
+            .min()
     }
+}
 
+impl Host {
     pub(in crate::linux::node) fn has_completed(&self) -> bool {
         self.supervisor().service.has_completed
     }
 
-    pub(super) fn on_service_start(&mut self, now: Time) {
-        self.cancel_health_check();
-        (self.service.started, self.service.failed_checks) = (now, 0);
+    pub(super) fn on_service_start(&mut self, now: Time) -> Result<(), ConfigError> {
+        self.service.started = now;
+        self.begin_health_checks(now);
+        let interval = self.plan.service.as_ref().map(ServicePlan::health_interval);
+        self.link.report().health_interval = interval.unwrap_or_default();
         let has_failed = self.supervisor().service.has_failed;
-        self.service.deadline = Some(match self.health_check() {
+        self.service.deadline = match self.health_check() {
             // After a failure, it is only ready once its restart policy would regard it as stable.
-            _ if has_failed => now + TIME_TO_STAY_UP,
-            Some(check) => self.next_check(now, check),
-            None => now + TIME_TO_LISTEN,
-        });
-    }
-
-    fn next_check(&self, now: Time, check: &HealthCheck) -> Time {
-        let is_early = now < self.service.started + check.start_period;
-        let interval = if is_early { check.start_interval } else { check.interval };
-        now + interval.min(if self.is_starting_up {
-            LONGEST_FIRST_INTERVAL
-        } else {
-            LONGEST_INTERVAL
-        })
-    }
-
-    pub(super) fn cancel_health_check(&mut self) {
-        self.service.deadline = None;
-        self.service.check.take().into_iter().for_each(|job| self.guest.kill_job(job));
+            _ if has_failed => Some(now + TIME_TO_STAY_UP),
+            Some(_) => None,
+            None => Some(now + TIME_TO_LISTEN),
+        };
+        self.begin_post_start()
     }
 
     pub(super) fn advance_service(&mut self, now: Time) -> Result<(), ConfigError> {
+        self.repeat_job_if_due(now)?;
         self.resume_start(now)?;
+        self.check_hook_deadline(now)?;
+        self.kill_after_grace_period(now);
+        self.advance_health_check(now)?;
         self.check_readiness(now)?;
         self.update_project();
         Ok(())
@@ -106,7 +100,7 @@ impl Host {
     fn check_readiness(&mut self, now: Time) -> Result<(), ConfigError> {
         let plan = self.plan.clone();
         let Some(service) = &plan.service else { return Ok(()) };
-        let is_due = self.service.deadline.take_if(|at| *at <= now).is_some();
+        self.service.deadline.take_if(|at| *at <= now);
         let Some(job) = self.phase.job() else { return Ok(()) };
         let listens = self.guest.has_listened(job);
         self.supervisor().service.has_listened |= listens;
@@ -121,24 +115,21 @@ impl Host {
         let is_recovery_new = self.link.orders().stage >= Stage::Recovery
             && !std::mem::replace(&mut self.service.has_seen_recovery, true);
         match &service.health_check {
-            Some(_) if is_due && self.service.check.is_some() => {
-                self.service.check_log.add("(the health check timed out)");
-                self.on_health_result(now, false)?;
-            }
-            Some(check) if is_due || is_recovery_new && self.is_ready() => {
-                self.phase = ServerPhase::Starting(job);
-                self.service.check = Some(self.start_logged(&check.command, HEALTH_CHANNEL)?);
-                self.service.deadline = Some(now + check.timeout);
+            Some(_) => {
+                let is_stable = self.service.deadline.is_none() && self.service.health.is_passing();
+                if is_stable && self.phase == ServerPhase::Starting(job) {
+                    self.become_ready(Some(job));
+                }
             }
             None if plan.ready.is_some() || service.is_one_off => {}
             // A wrapper script can outlive its server.
-            None if (is_recovery_new || !self.is_ready())
+            None if (is_recovery_new || !self.is_up())
                 && listens
                 && !self.guest.has_open_port() =>
             {
                 self.phase = ServerPhase::Starting(job);
             }
-            None if !self.is_ready() => {
+            None if !self.is_up() => {
                 let has_waited = self.service.deadline.is_none();
                 let has_listened = self.supervisor().service.has_listened;
                 let serves_udp = service.has_ports && self.guest.has_open_port();
@@ -154,46 +145,20 @@ impl Host {
         Ok(())
     }
 
-    pub(super) fn on_health_result(
-        &mut self,
-        now: Time,
-        is_healthy: bool,
-    ) -> Result<(), ConfigError> {
-        self.cancel_health_check();
-        let plan = self.plan.clone();
-        let service = plan.service.as_ref().expect("only a service has a health check");
-        let Some((job, check)) = self.phase.job().zip(service.health_check.as_ref()) else {
-            return Ok(());
-        };
-        if is_healthy {
-            self.service.check_log = LogExcerpt::default();
-            self.become_ready(Some(job));
-            return Ok(());
-        }
-        self.service.deadline = Some(self.next_check(now, check));
-        self.service.failed_checks += u32::from(now >= self.service.started + check.start_period);
-        if self.is_starting_up
-            && service.must_be_healthy
-            && check.interval <= LONGEST_FIRST_INTERVAL
-            && self.service.failed_checks >= check.retries
-        {
-            return Err(plan.failed_service(&format!(
-                "{} {}",
-                plan.host(),
-                self.why_service_waits()
-            )));
-        }
-        Ok(())
-    }
-
     /// Completes a sentence that starts with the name of a service that is not ready.
     pub(super) fn why_service_waits(&self) -> String {
         if let Some((project, other)) = self.service.project.as_ref().zip(self.unmet_dependency()) {
             return format!("is waiting for {}", project.state.describe(other));
         }
-        let (log, check_log) = (&self.server_log, &self.service.check_log);
+        let hooks = &self.service.hooks;
+        // A hook that has failed only keeps others from starting.
+        let failure = hooks.failure().filter(|_| self.is_ready() && !self.awaits_health_check());
+        if let Some(obstacle) = hooks.obstacle().or_else(|| failure.map(String::from)) {
+            return obstacle;
+        }
+        let (log, check_log) = (&self.server_log, &self.service.health.log);
         match &self.service.failure {
-            _ if self.service.failed_checks > 0 => {
+            _ if self.service.health.failures > 0 => {
                 format!("fails its health check{}{log}", check_log.headed("the check's output"))
             }
             Some(failure) => format!("has not recovered since {failure}{log}"),
@@ -216,7 +181,7 @@ impl Host {
     /// A worker that kept running until a crash, but exits with 0 right after it, has either finished or given up.
     pub(super) fn check_early_exit(&self, exit: &JobExit) -> Result<(), ConfigError> {
         let ServiceHistory { is_worker, restarts, .. } = self.supervisor().service;
-        if !is_worker || restarts > 0 || self.is_ready() || exit.status != Termination::Exited(0) {
+        if !is_worker || restarts > 0 || self.is_up() || exit.status != Termination::Exited(0) {
             return Ok(());
         }
         let what = format!(
@@ -231,7 +196,8 @@ impl Host {
     pub(super) fn accept_service_exit(&mut self, now: Time, exit: &JobExit) -> bool {
         let plan = self.plan.clone();
         let Some(service) = &plan.service else { return false };
-        self.cancel_health_check();
+        self.service.deadline = None;
+        let is_excused = self.why_not_excused(now).is_none();
         let may_be_declined =
             exit.end != exit.status && self.link.orders().stage > Stage::Scheduled;
         let backs_off = self.is_container();
@@ -242,7 +208,7 @@ impl Host {
             && (history.has_listened || service.has_ports || service.health_check.is_some());
         let attempts = if backs_off { self.service.backoff.attempts } else { history.restarts };
         let restarts = match service.restart {
-            _ if exit.status.is_crash() => false,
+            _ if exit.status.is_crash() || !has_succeeded && !is_excused => false,
             // Otherwise the service would be blamed for not recovering, although a declined call may be the cause.
             _ if may_be_declined && self.service.doubtful_delay >= LONGEST_DOUBTFUL_DELAY => false,
             RestartPolicy::Never => false,

@@ -32,8 +32,10 @@ pub(crate) struct ClusterMetadata {
     pub(crate) has_slow_start: bool,
     /// The number of the project's volumes, whether or not they are shared.
     pub(crate) volumes: usize,
-    /// The longest time that any service may take to obey its stop signal.
-    pub(crate) longest_grace_period: Option<Duration>,
+    /// How long the services may take to stop one after another.
+    pub(crate) stop_time: Duration,
+    /// The sum of the intervals of all health checks.
+    pub(crate) health_intervals: Duration,
     /// Whether the start-up lasts until a program has reported `setup_complete`.
     pub(crate) awaits_setup_complete: bool,
     /// The files and the environment variables from which the project was read.
@@ -295,7 +297,11 @@ impl LaunchPlan {
                 .iter()
                 .any(|it| it.service.iter().any(|it| it.start_delay.is_some())),
             volumes: layout.project.as_ref().map_or(0, |it| it.volumes.len()),
-            longest_grace_period: plans.iter().filter_map(Self::stop_grace_period).max(),
+            stop_time: super::ServicePlan::total(plans.iter(), super::ServicePlan::stop_time),
+            health_intervals: super::ServicePlan::total(
+                plans.iter(),
+                super::ServicePlan::health_interval,
+            ),
             awaits_setup_complete: configs
                 .iter()
                 .find_map(|it| it.setup_complete)

@@ -78,6 +78,22 @@ impl Container {
         })
     }
 
+    /// Returns the command of a hook, or `None` if the image lacks its user.
+    pub(super) fn hook(&self, hook: &sim_compose::Hook) -> Option<Command> {
+        let user = match &hook.user {
+            Some(user) => self.root.user(user)?,
+            None => self.user.clone(),
+        };
+        let directory = hook.working_directory.as_ref().unwrap_or(&self.directory).clone();
+        let mut command = self.command(hook.command.clone())?;
+        command.executable = Executable::in_container(hook.command[0].clone(), user, directory);
+        for (name, value) in &hook.environment {
+            command.environment.retain(|it| it.split_once('=').is_none_or(|it| it.0 != name));
+            command.environment.push(format!("{name}={value}"));
+        }
+        Some(command)
+    }
+
     /// The owner of the files that are mounted from the host.
     pub(super) const fn owner(&self) -> Owner {
         self.user.owner

@@ -1,11 +1,11 @@
 //! Resolves when a service of a compose file starts, when it is healthy, how it stops, and whether it restarts.
 
-use sim_compose::{Condition, RestartPolicy, Service};
+use sim_compose::{Condition, Hook, RestartPolicy, Service};
 use sim_core::{Duration, NodeId};
 use sim_linux::Command;
 
 use super::container::Container;
-use super::{ConfigError, LaunchPlanBuilder};
+use super::{ConfigError, LaunchPlan, LaunchPlanBuilder};
 use crate::linux::Config;
 
 // The defaults of Docker's `HEALTHCHECK`.
@@ -27,6 +27,8 @@ pub(crate) struct ServicePlan {
     pub(crate) restart: RestartPolicy,
     /// How long it may take to obey its stop signal.
     pub(crate) stop_grace_period: Duration,
+    pub(crate) post_start: Vec<Command>,
+    pub(crate) pre_stop: Vec<Command>,
     /// How long its container does nothing in the start-up.
     pub(crate) start_delay: Option<Duration>,
     /// Whether the compose file or the scenario has chosen its address.
@@ -41,6 +43,31 @@ pub(crate) struct ServicePlan {
     pub(crate) must_be_healthy: bool,
     /// Whether the scenario was completed on the assumption that this service only drives the test.
     pub(crate) is_assumed_driver: bool,
+}
+
+impl ServicePlan {
+    /// How long the `pre_stop` hooks of a service may take together. Compose has no limit, but a run needs one.
+    pub(crate) const PRE_STOP_LIMIT: Duration = Duration::from_secs(60);
+
+    /// Returns the longest time from the request to stop until the container has ended.
+    pub(crate) fn stop_time(&self) -> Duration {
+        let hooks = if self.pre_stop.is_empty() { Duration::ZERO } else { Self::PRE_STOP_LIMIT };
+        hooks + self.stop_grace_period
+    }
+
+    /// Returns the longest wait for the next health check, which is zero if there is none.
+    pub(crate) fn health_interval(&self) -> Duration {
+        let longest = |it: &HealthCheck| it.interval.max(it.start_interval.min(it.start_period));
+        self.health_check.as_ref().map(longest).unwrap_or_default()
+    }
+
+    /// Adds up one time of each service.
+    pub(super) fn total<'a>(
+        plans: impl Iterator<Item = &'a LaunchPlan>,
+        time: fn(&Self) -> Duration,
+    ) -> Duration {
+        plans.flat_map(|it| &it.service).map(time).fold(Duration::ZERO, Duration::saturating_add)
+    }
 }
 
 #[derive(Debug)]
@@ -75,6 +102,8 @@ impl LaunchPlanBuilder<'_> {
             health_check: health_check(service, container).filter(|_| self.config.ready.is_none()),
             restart: service.restart,
             stop_grace_period: grace_period_of(service),
+            post_start: self.hooks(container, "post_start", &service.post_start)?,
+            pre_stop: self.hooks(container, "pre_stop", &service.pre_stop)?,
             start_delay: self.config.start_delay,
             has_fixed_address: service.address.or(self.config.address).is_some(),
             has_dependants: [Condition::Started, Condition::Healthy, Condition::Completed]
@@ -93,6 +122,23 @@ impl LaunchPlanBuilder<'_> {
             return Err(self.error("compose", what, "give it a `healthcheck`"));
         }
         Ok(Some(plan))
+    }
+
+    fn hooks(
+        &self,
+        container: &Container,
+        key: &str,
+        hooks: &[Hook],
+    ) -> Result<Vec<Command>, ConfigError> {
+        let command = |hook: &Hook| {
+            container.hook(hook).ok_or_else(|| {
+                let (image, user) = (&container.name, hook.user.as_deref().unwrap_or_default());
+                let what =
+                    format!("the image {image} has no user or group `{user}` for a `{key}` hook");
+                self.error("compose", what, "correct the name, or use numbers")
+            })
+        };
+        hooks.iter().map(command).collect()
     }
 }
 
