@@ -12,6 +12,7 @@
 //! This file lists the implemented calls, and `unimplemented` classifies all others.
 
 pub(crate) mod aio;
+mod clock_steps;
 pub(crate) mod credentials;
 pub(crate) mod descriptors;
 mod divided_writes;

@@ -108,7 +108,7 @@ impl Guest {
             !awaited.is_empty() && awaited.iter().all(|it| others.contains(&it.pid))
         };
         let mut threads = self.threads.iter().filter(|(_, thread)| thread.pid == process.pid);
-        process.timers.next().is_none()
+        process.timers.next(self.clock.read()).is_none()
             && threads.all(|(tid, thread)| {
                 let awaited = match thread.call.wait {
                     Some(WaitCondition::Child) if is_shell(process) => {
@@ -178,7 +178,7 @@ impl Guest {
 
     fn is_stuck(&self, process: &Process) -> bool {
         let mut threads = self.threads.iter().filter(|(_, thread)| thread.pid == process.pid);
-        process.timers.next().is_none()
+        process.timers.next(self.clock.read()).is_none()
             && threads.all(|(tid, thread)| {
                 let waits_within_job = match thread.call.wait {
                     Some(WaitCondition::Futex { location, .. }) => {

@@ -380,7 +380,10 @@ impl Guest {
     /// Sets the node's clocks at the start of a step.
     pub fn set_clocks(&mut self, monotonic: Time, wall: Time) {
         self.machine.set_clocks(monotonic, wall);
-        self.clock.set(monotonic, wall);
+        let earlier = self.clock.now;
+        if self.clock.set(monotonic, wall) {
+            self.follow_clock_step(earlier);
+        }
         self.sockets.network.set_time(Time::from_nanos(self.clock.now));
         self.scheduler.begin_step(monotonic.as_nanos());
     }

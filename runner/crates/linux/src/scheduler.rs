@@ -20,7 +20,6 @@ use sim_text::words::grouped;
 pub(crate) use self::endless::EndlessSteps;
 pub(crate) use self::run_queue::ThreadTable;
 use crate::abi::{MICROSECOND, MILLISECOND, SECOND};
-use crate::calls::event_files::SignalOrTimerFd;
 use crate::guest::{Guest, JobExit};
 use crate::names;
 use crate::termination::{SyscallError, SyscallResult, Termination, fail};
@@ -122,7 +121,7 @@ impl BusyWaitBackoff {
 pub(crate) struct Scheduler {
     key: RngKey,
     stall_odds: u64,
-    timer_slack: u64,
+    pub(crate) timer_slack: u64,
     /// The time of the current simulation step, and how many random numbers have been drawn at that time.
     moment: u64,
     draws: u64,
@@ -288,8 +287,9 @@ impl Guest {
             return Some(Time::from_nanos(self.clock.now));
         }
         let threads = threads.into_iter();
-        let timers = self.processes().filter_map(|process| process.timers.next());
-        let files = self.event_files.values().filter_map(SignalOrTimerFd::deadline);
+        let now = self.clock.read();
+        let timers = self.processes().filter_map(|process| process.timers.next(now));
+        let files = self.event_files.values().filter_map(|file| file.deadline(now));
         let network = self.sockets.network.timer().map(Time::as_nanos);
         let others = files.chain(network).chain(self.aio_deadline()).chain(self.child_deadline());
         let next = threads.chain(timers).chain(others).min()?;

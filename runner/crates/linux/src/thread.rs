@@ -89,8 +89,10 @@ pub(crate) struct SyscallState {
     /// The event that the call is blocked on. This is `None` during the first attempt, and while the thread is not in a
     /// call.
     pub(crate) wait: Option<WaitCondition>,
-    /// The time at which the call times out.
+    /// The monotonic time at which the call times out.
     pub(crate) deadline: Option<u64>,
+    /// The date from which `deadline` is derived, if the program gave one.
+    pub(crate) date: Option<u64>,
     /// The number of bytes written so far, to a file or into the buffers of a read with `MSG_WAITALL`.
     pub(crate) written: u64,
     /// Whether the call is a write to a file that happens in two parts, and has done the first.

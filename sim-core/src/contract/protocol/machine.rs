@@ -35,6 +35,9 @@ pub struct MachineHooks<P: Protocol> {
     /// Breaks the machine's TCP connections, and returns a timer that then fires at once, so that the node can act.
     /// Returns `None` if the machine has no TCP.
     pub on_connection_break: fn(&mut P, ConnectionBreak) -> Option<P::Timer>,
+    /// Called when the wall clock has jumped. If this returns a timer, that fires at once, so that the operating system can
+    /// move its deadlines.
+    pub on_clock_jump: fn(&mut P) -> Option<P::Timer>,
     /// Whether an operator's action has stopped the server that the process supervises. The node then counts as down.
     pub is_stopped_by_action: fn(&P) -> bool,
 }
@@ -49,6 +52,7 @@ impl<P: Protocol> MachineHooks<P> {
         runs_only_kernel: |_| false,
         on_resume: |_| None,
         on_connection_break: |_, _| None,
+        on_clock_jump: |_| None,
         is_stopped_by_action: |_| false,
     };
 }

@@ -85,9 +85,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             FaultKind::Resume { machines } => return self.each(kind, machines, &Self::resume),
             FaultKind::Leave { machines } => return self.each(kind, machines, &Self::leave),
             FaultKind::ClockJump { machines, by_nanos } => {
-                for machine in machines {
-                    self.nodes[machine.index()].clock.jump(*by_nanos);
-                }
+                machines.iter().for_each(|&machine| self.jump_clock(machine, *by_nanos));
             }
             FaultKind::ClockStops { machines } => {
                 let until = until.unwrap_or(Time::MAX);

@@ -28,6 +28,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
+    pub(super) fn jump_clock(&mut self, machine: MachineId, by_nanos: i64) {
+        let node = &mut self.nodes[machine.index()];
+        node.clock.jump(by_nanos);
+        if let Some(hooks) = P::MACHINE
+            && let Some(timer) = node.process.as_mut().and_then(hooks.on_clock_jump)
+        {
+            self.fire_at_once(machine, timer);
+        }
+    }
+
     /// Moves a timer to the present. This gives its node an ordinary step, which traces and checkers see.
     pub(super) fn fire_at_once(&mut self, machine: MachineId, timer: P::Timer) {
         let node = &mut self.nodes[machine.index()];

@@ -5,6 +5,7 @@ use sim_os::{FileHandle, FileKind, Readiness};
 
 use super::check_flags;
 use super::signals::{UNBLOCKABLE, first};
+use super::time::{ClockReading, is_wall_clock};
 use super::timers::IntervalTimer;
 use crate::abi::{CStructBuilder, int};
 use crate::guest::Guest;
@@ -33,16 +34,39 @@ enum SignalOrTimerState {
         clock: i32,
         countdown: IntervalTimer,
         expiries: u64,
+        cancellation: Cancellation,
     },
+}
+
+/// What a step of the wall clock does to a `timerfd`; see `TFD_TIMER_CANCEL_ON_SET` in timerfd_create(2).
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Cancellation {
+    Off,
+    Armed,
+    /// The clock has been stepped, and the program has not been told yet.
+    Pending,
 }
 
 impl SignalOrTimerFd {
     /// Returns the time at which a `timerfd` will become readable. Returns `None` if the timer is disarmed or already
     /// readable, or if this is a `signalfd`.
-    pub(crate) const fn deadline(&self) -> Option<u64> {
+    pub(crate) fn deadline(&self, now: ClockReading) -> Option<u64> {
         match &self.source {
-            SignalOrTimerState::Timer { countdown, expiries: 0, .. } => countdown.due,
+            SignalOrTimerState::Timer { countdown, expiries: 0, .. } => countdown.deadline(now),
             _ => None,
+        }
+    }
+
+    pub(super) fn awaits_date(&self) -> bool {
+        matches!(&self.source, SignalOrTimerState::Timer { countdown, cancellation, .. }
+            if countdown.awaits_date() || *cancellation == Cancellation::Armed)
+    }
+
+    pub(super) fn on_clock_step(&mut self) {
+        if let SignalOrTimerState::Timer { cancellation, .. } = &mut self.source
+            && *cancellation == Cancellation::Armed
+        {
+            *cancellation = Cancellation::Pending;
         }
     }
 }
@@ -66,10 +90,8 @@ impl Guest {
         if ![libc::CLOCK_REALTIME, libc::CLOCK_MONOTONIC, libc::CLOCK_BOOTTIME].contains(&clock) {
             return fail(libc::EINVAL);
         }
-        self.add_event_file(
-            SignalOrTimerState::Timer { clock, countdown: IntervalTimer::default(), expiries: 0 },
-            flags,
-        )
+        let (countdown, cancellation) = (IntervalTimer::default(), Cancellation::Off);
+        self.add_event_file(SignalOrTimerState::Timer { clock, countdown, expiries: 0, cancellation }, flags)
     }
 
     /// Writes the timer's current setting to `old`, and applies `new` if given.
@@ -80,15 +102,23 @@ impl Guest {
         new: Option<u64>,
         old: u64,
     ) -> SyscallResult {
-        check_flags(flags, libc::TFD_TIMER_ABSTIME)?;
-        let (handle, now) = (self.handle(descriptor)?, self.clock.now);
-        let SignalOrTimerState::Timer { clock, ref countdown, .. } = *self.source(handle)? else {
+        const CANCELLABLE: i32 = libc::TFD_TIMER_ABSTIME | libc::TFD_TIMER_CANCEL_ON_SET;
+        check_flags(flags, CANCELLABLE)?;
+        let (handle, now) = (self.handle(descriptor)?, self.clock.read());
+        let SignalOrTimerState::Timer { clock, ref countdown, cancellation, .. } = *self.source(handle)? else {
             return fail(libc::EINVAL);
         };
         let before = countdown.describe(now, 1);
         if let Some(new) = new {
-            let countdown = self.read_countdown(new, clock, flags)?;
-            *self.source(handle)? = SignalOrTimerState::Timer { clock, countdown, expiries: 0 };
+            let countdown = self.read_countdown(new, clock, flags, now)?;
+            let is_cancellable = flags == CANCELLABLE && is_wall_clock(clock);
+            // Linux reports a step that has not been read, but still arms the timer (`timerfd_setup` in fs/timerfd.c).
+            let reports_step = is_cancellable && cancellation == Cancellation::Pending && countdown.awaits_date();
+            let cancellation = if is_cancellable { Cancellation::Armed } else { Cancellation::Off };
+            *self.source(handle)? = SignalOrTimerState::Timer { clock, countdown, expiries: 0, cancellation };
+            if reports_step {
+                return fail(libc::ECANCELED);
+            }
         }
         self.tracee.put(old, before)
     }
@@ -100,6 +130,12 @@ impl Guest {
     ) -> SyscallResult<Vec<u8>> {
         match *self.source(handle)? {
             SignalOrTimerState::Timer { .. } if room < 8 => fail(libc::EINVAL),
+            SignalOrTimerState::Timer { ref mut expiries, ref mut cancellation, .. }
+                if *cancellation == Cancellation::Pending =>
+            {
+                (*expiries, *cancellation) = (0, Cancellation::Armed);
+                fail(libc::ECANCELED)
+            }
             SignalOrTimerState::Timer { expiries: 0, .. } => fail(libc::EAGAIN),
             SignalOrTimerState::Timer { ref mut expiries, .. } => {
                 Ok(std::mem::take(expiries).to_le_bytes().into())
@@ -142,9 +178,9 @@ impl Guest {
                 SignalOrTimerState::Signals { mask, reader } => {
                     queue.has_signal(*reader) && self.pending_signals(*reader) & *mask != 0
                 }
-                SignalOrTimerState::Timer { countdown, expiries, .. } => {
-                    *expiries += countdown.take_expiries(self.clock.now);
-                    *expiries > 0
+                SignalOrTimerState::Timer { countdown, expiries, cancellation, .. } => {
+                    *expiries += countdown.take_expiries(self.clock.read());
+                    *expiries > 0 || *cancellation == Cancellation::Pending
                 }
             };
             if std::mem::replace(&mut file.is_readable, is_readable) != is_readable {

@@ -31,8 +31,8 @@ impl Guest {
                 self.futex_wait(address, value as u32, ANY, self.tracee.read_time(timeout, 1)?)
             }
             libc::FUTEX_WAIT_BITSET => {
-                let now = self.read_clock(clock)?;
-                let timeout = self.tracee.read_time(timeout, 1)?.map(|end| end.saturating_sub(now));
+                let end = self.tracee.read_time(timeout, 1)?;
+                let timeout = end.map(|end| self.timeout_at(clock, end)).transpose()?;
                 self.futex_wait(address, value as u32, third as u32, timeout)
             }
             // Linux wakes one waiter even if the requested count is 0.

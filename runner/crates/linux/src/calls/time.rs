@@ -24,6 +24,8 @@ pub(crate) struct GuestClock {
     wall_offset: u64,
     /// See [`Guest::set_wall_deficit`].
     wall_deficit: u64,
+    /// How far the date was ahead of `now` when the clocks were last set, modulo 2^64.
+    date_lead: Option<u64>,
     /// The node's monotonic time when the machine was switched on.
     pub(crate) booted_at: Option<u64>,
     /// How far the clocks of the current process are behind, modulo 2^64; see [`Self::set_back`].
@@ -31,11 +33,37 @@ pub(crate) struct GuestClock {
     date_lag: u64,
 }
 
+/// The node's monotonic time and the date at one moment.
+#[derive(Clone, Copy)]
+pub(crate) struct ClockReading {
+    pub(crate) time: u64,
+    pub(crate) date: u64,
+}
+
+impl ClockReading {
+    /// Returns the monotonic time at which `date` is reached, unless the wall clock is stepped before then.
+    pub(crate) const fn time_of(self, date: u64) -> u64 {
+        self.time.saturating_add(date.saturating_sub(self.date))
+    }
+}
+
+/// Whether a clock shows the date, so that it can be stepped.
+pub(super) const fn is_wall_clock(clock: i32) -> bool {
+    matches!(clock, libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI)
+}
+
 impl GuestClock {
-    pub(crate) fn set(&mut self, monotonic: Time, wall: Time) {
+    /// Returns whether the wall clock has been stepped since the previous call.
+    pub(crate) fn set(&mut self, monotonic: Time, wall: Time) -> bool {
         self.now = self.now.max(monotonic.as_nanos());
         self.booted_at.get_or_insert(self.now);
         self.wall_offset = wall.as_nanos().wrapping_sub(monotonic.as_nanos());
+        let lead = self.date().wrapping_sub(self.now);
+        self.date_lead.replace(lead).is_some_and(|earlier| earlier != lead)
+    }
+
+    pub(crate) const fn read(&self) -> ClockReading {
+        ClockReading { time: self.now, date: self.date() }
     }
 
     /// Makes the clocks show that `elapsed` has passed since the machine booted at `date`.
@@ -104,9 +132,7 @@ impl Guest {
 
     pub(super) fn read_clock(&self, clock: i32) -> SyscallResult {
         let time = match clock {
-            libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => {
-                Some(self.clock.date())
-            }
+            _ if is_wall_clock(clock) => Some(self.clock.date()),
             libc::CLOCK_MONOTONIC
             | libc::CLOCK_MONOTONIC_RAW
             | libc::CLOCK_MONOTONIC_COARSE
@@ -152,6 +178,15 @@ impl Guest {
         self.tracee.put(to, usage.pad_to(size_of::<libc::rusage>()))
     }
 
+    /// Converts the absolute time at which the current call times out into the duration for [`sleep`](Self::sleep). If it is a
+    /// date, the deadline follows later steps of the clock.
+    pub(super) fn timeout_at(&mut self, clock: i32, end: u64) -> SyscallResult {
+        if is_wall_clock(clock) {
+            self.thread_mut().call.date.get_or_insert(end);
+        }
+        Ok(end.saturating_sub(self.read_clock(clock)?))
+    }
+
     pub(super) fn nanosleep(
         &mut self,
         clock: i32,
@@ -159,14 +194,14 @@ impl Guest {
         request: u64,
         remaining: u64,
     ) -> SyscallResult {
-        let now = self.read_clock(clock)?;
+        self.read_clock(clock)?;
         // A sleep that is over does not need its request, and reading it would cost a call on the host.
         if self.thread().call.deadline.is_some_and(|deadline| deadline <= self.clock.now) {
             return self.sleep(WaitCondition::Time, None).map(|()| 0);
         }
         let Some(time) = self.tracee.read_time(request, 1)? else { return fail(libc::EFAULT) };
         let is_absolute = flags & libc::TIMER_ABSTIME != 0;
-        let duration = if is_absolute { time.saturating_sub(now) } else { time };
+        let duration = if is_absolute { self.timeout_at(clock, time)? } else { time };
         let result = self.sleep(WaitCondition::Time, Some(duration));
         if matches!(result, Err(SyscallError::Errno(libc::EINTR))) && !is_absolute {
             self.tracee.put(

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::signals::{FIRST_REAL_TIME, ProcessSignals, signal_info};
-use super::time::CpuClock;
+use super::time::{ClockReading, CpuClock, is_wall_clock};
 use crate::abi::{CStructBuilder, MICROSECOND, MILLISECOND, SECOND, field, int};
 use crate::guest::Guest;
 use crate::names;
@@ -23,7 +23,7 @@ pub(crate) struct ProcessTimers {
 struct PosixTimer {
     countdown: IntervalTimer,
     clock: i32,
-    /// The clock on which `countdown` runs, unless that is the node's monotonic time.
+    /// If this is set, its reading takes the place of the node's monotonic time for `countdown`.
     cpu_clock: Option<CpuClock>,
     signal: i32,
     /// User data that is passed to the signal handler.
@@ -31,7 +31,7 @@ struct PosixTimer {
 }
 
 impl PosixTimer {
-    fn fire(&mut self, id: i32, now: u64, signals: &mut ProcessSignals) {
+    fn fire(&mut self, id: i32, now: ClockReading, signals: &mut ProcessSignals) {
         if self.countdown.take_expiries(now) > 0 {
             let overruns = 0;
             let info = signal_info(self.signal, libc::SI_TIMER).u32(id.cast_unsigned());
@@ -43,43 +43,66 @@ impl PosixTimer {
 /// The next expiry and the repeat interval of a timer.
 #[derive(Default)]
 pub(super) struct IntervalTimer {
-    /// The next expiry time, or `None` if the timer is disarmed.
-    pub(super) due: Option<u64>,
+    /// The next expiry, or `None` if the timer is disarmed.
+    due: Option<u64>,
+    /// Whether `due` is a date rather than a monotonic time.
+    is_dated: bool,
     /// The interval at which the timer repeats, or 0 for a one-shot timer.
     interval: u64,
 }
 
 impl IntervalTimer {
     /// Creates a timer that first expires after `delay`. If `delay` is 0, the timer is disarmed.
-    fn new(now: u64, delay: u64, interval: u64) -> Self {
-        let due = now.checked_add(delay).filter(|_| delay > 0);
-        Self { due, interval: due.map_or(0, |_| interval) }
+    fn new(now: ClockReading, delay: u64, interval: u64) -> Self {
+        Self { due: None, is_dated: false, interval }.armed(now, delay)
     }
 
-    fn left(&self, now: u64) -> u64 {
-        self.due.map_or(0, |due| due.saturating_sub(now))
+    fn armed(&self, now: ClockReading, delay: u64) -> Self {
+        let due = self.own_time(now).checked_add(delay).filter(|_| delay > 0);
+        Self { due, interval: due.map_or(0, |_| self.interval), ..*self }
+    }
+
+    const fn own_time(&self, now: ClockReading) -> u64 {
+        if self.is_dated { now.date } else { now.time }
+    }
+
+    fn left(&self, now: ClockReading) -> u64 {
+        self.due.map_or(0, |due| due.saturating_sub(self.own_time(now)))
+    }
+
+    /// Returns the monotonic time of the next expiry, or `None` if the timer is disarmed.
+    pub(super) fn deadline(&self, now: ClockReading) -> Option<u64> {
+        self.due.map(|due| if self.is_dated { now.time_of(due) } else { due })
+    }
+
+    pub(super) const fn awaits_date(&self) -> bool {
+        self.is_dated && self.due.is_some()
     }
 
     /// Encodes the timer's interval and remaining time. The result is an `itimerspec` if `unit` is one nanosecond, or
     /// an `itimerval` if `unit` is one microsecond.
-    pub(super) fn describe(&self, now: u64, unit: u64) -> CStructBuilder {
+    pub(super) fn describe(&self, now: ClockReading, unit: u64) -> CStructBuilder {
         CStructBuilder::default().time(self.interval, unit).time(self.left(now), unit)
     }
 
     /// Returns how many times the timer has expired since the last call, and schedules its next expiry.
-    pub(super) fn take_expiries(&mut self, now: u64) -> u64 {
-        let Some(late) = self.due.and_then(|due| now.checked_sub(due)) else { return 0 };
+    pub(super) fn take_expiries(&mut self, now: ClockReading) -> u64 {
+        let Some(late) = self.due.and_then(|due| self.own_time(now).checked_sub(due)) else { return 0 };
         let delay = late.checked_rem(self.interval).map_or(0, |past| self.interval - past);
-        *self = Self::new(now, delay, self.interval);
+        *self = self.armed(now, delay);
         1 + late.checked_div(self.interval).unwrap_or(0)
     }
 }
 
 impl ProcessTimers {
     /// Returns the time at which the process's next timer expires, or `None` if no timer is armed.
-    pub(crate) fn next(&self) -> Option<u64> {
+    pub(crate) fn next(&self, now: ClockReading) -> Option<u64> {
         let timers = self.created.values().filter(|timer| timer.cpu_clock.is_none());
-        timers.filter_map(|timer| timer.countdown.due).chain(self.alarm.due).min()
+        timers.filter_map(|timer| timer.countdown.deadline(now)).chain(self.alarm.due).min()
+    }
+
+    pub(super) fn awaits_date(&self) -> bool {
+        self.created.values().any(|timer| timer.countdown.awaits_date())
     }
 
     /// Deletes the POSIX timers on `execve`. Only the `alarm` timer is preserved.
@@ -87,7 +110,7 @@ impl ProcessTimers {
         self.created.clear();
     }
 
-    fn fire(&mut self, now: u64, signals: &mut ProcessSignals) {
+    fn fire(&mut self, now: ClockReading, signals: &mut ProcessSignals) {
         if self.alarm.take_expiries(now) > 0 {
             signals.send(libc::SIGALRM, signal_info(libc::SIGALRM, libc::SI_KERNEL));
         }
@@ -104,8 +127,9 @@ impl ProcessTimers {
 impl Guest {
     /// Implements `alarm`. Returns the seconds remaining on the previous alarm, or 0 if none was set.
     pub(super) fn alarm(&mut self, seconds: u32) -> u64 {
-        let new = IntervalTimer::new(self.clock.now, u64::from(seconds) * SECOND, 0);
-        let left = std::mem::replace(&mut self.process.timers.alarm, new).left(self.clock.now);
+        let now = self.clock.read();
+        let new = IntervalTimer::new(now, u64::from(seconds) * SECOND, 0);
+        let left = std::mem::replace(&mut self.process.timers.alarm, new).left(now);
         ((left + 500 * MILLISECOND) / SECOND).max((left > 0).into())
     }
 
@@ -113,9 +137,9 @@ impl Guest {
         if which != libc::ITIMER_REAL {
             return unsupported("with a timer of processor time");
         }
-        let before = self.process.timers.alarm.describe(self.clock.now, MICROSECOND);
+        let before = self.process.timers.alarm.describe(self.clock.read(), MICROSECOND);
         if let Some([interval, delay]) = self.read_setting(new, MICROSECOND)? {
-            self.process.timers.alarm = IntervalTimer::new(self.clock.now, delay, interval);
+            self.process.timers.alarm = IntervalTimer::new(self.clock.read(), delay, interval);
         }
         self.tracee.put(old, before)
     }
@@ -158,17 +182,17 @@ impl Guest {
         if cpu_clock.is_some() && flags & libc::TIMER_ABSTIME != 0 {
             return unsupported("with an absolute processor time");
         }
-        let new = self.read_countdown(new, clock, flags)?;
-        let new = IntervalTimer::new(now, new.left(self.clock.now), new.interval);
+        let new = self.read_countdown(new, clock, flags, now)?;
         let before = std::mem::replace(&mut self.process.timers.get(id)?.countdown, new);
         self.tracee.put(old, before.describe(now, 1))
     }
 
     /// Reads the clock on which a timer counts down.
-    fn timer_time(&mut self, id: i32) -> SyscallResult {
+    fn timer_time(&mut self, id: i32) -> SyscallResult<ClockReading> {
+        let now = self.clock.read();
         match self.process.timers.get(id)?.cpu_clock {
-            Some(clock) => self.cpu_time(clock).map_or(fail(libc::ESRCH), Ok),
-            None => Ok(self.clock.now),
+            Some(clock) => self.cpu_time(clock).map_or(fail(libc::ESRCH), |time| Ok(ClockReading { time, ..now })),
+            None => Ok(now),
         }
     }
 
@@ -178,15 +202,18 @@ impl Guest {
         address: u64,
         clock: i32,
         flags: i32,
+        now: ClockReading,
     ) -> SyscallResult<IntervalTimer> {
         let Some([interval, mut delay]) = self.read_setting(address, 1)? else {
             return fail(libc::EINVAL);
         };
-        if flags & libc::TIMER_ABSTIME != 0 && delay > 0 {
+        let is_absolute = flags & libc::TIMER_ABSTIME != 0;
+        if is_absolute && delay > 0 {
             // If the requested time is already in the past, the timer expires immediately.
             delay = delay.saturating_sub(self.read_clock(clock)?).max(1);
         }
-        Ok(IntervalTimer::new(self.clock.now, delay, interval))
+        let is_dated = is_absolute && is_wall_clock(clock);
+        Ok(IntervalTimer { due: None, is_dated, interval }.armed(now, delay))
     }
 
     pub(super) fn get_timer(&mut self, id: i32, to: u64) -> SyscallResult {
@@ -200,20 +227,20 @@ impl Guest {
 
     /// Sends a signal for each timer that has expired.
     pub(crate) fn fire_timers(&mut self) {
-        let now = self.clock.now;
+        let now = self.clock.read();
         self.processes_mut().for_each(|process| process.timers.fire(now, &mut process.signals));
     }
 
     /// Does the same for the timers of processor time, after the current thread has used some.
     pub(crate) fn fire_cpu_timers(&mut self) {
-        let of_thread = self.thread().cpu_time;
+        let (of_thread, now) = (self.thread().cpu_time, self.clock.read());
         for (id, timer) in &mut self.process.timers.created {
-            let now = match timer.cpu_clock {
+            let time = match timer.cpu_clock {
                 Some(CpuClock::Process(_)) => self.process.cpu_time,
                 Some(CpuClock::Thread(tid)) if tid == self.current => of_thread,
                 _ => continue,
             };
-            timer.fire(*id, now, &mut self.process.signals);
+            timer.fire(*id, ClockReading { time, ..now }, &mut self.process.signals);
         }
     }
 

@@ -180,6 +180,7 @@ impl Protocol for Server {
         runs_only_kernel: |node| node.host().is_some_and(|host| host.is_frozen()),
         on_resume: Self::on_resume,
         on_connection_break: Self::on_connection_break,
+        on_clock_jump: Self::on_clock_jump,
         is_stopped_by_action: |node| node.host().is_some_and(|host| host.is_stopped_by_action()),
     });
 
@@ -321,6 +322,11 @@ impl Server {
     fn on_connection_break(&mut self, how: ConnectionBreak) -> Option<Wake> {
         self.host.as_ref()?.borrow_mut().break_connections(how);
         Some(self.give_up_timer())
+    }
+
+    fn on_clock_jump(&mut self) -> Option<Wake> {
+        let awaits_date = self.host()?.awaits_date();
+        awaits_date.then(|| self.give_up_timer())
     }
 
     /// Returns the timer for the engine to move. The next step then sets it again.

@@ -164,6 +164,10 @@ impl RunningProgram for LinuxProcess {
         self.guest.deadline()
     }
 
+    fn awaits_date(&self) -> bool {
+        self.guest.awaits_date()
+    }
+
     fn log(&mut self) -> LogExcerpt {
         self.log.with(&self.guest.machine().incomplete_log_line())
     }

@@ -78,7 +78,7 @@ impl Protocol for Node {
     type Record = FileOperation;
     const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
     const MACHINE: Option<MachineHooks<Self>> =
-        Some(MachineHooks { on_kill: Self::on_kill, ..MachineHooks::DEFAULT });
+        Some(MachineHooks { on_kill: Self::on_kill, on_clock_jump: Self::on_clock_jump, ..MachineHooks::DEFAULT });
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let name = |node: u32| {
@@ -195,6 +195,15 @@ impl Node {
             program.kill();
         }
         Vec::new()
+    }
+
+    fn on_clock_jump(&mut self) -> Option<Wake> {
+        let NodeBackend::Program(program) = &self.process else { return None };
+        program.awaits_date().then(|| {
+            // The engine moves the timer, so the next step must set it again.
+            self.wake_time = None;
+            Wake
+        })
     }
 
     pub(crate) fn name(&self) -> &str {

@@ -30,6 +30,11 @@ pub(crate) trait RunningProgram: fmt::Debug {
     /// a timeout.
     fn deadline(&self) -> Option<Time>;
 
+    /// Whether a jump of the wall clock would change that deadline.
+    fn awaits_date(&self) -> bool {
+        false
+    }
+
     /// Removes and returns the system calls that were declined, or `None` if this kind of program has no such calls.
     fn take_declined_calls(&mut self) -> Option<Vec<String>> {
         None

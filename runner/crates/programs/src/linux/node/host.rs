@@ -410,6 +410,10 @@ impl Host {
         self.guest.break_connections(how);
     }
 
+    pub(super) fn awaits_date(&self) -> bool {
+        self.guest.awaits_date()
+    }
+
     pub(super) fn pause_only(&mut self, pauses: &[sim_probe::Pause]) {
         self.guest.pause_only(pauses);
     }
