@@ -180,7 +180,7 @@ impl SocketOptions {
                 interval: Duration::from_secs(tcp(libc::TCP_KEEPINTVL)),
                 probes: tcp(libc::TCP_KEEPCNT) as u32,
             }),
-            unacknowledged: Some(Duration::from_millis(tcp(libc::TCP_USER_TIMEOUT)))
+            user: Some(Duration::from_millis(tcp(libc::TCP_USER_TIMEOUT)))
                 .filter(|it| !it.is_zero()),
         }
     }

@@ -93,7 +93,7 @@ struct SendState {
     timeout: u64,
     attempts: u32,
     retransmit_at: Option<Time>,
-    /// The time at which this end started waiting for the oldest outstanding segment to be acknowledged.
+    /// The time since which this end has been waiting for the peer to acknowledge a segment or to open its window.
     waits_since: Option<Time>,
 }
 
@@ -521,14 +521,19 @@ impl Connection {
                 outgoing.measured = Some((outgoing.next, interface.now));
             }
             let (at, packet_type, bytes) = (segment.at, segment.packet_type, segment.bytes.clone());
-            outgoing.waits_since.get_or_insert(interface.now);
+            if outgoing.sent.is_empty() {
+                outgoing.waits_since = Some(interface.now);
+            }
             outgoing.sent.push_back(segment);
             self.send(interface, packet_type, at, bytes);
         }
         let outgoing = &mut self.outgoing;
         let waits = !outgoing.sent.is_empty() || !outgoing.unsent.is_empty();
         if waits && outgoing.retransmit_at.is_none() {
-            outgoing.retransmit_at = Some(interface.now + Duration::from_nanos(outgoing.timeout));
+            let at = interface.now + Duration::from_nanos(outgoing.timeout);
+            outgoing.retransmit_at = Some(at);
+            // The wait for a closed window counts from the first probe (`tcp_probe_timer` in Linux's net/ipv4/tcp_timer.c).
+            outgoing.waits_since.get_or_insert(at);
         }
     }
 

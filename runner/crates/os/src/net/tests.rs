@@ -103,7 +103,7 @@ const KEEPALIVE: TcpTimeouts = TcpTimeouts {
         interval: Duration::from_secs(2),
         probes: 3,
     }),
-    unacknowledged: None,
+    user: None,
 };
 
 #[test]
@@ -125,7 +125,7 @@ fn keepalive_probes_spare_a_live_peer_and_notice_a_restart() {
 
 #[test]
 fn a_connection_to_a_silent_peer_ends_at_its_timeout() {
-    let impatient = TcpTimeouts { unacknowledged: Some(Duration::from_secs(2)), ..KEEPALIVE };
+    let impatient = TcpTimeouts { user: Some(Duration::from_secs(2)), ..KEEPALIVE };
     for (timeouts, bytes, end) in [(KEEPALIVE, "", 16_000), (impatient, "x", 2_000)] {
         let mut nodes = pair();
         let [_, client] = connect(&mut nodes);

@@ -20,8 +20,8 @@ pub struct TcpTimeouts {
     /// The settings for the keepalive probes that are sent while the connection is idle, or `None` if keepalive is
     /// disabled.
     pub keepalive: Option<KeepaliveSettings>,
-    /// How long sent data may remain unacknowledged before the connection times out. Corresponds to `TCP_USER_TIMEOUT`.
-    pub unacknowledged: Option<Duration>,
+    /// `TCP_USER_TIMEOUT`: how long the peer may leave data or keepalive probes unacknowledged, or its window closed.
+    pub user: Option<Duration>,
 }
 
 /// The settings of keepalive probes.
@@ -31,8 +31,16 @@ pub struct KeepaliveSettings {
     pub idle: Duration,
     /// The time between probes.
     pub interval: Duration,
-    /// The number of unanswered probes after which the connection times out.
+    /// The number of unanswered probes after which the connection times out, unless it has a user timeout.
     pub probes: u32,
+}
+
+impl KeepaliveSettings {
+    /// Decides whether to give up instead of sending another probe, like `tcp_keepalive_timer` in Linux.
+    fn gives_up(self, sent: u32, user_timeout: Option<Duration>) -> bool {
+        let silence = self.interval.as_nanos().saturating_mul(sent.into()).saturating_add(self.idle.as_nanos());
+        user_timeout.map_or(sent >= self.probes, |limit| sent > 0 && silence >= limit.as_nanos())
+    }
 }
 
 impl Connection {
@@ -45,7 +53,7 @@ impl Connection {
     }
 
     fn gives_up_at(&self) -> Option<Time> {
-        Some(self.outgoing.waits_since? + self.timeouts.unacknowledged?)
+        Some(self.outgoing.waits_since? + self.timeouts.user?)
     }
 
     pub(in crate::net) fn set_timeouts(
@@ -97,7 +105,7 @@ impl Connection {
     /// Sends a keepalive probe. A peer that has restarted answers it with a reset.
     fn probe(&mut self, interface: &mut ConnectionContext, now: Time) {
         match self.timeouts.keepalive.zip(self.next_probe) {
-            Some((keepalive, (_, sent))) if sent < keepalive.probes => {
+            Some((keepalive, (_, sent))) if !keepalive.gives_up(sent, self.timeouts.user) => {
                 self.next_probe = Some((now + keepalive.interval, sent + 1));
                 self.send(interface, PacketType::Probe, self.outgoing.next, None);
             }
