@@ -7,6 +7,7 @@ mod users;
 
 use std::net::Ipv4Addr;
 
+use sim_os::net::TimeWaitTable;
 use sim_os::{Caller, Disk, FileKind, FileSystem, InodeId, Owner, SharedVolume};
 
 pub use self::root::ContainerRoot;
@@ -86,6 +87,9 @@ impl Guest {
             self.machine.fs().clear_memory();
             self.shared_memory.segments.clear();
             self.semaphores = Semaphores::default();
+            // Each start gets a new network namespace.
+            self.close_released_files();
+            self.sockets.network.replace_time_wait(TimeWaitTable::default());
         }
     }
 

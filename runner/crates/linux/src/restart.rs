@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use sim_os::Disk;
+use sim_os::net::TimeWaitTable;
 
 use crate::calls::segments::SharedMemorySegment;
 use crate::calls::semaphores::Semaphores;
@@ -17,11 +18,12 @@ struct KernelMemory {
     segments: BTreeMap<i32, SharedMemorySegment>,
     last_segment: u64,
     semaphores: Semaphores,
+    time_wait: TimeWaitTable,
 }
 
 impl Guest {
     /// Kills all processes, after the simulation has ended the node with a `kill` fault. The next guest on the same
-    /// [`Disk`] continues with this machine's uptime, process IDs, shared memory and semaphores.
+    /// [`Disk`] continues with this machine's uptime, process IDs, shared memory, semaphores and closed connections.
     ///
     /// [`take_packets`](Self::take_packets) then returns the packets that close the connections.
     pub fn kill_all(&mut self) {
@@ -41,6 +43,7 @@ impl Guest {
             segments: std::mem::take(&mut self.shared_memory.segments),
             last_segment: self.shared_memory.last_number,
             semaphores: std::mem::take(&mut self.semaphores),
+            time_wait: self.sockets.network.replace_time_wait(TimeWaitTable::default()),
         });
     }
 
@@ -53,6 +56,7 @@ impl Guest {
             self.shared_memory.segments = memory.segments;
             self.shared_memory.last_number = memory.last_segment;
             self.semaphores = memory.semaphores;
+            self.sockets.network.replace_time_wait(memory.time_wait);
         }
         self
     }

@@ -255,16 +255,21 @@ impl Guest {
     fn settle(&mut self) -> Result<(), Termination> {
         // Files that arrived on a Unix socket are closed if the receiver did not ask for them.
         self.sockets.received_files.drain(..).for_each(|file| self.machine.release(file));
-        while let Some(handle) = self.machine.next_closed() {
-            self.event_files.remove(&handle);
-            self.sockets.close(&mut self.machine, handle);
-        }
+        self.close_released_files();
         self.sockets.settle(&mut self.machine, Time::from_nanos(self.clock.now));
         self.refresh_event_files();
         self.send_io_signals();
         self.settle_aio()?;
         self.wake_file_waiters();
         self.release_unmapped()
+    }
+
+    /// Closes the sockets and event files that have lost their last descriptor.
+    pub(crate) fn close_released_files(&mut self) {
+        while let Some(handle) = self.machine.next_closed() {
+            self.event_files.remove(&handle);
+            self.sockets.close(&mut self.machine, handle);
+        }
     }
 
     fn wake_file_waiters(&mut self) {

@@ -68,6 +68,8 @@ pub(crate) struct Socket {
     process: Tid,
     /// Whether a `connect` call has started a handshake whose result has not yet been reported to the program.
     is_connecting: bool,
+    /// Whether `connect` has chosen the local port.
+    has_ephemeral_port: bool,
     is_shut_for_reading: bool,
     /// Only datagram sockets use this, because a connection keeps track of its own end.
     is_shut_for_writing: bool,
@@ -104,6 +106,7 @@ impl Socket {
             is_ipv6: false,
             process,
             is_connecting: false,
+            has_ephemeral_port: false,
             is_shut_for_reading: false,
             is_shut_for_writing: false,
             requested: address::ANY,
@@ -250,7 +253,9 @@ impl SocketTable {
 
     /// Releases the resources of a socket whose last descriptor was closed. Does nothing if `handle` is not a socket.
     pub(crate) fn close(&mut self, machine: &mut Machine, handle: FileHandle) {
-        let Some(Socket { state, unix, mailbox, .. }) = self.open.remove(&handle) else { return };
+        let Some(socket) = self.open.remove(&handle) else { return };
+        self.hold_address(&socket);
+        let Socket { state, unix, mailbox, .. } = socket;
         self.leave_network(&state);
         self.update_attempt(handle);
         unix.close(machine);

@@ -16,6 +16,7 @@ mod name_server;
 mod packet;
 mod ports;
 mod tcp;
+mod time_wait;
 mod udp;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -36,6 +37,7 @@ use self::packet::PacketType;
 pub use self::ports::PortBinding;
 use self::ports::PortTable;
 use self::tcp::Listener;
+pub use self::time_wait::{AddressClaim, TimeWaitTable};
 use self::udp::UdpSocket;
 pub use self::udp::{MAX_DATAGRAM, PortSharing};
 use crate::{Errno, Result};
@@ -89,6 +91,7 @@ pub struct NetworkStack {
     has_accepted: bool,
     connections: Slab<Connection>,
     routes: BTreeMap<ConnectionKey, StreamId>,
+    time_wait: TimeWaitTable,
     listeners: PortTable<Listener>,
     udp_sockets: PortTable<UdpSocket>,
     /// The internal port assigned to each Unix socket path.
@@ -163,6 +166,7 @@ impl NetworkStack {
             has_accepted: false,
             connections: Slab::new(),
             routes: BTreeMap::new(),
+            time_wait: TimeWaitTable::default(),
             listeners: PortTable::default(),
             udp_sockets: PortTable::default(),
             paths: BTreeMap::new(),

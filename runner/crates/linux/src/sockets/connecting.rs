@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
-use sim_os::net::{PeerAddress, PortBinding, PortSharing, StreamId};
+use sim_os::net::{AddressClaim, PeerAddress, PortBinding, PortSharing, StreamId};
 use sim_os::{FileHandle, Machine, Readiness};
 
 use super::{
@@ -19,6 +19,10 @@ const FREE_PORTS: u16 = 16_384;
 /// Whether a socket that is bound to `bound` receives everything that one at `other` would.
 fn includes(bound: IpAddr, other: IpAddr) -> bool {
     bound == other || bound.is_unspecified() && (bound.is_ipv6() || other.is_ipv4())
+}
+
+fn overlap(one: IpAddr, other: IpAddr) -> bool {
+    includes(one, other) || includes(other, one)
 }
 
 /// Setting up TCP and UDP sockets.
@@ -45,6 +49,14 @@ impl SocketTable {
             } else if !both(libc::SO_REUSEADDR) || matches!(other.state, SocketState::Listener(_)) {
                 return fail(libc::EADDRINUSE);
             }
+        }
+        // The closed socket needs the option too (`inet_bind_conflict` in Linux's net/ipv4/inet_connection_sock.c).
+        let is_shared = |held: AddressClaim| {
+            held.reuses_address && socket.options.is_on(libc::SO_REUSEADDR)
+                || held.reuses_port && socket.options.is_on(libc::SO_REUSEPORT)
+        };
+        if !is_udp && !self.held_at(effective).all(is_shared) {
+            return fail(libc::EADDRINUSE);
         }
         if is_udp {
             let binding = match sharing {
@@ -107,7 +119,7 @@ impl SocketTable {
         for _ in 0..FREE_PORTS {
             self.chosen_ports = (self.chosen_ports + 1) % FREE_PORTS;
             at.set_port(FIRST_FREE_PORT + self.chosen_ports);
-            if self.sockets_at(at).next().is_none() {
+            if self.sockets_at(at).next().is_none() && self.held_at(at).next().is_none() {
                 return Ok(at);
             }
         }
@@ -118,11 +130,27 @@ impl SocketTable {
     fn sockets_at(&self, at: SocketAddr) -> impl Iterator<Item = &Socket> {
         self.open.values().filter(move |socket| match socket.local {
             Some(SocketAddress::Internet(other)) if other.port() == at.port() => {
-                let other = socket.effective_address(other).ip();
-                includes(other, at.ip()) || includes(at.ip(), other)
+                overlap(socket.effective_address(other).ip(), at.ip())
             }
             _ => false,
         })
+    }
+
+    /// The same for the TCP connections in `TIME_WAIT`.
+    fn held_at(&self, at: SocketAddr) -> impl Iterator<Item = AddressClaim> {
+        self.network.held_addresses(at.port()).filter(move |it| overlap(it.address.ip(), at.ip()))
+    }
+
+    /// Lets a connection that is being closed keep its address in `TIME_WAIT`.
+    ///
+    /// An ephemeral port is released at once. Its range differs from Linux's, so it could block a port that Linux never chooses.
+    pub(super) fn hold_address(&mut self, socket: &Socket) {
+        if let (SocketState::Stream(stream), Some(SocketAddress::Internet(address))) = (&socket.state, &socket.local)
+            && !socket.has_ephemeral_port
+        {
+            let [reuses_address, reuses_port] = [libc::SO_REUSEADDR, libc::SO_REUSEPORT].map(|it| socket.options.is_on(it));
+            self.network.hold_address(*stream, AddressClaim { address: *address, reuses_address, reuses_port });
+        }
     }
 
     /// Returns a socket's local address, binding the socket to a free port first if necessary.
@@ -240,7 +268,8 @@ impl SocketTable {
                 } else {
                     self.network.connect(port, peer)?
                 };
-                self.change(handle)?.is_connecting = true;
+                let socket = self.change(handle)?;
+                (socket.is_connecting, socket.has_ephemeral_port) = (true, port == 0);
                 self.set_stream(handle, stream)?;
                 if forwarded.is_some() {
                     // As behind Docker's proxy, the program only sees its connection to `localhost`.

@@ -49,6 +49,8 @@ pub struct Connection {
     /// Whether the program has closed the socket. Buffered data is still sent.
     is_closed: bool,
     pub(super) resets_on_close: bool,
+    /// If the peer's FIN has arrived after this end had sent its own, the time of that arrival.
+    time_wait_since: Option<Time>,
     timeouts: TcpTimeouts,
     /// The time at which to send the next keepalive probe, and the number of probes that have gone unanswered.
     next_probe: Option<(Time, u32)>,
@@ -137,6 +139,7 @@ impl Connection {
             error: None,
             is_closed: false,
             resets_on_close: false,
+            time_wait_since: None,
             timeouts: TcpTimeouts::default(),
             next_probe: None,
             outgoing,
@@ -366,11 +369,25 @@ impl Connection {
 
     pub(super) fn close(&mut self, interface: &mut ConnectionContext) {
         self.is_closed = true;
-        if self.is_open && self.incoming.unread == 0 && !self.resets_on_close {
+        if self.closes_gracefully() {
             self.end(interface);
         } else if !self.is_broken {
             self.reset(interface);
         }
+    }
+
+    const fn closes_gracefully(&self) -> bool {
+        self.is_open && self.incoming.unread == 0 && !self.resets_on_close
+    }
+
+    /// Returns the time from which the connection occupies its port if it is closed now, unless it would leave nothing behind.
+    pub(super) fn time_wait_start(&self, now: Time) -> Option<Time> {
+        let closes_first = !self.is_read_closed() && self.closes_gracefully();
+        self.time_wait_since.or_else(|| closes_first.then_some(now))
+    }
+
+    pub(super) const fn next_expected(&self) -> u64 {
+        self.incoming.next
     }
 }
 
@@ -474,6 +491,9 @@ impl Connection {
         self.take(segment);
         while let Some(next) = self.incoming.out_of_order.remove(&self.incoming.next) {
             self.take(next);
+        }
+        if self.incoming.has_ended && self.outgoing.has_ended {
+            self.time_wait_since = Some(interface.now);
         }
         interface.report(NetworkEvent::Readable(SocketId::Stream(self.stream)));
         if !is_data || self.incoming.unacknowledged >= 2 {

@@ -225,6 +225,7 @@ impl NetworkStack {
         if self.interface.silenced.contains(route, packet.connection) {
             return;
         }
+        self.time_wait.on_packet(route, &packet, self.interface.now);
         let known = self.routes.get(&route).copied();
         if let Some(stream) = known.filter(|it| self.connection(*it).number == packet.connection) {
             self.with_connection(stream, |connection, interface| {
