@@ -6,6 +6,7 @@ use std::ops::Range;
 
 use sim_os::InodeId;
 
+use crate::holes::ProtectedHoles;
 use crate::rewriting::{CodeMapping, TrapTable};
 use crate::thread::Tid;
 use crate::tracee::{GUEST_END, HIGH_ADDRESSES};
@@ -74,6 +75,8 @@ pub(crate) struct AddressSpace {
     /// Maps the start address of each mapped range to its end. Adjacent ranges are merged.
     mapped: BTreeMap<u64, u64>,
     pub(crate) traps: TrapTable,
+    /// Only set while the disk is full.
+    pub(crate) holes: Option<ProtectedHoles>,
     /// The heap that `brk` manages.
     pub(crate) heap: Range<u64>,
     /// The keys and values that the program got at its start. A debugger needs them to find its code.

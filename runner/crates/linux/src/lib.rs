@@ -19,6 +19,7 @@
 //! | `container` | the files, users and process 1 of a container |
 //! | `tracee` | the real process; the only module with `unsafe` code |
 //! | `loader`, `address_space`, `shared_memory` | `execve`, and the layout of memory |
+//! | `holes` | what a full disk does to a store into a mapped file |
 //! | `guest`, `process`, `thread`, `scheduler` | the state of a guest, and which thread runs when |
 //! | `children` | when a job ends whose main process has exited |
 //! | `buffering` | how runtimes are made to flush each line |
@@ -50,6 +51,7 @@ mod deadlock;
 mod debug;
 mod executable;
 mod guest;
+mod holes;
 mod image;
 mod kernel_network;
 mod loader;

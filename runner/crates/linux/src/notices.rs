@@ -94,6 +94,11 @@ impl Notices {
     /// Discards the declined calls of an earlier job with this ID.
     pub(crate) fn forget(&mut self, job: JobId) {
         self.declined.retain(|(other, _)| *other != job.0);
+        self.acquit(job);
+    }
+
+    /// Stops suspecting a job's declined calls, because something else explains its failure better.
+    pub(crate) fn acquit(&mut self, job: JobId) {
         self.suspects.remove(&job.0);
     }
 
@@ -114,7 +119,7 @@ impl Guest {
                 // The program may ignore the error, so that nothing else in the trace shows it.
                 let errno = Errno::from_raw(*errno);
                 tracing::warn!(target: "kernel", "`{}` fails with {errno:?}", self.call_name());
-                self.notices.suspects.remove(&job);
+                self.notices.acquit(JobId(job));
                 return;
             }
             _ => {

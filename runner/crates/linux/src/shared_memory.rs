@@ -11,7 +11,7 @@ use std::os::fd::AsRawFd as _;
 use std::os::unix::fs::FileExt as _;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::unistd::{Whence, lseek};
@@ -27,7 +27,7 @@ use crate::tracee::failed_call;
 /// The shared memory of a guest.
 #[derive(Default)]
 pub(crate) struct SharedMemory {
-    files: BTreeMap<InodeId, Arc<MemfdPages>>,
+    pub(crate) files: BTreeMap<InodeId, Arc<MemfdPages>>,
     pub(crate) segments: BTreeMap<i32, SharedMemorySegment>,
     /// The most recent ID allocated to a System V segment or an anonymous mapping.
     pub(crate) last_number: u64,
@@ -42,12 +42,18 @@ pub(crate) struct MemfdPages {
     /// Whether this memory has ever been mapped as writable. If it has not, there is no need to scan it for changes.
     /// Skipping the scan speeds up databases such as bbolt, which only use read-only mappings.
     is_writable: AtomicBool,
+    resizes: AtomicU64,
 }
 
 impl MemfdPages {
     pub(crate) fn new() -> Self {
         let file = memory_file("sim-shared").unwrap_or_else(|failure| failure.exit());
-        Self { file, is_writable: false.into() }
+        Self { file, is_writable: false.into(), resizes: 0.into() }
+    }
+
+    /// Returns how often the length has been set.
+    pub(crate) fn resizes(&self) -> u64 {
+        self.resizes.load(Ordering::Relaxed)
     }
 
     /// Returns the path through which a traced process can open the file.
@@ -80,6 +86,7 @@ impl SharedPages for MemfdPages {
     }
 
     fn set_len(&self, length: u64) {
+        self.resizes.fetch_add(1, Ordering::Relaxed);
         self.file.set_len(length).unwrap_or_else(|error| no_shared_memory(error).exit());
     }
 
@@ -118,6 +125,7 @@ impl Guest {
         may_write: bool,
     ) -> SyscallResult {
         let (start, length) = (addresses.start, addresses.end - addresses.start);
+        self.release_holes()?;
         let flags = libc::MAP_FIXED
             | match first.backing {
                 MemoryBacking::CopyOnWrite(_) => libc::MAP_PRIVATE | libc::MAP_NORESERVE,

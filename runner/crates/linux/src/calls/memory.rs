@@ -65,6 +65,7 @@ impl Guest {
         )?;
         let length = pages(0, length)?;
         let start = self.choose_address(hint, length, flags)?;
+        self.release_holes_within(start, length)?;
         if flags & MAP_ANONYMOUS != 0 && is_shared {
             return self.map_shared_zeros(start, length, protection);
         }
@@ -167,6 +168,7 @@ impl Guest {
 
     pub(super) fn munmap(&mut self, start: u64, length: u64) -> SyscallResult {
         let length = pages(start, length).or(fail(libc::EINVAL))?;
+        self.release_holes_within(start, length)?;
         self.tracee.inject(Sysno::munmap, &[start, length])?;
         self.process.memory.borrow_mut().remove(start, length);
         self.shared_memory.may_be_unmapped = true;
@@ -183,6 +185,10 @@ impl Guest {
     ) -> SyscallResult {
         check_flags(flags, libc::MREMAP_MAYMOVE | libc::MREMAP_FIXED)?;
         let (old, new) = (pages(start, old)?, pages(0, new)?);
+        self.release_holes_within(start, old)?;
+        if flags & libc::MREMAP_FIXED != 0 {
+            self.release_holes_within(target, new)?;
+        }
         let mut memory = self.process.memory.borrow_mut();
         let shared = memory.shared_within(start, 1).next().map(|range| range.location_of(start));
         let (target, flags) = if flags & libc::MREMAP_FIXED != 0 {
@@ -210,6 +216,7 @@ impl Guest {
     }
 
     pub(super) fn mprotect(&mut self, start: u64, length: u64, protection: u64) -> SyscallResult {
+        self.release_holes_within(start, length)?;
         self.note_protection(start, length, int(protection));
         if int(protection) & PROT_WRITE != 0 {
             self.release_code(&(start..start + pages(start, length)?))?;

@@ -5,6 +5,7 @@ use syscalls::Sysno;
 use super::CALL_TIME;
 use crate::cpu::InstructionCost;
 use crate::guest::Guest;
+use crate::holes::SEGV_ACCERR;
 use crate::pauses::AfterTrap;
 use crate::termination::Termination;
 use crate::tracee::StopReason;
@@ -16,6 +17,7 @@ impl Guest {
         if self.process.signals.is_killed() {
             return Err(Termination::Killed(libc::SIGKILL));
         }
+        self.update_holes()?;
         if self.thread().call.wait.is_some() {
             return self.attempt_call();
         }
@@ -66,6 +68,7 @@ impl Guest {
             }
             let reply = self.dispatch();
             self.finish_call(reply)?;
+            self.update_holes()?;
             self.scheduler.count_call()?;
         }
     }
@@ -92,7 +95,11 @@ impl Guest {
             None => {
                 self.reject_copied_trap()?;
                 self.clock.now += CALL_TIME;
-                self.deliver_fault(signal, code, address)?;
+                if (signal, code) == (libc::SIGSEGV, SEGV_ACCERR) && self.refuse_store(address) {
+                    self.deliver_fault(libc::SIGBUS, libc::BUS_ADRERR, address)?;
+                } else {
+                    self.deliver_fault(signal, code, address)?;
+                }
             }
         }
         self.delay_thread();

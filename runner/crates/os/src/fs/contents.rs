@@ -89,17 +89,46 @@ impl FileSystem {
     }
 
     /// Returns whether the disk has room for these bytes of a file. If not, the caller should fail with `ENOSPC`.
-    ///
-    /// Only ext4 reserves space at the time of the call. Under POSIX, it is the sync that fails.
     pub fn claim_space(&mut self, ino: InodeId, bytes: Range<u64>) -> bool {
         let [start, end] = [bytes.start, bytes.end].map(|it| checked_length(it).unwrap_or(0));
-        let is_refused =
-            self.disk.is_full() && self.model().has_journal() && self.needs_space(ino, start..end);
+        let is_refused = self.refuses_new_blocks() && self.needs_space(ino, start..end);
         self.refused_writes += u64::from(is_refused);
         !is_refused
     }
 
-    /// Whether [`claim_space`](Self::claim_space) has ever returned `false`.
+    /// Whether a write that needs space fails. Only ext4 reserves space at the time of the write. Under POSIX, it is the sync
+    /// that fails.
+    #[must_use]
+    pub fn refuses_new_blocks(&self) -> bool {
+        self.disk.is_full() && self.model().has_journal()
+    }
+
+    /// Returns the parts of `bytes` that need space on the disk, even beyond the file's end, other than the ranges in `used`.
+    /// All ranges start at page boundaries, and so must the end of `bytes`.
+    #[must_use]
+    pub fn holes(&self, ino: InodeId, bytes: Range<u64>, used: &[Range<u64>]) -> Vec<Range<u64>> {
+        let Inode { body: InodeData::File(contents), attributes, location: Location::Disk, .. } = &self.inodes[&ino] else {
+            return Vec::new();
+        };
+        let pages = contents.allocated_pages(super::index(bytes.start)..super::index(bytes.end));
+        let mut taken = Vec::from_iter(pages.map(|at| (at as u64, (at + PAGE) as u64)));
+        taken.extend(used.iter().map(|it| (it.start, it.end)));
+        taken.extend([(0, attributes.reserved as u64), (bytes.end, bytes.end)]);
+        taken.sort_unstable();
+        let (mut holes, mut next) = (Vec::new(), bytes.start);
+        for (start, end) in taken {
+            holes.extend(Some(next..start.min(bytes.end)).filter(|it| !it.is_empty()));
+            next = next.max(end.next_multiple_of(PAGE as u64));
+        }
+        holes
+    }
+
+    /// Counts a store into one of the [holes](Self::holes) that the caller has refused.
+    pub const fn note_refused_write(&mut self) {
+        self.refused_writes += 1;
+    }
+
+    /// Whether a write has ever been refused for lack of space.
     #[must_use]
     pub const fn has_refused_space(&self) -> bool {
         self.refused_writes > 0
