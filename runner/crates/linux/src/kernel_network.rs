@@ -1,7 +1,8 @@
 //! What a guest's network stack does without any of its processes.
 
-use sim_core::Time;
 use sim_core::internal::fault::ConnectionBreak;
+use sim_core::{NodeId, Time};
+use sim_os::net::Packet;
 
 use crate::guest::Guest;
 
@@ -20,6 +21,17 @@ impl Guest {
     #[must_use]
     pub fn network_deadline(&self) -> Option<Time> {
         Some(self.sockets.network.timer()?.max(Time::from_nanos(self.clock.now)))
+    }
+
+    /// Reports that one of the [outgoing packets](Self::take_packets) was dropped, because no machine has its address.
+    pub fn on_missing_peer(&mut self, to: NodeId, packet: &Packet) {
+        self.sockets.network.on_missing_peer(to, packet);
+    }
+
+    /// Whether the machine has any TCP or UDP socket, including a closed one that is still sending to its peer.
+    #[must_use]
+    pub fn has_sockets(&self) -> bool {
+        self.sockets.network.has_sockets()
     }
 
     /// Breaks the established connections to other machines. The next run sends the resets, and wakes the programs.

@@ -211,6 +211,14 @@ impl NetworkStack {
         }
     }
 
+    /// Whether the node has any socket, including a closed one that is still sending to its peer.
+    #[must_use]
+    pub fn has_sockets(&self) -> bool {
+        !self.listeners.is_empty()
+            || !self.udp_sockets.is_empty()
+            || self.connections.iter().any(|(_, it)| !it.is_stranded())
+    }
+
     /// Returns whether a loopback packet is waiting to be delivered.
     #[must_use]
     pub fn has_local_packet(&self) -> bool {

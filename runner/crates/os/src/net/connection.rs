@@ -4,6 +4,7 @@
 //! window, and an adaptive retransmission timeout (RFC 6298). Acknowledgements are delayed so that they can piggyback
 //! on data (RFC 1122, 4.2.3.2).
 
+mod neighbour;
 mod timers;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -11,6 +12,7 @@ use std::collections::{BTreeMap, VecDeque};
 use sim_core::internal::rng::RngKey;
 use sim_core::{Duration, NodeId, Time};
 
+use self::neighbour::AddressLookups;
 use self::timers::{DELAYED_ACK, INITIAL_TIMEOUT};
 pub use self::timers::{KeepaliveSettings, TcpTimeouts};
 use super::packet::{Packet, PacketType, Payload};
@@ -54,6 +56,7 @@ pub struct Connection {
     timeouts: TcpTimeouts,
     /// The time at which to send the next keepalive probe, and the number of probes that have gone unanswered.
     next_probe: Option<(Time, u32)>,
+    lookups: AddressLookups,
     outgoing: SendState,
     incoming: ReceiveState,
 }
@@ -142,6 +145,7 @@ impl Connection {
             time_wait_since: None,
             timeouts: TcpTimeouts::default(),
             next_probe: None,
+            lookups: AddressLookups::default(),
             outgoing,
             incoming: ReceiveState::default(),
         }
@@ -580,6 +584,7 @@ impl Connection {
         at: u64,
         bytes: Payload,
     ) {
+        self.lookups.on_send();
         let incoming = &mut self.incoming;
         let room = incoming.room();
         incoming.advertised = incoming.next + room as u64;

@@ -126,6 +126,10 @@ impl<T> PortTable<T> {
         &mut self.0[index].1
     }
 
+    pub(super) const fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub(super) fn is_open(&self, binding: PortBinding) -> bool {
         self.search(binding).is_ok()
     }

@@ -258,6 +258,15 @@ impl NetworkStack {
         }
     }
 
+    /// Reports that a packet which this node has just sent was dropped, because no machine has the address of `to`.
+    pub fn on_missing_peer(&mut self, to: NodeId, packet: &Packet) {
+        let route = ConnectionKey { peer: to, local: packet.from, remote: packet.to };
+        let is_sender = |it: &StreamId| self.connection(*it).number == packet.connection;
+        if let Some(stream) = self.routes.get(&route).copied().filter(is_sender) {
+            self.with_connection(stream, |it, interface| it.on_missing_peer(interface));
+        }
+    }
+
     /// Adds a connection to its listener's accept queue if its handshake has just completed.
     fn queue_if_open(&mut self, stream: StreamId) {
         let connection = self.connections.get_mut(stream.0).filter(|it| it.is_open);

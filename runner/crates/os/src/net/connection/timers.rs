@@ -3,7 +3,6 @@
 use sim_core::{Duration, Time};
 
 use super::{Connection, ConnectionContext, PacketType, SendState};
-use crate::Errno;
 
 const MILLISECOND: u64 = 1_000_000;
 /// These timeouts and retry counts are Linux's defaults.
@@ -93,8 +92,11 @@ impl Connection {
         }
         self.outgoing.attempts += 1;
         let max_attempts = if self.is_open { ATTEMPTS } else { ATTEMPTS_TO_OPEN };
-        if self.outgoing.attempts > max_attempts || self.gives_up_at().is_some_and(|at| at <= now) {
-            return self.fail(interface, Errno::TimedOut);
+        if self.outgoing.attempts > max_attempts
+            || self.gives_up_at().is_some_and(|at| at <= now)
+            || !self.is_open && self.lookups.are_exhausted()
+        {
+            return self.fail(interface, self.lookups.timeout_error());
         }
         self.outgoing.timeout = (2 * self.outgoing.timeout).min(MAX_TIMEOUT);
         self.outgoing.measured = None;
@@ -109,7 +111,7 @@ impl Connection {
                 self.next_probe = Some((now + keepalive.interval, sent + 1));
                 self.send(interface, PacketType::Probe, self.outgoing.next, None);
             }
-            _ => self.fail(interface, Errno::TimedOut),
+            _ => self.fail(interface, self.lookups.timeout_error()),
         }
     }
 }

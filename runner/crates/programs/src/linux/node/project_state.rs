@@ -43,6 +43,7 @@ struct Member {
 #[derive(Clone, Default)]
 pub(super) struct ServiceStatus {
     pub(super) is_running: bool,
+    pub(super) has_sockets: bool,
     pub(super) is_ready: bool,
     pub(super) has_completed: bool,
     /// Whether its `post_start` hooks have yet to succeed.
@@ -63,6 +64,12 @@ impl Member {
     /// A node that is not a service has no container, so nothing removes its names.
     fn has_names(&self) -> bool {
         self.plan.service.is_none() || self.status.as_ref().is_some_and(|it| it.is_running)
+    }
+
+    /// Moby deletes the interface of a container that has exited (`releaseNetwork` in `daemon/container_operations.go`). The
+    /// kernel has closed its connections by then.
+    fn has_interface(&self) -> bool {
+        self.has_names() || self.status.as_ref().is_some_and(|it| it.has_sockets)
     }
 
     /// Whether this is a service that a power cut of all services includes. Faults spare one that only drives the test.
@@ -239,6 +246,6 @@ impl ProjectState {
     pub(super) fn node_at(&self, address: Ipv4Addr) -> Option<NodeId> {
         let members = self.0.borrow();
         let mut nodes = (0..).map(NodeId).zip(&members.by_node);
-        nodes.find(|(_, member)| member.address() == address).map(|(node, _)| node)
+        nodes.find(|(_, member)| member.address() == address && member.has_interface()).map(|(node, _)| node)
     }
 }

@@ -77,6 +77,7 @@ impl Host {
         let restart_delay = self.link.report().restart_delay;
         let status = ServiceStatus {
             is_running: self.is_container_running(),
+            has_sockets: self.guest.has_sockets(),
             is_ready,
             has_completed: self.has_completed(),
             awaits_hooks,
@@ -128,8 +129,12 @@ impl Host {
     pub(super) fn take_packets(&mut self) -> Vec<(NodeId, Packet)> {
         let mut packets = self.guest.take_packets();
         if let Some(ProjectView { state, addresses, .. }) = &self.service.project {
-            packets.retain_mut(|(to, _)| {
-                state.node_at(addresses[to.index()]).map(|node| *to = node).is_some()
+            packets.retain_mut(|(to, packet)| {
+                let node = state.node_at(addresses[to.index()]);
+                if node.is_none() {
+                    self.guest.on_missing_peer(*to, packet);
+                }
+                node.map(|node| *to = node).is_some()
             });
         }
         packets.retain(|(to, _)| self.plan.peers.can_reach(*to));
