@@ -2,11 +2,11 @@
 //!
 //! ext4 reserves a block at the first store into a page, and turns `ENOSPC` into that signal (`ext4_page_mkwrite` in Linux's
 //! fs/ext4/inode.c). A store makes no system call, so the holes are write-protected in the tracee for as long as the disk is
-//! full. A system call that writes to one then fails with `EFAULT`, as on Linux.
+//! full. As on Linux, they are then no valid buffer for a system call either.
 
 use std::ops::Range;
 
-use sim_os::{InodeId, SharedPages as _};
+use sim_os::InodeId;
 use sim_text::host::HostFailure;
 use syscalls::Sysno;
 
@@ -30,6 +30,11 @@ impl Guest {
     /// Call this before the current process runs or makes a call.
     pub(crate) fn update_holes(&mut self) -> Result<(), Termination> {
         let wanted = self.machine.fs().refuses_new_blocks().then(|| self.resizes());
+        if std::mem::replace(&mut self.shared_memory.is_disk_full, wanted.is_some())
+            && wanted.is_none()
+        {
+            self.shared_memory.files.values().for_each(|pages| pages.forget_used());
+        }
         if wanted == self.process.memory.borrow().holes.as_ref().map(|it| it.resizes) {
             return Ok(());
         }
@@ -58,7 +63,8 @@ impl Guest {
     /// Returns whether a store has faulted because the disk has no room for its page. That counts as an error of the disk.
     pub(crate) fn refuse_store(&mut self, address: u64) -> bool {
         let memory = self.process.memory.borrow();
-        let is_hole = memory.holes.iter().flat_map(|it| &it.holes).any(|it| it.0.contains(&address));
+        let is_hole =
+            memory.holes.iter().flat_map(|it| &it.holes).any(|it| it.0.contains(&address));
         if is_hole {
             self.machine.fs().note_refused_write();
             self.notices.acquit(self.process.job);
@@ -86,21 +92,26 @@ impl Guest {
             return holes;
         }
         let areas = self.tracee.mappings();
-        let areas = areas.unwrap_or_else(|error| HostFailure::of("read the mappings of a process", error).exit());
+        let areas = areas.unwrap_or_else(|error| {
+            HostFailure::of("read the mappings of a process", error).exit()
+        });
         for (ino, mapping) in files {
-            // A store need not have been written back yet, and one of zeros never is. Every page in use may have had one.
-            let used = self.shared_memory.files[&ino].changeable();
+            let used = self.shared_memory.files[&ino].used_before_full();
             for area in areas.iter().filter(|it| it.is_writable) {
                 let start = area.addresses.start.max(mapping.addresses.start);
                 let end = area.addresses.end.min(mapping.addresses.end);
                 if start >= end {
                     continue;
                 }
-                let protection = libc::PROT_READ | libc::PROT_WRITE | if area.is_executable { libc::PROT_EXEC } else { 0 };
+                let protection = libc::PROT_READ
+                    | libc::PROT_WRITE
+                    | if area.is_executable { libc::PROT_EXEC } else { 0 };
                 let bytes = mapping.location_of(start).offset..mapping.location_of(end).offset;
                 let address = |offset| start + (offset - bytes.start);
                 let found = self.machine.fs().holes(ino, bytes.clone(), &used);
-                holes.extend(found.into_iter().map(|it| (address(it.start)..address(it.end), protection)));
+                holes.extend(
+                    found.into_iter().map(|it| (address(it.start)..address(it.end), protection)),
+                );
             }
         }
         holes
@@ -109,7 +120,9 @@ impl Guest {
     fn protect(&self, addresses: &Range<u64>, protection: i32) -> Result<(), Termination> {
         let arguments = [addresses.start, addresses.end - addresses.start, protection as u64];
         self.tracee.inject(Sysno::mprotect, &arguments).map(drop).map_err(|abort| {
-            abort.into_termination(|error| format!("the host cannot protect the holes of a mapped file ({error})"))
+            abort.into_termination(|error| {
+                format!("the host cannot protect the holes of a mapped file ({error})")
+            })
         })
     }
 }

@@ -10,8 +10,8 @@ use std::ops::Range;
 use std::os::fd::AsRawFd as _;
 use std::os::unix::fs::FileExt as _;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::unistd::{Whence, lseek};
@@ -34,6 +34,8 @@ pub(crate) struct SharedMemory {
     /// Set when a file or segment may no longer be mapped by any process, so that `release_unmapped` checks whether its
     /// memory can be freed.
     pub(crate) may_be_unmapped: bool,
+    /// Whether the disk was full when a process last ran.
+    pub(crate) is_disk_full: bool,
 }
 
 /// A block of shared memory, backed by a `memfd` on the host.
@@ -43,17 +45,34 @@ pub(crate) struct MemfdPages {
     /// Skipping the scan speeds up databases such as bbolt, which only use read-only mappings.
     is_writable: AtomicBool,
     resizes: AtomicU64,
+    /// See [`Self::used_before_full`].
+    used: Mutex<Option<Vec<Range<u64>>>>,
 }
 
 impl MemfdPages {
     pub(crate) fn new() -> Self {
         let file = memory_file("sim-shared").unwrap_or_else(|failure| failure.exit());
-        Self { file, is_writable: false.into(), resizes: 0.into() }
+        Self { file, is_writable: false.into(), resizes: 0.into(), used: Mutex::default() }
     }
 
     /// Returns how often the length has been set.
     pub(crate) fn resizes(&self) -> u64 {
         self.resizes.load(Ordering::Relaxed)
+    }
+
+    /// Returns the ranges that programs had touched when the disk became full. Any of them may have had a store, because that
+    /// need not have been written back yet, and one of zeros never is. Pages that are touched later have only been read.
+    pub(crate) fn used_before_full(&self) -> Vec<Range<u64>> {
+        self.lock_used().get_or_insert_with(|| self.changeable()).clone()
+    }
+
+    /// Call this when the disk has room again.
+    pub(crate) fn forget_used(&self) {
+        *self.lock_used() = None;
+    }
+
+    fn lock_used(&self) -> MutexGuard<'_, Option<Vec<Range<u64>>>> {
+        self.used.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns the path through which a traced process can open the file.
@@ -87,6 +106,12 @@ impl SharedPages for MemfdPages {
 
     fn set_len(&self, length: u64) {
         self.resizes.fetch_add(1, Ordering::Relaxed);
+        if let Some(used) = &mut *self.lock_used() {
+            used.retain_mut(|range| {
+                range.end = range.end.min(length);
+                !range.is_empty()
+            });
+        }
         self.file.set_len(length).unwrap_or_else(|error| no_shared_memory(error).exit());
     }
 

@@ -91,7 +91,10 @@ impl Guest {
             return fail(libc::EINVAL);
         }
         let (countdown, cancellation) = (IntervalTimer::default(), Cancellation::Off);
-        self.add_event_file(SignalOrTimerState::Timer { clock, countdown, expiries: 0, cancellation }, flags)
+        self.add_event_file(
+            SignalOrTimerState::Timer { clock, countdown, expiries: 0, cancellation },
+            flags,
+        )
     }
 
     /// Writes the timer's current setting to `old`, and applies `new` if given.
@@ -105,7 +108,9 @@ impl Guest {
         const CANCELLABLE: i32 = libc::TFD_TIMER_ABSTIME | libc::TFD_TIMER_CANCEL_ON_SET;
         check_flags(flags, CANCELLABLE)?;
         let (handle, now) = (self.handle(descriptor)?, self.clock.read());
-        let SignalOrTimerState::Timer { clock, ref countdown, cancellation, .. } = *self.source(handle)? else {
+        let SignalOrTimerState::Timer { clock, ref countdown, cancellation, .. } =
+            *self.source(handle)?
+        else {
             return fail(libc::EINVAL);
         };
         let before = countdown.describe(now, 1);
@@ -113,9 +118,11 @@ impl Guest {
             let countdown = self.read_countdown(new, clock, flags, now)?;
             let is_cancellable = flags == CANCELLABLE && is_wall_clock(clock);
             // Linux reports a step that has not been read, but still arms the timer (`timerfd_setup` in fs/timerfd.c).
-            let reports_step = is_cancellable && cancellation == Cancellation::Pending && countdown.awaits_date();
+            let reports_step =
+                is_cancellable && cancellation == Cancellation::Pending && countdown.awaits_date();
             let cancellation = if is_cancellable { Cancellation::Armed } else { Cancellation::Off };
-            *self.source(handle)? = SignalOrTimerState::Timer { clock, countdown, expiries: 0, cancellation };
+            *self.source(handle)? =
+                SignalOrTimerState::Timer { clock, countdown, expiries: 0, cancellation };
             if reports_step {
                 return fail(libc::ECANCELED);
             }

@@ -87,7 +87,9 @@ impl IntervalTimer {
 
     /// Returns how many times the timer has expired since the last call, and schedules its next expiry.
     pub(super) fn take_expiries(&mut self, now: ClockReading) -> u64 {
-        let Some(late) = self.due.and_then(|due| self.own_time(now).checked_sub(due)) else { return 0 };
+        let Some(late) = self.due.and_then(|due| self.own_time(now).checked_sub(due)) else {
+            return 0;
+        };
         let delay = late.checked_rem(self.interval).map_or(0, |past| self.interval - past);
         *self = self.armed(now, delay);
         1 + late.checked_div(self.interval).unwrap_or(0)
@@ -191,7 +193,9 @@ impl Guest {
     fn timer_time(&mut self, id: i32) -> SyscallResult<ClockReading> {
         let now = self.clock.read();
         match self.process.timers.get(id)?.cpu_clock {
-            Some(clock) => self.cpu_time(clock).map_or(fail(libc::ESRCH), |time| Ok(ClockReading { time, ..now })),
+            Some(clock) => self
+                .cpu_time(clock)
+                .map_or(fail(libc::ESRCH), |time| Ok(ClockReading { time, ..now })),
             None => Ok(now),
         }
     }

@@ -145,11 +145,16 @@ impl SocketTable {
     ///
     /// An ephemeral port is released at once. Its range differs from Linux's, so it could block a port that Linux never chooses.
     pub(super) fn hold_address(&mut self, socket: &Socket) {
-        if let (SocketState::Stream(stream), Some(SocketAddress::Internet(address))) = (&socket.state, &socket.local)
+        if let (SocketState::Stream(stream), Some(SocketAddress::Internet(address))) =
+            (&socket.state, &socket.local)
             && !socket.has_ephemeral_port
         {
-            let [reuses_address, reuses_port] = [libc::SO_REUSEADDR, libc::SO_REUSEPORT].map(|it| socket.options.is_on(it));
-            self.network.hold_address(*stream, AddressClaim { address: *address, reuses_address, reuses_port });
+            let [reuses_address, reuses_port] =
+                [libc::SO_REUSEADDR, libc::SO_REUSEPORT].map(|it| socket.options.is_on(it));
+            self.network.hold_address(
+                *stream,
+                AddressClaim { address: *address, reuses_address, reuses_port },
+            );
         }
     }
 

@@ -107,7 +107,9 @@ impl FileSystem {
     /// All ranges start at page boundaries, and so must the end of `bytes`.
     #[must_use]
     pub fn holes(&self, ino: InodeId, bytes: Range<u64>, used: &[Range<u64>]) -> Vec<Range<u64>> {
-        let Inode { body: InodeData::File(contents), attributes, location: Location::Disk, .. } = &self.inodes[&ino] else {
+        let Inode { body: InodeData::File(contents), attributes, location: Location::Disk, .. } =
+            &self.inodes[&ino]
+        else {
             return Vec::new();
         };
         let pages = contents.allocated_pages(super::index(bytes.start)..super::index(bytes.end));

@@ -77,8 +77,11 @@ impl Protocol for Node {
     type Reply = Request;
     type Record = FileOperation;
     const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
-    const MACHINE: Option<MachineHooks<Self>> =
-        Some(MachineHooks { on_kill: Self::on_kill, on_clock_jump: Self::on_clock_jump, ..MachineHooks::DEFAULT });
+    const MACHINE: Option<MachineHooks<Self>> = Some(MachineHooks {
+        on_kill: Self::on_kill,
+        on_clock_jump: Self::on_clock_jump,
+        ..MachineHooks::DEFAULT
+    });
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let name = |node: u32| {

@@ -37,7 +37,11 @@ pub struct KeepaliveSettings {
 impl KeepaliveSettings {
     /// Decides whether to give up instead of sending another probe, like `tcp_keepalive_timer` in Linux.
     fn gives_up(self, sent: u32, user_timeout: Option<Duration>) -> bool {
-        let silence = self.interval.as_nanos().saturating_mul(sent.into()).saturating_add(self.idle.as_nanos());
+        let silence = self
+            .interval
+            .as_nanos()
+            .saturating_mul(sent.into())
+            .saturating_add(self.idle.as_nanos());
         user_timeout.map_or(sent >= self.probes, |limit| sent > 0 && silence >= limit.as_nanos())
     }
 }
