@@ -33,6 +33,7 @@ mod former_names;
 #[cfg(unix)]
 mod host_failures;
 mod interactive;
+mod kernel;
 mod learns;
 mod linux_swarms;
 mod lists;

@@ -20,6 +20,12 @@ const FIXED_COMMANDS: [(&str, &str); 3] = [
     ("./counter serve lazily", "./counter serve"),
 ];
 
+/// A saved failure whose server also lacks `SO_REUSEADDR`, and the flags that let it outwait `TIME_WAIT` and reach its bug.
+const MASKED_BY_TIME_WAIT: (&str, [&str; 2]) = (
+    "released/a6433aba/failures/server_ending.json",
+    ["--set=faults=[{ kill: n0, at: 1s, until: 62s }]", "--set=run.for=63s"],
+);
+
 /// The number of seeds on which a regression may show its bug, if its own seed and variations do not.
 const REGRESSION_SEEDS: &str = "--seeds=100";
 
@@ -118,6 +124,9 @@ fn check_saved_failure(file: &StoredFile, program: &Path) {
     if let Some(differing) = differing_host_file(&saved) {
         println!("SKIPPED: the violation of {}, because {differing} differs", file.name);
         assert!(matches!(replay.code, Some(1..=3)), "it must not pass: {replay:#?}");
+    } else if file.name == MASKED_BY_TIME_WAIT.0 {
+        assert!(replay.words().contains("VIOLATED: "), "{}", replay.out);
+        assert_violates(&sweep(file, program, &MASKED_BY_TIME_WAIT.1), &property);
     } else if replay.code == Some(3) {
         let start = format!(" run {} ", file.folder_and_argument().1);
         let flags = replay.out.lines().find_map(|line| Some(line.split_once(&start)?.1));

@@ -57,4 +57,4 @@ programs!(blocked, passing, interfaces, transfers, runtime, corners, options);
 
 programs!(ports, ancillary, datagrams, listing, flags, fifos, semaphores, reopening);
 
-programs!(loopback, order, permissions, scheduling, zombies);
+programs!(loopback, order, permissions, scheduling, zombies, time_wait, user_timeout);

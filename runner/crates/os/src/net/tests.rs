@@ -126,7 +126,14 @@ fn keepalive_probes_spare_a_live_peer_and_notice_a_restart() {
 #[test]
 fn a_connection_to_a_silent_peer_ends_at_its_timeout() {
     let impatient = TcpTimeouts { user: Some(Duration::from_secs(2)), ..KEEPALIVE };
-    for (timeouts, bytes, end) in [(KEEPALIVE, "", 16_000), (impatient, "x", 2_000)] {
+    let patient = TcpTimeouts { user: Some(Duration::from_secs(21)), ..KEEPALIVE };
+    // A user timeout replaces the number of probes, but at least one is sent.
+    for (timeouts, bytes, end) in [
+        (KEEPALIVE, "", 16_000),
+        (impatient, "x", 2_000),
+        (impatient, "", 12_000),
+        (patient, "", 22_000),
+    ] {
         let mut nodes = pair();
         let [_, client] = connect(&mut nodes);
         nodes[1].set_timeouts(client, timeouts);
@@ -180,4 +187,31 @@ fn each_end_of_a_silenced_connection_can_only_time_out() {
         exchange(&mut nodes);
         assert!(nodes[1].connection(again).is_established());
     }
+}
+
+/// Drops the packets of a node as if their address had no machine, until a stream fails. Returns the time in milliseconds.
+fn fail_without_peer(node: &mut NetworkStack, stream: StreamId) -> u64 {
+    let mut now = 0;
+    while !node.connection(stream).has_error() {
+        while let Some(event) = node.next_event() {
+            if let NetworkEvent::Send(to, packet) = event {
+                node.on_missing_peer(to, &packet);
+            }
+        }
+        now = fire(node).unwrap();
+    }
+    assert_eq!(node.take_error(stream), Some(Errno::HostUnreach));
+    now
+}
+
+#[test]
+fn a_missing_peer_ends_a_handshake_soon_and_a_connection_at_its_timeout() {
+    let [mut node, _] = pair();
+    let stream = node.connect(0, node.route(([10, 0, 0, 2], 80).into()).unwrap()).unwrap();
+    assert_eq!(fail_without_peer(&mut node, stream), 3_000);
+
+    let mut nodes = pair();
+    let [_, client] = connect(&mut nodes);
+    nodes[1].write(client, b"x").unwrap();
+    assert!(fail_without_peer(&mut nodes[1], client) > 900_000);
 }

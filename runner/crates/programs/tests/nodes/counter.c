@@ -14,6 +14,7 @@ static void serve(const char *mode) {
     int file = open("count", O_RDWR), listener = socket(AF_INET, SOCK_STREAM, 0);
     if (file < 0) fprintf(stderr, "there is no counter"), exit(3);
     long *count = mmap(NULL, 8, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
     if (bind(listener, server->ai_addr, server->ai_addrlen) || listen(listener, 5)) abort();
     fprintf(stderr, "serving from %ld\n", *count);
     for (;;) {

@@ -55,6 +55,7 @@ int main(int count, char **arguments) {
     int is_server = count > 2;
     if (is_server) {
         int listener = socket(AF_INET, SOCK_STREAM, 0);
+        setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
         if (bind(listener, (void *)&address, sizeof address) || listen(listener, 5)) return 1;
         while (accept(listener, NULL, NULL) >= 0) misbehave(arguments[1]);
     }
