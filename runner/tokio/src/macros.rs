@@ -2,7 +2,7 @@
 
 /// Waits on several futures at once, like tokio's `select!`. Runs the handler of the first branch whose future
 /// completes with a value that matches the branch's pattern. The branch to poll first is chosen using the run's seed,
-/// unless the body starts with `biased;`.
+/// unless the body starts with `biased;`. A branch can have a `#[cfg]` attribute.
 ///
 /// ```
 /// # use std::future::{pending, ready};
@@ -82,8 +82,25 @@ macro_rules! select {
             $otherwise
         }
     }};
-    (@read $start:ident [$($branches:tt)+]) => {
-        $crate::select!(@read $start [$($branches)+] else => panic!("all branches are disabled and there is no else branch"))
+    (@read $start:ident [] else => $otherwise:expr $(,)?) => {{ $otherwise }};
+    (@read $start:ident [$($branches:tt)*]) => {
+        $crate::select!(@read $start [$($branches)*] else => panic!("all branches are disabled and there is no else branch"))
+    };
+    // The compiler removes one of these blocks before it expands the other.
+    (@read $start:ident [$($branches:tt)*] #[cfg($($predicate:tt)*)] $($rest:tt)+) => {{
+        #[cfg($($predicate)*)]
+        { $crate::select!(@read $start [$($branches)*] $($rest)+) }
+        #[cfg(not($($predicate)*))]
+        { $crate::select!(@skip $start [$($branches)*] $($rest)+) }
+    }};
+    (@skip $start:ident $branches:tt $pattern:pat = $expression:expr $(, if $condition:expr)? => $handler:block, $($rest:tt)*) => {
+        $crate::select!(@read $start $branches $($rest)*)
+    };
+    (@skip $start:ident $branches:tt $pattern:pat = $expression:expr $(, if $condition:expr)? => $handler:block $($rest:tt)*) => {
+        $crate::select!(@read $start $branches $($rest)*)
+    };
+    (@skip $start:ident $branches:tt $pattern:pat = $expression:expr $(, if $condition:expr)? => $handler:expr $(, $($rest:tt)*)?) => {
+        $crate::select!(@read $start $branches $($($rest)*)?)
     };
     // Parse the part of a branch before `=>`, and then its handler. If the handler is a block, the trailing comma is
     // optional.

@@ -352,6 +352,12 @@ impl Interval {
         Poll::Ready(planned)
     }
 
+    /// Returns the instant for which the next tick is scheduled.
+    #[must_use]
+    pub const fn deadline(&self) -> Instant {
+        self.next.deadline()
+    }
+
     /// Schedules the next tick one period from now.
     pub fn reset(&mut self) {
         self.reset_after(self.period);

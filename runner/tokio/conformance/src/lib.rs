@@ -59,11 +59,11 @@ macro_rules! programs {
 }
 programs! {
     files: directories, open_files_outlive_their_names, options, places, wrong_paths, names, holes;
-    select: every_form, conditions_and_else, loses_nothing;
+    select: every_form, conditional_compilation, conditions_and_else, loses_nothing;
     sync: sends_with_a_timeout, guards_know_their_locks;
     tasks: join_sets, ends_and_aborts, local_sets, live_tasks;
     tcp: addresses, ends, errors_of_broken_connections, listeners_that_go, readiness, reads_without_waiting;
-    time: intervals_that_were_missed, timeouts, whole_milliseconds;
+    time: intervals_that_were_missed, timeouts, whole_milliseconds, the_deadline_of_an_interval;
     udp: peers, refusals;
     unix: pairs;
 }

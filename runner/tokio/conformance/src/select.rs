@@ -28,6 +28,27 @@ pub(crate) async fn every_form(notes: OutputLog) {
     notes.add(format!("{first} {second} {third} {fourth} {failed:?}"));
 }
 
+pub(crate) async fn conditional_compilation(notes: OutputLog) {
+    let first = tokio::select! {
+        biased;
+        #[cfg(windows)]
+        number = missing(), if unknown => number,
+        #[cfg(windows)]
+        () = missing() => { unknown }
+        #[cfg(unix)]
+        number = ready(1) => number,
+        number = ready(2) => { number }
+        #[cfg(windows)]
+        number = missing() => number
+    };
+    let second = tokio::select! {
+        #[cfg(windows)]
+        number = missing() => { number },
+        else => 3,
+    };
+    notes.add(format!("{first} {second}"));
+}
+
 pub(crate) async fn conditions_and_else(notes: OutputLog) {
     let (sender, mut receiver) = mpsc::channel(4);
     for number in 0..4 {

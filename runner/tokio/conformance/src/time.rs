@@ -44,3 +44,10 @@ pub(crate) async fn whole_milliseconds(notes: OutputLog) {
     sleep(Duration::ZERO).await;
     notes.add(start.elapsed().as_millis());
 }
+
+pub(crate) async fn the_deadline_of_an_interval(notes: OutputLog) {
+    let (start, mut ticks) = (Instant::now(), interval(ms(200)));
+    notes.add(format!("{:?}", ticks.deadline() - start));
+    ticks.tick().await;
+    notes.add(format!("{:?}", ticks.deadline() - start));
+}

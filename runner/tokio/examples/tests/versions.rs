@@ -56,7 +56,7 @@ fn a_crate_on_the_real_tokio_stops_the_build() {
         Command::new(folder.join("target/debug/script")).current_dir(&folder).output().unwrap()
     };
     assert!(check(LOCK).status.success());
-    let output = check(&LOCK.replace("\"tokio 1.999.0\"", "\"tokio 1.54.2\""));
+    let output = check(&LOCK.replace("\"tokio 1.999.0\"", "\"tokio 1.55.1\""));
     let text = String::from_utf8_lossy(&output.stderr);
     assert!(!output.status.success() && text.contains("cargo update axum@0.8"), "{text}");
 }

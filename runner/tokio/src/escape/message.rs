@@ -11,7 +11,7 @@ pub(super) const UNDETECTED: &str = "real files, sockets and threads are not det
 
 pub(super) const REAL_TOKIO: &str = "it uses the real tokio: either it uses `UnixDatagram` or `AsyncFd`, \
      which are not simulated, or Cargo has linked a crate to the wrong tokio. Run `cargo update -p NAME` \
-     for each crate other than sim-tokio that `cargo tree --depth 1 -i tokio@1.54.2` lists";
+     for each crate other than sim-tokio that `cargo tree --depth 1 -i tokio@1.55.1` lists";
 
 /// The kinds of calls with which a service can bypass the simulation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -80,6 +80,14 @@ impl TcpListener {
         Ok(())
     }
 
+    /// Returns `None`, because a listener never has a pending error.
+    ///
+    /// # Errors
+    /// Never fails.
+    pub const fn take_error(&self) -> io::Result<Option<io::Error>> {
+        Ok(None)
+    }
+
     /// Waits for a connection.
     ///
     /// # Errors

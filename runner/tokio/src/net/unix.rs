@@ -12,7 +12,7 @@ use bytes::BufMut;
 use sim_os::net::PortBinding;
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf, Ready};
 #[doc(no_inline)]
-pub use tokio::net::unix::{gid_t, pid_t, uid_t};
+pub use tokio::net::unix::{Permissions, gid_t, mode_t, pid_t, uid_t};
 
 use super::stream::TcpStream;
 pub use super::stream::{OwnedReadHalf, OwnedWriteHalf, ReadHalf, ReuniteError, WriteHalf};
@@ -330,6 +330,17 @@ impl UnixSocket {
     /// Binds the socket to a path. Fails with `InvalidInput` if it is already bound.
     pub fn bind(&self, path: impl AsRef<Path>) -> io::Result<()> {
         self.0.set(path.as_ref().into()).map_err(|_| io::ErrorKind::InvalidInput.into())
+    }
+
+    /// Has no effect, because a node has only one user. As in tokio, it fails if the socket is already bound.
+    #[cfg(target_os = "linux")]
+    pub fn set_permissions(&self, _: Permissions) -> io::Result<()> {
+        match self.0.get() {
+            Some(_) => {
+                Err(io::Error::other("the permissions must be set before the socket is bound"))
+            }
+            None => Ok(()),
+        }
     }
 
     /// See [`UnixListener::bind`]. The backlog has no effect.

@@ -64,6 +64,10 @@ impl<T: ?Sized> RwLock<T> {
         OwnedRwLockReadGuard(self.into_real().read_owned().await)
     }
 
+    pub fn blocking_read_owned(self: Arc<Self>) -> OwnedRwLockReadGuard<T> {
+        block_on("blocking_read_owned", self.read_owned())
+    }
+
     pub fn try_read_owned(self: Arc<Self>) -> Result<OwnedRwLockReadGuard<T>, TryLockError> {
         self.into_real().try_read_owned().map(OwnedRwLockReadGuard)
     }
@@ -84,6 +88,10 @@ impl<T: ?Sized> RwLock<T> {
     pub async fn write_owned(self: Arc<Self>) -> OwnedRwLockWriteGuard<T> {
         delay::before("RwLock::write_owned").await;
         OwnedRwLockWriteGuard(self.into_real().write_owned().await)
+    }
+
+    pub fn blocking_write_owned(self: Arc<Self>) -> OwnedRwLockWriteGuard<T> {
+        block_on("blocking_write_owned", self.write_owned())
     }
 
     pub fn try_write_owned(self: Arc<Self>) -> Result<OwnedRwLockWriteGuard<T>, TryLockError> {

@@ -129,7 +129,7 @@ fn each_item_of_tokio_exists_or_is_listed_with_a_reason() {
     let none = BTreeSet::new();
     let everything = ["--features=api", "-p", env!("CARGO_PKG_NAME"), "-p", "tokio"];
     let wanted = RustdocJson::of(".", "tokio", &everything).paths(&none);
-    let both = ["-p", "sim-tokio", "-p", "tokio@1.54.2"];
+    let both = ["-p", "sim-tokio", "-p", "tokio@1.55.1"];
     let reexported = RustdocJson::of("../..", "tokio", &both).paths(&none);
     let ours = RustdocJson::of("../..", "sim_tokio", &both).paths(&reexported);
     assert!(
