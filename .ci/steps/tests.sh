@@ -140,7 +140,7 @@ step_service() {
     is_due "the tokio service" '^(sim-core/src|runner/(tests/ledger|tokio/(src|system|tests)|crates/(os|scenario|record|search)/src))/' || return 0
     local levels=()
     set_opt_level dev 0 sim-core rand_chacha
-    (cd runner/tokio && show cargo test --locked --target-dir ../../target/service "${levels[@]}" --package sim-tokio --test default_swarm --test slow_and_stopping)
+    (cd runner/tokio && show cargo test --locked --target-dir ../../target/service "${levels[@]}" --package sim-tokio --test default_swarm --test slow_and_stopping --test paused_kernel)
     (cd runner/tokio && show cargo build --locked --target-dir ../../target/service "${levels[@]}" --package sim-tokio --example counter_service)
     SERVICE=target/service/debug/examples/counter_service with_oldest_rust cargo test --workspace --test scenarios tokio_service -- --ignored
 }

@@ -58,7 +58,7 @@ where
     F: Future,
 {
     let kernel = Kernel::boot(&node, hosts);
-    drop(node.spawn(network_task(node.clone(), Rc::clone(&kernel))));
+    node.spawn_kernel(network_task(node.clone(), Rc::clone(&kernel)));
     KernelScopedFuture::new(kernel, None, program).await
 }
 

@@ -281,6 +281,14 @@ impl<A: Program> Process<A> {
         self.shared.leave(cx);
     }
 
+    /// Returns the timer that starts a step, if the kernel or a timer has woken tasks during the pause.
+    fn on_resume(&mut self) -> Option<Sleep> {
+        self.tasks.thaw().then(|| {
+            self.shared.sleepers.borrow_mut().disarm();
+            Sleep
+        })
+    }
+
     /// Keeps the fault for the next step, and returns the timer that starts that step. Only a service has connections.
     fn on_connection_break(&mut self, how: ConnectionBreak) -> Option<Sleep> {
         Self::IS_SERVICE.then(|| {
@@ -302,6 +310,9 @@ impl<A: Program> Protocol for Process<A> {
     const DISK: StorageFormat<A::Record> = A::DISK;
     const IS_SERVICE: bool = A::DISK.files.is_some();
     const MACHINE: Option<MachineHooks<Self>> = Some(MachineHooks {
+        on_pause: |process| process.tasks.freeze(&process.shared.commands),
+        runs_only_kernel: |process| Self::IS_SERVICE && process.tasks.is_frozen(),
+        on_resume: Self::on_resume,
         on_connection_break: Self::on_connection_break,
         ..MachineHooks::DEFAULT
     });

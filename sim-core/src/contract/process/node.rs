@@ -352,6 +352,12 @@ impl<A: Program> Node<A> {
     pub fn spawn<T: 'static>(&self, task: impl Future<Output = T> + 'static) -> Task<T> {
         self.shared.commands.spawn(task)
     }
+
+    /// Spawns the task of the node's network stack. It keeps running during a pause, and must receive all messages.
+    #[doc(hidden)]
+    pub fn spawn_kernel(&self, task: impl Future<Output = ()> + 'static) {
+        self.shared.commands.spawn_kernel(task);
+    }
 }
 
 /// Methods that make random choices. The results are determined by the run's seed.

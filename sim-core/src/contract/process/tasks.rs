@@ -34,6 +34,10 @@ pub(super) struct Executor {
     owner: Arc<WakerOwner>,
     /// The task that is being polled, or was polled last.
     polled: u64,
+    /// During a pause, the only task that still runs.
+    spared: Option<u64>,
+    /// The other tasks that have been woken during a pause, in that order.
+    frozen: Vec<u64>,
 }
 
 /// A spawned task's future and waker.
@@ -88,7 +92,7 @@ impl Executor {
         static PROCESSES: AtomicU64 = AtomicU64::new(1);
         let number = PROCESSES.fetch_add(1, Ordering::Relaxed);
         let owner = Arc::new(WakerOwner { number, woken_outside_step: AtomicBool::new(false) });
-        Self { tasks: BTreeMap::new(), owner, polled: 0 }
+        Self { tasks: BTreeMap::new(), owner, polled: 0, spared: None, frozen: Vec::new() }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -105,9 +109,27 @@ impl Executor {
         self.owner.woken_outside_step.load(Ordering::Relaxed)
     }
 
-    pub(super) fn begin_step(&self) -> StepGuard {
+    /// Stops polling all tasks but the [kernel](CommandQueue::spawn_kernel), if the process has one.
+    pub(super) fn freeze(&mut self, commands: &CommandQueue) {
+        self.spared = commands.inner.borrow().kernel;
+    }
+
+    pub(super) const fn is_frozen(&self) -> bool {
+        self.spared.is_some()
+    }
+
+    /// Ends a pause. Returns whether any task is waiting to be polled.
+    pub(super) const fn thaw(&mut self) -> bool {
+        self.spared = None;
+        !self.frozen.is_empty()
+    }
+
+    pub(super) fn begin_step(&mut self) -> StepGuard {
         // Clear the ready queue, which may have entries left over if the previous step panicked or halted.
         WOKEN.with_borrow_mut(VecDeque::clear);
+        if !self.frozen.is_empty() && !self.is_frozen() {
+            WOKEN.with_borrow_mut(|woken| woken.extend(self.frozen.drain(..)));
+        }
         IN_STEP.set(self.owner.number);
         StepGuard(())
     }
@@ -124,6 +146,10 @@ impl Executor {
                 self.apply_commands(commands);
             }
             let Some(task) = WOKEN.with_borrow_mut(VecDeque::pop_front) else { return };
+            if self.spared.is_some_and(|spared| spared != task) {
+                self.frozen.push(task);
+                continue;
+            }
             let Some(running) = self.tasks.get_mut(&task) else { continue };
             self.polled = task;
             running.task_waker.is_ready.store(false, Ordering::Relaxed);
@@ -183,6 +209,8 @@ struct CommandQueueState {
     commands: VecDeque<TaskCommand>,
     /// The number of tasks spawned so far.
     spawned: u64,
+    /// The task that stands for the operating system.
+    kernel: Option<u64>,
 }
 
 enum TaskCommand {
@@ -204,6 +232,12 @@ impl CommandQueue {
         let job = Box::pin(async move { result.put(future.await) });
         inner.commands.push_back(TaskCommand::Spawn(number, job));
         Task { commands: Rc::clone(self), number, output }
+    }
+
+    /// Queues the task that a pause does not freeze.
+    pub(super) fn spawn_kernel(self: &Rc<Self>, future: impl Future<Output = ()> + 'static) {
+        let number = self.spawn(future).number;
+        self.inner.borrow_mut().kernel = Some(number);
     }
 
     fn is_empty(&self) -> bool {
