@@ -114,10 +114,6 @@ const UNCHECKED_REQUESTS: &[CoveragePoint] = &[
         "delete",
         "the reply lists the values on one replica, which may be missing any other write",
     ),
-    point(
-        "delete seen",
-        "the reply lists the values on one replica, which may be missing any other write",
-    ),
 ];
 
 const POINTS: &[CoveragePoint] = &[
