@@ -15,12 +15,9 @@ use sim_yaml::{Node, Value, document, list, map, scalar};
 use super::faults::{FaultWriter, allow_overlapping_outages, outages};
 use super::rules::RulesWriter;
 use super::schedule_entry::ScheduleEntryFields;
-use crate::compile::merged;
+use crate::compile::{FROM_ENVIRONMENT, merged};
 use crate::draw::{Case, CompiledScenario, GeneratedRequest, may_stop_serving};
 use crate::read::yaml;
-
-/// The key of the config that lists the environment variables without which a scenario is refused.
-pub(crate) const FROM_ENVIRONMENT: &str = "from_environment";
 
 /// Returns the standalone scenario of a seed, with `decisions` added to its schedule. `text` is that of `scenario`.
 ///
