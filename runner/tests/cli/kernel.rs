@@ -116,6 +116,18 @@ fn a_stopped_container_is_unreachable_and_returns_with_free_ports_under_ptrace()
 
 #[test]
 #[ignore = "needs ptrace and cc"]
+fn a_stopped_container_on_another_network_is_silent_under_ptrace() {
+    let sandbox = &two_containers("sleep 2; timeout 4 ports 10.0.0.1 8000 || echo no outcome");
+    sandbox.shell("sed -i 's/ports serve,/& networks: [back],/' compose.yaml").assert_code(0);
+    sandbox.shell("printf '\\nnetworks: { back: {} }' >>compose.yaml").assert_code(0);
+    let settings =
+        ["faults=[{ kill: db, at: 1s, until: 8s }]", "config.tests.finally_connect.run=true"];
+    let text = trace(sandbox, &settings);
+    assert!(text.contains("no outcome") && !text.contains("EHOSTUNREACH"), "{text}");
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
 fn a_stopped_container_refuses_at_its_published_port_under_ptrace() {
     let sandbox = &two_containers("true");
     sandbox.write("check", "#!/bin/sh\n/app/ports 127.0.0.1 8080; sleep 0.5");

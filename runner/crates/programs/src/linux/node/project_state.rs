@@ -246,8 +246,11 @@ impl ProjectState {
     pub(super) fn node_at(&self, address: Ipv4Addr) -> Option<NodeId> {
         let members = self.0.borrow();
         let mut nodes = (0..).map(NodeId).zip(&members.by_node);
-        nodes
-            .find(|(_, member)| member.address() == address && member.has_interface())
-            .map(|(node, _)| node)
+        nodes.find(|(_, member)| member.address() == address).map(|(node, _)| node)
+    }
+
+    /// Whether anything answers at the node's address.
+    pub(super) fn has_interface(&self, node: NodeId) -> bool {
+        self.0.borrow().by_node[node.index()].has_interface()
     }
 }

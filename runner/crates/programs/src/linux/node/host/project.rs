@@ -128,16 +128,23 @@ impl Host {
     /// Removes the machine's outgoing packets, and returns those whose address belongs to a node that it can reach.
     pub(super) fn take_packets(&mut self) -> Vec<(NodeId, Packet)> {
         let mut packets = self.guest.take_packets();
-        if let Some(ProjectView { state, addresses, .. }) = &self.service.project {
-            packets.retain_mut(|(to, packet)| {
-                let node = state.node_at(addresses[to.index()]);
-                if node.is_none() {
-                    self.guest.on_missing_peer(*to, packet);
+        packets.retain_mut(|(to, packet)| {
+            let Some(ProjectView { state, addresses, .. }) = &self.service.project else {
+                return self.plan.peers.can_reach(*to);
+            };
+            match state.node_at(addresses[to.index()]) {
+                // The packet is dropped between the bridges, before anything could notice that the peer is gone.
+                Some(node) if !self.plan.peers.can_reach(node) => false,
+                Some(node) if state.has_interface(node) => {
+                    *to = node;
+                    true
                 }
-                node.map(|node| *to = node).is_some()
-            });
-        }
-        packets.retain(|(to, _)| self.plan.peers.can_reach(*to));
+                _ => {
+                    self.guest.on_missing_peer(*to, packet);
+                    false
+                }
+            }
+        });
         packets
     }
 }
