@@ -45,7 +45,6 @@ fn a_hook_that_fails_or_hangs_is_reported_under_ptrace() {
         ("post_start: [{ command: mkdir /once }]", 0, "a `post_start` hook of web failed"),
         ("post_start: [{ command: ls, user: nobody }]", 2, "no user or group `nobody`"),
         ("post_start: [{ user: db }]", 2, "hook runs nothing"),
-        ("pre_stop: [{ command: ls /none }]", 0, "a `pre_stop` hook of web failed"),
         ("pre_stop: [{ command: sleep 999 }]", 3, "hooks of web did not end within"),
     ] {
         expect(&two_services("init: true", &format!("init: true, {hook}")), &bounce, code, part);
@@ -59,4 +58,19 @@ fn a_hook_that_fails_or_hangs_is_reported_under_ptrace() {
         1,
         "is waiting for db, which has a `post_start` hook that failed",
     );
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_service_keeps_running_if_its_pre_stop_hook_fails_under_ptrace() {
+    // The hook only succeeds at its second attempt.
+    let web = "command: [sh, -c, 'trap \"echo term >>/log; exit\" TERM; echo start >>/log; sleep 999 & wait'], \
+               pre_stop: [{ command: sh -c 'echo pre >>/log; ! mkdir /once' }]";
+    let sandbox = &two_services("init: true", web);
+    let twice =
+        "script=[{ at: 1s, through: web, do: bounce }, { at: 3s, through: web, do: bounce }]";
+    let log = has_words("/log", "start pre pre term start");
+    let why = "web was not stopped, because a `pre_stop` hook failed";
+    expect(sandbox, &[NEEDS_FAULTS, "run.for=5s", BOUNCE[0], twice, &log], 0, why);
+    expect(sandbox, &["config.reuse_first_start=true", &log], 2, why);
 }

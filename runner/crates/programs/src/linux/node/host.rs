@@ -24,6 +24,7 @@ mod readiness;
 mod recovery;
 mod service;
 mod shared;
+mod shutdown;
 mod stalls;
 mod test_commands;
 mod volumes;
@@ -176,6 +177,7 @@ pub(super) struct Host {
     pending_syncs: u32,
     disk_errors: DiskErrors,
     actions: RunningActions,
+    shutdown: Option<shutdown::Shutdown>,
     pub(super) stalls: StallWatch<JobId>,
     crash_test: CrashTestPhase,
     reported_points: BTreeSet<&'static str>,
@@ -220,6 +222,7 @@ impl Host {
             pending_syncs: 0,
             disk_errors: DiskErrors::default(),
             actions: RunningActions::default(),
+            shutdown: None,
             stalls: StallWatch::new(link.clone()),
             crash_test: CrashTestPhase::Idle,
             reported_points: BTreeSet::new(),
@@ -270,8 +273,9 @@ impl Host {
         let has_thawed = self.take_thaw();
         let was_node_paused = has_thawed || self.was_paused(now);
         self.progress.was_paused = was_node_paused || self.now < self.actions.paused_until;
-        if was_node_paused {
-            self.excuse_pause_of_shutdown(now);
+        // A program that is the test must shut down in time, which it cannot do during a pause of its node.
+        if was_node_paused && self.shutdown.is_some() && self.is_command_the_test() {
+            self.renew_grace_period(now);
         }
         self.excuse_delays_of_check(now, was_node_paused);
         self.excuse_delays_of_giving_up(now);
@@ -296,7 +300,8 @@ impl Host {
 
     fn advance(&mut self, now: Time, input: HostInput) -> Result<(), ConfigError> {
         self.guest.update_volumes().map_err(|end| not_simulated(&self.plan, &end))?;
-        self.kill_if_overdue(now)?;
+        self.kill_overdue_script(now);
+        self.kill_after_grace_period(now)?;
         self.accept(now, input)?;
         self.update_project();
         let exit = self.guest.run();
@@ -375,7 +380,8 @@ impl Host {
         [
             self.guest.deadline(),
             restart,
-            self.actions.deadline().filter(|_| self.service.hooks.deadline().is_none()),
+            self.actions.deadline(),
+            self.shutdown_deadline(),
             self.crash_test.deadline(),
             self.service.next_step(),
             self.tests.deadline(),
@@ -549,16 +555,13 @@ impl Host {
         }
         self.cancel_health_check();
         self.service.deadline = None;
-        self.phase = match self.phase.job() {
-            Some(server) => {
-                // `forbid` does not apply to the shutdown of an installation.
-                self.report_cut_off_line();
-                self.begin_stop(server)?;
-                ServerPhase::Stopping
-            }
-            None => ServerPhase::Stopped,
+        let Some(server) = self.phase.job() else {
+            self.phase = ServerPhase::Stopped;
+            return Ok(());
         };
-        Ok(())
+        // `forbid` does not apply to the shutdown of an installation.
+        self.report_cut_off_line();
+        self.begin_shutdown(server, None)
     }
 
     fn reach_if_declared(&mut self, point: &'static str) {

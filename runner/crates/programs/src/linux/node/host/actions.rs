@@ -7,14 +7,13 @@ use serde_json::json;
 use sim_core::chance::KeyedRng;
 use sim_core::internal::check::builtin::FILE_DAMAGED;
 use sim_core::internal::report::{Warning, WarningKind, warn};
-use sim_core::{Duration, RequestId, Time};
+use sim_core::{RequestId, Time};
 use sim_linux::{JobId, Termination};
 
 use super::assertions::warn_unless_reached;
 use super::{ConfigError, Host, HostOutput, ServerPhase, cannot_run, damage};
 use crate::common::log::LogExcerpt;
 use crate::linux::node::plan::Work;
-use crate::maelstrom::published::ROLES;
 use crate::workloads::message::Request;
 use crate::workloads::operation::ACTION;
 
@@ -38,7 +37,6 @@ pub(crate) struct ActionRun {
 pub(super) struct RunningActions {
     /// Set from the signal that stops the server until its next start.
     pub(super) has_stopped_server: bool,
-    shutdown: Option<Shutdown>,
     /// When the latest pause of the server ends.
     pub(super) paused_until: Time,
     /// The script that keeps the server down, and when it is killed.
@@ -47,27 +45,15 @@ pub(super) struct RunningActions {
     log: LogExcerpt,
 }
 
-struct Shutdown {
-    server: JobId,
-    grace: Duration,
-    kill_at: Time,
-    run: ActionRun,
-}
-
 impl RunningActions {
     pub(super) fn deadline(&self) -> Option<Time> {
-        let script = self.blocking_script.map(|(_, kill_at)| kill_at);
-        self.shutdown.as_ref().map(|shutdown| shutdown.kill_at).or(script)
+        self.blocking_script.map(|(_, kill_at)| kill_at)
     }
 
     fn take_script(&mut self, job: JobId) -> ActionRun {
         self.blocking_script.take_if(|(script, _)| *script == job);
         let index = self.scripts.iter().position(|(script, _)| *script == job);
         self.scripts.remove(index.expect("the job is a script")).1
-    }
-
-    pub(super) fn stopping_server(&self) -> Option<JobId> {
-        self.shutdown.as_ref().map(|it| it.server)
     }
 
     pub(super) fn has_script(&self, job: JobId) -> bool {
@@ -119,24 +105,7 @@ impl Host {
             (Some(server), None) => {
                 self.note_interruption();
                 self.actions.has_stopped_server = true;
-                // With a signal of its own, the action stands for `docker kill`, which runs no hook.
-                match config.signal {
-                    Some(signal) => {
-                        self.cancel_hooks();
-                        self.send_stop_signal(server, signal.number());
-                    }
-                    None => self.begin_stop(server)?,
-                }
-                self.phase = ServerPhase::Stopping;
-                let grace = config.shutdown_grace(plan.stop_grace_period());
-                // A program that is the test must shut down in time, which it cannot do during a pause.
-                let start = if self.is_command_the_test() {
-                    now.max(self.actions.paused_until)
-                } else {
-                    now
-                };
-                self.actions.shutdown =
-                    Some(Shutdown { server, grace, kill_at: start + grace, run });
+                self.begin_shutdown(server, Some(run))?;
             }
         }
         Ok(())
@@ -146,24 +115,7 @@ impl Host {
         self.is_done && self.phase == ServerPhase::Ready(None) && self.plan.service.is_none()
     }
 
-    /// A program that is the test must shut down in time, so its `grace` begins again after a pause of its node.
-    pub(super) fn excuse_pause_of_shutdown(&mut self, now: Time) {
-        if self.actions.shutdown.is_some()
-            && self.is_command_the_test()
-            && let Some(shutdown) = &mut self.actions.shutdown
-        {
-            shutdown.kill_at = shutdown.kill_at.max(now + shutdown.grace);
-        }
-    }
-
-    /// The time of a `pre_stop` hook does not count towards the grace period.
-    pub(super) fn begin_grace_again(&mut self) {
-        if let Some(shutdown) = &mut self.actions.shutdown {
-            shutdown.kill_at = self.now + shutdown.grace;
-        }
-    }
-
-    pub(super) fn kill_if_overdue(&mut self, now: Time) -> Result<(), ConfigError> {
+    pub(super) fn kill_overdue_script(&mut self, now: Time) {
         if let Some((job, _)) = self.actions.blocking_script.filter(|(_, kill_at)| *kill_at <= now)
         {
             let run = self.actions.take_script(job);
@@ -177,38 +129,12 @@ impl Host {
             self.on_action_log(text);
             self.finish(now, run, Err((FAILED, failure)));
         }
-        let is_overdue = |it: &&Shutdown| it.kill_at <= now && !self.service.hooks.is_running();
-        let Some(shutdown) = self.actions.shutdown.as_ref().filter(is_overdue) else {
-            return Ok(());
-        };
-        let (server, name, grace) = (shutdown.server, shutdown.run.name, shutdown.grace);
-        let has_own_grace = self.plan.actions[name].config.grace.is_some();
-        let (key, text) = if self.plan.stop_grace_period().is_some() && !has_own_grace {
-            let host = self.plan.host();
-            let why = format!("it had not shut down within its `stop_grace_period` of {grace}");
-            (host, format!("{host} was killed, because {why}"))
-        } else {
-            (name, format!("`{name}` killed a server that had not shut down within its `grace`"))
-        };
-        warn(Warning::new(format!("grace of {key}"), &text));
-        self.on_action_log(text);
-        if self.is_command_the_test() {
-            self.note_failed_shutdown(format!(
-                "may have hung: `{name}` killed it after {grace}, because it had not shut down; raise the action's \
-                 `grace`, let a wrapper `exec` the program, or use a `kill` fault if it ignores the signal{}",
-                self.guest.stacks(server)
-            ));
-        }
-        self.guest.kill_job(server);
-        self.on_server_stopped(now)
     }
 
-    pub(super) fn on_server_stopped(&mut self, now: Time) -> Result<(), ConfigError> {
-        self.phase = ServerPhase::Stopped;
-        self.drop_incomplete_lines();
-        self.end_container();
-        self.events.push(HostOutput::Role(ROLES[0]));
-        self.actions.shutdown.take().map_or(Ok(()), |shutdown| self.work(now, shutdown.run))
+    /// Ends an action whose server keeps running, because it could not be stopped.
+    pub(super) fn abandon_action(&mut self, run: &ActionRun, why: String) {
+        self.actions.has_stopped_server = false;
+        self.answer(run, Err((FAILED, why)));
     }
 
     /// Records that the server is about to start.
@@ -223,7 +149,7 @@ impl Host {
         }
     }
 
-    fn work(&mut self, now: Time, mut run: ActionRun) -> Result<(), ConfigError> {
+    pub(super) fn work(&mut self, now: Time, mut run: ActionRun) -> Result<(), ConfigError> {
         let plan = self.plan.clone();
         match &plan.actions[run.name].work {
             None => self.finish(now, run, Ok(())),

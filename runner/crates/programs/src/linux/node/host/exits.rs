@@ -81,8 +81,7 @@ impl Host {
         }
         let JobExit { job, status, end, leftover } = exit;
         // The signal explains this exit, so a call that was declined earlier is not under suspicion.
-        let has_obeyed =
-            self.actions.stopping_server() == Some(job) && self.reports_stop_signal(&status);
+        let has_obeyed = self.stopping_server() == Some(job) && self.reports_stop_signal(&status);
         let end = if has_obeyed { status } else { end };
         let (host, log) = (self.plan.host(), &self.server_log);
         match self.phase {
@@ -120,10 +119,7 @@ impl Host {
                 };
                 return Err(self.plan.error("setup", what, &fix));
             }
-            ServerPhase::Stopping if self.is_installing => {
-                self.cancel_hooks();
-                self.phase = ServerPhase::Stopped;
-            }
+            ServerPhase::Stopping if self.is_installing => self.on_server_stopped(now)?,
             _ if matches!(end, Termination::Unsupported(_)) => {
                 let what = format!("the server on {host} ended: {end}{log}");
                 return Err(self.plan.error(

@@ -26,7 +26,7 @@ pub(super) struct HookState {
 #[derive(Clone, Copy)]
 struct RunningHook {
     job: JobId,
-    /// Its place in its list.
+    /// The index of the hook in `post_start` or `pre_stop`.
     index: usize,
     kind: HookKind,
 }
@@ -89,7 +89,7 @@ impl Host {
     }
 
     /// Runs the `pre_stop` hooks, if there are any, and then sends the stop signal.
-    pub(super) fn begin_stop(&mut self, server: JobId) -> Result<(), ConfigError> {
+    pub(super) fn begin_pre_stop(&mut self, server: JobId) -> Result<(), ConfigError> {
         self.cancel_hooks();
         let deadline = self.now + ServicePlan::PRE_STOP_LIMIT;
         self.run_hook(HookKind::PreStop { server, deadline }, 0)
@@ -110,7 +110,8 @@ impl Host {
             }
             (None, HookKind::PostStart) => self.service.hooks.awaits_post_start = false,
             (None, HookKind::PreStop { server, .. }) => {
-                self.send_stop_signal(server, plan.stop_signal);
+                self.guest.ask_to_stop(server, plan.stop_signal);
+                self.renew_grace_period(self.now);
             }
         }
         Ok(())
@@ -138,16 +139,11 @@ impl Host {
                 ));
             }
             (_, HookKind::PostStart) => self.fail_post_start(&format!("{end}{log}"))?,
-            (_, HookKind::PreStop { server, .. }) => {
-                let text = format!(
-                    "a `pre_stop` hook of {host} failed ({end}), after which Compose would not stop it"
-                );
-                warn(Warning::new(format!("pre_stop of {host}"), text));
-                self.send_stop_signal(server, plan.stop_signal);
+            (_, HookKind::PreStop { .. }) => {
+                let text = format!("{host} was not stopped, because a `pre_stop` hook failed");
+                warn(Warning::new(format!("pre_stop of {host}"), &text));
+                self.abandon_shutdown(format!("{text}: {end}{log}"))?;
             }
-        }
-        if matches!(kind, HookKind::PreStop { .. }) {
-            self.begin_grace_again();
         }
         Ok(())
     }

@@ -25,7 +25,7 @@ impl Host {
         if self.is_installing || self.is_killed || !self.plan.allows_control_runs() {
             return;
         }
-        let jobs = [self.phase.job(), self.actions.stopping_server(), self.crash_test.job()];
+        let jobs = [self.phase.job(), self.stopping_server(), self.crash_test.job()];
         let has_programs = jobs.iter().any(Option::is_some) || !self.plan.tests.is_empty();
         let needs_control_run = has_programs && self.examines_every_interruption();
         self.link.report().interrupt(self.plan.node(), needs_control_run);

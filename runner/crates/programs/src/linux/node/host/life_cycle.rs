@@ -2,7 +2,6 @@
 
 use sim_compose::RestartPolicy;
 use sim_core::{Duration, NodeId, Time};
-use sim_linux::JobId;
 use sim_probe::machine::POLL_INTERVAL;
 
 use super::{ConfigError, Host, HostInput, ServerPhase};
@@ -85,28 +84,6 @@ impl Host {
         self.supervisor().service.has_completed = false;
         (self.phase, self.service.backoff) = (ServerPhase::Stopped, RestartBackoff::default());
         self.accept(now, HostInput::Start)
-    }
-
-    /// Sends the stop signal, with which the grace period begins.
-    pub(super) fn send_stop_signal(&mut self, server: JobId, signal: i32) {
-        self.guest.ask_to_stop(server, signal);
-        if self.is_installing {
-            self.service.kill_at = self.plan.stop_grace_period().map(|it| (server, self.now + it));
-        }
-    }
-
-    /// Kills a service that has outlasted its grace period at the end of the first start.
-    pub(super) fn kill_after_grace_period(&mut self, now: Time) {
-        if let Some((server, _)) = self.service.kill_at.take_if(|(_, at)| *at <= now)
-            && self.phase == ServerPhase::Stopping
-        {
-            self.report_log(
-                "sim",
-                "the server has not stopped within its `stop_grace_period`, and is killed",
-            );
-            self.guest.kill_job(server);
-            self.phase = ServerPhase::Stopped;
-        }
     }
 
     pub(super) fn unmet_dependency(&self) -> Option<NodeId> {

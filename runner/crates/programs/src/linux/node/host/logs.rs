@@ -133,8 +133,7 @@ impl Host {
 
     /// Whether the server has died of the signal that was to stop it, possibly in the middle of a line.
     pub(super) fn is_cut_short(&self, exit: &JobExit) -> bool {
-        self.actions.stopping_server() == Some(exit.job)
-            && matches!(exit.end, Termination::Killed(_))
+        self.stopping_server() == Some(exit.job) && matches!(exit.end, Termination::Killed(_))
     }
 
     /// Logs the lines that a stopped server has not completed, without matching them as whole lines.

@@ -4,7 +4,7 @@ use sim_compose::RestartPolicy;
 use sim_core::internal::report::{Warning, warn};
 use sim_core::report::ReasonKind;
 use sim_core::{Duration, Time};
-use sim_linux::{JobExit, JobId, Termination};
+use sim_linux::{JobExit, Termination};
 use sim_probe::machine::Stage;
 
 use super::health::HealthState;
@@ -43,8 +43,6 @@ pub(super) struct ServiceState {
     pub(super) deadline: Option<Time>,
     pub(super) health: HealthState,
     pub(super) hooks: HookState,
-    /// The server that is shutting down at the end of the first start, and when its grace period ends.
-    pub(super) kill_at: Option<(JobId, Time)>,
     has_seen_recovery: bool,
     /// Whether the service is a job that its policy restarts after each success.
     pub(super) is_periodic: bool,
@@ -58,11 +56,7 @@ pub(super) struct ServiceState {
 
 impl ServiceState {
     pub(super) fn next_step(&self) -> Option<Time> {
-        let kill_at = self.kill_at.map(|(_, at)| at);
-        [self.deadline, self.health.deadline, self.hooks.deadline(), kill_at]
-            .into_iter()
-            .flatten()
-            .min()
+        [self.deadline, self.health.deadline, self.hooks.deadline()].into_iter().flatten().min()
     }
 }
 
@@ -90,7 +84,6 @@ impl Host {
         self.repeat_job_if_due(now)?;
         self.resume_start(now)?;
         self.check_hook_deadline(now)?;
-        self.kill_after_grace_period(now);
         self.advance_health_check(now)?;
         self.check_readiness(now)?;
         self.update_project();

@@ -33,7 +33,7 @@ pub(super) fn load_or_install(
     install: impl FnOnce() -> Result<InstalledDisks, ConfigError>,
 ) -> Result<InstalledDisks, ConfigError> {
     // An entry has neither the logs that a listener wants nor the output of an SDK.
-    // Its key and its disks would hold the secrets, and CI uploads the cache.
+    // The key and the disks of a cache entry would hold the secrets, and CI uploads the cache.
     if sim_probe::installation_listener().is_some() || plans[0].cluster.has_secrets {
         return install();
     }
