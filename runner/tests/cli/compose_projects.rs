@@ -48,6 +48,28 @@ fn a_shared_volume_starts_with_the_image_and_survives_a_power_cut_under_ptrace()
 
 #[test]
 #[ignore = "needs ptrace"]
+fn a_file_of_the_project_does_not_replace_a_program_of_a_container_under_ptrace() {
+    let sandbox = &project("command: sleep 999");
+    sandbox.write("ls", "#!/bin/sh\nexit 0");
+    sandbox.shell("chmod +x ls").assert_code(0);
+    let check = |program| format!("config.tests.finally_a={{ on: db, run: {program} /missing }}");
+    expect(sandbox, &[&check("ls")], 1, "finally_a on db failed");
+    expect(sandbox, &[&check("./ls")], 0, "PASSED");
+}
+
+#[test]
+fn a_refused_project_makes_no_service_an_unknown_node() {
+    let sandbox = Sandbox::new();
+    sandbox.write("compose.yaml", "services: { db: { image: tools, healtcheck: {} } }");
+    let scenario =
+        "protocol: linux\nconfig: { compose: compose.yaml }\nfaults: [{ kill: db, at: 1s }]";
+    sandbox.write("a.yaml", scenario);
+    let error = sandbox.sim(&["run", "a.yaml"]).assert_code(2).err;
+    assert!(error.contains("`healthcheck`") && !error.contains("unknown node"), "{error}");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn mounts_inside_a_shared_folder_stay_private_under_ptrace() {
     let sandbox = &two_services(
         "volumes: ['./src:/etc/new', '/etc/new/own'], tmpfs: /etc/new/memory",

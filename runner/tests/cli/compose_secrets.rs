@@ -95,3 +95,13 @@ fn packets_and_the_names_of_files_are_masked_under_ptrace() {
     assert!(trace.contains(r#"Datagram "${DB_PASSWORD}""#) && !trace.contains("differ"), "{trace}");
     assert!(!sandbox.read(saved).contains(VALUE));
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn no_word_of_a_passphrase_names_a_failure_under_ptrace() {
+    let sandbox = &leaking_project();
+    sandbox
+        .shell(&format!("DB_PASSWORD='tr0ub4 dummy phrase' $SIM run a.yaml {TEST}"))
+        .assert_code(1);
+    assert_eq!(sandbox.shell("grep -rl dummy .").out, "");
+}

@@ -1,7 +1,7 @@
 //! Tests the order in which services return after a power cut of all, and in which the first start stops them.
 
 use super::life_cycle::{NEEDS_FAULTS, has_words};
-use super::{expect, project, two_services};
+use super::{expect, project, script, two_services};
 
 #[test]
 #[ignore = "needs ptrace"]
@@ -50,5 +50,17 @@ fn the_first_start_stops_a_service_before_its_dependencies_under_ptrace() {
     ] {
         let sandbox = &two_services(&service("db", 0), &format!("{}, {keys}", service("web", 3)));
         expect(sandbox, &["config.reuse_first_start=true", &has_words("/v/log", log)], 0, "PASSED");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_report_says_if_a_reboot_needs_an_operator_under_ptrace() {
+    let all = "faults=[{ crash: 'db,web', at: 1s, until: 2s }]";
+    let check = script("db", "finally_a", "ls");
+    for (policy, needs_operator) in [("restart: 'no'", true), ("restart: always", false)] {
+        let sandbox = two_services("restart: always", policy);
+        let report = sandbox.sim(&["run", "a.yaml", "--set", all, "--set", &check]).assert_code(0);
+        assert_eq!(report.words().contains("types `docker compose up`"), needs_operator);
     }
 }

@@ -106,7 +106,7 @@ impl Scenario<'_> {
         let required = Vec::from_iter(required.filter_map(|it| it.text().map(String::from)));
         let inspection = files.inspect(&StartFolders::current(), &variables.collect(), &required);
         let Ok(Inspection { project: Some(project), inherited, .. }) = inspection else {
-            return self.fill(&["nodes"], list(vec![scalar("n0")]));
+            return self.leave_to_review();
         };
         for name in inherited.keys().filter(|name| !required.contains(name)) {
             self.require_variable(name);
@@ -141,6 +141,14 @@ impl Scenario<'_> {
             fill(node, &[SPARED], scalar("true"), &span);
             fill(node, &["config", "host"], scalar(TESTER), &span);
         }
+    }
+
+    /// Keeps only what the review needs to refuse the project. Without its services, each mention of one would be an error too.
+    fn leave_to_review(&mut self) {
+        if let Value::Map(entries) = &mut self.tree.value {
+            entries.retain(|(key, _)| matches!(key.text(), Some("protocol" | "config" | "nodes")));
+        }
+        self.fill(&["nodes"], list(vec![scalar("n0")]));
     }
 
     /// Lists a variable of the environment, so that no scenario that is stored for a run can run without it.

@@ -149,7 +149,7 @@ impl LaunchPlan {
         let mut machine = planner.machine(fixed);
         let container = planner.container(&machine)?;
         let inside = container.as_ref();
-        let listed_tests = planner.listed_tests()?;
+        let listed_tests = planner.listed_tests(inside.is_some())?;
         planner.test_folder = planner.test_folder(&listed_tests, inside.is_some())?;
         let server = match (inside, config.command.as_deref()) {
             (Some(container), command) => Some(planner.main_program(container, command)?),

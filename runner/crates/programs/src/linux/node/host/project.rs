@@ -10,7 +10,9 @@ use std::net::Ipv4Addr;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use sim_compose::RestartPolicy;
 use sim_core::NodeId;
+use sim_core::internal::report::{Warning, warn};
 use sim_os::net::Packet;
 
 use super::life_cycle::PostponedStart;
@@ -44,8 +46,15 @@ impl Host {
         state: &Rc<ProjectState>,
         plans: &[Arc<LaunchPlan>],
     ) {
-        if self.plan.service.is_some() {
+        if let Some(service) = &self.plan.service {
             state.on_boot(self.plan.node(), plans);
+            let is_job = service.is_one_off || self.has_completed();
+            let has_no_policy = service.restart == RestartPolicy::Never;
+            if has_no_policy && !is_job && state.is_awaiting_start(self.plan.node()) {
+                let text = "after a power cut, Docker leaves a service without a `restart` policy down, so the \
+                            run assumes that somebody types `docker compose up`";
+                warn(Warning::new("restart policy", text));
+            }
             self.supervisor().service.has_completed &= !state.is_awaiting_start(self.plan.node());
             let addresses = plans.iter().map(|plan| plan.address()).collect();
             self.service.project =

@@ -237,8 +237,9 @@ impl Host {
             } else {
                 "it does not seem to be a server"
             };
+            let (host, end) = (plan.host(), &exit.end);
             let text =
-                format!("{} ended by itself, which `stays_up` allows because {why}", plan.host());
+                format!("{host} ended by itself ({end}), which `stays_up` allows because {why}");
             warn(Warning::new(&text, &text));
         }
         is_accepted

@@ -401,6 +401,7 @@ fn assertion_of(test: &Test) -> (String, AssertionKind) {
 /// apart, except for those that look like data.
 fn failure_name(command: &str, last_line: &str) -> String {
     const WORDS: usize = 3;
+    let last_line = sim_text::secrets::masked(last_line);
     let words =
         last_line.split_whitespace().filter(|word| !word.contains(|it: char| it.is_ascii_digit()));
     match Vec::from_iter(words.take(WORDS)).join(" ").trim_end_matches([',', ':', '.']) {

@@ -111,12 +111,15 @@ impl<'a> LaunchPlanBuilder<'a> {
     }
 
     /// Returns the tests that the config lists for this node.
-    pub(super) fn listed_tests(&self) -> Result<Vec<ListedTest<'a>>, ConfigError> {
+    pub(super) fn listed_tests(
+        &self,
+        in_container: bool,
+    ) -> Result<Vec<ListedTest<'a>>, ConfigError> {
         let listed = |key, name, test: &'a TestConfig| ListedTest {
             key,
             name,
             text: &test.run,
-            line: self.test_line(key, &test.run),
+            line: self.test_line(key, &test.run, in_container),
         };
         let mut tests = Vec::new();
         if let Some(test) = &self.config.test

@@ -31,9 +31,19 @@ struct ScriptArgument {
 }
 
 impl LaunchPlanBuilder<'_> {
-    pub(super) fn test_line(&self, key: &'static str, text: &str) -> Result<TestLine, ConfigError> {
+    pub(super) fn test_line(
+        &self,
+        key: &'static str,
+        text: &str,
+        in_container: bool,
+    ) -> Result<TestLine, ConfigError> {
         let (program, arguments) = self.words_without_shell(key, text)?;
-        let own_start = self.start_of_own(key, &program)?.map(PathBuf::from);
+        // As with `docker exec`, a bare name is looked up in the container, whatever files the project has.
+        let own_start = if in_container && !program.contains('/') {
+            None
+        } else {
+            self.start_of_own(key, &program)?.map(PathBuf::from)
+        };
         let script =
             if own_start.is_some() { Ok(None) } else { self.script_argument(key, &arguments) };
         Ok(TestLine { program, arguments, own_start, script })
