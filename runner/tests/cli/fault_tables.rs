@@ -68,7 +68,7 @@ fn the_counts_are_of_the_requests_that_ended_during_the_fault() {
         "{text}"
     );
     assert!(
-        sandbox.read("results/s/matrix.csv").ends_with(&format!(",{succeeded},{ended},2,20\n"))
+        sandbox.read("results/s/matrix.csv").ends_with(&format!(",{succeeded},{ended},2,20,\n"))
     );
     assert!(rows[13]["facts"]["succeeded"].as_u64() > Some(100), "this covers the whole load");
 
@@ -352,7 +352,7 @@ faults: { each: default, remove: [power cut, held messages, follower pause], add
     ];
     assert_eq!(labels(sandbox), expected);
     assert!(text.contains("Each fault lasts 4s,"), "{text}");
-    assert!(text.contains("not tried power cut, held messages and follower pause (in"), "{text}");
+    assert!(text.contains("not tried power cut, follower pause and held messages (in"), "{text}");
     assert!(sandbox.read("results/s/009-B-pause.yaml").contains("pause: B\n"));
 }
 
@@ -472,7 +472,10 @@ fn mistakes_are_refused_where_they_are() {
             "protocol: raft\nfaults: each\nclients: { cuont: 3 }\n",
             "s.yaml:3:12: unknown key `cuont`",
         ),
-        ("protocol: raft\nfaults: { each: 1s, remove: [kil] }\n", "s.yaml:2:30: expected a fault"),
+        (
+            "protocol: raft\nfaults: { each: 1s, remove: [kil] }\n",
+            "s.yaml:2:30: this table has no such row",
+        ),
         (
             "protocol: raft\nfaults: { each: 1s, remove: [Z kill] }\n",
             "s.yaml:2:30: this table has no such row",

@@ -79,6 +79,8 @@ mod streams;
 mod suites;
 mod summaries;
 mod sweeps;
+mod table_keys;
+mod table_starts;
 mod test_api;
 mod test_coverage;
 mod test_suites;

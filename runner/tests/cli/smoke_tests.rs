@@ -7,25 +7,6 @@ use std::collections::BTreeMap;
 use super::containers::{expect, project};
 use super::sandbox::Sandbox;
 
-/// The default rows of [`shop`].
-const FAULTS: [&str; 15] = [
-    "killed test",
-    "kill",
-    "power cut",
-    "pause",
-    "isolation",
-    "held messages",
-    "restart",
-    "long outage",
-    "long pause",
-    "connection reset",
-    "full disk",
-    "new address",
-    "slow start",
-    "clock forwards",
-    "clock back",
-];
-
 const REQUEST: &str = r#"test "$(peer db 80 0)" = served"#;
 const SERVE: &str = "exec peer";
 const IDLE: &str = "exec sleep 9999";
@@ -68,8 +49,7 @@ fn after_restart(script: &str) -> String {
 
 /// Returns the override for a table that only has these faults.
 fn only(faults: &[&str]) -> String {
-    let others = Vec::from_iter(FAULTS.into_iter().filter(|it| !faults.contains(it)));
-    format!("faults={{ each: default, remove: [{}] }}", others.join(", "))
+    format!("faults={{ each: default, only: [{}] }}", faults.join(", "))
 }
 
 /// Returns a row of the last table, by the names of its columns.
@@ -168,7 +148,7 @@ fn a_table_without_a_smoke_test_prints_no_figures_under_ptrace() {
     let sandbox = &shop(SERVE, IDLE, REQUEST);
     // Only the ending has messages.
     let tests = "config.tests={ finally_a: { on: web, run: sh -e /smoke.sh } }";
-    let table = only(&["kill", "killed test"]);
+    let table = only(&["kill"]);
     let advice = "add a test command named `smoke`. node fault verdict moments all no fault";
     expect(sandbox, &["config.tests.smoke=~", tests, &table], 0, advice);
     assert_eq!(seconds(&row(sandbox, "kill")["recovery_ns"]), 0);
@@ -233,7 +213,12 @@ fn a_new_address_breaks_only_a_cached_one_and_loses_no_data_under_ptrace() {
 fn a_slow_start_only_breaks_a_service_that_does_not_wait_under_ptrace() {
     let table = &only(&["slow start"]);
     let sandbox = &shop(SERVE, &format!("sleep 1; {REQUEST}; {IDLE}"), REQUEST);
-    expect(sandbox, &[table], 1, "did not survive a slow start: the server on web ended");
+    // A service that only drives the test would be spared.
+    let text = sandbox.read("a.yaml").replace("on: web", "on: tester");
+    sandbox.write("a.yaml", &text);
+    let tester = "  tester: { image: tools, init: true, command: sleep 9999 }\nvolumes: { v";
+    sandbox.write("compose.yaml", &sandbox.read("compose.yaml").replace("volumes: { v", tester));
+    expect(sandbox, &[table], 1, "slow start FAILED");
 
     let text = sandbox
         .read("compose.yaml")

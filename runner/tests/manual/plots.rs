@@ -84,6 +84,7 @@ fn draw(catalogue: &Catalogue, source: &ScenarioSource, table: &Path) -> Vec<Plo
         rows.push(MatrixRow {
             assertions: Vec::new(),
             file: None,
+            no_effect: None,
             cell,
             verdict: no_runs.verdict(),
             seeds: 0,

@@ -137,6 +137,8 @@ pub struct FileSystem {
     last_name: Sequence,
     committed: Sequence,
     refused_writes: u64,
+    /// See [`Self::set_blocks_full`].
+    are_blocks_full: bool,
     /// The directories whose files are not on the disk, such as `/dev/shm`.
     memory_mounts: BTreeSet<InodeId>,
     layer: Layer,
@@ -250,6 +252,7 @@ impl FileSystem {
             last_name: 0,
             committed: 0,
             refused_writes: 0,
+            are_blocks_full: false,
             memory_mounts: BTreeSet::new(),
             layer: Layer::default(),
             volumes: Volumes::default(),

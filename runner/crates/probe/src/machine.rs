@@ -125,6 +125,8 @@ pub struct Orders {
     pub smoke_limit: Duration,
     /// The limit of the ending, unless the run has no ending.
     pub ending_limit: Option<Duration>,
+    /// The seed of the run, for the settings that seeds take in turn.
+    pub seed: u64,
 }
 
 /// What the machines of a run know about its faults. It holds no times, because each machine has its own clock.
@@ -171,6 +173,10 @@ pub struct MachineReport {
     pub latest_requests: BTreeMap<ClientId, u32>,
     /// The assertions of the programs.
     pub assertions: RunAssertions,
+    /// Whether the machine is a service that runs no tests, and has exchanged no data since the start-up.
+    pub is_unused: bool,
+    /// Whether its disk has refused a write or a sync.
+    pub has_had_disk_error: bool,
     /// Whether an action has damaged a file.
     pub is_damaged: bool,
     /// Whether a program has done something that could have violated a property.

@@ -3,7 +3,7 @@
 use std::net::Ipv4Addr;
 use std::ops::Range;
 
-use sim_core::{Duration, Time};
+use sim_core::{Duration, NodeId, Time};
 
 /// The load that test commands put on a system. All machines of a run share it.
 #[non_exhaustive]
@@ -47,7 +47,7 @@ pub enum SmokeOutcome {
 
 /// What decides which rows a machine gets in a table of single faults.
 #[non_exhaustive]
-#[derive(Clone, Copy, Default, Debug)]
+#[derive(Clone, Default, Debug)]
 pub struct MachineTraits {
     /// Whether it runs a smoke test.
     pub has_smoke_test: bool,
@@ -57,6 +57,10 @@ pub struct MachineTraits {
     pub only_tests: bool,
     /// Whether it is a service that another one depends on.
     pub has_dependants: bool,
+    /// The dependants that Compose starts without waiting until this service is ready.
+    pub early_dependants: Vec<NodeId>,
+    /// The services that it depends on, directly or not, if a restart policy can start it without them.
+    pub skipped_dependencies: Vec<NodeId>,
     /// An unused address, if it is a service that could return with one.
     pub spare_address: Option<Ipv4Addr>,
 }

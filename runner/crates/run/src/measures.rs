@@ -14,3 +14,4 @@ pub(crate) mod round_trips;
 pub mod service;
 pub(crate) mod staleness;
 pub mod throughput;
+pub mod usage;

@@ -38,7 +38,7 @@ use crate::recording::{DecisionLog, EventLogRecorder};
 use crate::scenario::expectations::VerdictContext;
 use crate::trace::named_environment::EnvironmentWithNames;
 use sim_scenario::rules::{RequiredWork, RunRules};
-use sim_scenario::vocabulary::{LONGEST_OUTAGE, is_fact};
+use sim_scenario::vocabulary::{LONGEST_OUTAGE, RECOVERY, is_fact};
 use sim_scenario::{Case, CompiledScenario, ScenarioSettings};
 use sim_text::names::NodeNames;
 
@@ -253,7 +253,10 @@ impl RunnableScenario {
             exemptions: (self.scenario.restore_check.iter().flatten())
                 .map(ToString::to_string)
                 .collect(),
-            maximised: is_fact(LONGEST_OUTAGE, &self.metadata).then_some(LONGEST_OUTAGE),
+            maximised: [LONGEST_OUTAGE, RECOVERY]
+                .into_iter()
+                .filter(|it| is_fact(it, &self.metadata))
+                .collect(),
             nodes: self.names().iter().map(String::from).collect(),
         }
     }

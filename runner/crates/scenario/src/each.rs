@@ -5,8 +5,9 @@
 //! 1. [`EachFault::base`] removes what belongs to another fault schedule, and lets `swarm: all` supply the defaults.
 //! 2. The compiled base yields a [`RowTemplate`], which can write the scenario for any timing and fault.
 //! 3. The caller runs the template without a fault. From that [`Rehearsal`], [`RowTemplate::table`] chooses the nodes and
-//!    the moments.
+//!    the moments. For a kill during a restart, it has the caller rehearse that [`Restart`] too.
 
+mod bounds;
 mod moments;
 mod rehearsal;
 mod row;
@@ -24,15 +25,16 @@ use sim_core::internal::check::builtin;
 use sim_text::words::listed;
 use sim_yaml::{Node, Value, list, map, scalar, with_span};
 
-pub use self::rehearsal::{NodePresence, NodeTraits, ObservedNode, Rehearsal};
-pub use self::rows::FaultTable;
-use self::selection::RowSelection;
+use self::bounds::ColumnBound;
+pub use self::rehearsal::{NodePresence, NodeTraits, ObservedNode, Rehearsal, Restart};
+pub use self::rows::{FaultTable, RowSubject};
+use self::selection::{RowSelection, RowSelector};
 pub use self::template::RowTemplate;
 use crate::error::suggestion::{cut, limit, write};
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 use crate::model::preset::{ALL, EXTENDS, requested as requested_swarm};
 use crate::model::requester::Requester;
-use crate::model::table::{ADD, EACH, REMOVE, requested};
+use crate::model::table::{ADD, EACH, EXPECT, ONLY, REMOVE, requested};
 use crate::read::parsed::ParsedScenario;
 use crate::read::source::ScenarioSource;
 use crate::read::splice::follow;
@@ -43,7 +45,7 @@ const DEFAULT_LENGTH: &str = "default";
 const LONGEST_FAULT: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The keys that describe another fault schedule, or what that schedule must achieve. The report names them.
-const IGNORED: [&[&str]; 11] = [
+const IGNORED: [&[&str]; 10] = [
     &["script"],
     &["schedule"],
     &["matrix"],
@@ -53,7 +55,6 @@ const IGNORED: [&[&str]; 11] = [
     &["run", "until"],
     &["expect", "sometimes"],
     &["expect", "often"],
-    &["expect", "measured"],
     &["expect", "violated"],
 ];
 
@@ -78,6 +79,7 @@ pub struct EachFault<'s> {
     /// How long each fault lasts, if the scenario says so.
     length: Option<Duration>,
     selection: RowSelection,
+    bounds: Vec<ColumnBound>,
 }
 
 impl<'s> EachFault<'s> {
@@ -90,22 +92,12 @@ impl<'s> EachFault<'s> {
         let Ok(written) = ParsedScenario::new(source) else { return Ok(None) };
         let Some(word) = requested(&written.tree) else { return Ok(None) };
         let span = word.span.clone();
-        let faults = written.tree.get("faults").map_or(&[][..], Node::entries);
-        let (mut length, mut selection) = (None, RowSelection::default());
-        for (key, value) in faults {
-            match key.text() {
-                Some(EACH) => length = parse_length(value).map_err(|it| source.errors(vec![it]))?,
-                Some(ADD) => selection.added = selection::parse(source, value)?,
-                Some(REMOVE) => selection.removed = selection::parse(source, value)?,
-                _ => {
-                    let what = "`each` allows no other key than `add` and `remove`";
-                    let help = cut().because("`each` chooses the faults and their times itself");
-                    let problem = ScenarioDiagnostic::at(key.span.clone(), what).help(help);
-                    return Err(source.errors(vec![problem]));
-                }
-            }
+        let faults = written.tree.get("faults").map_or(&[][..], Node::entries).to_vec();
+        let (length, selection, bounds) = Default::default();
+        let mut each = Self { written, span, length, selection, bounds };
+        for (key, value) in &faults {
+            each.read_key(key, value).map_err(|problem| source.errors(vec![problem]))?;
         }
-        let each = Self { written, span, length, selection };
         if each.only_expects_violations() {
             return Err(each.error(
                 "`faults: each` does not check an expected violation, and this scenario lists no other property",
@@ -113,6 +105,26 @@ impl<'s> EachFault<'s> {
             ));
         }
         Ok(Some(each))
+    }
+
+    fn read_key(&mut self, key: &Node, value: &Node) -> Result<(), ScenarioDiagnostic> {
+        match key.text() {
+            Some(EACH) => self.length = parse_length(value)?,
+            Some(ADD) => self.selection.added = RowSelector::parse_list(value)?,
+            Some(REMOVE) => self.selection.removed = RowSelector::parse_list(value)?,
+            Some(ONLY) if matches!(&value.value, Value::List(items) if items.is_empty()) => {
+                let problem = ScenarioDiagnostic::at(value.span.clone(), "this selects no row");
+                return Err(problem.help("list a node or a fault, or remove `only`"));
+            }
+            Some(ONLY) => self.selection.only = RowSelector::parse_list(value)?,
+            Some(EXPECT) => self.bounds = ColumnBound::parse_all(value)?,
+            _ => {
+                let what = "`each` allows no other key than `add`, `remove`, `only` and `expect`";
+                let help = cut().because("`each` chooses the faults and their times itself");
+                return Err(ScenarioDiagnostic::at(key.span.clone(), what).help(help));
+            }
+        }
+        Ok(())
     }
 
     /// Returns the scenario from which the rows take everything but their faults and times. Its errors point to the

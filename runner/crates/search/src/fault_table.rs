@@ -1,4 +1,5 @@
 //! Expands `faults: each`. Two rehearsals without faults measure when the system is serving, and what each node does during a request.
+//! Each row that kills a program during its restart has a further one.
 
 use std::ops::{ControlFlow, Range};
 
@@ -6,7 +7,7 @@ use sim_core::Time;
 use sim_run::catalogue::Catalogue;
 use sim_run::process::watch;
 use sim_run::scenario::RunnableScenario;
-use sim_scenario::each::{EachFault, FaultTable, RowTemplate};
+use sim_scenario::each::{EachFault, FaultTable, Restart, RowTemplate};
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 
 /// The number of seeds whose start-up is measured. A slower start in another seed shows as an outage.
@@ -82,7 +83,11 @@ impl TablePlan {
                 rehearsal = whole.of_single_decision();
             }
         }
-        template.table(serving, &rehearsal)
+        template.table(serving, &rehearsal, |Restart { scenario, node, period }| {
+            let (row, on_progress) = (prepare(catalogue, source, scenario)?, on_progress.clone());
+            let run = || row.rehearse_restart(seeds.start, node, &period);
+            Ok(watch::watched_adaptively(move |_| on_progress(), run).unwrap_or_default())
+        })
     }
 }
 

@@ -14,6 +14,7 @@ pub mod human;
 pub mod json;
 mod junit;
 mod markdown;
+pub mod no_effect;
 pub mod no_result;
 pub mod plot;
 pub mod scenario_report;

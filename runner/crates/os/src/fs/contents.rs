@@ -91,9 +91,17 @@ impl FileSystem {
     /// Returns whether the disk has room for these bytes of a file. If not, the caller should fail with `ENOSPC`.
     pub fn claim_space(&mut self, ino: InodeId, bytes: Range<u64>) -> bool {
         let [start, end] = [bytes.start, bytes.end].map(|it| checked_length(it).unwrap_or(0));
-        let is_refused = self.refuses_new_blocks() && self.needs_space(ino, start..end);
+        let is_refused = self.refuses_new_blocks()
+            && (self.needs_space(ino, start..end)
+                || self.are_blocks_full && self.is_extended_by(ino, start..end));
         self.refused_writes += u64::from(is_refused);
         !is_refused
+    }
+
+    /// Sets whether the last block of each file counts as full, so that a full disk refuses even a small append. On a real
+    /// disk, that depends on the length that the file happens to have.
+    pub const fn set_blocks_full(&mut self, are_full: bool) {
+        self.are_blocks_full = are_full;
     }
 
     /// Whether a write that needs space fails. Only ext4 reserves space at the time of the write. Under POSIX, it is the sync
@@ -166,6 +174,17 @@ impl FileSystem {
         };
         bytes.end <= contents.len()
             && pages_of(&bytes).step_by(PAGE).all(|page| attributes.is_written(contents, page))
+    }
+
+    /// Whether `bytes` end beyond both the end of a file on the disk and the blocks that are preallocated for it.
+    fn is_extended_by(&self, ino: InodeId, bytes: Range<usize>) -> bool {
+        let Inode { body: InodeData::File(contents), attributes, location: Location::Disk, .. } =
+            &self.inodes[&ino]
+        else {
+            return false;
+        };
+        !bytes.is_empty()
+            && bytes.end > contents.len().max(attributes.reserved.next_multiple_of(PAGE))
     }
 
     fn needs_space(&self, ino: InodeId, bytes: Range<usize>) -> bool {

@@ -117,6 +117,8 @@ pub(crate) struct Config {
     pub(super) image: Vec<String>,
     /// The model of the disk, by default `ext4-strict` for a crash test and otherwise `ext4`.
     pub(super) fsync: Option<FsyncSemantics>,
+    /// Whether the last block of each file is full, so that a full disk refuses any append. Seeds take the values in turn.
+    pub(super) full_blocks: Vec<bool>,
     /// Whether to add system calls to the trace.
     pub(super) strace: bool,
     /// Where threads can be paused between system calls.

@@ -149,12 +149,13 @@ pub(crate) struct Server {
     test_schedule: Option<Vec<ScheduledTest>>,
     pause_only: PauseList,
     large_values: LargeValues,
+    full_blocks: Vec<bool>,
     role: &'static str,
     /// The time at which the node's wake-up timer will fire, or `None` if the timer is not set.
     wake_time: Option<Time>,
     action_key: RngKey,
     has_disk_error: bool,
-    /// Whether a test began a request in the last step.
+    /// Whether a test began a request in the last step, or the machine restarted in it.
     has_begun_request: bool,
     /// How often the server has failed after a fault of its disk.
     excused_failures: u32,
@@ -195,6 +196,7 @@ impl Protocol for Server {
             test_schedule: cluster.config(NodeId(0)).test_schedule.clone(),
             pause_only: cluster.config(me).pause_only.clone(),
             large_values: LargeValues::new(cluster.config(me).large_values),
+            full_blocks: cluster.config(me).full_blocks.clone(),
             role: ROLES[0],
             wake_time: None,
             action_key: RngKey::new(cluster.seed(me)),
@@ -239,9 +241,12 @@ impl Protocol for Server {
         host.set_wall_deficit(cx.machine().wall_deficit);
         host.is_starting_up = self.plan.cluster.has_startup() && !host.resume_tests(cx.now());
         let host = self.host.insert(Rc::new(host.into()));
-        self.link.report().boot = Some(Rc::<SharedHost>::downgrade(host));
+        let earlier_boot = self.link.report().boot.replace(Rc::<SharedHost>::downgrade(host));
         if !host.borrow().is_starting_up {
-            return self.step(cx, HostInput::Start);
+            self.step(cx, HostInput::Start);
+            // The effects of a restart can then be counted, even if no request reaches the node.
+            self.has_begun_request |= earlier_boot.is_some();
+            return;
         }
         let plans = self.installation.plans();
         let schedule = || match &self.test_schedule {
@@ -256,6 +261,7 @@ impl Protocol for Server {
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, packet: Packet) {
+        self.link.report().is_unused &= packet.bytes().is_empty();
         self.step(cx, HostInput::Packet(from, packet));
     }
 
@@ -363,11 +369,13 @@ impl Server {
         }
         if let HostInput::Request(..) = input {
             host.stalls.on_request();
+            self.link.report().is_unused = false;
         }
         if cx.machine().has_had_fault {
             host.note_disturbance();
         }
         host.divide_steps(cx.machine().counts_effects);
+        host.choose_full_blocks(&self.full_blocks);
         host.set_wall_deficit(cx.machine().wall_deficit);
         // Shift the wall clock forward to a time after the installation finished, so that the installed files do not
         // have timestamps in the future.
@@ -394,7 +402,10 @@ impl Server {
 
     fn apply(&mut self, cx: &mut Context<Self>, event: HostOutput) {
         match event {
-            HostOutput::Send(to, packet) => cx.send(to, packet),
+            HostOutput::Send(to, packet) => {
+                self.link.report().is_unused &= packet.bytes().is_empty();
+                cx.send(to, packet);
+            }
             HostOutput::Write(call) => cx.write(call),
             HostOutput::Sync(SyncTicket(ticket)) => cx.sync(Tag(ticket)),
             HostOutput::Reply(id, reply) => cx.reply(id, reply),

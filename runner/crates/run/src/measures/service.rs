@@ -8,6 +8,7 @@ use sim_core::{Duration, RequestId};
 
 use super::outage::Outages;
 use super::throughput::Throughput;
+use super::usage::MachineUsage;
 use crate::measures::extent::Extent;
 use crate::measures::operations::OperationStats;
 
@@ -127,12 +128,14 @@ pub struct RunService {
     pub requests: ClassCounts,
     /// The periods in which none succeeded.
     pub outages: Outages,
-    /// The time until the service resumed. Only the rows of `faults: each` measure this.
+    /// The time until the service resumed. The rows of `faults: each` measure this, and other scenarios on request.
     pub recovery: Option<Recovery>,
     /// The requests that ended during the fault. Only the rows of `faults: each` that have a fault count them.
     pub during_fault: Option<ClassCounts>,
     /// The number of the effect after which the first fault with `when.effect` began, if it did.
     pub moment: Option<u32>,
+    /// What the run has used of its Linux machines. Only the rows of `faults: each` measure this.
+    pub usage: Option<MachineUsage>,
     /// The requests whose reply reports a failure, and those that were declined without a reply.
     pub exceptions: Vec<RequestId>,
     /// How long the run and its faults lasted. Only swarms of nodes within this process measure that.

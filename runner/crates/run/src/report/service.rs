@@ -11,6 +11,7 @@ use crate::measures::operations::{AvailabilitySamples, OperationStats};
 use crate::measures::outage::Outage;
 use crate::measures::service::{ClassCounts, Recovery, RunService};
 use crate::measures::throughput::Throughput;
+use crate::measures::usage::MachineUsage;
 use crate::report::RunReport;
 use crate::report::ending::NodeFact;
 
@@ -91,6 +92,9 @@ pub struct SweepService {
     /// The [moments](RunService::moment) that some run has reached.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub moments: BTreeSet<u32>,
+    /// What the runs have [used of their machines](RunService::usage).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub usage: Option<MachineUsage>,
     /// The nodes that stopped serving.
     pub stopped: Option<NodeSighting>,
     /// The nodes whose reads did not become current.
@@ -117,6 +121,7 @@ impl SweepService {
         if let Some(moment) = report.service.moment {
             self.moments.insert(moment);
         }
+        MachineUsage::merge(&mut self.usage, report.service.usage.as_ref());
         self.requests.merge(*requests);
         add_counts(&mut self.during_fault, report.service.during_fault);
         let notable = notable_outage(report).unwrap_or_default();
@@ -142,6 +147,7 @@ impl SweepService {
         self.requests.merge(later.requests);
         self.recovery = self.recovery.max(later.recovery);
         self.moments.extend(later.moments);
+        MachineUsage::merge(&mut self.usage, later.usage.as_ref());
         add_counts(&mut self.during_fault, later.during_fault);
         self.notable_outage = self.notable_outage.or(self.outage);
         keep_longer(&mut self.notable_outage, later.notable_outage.or(later.outage));

@@ -83,8 +83,8 @@ pub struct VerdictContext {
     pub disabled_checks: Vec<String>,
     /// The entries of `expect.may_lose`.
     pub exemptions: Vec<String>,
-    /// The quantity whose value for a sweep is the maximum over its runs.
-    pub maximised: Option<&'static str>,
+    /// The quantities whose value for a sweep is the maximum over its runs.
+    pub maximised: Vec<&'static str>,
     /// The names of the nodes.
     pub nodes: BTreeSet<String>,
 }

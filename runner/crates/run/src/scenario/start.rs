@@ -113,6 +113,7 @@ impl RunnableScenario {
             {
                 let link = RunLink::of(&supervision);
                 link.order(|orders| orders.ending_limit = setup.ending.as_ref().map(|it| it.limit));
+                link.order(|orders| orders.seed = seed);
                 observer = Some(joined(observer, Box::new(FaultWatch::new(link))));
             }
             if let Some(observer) = observer {

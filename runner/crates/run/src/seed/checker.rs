@@ -107,7 +107,7 @@ impl<'a> RunChecker<'a> {
             }
             let has_missed_fault =
                 simulation.timing().is_some_and(|timing| timing.reached.contains(&None));
-            if runs.rules().facts_from.is_some() && !has_missed_fault {
+            if self.statistics.measures_recovery() && !has_missed_fault {
                 let period = period.insert(FaultPeriod::of(simulation, &machines));
                 report.service.recovery =
                     period.calm.map(|calm| recovery::measure(simulation, &machines, calm));
@@ -146,6 +146,7 @@ impl<'a> RunChecker<'a> {
                 None => recovery::continue_into_ending(report, findings.readiness),
             }
         }
+        self.statistics.finish(&machines, report);
         if let Some((outcome, rule)) = outcome.as_ref().zip(rule) {
             outcome.record(runs, rule, report, &mut findings);
         }

@@ -1,4 +1,5 @@
-//! Runs a seed without faults, to find out when its system is serving and what each node does during a request.
+//! Runs a seed without faults, to find out when its system is serving and what each node does during a request. Also
+//! runs one with a restart, to find out what the node does during that.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -8,9 +9,11 @@ use sim_core::internal::engine::Simulator;
 use sim_core::internal::timing::{EffectClass, TimingLog};
 use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_probe::server::ServerState;
+use sim_probe::test_load::SmokeOutcome;
 use sim_scenario::each::{NodePresence, NodeTraits, ObservedNode, Rehearsal};
 
 use crate::ending::EndingRule;
+use crate::process::watch;
 use crate::scenario::machines::Machines;
 use crate::scenario::{RunSetup, RunnableScenario, startup};
 
@@ -38,13 +41,16 @@ impl RunnableScenario {
                 let role =
                     log.roles.get(node.index()).copied().unwrap_or_else(|| run.role(machine));
                 let message = effects.iter().find(|(_, class)| *class == EffectClass::Message);
-                let traits = machines.report(node).map(|report| report.traits).unwrap_or_default();
+                let traits =
+                    machines.report(node).map(|report| report.traits.clone()).unwrap_or_default();
                 ObservedNode {
                     first_message: message.map(|(time, ..)| *time),
                     traits: NodeTraits {
                         is_smoke_tester: traits.has_smoke_test && traits.only_tests,
                         has_drivers: traits.has_drivers,
                         has_dependants: traits.has_dependants,
+                        early_dependants: traits.early_dependants,
+                        skipped_dependencies: traits.skipped_dependencies,
                         spare_address: traits.spare_address,
                     },
                     effects: effects.iter().map(|(_, class)| *class).collect(),
@@ -68,6 +74,52 @@ impl RunnableScenario {
             }
         })
     }
+
+    /// Runs a seed without the faults that wait for an effect, and returns the effects of a Linux node from its restart at
+    /// the beginning of `period` until it serves again.
+    pub fn rehearse_restart(
+        &self,
+        seed: u64,
+        node: NodeId,
+        period: &Range<Time>,
+    ) -> Vec<EffectClass> {
+        let survey = |setup: &mut RunSetup| {
+            setup.cutoff = period.end;
+            let plan = &mut setup.inputs.plan;
+            let timing = Arc::make_mut(plan.timing.as_mut().expect("the row waits for an effect"));
+            timing.triggers.clear();
+            (timing.survey_from, timing.early_end) = (Some(period.start), None);
+            plan.triggers.clear();
+        };
+        self.start(&mut self.simulator(), seed, survey, |run, ()| {
+            let machines = run.continuation().map(|run| Machines::of(run)).unwrap_or_default();
+            // This records when each server becomes ready.
+            let finish_event = |now| machines.finish_event(now);
+            watch::session(run, |run| watch::resume_until(run, &|| false, Some(&finish_event)));
+            let log = run.timing().expect("the run has a survey");
+            let effects = log.effects.iter().filter(|(_, own, _)| *own == MachineId(node.0));
+            let effects = Vec::from_iter(effects.map(|(time, _, class)| (*time, *class)));
+            let ready = machines.report(node).and_then(|report| report.server.ready_since);
+            let end = first_service(&machines, &effects).or(ready).unwrap_or(period.end);
+            effects.into_iter().filter(|(time, _)| *time <= end).map(|(_, class)| class).collect()
+        })
+    }
+}
+
+/// Returns when a node with these effects began to serve a smoke test. Its readiness says less: a service may listen before it
+/// has migrated its data, and its first health check may come long after that.
+fn first_service(machines: &Machines, effects: &[(Time, EffectClass)]) -> Option<Time> {
+    let load = machines.load()?;
+    let mut passes = load.smoke_runs.iter().filter_map(|run| match run.end? {
+        (ended, SmokeOutcome::Passed) => Some(run.started..ended),
+        _ => None,
+    });
+    let usual = passes.clone().map(|pass| pass.end.since(pass.start)).min()?;
+    let has_message = |pass: &Range<Time>| {
+        effects.iter().any(|(time, class)| *class == EffectClass::Message && pass.contains(time))
+    };
+    // The test may have waited for the start, so only its usual length counts as service.
+    passes.find(has_message).map(|pass| pass.end - usual)
 }
 
 /// Returns the longest time that a client's request took from `from` on.

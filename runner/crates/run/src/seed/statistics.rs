@@ -16,12 +16,13 @@ use crate::measures::outage::OutageMeter;
 use crate::measures::round_trips::RoundTripRecorder;
 use crate::measures::service::{RequestClass, RunService};
 use crate::measures::throughput::{Throughput, ThroughputMeter};
+use crate::measures::usage::MachineUsage;
 use crate::report::ending::EndingReport;
 use crate::report::{DetectionPoint, RunReport};
 use crate::scenario::RunnableScenario;
 use crate::scenario::fault_windows::{self, FaultWindow};
 use crate::scenario::machines::Machines;
-use crate::seed::meter::{QuantitySource, RunMeasurements};
+use crate::seed::meter::{Fact, QuantitySource, RunMeasurements};
 use crate::seed::smoke_requests::SmokeRequests;
 
 /// Measures the runs of one scenario.
@@ -55,6 +56,28 @@ impl<'a> Statistics<'a> {
         }
     }
 
+    /// Whether runs must measure the time from the end of their faults until the service resumed.
+    pub(crate) fn measures_recovery(&self) -> bool {
+        self.scenario.rules().facts_from.is_some()
+            || self.meters.iter().any(|meter| matches!(meter, QuantitySource::Fact(Fact::Recovery)))
+    }
+
+    /// Completes the measurements of a run. Call this after its ending.
+    pub(crate) fn finish(&self, machines: &Machines, report: &mut RunReport) {
+        let is_row = self.scenario.rules().facts_from.is_some();
+        for (index, meter) in self.meters.iter().enumerate() {
+            if let QuantitySource::Fact(fact) = meter {
+                report.readings[index] = fact.read(report, is_row);
+            }
+        }
+        if is_row && self.scenario.scenario.kind().is_linux() {
+            let unused = machines.reports().filter(|(_, it)| it.is_unused);
+            let unused_services = unused.map(|(node, _)| node.0).collect();
+            let has_disk_error = machines.reports().any(|(_, it)| it.has_had_disk_error);
+            report.service.usage = Some(MachineUsage { unused_services, has_disk_error });
+        }
+    }
+
     /// Returns a report that has the statistics of a run, but no results yet.
     pub(crate) fn measure(
         &self,
@@ -71,7 +94,7 @@ impl<'a> Statistics<'a> {
             service.extent = Extent::of_run(simulation, self.scenario.metadata.runs_programs);
         }
         let round_trips = self.round_trips.borrow().round_trips();
-        let known = RunMeasurements { operations: &operations, service: &service, round_trips };
+        let known = RunMeasurements { operations: &operations, round_trips };
         let (time, event) = (simulation.now(), simulation.counters().events);
         RunReport {
             seed,

@@ -6,6 +6,7 @@ use super::diagnostics::{Diagnostics, section};
 use super::expect::suggest_workload;
 use crate::error::ScenarioDiagnostic;
 use crate::error::suggestion::{cut, did_you_mean};
+use crate::model::node_kind::NodeKind;
 use crate::model::quantity::{ExpectedRange, QuantityKind};
 use crate::model::vocabulary::{COMMON, FACTS, ProtocolVocabulary};
 use crate::read::de::{OneOrMore, Spanned};
@@ -15,10 +16,10 @@ use crate::read::schema::{OptionalField, ScenarioDocument};
 pub(super) fn measure(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    vocabulary: &ProtocolVocabulary,
+    (vocabulary, kind): (&ProtocolVocabulary, NodeKind),
 ) -> Vec<&'static str> {
     diagnostics.names(&document.measure, |diagnostics, name| {
-        quantity(diagnostics, document, vocabulary, name)
+        quantity(diagnostics, document, (vocabulary, kind), name)
     })
 }
 
@@ -26,13 +27,13 @@ pub(super) fn measure(
 pub(super) fn expected(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    vocabulary: &ProtocolVocabulary,
+    (vocabulary, kind): (&ProtocolVocabulary, NodeKind),
     metadata: &ProtocolMetadata,
 ) -> Vec<ExpectedRange> {
     let entries = section(&document.expect).and_then(|expect| section(&expect.measured));
     let mut expected = Vec::new();
     for (name, values) in entries.map_or(&[][..], |entries| &entries.0) {
-        let quantity = quantity(diagnostics, document, vocabulary, name);
+        let quantity = quantity(diagnostics, document, (vocabulary, kind), name);
         let Some((name, text)) = quantity.zip(values.value.as_ref()) else { continue };
         match ExpectedRange::read(name, QuantityKind::of(name, metadata), &text.0) {
             Ok(values) => expected.push(values),
@@ -62,15 +63,17 @@ pub(super) fn until(
 fn quantity(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    vocabulary: &ProtocolVocabulary,
+    (vocabulary, kind): (&ProtocolVocabulary, NodeKind),
     name: &Spanned<String>,
 ) -> Option<&'static str> {
     let known: Vec<&'static str> =
         vocabulary.quantities.iter().chain(&vocabulary.points).copied().collect();
     let found = find(diagnostics, vocabulary, name, "coverage point or quantity", &known)?;
     let has_requests = document.clients.is_some() || document.script.is_some();
-    let is_common = COMMON.iter().chain(&FACTS).any(|[common, _]| *common == found);
-    if !has_requests && is_common && vocabulary.quantities.contains(&found) {
+    // The runs of a smoke test count as requests in the facts.
+    let facts = FACTS.iter().filter(|_| !kind.programs().has_scheduled_tests);
+    let needs_requests = COMMON.iter().chain(facts).any(|[common, _]| *common == found);
+    if !has_requests && needs_requests && vocabulary.quantities.contains(&found) {
         diagnostics.error(
             &name.span,
             "cannot measure this quantity without client requests",

@@ -11,33 +11,40 @@ const IDLE: u32 = 0;
 /// How many moments a kill of a Linux program gets. Each costs seconds.
 const KILLS_OF_PROGRAMS: usize = 8;
 
-/// Returns the moments for a node that has these `effects` during one request, with the most promising one first.
+/// How many moments a kill during a restart gets.
+const KILLS_IN_RESTART: usize = 4;
+
+/// Returns the moments for a node that has these `effects` during one request, with the most promising one first. For a kill
+/// during a restart, the effects are those of the restart.
 pub(super) fn choose(fault: SingleFault, effects: &[EffectClass], is_linux: bool) -> Vec<u32> {
     let numbered = (1..).zip(effects);
     let (writes, others): (Vec<_>, Vec<_>) = numbered.partition(|it| *it.1 == EffectClass::Write);
     let [writes, others] = [writes, others].map(|it| Vec::from_iter(it.iter().map(|it| it.0)));
-    let most = if is_linux { KILLS_OF_PROGRAMS } else { SEEDS as usize } - 1;
+    // Writes come first, but a request with many of them still gets moments between its messages.
+    let writes_first = |most: usize| {
+        let mut moments = spread(&writes, most - others.len().min(most / 3));
+        moments.extend(spread(&others, most - moments.len()));
+        moments
+    };
     let mut moments = match fault {
+        _ if effects.is_empty() => Vec::new(),
+        // Before its first effect, a start has left nothing behind.
+        SingleFault::KillInRestart => return writes_first(KILLS_IN_RESTART),
+        // The first write of the request then fails too. The second moment is for a disk that still accepts small appends.
+        SingleFault::FullDisk if writes.is_empty() => Vec::new(),
+        SingleFault::FullDisk => return vec![IDLE, 1],
         SingleFault::PowerCut if is_linux && !writes.is_empty() => vec![writes[0]],
         // The signal takes time to arrive, and the work may be over by then.
-        SingleFault::Restart => Vec::from_iter((!effects.is_empty()).then_some(1)),
-        _ if is_linux && !matches!(fault, SingleFault::Kill | SingleFault::KilledTest) => {
-            spread(&Vec::from_iter((1..).take(effects.len())), 1)
+        SingleFault::Restart => vec![1],
+        SingleFault::Kill | SingleFault::KilledTest if is_linux => {
+            writes_first(KILLS_OF_PROGRAMS - 1)
         }
-        _ => {
-            // Writes come first, but a request with many of them still gets moments between its messages.
-            let mut moments = spread(&writes, most - others.len().min(most / 3));
-            moments.extend(spread(&others, most - moments.len()));
-            moments
-        }
+        _ if is_linux || fault.is_long() => spread(&Vec::from_iter((1..).take(effects.len())), 1),
+        _ => writes_first(SEEDS as usize - 1),
     };
-    moments.push(IDLE);
-    match fault {
-        // These rows are about the length of their fault, and shorter ones have tried its moments.
-        SingleFault::LongOutage | SingleFault::LongPause => moments.truncate(1),
-        // The first write of the request then fails too.
-        SingleFault::FullDisk => moments = vec![IDLE],
-        _ => {}
+    // A long row is about the length of its fault, and a shorter one has tried its moments.
+    if moments.is_empty() || !fault.is_long() {
+        moments.push(IDLE);
     }
     moments
 }
@@ -74,6 +81,12 @@ mod tests {
         assert_eq!(moments(SingleFault::PowerCut), [2, IDLE]);
         assert_eq!(moments(SingleFault::Pause), [3, IDLE]);
         assert_eq!(moments(SingleFault::Restart), [1, IDLE]);
+    }
+
+    #[test]
+    fn a_restart_is_killed_at_up_to_four_moments_with_writes_first() {
+        assert_eq!(choose(SingleFault::KillInRestart, &SAVE, true), [2, 3, 1, 5]);
+        assert_eq!(choose(SingleFault::KillInRestart, &[Write], true), [1]);
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::net::Ipv4Addr;
 use std::ops::Range;
 
 use sim_core::internal::timing::EffectClass;
-use sim_core::{Duration, Time};
+use sim_core::{Duration, NodeId, Time};
 
 /// What a run without a fault has shown about a period of time.
 #[derive(Clone, Default, Debug)]
@@ -43,6 +43,16 @@ impl Rehearsal {
     }
 }
 
+/// A restart whose effects the table needs to know, in order to kill the node after some of them.
+pub struct Restart {
+    /// The scenario of the row. Its fault that waits for an effect is to be left out.
+    pub scenario: String,
+    /// The node that restarts.
+    pub node: NodeId,
+    /// The period in which its effects count, which begins just before the restart.
+    pub period: Range<Time>,
+}
+
 /// One node in a [`Rehearsal`].
 #[derive(Clone, Debug)]
 pub struct ObservedNode {
@@ -63,7 +73,7 @@ pub struct ObservedNode {
 }
 
 /// What decides which further rows a Linux machine gets.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct NodeTraits {
     /// Whether it runs a smoke test, and no part of the system.
     pub is_smoke_tester: bool,
@@ -71,6 +81,10 @@ pub struct NodeTraits {
     pub has_drivers: bool,
     /// Whether it is a service that another one depends on.
     pub has_dependants: bool,
+    /// The dependants that Compose starts without waiting until this service is ready.
+    pub early_dependants: Vec<NodeId>,
+    /// The services that it depends on, directly or not, if a restart policy can start it without them.
+    pub skipped_dependencies: Vec<NodeId>,
     /// An unused address, if it is a service that could return with one.
     pub spare_address: Option<Ipv4Addr>,
 }

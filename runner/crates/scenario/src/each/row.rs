@@ -7,21 +7,27 @@ use sim_core::{Duration, NodeId, Time};
 use sim_yaml::{Node, list, map, scalar};
 
 use super::moments;
+use super::rehearsal::Restart;
+use super::rows::RowSubject;
 use super::single_fault::SingleFault;
 use super::targets::{Target, TargetNodes};
 use super::template::{Injection, RowTemplate, RowTimes, System, time};
+use crate::model::quantity::ExpectedRange;
 
 /// The action that restarts a Linux program by its stop signal.
 const RESTART_ACTION: &str = "graceful_restart";
 /// How long that program may take to shut down, unless it is a service. `docker compose restart` waits as long by default.
 const GRACE: Duration = Duration::from_secs(10);
 
-/// The length of the long outage and the long pause. It exceeds the usual leases, timeouts and budgets for retries.
+/// The length of the fault of a long row. It exceeds the usual leases, timeouts and budgets for retries.
 const LONG_FAULT: Duration = Duration::from_secs(120);
 /// The time after which the kernel has made every write durable by itself; see `docs/reference/disk.md`.
 const WRITEBACK: Duration = Duration::from_secs(75);
 /// How long the machine of a smoke test that has been killed stays down.
 const KILLED_TEST: Duration = Duration::from_millis(100);
+
+/// The time between two events that must come in order, with nothing between them.
+const INSTANT: Duration = Duration::from_nanos(1);
 
 const STEP_FORWARDS: &str = "+1h";
 const STEP_BACK: &str = "-3s";
@@ -34,6 +40,7 @@ pub(super) struct WrittenRow {
     pub(super) scenario: String,
     /// How many moments its seeds take in turn.
     pub(super) moments: usize,
+    pub(super) subject: RowSubject,
 }
 
 impl RowTemplate {
@@ -43,6 +50,7 @@ impl RowTemplate {
         (serving, period): (Time, &Range<Time>),
         target: &Target,
         fault: SingleFault,
+        bounds: &[ExpectedRange],
     ) -> WrittenRow {
         let (system, from, wait) = (&self.system, period.start, period.end.since(period.start));
         let loss = target.loss.filter(|_| fault == SingleFault::Loss);
@@ -51,7 +59,7 @@ impl RowTemplate {
         let (node, nodes) =
             only.map_or((target.node, &target.nodes), |node| (node, &TargetNodes::One));
         let length = match fault {
-            SingleFault::LongOutage | SingleFault::LongPause => self.long_length(),
+            _ if fault.is_long() => self.long_length(),
             SingleFault::NewAddress => self.length.max(WRITEBACK),
             SingleFault::KilledTest => KILLED_TEST,
             _ => self.length,
@@ -65,28 +73,31 @@ impl RowTemplate {
             TargetNodes::Role(role) => (("role", scalar(*role)), "it".into()),
             TargetNodes::Several(nodes) => (("node", scalar(&name)), system.listed(nodes)),
         };
-        let when = |until| {
+        let when = |from, until| {
             map([effect.clone(), counted.clone(), ("from", time(from)), ("until", time(until))])
         };
-        let temporary = |key, operand: &str| {
-            let lasting = scalar(length.to_string());
-            let entry = map([(key, scalar(operand)), ("when", when(over)), ("lasting", lasting)]);
-            (Injection::Temporary(vec![entry]), over)
+        let lasting = ("lasting", scalar(length.to_string()));
+        let triggered = |key, operand: &str| {
+            map([(key, scalar(operand)), ("when", when(from, over)), lasting.clone()])
         };
+        let temporary =
+            |key, operand: &str| (Injection::Temporary(vec![triggered(key, operand)]), over);
+        // Each stage has the whole length, because a correct program may need that time for its old lock to expire.
+        let (restart, second_end) = (from + length, from + length + length);
         let instant = |key, at, other: Option<(&'static str, &str)>| {
             let other = other.map(|(key, value)| (key, scalar(value)));
             let entry = map([(key, scalar(&operand)), ("at", time(at))].into_iter().chain(other));
             (Injection::Instant(entry), at)
         };
         // A break of connections cannot wait for an effect, but the first seed repeats the rehearsal until it begins.
-        let while_connected = target.first_message.map_or(from, |it| it + Duration::from_nanos(1));
+        let while_connected = target.first_message.map_or(from, |it| it + INSTANT);
         let (injection, calm) = match fault {
             SingleFault::Kill | SingleFault::LongOutage | SingleFault::KilledTest => {
                 temporary("kill", &operand)
             }
             SingleFault::PowerCut => temporary("crash", &operand),
             SingleFault::Pause | SingleFault::LongPause => temporary("pause", &operand),
-            SingleFault::FullDisk => temporary("disk_full", &operand),
+            SingleFault::FullDisk => (Injection::FullDisk(triggered("disk_full", &operand)), over),
             SingleFault::ConnectionReset => instant("break_connections", while_connected, None),
             SingleFault::SilentDrop => {
                 instant("break_connections", while_connected, Some(("silently", "true")))
@@ -98,8 +109,30 @@ impl RowTemplate {
             SingleFault::NewAddress => {
                 (new_address(&name, target, from..from + length), from + length)
             }
-            SingleFault::SlowStart => (Injection::SlowStart(target.node), from),
-            SingleFault::Isolation => {
+            SingleFault::SlowStart => {
+                let restarted = [&[node][..], &target.traits.early_dependants].concat();
+                // A container has its names before its program runs, so this refuses connections as a slow program does.
+                let faults = vec![
+                    fixed("kill", &system.listed(&restarted), from..restart),
+                    fixed("pause", &name, restart + INSTANT..second_end),
+                ];
+                (Injection::Temporary(faults), second_end)
+            }
+            SingleFault::RestartAlone => {
+                let dependencies = system.listed(&target.traits.skipped_dependencies);
+                let faults = vec![
+                    fixed("kill", &dependencies, from..second_end),
+                    fixed("kill", &name, from..restart),
+                ];
+                (Injection::Temporary(faults), second_end)
+            }
+            SingleFault::KillInRestart => {
+                let start = self.period_of_restart(from);
+                let (when, calm) = (when(start.start, start.end + length), start.end + length);
+                let second = map([("kill", scalar(&name)), ("when", when), lasting.clone()]);
+                (Injection::Temporary(vec![fixed("kill", &name, from..restart), second]), calm)
+            }
+            SingleFault::Isolation | SingleFault::LongIsolation => {
                 let side = [&operand].into_iter().chain(system.clients.first());
                 let side = Vec::from_iter(side.map(String::as_str)).join(",");
                 temporary("partition", &format!("{side} | {}", system.others(target).join(",")))
@@ -108,9 +141,10 @@ impl RowTemplate {
                 let receivers = [system.others(target), system.clients.clone()].concat();
                 temporary("clog", &format!("{operand} -> {}", receivers.join(",")))
             }
-            SingleFault::Loss => {
-                (Injection::Loss(map([("crash", scalar(&operand)), ("when", when(latest))])), over)
-            }
+            SingleFault::Loss => (
+                Injection::Loss(map([("crash", scalar(&operand)), ("when", when(from, latest))])),
+                over,
+            ),
             SingleFault::Restart => {
                 let when = map([effect.clone(), ("from", time(from))]);
                 let line = [
@@ -136,24 +170,45 @@ impl RowTemplate {
             numbers.clear();
         }
         // A retry that backs off can be as far away as the outage was long.
-        let is_long = matches!(
-            fault,
-            SingleFault::LongOutage | SingleFault::LongPause | SingleFault::NewAddress
-        );
+        let is_long = fault.is_long() || fault == SingleFault::NewAddress;
         let times = RowTimes {
             serving,
             calm,
-            certain: matches!(injection, Injection::Temporary(_) | Injection::Action { .. })
-                .then(|| latest..from + length),
+            certain: matches!(
+                injection,
+                Injection::Temporary(_) | Injection::FullDisk(_) | Injection::Action { .. }
+            )
+            .then(|| latest..from + length),
             grace: if is_long { length } else { Duration::ZERO },
         };
         let Target { label, .. } = target;
         let about = format!("The row \"{label}, {}\" of `faults: each`.", fault.label());
+        let seeds = self.seeds_of(Some(fault), numbers.len());
         WrittenRow {
             labels: [label.clone(), fault.label().into()],
-            scenario: self.write(&about, Some(injection), &times, numbers.len()),
+            scenario: self.write(&about, Some((injection, bounds)), &times, seeds),
             moments: numbers.len(),
+            subject: RowSubject {
+                node: (*nodes == TargetNodes::One && fault != SingleFault::KilledTest)
+                    .then_some(node),
+                is_full_disk: fault == SingleFault::FullDisk,
+            },
         }
+    }
+
+    /// Returns the restart in the row that kills the target during it. Up to its second kill, the row is the same run.
+    pub(super) fn restart(&self, times: (Time, &Range<Time>), target: &Target) -> Restart {
+        Restart {
+            scenario: self.row(times, target, SingleFault::KillInRestart, &[]).scenario,
+            node: target.node,
+            period: self.period_of_restart(times.1.start),
+        }
+    }
+
+    /// Returns the period in which the second kill may follow one at `first`.
+    fn period_of_restart(&self, first: Time) -> Range<Time> {
+        let restart = first + self.length;
+        restart - INSTANT..restart + self.length.max(self.wait)
     }
 
     pub(super) fn long_length(&self) -> Duration {
@@ -181,6 +236,11 @@ impl RowTemplate {
     const fn lateness(&self) -> Duration {
         Duration::from_nanos(self.length.as_nanos() / 4)
     }
+}
+
+/// Writes a fault that has fixed times.
+fn fixed(key: &'static str, nodes: &str, period: Range<Time>) -> Node {
+    map([(key, scalar(nodes)), ("at", time(period.start)), ("until", time(period.end))])
 }
 
 /// Takes a service away for `period`, and returns it with another address. An `upgrade` cuts the power, so it only comes at

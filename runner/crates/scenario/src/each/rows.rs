@@ -2,16 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use sim_core::internal::timing::EffectClass;
 use sim_core::{Duration, NodeId, Time};
 use sim_text::words::{listed, many};
 
-use super::rehearsal::{NodePresence, Rehearsal};
+use super::bounds;
+use super::rehearsal::{NodePresence, ObservedNode, Rehearsal, Restart};
 use super::row::WrittenRow;
-use super::selection::RowSelector;
+use super::selection::RowSelection;
 use super::single_fault::SingleFault;
-use super::targets::{ALL_NODES, Observation, Target};
+use super::targets::{ALL_NODES, Observation, Row, Target};
 use super::template::RowTemplate;
-use crate::error::ScenarioErrors;
+use crate::error::suggestion::cut;
+use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 use crate::read::matrix::{MAX_CELLS, Matrix, MatrixCell};
 
 /// The rows into which `faults: each` expands.
@@ -22,9 +25,11 @@ pub struct FaultTable {
     pub scenarios: Vec<String>,
     /// The number of moments that the seeds of each row take in turn.
     pub moments: Vec<usize>,
+    /// What the fault of each row is about.
+    pub subjects: Vec<RowSubject>,
     /// How long each fault lasts.
     pub length: Duration,
-    /// How long the long outage and the long pause last, if the table has such a row.
+    /// How long the faults of the long rows last, if the table has any.
     pub long_length: Option<Duration>,
     /// Whether clients or smoke tests make requests, which give the table its figures.
     pub has_requests: bool,
@@ -49,21 +54,38 @@ impl FaultTable {
     }
 }
 
-/// A row that has a fault.
-type Row = (Target, SingleFault);
+/// What must be in use for the fault of a row to have an effect.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct RowSubject {
+    /// The node that gets the fault, if it is a particular one.
+    pub node: Option<NodeId>,
+    /// Whether the fault only affects writes that need space.
+    pub is_full_disk: bool,
+}
+
+/// The rows that a scenario has left out.
+struct OmittedRows {
+    /// The names of those under `faults.remove`.
+    removed: Vec<String>,
+    /// The number of the others that are not under `faults.only`.
+    unlisted: usize,
+}
 
 impl RowTemplate {
     /// Builds the table for a system whose start-up is over at `serving`. The faults begin in the period of `rehearsal`.
+    /// `rehearse` returns the effects of a restart.
     ///
     /// # Errors
-    /// Fails if there would be more rows than a grid can have, or if the scenario adds or removes a row that cannot exist.
+    /// Fails if there would be more rows than a grid can have, or if the scenario names a row that does not exist.
     pub fn table(
         &self,
         serving: Time,
         rehearsal: &Rehearsal,
+        rehearse: impl Fn(Restart) -> Result<Vec<EffectClass>, ScenarioErrors>,
     ) -> Result<FaultTable, ScenarioErrors> {
         let system = &self.system;
-        let nodes = (0..).map(NodeId).zip(&rehearsal.nodes);
+        let observed = self.without_bystanders(&rehearsal.nodes);
+        let nodes = (0..).map(NodeId).zip(&observed);
         let (present, absent): (Vec<_>, Vec<_>) =
             nodes.partition(|(_, it)| it.presence != NodePresence::Nothing);
         let (spared, eligible): (Vec<_>, Vec<_>) =
@@ -88,27 +110,38 @@ impl RowTemplate {
             let steps = [SingleFault::ClockForwards, SingleFault::ClockBack];
             chosen.extend(steps.map(|fault| (system.all(&present), fault)));
         }
-        // A rehearsal that has failed lacks rows, and an error about those would hide its failure.
-        let strict = |error| if rehearsal.has_stopped { Ok(()) } else { Err(error) };
+        // A rehearsal that has failed or was interrupted lacks rows, and an error about those would hide that.
+        let is_incomplete = rehearsal.has_stopped || rehearsal.nodes.is_empty();
+        let error = |problem| self.source.errors(vec![problem]);
+        let strict = |problem| if is_incomplete { Ok(()) } else { Err(error(problem)) };
         self.add_rows(&mut chosen, (&targets, all.as_ref()), &present).or_else(strict)?;
         forbidden.retain(|row| !contains(&chosen, row));
         optional.retain(|row| !contains(&chosen, row));
-        self.check_removals(&[&chosen[..], &optional].concat()).or_else(strict)?;
+        self.check_selection(&chosen, &optional, &forbidden).or_else(strict)?;
         let optional = describe_optional(&optional, &chosen);
         let forbidden = describe(&forbidden, &chosen);
         let lacks_outage = is_beyond_limit
             && !chosen.iter().any(|(target, fault)| {
                 target.label == ALL_NODES && *fault == SingleFault::PowerCut
             });
-        let removed = self.remove_rows(&mut chosen);
+        let OmittedRows { removed, unlisted } = self.remove_rows(&mut chosen);
+        self.check_bounds(&chosen).or_else(strict)?;
         // The first row has no fault.
         if chosen.len() + 1 > MAX_CELLS {
             return Err(self.too_large.clone());
         }
         let labels = [ALL_NODES.into(), "no fault".into()];
-        let mut rows = vec![WrittenRow { labels, scenario: self.first_row(serving).0, moments: 0 }];
+        let (scenario, subject) = (self.first_row(serving).0, RowSubject::default());
+        let mut rows = vec![WrittenRow { labels, scenario, moments: 0, subject }];
         let times = (serving.min(rehearsal.period.start), &rehearsal.period);
-        rows.extend(chosen.iter().map(|(target, fault)| self.row(times, target, *fault)));
+        for row @ (target, fault) in &chosen {
+            let bounds = bounds::of_row(&self.bounds, row).map_err(error)?;
+            let mut target = target.clone();
+            if *fault == SingleFault::KillInRestart && !is_incomplete {
+                target.effects = rehearse(self.restart(times, &target))?;
+            }
+            rows.push(self.row(times, &target, *fault, &bounds));
+        }
 
         let mut skipped = Vec::new();
         let mut skip = |what: Vec<String>, why: &str| {
@@ -117,6 +150,9 @@ impl RowTemplate {
         let names =
             |nodes: &[Observation<'_>]| nodes.iter().map(|it| system.names.node(it.0)).collect();
         skip(removed, "in `faults.remove`");
+        if unlisted > 0 {
+            skip(vec![many(unlisted as u64, "row")], "not in `faults.only`");
+        }
         skip(forbidden, "outside the fault model");
         optional.into_iter().for_each(|(why, rows)| skip(rows, why));
         if lacks_tester {
@@ -130,23 +166,22 @@ impl RowTemplate {
         if lacks_outage {
             skip(vec!["the power cut of all nodes".into()], "beyond the limit of `down`");
         }
-        let seeds = self.seeds_of(0);
+        let seeds = self.seeds_of(None, 0);
         let untried = (self.behaviours().len() as u64).saturating_sub(seeds.end - seeds.start);
         if untried > 0 && chosen.iter().any(|(_, fault)| *fault == SingleFault::Byzantine) {
             skip(vec![many(untried, "Byzantine behaviour")], "each needs a seed");
         }
 
-        let count = |fault| chosen.iter().filter(|row| row.1 == fault).count();
         let cells = rows.iter().map(|row| MatrixCell::labelled(row.labels.clone().into()));
         Ok(FaultTable {
             matrix: Matrix { axes: vec!["node".into(), "fault".into()], cells: cells.collect() },
             moments: rows.iter().map(|row| row.moments).collect(),
+            subjects: rows.iter().map(|row| row.subject).collect(),
             scenarios: rows.into_iter().map(|row| row.scenario).collect(),
             length: self.length,
-            long_length: (count(SingleFault::LongOutage) + count(SingleFault::LongPause) > 0)
-                .then(|| self.long_length()),
-            has_requests: self.has_clients() || self.has_smoke_test,
-            killed_tests: count(SingleFault::KilledTest),
+            long_length: chosen.iter().any(|row| row.1.is_long()).then(|| self.long_length()),
+            has_requests: self.has_requests(),
+            killed_tests: chosen.iter().filter(|row| row.1 == SingleFault::KilledTest).count(),
             setup: self.setup.clone(),
             skipped,
             remarks: self.remarks.clone(),
@@ -154,58 +189,115 @@ impl RowTemplate {
         })
     }
 
-    /// Appends the rows under `faults.add`. An entry can name one of the usual targets, `all`, or any running node.
+    const fn has_requests(&self) -> bool {
+        self.has_clients() || self.has_smoke_test
+    }
+
+    /// Keeps the row of one service from stopping others that are spared, or are not running.
+    fn without_bystanders(&self, nodes: &[ObservedNode]) -> Vec<ObservedNode> {
+        let system = &self.system;
+        let may_stop = |node: &NodeId| {
+            nodes[node.index()].presence != NodePresence::Nothing && !system.spared.contains(node)
+        };
+        let mut nodes = nodes.to_vec();
+        for ObservedNode { traits, .. } in &mut nodes {
+            traits.early_dependants.retain(|node| may_stop(node) && !system.has_crash_limit);
+            traits.skipped_dependencies.retain(may_stop);
+        }
+        nodes
+    }
+
+    /// Appends the rows under `faults.add`. An entry can name one of the usual targets, `all`, or any running node. Without
+    /// a fault, it stands for the rows that such a node has by default.
     fn add_rows(
         &self,
         rows: &mut Vec<Row>,
         (targets, all): (&[Target], Option<&Target>),
         present: &[Observation<'_>],
-    ) -> Result<(), ScenarioErrors> {
+    ) -> Result<(), ScenarioDiagnostic> {
         let system = &self.system;
+        let possible = |target: &Target| {
+            let faults = SingleFault::ALL.into_iter().filter(|it| system.can_have(target, *it));
+            Vec::from_iter(faults.map(|fault| (target.clone(), fault)))
+        };
+        let usual = Vec::from_iter(targets.iter().flat_map(possible));
+        let of_nodes = Vec::from_iter(present.iter().flat_map(|it| possible(&system.single(*it))));
+        let outage = all.map(|all| (all.clone(), SingleFault::PowerCut));
         for entry in &self.selection.added {
-            let fault = entry.fault;
-            let all = all.filter(|_| entry.node.is_some() && fault == SingleFault::PowerCut);
-            let candidates = targets.iter().chain(all);
-            let mut selected =
-                Vec::from_iter(candidates.filter(|it| it.is_selected(fault, entry)).cloned());
-            if selected.is_empty() {
-                let nodes = present.iter().map(|it| system.single(*it));
-                selected.extend(nodes.filter(|it| entry.node.as_ref() == Some(&it.label)));
+            let is_selected = |row @ (target, fault): &Row| {
+                let is_default =
+                    system.tolerates(target, *fault) && target.why_optional(*fault).is_none();
+                entry.selects(row) && (entry.fault.is_some() || is_default)
+            };
+            let candidates = usual.iter().chain(outage.iter().filter(|_| entry.node.is_some()));
+            let mut selected = Vec::from_iter(candidates.filter(|row| is_selected(row)));
+            if selected.is_empty() && entry.node.is_some() {
+                selected.extend(of_nodes.iter().filter(|row| is_selected(row)));
             }
-            selected.retain(|target| system.can_have(target, fault));
-            if selected.is_empty() && !rows.iter().any(|row| selects(entry, row)) {
-                return Err(entry.unmatched.clone());
+            if selected.is_empty() && !rows.iter().any(|row| entry.selects(row)) {
+                return Err(entry.unmatched(&[&usual[..], &of_nodes, &rows[..]].concat()));
             }
-            for row in selected.into_iter().map(|target| (target, fault)) {
-                if !contains(rows, &row) {
-                    rows.push(row);
+            for row in selected {
+                if !contains(rows, row) {
+                    rows.push(row.clone());
                 }
             }
         }
         Ok(())
     }
 
-    /// Fails if an entry under `faults.remove` selects none of the `rows`.
-    fn check_removals(&self, rows: &[Row]) -> Result<(), ScenarioErrors> {
-        let mut entries = self.selection.removed.iter();
-        let unmatched = entries.find(|entry| !rows.iter().any(|row| selects(entry, row)));
-        unmatched.map_or(Ok(()), |entry| Err(entry.unmatched.clone()))
+    /// Fails if an entry under `faults.remove` or `faults.only` selects no row.
+    fn check_selection(
+        &self,
+        chosen: &[Row],
+        optional: &[Row],
+        forbidden: &[Row],
+    ) -> Result<(), ScenarioDiagnostic> {
+        // Whether a row is optional can depend on the rehearsal, and that must not make a scenario invalid.
+        let removable = [chosen, optional].concat();
+        for entry in &self.selection.removed {
+            if !removable.iter().any(|row| entry.removes(row)) {
+                return Err(entry.unmatched(&removable));
+            }
+        }
+        let mut entries = self.selection.only.iter();
+        match entries.find(|entry| !chosen.iter().any(|row| entry.selects(row))) {
+            Some(entry) if optional.iter().chain(forbidden).any(|row| entry.selects(row)) => {
+                Err(entry.unmatched(chosen).help("list it under `faults.add` too"))
+            }
+            Some(entry) => Err(entry.unmatched(chosen)),
+            None => Ok(()),
+        }
     }
 
-    /// Removes the rows under `faults.remove`, and returns the entries of that list.
-    fn remove_rows(&self, rows: &mut Vec<Row>) -> Vec<String> {
-        let removed = &self.selection.removed;
-        rows.retain(|row| !removed.iter().any(|entry| selects(entry, row)));
-        let describe = |entry: &RowSelector| match &entry.node {
-            Some(node) => format!("{node} {}", entry.fault.label()),
-            None => entry.fault.label().into(),
-        };
-        removed.iter().map(describe).collect()
+    /// Applies `faults.remove` and `faults.only` to the rows that `faults.add` does not select.
+    fn remove_rows(&self, rows: &mut Vec<Row>) -> OmittedRows {
+        let RowSelection { added, removed, only } = &self.selection;
+        let is_added = |row: &Row| added.iter().any(|entry| entry.selects(row));
+        let is_removed = |row: &Row| !is_added(row) && removed.iter().any(|it| it.removes(row));
+        let is_listed =
+            |row: &Row| only.is_empty() || is_added(row) || only.iter().any(|it| it.selects(row));
+        let removed = Vec::from_iter(rows.extract_if(.., |row| is_removed(row)));
+        let removed = describe(&removed, rows);
+        OmittedRows { removed, unlisted: rows.extract_if(.., |row| !is_listed(row)).count() }
     }
-}
 
-fn selects(entry: &RowSelector, (target, fault): &Row) -> bool {
-    target.is_selected(*fault, entry)
+    /// Fails if an entry under `faults.expect` would check nothing.
+    fn check_bounds(&self, rows: &[Row]) -> Result<(), ScenarioDiagnostic> {
+        for bound in &self.bounds {
+            let error = |what| ScenarioDiagnostic::at(bound.span.clone(), what);
+            if !self.has_requests() {
+                let help = "add `clients`, or a test command named `smoke`";
+                return Err(error("this table has no requests to measure").help(help));
+            } else if !rows.iter().any(|row| bound.rows.selects(row)) {
+                return Err(bound.rows.unmatched(rows));
+            } else if !rows.iter().any(|row| bound.applies_to(row)) {
+                let help = cut().because("its fault never ends");
+                return Err(error("this row has no recovery").help(help));
+            }
+        }
+        Ok(())
+    }
 }
 
 fn contains(rows: &[Row], (target, fault): &Row) -> bool {
@@ -221,13 +313,18 @@ fn describe_optional(optional: &[Row], chosen: &[Row]) -> Vec<(&'static str, Vec
     groups.into_iter().map(|(why, rows)| (why, describe(&rows, chosen))).collect()
 }
 
-/// Names the `missing` rows as an entry of `faults.add` would. A fault that no `chosen` row has needs no node.
+/// Names the `missing` rows as an entry of `faults.add` would. A fault or a node that no `chosen` row has is enough.
 fn describe(missing: &[Row], chosen: &[Row]) -> Vec<String> {
     let mut names = Vec::new();
     for (target, fault) in missing {
-        let name = match chosen.iter().any(|(_, other)| other == fault) {
-            true => format!("{} {}", target.label, fault.label()),
-            false => fault.label().into(),
+        let name = if chosen.iter().all(|(_, other)| other != fault) {
+            fault.label().into()
+        } else if chosen.iter().all(|(other, _)| other.label != target.label)
+            && missing.iter().filter(|(other, _)| other.label == target.label).count() > 1
+        {
+            target.label.clone()
+        } else {
+            format!("{} {}", target.label, fault.label())
         };
         if !names.contains(&name) {
             names.push(name);

@@ -4,15 +4,18 @@ use sim_core::internal::timing::EffectClass;
 use sim_core::{NodeId, Time};
 
 use super::rehearsal::{NodePresence, NodeTraits, ObservedNode};
-use super::selection::RowSelector;
 use super::single_fault::SingleFault;
 use super::template::System;
+use crate::model::node_kind::NodeKind;
 
 /// The label of the rows that are not about a single node.
 pub(super) const ALL_NODES: &str = "all";
 
 /// A node, and what the rehearsal has seen of it.
 pub(super) type Observation<'r> = (NodeId, &'r ObservedNode);
+
+/// A row that has a fault.
+pub(super) type Row = (Target, SingleFault);
 
 /// The nodes that a row's fault hits.
 #[derive(Clone)]
@@ -50,11 +53,9 @@ pub(super) enum TargetNodes {
 }
 
 impl Target {
-    /// Whether an entry selects the row with this target and `fault`. It can name the node, its role, or both.
-    pub(super) fn is_selected(&self, fault: SingleFault, by: &RowSelector) -> bool {
-        let is_named =
-            |name: &str| self.label == name || self.label.split(' ').any(|it| it == name);
-        by.fault == fault && by.node.as_deref().is_none_or(is_named)
+    /// Whether `name` is the target's node, its role, or both.
+    pub(super) fn is_named(&self, name: &str) -> bool {
+        self.label == name || self.label.split(' ').any(|it| it == name)
     }
 
     /// Returns why the row with this target and `fault` is only run if the scenario adds it.
@@ -76,16 +77,17 @@ impl System {
     pub(super) fn can_have(&self, target: &Target, fault: SingleFault) -> bool {
         let has_peers = self.names.len() > 1;
         let is_server = target.presence == NodePresence::Server;
+        let is_program = is_server || self.kind == NodeKind::Program;
         match fault {
             // Without a disk, a kill is the same as a power cut.
             SingleFault::Kill => self.has_disk,
             SingleFault::PowerCut | SingleFault::Pause => true,
             SingleFault::Isolation | SingleFault::Loss => has_peers,
             SingleFault::HeldMessages => has_peers || !self.clients.is_empty(),
-            SingleFault::Restart
-            | SingleFault::LongOutage
-            | SingleFault::LongPause
-            | SingleFault::FullDisk => is_server,
+            SingleFault::LongOutage | SingleFault::LongPause => is_program,
+            SingleFault::LongIsolation => is_program && has_peers,
+            SingleFault::Restart | SingleFault::FullDisk | SingleFault::KillInRestart => is_server,
+            SingleFault::RestartAlone => !target.traits.skipped_dependencies.is_empty(),
             SingleFault::Byzantine => self.tolerates_byzantine_node,
             SingleFault::ConnectionReset | SingleFault::SilentDrop => is_server && has_peers,
             SingleFault::NewAddress => has_peers && target.traits.spare_address.is_some(),
@@ -98,6 +100,8 @@ impl System {
     /// Whether the system is declared to survive the fault on the target.
     pub(super) fn tolerates(&self, target: &Target, fault: SingleFault) -> bool {
         match fault.class() {
+            // It takes several nodes down at once.
+            _ if fault == SingleFault::RestartAlone && self.has_crash_limit => false,
             Some(class) => self.model.tolerates(class),
             None => target.loss.is_some(),
         }
@@ -152,7 +156,7 @@ impl System {
             presence: observed.presence,
             effects: observed.effects[..observed.of_first_request].to_vec(),
             first_message: observed.first_message,
-            traits: observed.traits,
+            traits: observed.traits.clone(),
             loss: observed.may_be_lost_from.map(|from| Loss { from, only: None }),
         }
     }

@@ -16,17 +16,23 @@ use sim_core::internal::plan::{ClientSettings, Endpoint, RequestPacing};
 use sim_core::subject::FaultModel;
 use sim_core::{Duration, MachineId, NodeId, Time};
 use sim_text::names::NodeNames;
-use sim_yaml::{Node, Value, document, list, map, scalar};
+use sim_yaml::{Node, document, list, map, scalar};
 
+use super::bounds::ColumnBound;
 use super::selection::RowSelection;
+use super::single_fault::SingleFault;
 use super::{EachFault, setup};
 use crate::draw::CompiledScenario;
-use crate::error::ScenarioErrors;
+use crate::error::suggestion::cut;
+use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 use crate::model::durations::{percent, rest_margin};
 use crate::model::node_kind::NodeKind;
 use crate::model::preset::{AdminSource, Preset, requested};
+use crate::model::quantity::ExpectedRange;
 use crate::model::rules::RunRules;
 use crate::model::tree::configs;
+use crate::model::vocabulary::is_fact;
+use crate::read::source::ScenarioSource;
 use crate::read::splice::follow;
 use crate::write::case;
 use crate::write::rules::RulesWriter;
@@ -44,7 +50,7 @@ const SMOKE_TESTS_AFTER_FAULT: Duration = Duration::from_secs(5);
 const LOAD_AFTER_RECOVERY: Duration = Duration::from_secs(2);
 
 /// The number of seeds of a row, unless the nodes are Linux programs. Those take seconds for each run, and get one seed for
-/// each moment.
+/// each moment. So does a long row of any program.
 pub(super) const SEEDS: u64 = 20;
 
 /// What all rows of a table have in common.
@@ -57,10 +63,13 @@ pub struct RowTemplate {
     rules_writer: RulesWriter,
     pub(super) system: System,
     pub(super) selection: RowSelection,
+    pub(super) bounds: Vec<ColumnBound>,
+    /// The user's file, for the errors that only the rehearsal reveals.
+    pub(super) source: ScenarioSource,
     /// How long each fault lasts.
     pub(super) length: Duration,
     /// How long a fault waits for its moment.
-    wait: Duration,
+    pub(super) wait: Duration,
     /// The time between two test commands.
     interval: Duration,
     pub(super) has_smoke_test: bool,
@@ -113,8 +122,8 @@ pub(super) enum Injection {
     Temporary(Vec<Node>),
     /// An entry of `faults` that takes no time.
     Instant(Node),
-    /// A service whose program is late in the start-up.
-    SlowStart(NodeId),
+    /// An entry of `faults` that fills a disk for a while.
+    FullDisk(Node),
     /// An entry of `faults` that takes a node away for good.
     Loss(Node),
     /// An entry of `faults` that makes a node Byzantine for the rest of the run.
@@ -167,6 +176,11 @@ impl RowTemplate {
                 ));
             }
         };
+        if let Some(bound) = each.bounds.iter().find(|it| !is_fact(it.range.name, metadata)) {
+            let what = "this protocol uses the name of this column for something else";
+            let problem = ScenarioDiagnostic::at(bound.span.clone(), what).help(cut());
+            return Err(each.written.source.errors(vec![problem]));
+        }
         let usual_length = usual_length.min(preset.model.longest_chaos);
         // A limit that counts from the last fault was written for other clients, which may have stopped long before that.
         let mut tree = shared_tree(each, scenario, metadata, preset);
@@ -196,6 +210,8 @@ impl RowTemplate {
             rules_writer: RulesWriter::new(scenario),
             system: System::new(scenario, metadata, preset),
             selection: each.selection.clone(),
+            bounds: each.bounds.clone(),
+            source: each.written.source.clone(),
             length: each.length.unwrap_or(usual_length),
             wait: wait_for_moment(interval, clients, has_tests),
             interval,
@@ -233,9 +249,10 @@ impl RowTemplate {
         Self { wait, has_smoke_test: true, ..self.clone() }
     }
 
-    /// Returns the seeds of a row that has this many moments.
-    pub(super) fn seeds_of(&self, moments: usize) -> Range<u64> {
-        let count = if self.system.kind.is_linux() { moments.max(1) as u64 } else { SEEDS };
+    /// Returns the seeds of a row that has this fault and this many moments.
+    pub(super) fn seeds_of(&self, fault: Option<SingleFault>, moments: usize) -> Range<u64> {
+        let is_costly = self.system.kind.is_linux() || fault.is_some_and(SingleFault::is_long);
+        let count = if is_costly { moments.max(1) as u64 } else { SEEDS };
         self.seeds.clone().unwrap_or(0..count)
     }
 
@@ -249,7 +266,8 @@ impl RowTemplate {
     #[must_use]
     pub fn startup_scenario(&self) -> (String, Time) {
         let limit = Time::ZERO + self.startup_limit;
-        (self.write("", None, &RowTimes::without_fault(Time::ZERO, limit), 0), limit)
+        let times = RowTimes::without_fault(Time::ZERO, limit);
+        (self.write("", None, &times, self.seeds_of(None, 0)), limit)
     }
 
     /// Returns the scenario of the first row, and the period in which the faults of the other rows may begin. `serving`
@@ -261,20 +279,27 @@ impl RowTemplate {
         let about = "The row of `faults: each` that has no fault.";
         let length = if self.has_smoke_test { self.length.max(self.wait) } else { self.length };
         let times = RowTimes::without_fault(serving, earliest + length);
-        (self.write(about, None, &times, 0), earliest..earliest + self.wait)
+        (self.write(about, None, &times, self.seeds_of(None, 0)), earliest..earliest + self.wait)
     }
 
-    /// Writes a scenario whose fault has this many `moments`.
+    /// Writes a scenario with a fault and the bounds of its columns, or else with the scenario's own `expect.measured`.
     pub(super) fn write(
         &self,
         about: &str,
-        injection: Option<Injection>,
+        fault: Option<(Injection, &[ExpectedRange])>,
         times: &RowTimes,
-        moments: usize,
+        seeds: Range<u64>,
     ) -> String {
         let (calm, grace) = (whole_millis(times.calm), times.grace);
         let mut tree = self.tree.clone();
         tree.set("about", Some(scalar(about)));
+        let (injection, bounds) = fault.unzip();
+        if let Some(bounds) = bounds {
+            super::remove(&mut tree, &["expect", "measured"]);
+            for range in bounds {
+                set(&mut tree, &["expect", "measured", range.name], scalar(&range.text));
+            }
+        }
         if self.has_clients() {
             set(&mut tree, &["clients", "until"], time(calm + self.load + grace));
             if follow(&tree, &["clients", "admin", "until"]).is_some() {
@@ -291,7 +316,7 @@ impl RowTemplate {
         if self.system.kind.is_linux() {
             self.write_rests(&mut tree, times, end);
         }
-        let Range { start, end } = self.seeds_of(moments);
+        let Range { start, end } = seeds;
         set(&mut tree, &["run", "seeds"], scalar(format!("{start}..{end}")));
         let mut rules = RunRules { facts_from: Some(times.serving), ..self.rules.clone() };
         if !grace.is_zero() {
@@ -302,13 +327,13 @@ impl RowTemplate {
         match injection {
             Some(Injection::Temporary(faults)) => tree.set("faults", Some(list(faults))),
             Some(Injection::Instant(fault)) => tree.set("faults", Some(list(vec![fault]))),
-            Some(Injection::SlowStart(node)) => {
-                let Some(Node { value: Value::List(nodes), .. }) = tree.get_mut("nodes") else {
-                    unreachable!("each service is listed as a node");
-                };
-                let delay = scalar(self.length.to_string());
-                set(&mut nodes[node.index()], &["config", "start_delay"], delay);
-                case::lengthen_limits(&mut tree, calm.since(Time::ZERO), |_| true);
+            Some(Injection::FullDisk(fault)) => {
+                tree.set("faults", Some(list(vec![fault])));
+                // The seeds take these in turn, as they take the moments.
+                if follow(&tree, &["config", "full_blocks"]).is_none() {
+                    let values = ["true", "false"].map(scalar);
+                    set(&mut tree, &["config", "full_blocks"], list(values.into()));
+                }
             }
             Some(Injection::Loss(fault)) => {
                 tree.set("faults", Some(list(vec![fault])));

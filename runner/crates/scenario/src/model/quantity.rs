@@ -8,7 +8,8 @@ use sim_core::internal::engine::{MetricMetadata, MetricUnit, ProtocolMetadata};
 use sim_core::internal::units::InclusiveRange;
 
 use crate::model::vocabulary::{
-    ANSWERED, LATENCY, LONGEST_OUTAGE, MESSAGES, ROUND_TRIPS, STALENESS, SUCCEEDED, is_fact,
+    ANSWERED, LATENCY, LONGEST_OUTAGE, MESSAGES, RECOVERY, ROUND_TRIPS, STALENESS, SUCCEEDED,
+    is_fact,
 };
 
 /// The kind of a measured quantity, which determines its unit.
@@ -35,7 +36,7 @@ impl QuantityKind {
             (None, ANSWERED) => Self::Share,
             (None, LATENCY | STALENESS) => Self::Lengths,
             (None, SUCCEEDED) if is_fact(name, metadata) => Self::Share,
-            (None, LONGEST_OUTAGE) if is_fact(name, metadata) => Self::Lengths,
+            (None, LONGEST_OUTAGE | RECOVERY) if is_fact(name, metadata) => Self::Lengths,
             (None, _) => Self::Point,
         }
     }
@@ -75,6 +76,15 @@ impl ExpectedRange {
         // Allow for rounding errors when the mean is exactly on a bound.
         let rounding = value.abs() * 1e-12;
         (least - rounding..=greatest + rounding).contains(&value)
+    }
+
+    /// Returns the values that are in both ranges, if there are any.
+    pub(crate) fn intersection(&self, other: &Self) -> Option<Self> {
+        let lower = if other.ends[0] > self.ends[0] { other } else { self };
+        let upper = if other.ends[1] < self.ends[1] { other } else { self };
+        let (from, to) = (lower.text.split("..").next()?, upper.text.rsplit("..").next()?);
+        let ends = [lower.ends[0], upper.ends[1]];
+        (ends[0] <= ends[1]).then(|| Self { name: self.name, ends, text: format!("{from}..{to}") })
     }
 
     /// Whether a measured value is above the range.

@@ -11,6 +11,12 @@ pub(crate) const ADD: &str = "add";
 /// The key under `faults` for the rows to leave out.
 pub(crate) const REMOVE: &str = "remove";
 
+/// The key under `faults` for the only rows to run.
+pub(crate) const ONLY: &str = "only";
+
+/// The key under `faults` for the bounds of the columns of rows.
+pub(crate) const EXPECT: &str = "expect";
+
 /// Returns the word `each` in `faults: each` or `faults: { each: 30s }`.
 pub(crate) fn requested(tree: &Node) -> Option<&Node> {
     let faults = tree.get("faults")?;

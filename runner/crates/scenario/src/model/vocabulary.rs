@@ -19,19 +19,22 @@ pub const COMMON: [[&str; 2]; 5] = [
     ],
 ];
 
-/// The quantities that every report prints. A coverage point of the same name takes precedence.
-pub const FACTS: [[&str; 2]; 2] = [
+/// The quantities that are the columns of a table of single faults. A coverage point of the same name takes precedence.
+pub const FACTS: [[&str; 2]; 3] = [
     [SUCCEEDED, "the share of requests that succeeded, of those that ended"],
     [
         LONGEST_OUTAGE,
         "the longest period in any run with pending or failing requests and no success",
     ],
+    [RECOVERY, "the longest time in any run from the end of its faults until the service resumed"],
 ];
 
 /// The name of the built-in metric that measures the fraction of requests that succeeded.
 pub const SUCCEEDED: &str = "succeeded";
 /// The name of the built-in metric that measures the longest outage of each run.
 pub const LONGEST_OUTAGE: &str = "longest_outage";
+/// The name of the built-in metric that measures the time from the end of a run's faults until its service resumed.
+pub const RECOVERY: &str = "recovery";
 /// The name of the built-in metric that measures the time from a request to its reply.
 pub const LATENCY: &str = "latency";
 /// The name of the built-in metric that counts the messages sent between nodes per answered request.

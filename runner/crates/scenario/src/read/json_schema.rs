@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 use sim_core::internal::check::builtin;
 use sim_core::internal::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 
-use crate::model::table::{ADD, EACH, REMOVE};
+use crate::model::table::{ADD, EACH, EXPECT, ONLY, REMOVE};
 use crate::model::vocabulary::{ALWAYS_CHECKED, COMMON, FACTS, STATE_IS_RESTORED};
 use crate::model::{ending, preset};
 use crate::read::schema::ScenarioDocument;
@@ -45,7 +45,19 @@ pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item 
     let length =
         json!({ "type": "string", "description": "how long each fault lasts, or `default`" });
     let rows = |description| json!({ "type": ["string", "array", "null"], "items": { "type": "string" }, "description": description });
-    let keys = json!({ EACH: length, ADD: rows("further rows, such as `isolation` or `db kill`"), REMOVE: rows("the rows to leave out") });
+    let range = |about| json!({ "type": ["string", "null"], "description": about });
+    let columns = Map::from_iter(FACTS.map(|[name, about]| (name.to_owned(), range(about))));
+    let keys = json!({
+        EACH: length,
+        ADD: rows("further rows, such as `isolation` or `db kill`"),
+        REMOVE: rows("the rows to leave out"),
+        ONLY: rows("the only rows to run, such as `db` or `pause`"),
+        EXPECT: {
+            "type": ["object", "null"],
+            "description": "for a node, a fault or both, the ranges of the columns of those rows",
+            "additionalProperties": { "type": ["object", "null"], "properties": columns, "additionalProperties": false },
+        },
+    });
     let each_with_length =
         json!({ "type": "object", "properties": keys, "additionalProperties": false });
     let list = schema["properties"]["faults"].take();

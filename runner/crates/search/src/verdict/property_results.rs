@@ -171,7 +171,8 @@ fn of_quantity(
     let item = (ExpectationKind::Measured, expected.name);
     let mut result = of_sample(summary, item, summary.ran, is_met);
     // More seeds cannot lower a maximum.
-    if found.is_maximum && found.value().is_some_and(|value| expected.is_exceeded_by(value)) {
+    let is_exceeded = |value| expected.is_exceeded_by(value) || summary.is_lower_bound(found);
+    if found.is_maximum && found.value().is_some_and(is_exceeded) {
         result.status = CheckStatus::Unmet(summary.why_unmet(item));
     }
     result

@@ -26,6 +26,7 @@ use sim_run::measures::estimate::Estimate;
 use sim_run::measures::histogram::Histogram;
 use sim_run::measures::operations::AvailabilitySamples;
 use sim_run::measures::over_time::{RunTimeSeries, TimeSeries};
+use sim_run::measures::service::Recovery;
 use sim_run::measures::throughput::Throughput;
 use sim_run::report::RunReport;
 use sim_run::report::service::SweepService;
@@ -309,7 +310,7 @@ impl SweepSummary {
     /// Sets the scenario details that affect the verdict.
     pub(crate) fn under(mut self, conditions: VerdictContext) -> Self {
         for estimate in &mut self.estimates {
-            estimate.is_maximum = conditions.maximised == Some(estimate.measure.name);
+            estimate.is_maximum = conditions.maximised.contains(&estimate.measure.name);
         }
         Self { conditions, ..self }
     }
@@ -559,7 +560,17 @@ impl SweepSummary {
     /// The expected range and the measured value of a quantity, formatted for display.
     pub fn compared(&self, quantity: &str) -> (&str, String) {
         let row = self.expected().find(|(expected, _)| expected.name == quantity);
-        row.map_or(("", String::new()), |(expected, found)| (&expected.text, found.to_string()))
+        row.map_or(("", String::new()), |(expected, found)| {
+            let prefix = if self.is_lower_bound(found) { "more than " } else { "" };
+            (&expected.text, format!("{prefix}{found}"))
+        })
+    }
+
+    /// Whether this is the time of a recovery that some run did not see the end of.
+    pub(super) fn is_lower_bound(&self, found: &Estimate) -> bool {
+        found.is_maximum
+            && found.measure.name == sim_scenario::vocabulary::RECOVERY
+            && matches!(self.service.recovery, Some(Recovery::NotWithin(_)))
     }
 
     /// Returns whether enough seeds have run for a coverage point that no run reached to count as a failure.

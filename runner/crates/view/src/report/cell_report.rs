@@ -7,6 +7,7 @@ use sim_search::verdict::Verdict;
 
 pub use self::program_failure::program_failure;
 use super::html::Violations;
+use super::no_effect::NoEffect;
 
 /// The report of one cell.
 #[derive(Clone)]
@@ -24,6 +25,8 @@ pub struct CellReport {
     pub causes: String,
     /// What the HTML report shows of the violations in a row of a table.
     pub violations: Option<Violations>,
+    /// For a row of a table, why its fault had no effect.
+    pub no_effect: Option<NoEffect>,
 }
 
 /// Joins the reports of the cells that did not pass. After the first cell with a violation, the others only get their

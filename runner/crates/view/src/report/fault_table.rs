@@ -1,6 +1,6 @@
 //! Formats the results of `faults: each`: one line for each fault, with its verdict, its outage and its recovery.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use anstream::adapter::strip_str;
 use serde::Serialize;
@@ -13,9 +13,10 @@ use sim_search::verdict::{Verdict, VerdictKind};
 use sim_text::durations::{rough, spent};
 use sim_text::paths;
 use sim_text::table::{Cell, aligned};
-use sim_text::words::{WIDTH, clipped, grouped, many};
+use sim_text::words::{WIDTH, clipped, grouped, listed, many};
 
 use super::grid::{self, MatrixRow};
+use super::no_effect::NoEffect;
 use super::{facts, human};
 
 /// The width to which a node's label may be clipped, so that the table fits the terminal.
@@ -44,7 +45,9 @@ pub fn verdict(table: &FaultTable, rows: &[MatrixRow<'_>], has_stopped: bool) ->
 
 /// Whether the `rows` so far make the others unnecessary.
 pub fn has_stopped(table: &FaultTable, rows: &[MatrixRow<'_>], fail_fast: bool) -> bool {
-    let has_failed = rows.last().is_some_and(|row| row.verdict.kind() == VerdictKind::Failed);
+    let has_failed = rows
+        .last()
+        .is_some_and(|row| matches!(row.verdict.kind(), VerdictKind::Failed | VerdictKind::Unmet));
     problem_without_faults(rows).is_some()
         || is_test_fragile(table, rows)
         || fail_fast && has_failed
@@ -93,6 +96,8 @@ pub struct FaultTableView {
     setup: String,
     /// What was not tried.
     skipped: Vec<String>,
+    /// Why some rows had no effect.
+    no_effect: Vec<String>,
     rows: Vec<RowView>,
 }
 
@@ -105,6 +110,8 @@ struct RowView {
     kind: VerdictKind,
     /// How many of its moments the row has tried.
     moments: Option<String>,
+    /// If not, the row has none of the following figures.
+    has_effect: bool,
     succeeded: Option<String>,
     outage: Option<ShownTime>,
     recovery: Option<ShownTime>,
@@ -129,7 +136,8 @@ impl ShownTime {
 impl RowView {
     fn new(row: &MatrixRow<'_>, has_requests: bool, moments: usize) -> Self {
         let [node, fault] = &row.cell.labels[..] else { unreachable!("a table has two axes") };
-        let requests = row.facts.as_ref().filter(|_| has_requests);
+        let has_effect = row.no_effect.is_none();
+        let requests = row.facts.as_ref().filter(|_| has_requests && has_effect);
         let notable = requests.and_then(|facts| Some(facts.notable_outage()?.0.length()));
         let outage = requests
             .filter(|facts| facts.outage.is_some())
@@ -147,6 +155,7 @@ impl RowView {
                     tried => format!("{tried}/{moments}"),
                 }
             }),
+            has_effect,
             succeeded: counts
                 .map(|it| format!("{} of {}", grouped(it.succeeded), grouped(it.total()))),
             outage,
@@ -171,7 +180,8 @@ impl RowView {
         let [outage, recovery] =
             [&self.outage, &self.recovery].map(|time| Some(time.as_ref()?.text.as_str()));
         let figures = [self.succeeded.as_deref(), outage, recovery];
-        let figures = figures.into_iter().filter(|_| has_requests);
+        let figures = figures.into_iter().filter(|_| has_requests && self.has_effect);
+        let figures = figures.chain((!self.has_effect).then_some(Some(NoEffect::LABEL)));
         let figures = [self.moments.as_deref()].into_iter().chain(figures);
         let figures = figures.map(|figure| Cell::from(figure.unwrap_or(UNKNOWN)));
         [node.into(), self.fault.as_str().into(), verdict].into_iter().chain(figures).collect()
@@ -201,6 +211,7 @@ impl FaultTableView {
             has_requests: table.has_requests,
             setup: table.setup.clone(),
             skipped: unrun.into_iter().chain(table.skipped.iter().cloned()).collect(),
+            no_effect: reasons_for_no_effect(rows),
             rows: (rows.iter().zip(&table.moments))
                 .map(|(row, moments)| RowView::new(row, table.has_requests, *moments))
                 .collect(),
@@ -230,6 +241,16 @@ impl FaultTableView {
     }
 }
 
+/// Says why rows had no effect, once for each reason.
+fn reasons_for_no_effect(rows: &[MatrixRow<'_>]) -> Vec<String> {
+    let describe = |reason: NoEffect| {
+        let rows = rows.iter().filter(|row| row.no_effect == Some(reason));
+        let nodes = BTreeSet::from_iter(rows.map(|row| row.cell.labels[0].as_str()));
+        (!nodes.is_empty()).then(|| reason.describe(&listed(&Vec::from_iter(nodes))))
+    };
+    [NoEffect::UnusedService, NoEffect::NoRefusedWrite].into_iter().filter_map(describe).collect()
+}
+
 /// Formats the heading and the table for the terminal.
 pub fn terminal_report(
     path: &str,
@@ -247,6 +268,9 @@ pub fn terminal_report(
     lines.extend(view.lines());
 
     let mut notes = human::labelled("setup", &view.setup);
+    if !view.no_effect.is_empty() {
+        notes.extend(human::labelled(NoEffect::LABEL, &view.no_effect.join("; ")));
+    }
     if !view.skipped.is_empty() {
         notes.extend(human::labelled("not tried", &view.skipped.join("; ")));
     }
@@ -255,7 +279,7 @@ pub fn terminal_report(
     lines.iter().chain(&notes).map(|line| format!("{line}\n")).collect()
 }
 
-/// Formats the table as CSV. A recovery that did not end is left empty.
+/// Formats the table as CSV. A recovery that did not end is left empty, and so are the figures of a row without an effect.
 pub fn csv(table: &FaultTable, rows: &[MatrixRow<'_>]) -> anyhow::Result<String> {
     let mut file = csv::Writer::from_writer(Vec::new());
     let counts = ["succeeded", "failed", "unanswered"];
@@ -265,11 +289,11 @@ pub fn csv(table: &FaultTable, rows: &[MatrixRow<'_>]) -> anyhow::Result<String>
         &counts,
         &["outage_ns", "recovery_ns"],
         &during_fault,
-        &["moments_tried", "moments"],
+        &["moments_tried", "moments", "no_effect"],
     ];
     file.write_record(headings.concat())?;
     for (row, moments) in rows.iter().zip(&table.moments) {
-        let requests = row.facts.as_ref().filter(|_| table.has_requests);
+        let requests = row.facts.as_ref().filter(|_| table.has_requests && row.no_effect.is_none());
         let counts = requests.map(|facts| facts.requests);
         let during_fault = requests.and_then(|facts| facts.during_fault);
         let numbers = [
@@ -289,11 +313,12 @@ pub fn csv(table: &FaultTable, rows: &[MatrixRow<'_>]) -> anyhow::Result<String>
         ];
         let numbers = numbers.map(|number| number.map(|it| it.to_string()).unwrap_or_default());
         let words = row.cell.labels.iter().cloned().chain([row.verdict.kind().name().into()]);
-        file.write_record(words.chain(numbers))?;
+        let no_effect = row.no_effect.map_or("", Into::into).to_owned();
+        file.write_record(words.chain(numbers).chain([no_effect]))?;
     }
     Ok(String::from_utf8(file.into_inner()?)?)
 }
 
 fn recovery(row: &MatrixRow<'_>) -> Option<Recovery> {
-    row.facts.as_ref()?.recovery
+    row.facts.as_ref()?.recovery.filter(|_| row.no_effect.is_none())
 }

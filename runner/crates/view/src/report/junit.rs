@@ -12,6 +12,7 @@ use sim_search::verdict::lines::{ListLength, remark_entries};
 use sim_search::verdict::{Verdict, VerdictKind};
 use sim_text::paths;
 
+use super::no_effect::NoEffect;
 use super::scenario_report::ScenarioReport;
 use super::suite::SuiteReport;
 
@@ -61,18 +62,26 @@ struct TestCase<'a> {
     elapsed: Duration,
     /// The verdict and the report, unless it has not run.
     result: Option<(&'a Verdict, &'a str)>,
+    no_effect: Option<NoEffect>,
 }
 
 /// Returns the case of a scenario, and one for each row of its table. A table keeps its own case, because it may not pass
 /// although all of its rows do.
 fn cases(report: &ScenarioReport) -> Vec<TestCase<'_>> {
-    let case = |name, elapsed, result| TestCase { scenario: &report.name, name, elapsed, result };
+    let case = |name, elapsed, result| TestCase {
+        scenario: &report.name,
+        name,
+        elapsed,
+        result,
+        no_effect: None,
+    };
     let path = paths::shown(report.path.as_ref());
     let mut cases = vec![case(path, report.elapsed, Some((&report.verdict, &*report.brief)))];
     if let Some(table) = &report.table {
         cases.extend(table.rows.iter().map(|row| {
             let text = row.text.as_deref().unwrap_or_default();
-            case(row.label.clone(), row.elapsed, Some((&row.verdict, text)))
+            let case = case(row.label.clone(), row.elapsed, Some((&row.verdict, text)));
+            TestCase { no_effect: row.no_effect, ..case }
         }));
         cases.extend(table.not_run.iter().map(|label| case(label.clone(), Duration::ZERO, None)));
     }
@@ -87,8 +96,15 @@ impl TestCase<'_> {
         let result = self
             .result
             .map_or_else(|| "<skipped/>".into(), |(verdict, text)| problem(verdict, text));
+        let output = self.no_effect.map_or_else(String::new, |reason| {
+            format!(
+                "<system-out>{}: {}</system-out>",
+                NoEffect::LABEL,
+                reason.describe("this node")
+            )
+        });
         format!(
-            "<testcase classname=\"{class}\" name=\"{name}\" time=\"{time}\">{result}</testcase>\n"
+            "<testcase classname=\"{class}\" name=\"{name}\" time=\"{time}\">{result}{output}</testcase>\n"
         )
     }
 }

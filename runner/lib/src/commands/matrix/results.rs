@@ -19,6 +19,7 @@ use sim_view::report::fault_table::{self, FaultTableView};
 use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::{self, MatrixRow};
 use sim_view::report::html::{GridDetails, Violations};
+use sim_view::report::no_effect::NoEffect;
 use sim_view::report::plot::{self, Plot};
 use sim_view::report::scenario_report::{
     self, ReportOptions, ScenarioReport, TableReport, UnmetExpectation,
@@ -155,7 +156,11 @@ impl<'a> GridResults<'a> {
                 human::causes(&label, &report, &session),
             ),
         };
+        let first = self.rows.first().and_then(|row| row.facts.as_ref());
+        let no_effect =
+            faults.and_then(|it| NoEffect::of(it.subjects[place], first, summary.service()));
         self.cell_reports.push(CellReport {
+            no_effect,
             verdict: report.verdict.clone(),
             elapsed,
             text,
@@ -185,6 +190,7 @@ impl<'a> GridResults<'a> {
             expected_violations: grid::expected_violations(summary),
             assertions: required.map(|(name, is_met)| (name.into(), is_met)).collect(),
             file: faults.map(|_| paths::anywhere(&source.path)),
+            no_effect,
         });
         Ok(())
     }

@@ -110,6 +110,7 @@ impl ClusterInstallation {
             pause_only: PauseList::default(),
             test_schedule: None,
             large_values: 0,
+            full_blocks: Vec::new(),
             ..cluster.config(node).clone()
         };
         Self::of_configs(nodes.map(config).collect())

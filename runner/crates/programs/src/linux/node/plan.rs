@@ -3,6 +3,7 @@
 mod actions;
 mod cluster;
 mod container;
+pub(super) mod dependencies;
 mod networks;
 mod patterns;
 mod programs;

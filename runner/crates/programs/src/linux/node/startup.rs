@@ -20,6 +20,7 @@ use sim_text::inputs;
 use super::host::{Host, HostInput, HostOutput, SharedHost};
 use super::ideal_network::IdealNetwork;
 use super::installation::cpu_limit;
+use super::plan::dependencies::DependencyGraph;
 use super::start_order::{StartOrder, start_limit};
 use super::test_run::TestRun;
 use super::test_schedule::TestSchedule;
@@ -142,6 +143,7 @@ impl Startup<'_> {
             report.final_check = Some(FinalCheck { limit, smoke_tests, first_start });
             report.idleness = host.plan.cluster.has_test_commands.then_some(Idleness::NoTestEnded);
             report.traits = self.traits_of(&host.plan);
+            report.is_unused = host.plan.service.is_some() && host.plan.tests.is_empty();
         }
     }
 
@@ -152,6 +154,9 @@ impl Startup<'_> {
         traits.only_tests = plan.only_tests();
         if let Some(service) = &plan.service {
             traits.has_dependants = service.has_dependants;
+            let graph = DependencyGraph(&self.plans);
+            traits.early_dependants = graph.early_dependants(plan.node());
+            traits.skipped_dependencies = graph.skipped_dependencies(plan.node());
             let may_move = !service.has_fixed_address;
             let is_free = |address: &Ipv4Addr| self.plans.iter().all(|it| it.address() != *address);
             traits.spare_address = (plan.address()..).find(is_free).filter(|_| may_move);

@@ -36,6 +36,7 @@ interface FaultTable {
   has_requests: boolean;
   setup: string;
   skipped: string[];
+  no_effect: string[];
   rows: FaultRow[];
 }
 
@@ -44,6 +45,7 @@ interface FaultRow {
   fault: string;
   verdict: string;
   moments: string | null;
+  has_effect: boolean;
   succeeded: string | null;
   outage: ShownTime | null;
   recovery: ShownTime | null;

@@ -34,6 +34,13 @@ impl Host {
         self.disk_errors.excuses_until = self.now + GIVING_UP_LIMIT;
     }
 
+    /// Applies the value of `config.full_blocks` whose turn it is in this seed.
+    pub(in crate::linux::node) fn choose_full_blocks(&mut self, values: &[bool]) {
+        if let Some(turn) = self.link.orders().seed.checked_rem(values.len() as u64) {
+            self.guest.machine().fs().set_blocks_full(values[turn as usize]);
+        }
+    }
+
     /// Call this whenever the programs have run.
     pub(super) fn count_disk_errors(&mut self) {
         let count = self.disk_errors.failed_syncs + self.guest.machine().fs().refused_writes();
@@ -41,6 +48,7 @@ impl Host {
         if count > earlier {
             self.allow_giving_up();
             if earlier == 0 {
+                self.link.report().has_had_disk_error = true;
                 self.note_first_disk_error();
             }
         }

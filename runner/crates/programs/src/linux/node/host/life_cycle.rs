@@ -12,10 +12,11 @@ const LONGEST_DELAY: Duration = Duration::from_secs(60);
 /// A container that has run for this long is restarted after the first delay again.
 pub(super) const TIME_TO_STAY_UP: Duration = Duration::from_secs(10);
 
-/// As in the start-up, services that start together get their names before any of them runs.
+/// As in the start-up, services that start together get their names before any of them runs. A pause that begins in
+/// this time makes a slow start, which a table relies on.
 const START_DELAY: Duration = Duration::from_micros(1);
 
-/// Why a service has not started yet, after a power cut of all services or with a `start_delay`.
+/// Why a service has not started yet, after a fault or with a `start_delay`.
 #[derive(Clone, Copy)]
 pub(super) enum PostponedStart {
     ForDependency,
@@ -93,7 +94,7 @@ impl Host {
     /// Returns whether the service cannot start yet. If so, [`Self::resume_start`] starts it later.
     pub(super) fn postpone_start(&mut self, now: Time) -> bool {
         let project = self.service.project.as_ref();
-        let is_ordered = project.is_some_and(|it| it.state.is_awaiting_start(self.plan.node()));
+        let is_restart = project.is_some() && !self.is_starting_up && !self.is_installing;
         let delay = self.plan.service.as_ref().and_then(|it| it.start_delay);
         let delay = delay.filter(|_| self.is_starting_up && !self.is_installing);
         let (postponed, deadline) = match self.service.postponed {
@@ -102,7 +103,7 @@ impl Host {
                 let at = now + delay.unwrap_or_default();
                 (Some(PostponedStart::Until(at)), at)
             }
-            _ if !is_ordered => return false,
+            _ if !is_restart => return false,
             _ if self.unmet_dependency().is_some() => {
                 (Some(PostponedStart::ForDependency), now + POLL_INTERVAL)
             }
