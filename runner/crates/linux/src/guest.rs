@@ -231,7 +231,8 @@ impl Guest {
         let salt = random.next_u64();
         let hosts: Vec<&str> = options.hosts.iter().map(String::as_str).collect();
         let mut network =
-            NetworkStack::new(NodeId(options.node), hosts.len().max(1) as u32, &hosts, salt);
+            NetworkStack::new(NodeId(options.node), hosts.len().max(1) as u32, &hosts, salt)
+                .with_failure_throttle();
         if image.container.is_some() {
             let further = options.further_names.iter().cloned();
             network = network.with_name_server(options.names().chain(further).collect());

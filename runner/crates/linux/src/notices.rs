@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use nix::errno::Errno;
+use sim_os::net::FAILURE_DELAY;
+use sim_text::words::grouped;
 use syscalls::Sysno;
 
 use crate::guest::{Guest, JobId};
@@ -31,6 +33,13 @@ pub enum Notice {
     Declined(String),
     /// A program wrote an assertion of Antithesis's SDKs or looked for their files, but this machine does not receive them.
     MissingSdkLibrary,
+    /// The machine's connections or lookups have failed so quickly that further failures are slowed down.
+    BusyLoop {
+        /// The name of the machine.
+        host: String,
+        /// The failures per second until then.
+        rate: u64,
+    },
 }
 
 impl fmt::Display for Notice {
@@ -39,6 +48,16 @@ impl fmt::Display for Notice {
             Self::Declined(call) => write!(f, "the simulated kernel declined {call}"),
             Self::MissingSdkLibrary => {
                 write!(f, "a program uses an SDK of Antithesis, but its assertions are not checked")
+            }
+            Self::BusyLoop { host, rate } => {
+                // Runs whose rates hardly differ then share their warning.
+                let unit = 10_u64.pow(rate.checked_ilog10().unwrap_or(0));
+                write!(
+                    f,
+                    "connections or name lookups of {host} failed about {} times a second, as in a retry loop \
+                     without a delay; each further failure took {FAILURE_DELAY}, until one succeeded",
+                    grouped((rate + unit / 2) / unit * unit)
+                )
             }
             Self::ChildCrashed { executable, end, .. } => {
                 write!(f, "a child process ({executable}) crashed: {end}")
@@ -238,6 +257,11 @@ impl Guest {
 
     /// Removes and returns the notices that have arisen since the last call.
     pub fn take_notices(&mut self) -> Vec<Notice> {
+        if let Some(rate) = self.sockets.network.take_failure_rate() {
+            let host = self.options.hosts.get(self.options.node as usize);
+            let host = host.map_or("a program", String::as_str).into();
+            self.notices.push(Notice::BusyLoop { host, rate });
+        }
         std::mem::take(&mut self.notices.unreported)
     }
 }

@@ -16,6 +16,7 @@ mod name_server;
 mod packet;
 mod ports;
 mod tcp;
+mod throttle;
 mod time_wait;
 mod udp;
 
@@ -37,6 +38,8 @@ use self::packet::PacketType;
 pub use self::ports::PortBinding;
 use self::ports::PortTable;
 use self::tcp::Listener;
+pub use self::throttle::FAILURE_DELAY;
+use self::throttle::FailureThrottle;
 pub use self::time_wait::{AddressClaim, TimeWaitTable};
 use self::udp::UdpSocket;
 pub use self::udp::{MAX_DATAGRAM, PortSharing};
@@ -99,6 +102,8 @@ pub struct NetworkStack {
     timer: Option<Time>,
     /// The connections that have received a packet, but whose delayed acknowledgement has not been scheduled yet.
     pending_acks: Vec<StreamId>,
+    /// Is set if [bursts of failures are slowed down](Self::with_failure_throttle).
+    throttle: Option<Box<FailureThrottle>>,
 }
 
 /// The state that all of a node's connections share: the clock and the output queues.
@@ -172,6 +177,7 @@ impl NetworkStack {
             paths: BTreeMap::new(),
             timer: None,
             pending_acks: Vec::new(),
+            throttle: None,
         }
     }
 
@@ -204,6 +210,12 @@ impl NetworkStack {
 
     /// Handles a packet that has arrived.
     pub fn on_packet(&mut self, from: NodeId, packet: Packet) {
+        if let Some(packet) = self.throttled(from, packet) {
+            self.deliver(from, packet);
+        }
+    }
+
+    fn deliver(&mut self, from: NodeId, packet: Packet) {
         match packet.packet_type {
             PacketType::Datagram => self.on_datagram(from, packet),
             PacketType::Unreachable => self.on_unreachable(from, &packet),
@@ -254,6 +266,7 @@ impl NetworkStack {
 
     /// Sends the retransmissions, probes and delayed acknowledgements that are due at `now`.
     pub fn on_timer(&mut self, now: Time) {
+        self.deliver_held_packets(now);
         let next = |it: &Connection| it.next_timeout().into_iter().chain(it.ack_deadline()).min();
         let due = |(slot, connection): (usize, &Connection)| {
             next(connection).filter(|at| *at <= now).map(|_| StreamId(slot))
@@ -264,6 +277,7 @@ impl NetworkStack {
             });
         }
         self.timer = self.connections.iter().filter_map(|(_, it)| next(it)).min();
+        self.advance_timer(self.throttle.as_ref().and_then(|it| it.next_delivery()));
     }
 
     /// Makes the timer fire no later than `at`, if given.

@@ -157,10 +157,18 @@ impl Guest {
         }
         let result = match self.read_address(handle, [address, length], AddressRole::Peer)? {
             SocketAddress::Internet(to) => {
-                if self.sockets.get(handle)?.protocol == SocketProtocol::Tcp {
+                let is_tcp = self.sockets.get(handle)?.protocol == SocketProtocol::Tcp;
+                if is_tcp {
                     self.sockets.note_attempt(handle, self.process.job, to);
                 }
-                self.sockets.connect(handle, to)
+                let result = self.sockets.connect(handle, to);
+                if is_tcp
+                    && matches!(result, Err(SyscallError::Errno(libc::ENETUNREACH)))
+                    && let Some(until) = self.sockets.network.note_unreachable()
+                {
+                    self.thread_mut().paused_until = until.as_nanos();
+                }
+                result
             }
             SocketAddress::Netlink(0) => Ok(()),
             SocketAddress::Netlink(_) => unsupported("to another netlink socket"),

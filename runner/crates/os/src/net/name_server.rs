@@ -41,6 +41,12 @@ pub(super) fn lookup(query: &[u8], names: &[(String, Ipv4Addr)]) -> Option<(Stri
     Some((name, is_found))
 }
 
+/// If a reply is about the address of a name, returns whether it has one.
+pub(super) fn has_address(reply: &[u8]) -> Option<bool> {
+    question(reply).filter(|(_, kind, _)| *kind == A)?;
+    Some(word(reply, 6)? > 0)
+}
+
 /// Returns the reply to a query, or `None` if that is malformed. A name can have several addresses, and the first name of an
 /// address answers its reverse lookup.
 pub(super) fn reply(query: &[u8], names: &[(String, Ipv4Addr)]) -> Option<Vec<u8>> {

@@ -9,5 +9,9 @@ pub(crate) const DEADLOCKED: &str = "it deadlocked: a request is pending, but ev
 
 /// Lists a notice in the verdict.
 pub(crate) fn warn_of(notice: &Notice) {
-    warn(Warning::new(notice.to_string(), notice.to_string()));
+    let topic = match notice {
+        Notice::BusyLoop { host, .. } => format!("busy loop on {host}"),
+        _ => notice.to_string(),
+    };
+    warn(Warning::new(topic, notice.to_string()));
 }
