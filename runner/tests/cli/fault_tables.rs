@@ -222,8 +222,10 @@ fn a_failing_row_is_an_ordinary_scenario() {
     let sandbox = &Sandbox::new();
     let scenario =
         "protocol: two_phase_commit\nfaults: each\nexpect: { always: all, answered_within: 1s }\n";
-    let output = run(sandbox, scenario, &["--fail-fast"]).assert_code(1);
-    assert_eq!(labels(sandbox), ["all, no fault", "coordinator, kill"]);
+    let output = run(sandbox, scenario, &["--fail-fast", "--jobs=1"]).assert_code(1);
+    // The next row may have failed too by the time that the thread is stopped.
+    assert_eq!(labels(sandbox)[..2], ["all, no fault", "coordinator, kill"]);
+    assert!(output.words().contains("more rows (the table ended early)"), "{}", output.out);
     let file = "results/s/002-coordinator-kill.yaml";
     assert!(output.words().contains(&format!("replay {file} --seed 0")), "{}", output.out);
     assert_eq!(rows(sandbox)[1]["scenario"], file);

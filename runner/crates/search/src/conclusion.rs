@@ -322,6 +322,21 @@ impl Conclusion {
         Self { verdict, summary: summary.clone(), unfinished, determinism: None, derived: None }
     }
 
+    /// Concludes from the runs that were finished when their grid ended early, without repeating any.
+    #[must_use]
+    pub fn of_first_runs(mut summary: SweepSummary) -> Self {
+        if summary.ran == 0 {
+            return Self::abandoned(&summary, &[]);
+        }
+        let remark = (!summary.is_complete())
+            .then(|| Interrupted.with_text("not all seeds ran, because the table ended early"));
+        summary.seeds.end = summary.seeds.start + summary.ran;
+        let mut verdict = summary.verdict().with_warnings(summary.warnings());
+        verdict.add_remarks(remark);
+        let unfinished = UnfinishedSeeds::default();
+        Self { verdict, summary, unfinished, determinism: None, derived: None }
+    }
+
     /// Returns the scenario that this describes, given the one that was swept.
     #[must_use]
     pub fn scenario<'a>(

@@ -156,13 +156,26 @@ pub struct TaskProgress {
     what: &'static str,
     all: u64,
     done: u64,
+    has_estimate: bool,
 }
 
 impl TaskProgress {
     /// Creates the progress display. `all` is the total number of tasks, and `what` is a singular noun that describes a
     /// task, such as `search`.
     pub fn new(what: &'static str, all: u64, is_quiet: bool) -> Self {
-        Self { line: StatusLine::drawn_as(|| bar(all), is_quiet), what, all, done: 0 }
+        Self {
+            line: StatusLine::drawn_as(|| bar(all), is_quiet),
+            what,
+            all,
+            done: 0,
+            has_estimate: true,
+        }
+    }
+
+    /// Sets whether the remaining time is shown. It can only be estimated if the tasks are alike, and run in turn.
+    #[must_use]
+    pub fn with_estimate(self, has_estimate: bool) -> Self {
+        Self { has_estimate, ..self }
     }
 
     /// Counts a task as done, and shows its description.
@@ -187,8 +200,10 @@ impl TaskProgress {
 
     fn show(&self, about: &str) {
         let left = match self.done {
-            0 => String::new(),
-            done => format!("{} left", in_seconds(left(self.line.clock.elapsed(), done, self.all))),
+            done @ 1.. if self.has_estimate => {
+                format!("{} left", in_seconds(left(self.line.clock.elapsed(), done, self.all)))
+            }
+            _ => String::new(),
         };
         let done = format!("{} of {}", grouped(self.done), many(self.all, self.what));
         if let Some(bar) = &self.line.bar {

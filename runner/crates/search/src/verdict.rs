@@ -120,6 +120,16 @@ impl Verdict {
         self.remarks.splice(..0, std::mem::replace(&mut self.reasons, vec![reason]));
     }
 
+    /// Says that the work was interrupted. What has gone wrong until then stays among the reasons.
+    pub fn interrupt(&mut self, reason: VerdictReason) {
+        if self.kind == VerdictKind::Passed {
+            self.reasons.clear();
+        }
+        self.reasons.retain(|it| it.kind != VerdictReasonKind::Interrupted);
+        self.reasons.insert(0, reason);
+        self.kind = VerdictKind::Interrupted;
+    }
+
     /// Adds a reason that rules out a pass.
     pub fn prevent_pass(&mut self, reason: VerdictReason) {
         if self.kind == VerdictKind::Passed {

@@ -13,7 +13,7 @@ use sim_search::budget::TimeBudget;
 use sim_search::conclusion::{Conclusion, Sweep};
 use sim_search::progress::SweepProgress;
 use sim_search::shards::{GridCell, Shard, ShardWriter, SweepParameters, program};
-use sim_search::sweep::grid::{GridEvent, GridWorkers, with_workers};
+use sim_search::sweep::grid::{EarlyStop, GridWorkers, with_workers};
 use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent};
 use sim_search::verdict::VerdictReasonKind;
 use sim_search::verdict::summary::SweepSummary;
@@ -51,7 +51,7 @@ pub(super) fn of_sweep(
     let mut sweep = plan(task.catalogue, task.args, (source, scenario), task.stop);
     let slice = Slice::cut(&mut sweep, source, shard, None);
     let (sweeps, mut run) = ([sweep], ShardRun::new(task, shard));
-    let file = with_workers(&sweeps, TimeBudget::new(None), false, |workers| {
+    let file = with_workers(&sweeps, TimeBudget::new(None), EarlyStop::Never, |workers| {
         run.slice(workers, (0, &sweeps[0]), slice, None)
     })?;
     let Range { start, end } = sweeps[0].settings.seeds;
@@ -76,7 +76,7 @@ pub(super) fn of_grid<'a>(
         slices.push(Slice::cut(sweep, source, shard.shifted(index as u64), Some(cell)));
     }
     let mut run = ShardRun::new(task, shard);
-    let file = with_workers(&sweeps, TimeBudget::new(None), false, |workers| {
+    let file = with_workers(&sweeps, TimeBudget::new(None), EarlyStop::Never, |workers| {
         workers.start(0..of);
         let mut file = Ok(PathBuf::new());
         for (index, slice) in slices.into_iter().enumerate() {
@@ -140,8 +140,7 @@ impl<'t> ShardRun<'t> {
         let mut progress = SweepProgress::new(what, seeds, args.quiet, TimeBudget::new(None));
         // `sim merge` may later be asked for an HTML report, which needs the time series of a single sweep.
         let detail = if label.is_some() { SummaryDetail::Totals } else { SummaryDetail::OverTime };
-        let result = workers.run(index, detail, |event| {
-            let GridEvent::Own(summary, event) = event else { return ControlFlow::Continue(()) };
+        let mut on_event = |summary: &SweepSummary, event: SweepEvent<'_>| {
             progress.update(summary, &event);
             match event {
                 SweepEvent::Counted(outcome) if !writer.add(outcome) => {
@@ -154,7 +153,11 @@ impl<'t> ShardRun<'t> {
                 SweepEvent::Counted(_) | SweepEvent::Waits(_) => {}
             }
             ControlFlow::Continue(())
-        });
+        };
+        if let Some(overdue) = workers.wait_for(index, &mut |_| {}) {
+            _ = on_event(&workers.summary(index), SweepEvent::Overdue(&overdue));
+        }
+        let result = workers.take(index).complete(detail, on_event);
         let (elapsed, summary) = (progress.over(), result.summary());
         if !summary.is_complete() && writer.works() {
             return Ok(Err(Interrupted(self.interrupted(summary, &[])?)));

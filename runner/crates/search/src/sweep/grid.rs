@@ -1,7 +1,7 @@
 //! Runs the cells of a grid on one set of threads, whose unit of work is a cell and a seed.
 //!
 //! The threads run ahead of the caller, which still gets the result of each cell from that cell's own sweep, in order. That
-//! sweep begins with the runs that are finished, and does the others itself. Nothing that happens here can therefore change a
+//! sweep begins with the runs that are finished, and does the others itself. Only an [`EarlyStop`] can therefore change a
 //! result. The threads last as long as the grid, so they keep their snapshots of programs from one cell to the next.
 
 use std::collections::BTreeMap;
@@ -28,8 +28,6 @@ use crate::verdict::summary::SweepSummary;
 
 /// A progress notification while the caller waits for a cell.
 pub enum GridEvent<'a> {
-    /// An event of that cell's sweep, and its summary so far.
-    Own(&'a SweepSummary, SweepEvent<'a>),
     /// The cell with this index has failed before its turn. Holds the summary of its first runs.
     Failure(usize, &'a SweepSummary),
     /// The threads have finished this many runs of any cell, and these seeds are still running.
@@ -46,8 +44,37 @@ pub struct GridWorkers<'w> {
     /// The number of units that the threads have not answered.
     pending: u64,
     finished: u64,
-    /// Whether a failure makes the later cells unnecessary.
-    stops_at_failure: bool,
+    /// The last cell that has failed, if that ends the grid.
+    last_failure: Option<usize>,
+}
+
+/// What ends a grid at once, so that the caller can report the runs that are finished. Only tables end in that way.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum EarlyStop {
+    /// Nothing does. After an interruption, the runs of the current cell get some time to finish.
+    Never,
+    /// An interruption.
+    AtInterruption,
+    /// An interruption or a failure. The cells before the one that has failed still finish their first seed.
+    AtFailure,
+}
+
+/// The runs with which the sweep of a cell begins.
+pub struct FirstRuns<'w> {
+    sweep: &'w Sweep<'w>,
+    finished: Vec<FinishedRun>,
+    budget: TimeBudget,
+}
+
+impl FirstRuns<'_> {
+    /// Returns the runs of the cell, as [`Sweep::run`] would.
+    pub fn complete(
+        self,
+        detail: SummaryDetail,
+        on_event: impl FnMut(&SweepSummary, SweepEvent<'_>) -> ControlFlow<()>,
+    ) -> SweepResult {
+        self.sweep.run_after(self.finished, self.budget, detail, on_event)
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -71,6 +98,7 @@ struct Shared<'w> {
     units: Mutex<Receiver<Unit>>,
     running: Vec<ThreadStatus>,
     budget: TimeBudget,
+    early_stop: EarlyStop,
     clock: Stopwatch,
     stop: &'w AtomicBool,
     /// Aborts the runs that are in progress.
@@ -80,19 +108,18 @@ struct Shared<'w> {
 struct SharedCell<'w> {
     scenario: &'w RunnableScenario,
     notes: WorkerOptions,
-    /// The first seed that is no longer wanted.
-    end: AtomicU64,
+    /// The first seed that is no longer wanted, even if it is running.
+    end: Arc<AtomicU64>,
 }
 
 /// Calls `work` with the threads for these sweeps, which must have the same number of jobs. `budget` is that of all of them.
-/// With `stops_at_failure`, the threads skip the cells after one that has failed.
 ///
 /// # Panics
 /// Panics if there are no sweeps.
 pub fn with_workers<T>(
     sweeps: &[Sweep<'_>],
     budget: TimeBudget,
-    stops_at_failure: bool,
+    early_stop: EarlyStop,
     work: impl FnOnce(&mut GridWorkers<'_>) -> T,
 ) -> T {
     let settings = &sweeps.first().expect("a grid has a cell").settings;
@@ -100,13 +127,14 @@ pub fn with_workers<T>(
     let cells = sweeps.iter().map(|sweep| SharedCell {
         scenario: sweep.scenario,
         notes: sweep.notes(),
-        end: AtomicU64::new(u64::MAX),
+        end: Arc::new(AtomicU64::new(u64::MAX)),
     });
     let shared = &Shared {
         cells: cells.collect(),
         units: Mutex::new(unit_queue),
         running: (0..settings.jobs).map(|_| ThreadStatus::idle()).collect(),
         budget,
+        early_stop,
         clock: Stopwatch::start(),
         stop: settings.stop,
         is_over: Arc::default(),
@@ -128,12 +156,12 @@ pub fn with_workers<T>(
             cells,
             pending,
             finished,
-            stops_at_failure,
+            last_failure: None,
         })
     })
 }
 
-impl GridWorkers<'_> {
+impl<'w> GridWorkers<'w> {
     /// Lets the threads work on these cells. The first seed of each runs before any other.
     pub fn start(&mut self, cells: Range<usize>) {
         for cell in cells {
@@ -145,21 +173,49 @@ impl GridWorkers<'_> {
         }
     }
 
-    /// Returns the runs of a cell, as [`Sweep::run`] would. Call this for the cells in order.
-    pub fn run(
-        &mut self,
-        cell: usize,
-        detail: SummaryDetail,
-        mut on_event: impl FnMut(GridEvent<'_>) -> ControlFlow<()>,
-    ) -> SweepResult {
-        let sweep = &self.sweeps[cell];
-        self.wait_for(cell, &mut |event| _ = on_event(event));
+    /// Takes the runs of a cell, after [waiting for it](Self::wait_for).
+    pub fn take(&mut self, cell: usize) -> FirstRuns<'w> {
         let count = self.first_runs(cell).count();
         let finished = std::mem::take(&mut self.cells[cell].runs).into_values().take(count);
         let budget = self.shared.budget.share(self.sweeps.len() - cell);
-        sweep.run_after(finished.collect(), budget, detail, |summary, event| {
-            on_event(GridEvent::Own(summary, event))
-        })
+        FirstRuns { sweep: &self.sweeps[cell], finished: finished.collect(), budget }
+    }
+
+    /// Whether an interruption has ended the grid [early](EarlyStop).
+    #[must_use]
+    pub fn is_interrupted(&self) -> bool {
+        self.shared.early_stop != EarlyStop::Never && self.shared.stop.load(Ordering::Relaxed)
+    }
+
+    /// Whether the failure of a later cell ends the grid [early](EarlyStop::AtFailure).
+    #[must_use]
+    pub fn has_failure_after(&self, cell: usize) -> bool {
+        self.last_failure > Some(cell)
+    }
+
+    /// Aborts the runs in progress, and returns those that have not stopped in time.
+    pub fn abort(&mut self, patience: Duration) -> Vec<SeedProgress> {
+        self.shared.is_over.store(true, Ordering::Relaxed);
+        let deadline = self.shared.clock.elapsed().saturating_add(patience);
+        loop {
+            while let Ok((unit, run)) = self.results.try_recv() {
+                self.add(unit, run, &mut |_| {});
+            }
+            let now = self.shared.clock.elapsed();
+            if self.pending == 0 || now >= deadline {
+                return under_way(&self.shared.running, now);
+            }
+            if let Ok((unit, run)) = self.results.recv_timeout(real(TICK)) {
+                self.add(unit, run, &mut |_| {});
+            }
+        }
+    }
+
+    /// Returns the cells from `first` up to the last one that has a finished run.
+    #[must_use]
+    pub fn begun(&self, first: usize) -> Range<usize> {
+        let last = (first..self.cells.len()).rfind(|cell| self.first_runs(*cell).next().is_some());
+        first..last.map_or(first, |last| last + 1)
     }
 
     fn queue(&mut self, cell: usize, most: u64) {
@@ -171,7 +227,13 @@ impl GridWorkers<'_> {
         }
     }
 
-    fn wait_for(&mut self, cell: usize, on_event: &mut dyn FnMut(GridEvent<'_>)) {
+    /// Waits until the threads are done with a cell. Call this for the cells in order. Returns the seeds that are
+    /// [overdue](SweepEvent::Overdue), if there are any.
+    pub fn wait_for(
+        &mut self,
+        cell: usize,
+        on_event: &mut dyn FnMut(GridEvent<'_>),
+    ) -> Option<Vec<SeedProgress>> {
         // Finished runs wait in memory, so only the next few cells get all their seeds.
         let (mut ahead, most) = (0, AHEAD * self.shared.running.len() as u64);
         for next in cell..self.cells.len() {
@@ -189,7 +251,7 @@ impl GridWorkers<'_> {
                 self.add(unit, run, on_event);
             }
             // This is only set here if a thread has panicked. The end of the scope passes that on.
-            if self.shared.is_over.load(Ordering::Relaxed) {
+            if self.shared.is_over.load(Ordering::Relaxed) || self.is_interrupted() {
                 break;
             }
             let now = self.shared.clock.elapsed();
@@ -202,10 +264,11 @@ impl GridWorkers<'_> {
             if !self.shared.stop.load(Ordering::Relaxed) {
                 on_event(GridEvent::Waits(self.finished, &running));
             } else if now >= interrupted_at.get_or_insert(now).saturating_add(signals::GRACE) {
-                on_event(GridEvent::Own(&self.summary(cell), SweepEvent::Overdue(&running)));
+                return Some(running);
             }
         }
         signals::set_slow_seeds(String::new());
+        None
     }
 
     fn add(
@@ -234,8 +297,15 @@ impl GridWorkers<'_> {
         if self.sweeps[cell].settings.fail_fast {
             self.shared.cells[cell].end.store(summary.seeds.start + summary.ran, Ordering::Relaxed);
         }
-        for later in self.shared.cells.iter().skip(cell + 1).filter(|_| self.stops_at_failure) {
-            later.end.store(0, Ordering::Relaxed);
+        if self.shared.early_stop == EarlyStop::AtFailure {
+            self.last_failure = self.last_failure.max(Some(cell));
+            for (other, shared) in self.shared.cells.iter().enumerate() {
+                let first = self.sweeps[other].settings.seeds.start;
+                shared.end.fetch_min(
+                    first.saturating_add((Some(other) < self.last_failure).into()),
+                    Ordering::Relaxed,
+                );
+            }
         }
         on_event(GridEvent::Failure(cell, &summary));
     }
@@ -246,7 +316,9 @@ impl GridWorkers<'_> {
         runs.map_while(|((seed, run), expected)| (*seed == expected).then_some(run))
     }
 
-    fn summary(&self, cell: usize) -> SweepSummary {
+    /// Summarises the finished runs of a cell that have not been taken, up to the first seed that is missing.
+    #[must_use]
+    pub fn summary(&self, cell: usize) -> SweepSummary {
         let Sweep { scenario, settings, .. } = &self.sweeps[cell];
         let mut summary = SweepSummary::of(scenario, settings.seeds.clone(), settings.remembered);
         self.first_runs(cell).for_each(|run| summary.add(&run.report));
@@ -284,11 +356,15 @@ impl<'w> Shared<'w> {
         unit: Unit,
         status: &ThreadStatus,
     ) -> Option<FinishedRun> {
-        let budget = self.budget.share(self.cells.len() - unit.cell);
+        let share = self.budget.share(self.cells.len() - unit.cell);
+        // With a budget, this is the first seed of its cell. In a table, some of those take ten times as long as others.
+        let budget = if self.early_stop == EarlyStop::Never { share } else { share.extended() };
         let (is_over, position) = (Arc::clone(&self.is_over), Arc::clone(&status.position));
+        let end = Arc::clone(&self.cells[unit.cell].end);
         let watch = move |at| {
             position.store(at);
-            match is_over.load(Ordering::Relaxed) || budget.ends_after(0) {
+            let is_unwanted = unit.seed >= end.load(Ordering::Relaxed);
+            match is_over.load(Ordering::Relaxed) || is_unwanted || budget.ends_after(0) {
                 true => ControlFlow::Break(()),
                 false => ControlFlow::Continue(()),
             }

@@ -9,6 +9,7 @@ use sim_run::process::stopwatch::Stopwatch;
 use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::Conclusion;
+use sim_search::verdict::VerdictReasonKind::Interrupted;
 use sim_search::verdict::summary::SweepSummary;
 use sim_search::verdict::{Verdict, VerdictKind};
 use sim_text::paths;
@@ -63,6 +64,8 @@ pub(in crate::commands) struct GridResults<'a> {
     cell_reports: Vec<CellReport>,
     /// The expectations that at least one cell did not meet, without duplicates.
     broken: Vec<UnmetExpectation>,
+    /// Whether the rows are those that an interrupted table had begun.
+    is_interrupted: bool,
 }
 
 impl<'a> GridResults<'a> {
@@ -85,7 +88,21 @@ impl<'a> GridResults<'a> {
             })
             .collect();
         let (rows, cell_reports, broken) = Default::default();
-        Ok(Self { grid, options, folders, first_failures, rows, cell_reports, broken })
+        Ok(Self {
+            grid,
+            options,
+            folders,
+            first_failures,
+            rows,
+            cell_reports,
+            broken,
+            is_interrupted: false,
+        })
+    }
+
+    /// Keeps a table from passing, even if each of its rows does.
+    pub(super) const fn interrupt(&mut self) {
+        self.is_interrupted = true;
     }
 
     /// Saves the failures of a cell that is still running, and returns the text that announces them, if any are new.
@@ -217,6 +234,13 @@ impl<'a> GridResults<'a> {
 
     fn verdict(&self) -> Verdict {
         match self.grid.faults {
+            Some(table) if self.is_interrupted => {
+                let mut verdict = fault_table::verdict(table, &self.rows, true);
+                let begun = self.rows.iter().filter(|row| row.seeds > 0).count();
+                let all = many(self.grid.cells.len() as u64, "row");
+                verdict.interrupt(Interrupted.with_text(format!("after trying {begun} of {all}")));
+                verdict
+            }
             Some(table) => fault_table::verdict(table, &self.rows, self.has_stopped()),
             None => grid::verdict(self.grid.matrix, &self.rows),
         }
