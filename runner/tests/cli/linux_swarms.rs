@@ -151,7 +151,7 @@ fn a_busy_run_has_many_requests_and_can_be_written_as_a_scenario_under_ptrace() 
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_long_fault_has_a_rest_and_longer_limits_unless_the_chaos_phase_is_written_under_ptrace() {
+fn a_long_fault_has_a_slow_load_and_longer_limits_unless_the_chaos_phase_is_written_under_ptrace() {
     let sandbox = &with_scenario(SWARM);
     let longest = |setting: &str| {
         sandbox.sim(&["run", "a.yaml", "--seeds", "5..6", "--set", setting]).assert_code(0);
@@ -165,7 +165,8 @@ fn a_long_fault_has_a_rest_and_longer_limits_unless_the_chaos_phase_is_written_u
 
     let scenario = drawn(sandbox, 5, "about=open");
     let run = scenario.get("run").unwrap();
-    assert_eq!(run.get("rests").unwrap().items().len(), 1);
+    assert_eq!(run.get("slow_load").unwrap().items().len(), 1);
+    assert!(run.get("rests").is_none());
     assert!(time(run.get("ending").unwrap(), "limit") > length);
 }
 

@@ -1,4 +1,4 @@
-//! Tests `run.load_limit` and the fault `disk_stalls`, which the swarms of Linux programs write.
+//! Tests `run.load_limit`, `run.slow_load` and the fault `disk_stalls`, which the swarms of Linux programs write.
 
 use serde_json::Value;
 
@@ -85,4 +85,17 @@ fn a_rest_is_only_part_of_an_outage_that_surrounds_it() {
     };
     assert_eq!(seconds("9500ms", "20100ms"), 0);
     assert_eq!(seconds("5500ms", "24s"), 18);
+}
+
+#[test]
+fn a_slow_client_sends_one_request_a_second() {
+    let slow = "run.slow_load=[{ from: 2s, until: 29s }]";
+    let succeeded = |settings: &[&str]| facts(settings)["succeeded"].as_u64().unwrap();
+    let in_first_second = succeeded(&["clients.until=2s"]);
+    assert!((25..=28).contains(&(succeeded(&[slow]) - in_first_second)));
+    let open =
+        ["clients.think=~", "clients.rate=100/s", "run.slow_load=[{ from: 0s, until: 29s }]"];
+    assert!((26..=28).contains(&succeeded(&open)));
+    let output = sim(&["run"], &["run.slow_load=[{ from: 2s }]"]).1.assert_code(2);
+    assert!(output.err.contains("a period needs `from` and `until`"), "{}", output.err);
 }

@@ -7,14 +7,16 @@ use std::collections::BTreeMap;
 use super::containers::{expect, project};
 use super::sandbox::Sandbox;
 
-const REQUEST: &str = r#"test "$(peer db 80 0)" = served"#;
-const SERVE: &str = "exec peer";
-const IDLE: &str = "exec sleep 9999";
-const KILL: &str = "faults=[{ kill: db, at: 1500ms, until: 2500ms }]";
+pub(super) const REQUEST: &str = r#"test "$(peer db 80 0)" = served"#;
+pub(super) const SERVE: &str = "exec peer";
+pub(super) const IDLE: &str = "exec sleep 9999";
+pub(super) const KILL: &str = "faults=[{ kill: db, at: 1500ms, until: 2500ms }]";
+/// Keeps a table with a long fault cheap.
+const RARELY: &str = "config.test_interval=10s";
 
 /// Creates a project whose services and smoke test are these scripts. `peer` without arguments is an echo server. `web` only
 /// drives the test.
-fn shop(db: &str, web: &str, smoke: &str) -> Sandbox {
+pub(super) fn shop(db: &str, web: &str, smoke: &str) -> Sandbox {
     let sandbox = project("");
     sandbox.write("peer.c", include_str!("compose_projects/peer.c"));
     sandbox.shell("cc -w -o images/tools/bin/peer peer.c").assert_code(0);
@@ -43,17 +45,17 @@ run: { for: 4s, seeds: 0..1, ending: { limit: 15s } }
 }
 
 /// A server that does this at each start but the first.
-fn after_restart(script: &str) -> String {
+pub(super) fn after_restart(script: &str) -> String {
     format!("if [ -e /ran ]; then {script}; fi; touch /ran; sync; {SERVE}")
 }
 
 /// Returns the override for a table that only has these faults.
-fn only(faults: &[&str]) -> String {
+pub(super) fn only(faults: &[&str]) -> String {
     format!("faults={{ each: default, only: [{}] }}", faults.join(", "))
 }
 
 /// Returns a row of the last table, by the names of its columns.
-fn row(sandbox: &Sandbox, fault: &str) -> BTreeMap<String, String> {
+pub(super) fn row(sandbox: &Sandbox, fault: &str) -> BTreeMap<String, String> {
     let text = sandbox.read("results/a/matrix.csv");
     let mut lines = text.lines().map(|line| line.split(',').map(String::from));
     let headings = lines.next().expect("the table has headings");
@@ -61,7 +63,7 @@ fn row(sandbox: &Sandbox, fault: &str) -> BTreeMap<String, String> {
     rows.find(|row| row["fault"] == fault).unwrap_or_else(|| panic!("no {fault} in {text}"))
 }
 
-fn seconds(nanos: &str) -> u64 {
+pub(super) fn seconds(nanos: &str) -> u64 {
     nanos.parse::<u64>().expect("the column has nanoseconds") / 1_000_000_000
 }
 
@@ -156,15 +158,15 @@ fn a_table_without_a_smoke_test_prints_no_figures_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
-fn a_long_fault_has_few_requests_and_a_longer_limit_under_ptrace() {
+fn a_long_fault_keeps_its_load_and_has_a_longer_limit_under_ptrace() {
     let table = &only(&["long outage"]);
     let smoke = &format!("{REQUEST}; test ! -e /v/cold");
     let backs_off = |time| after_restart(&format!("touch /v/cold; (sleep {time}; rm /v/cold) & :"));
     let sandbox = &shop(&backs_off(100), IDLE, smoke);
-    expect(sandbox, &[table], 0, "long outage passed");
+    expect(sandbox, &[table, RARELY], 0, "long outage passed");
     let runs: u64 = row(sandbox, "long outage")["ended_during_fault"].parse().unwrap();
-    assert!((10..=15).contains(&runs), "{runs}");
-    expect(&shop(&backs_off(200), IDLE, smoke), &[table], 1, "still failed 135s");
+    assert!((11..=12).contains(&runs), "{runs}");
+    expect(&shop(&backs_off(200), IDLE, smoke), &[table, RARELY], 1, "still failed 135s");
 }
 
 #[test]
@@ -203,9 +205,14 @@ fn a_new_address_breaks_only_a_cached_one_and_loses_no_data_under_ptrace() {
         "[ -e /ran ] || {{ echo old >/note; touch /ran; sync; }}; \
          if [ -e /v/noted ]; then test $(cat /note) = new; else (sleep 6.5; echo new 1<>/note; touch /v/noted) & fi; {SERVE}"
     );
-    expect(&shop(&db, IDLE, REQUEST), &[table, lossy], 0, "new address passed");
+    expect(
+        &shop(&db, IDLE, REQUEST),
+        &[table, lossy, "config.test_interval=4s"],
+        0,
+        "new address passed",
+    );
     let cached = r#"test "$(peer 10.0.0.1 80 0)" = served"#;
-    expect(&shop(SERVE, IDLE, cached), &[table], 1, "new address FAILED");
+    expect(&shop(SERVE, IDLE, cached), &[table, RARELY], 1, "new address FAILED");
 }
 
 #[test]

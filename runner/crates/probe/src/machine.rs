@@ -96,6 +96,11 @@ impl RunLink {
         self.faults.update(|it| FaultActivity { changes: it.changes + 1, ..it });
     }
 
+    /// Records that the next [`note_fault`](Self::note_fault) is only about one message.
+    pub fn note_lost_message(&self) {
+        self.faults.update(|it| FaultActivity { lost_messages: it.lost_messages + 1, ..it });
+    }
+
     /// Records whether any fault is in force. Only the runner calls this.
     pub fn set_fault_active(&self, is_active: bool) {
         self.faults.update(|it| FaultActivity { is_active, ..it });
@@ -121,7 +126,7 @@ pub struct Orders {
     pub are_protected: bool,
     /// Whether the run only serves to observe retries, so that no program is ever late.
     pub ignores_deadlines: bool,
-    /// For how long a smoke test that fails is repeated in the final check.
+    /// For how long a smoke test may still fail in the final check.
     pub smoke_limit: Duration,
     /// The limit of the ending, unless the run has no ending.
     pub ending_limit: Option<Duration>,
@@ -135,6 +140,8 @@ pub struct Orders {
 pub struct FaultActivity {
     /// Grows whenever a fault or an action begins or ends.
     pub changes: u64,
+    /// How many of those changes were messages that were lost or tampered with.
+    pub lost_messages: u64,
     /// Whether a fault is in force.
     pub is_active: bool,
 }
@@ -212,8 +219,8 @@ pub struct MachineReport {
 pub struct FinalCheck {
     /// How long the check can take, apart from its smoke tests.
     pub limit: Duration,
-    /// The number of smoke tests that must pass.
-    pub smoke_tests: usize,
+    /// The time between two runs of the smoke tests, if there are any.
+    pub smoke_interval: Option<Duration>,
     /// How long the services took to become ready for the first time.
     pub first_start: Duration,
 }

@@ -9,6 +9,7 @@ pub mod fault_windows;
 pub(crate) mod hidden;
 pub(crate) mod machines;
 mod settings;
+mod slow_load;
 mod start;
 pub(crate) mod startup;
 pub mod usage;

@@ -16,6 +16,7 @@ pub(crate) mod startup;
 pub(crate) mod tactics;
 
 use std::cell::OnceCell;
+use std::ops::Range;
 use std::sync::{Arc, LazyLock};
 
 use sim_core::chance::{KeyedRng, Probability};
@@ -117,6 +118,8 @@ pub struct Case {
     pub plan: Plan,
     /// The written and drawn actions of operators.
     pub actions: Vec<PlannedAction>,
+    /// The written and drawn periods in which clients and repeated test commands slow down.
+    pub slow_load: Vec<Range<Time>>,
     /// Whether the run has an ending, but no liveness properties.
     pub skips_liveness: bool,
     /// The time by which the liveness limits and the limit of the ending grow. A retry that backs off can be as far away as
@@ -159,6 +162,7 @@ impl CompiledScenario {
         let mut run = Case {
             plan,
             actions: self.written_actions.clone(),
+            slow_load: self.settings.slow_load.clone(),
             skips_liveness: false,
             grace: Duration::ZERO,
             origin: FaultOrigin::Written,

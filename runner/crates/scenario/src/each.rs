@@ -65,7 +65,7 @@ const REPLACED: [&[&str]; 9] = [
     &["run", "for"],
     &["run", "after_recovery"],
     &["run", "load_limit"],
-    &["run", "rests"],
+    &["run", "slow_load"],
     &["run", "chaos"],
     &["run", "calm"],
     &["run", "seeds"],

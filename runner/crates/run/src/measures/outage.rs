@@ -51,7 +51,7 @@ impl Outage {
 }
 
 /// The rule that tells an outage from a wait.
-fn is_slow(wait_ns: u64, latencies: &[Duration]) -> bool {
+pub(crate) fn is_slow(wait_ns: u64, latencies: &[Duration]) -> bool {
     let is_short =
         |latency: &&Duration| latency.as_nanos().saturating_mul(LATENCY_FACTOR) < wait_ns;
     // The median is short if at least half of the latencies are, so they need not be sorted.

@@ -95,28 +95,56 @@ impl ClassCounts {
 pub enum Recovery {
     /// The service resumed after this time.
     After(Duration),
+    /// The service had resumed, but was still much slower than before the fault when the run ended.
+    Slow {
+        /// How many times as long a request took.
+        factor: u64,
+        /// The time from the end of the fault to the end of the run.
+        length: Duration,
+    },
     /// The service had not resumed when the run ended, this long after the fault.
     NotWithin(Duration),
 }
 
-/// The form of a [`Recovery`] in a shard.
+impl Recovery {
+    /// How long it took, or for how long it was observed if it has not ended.
+    pub const fn length(self) -> Duration {
+        let (Self::After(length) | Self::Slow { length, .. } | Self::NotWithin(length)) = self;
+        length
+    }
+}
+
+/// The form of a [`Recovery`] in shards and JSON reports.
 #[derive(Serialize, Deserialize)]
 struct StoredRecovery {
     length_ns: u64,
     has_ended: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    slowdown: Option<u64>,
 }
 
 impl From<Recovery> for StoredRecovery {
     fn from(recovery: Recovery) -> Self {
-        let (Recovery::After(length) | Recovery::NotWithin(length)) = recovery;
-        Self { length_ns: length.as_nanos(), has_ended: matches!(recovery, Recovery::After(_)) }
+        Self {
+            length_ns: recovery.length().as_nanos(),
+            has_ended: matches!(recovery, Recovery::After(_)),
+            slowdown: if let Recovery::Slow { factor, .. } = recovery {
+                Some(factor)
+            } else {
+                None
+            },
+        }
     }
 }
 
 impl From<StoredRecovery> for Recovery {
-    fn from(StoredRecovery { length_ns, has_ended }: StoredRecovery) -> Self {
+    fn from(StoredRecovery { length_ns, has_ended, slowdown }: StoredRecovery) -> Self {
         let length = Duration::from_nanos(length_ns);
-        if has_ended { Self::After(length) } else { Self::NotWithin(length) }
+        match slowdown {
+            _ if has_ended => Self::After(length),
+            Some(factor) => Self::Slow { factor, length },
+            None => Self::NotWithin(length),
+        }
     }
 }
 

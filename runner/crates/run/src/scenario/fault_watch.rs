@@ -49,7 +49,9 @@ impl Observer for FaultWatch {
                     return;
                 }
             }
-            Event::Tampered | Event::Delivery { delivery: DeliveryOutcome::Lost, .. } => {}
+            Event::Tampered | Event::Delivery { delivery: DeliveryOutcome::Lost, .. } => {
+                self.link.note_lost_message();
+            }
             _ => return,
         }
         self.link.note_fault();

@@ -14,6 +14,7 @@ use sim_scenario::ending::EndingRules;
 
 use super::RunnableScenario;
 use super::fault_watch::FaultWatch;
+use super::slow_load::SlowClients;
 use crate::choices::chained::chained;
 use crate::choices::variation::RunVariation;
 use crate::process::{panics, watch};
@@ -85,6 +86,7 @@ impl RunnableScenario {
         let _seed_guard = panics::enter_seed(seed);
         let mut attempt = || {
             let drawn = self.scenario.draw(seed);
+            let slow_periods = drawn.slow_load.clone();
             let mut setup = RunSetup {
                 ending: self.scenario.ending_of(&drawn, &self.metadata),
                 actions: drawn.actions.clone(),
@@ -95,16 +97,24 @@ impl RunnableScenario {
                 cutoff: Time::MAX,
             };
             let attached = adjust(&mut setup);
+            let slow_clients = (!slow_periods.is_empty() && setup.inputs.plan.clients.count > 0)
+                .then(|| setup.observe(SlowClients::new(slow_periods.clone())) as SharedDecider);
+            let RunInputs { plan, script, .. } = &setup.inputs;
+            let is_first_row = self.rules().facts_from.is_some()
+                && plan.faults.is_empty()
+                && plan.triggers.is_empty()
+                && script.is_empty();
             let schedule = setup.schedule.map(|schedule| schedule as SharedDecider);
-            setup.inputs.decider = chained(schedule, setup.decider);
+            setup.inputs.decider = chained(chained(slow_clients, schedule), setup.decider);
             setup.inputs.plan.end = setup.inputs.plan.end.min(setup.cutoff);
-            let timing = setup.inputs.plan.timing.clone().filter(|_| self.metadata.runs_programs);
+            let timing = setup.inputs.plan.timing.clone();
             simulation.begin(setup.inputs);
-            if let Some(timing) = timing
+            if self.metadata.runs_programs
                 && let Some(run) = simulation.continuation()
                 && let Some(mut load) = Machines::of(run).load()
             {
-                load.rests.clone_from(&timing.rests);
+                load.rests = timing.map(|it| it.rests.clone()).unwrap_or_default();
+                (load.slow_periods, load.is_first_row) = (slow_periods, is_first_row);
             }
             let mut observer = setup.observer;
             if self.scenario.kind().is_linux()

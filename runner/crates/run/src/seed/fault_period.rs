@@ -29,6 +29,11 @@ impl FaultPeriod {
         }
     }
 
+    /// Whether `time` precedes the first fault.
+    pub(super) fn begins_after(&self, time: Time) -> bool {
+        self.times.as_ref().is_none_or(|times| time < times.start)
+    }
+
     /// Counts the requests that ended during the faults, if there were any. Each is given by its end and its class.
     pub(super) fn count(
         &self,

@@ -59,7 +59,7 @@ impl Fact {
             Self::Recovery => service.recovery.map(|recovery| match recovery {
                 // Without an outage, this is only the time until some client's next request.
                 Recovery::After(_) if notable.is_none() => Duration::ZERO,
-                Recovery::After(length) | Recovery::NotWithin(length) => length,
+                _ => recovery.length(),
             }),
         };
         MeasuredValue::Lengths(Vec::from_iter(length.filter(|_| has_requests)))

@@ -2,30 +2,25 @@
 
 use sim_core::Time;
 use sim_core::internal::engine::Simulator;
-use sim_probe::test_load::{SmokeOutcome, SmokeRun};
+use sim_probe::test_load::{LASTING_PASSES, SmokeOutcome, SmokeRun};
 
 use super::{fault_period, recovery};
-use crate::measures::outage::OutageMeter;
-use crate::measures::service::{ClassCounts, RequestClass, RunService};
+use crate::measures::outage::{OutageMeter, is_slow};
+use crate::measures::service::{ClassCounts, Recovery, RequestClass, RunService};
 use crate::scenario::machines::Machines;
 
 /// The runs of the smoke tests so far.
 pub(super) struct SmokeRequests {
     runs: Vec<SmokeRun>,
     now: Time,
-    /// A meter that has seen no request yet.
-    meter: OutageMeter,
 }
 
 impl SmokeRequests {
     /// Returns `None` if the run has clients, or no smoke test.
     pub(super) fn of(run: &dyn Simulator, machines: &Machines) -> Option<Self> {
         let load = machines.load().filter(|load| load.smoke_length.is_some())?;
-        (run.plan().clients.count == 0).then(|| Self {
-            runs: load.smoke_runs.clone(),
-            now: run.now(),
-            meter: OutageMeter::of_run(run),
-        })
+        (run.plan().clients.count == 0)
+            .then(|| Self { runs: load.smoke_runs.clone(), now: run.now() })
     }
 
     /// Iterates over the start, the end and the class of each run that has ended.
@@ -61,15 +56,41 @@ impl SmokeRequests {
             // A test that passes once and then fails again has not shown a recovery.
             let passes = self.ended().rev().take_while(|it| it.2 == RequestClass::Succeeded);
             let resumed = passes.map(|(_, ended, _)| ended).filter(|it| *it >= calm).min();
-            recovery::of_times(calm, resumed, self.now)
+            // The start-up has an ideal network, so its passes alone are no basis for a comparison.
+            let has_basis = self.ended().any(|(_, ended, class)| {
+                class == RequestClass::Succeeded && period.begins_after(ended)
+            });
+            match self.slowdown(calm).filter(|_| has_basis && resumed.is_some()) {
+                Some(factor) => Recovery::Slow { factor, length: self.now.since(calm) },
+                None => recovery::of_times(calm, resumed, self.now),
+            }
         });
     }
 
+    /// Returns how many times as long as usual a test takes, if its last pass is slow, and so are most of its latest ones.
+    fn slowdown(&self, calm: Time) -> Option<u64> {
+        let of_test = |test: usize| {
+            let runs = self.runs.iter().rev().filter(|it| it.test == test && it.started >= calm);
+            let passes = runs.filter_map(|run| {
+                let (ended, _) = run.end.filter(|(_, it)| *it == SmokeOutcome::Passed)?;
+                Some((ended.since(run.started).as_nanos(), run.usual_length))
+            });
+            let mut passes = Vec::from_iter(passes.take(LASTING_PASSES));
+            let (last, usual) = *passes.first()?;
+            passes.sort_unstable();
+            let (median, _) = passes[(passes.len() - 1) / 2];
+            is_slow(last.min(median), &[usual]).then(|| median / usual.as_nanos().max(1))
+        };
+        (0..=self.runs.iter().map(|run| run.test).max()?).filter_map(of_test).max()
+    }
+
     fn measure_outage(&self, service: &mut RunService) {
-        let mut meter = self.meter.clone();
-        for SmokeRun { started, end } in &self.runs {
-            let has_passed = end.is_some_and(|(_, outcome)| outcome == SmokeOutcome::Passed);
-            meter.add(*started, end.map_or(self.now, |(time, _)| time), has_passed);
+        let mut meter = OutageMeter::default();
+        let has_passed = |run: &SmokeRun| matches!(run.end, Some((_, SmokeOutcome::Passed)));
+        // A test is repeated until it passes, so all of those runs are one request.
+        for attempts in self.runs.split_inclusive(has_passed) {
+            let (first, last) = (&attempts[0], &attempts[attempts.len() - 1]);
+            meter.add(first.started, last.end.map_or(self.now, |(time, _)| time), has_passed(last));
         }
         let passes = self.ended().filter(|(.., class)| *class == RequestClass::Succeeded);
         let lengths = Vec::from_iter(passes.map(|(started, ended, _)| ended.since(started)));

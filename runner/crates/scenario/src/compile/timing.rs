@@ -1,5 +1,5 @@
 //! Compiles the times that only a run can decide: `when.effect`, `run.after_recovery` and `run.load_limit`, and with them
-//! `run.rests`.
+//! `run.rests` and `run.slow_load`.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use crate::model::durations::time_after_load;
 use crate::model::vocabulary::ProtocolVocabulary;
 use crate::read::de::{OneOrMore, Spanned};
 use crate::read::schema::{
-    ActionTriggerSpec, FaultOptions, LoadLimitSpec, RestSpec, ScenarioDocument,
+    ActionTriggerSpec, FaultOptions, LoadLimitSpec, PeriodSpec, ScenarioDocument,
     ScriptedRequestSpec, TriggerSpec,
 };
 
@@ -55,7 +55,7 @@ pub(super) fn timing(
     triggers.extend(lines.filter_map(|line| of_action(diagnostics, topology, values, line)));
     let early_end = early_end(diagnostics, document, plan);
     let rests = section(&document.run).and_then(|run| section(&run.rests)).into_iter().flatten();
-    let rests = Vec::from_iter(rests.filter_map(|entry| rest(diagnostics, entry)));
+    let rests = Vec::from_iter(rests.filter_map(|entry| period(diagnostics, "a rest", entry)));
     let load_limit = load_limit(diagnostics, document, plan);
     let ends_early = early_end.is_some() || load_limit.is_some();
     (!triggers.is_empty() || ends_early || !rests.is_empty()).then(|| {
@@ -174,11 +174,24 @@ fn numbers(
     }
 }
 
-fn rest(diagnostics: &mut Diagnostics<'_>, entry: &Spanned<RestSpec>) -> Option<Range<Time>> {
-    let RestSpec { from, until } = entry.value.as_ref()?;
+/// Compiles `run.slow_load`.
+pub(super) fn slow_load(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+) -> Vec<Range<Time>> {
+    let list = section(&document.run).and_then(|run| section(&run.slow_load)).into_iter().flatten();
+    list.filter_map(|entry| period(diagnostics, "a period", entry)).collect()
+}
+
+fn period(
+    diagnostics: &mut Diagnostics<'_>,
+    noun: &str,
+    entry: &Spanned<PeriodSpec>,
+) -> Option<Range<Time>> {
+    let PeriodSpec { from, until } = entry.value.as_ref()?;
     if from.is_none() || until.is_none() {
         let help = "write it as `{ from: 5s, until: 60s }`";
-        return diagnostics.reject(&entry.span, "a rest needs `from` and `until`", help);
+        return diagnostics.reject(&entry.span, format!("{noun} needs `from` and `until`"), help);
     }
     let period = diagnostics.instant(from)?..diagnostics.instant(until)?;
     if period.is_empty() {

@@ -41,6 +41,8 @@ pub(super) struct WrittenRow {
     /// How many moments its seeds take in turn.
     pub(super) moments: usize,
     pub(super) subject: RowSubject,
+    /// The latest end of its fault.
+    pub(super) calm: Time,
 }
 
 impl RowTemplate {
@@ -193,6 +195,7 @@ impl RowTemplate {
                     .then_some(node),
                 is_full_disk: fault == SingleFault::FullDisk,
             },
+            calm,
         }
     }
 

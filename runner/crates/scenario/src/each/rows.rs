@@ -131,8 +131,7 @@ impl RowTemplate {
             return Err(self.too_large.clone());
         }
         let labels = [ALL_NODES.into(), "no fault".into()];
-        let (scenario, subject) = (self.first_row(serving).0, RowSubject::default());
-        let mut rows = vec![WrittenRow { labels, scenario, moments: 0, subject }];
+        let mut rows = Vec::new();
         let times = (serving.min(rehearsal.period.start), &rehearsal.period);
         for row @ (target, fault) in &chosen {
             let bounds = bounds::of_row(&self.bounds, row).map_err(error)?;
@@ -142,6 +141,12 @@ impl RowTemplate {
             }
             rows.push(self.row(times, &target, *fault, &bounds));
         }
+        let calm = rows.iter().map(|row| row.calm).max().unwrap_or(Time::ZERO);
+        let (scenario, _) = self.first_row_until(serving, calm);
+        rows.insert(
+            0,
+            WrittenRow { labels, scenario, moments: 0, subject: RowSubject::default(), calm },
+        );
 
         let mut skipped = Vec::new();
         let mut skip = |what: Vec<String>, why: &str| {

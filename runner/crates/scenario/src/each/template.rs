@@ -274,11 +274,23 @@ impl RowTemplate {
     /// is the time at which the start-up is over.
     #[must_use]
     pub fn first_row(&self, serving: Time) -> (String, Range<Time>) {
+        self.first_row_until(serving, Time::ZERO)
+    }
+
+    /// Like [`first_row`](Self::first_row), for a table whose latest fault ends at `calm`. A smoke test is repeated until
+    /// then, so that no fault is blamed if it wears out.
+    pub(super) fn first_row_until(&self, serving: Time, calm: Time) -> (String, Range<Time>) {
         // The ending compares each node with what it did before the fault, so a single success is not enough.
-        let earliest = whole_millis(serving + self.timeout.unwrap_or(WARM_UP_OF_TESTS));
+        let warm_up = self.timeout.unwrap_or(WARM_UP_OF_TESTS);
+        // A smoke test first runs after its interval, and that run shows how long it usually takes.
+        let first_test = if self.has_smoke_test { self.interval } else { Duration::ZERO };
+        let earliest = whole_millis(serving + warm_up + first_test);
         let about = "The row of `faults: each` that has no fault.";
         let length = if self.has_smoke_test { self.length.max(self.wait) } else { self.length };
-        let times = RowTimes::without_fault(serving, earliest + length);
+        let mut times = RowTimes::without_fault(serving, earliest + length);
+        if self.has_smoke_test && calm > times.calm {
+            (times.certain, times.calm) = (Some(times.calm..calm), calm);
+        }
         (self.write(about, None, &times, self.seeds_of(None, 0)), earliest..earliest + self.wait)
     }
 
@@ -313,8 +325,8 @@ impl RowTemplate {
             let load = self.time_after_recovery(grace);
             set(&mut tree, &["run", "after_recovery"], scalar(load.to_string()));
         }
-        if self.system.kind.is_linux() {
-            self.write_rests(&mut tree, times, end);
+        if self.system.kind != NodeKind::InProcess {
+            self.write_pace(&mut tree, times, end);
         }
         let Range { start, end } = seeds;
         set(&mut tree, &["run", "seeds"], scalar(format!("{start}..{end}")));
@@ -369,19 +381,20 @@ impl RowTemplate {
         }
     }
 
-    /// Lets the load rest in the middle of a long fault, and while a final command waits for the recovery.
-    fn write_rests(&self, tree: &mut Node, times: &RowTimes, end: Time) {
+    /// Slows the load down in the middle of a long fault, and lets drivers rest while a final command waits for the recovery.
+    fn write_pace(&self, tree: &mut Node, times: &RowTimes, end: Time) {
         let Some(certain) = &times.certain else { return };
         let margin = rest_margin(self.timeout.unwrap_or_default().max(self.interval));
         let middle = certain.start + margin..certain.end.max(Time::ZERO + margin) - margin;
+        let is_fast = self.has_clients() || self.interval < INTERVAL_OF_TESTS;
+        if is_fast && !middle.is_empty() {
+            set(tree, &["run", "slow_load"], list(vec![case::period(&middle)]));
+        }
         let is_measured = self.has_clients() || self.has_smoke_test;
-        let after = (!is_measured).then(|| times.calm + margin..end);
-        let rests = [middle].into_iter().chain(after).filter(|rest| !rest.is_empty());
-        let rests = Vec::from_iter(
-            rests.map(|it| map([("from", time(it.start)), ("until", time(it.end))])),
-        );
-        if !rests.is_empty() {
-            set(tree, &["run", "rests"], list(rests));
+        if !is_measured && times.calm + margin < end {
+            let rest = case::period(&(times.calm + margin..end));
+            let written = follow(tree, &["run", "rests"]).map_or(&[][..], Node::items);
+            set(tree, &["run", "rests"], list([written, &[rest]].concat()));
         }
     }
 }
@@ -464,7 +477,8 @@ fn shared_tree(
         tree.set("resume", Some(scalar("seeded")));
     }
 
-    tree.set("run", Some(map([("for", scalar(""))])));
+    let rests = follow(&tree, &["run", "rests"]).map(|it| ("rests", it.clone()));
+    tree.set("run", Some(map([("for", scalar(""))].into_iter().chain(rests))));
 
     if metadata.runs_programs {
         // For programs, the model's config switches on random pauses of threads, which are faults too.

@@ -24,8 +24,8 @@ pub(crate) fn time_after_load(plan: &Plan) -> Duration {
     plan.end.since(plan.clients.until.min(plan.end))
 }
 
-/// Returns how long the load of Linux programs continues on each side of a rest. `gap` is the longest time between two
-/// requests of a client, so that a request that times out is followed by another one.
+/// Returns how long the load of Linux programs keeps its pace on each side of a rest or a slow period. `gap` is the longest time
+/// between two requests of a client, so that a request that times out is followed by another one.
 #[must_use]
 pub fn rest_margin(gap: Duration) -> Duration {
     gap.saturating_add(gap).max(Duration::from_secs(5))

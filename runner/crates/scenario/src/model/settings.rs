@@ -21,6 +21,8 @@ pub struct ScenarioSettings {
     pub names: NodeNames,
     /// The base environment, before any randomly generated faults or settings are added.
     pub plan: Plan,
+    /// The periods of `run.slow_load`, in which clients and repeated test commands slow down.
+    pub slow_load: Vec<Range<Time>>,
     /// The ranges from which each run's random faults and settings are chosen, if the scenario has a `swarm` section.
     pub swarm: Option<SwarmSettings>,
     /// The config values that vary by seed.

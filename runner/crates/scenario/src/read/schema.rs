@@ -518,7 +518,8 @@ pub(crate) struct RunSpec {
     pub(crate) until: OptionalField<OneOrMore<Spanned<String>>>,
     pub(crate) after_recovery: OptionalField<Duration>,
     pub(crate) load_limit: OptionalField<LoadLimitSpec>,
-    pub(crate) rests: OptionalField<Vec<Spanned<RestSpec>>>,
+    pub(crate) rests: OptionalField<Vec<Spanned<PeriodSpec>>>,
+    pub(crate) slow_load: OptionalField<Vec<Spanned<PeriodSpec>>>,
     pub(crate) seeds: OptionalField<SeedRange>,
     pub(crate) ending: OptionalField<EndingSpec>,
 }
@@ -532,10 +533,10 @@ pub(crate) struct LoadLimitSpec {
     pub(crate) back_off: OptionalField<Duration>,
 }
 
-/// An entry of `run.rests`: a period in which no client and no repeated test command begins a request.
+/// An entry of `run.rests` or `run.slow_load`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct RestSpec {
+pub(crate) struct PeriodSpec {
     pub(crate) from: OptionalField<Duration>,
     pub(crate) until: OptionalField<Duration>,
 }

@@ -1,6 +1,8 @@
 //! Writes a [`Case`] as a *standalone scenario*, which lists the faults and settings that a seed has drawn. It has the same
 //! seed, so all other random choices stay the same, and the run is reproduced exactly.
 
+use std::ops::Range;
+
 use sim_core::chance::DelayDistribution;
 use sim_core::internal::check::builtin;
 use sim_core::internal::engine::ProtocolMetadata;
@@ -34,7 +36,7 @@ pub fn standalone_scenario(
     let drawn = &scenario.draw(seed);
     let rules = &scenario.rules_of(drawn, metadata);
     // The drawn actions are among the generated requests.
-    let Case { plan, actions: _, skips_liveness, grace, origin: _ } = drawn;
+    let Case { plan, actions: _, slow_load, skips_liveness, grace, origin: _ } = drawn;
     let Plan {
         // `ScenarioBuilder::nodes` writes these.
         nodes: _,
@@ -106,7 +108,7 @@ pub fn standalone_scenario(
         builder.set("resume", Some(scalar("seeded")));
     }
     builder.schedule(decisions);
-    builder.run(*end, seed);
+    builder.run(*end, seed, slow_load);
     if let Some(timing) = timing.as_deref().filter(|_| has_swarm) {
         builder.timing(timing);
     }
@@ -238,7 +240,7 @@ impl ScenarioBuilder<'_> {
     }
 
     /// Limits the scenario to one seed, whose run is scheduled to stop at `end`.
-    fn run(&mut self, end: Time, seed: u64) {
+    fn run(&mut self, end: Time, seed: u64, slow_load: &[Range<Time>]) {
         let seeds = match seed.checked_add(1) {
             Some(next) => format!("{seed}..{next}"),
             None => format!("{}..{seed}", seed - 1),
@@ -250,6 +252,7 @@ impl ScenarioBuilder<'_> {
             ("after_recovery", written("after_recovery")),
             ("load_limit", written("load_limit")),
             ("rests", written("rests")),
+            ("slow_load", periods(slow_load)),
             ("seeds", Some(scalar(seeds))),
             ("ending", written("ending")),
         ];
@@ -260,10 +263,7 @@ impl ScenarioBuilder<'_> {
     /// Writes the rests and the end of the load that a seed has drawn.
     fn timing(&mut self, timing: &TimingPlan) {
         let run = self.tree.get_mut("run").expect("the section has just been written");
-        let time = |time: Time| scalar(time.since(Time::ZERO).to_string());
-        let rests = timing.rests.iter();
-        let rests = rests.map(|rest| map([("from", time(rest.start)), ("until", time(rest.end))]));
-        run.set("rests", (!timing.rests.is_empty()).then(|| list(rests.collect())));
+        run.set("rests", periods(&timing.rests));
         let limit = timing.load_limit.map(|limit| {
             map([
                 ("successes", scalar(limit.successes.to_string())),
@@ -442,4 +442,14 @@ fn accept_unreached_assertions(node: &mut Node) {
 /// Whether a key of `expect` applies to the sweep as a whole rather than to each run.
 fn is_counted(key: Option<&str>) -> bool {
     matches!(key, Some("sometimes" | "often" | "measured"))
+}
+
+/// Writes an entry of `run.rests` or `run.slow_load`.
+pub(crate) fn period(period: &Range<Time>) -> Node {
+    let time = |time: Time| scalar(time.since(Time::ZERO).to_string());
+    map([("from", time(period.start)), ("until", time(period.end))])
+}
+
+fn periods(periods: &[Range<Time>]) -> Option<Node> {
+    (!periods.is_empty()).then(|| list(periods.iter().map(period).collect()))
 }

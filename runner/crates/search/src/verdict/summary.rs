@@ -570,7 +570,7 @@ impl SweepSummary {
     pub(super) fn is_lower_bound(&self, found: &Estimate) -> bool {
         found.is_maximum
             && found.measure.name == sim_scenario::vocabulary::RECOVERY
-            && matches!(self.service.recovery, Some(Recovery::NotWithin(_)))
+            && matches!(self.service.recovery, Some(Recovery::Slow { .. } | Recovery::NotWithin(_)))
     }
 
     /// Returns whether enough seeds have run for a coverage point that no run reached to count as a failure.

@@ -181,7 +181,7 @@ pub(super) struct JsonFacts {
     requests: Option<ClassCounts>,
     longest_outage: Option<JsonOutage>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    recovery: Option<JsonRecovery>,
+    recovery: Option<Recovery>,
     #[serde(skip_serializing_if = "Option::is_none")]
     during_fault: Option<JsonDuringFault>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -215,12 +215,6 @@ struct JsonDuringFault {
 }
 
 #[derive(Serialize)]
-struct JsonRecovery {
-    length_ns: u64,
-    has_ended: bool,
-}
-
-#[derive(Serialize)]
 struct JsonNodes {
     runs: u64,
     seed: String,
@@ -243,11 +237,7 @@ impl JsonFacts {
                 start_ns: outage.start().as_nanos(),
                 length_ns: outage.length().as_nanos(),
             }),
-            recovery: service.and_then(|it| it.recovery).map(|recovery| {
-                let (Recovery::After(length) | Recovery::NotWithin(length)) = recovery;
-                let has_ended = matches!(recovery, Recovery::After(_));
-                JsonRecovery { length_ns: length.as_nanos(), has_ended }
-            }),
+            recovery: service.and_then(|it| it.recovery),
             during_fault: service.and_then(|it| it.during_fault).map(|counts| JsonDuringFault {
                 succeeded: counts.succeeded,
                 ended: counts.total(),

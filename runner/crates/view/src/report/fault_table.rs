@@ -165,6 +165,10 @@ impl RowView {
                     ShownTime::none()
                 }
                 Recovery::After(length) => ShownTime::new("", length),
+                Recovery::Slow { factor, length } => ShownTime {
+                    text: format!("{}x slower", grouped(factor)),
+                    length_ns: length.as_nanos(),
+                },
                 Recovery::NotWithin(length) => ShownTime::new(">", length),
             }),
         }
@@ -198,6 +202,8 @@ impl FaultTableView {
         );
         caption += match table.has_requests {
             true => " The counts are of the requests that ended during it.",
+            // A smoke test only shows itself by passing.
+            false if rows.first().is_none_or(|it| it.verdict.kind() != VerdictKind::Passed) => "",
             false => " To measure each outage and recovery, add a test command named `smoke`.",
         };
         if table.has_requests && rows.iter().any(|row| row.seeds > 1) {
@@ -304,7 +310,7 @@ pub fn csv(table: &FaultTable, rows: &[MatrixRow<'_>]) -> anyhow::Result<String>
             requests.and_then(|facts| Some(facts.outage?.0.length().as_nanos())),
             match recovery(row) {
                 Some(Recovery::After(length)) => Some(length.as_nanos()),
-                Some(Recovery::NotWithin(_)) | None => None,
+                Some(Recovery::Slow { .. } | Recovery::NotWithin(_)) | None => None,
             },
             during_fault.map(|counts| counts.succeeded),
             during_fault.map(ClassCounts::total),

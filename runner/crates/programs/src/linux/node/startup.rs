@@ -13,7 +13,6 @@ use sim_core::internal::check::fail_assertion;
 use sim_core::{Duration, NodeId, Time};
 use sim_linux::host_cpu_time;
 use sim_probe::machine::{FinalCheck, Idleness};
-use sim_probe::test_kind::TestKind;
 use sim_probe::test_load::MachineTraits;
 use sim_text::inputs;
 
@@ -98,7 +97,8 @@ impl Startup<'_> {
         if !self.run_for(start_limit(&self.plans[0]), |it| StartOrder::are_ready(&it.hosts))? {
             return Err(self.plans[0].failed_service(&self.order.obstacle(&self.hosts)));
         }
-        self.request_final_check();
+        let smoke_interval = shared().smoke.interval();
+        self.request_final_check(smoke_interval);
         // Entrypoints rarely sync what they install, because a real power cut does not come within seconds of that.
         (0..self.hosts.len()).try_for_each(|node| self.step(node, HostInput::SyncAll))?;
         if let Some(test) = first {
@@ -130,17 +130,15 @@ impl Startup<'_> {
     }
 
     /// Tells the run what its ending has to do. Call this when the servers have become ready.
-    fn request_final_check(&self) {
+    fn request_final_check(&self, smoke_interval: Option<Duration>) {
         let timeout =
             self.plans.iter().map(|plan| plan.final_test_timeout).max().unwrap_or_default();
         // The drivers get one timeout, and the final command another.
         let limit = timeout + timeout + FINAL_CHECK_MARGIN;
-        let tests = self.plans.iter().flat_map(|plan| &plan.tests);
-        let smoke_tests = tests.filter(|test| test.kind == TestKind::Smoke).count();
         let first_start = self.network.now.since(Time::ZERO);
         for host in &self.hosts {
             let mut report = host.link.report();
-            report.final_check = Some(FinalCheck { limit, smoke_tests, first_start });
+            report.final_check = Some(FinalCheck { limit, smoke_interval, first_start });
             report.idleness = host.plan.cluster.has_test_commands.then_some(Idleness::NoTestEnded);
             report.traits = self.traits_of(&host.plan);
             report.is_unused = host.plan.service.is_some() && host.plan.tests.is_empty();

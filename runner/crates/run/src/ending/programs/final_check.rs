@@ -29,14 +29,14 @@ impl Ending<'_> {
         }
         let smoke_limit = self.rule.limit;
         self.machines.order(|it| (it.stage, it.smoke_limit) = (Stage::FinalCheck, smoke_limit));
-        // The pause before the last run of a smoke test, and that run itself, can reach beyond its limit.
-        let per_test = smoke_limit.saturating_add(smoke_limit).saturating_add(check.limit);
-        let deadline = (0..check.smoke_tests)
-            .fold(self.prober.run.now().saturating_add(check.limit), |it, _| {
-                it.saturating_add(per_test)
-            });
+        // The machines decide how often a smoke test runs, so each run gets time for itself and the pause after it.
+        let per_run =
+            check.smoke_interval.map(|it| it.max(smoke_limit).saturating_add(check.limit));
+        let (start, wait) =
+            (self.prober.run.now(), check.limit.saturating_add(per_run.unwrap_or_default()));
+        let latest_run = || Some(self.machines.load()?.smoke_runs.last()?.started);
         while !self.machines.reports().any(|(_, it)| it.is_final_check_over)
-            && self.prober.run.now() < deadline
+            && self.prober.run.now() < start.max(latest_run().unwrap_or(start)).saturating_add(wait)
         {
             self.prober.pause(POLL_INTERVAL)?;
         }

@@ -312,7 +312,7 @@ impl Drawing<'_> {
         run.grace = run.grace.saturating_add(length);
         let margin = rest_margin(run.plan.clients.timeout);
         if is_long && length > margin + margin {
-            run.timing_mut().rests.push(period.start + margin..period.end - margin);
+            run.slow_load.push(period.start + margin..period.end - margin);
         }
         period
     }

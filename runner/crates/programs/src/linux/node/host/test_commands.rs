@@ -124,7 +124,7 @@ impl Host {
         while let Some((at, test)) = self.tests.next.take_if(|(at, _)| *at <= now) {
             let at = at - self.head_start;
             self.report_test(&test, Some(at));
-            if self.tests.shared().may_start(test.kind) && !self.link.load().rests_at(at) {
+            if self.tests.shared().may_start(test.kind) && self.link.load().admit(at) {
                 self.start_test(test)?;
             }
             self.plan_next_test(at + Duration::from_nanos(1));

@@ -1,15 +1,18 @@
 //! Runs a machine's smoke tests, and reports each run as a request.
 
+use sim_core::internal::report::{Warning, WarningKind, warn};
 use sim_core::report::ReasonKind;
 use sim_core::{Duration, Time};
 use sim_probe::assertions::AssertionOutcome;
 use sim_probe::machine::{POLL_INTERVAL, Stage};
 use sim_probe::test_kind::TestKind;
-use sim_probe::test_load::{SmokeOutcome, SmokeRun};
+use sim_probe::test_load::SmokeOutcome;
 
 use super::{ConfigError, Host, RunningTest, assertion_of, failure_name};
 use crate::linux::node::smoke_tests::Consequence;
 use crate::linux::node::test_schedule::Test;
+
+const UNIQUE_NAMES: &str = "let each run use unique names";
 
 /// How a run ended, in the words of a failure.
 #[derive(Default)]
@@ -33,6 +36,7 @@ impl Host {
     /// Ends a run that is overdue, and starts one that is due.
     pub(super) fn advance_smoke_tests(&mut self, now: Time) -> Result<(), ConfigError> {
         self.tests.next_smoke_step = None;
+        self.show_faults_to_smoke_tests();
         let orders = self.link.orders();
         if orders.stage == Stage::FinalCheck {
             self.tests.shared().smoke.begin_final_check(orders.smoke_limit);
@@ -46,7 +50,9 @@ impl Host {
         let next = match (smoke.current(self.plan.node()).cloned(), smoke.started()) {
             // After the start-up, the machine polls anyway.
             (None, _) => self.is_starting_up.then(|| now + POLL_INTERVAL),
-            (Some(_), Some(started)) => Some(started + self.plan.test_timeout),
+            (Some(_), Some(started)) => {
+                Some((started + self.plan.test_timeout).min(smoke.cutoff().unwrap_or(Time::MAX)))
+            }
             (Some(test), None) => match smoke.due(orders.stage) {
                 Some(due) if due <= now && !self.is_resting(now) => {
                     smoke.on_start(now, orders.stage);
@@ -61,6 +67,10 @@ impl Host {
         Ok(())
     }
 
+    fn show_faults_to_smoke_tests(&self) {
+        self.tests.shared().smoke.observe(self.now, self.link.faults(), self.link.orders().stage);
+    }
+
     fn is_resting(&self, now: Time) -> bool {
         !self.is_starting_up
             && self.link.orders().stage == Stage::Scheduled
@@ -73,7 +83,7 @@ impl Host {
 
     fn start_smoke_test(&mut self, now: Time, test: Test) -> Result<(), ConfigError> {
         if !self.is_starting_up {
-            let run = SmokeRun { started: self.scenario_time(now), end: None };
+            let run = self.tests.shared().smoke.record(self.scenario_time(now));
             self.link.load().smoke_runs.push(run);
         }
         self.tests.next_smoke_step = Some(now + self.plan.test_timeout);
@@ -84,6 +94,7 @@ impl Host {
     fn end_overdue_smoke_test(&mut self, now: Time) -> Result<(), ConfigError> {
         let shared = self.tests.shared();
         let current = shared.smoke.current(self.plan.node()).cloned().zip(shared.smoke.started());
+        let is_cut_off = shared.smoke.cutoff().is_some_and(|cutoff| cutoff <= now);
         drop(shared);
         let Some((test, started)) = current else { return Ok(()) };
         let mut running = self.tests.running.iter();
@@ -94,10 +105,13 @@ impl Host {
             return self.on_smoke_end(&test, SmokeOutcome::Killed, &evidence);
         };
         let (job, limit) = (running.job, self.plan.test_timeout);
-        if now < started + limit {
+        let end = if is_cut_off {
+            "it still hung after the fault had ended".into()
+        } else if now >= started + limit {
+            format!("it did not end within {limit} (`config.test_timeout`)")
+        } else {
             return Ok(());
-        }
-        let end = format!("it did not end within {limit} (`config.test_timeout`)");
+        };
         let evidence = SmokeEvidence::new(running, &end, &self.guest.stacks(job));
         self.tests.running.remove(&channel);
         self.note_connections(&test, job);
@@ -113,9 +127,13 @@ impl Host {
         evidence: &SmokeEvidence,
     ) -> Result<(), ConfigError> {
         self.record_smoke_run(outcome);
+        self.show_faults_to_smoke_tests();
         let consequence = self.tests.shared().smoke.on_end(self.now, outcome);
         if outcome == SmokeOutcome::Passed {
             self.tally_test(test, AssertionOutcome::Held);
+        } else if !self.is_starting_up && self.link.load().is_first_row && !self.is_known_test(test)
+        {
+            return Err(self.worn_out(test, evidence));
         }
         match consequence {
             Consequence::Satisfied if !self.is_starting_up => {
@@ -126,6 +144,17 @@ impl Host {
             Consequence::Broken(limit) => return self.fail_smoke_test(test, limit, evidence),
         }
         Ok(())
+    }
+
+    /// Such a failure could come in any row of the table, where it would seem to be due to the fault.
+    fn worn_out(&self, test: &Test, SmokeEvidence { text, .. }: &SmokeEvidence) -> ConfigError {
+        let what = format!(
+            "{} began to fail after {} passes, although there was no fault: {text}\nif it exceeds a rate limit, raise \
+             `config.test_interval`; if it uses something up, let each run clean up",
+            test.name,
+            self.tests.shared().smoke.passes()
+        );
+        self.plan.error("tests", what, "").with_kind(ReasonKind::Undecided)
     }
 
     fn record_smoke_run(&self, outcome: SmokeOutcome) {
@@ -149,7 +178,7 @@ impl Host {
         if self.tests.shared().smoke.may_have_left_data {
             let what = format!(
                 "{name} was killed, and never passed again: {text}\nit probably fails on data that an unfinished run \
-                 has left behind; let each run use unique names"
+                 has left behind; {UNIQUE_NAMES}"
             );
             return Err(self.plan.error("tests", what, "").with_kind(ReasonKind::Undecided));
         }
@@ -161,9 +190,20 @@ impl Host {
             }
             return Ok(());
         }
-        let what = match self.is_starting_up {
-            true => format!("{name} must pass twice before any fault, but failed for {limit}"),
-            false => format!("{name} still failed {limit} after all faults (`run.ending.limit`)"),
+        let shared = self.tests.shared();
+        let (has_relapsed, was_cut_off) = (shared.smoke.has_relapsed(), shared.smoke.was_cut_off());
+        drop(shared);
+        if was_cut_off {
+            let text = format!(
+                "a run of {name} that hung was killed; if the later ones fail on data that it left behind, {UNIQUE_NAMES}"
+            );
+            warn(Warning::new("hung smoke test", text).with_kind(WarningKind::ViolationContext));
+        }
+        let what = if self.is_starting_up {
+            format!("{name} must pass twice before any fault, but failed for {limit}")
+        } else {
+            let relapse = if has_relapsed { ", although it had passed in between" } else { "" };
+            format!("{name} still failed {limit} after all faults (`run.ending.limit`){relapse}")
         };
         self.fail_test(test, failure_name(name, last_line), format!("{what}: {text}"))
     }
