@@ -35,6 +35,8 @@ const PLACEHOLDERS: [(MachineId, &str); 4] = [
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NodeNames {
     nodes: Vec<String>,
+    /// The indices of `nodes`, sorted by name. The faults of a large cluster can list names by the hundred thousand.
+    by_name: Vec<usize>,
     /// The nodes whose ID, such as `n1`, also appears as a data value in the scenario's requests. These IDs are not
     /// replaced with names in plain text.
     in_data: Vec<NodeId>,
@@ -49,8 +51,8 @@ impl NodeNames {
 
     /// Creates a list from the names given in a scenario.
     #[must_use]
-    pub const fn new(nodes: Vec<String>) -> Self {
-        Self { nodes, in_data: Vec::new() }
+    pub fn new(nodes: Vec<String>) -> Self {
+        Self { by_name: sorted_indices(&nodes), nodes, in_data: Vec::new() }
     }
 
     /// Appends default names until at least `nodes` nodes have a name. This is needed when a randomly chosen cluster
@@ -61,6 +63,9 @@ impl NodeNames {
             let letter = char::from_u32(u32::from('A') + index).filter(char::is_ascii_uppercase);
             let letter = letter.map(String::from).filter(|letter| !self.nodes.contains(letter));
             self.nodes.push(letter.unwrap_or_else(|| numbered(index)));
+        }
+        if self.by_name.len() < self.nodes.len() {
+            self.by_name = sorted_indices(&self.nodes);
         }
         self
     }
@@ -119,7 +124,9 @@ impl NodeNames {
             self.nodes.get(25..=26).filter(|names| names[0] == "Z" && names[1] == "n26")?;
             (0..26).find(|number| format!("n{number}") == name)
         };
-        let position = self.nodes.iter().position(|known| known == name).or_else(by_number)?;
+        let first = self.by_name.partition_point(|index| *self.nodes[*index] < *name);
+        let position = self.by_name.get(first).copied().filter(|index| self.nodes[*index] == name);
+        let position = position.or_else(by_number)?;
         u32::try_from(position).ok().map(NodeId)
     }
 
@@ -181,6 +188,13 @@ impl NodeNames {
     }
 }
 
+/// Sorts the indices of `names` by name. Equal names keep their order.
+fn sorted_indices(names: &[String]) -> Vec<usize> {
+    let mut indices: Vec<usize> = (0..names.len()).collect();
+    indices.sort_by_key(|index| &names[*index]);
+    indices
+}
+
 /// Finds the words in `text` that look like node IDs, with their byte ranges.
 fn node_ids(text: &str) -> impl Iterator<Item = (Range<usize>, NodeId)> {
     let is_word = |letter: char| letter.is_alphanumeric() || letter == '_';
@@ -209,6 +223,15 @@ mod tests {
         assert_eq!(names.node(NodeId(26)), "n26");
         assert_eq!(names.node(NodeId(99)), "n99", "nodes without a name are numbered");
         assert_eq!(names.find("C"), Some(NodeId(2)));
+    }
+
+    #[test]
+    fn every_name_is_found_and_a_repeated_one_is_its_first_node() {
+        let names = NodeNames::new(["z", "m", "z"].map(String::from).into()).continued(500);
+        for node in (0..500).filter(|node| *node != 2).map(NodeId) {
+            assert_eq!(names.find(&names.node(node)), Some(node));
+        }
+        assert_eq!(["", "n500", "zz"].map(|name| names.find(name)), [None; 3]);
     }
 
     #[test]

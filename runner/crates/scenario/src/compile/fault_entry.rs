@@ -1,6 +1,6 @@
 //! Converts an entry of a scenario's `faults` list into faults for the simulation engine.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::chance::DelayDistribution;
 use sim_core::internal::adversary::{ByzantineAttack, ByzantineBehaviour};
@@ -239,11 +239,11 @@ impl FaultEntryCompiler<'_, '_> {
             diagnostics.error(&word.span, what, help);
             return None;
         }
-        let mut groups: Vec<Vec<Endpoint>> = Vec::new();
+        let (mut groups, mut listed) = (Vec::new(), BTreeSet::new());
         for side in sides {
             let group = topology.endpoints(diagnostics, &side);
             for end in &group {
-                if groups.iter().flatten().any(|known| known == end) {
+                if !listed.insert(*end) {
                     let what = format!(
                         "`{}` cannot be on more than one side of the partition",
                         topology.name(*end)

@@ -307,7 +307,7 @@ impl Topology {
         list: &NodeList,
         reject_client: impl Fn(&str) -> Option<SuggestedFix>,
     ) -> Vec<Endpoint> {
-        let mut all = Vec::new();
+        let (mut all, mut listed) = (Vec::new(), BTreeSet::new());
         for item in &list.0 {
             let Some(CommaSeparatedNames(text)) = &item.value else { continue };
             for word in diagnostics.word(&item.span, text).split(",") {
@@ -317,7 +317,7 @@ impl Topology {
                     {
                         let what = format!("`{}` is a client, not a node", word.text);
                         diagnostics.error(&word.span, what, help);
-                    } else if all.contains(&end) {
+                    } else if !listed.insert(end) {
                         let what = format!("`{}` is listed twice", self.name(end));
                         diagnostics.error(&word.span, what, cut());
                     } else {
@@ -373,10 +373,10 @@ impl Topology {
         diagnostics: &mut Diagnostics<'_>,
         list: &SpannedStr<'_>,
     ) -> Vec<Endpoint> {
-        let mut all = Vec::new();
+        let (mut all, mut listed) = (Vec::new(), BTreeSet::new());
         for word in list.split(",") {
             for end in self.ends(diagnostics, &word).unwrap_or_default() {
-                if all.contains(&end) {
+                if !listed.insert(end) {
                     let what = format!("`{}` is listed twice", self.name(end));
                     diagnostics.error(&word.span, what, cut());
                 } else {
@@ -417,7 +417,8 @@ impl Topology {
         }
         let (from, to) = (self.endpoints(diagnostics, from), self.endpoints(diagnostics, to));
         let is_group = allows_group && from.iter().any(|one| to.iter().any(|other| one != other));
-        if let Some(both) = from.iter().find(|end| to.contains(end) && !is_group) {
+        let receivers = BTreeSet::from_iter(&to);
+        if let Some(both) = from.iter().find(|end| receivers.contains(end) && !is_group) {
             let what = format!("`{}` appears at both ends of the link", self.name(*both));
             return diagnostics.reject(&word.span, what, "a link must connect two different nodes");
         }
