@@ -17,9 +17,9 @@ use sim_run::catalogue::Catalogue;
 use sim_run::files::file_parts::{BuildInfo, ScenarioIdentity};
 use sim_run::report::RunReport;
 use sim_scenario::{ScenarioSource, migrate, seeds};
-use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_text::words::hex;
+use sim_text::{inputs, outputs};
 
 use crate::verdict::summary::shard::{PerRunData, ShardSummary};
 
@@ -206,8 +206,7 @@ impl SweepParameters {
 
 /// Returns a hash of the current executable, or an empty string if the executable cannot be read.
 pub fn program() -> String {
-    let file = std::env::current_exe().and_then(fs::read);
-    file.map_or_else(|_| String::new(), |file| hex(content(&file)))
+    std::env::current_exe().and_then(|path| inputs::hash(&path)).unwrap_or_default()
 }
 
 /// The JSON header on the first line of a shard file. It is followed by per-run data, which [`ShardReader`] reads.
