@@ -81,6 +81,7 @@ pub(crate) fn explain(
         seed: run.seed,
         property: run.property,
         outcome: run.outcome.clone(),
+        has_failure_rate: args.all || args.format == OutputFormat::Json || args.html.is_some(),
         jobs: threads(args.jobs),
         time: deadline.left(),
         evidence_time: essential.left(),

@@ -207,6 +207,8 @@ impl TestSession<'_> {
             seed: run.seed,
             property: run.property,
             outcome: run.outcome.clone(),
+            // The timeline draws it.
+            has_failure_rate: true,
             jobs: self.variables.jobs,
             time: deadline.share(EXPLAIN_SHARE).left().min(for_searches),
             evidence_time: deadline.with_overtime().share(EXPLAIN_SHARE).left(),
