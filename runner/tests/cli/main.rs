@@ -17,6 +17,7 @@ mod compose_projects;
 mod compose_secrets;
 mod connections;
 mod containers;
+mod costs;
 mod defaults;
 mod ending;
 mod ending_scenarios;

@@ -4,13 +4,13 @@ use sim_core::internal::check::consistency::Anomaly;
 use sim_histories::{CheckSettings, ConsistencyGuarantee, ShouldContinue, Verdict};
 use sim_view::check_report::CheckedHistory;
 
-/// The number of search steps that a weaker model of registers gets for each operation. Tests of registers usually
-/// repeat a few values, which makes this search exponential even for a short history. Tests of transactions write unique
-/// values, so there the time limit is enough.
-const STEPS_PER_OPERATION: u64 = 256;
-
-/// Short histories get at least an equal share of this many steps, which together take a fraction of a second.
+/// The search steps for a weaker model, which take a fraction of a second. The histories of a command share them
+/// equally. The limit does not grow with a history, because nobody has asked for this search.
 const STEPS_PER_COMMAND: u64 = 1 << 21;
+
+/// The longest history that is searched. Preparing a search takes longer than checking linearizability, and the checker
+/// does not count that work as steps.
+const MAX_OPERATIONS: u64 = 50_000;
 
 /// Adds the strongest common model that holds to the report of a violation. With `--anomalies`, checks every model
 /// without a limit on the steps. `files` is the number of histories that the command checks.
@@ -24,12 +24,15 @@ pub(super) fn search(
     let Verdict::Violated(found) = verdict else { return };
     let mut other = settings.clone();
     (other.lists_anomalies, other.lists_order) = (false, false);
-    if !settings.lists_anomalies && !settings.model.has_transactions() {
-        other.budget = (STEPS_PER_OPERATION * history.operations() as u64)
-            .max(STEPS_PER_COMMAND / files as u64);
+    if !settings.lists_anomalies {
+        other.budget = STEPS_PER_COMMAND / files as u64;
     }
+    let is_too_long = !settings.lists_anomalies && history.operations() as u64 > MAX_OPERATIONS;
     // Returns `None` if the guarantee does not apply to the history.
-    let mut check = |guarantee| {
+    let mut check = |guarantee: ConsistencyGuarantee| {
+        if is_too_long {
+            return guarantee.applies_to(settings.model).then_some(Verdict::Exhausted);
+        }
         other.guarantee = guarantee;
         history.check(&other, should_continue).ok().map(|checked| checked.verdict)
     };
