@@ -4,6 +4,7 @@
 
 mod buffers;
 mod diff;
+mod fields;
 mod history;
 mod outline;
 
@@ -14,6 +15,7 @@ use sim_text::words::clipped;
 
 pub(crate) use self::buffers::with_short_buffers;
 pub use self::diff::{Edit, StateChange, changes, differing_leaves, field_of};
+pub(crate) use self::fields::{Replaced, SplitState};
 pub use self::history::StateHistory;
 pub use self::outline::outline;
 
@@ -39,28 +41,35 @@ impl StateTransition {
 
 /// Flattens a formatted state into (path, value) pairs. Long values are split recursively, so that appending to a large
 /// log only adds one pair.
-pub(crate) fn parts(printed: &str) -> Vec<(String, String)> {
+fn parts(printed: &str) -> Vec<(String, String)> {
     let mut parts = Vec::new();
     add_parts("", &DebugTree::parse(printed), &mut parts);
     parts
 }
 
-/// Collapses a pretty-printed value onto one line, in the same way as [`parts`].
+/// Collapses a pretty-printed value onto one line, in the same way as `parts`.
 pub(crate) fn on_one_line(printed: &str) -> String {
     clipped(&DebugTree::parse(printed).short_with_name(), MAX_VALUE_LENGTH)
 }
 
 /// Adds a (path, value) pair for each field, recursing into fields that are too long.
 fn add_parts(path: &str, value: &DebugTree<'_>, parts: &mut Vec<(String, String)>) {
-    if value.children.is_empty() {
-        return parts.push((path.into(), clipped(&value.short(), MAX_VALUE_LENGTH)));
-    }
-    if let Some(short) = value.short_within(SPLIT_ABOVE).filter(|_| !path.is_empty()) {
-        return parts.push((path.into(), clipped(&short, MAX_VALUE_LENGTH)));
+    if let Some(text) = unsplit(path, value) {
+        return parts.push((path.into(), text));
     }
     for (number, item) in value.children.iter().enumerate() {
         add_parts(&child_path(path, item, number), item, parts);
     }
+}
+
+/// Formats a value on one line, unless it is to be split into its fields.
+fn unsplit(path: &str, value: &DebugTree<'_>) -> Option<String> {
+    let short = match path {
+        _ if value.children.is_empty() => value.short(),
+        "" => return None,
+        _ => value.short_within(SPLIT_ABOVE)?,
+    };
+    Some(clipped(&short, MAX_VALUE_LENGTH))
 }
 
 fn child_path(path: &str, item: &DebugTree<'_>, number: usize) -> String {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_text::words::many;
 
-use crate::trace::state;
+use crate::trace::state::{self, Replaced, SplitState};
 
 /// The number of new values that a step records for one field, such as a log, and for the whole state.
 const MAX_PER_FIELD: usize = 256;
@@ -32,8 +32,10 @@ pub struct StateFieldChange {
 /// Remembers the last state of one process, in order to report which fields each step changes.
 #[derive(Default)]
 pub(super) struct StateTracker {
-    printed: String,
+    split: SplitState,
     parts: BTreeMap<Rc<str>, TrackedValue>,
+    /// Whether several parts have the same path, as with a handwritten `Debug` that repeats a label.
+    has_repeated_path: bool,
     /// The number of values that the changes so far do not show.
     missing: usize,
     recorded_at: Time,
@@ -44,6 +46,12 @@ pub(super) struct StateTracker {
 struct TrackedValue {
     text: Rc<str>,
     shown: Shown,
+}
+
+impl TrackedValue {
+    fn is_missing(&self) -> bool {
+        self.shown != Shown::Value
+    }
 }
 
 /// What the changes so far say about a path.
@@ -77,23 +85,30 @@ impl StateTracker {
     }
 
     fn changes_to(&mut self, printed: String) -> Vec<StateFieldChange> {
-        if printed == self.printed {
-            return Vec::new();
-        }
-        let now = state::parts(&printed);
-        self.printed = printed;
-        let (mut step, mut parts, mut missing) = (StepChanges::default(), BTreeMap::new(), 0);
-        for (path, text) in now {
-            let (path, value) = match self.parts.remove_entry(path.as_str()) {
-                Some((path, was)) if *was.text == text => (path, was),
-                Some((path, was)) => step.add(path, text.into(), was.shown),
-                None => step.add(path.into(), text.into(), Shown::Nothing),
+        let Some(Replaced { old, mut new }) = self.split.update(printed) else { return Vec::new() };
+        let mut old: BTreeMap<_, _> =
+            old.iter().filter_map(|path| self.parts.remove_entry(path)).collect();
+        // The value of a repeated path depends on all parts that have it, including those that have not changed.
+        let mut missing = if std::mem::take(&mut self.has_repeated_path)
+            || new.iter().any(|(path, _)| self.parts.contains_key(path))
+        {
+            old.append(&mut self.parts);
+            new = self.split.parts();
+            0
+        } else {
+            self.missing - old.values().filter(|was| was.is_missing()).count()
+        };
+        let mut step = StepChanges::default();
+        for (path, text) in new {
+            let (path, value) = match old.remove_entry(&path) {
+                Some((path, was)) if was.text == text => (path, was),
+                Some((path, was)) => step.add(path, text, was.shown),
+                None => step.add(path, text, Shown::Nothing),
             };
-            missing += usize::from(value.shown != Shown::Value);
-            parts.insert(path, value);
+            missing += usize::from(value.is_missing());
+            self.has_repeated_path |= self.parts.insert(path, value).is_some();
         }
-        let gone = std::mem::replace(&mut self.parts, parts).into_iter();
-        let gone = gone.filter(|(_, was)| was.shown != Shown::Nothing);
+        let gone = old.into_iter().filter(|(_, was)| was.shown != Shown::Nothing);
         step.changed.extend(gone.map(|(path, _)| StateFieldChange { path, is: None }));
         if std::mem::replace(&mut self.missing, missing) != missing {
             let is = (missing > 0).then(|| many(missing as u64, "value").into());
@@ -152,5 +167,17 @@ mod tests {
         let expected = ["[0][900] (not recorded)", "[1] 1", "(not recorded) 744 values"];
         assert_eq!(step(&[1; 1_000])[MAX_PER_FIELD..], expected);
         assert_eq!(step(&[1; MAX_PER_FIELD]), ["[0][900] gone", "(not recorded) gone"]);
+    }
+
+    #[test]
+    fn a_repeated_path_has_its_last_value() {
+        let (mut tracker, mut shown) = (StateTracker::default(), BTreeMap::new());
+        for (printed, last) in
+            [("b: 0\na: 1", "1"), ("a: 2\na: 1", "1"), ("a: 3\na: 1", "1"), ("a: 3\nb: 1", "3")]
+        {
+            let changed = tracker.becomes(printed.into(), Time::ZERO);
+            shown.extend(changed.into_iter().map(|change| (change.path, change.is)));
+            assert_eq!(shown["a"].as_deref(), Some(last), "{printed}");
+        }
     }
 }
