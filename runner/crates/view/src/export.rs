@@ -77,6 +77,11 @@ impl ExportFormat {
     pub const fn has_events(self) -> bool {
         matches!(self, Self::Mermaid | Self::Perfetto | Self::Shiviz | Self::Events)
     }
+
+    /// Whether the format shows effects other than messages and role changes.
+    pub const fn has_local_effects(self) -> bool {
+        matches!(self, Self::Perfetto | Self::Events)
+    }
 }
 
 /// An export that is ready to be written. Event traces are streamed instead of being built in memory, because they can

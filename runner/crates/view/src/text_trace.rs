@@ -1,7 +1,8 @@
 //! Renders the text trace that `sim replay` prints.
 //!
 //! The output consists of a header, a selection of events with their effects, and the verdict. It is written after the
-//! run has finished, because the selection depends on how the run ended.
+//! run has finished, because the selection depends on how the run ended. A summary is selected from the outlines of
+//! the events, so a long run only keeps the text of a few. If the summary needs others, the run is repeated.
 
 mod header;
 mod labels;
@@ -25,11 +26,14 @@ use sim_run::seed::options::{Run, RunOptions};
 use sim_run::trace::line::LineStyle;
 use sim_run::trace::named_environment::EnvironmentWithNames;
 use sim_run::trace::text_trace_options::{StateFilter, TextTraceOptions};
-use sim_run::trace::trace_buffer::TraceBuffer;
+use sim_run::trace::trace_buffer::{
+    EventLines, EventOutline, NotableEvents, TextCapture, TraceBuffer,
+};
 use sim_search::verdict::single_run;
 
 pub(crate) use header::{TraceHeader, build_header};
 use layout::{ColumnLayout, TracePrinter};
+use select::EventSelection;
 use summary::Summary;
 
 /// Checks that the nodes, clients and event kinds in `options` exist.
@@ -57,8 +61,40 @@ pub fn write(
     options: &TextTraceOptions,
     out: &mut dyn io::Write,
 ) -> io::Result<RunReport> {
+    // Programs are slow to repeat.
+    let notable = (is_abridged(options) && !scenario.metadata.runs_programs)
+        .then(|| NotableEvents::new(scenario.scripted_clients(), options.plot));
+    let mut capture = TextCapture { options, notable };
+    let mut is_repeated = false;
+    loop {
+        let needed = match try_to_write(scenario, seed, recording, capture.clone(), out)? {
+            Ok(outcome) => return Ok(outcome),
+            Err(needed) => needed,
+        };
+        // Only code that is not deterministic needs other events the second time, and then all of them are kept.
+        capture.notable = capture.notable.filter(|_| !is_repeated).map(|it| it.and(needed));
+        is_repeated = true;
+    }
+}
+
+/// Whether the trace is a summary or a plot, whose events can be selected without their text.
+fn is_abridged(options: &TextTraceOptions) -> bool {
+    let is_filtered = !options.nodes.is_empty() || !options.kinds.is_empty();
+    (options.is_default() || options.plot && !is_filtered) && options.states == StateFilter::None
+}
+
+/// Runs the seed once. Either writes its trace, or returns the positions of the blocks that this needs if any of them
+/// has lost its text.
+fn try_to_write(
+    scenario: &RunnableScenario,
+    seed: u64,
+    recording: Option<&Recording>,
+    capture: TextCapture<'_>,
+    out: &mut dyn io::Write,
+) -> io::Result<Result<RunReport, Vec<usize>>> {
+    let options = capture.options;
     let Run { report, captured: (trace_buffer, environment) } =
-        scenario.run(seed, RunOptions::capturing(options).replaying(recording));
+        scenario.run(seed, RunOptions::capturing(capture).replaying(recording));
     let offending = report.offending_requests().iter().copied().collect();
     let outcome = single_run::on_its_own(scenario, report);
     let (settings, constants) =
@@ -84,8 +120,37 @@ pub fn write(
         scripted: scenario.scripted_clients(),
         offending,
     };
-    text_trace.render(&outcome, out)?;
-    Ok(outcome)
+    let selected = text_trace.select(&outcome);
+    let needed = selected.needed();
+    if needed.iter().any(|index| trace_buffer.blocks[*index].text.is_none()) {
+        return Ok(Err(needed.into_iter().map(|index| trace_buffer.position(index)).collect()));
+    }
+    text_trace.render(&selected, &outcome, out)?;
+    Ok(Ok(outcome))
+}
+
+/// Returns the lines of a block that a filter reads, or that a selection [needs](Selected::needed).
+fn text_of(block: &EventOutline) -> &EventLines {
+    block
+        .text
+        .as_ref()
+        .expect("a trace is only written from a run that kept the text that it needs")
+}
+
+/// The events that a trace shows.
+enum Selected<'a> {
+    Summary(Summary<'a>),
+    Events(EventSelection),
+}
+
+impl Selected<'_> {
+    /// Returns the indices of the blocks that must have their text.
+    fn needed(&self) -> Vec<usize> {
+        match self {
+            Self::Summary(summary) => summary.needed().collect(),
+            Self::Events(events) => events.needed().collect(),
+        }
+    }
 }
 
 /// Everything needed to render the text trace of a run.
@@ -108,8 +173,23 @@ pub(crate) struct TextTrace<'a> {
 }
 
 impl TextTrace<'_> {
+    fn select(&self, report: &RunReport) -> Selected<'_> {
+        // A state is printed as its changes, so `--state` needs consecutive steps.
+        if self.options.is_default() && self.options.states == StateFilter::None {
+            return Selected::Summary(Summary::of(self, report));
+        }
+        let violation = report.violation();
+        let has_passed_ending = violation.is_none() && !report.ending.has_failed;
+        Selected::Events(select::selection(self, violation.as_ref(), has_passed_ending))
+    }
+
     /// Writes the header, the selected events and the verdict.
-    pub(crate) fn render(&self, report: &RunReport, out: &mut dyn io::Write) -> io::Result<()> {
+    fn render(
+        &self,
+        selected: &Selected<'_>,
+        report: &RunReport,
+        out: &mut dyn io::Write,
+    ) -> io::Result<()> {
         let printer = TracePrinter {
             color: self.options.color,
             width: self.options.width.max(40),
@@ -130,7 +210,7 @@ impl TextTrace<'_> {
         for line in opening {
             printer.paragraph(out, &line, LineStyle::Plain)?;
         }
-        let columns = ColumnLayout::of(&self.trace_buffer.blocks, self.environment, printer.width);
+        let columns = ColumnLayout::of(self.trace_buffer, self.environment, printer.width);
         printer.legend(out, &columns)?;
         if self.trace_buffer.forgotten > 0 {
             let gone = format!(
@@ -139,13 +219,9 @@ impl TextTrace<'_> {
             );
             printer.paragraph(out, &gone, LineStyle::Dim)?;
         }
-        // A state is printed as its changes, so `--state` needs consecutive steps.
-        if self.options.is_default() && self.options.states == StateFilter::None {
-            Summary::of(self, report).write(&printer, &columns, out)?;
-        } else {
-            let has_passed_ending = violation.is_none() && !report.ending.has_failed;
-            select::selection(self, violation.as_ref(), has_passed_ending)
-                .write(self, &printer, &columns, out)?;
+        match selected {
+            Selected::Summary(summary) => summary.write(&printer, &columns, out)?,
+            Selected::Events(events) => events.write(self, &printer, &columns, out)?,
         }
         verdict::write(self, report, &printer, out)
     }

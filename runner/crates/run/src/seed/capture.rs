@@ -5,7 +5,7 @@
 //! | `()` | nothing |
 //! | [`TraceCaptureOptions`] | a structured trace |
 //! | [`Details`] | that trace, with source locations and complete states |
-//! | [`&TextTraceOptions`](TextTraceOptions) | the lines of a text trace |
+//! | [`TextCapture`] | the lines of a text trace |
 //! | [`History`] | the clients' operations |
 //! | [`JsonLog`] | the log that a real implementation would have written |
 //! | [`Replayable`] | a recording, for a saved failure |
@@ -23,12 +23,12 @@ use crate::seed::options::{PendingRun, Run};
 use crate::seed::replay::Recorders;
 use crate::trace::json_log::JsonLogRecorder;
 use crate::trace::named_environment::EnvironmentWithNames;
+use crate::trace::run_trace::source_locations::SourceLocationRecorder;
 use crate::trace::run_trace::{
     EffectSourceLocations, RunTrace, StateAllowance, TraceCaptureOptions, TraceRecorder,
 };
 use crate::trace::state::StateHistory;
-use crate::trace::text_trace_options::TextTraceOptions;
-use crate::trace::trace_buffer::TraceBuffer;
+use crate::trace::trace_buffer::{TextCapture, TraceBuffer};
 
 /// Something to capture in a run.
 pub trait Capture {
@@ -98,6 +98,7 @@ impl Capture for Details {
         let options = TraceCaptureOptions { has_states, ..TraceCaptureOptions::default() };
         Some(trace(run, &options, &|recorder| {
             recorder.states = has_states.then(StateHistory::default);
+            recorder.lines = Some(SourceLocationRecorder::default());
         }))
     }
 }
@@ -122,14 +123,19 @@ fn trace(
     Run { report, captured: DetailedTrace { trace, lines, states } }
 }
 
-impl Capture for &TextTraceOptions {
+impl Capture for TextCapture<'_> {
     type Output = (TraceBuffer, EnvironmentWithNames);
 
     fn capture(self, run: &PendingRun<'_>) -> Option<Run<Self::Output>> {
         let scenario = run.scenario;
-        let _logs = log_capture::capture(scenario.log_level(self.everything));
-        let mut run = run
-            .observe(|| TraceRecorder::for_text_trace(scenario.named_environment(run.seed), self));
+        let _logs = log_capture::capture(scenario.log_level(self.options.everything));
+        let mut run = run.observe(|| {
+            TraceRecorder::for_text_trace(
+                scenario.named_environment(run.seed),
+                scenario.metadata.messages,
+                &self,
+            )
+        });
         if run.report.violated().is_none() {
             run.captured.mark_undecided();
         }

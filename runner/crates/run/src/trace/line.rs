@@ -28,7 +28,7 @@ pub struct TraceLine {
 }
 
 /// The semantic style of a line, which determines its colour.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum LineStyle {
     /// Ordinary text.
     Plain,
@@ -49,7 +49,7 @@ pub enum LineStyle {
 }
 
 /// The category of a line, used for filtering.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum LineKind {
     /// A message of this type.
     Message(MessageKindId),
@@ -80,7 +80,7 @@ pub enum LineKind {
 }
 
 /// What a line reports, where a summary needs to know more than its [`LineKind`].
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum LineTopic {
     /// Nothing that a summary treats specially.
     Other,

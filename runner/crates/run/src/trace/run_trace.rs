@@ -80,6 +80,8 @@ pub struct TraceCaptureOptions {
     /// extra [state entries](StateFieldChange) whose paths start with `@`. Such a trace is meant for a timeline, so if
     /// the states are large, it has them only at intervals and near the violation.
     pub has_highlights: bool,
+    /// Whether to record effects other than sending a message and changing the role.
+    pub has_local_effects: bool,
     /// The maximum number of events to record.
     pub most_events: usize,
 }
@@ -100,6 +102,7 @@ impl Default for TraceCaptureOptions {
             until: Time::MAX,
             has_states: true,
             has_highlights: false,
+            has_local_effects: true,
             most_events: usize::MAX,
         }
     }

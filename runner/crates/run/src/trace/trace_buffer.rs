@@ -1,9 +1,11 @@
 //! A buffer of text lines that describe a run's events and effects. `sim replay` prints a selection of them.
 //!
 //! Unlike the entries of the structured trace, entries in this buffer can be printed without earlier entries. The
-//! oldest entries can therefore be dropped during a long run.
+//! oldest entries can therefore be dropped during a long run, and so can the text of entries that a view will not show.
 
 mod block;
+mod outline;
+mod retention;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::RangeInclusive;
@@ -14,19 +16,43 @@ use sim_core::internal::events::ProcessView;
 use sim_core::internal::plan::Endpoint;
 use sim_core::{ClientId, MachineId, RequestId, Time};
 
-use crate::trace::line::{NetworkFault, TraceLine};
+use crate::trace::line::{LineKind, LineStyle, NetworkFault, TraceLine};
 use crate::trace::named_environment::EnvironmentWithNames;
 use crate::trace::run_trace::EventId;
 use crate::trace::state::StateTransition;
 use crate::trace::text_trace_options::TextTraceOptions;
 
 pub use block::{CausalLinks, EventLines};
+use outline::Outliner;
+pub use outline::{EventOutline, LineOutline};
+pub use retention::NotableEvents;
+
+/// What to record for a text trace.
+#[derive(Clone)]
+pub struct TextCapture<'a> {
+    /// The filters of the trace.
+    pub options: &'a TextTraceOptions,
+    /// The events of a long run whose text is kept, or `None` for all of them.
+    pub notable: Option<NotableEvents>,
+}
 
 /// The lines of the text trace for one run. A buffer created with `Default` is disabled and records nothing.
 #[derive(Default)]
 pub struct TraceBuffer {
-    /// The lines of each event that is still in the buffer, oldest first.
-    pub blocks: VecDeque<EventLines>,
+    /// The completed events that are still in the buffer, oldest first.
+    pub blocks: VecDeque<EventOutline>,
+    /// The blocks that follow them, which may still change.
+    current: Vec<EventLines>,
+    outliner: Outliner,
+    notable: Option<NotableEvents>,
+    /// The position of the first block that has not been compared with `notable`.
+    sifted: usize,
+    /// The position of the last block of each actor in each role.
+    actors: BTreeMap<(Option<Endpoint>, &'static str), usize>,
+    /// The position of the last block with each action, not counting banners.
+    ops: BTreeMap<String, usize>,
+    /// The number of old blocks that were dropped.
+    forgotten_blocks: usize,
     /// The number of old lines that were dropped to keep the buffer within `MAX_LINES`.
     pub forgotten: usize,
     /// The time of the last event.
@@ -37,7 +63,7 @@ pub struct TraceBuffer {
     pub ending_began: Option<Time>,
     /// The time range to record, or `None` if recording is disabled.
     times: Option<RangeInclusive<Time>>,
-    /// The number of lines currently in the buffer.
+    /// The number of lines in `blocks`.
     lines: usize,
     /// The number of the last completed engine event.
     event: u64,
@@ -57,29 +83,54 @@ pub struct TraceBuffer {
     links: CausalLinks,
 }
 
-/// The maximum number of lines to keep (about half a gigabyte). Older lines are dropped.
+/// The maximum number of lines to keep (about half a gigabyte with their text). Older lines are dropped.
 const MAX_LINES: usize = 2_000_000;
+/// A run with at most this many lines keeps all of its text (about 20 MB), so that it never has to be repeated.
+const MAX_SHORT_RUN: usize = 60_000;
+/// The number of latest blocks that keep their text, because they lead to the violation if the run stops at one.
+const LATEST_BLOCKS: usize = 2_000;
 
 impl TraceBuffer {
-    /// Creates an empty buffer. `options` determines which period of the run is recorded, and for which nodes the state
-    /// is recorded as well.
-    pub fn new(environment: &EnvironmentWithNames, options: &TextTraceOptions) -> Self {
+    /// Creates an empty buffer. The options determine which period of the run is recorded, and for which nodes the state
+    /// is recorded as well. `messages` are the names of the protocol's message types.
+    pub(super) fn new(
+        environment: &EnvironmentWithNames,
+        messages: &'static [&'static str],
+        TextCapture { options, notable }: &TextCapture<'_>,
+    ) -> Self {
         let machines = (0..environment.plan.machines()).map(MachineId);
         let machines = machines.filter(|machine| options.shows_state_of(environment, *machine));
         Self {
             times: Some(options.from.unwrap_or(Time::ZERO)..=options.until.unwrap_or(Time::MAX)),
             states: machines.map(|machine| (machine, Rc::default())).collect(),
+            outliner: Outliner::new(messages),
+            notable: notable.clone(),
             ..Self::default()
         }
     }
 
+    /// The position in the whole run of the block at this index.
+    pub const fn position(&self, index: usize) -> usize {
+        self.forgotten_blocks + index
+    }
+
+    /// The actors of the blocks, each with every role in which it acts.
+    pub fn actors(&self) -> impl Iterator<Item = (Option<Endpoint>, &'static str)> {
+        self.actors.iter().filter(|(_, last)| **last >= self.forgotten_blocks).map(|(it, _)| *it)
+    }
+
+    /// The distinct actions of the lines, not counting banners.
+    pub fn ops(&self) -> impl Iterator<Item = &str> {
+        self.ops.iter().filter(|(_, last)| **last >= self.forgotten_blocks).map(|(op, _)| &**op)
+    }
+
     /// The block for the current engine event, if one has been started.
     pub(super) fn open(&mut self) -> Option<&mut EventLines> {
-        self.blocks.back_mut().filter(|_| self.is_open)
+        self.current.last_mut().filter(|_| self.is_open)
     }
 
     /// Starts the block of lines for a new event. `line` describes the input that caused the event.
-    pub fn begin(
+    pub(super) fn begin(
         &mut self,
         time: Time,
         actor: Option<Endpoint>,
@@ -90,35 +141,25 @@ impl TraceBuffer {
             return;
         }
         (self.is_open, self.asking) = (true, None);
-        self.lines += 1;
         let (event, involved) = (self.event + 1, actor.into_iter().collect());
         let (lines, state, links) = (vec![line], None, self.links);
-        self.blocks.push_back(EventLines {
-            time,
-            event,
-            actor,
-            role,
-            involved,
-            lines,
-            state,
-            links,
-        });
+        self.current.push(EventLines { time, event, actor, role, involved, lines, state, links });
     }
 
     /// Records that the current engine event includes the trace event `id`, which has this cause.
     pub(super) fn link(&mut self, id: EventId, cause: Option<EventId>) {
         self.links = CausalLinks { last: Some(id), cause: self.links.cause.or(cause) };
-        if let Some(block) = self.blocks.back_mut().filter(|_| self.is_open) {
+        if let Some(block) = self.current.last_mut().filter(|_| self.is_open) {
             block.links = self.links;
         }
     }
 
     /// Returns the index of the block that caused a block, for example by sending its message.
     pub fn cause_of(&self, index: usize) -> Option<usize> {
-        let cause = self.blocks[index].links.cause?;
-        let found = self.blocks.partition_point(|block| block.links.last < Some(cause));
+        let distance = self.blocks[index].distance_to_cause as usize;
+        let found = index.checked_sub(distance).filter(|_| distance > 0)?;
         let may_be_dropped = found == 0 && self.forgotten > 0;
-        (found < index && !may_be_dropped).then_some(found)
+        (!may_be_dropped).then_some(found)
     }
 
     /// Counts a client, unless the ending added it.
@@ -130,9 +171,9 @@ impl TraceBuffer {
 
     /// Appends a line that describes an effect to the current event's block of lines.
     pub(super) fn add(&mut self, line: TraceLine) {
-        let Some(block) = self.open() else { return };
-        block.lines.push(line);
-        self.lines += 1;
+        if let Some(block) = self.open() {
+            block.lines.push(line);
+        }
     }
 
     /// Records the sender of the message that started the current block.
@@ -158,7 +199,7 @@ impl TraceBuffer {
     /// Adds the node `name` to the receivers on the line for the request that was just sent. Once the request has gone
     /// to all `nodes` nodes, the list is replaced with `*`.
     pub(super) fn add_request_receiver(&mut self, name: &str, nodes: u32) {
-        let (Some((_, asked)), Some(block)) = (&mut self.asking, self.blocks.back_mut()) else {
+        let (Some((_, asked)), Some(block)) = (&mut self.asking, self.current.last_mut()) else {
             return;
         };
         *asked += 1;
@@ -229,7 +270,6 @@ impl TraceBuffer {
         self.states.insert(machine, Rc::clone(&after));
         let Some(block) = self.open() else { return };
         block.state = Some(StateTransition { before, after });
-        self.lines += EventLines::STATE_LINES;
     }
 
     /// Marks the end of an engine event. The event's blocks are discarded if they fall outside the time range being
@@ -237,18 +277,73 @@ impl TraceBuffer {
     pub(super) fn close(&mut self, number: u64, time: Time) {
         (self.event, self.ended) = (number, time);
         (self.is_open, self.flushing, self.links.cause) = (false, None, None);
-        while let Some(last) = self.blocks.back()
+        while let Some(last) = self.current.last()
             && last.event == number
             && self.times.as_ref().is_some_and(|times| !times.contains(&last.time))
         {
-            self.lines -= last.size();
-            self.blocks.pop_back();
+            self.current.pop();
         }
+        self.complete(number);
         while self.lines > MAX_LINES
             && let Some(first) = self.blocks.pop_front()
         {
             self.lines -= first.size();
             self.forgotten += first.lines.len();
+            self.forgotten_blocks += 1;
+        }
+        self.sift();
+    }
+
+    /// Rewords the line at which the engine stopped the run, if the reason has turned out not to be a violation.
+    pub(super) fn mark_undecided(&mut self) {
+        let completed = self.blocks.iter_mut().filter_map(|block| block.text.as_deref_mut());
+        let lines = completed.chain(&mut self.current).flat_map(|block| &mut block.lines);
+        for line in lines.filter(|line| line.sort == LineKind::Violation) {
+            let text = "the run is inconclusive";
+            *line = TraceLine::new("STOPPED", text, LineKind::Violation, LineStyle::Warning);
         }
     }
+
+    /// Moves the blocks of the engine events up to `number` to `blocks`.
+    pub(super) fn complete(&mut self, number: u64) {
+        let count = self.current.partition_point(|block| block.event <= number);
+        for block in self.current.drain(..count) {
+            let position = self.forgotten_blocks + self.blocks.len();
+            self.actors.insert((block.actor, block.role), position);
+            for line in block.lines.iter().filter(|_| !block.is_banner()) {
+                match self.ops.get_mut(&line.op) {
+                    Some(last) => *last = position,
+                    None => _ = self.ops.insert(line.op.clone(), position),
+                }
+            }
+            let distance = block.links.cause.map_or(0, |cause| distance_to(cause, &self.blocks));
+            let outline = self.outliner.outline(block, u32::try_from(distance).unwrap_or(0));
+            self.lines += outline.size();
+            self.blocks.push_back(outline);
+        }
+    }
+
+    /// In a long run, discards the text of the blocks that are neither recent nor notable.
+    fn sift(&mut self) {
+        let Some(notable) = self.notable.as_mut().filter(|_| self.lines > MAX_SHORT_RUN) else {
+            return;
+        };
+        let first = self.sifted.saturating_sub(self.forgotten_blocks);
+        for index in first..self.blocks.len().saturating_sub(LATEST_BLOCKS) {
+            let (block, position) = (&mut self.blocks[index], self.forgotten_blocks + index);
+            if !notable.includes(position, block) {
+                block.text = None;
+            }
+            self.sifted = position + 1;
+        }
+    }
+}
+
+/// Counts the blocks from the one that includes the trace event `cause` to the last one.
+fn distance_to(EventId(cause): EventId, blocks: &VecDeque<EventOutline>) -> usize {
+    /// Most causes are this recent, and a binary search of a long run would miss the cache.
+    const RECENT: usize = 32;
+    let is_earlier = |block: &EventOutline| block.assigned <= cause;
+    let recent = blocks.iter().rev().take(RECENT).position(is_earlier);
+    recent.unwrap_or_else(|| blocks.len() - blocks.partition_point(is_earlier))
 }

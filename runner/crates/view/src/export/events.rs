@@ -25,8 +25,55 @@ struct EventRecord<'a> {
     cause: Option<usize>,
     before: Option<usize>,
     role: &'a str,
-    effects: Vec<Json>,
-    changed: Vec<Json>,
+    effects: Vec<EffectRecord<'a>>,
+    changed: Vec<ChangeRecord<'a>>,
+}
+
+/// An effect of an event. It has only the fields that its kind uses.
+#[derive(Default, Serialize)]
+struct EffectRecord<'a> {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    delay: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<usize>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    operation: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    point: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    record: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    role: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    text: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    timer: Option<&'a str>,
+    what: &'static str,
+}
+
+/// A change to a field of a node's state.
+#[derive(Serialize)]
+struct ChangeRecord<'a> {
+    is: Option<&'a str>,
+    path: &'a str,
+}
+
+/// A message to one receiver.
+#[derive(Serialize)]
+struct MessageRecord<'a> {
+    end: &'static str,
+    end_ns: Option<Json>,
+    from: String,
+    id: usize,
+    is_copy: bool,
+    kind: &'static str,
+    latency_ns: Option<Json>,
+    lie: Option<&'a str>,
+    request: Option<String>,
+    sent: usize,
+    text: &'a str,
+    to: String,
+    r#type: &'static str,
 }
 
 pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
@@ -36,13 +83,16 @@ pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
 }
 
 fn line(object: &impl Serialize, out: &mut dyn io::Write) -> io::Result<()> {
-    serde_json::to_writer(&mut *out, object)?;
-    out.write_all(b"\n")
+    // The serializer writes a few bytes at a time, which is slow through a trait object.
+    let mut line = Vec::with_capacity(512);
+    serde_json::to_writer(&mut line, object)?;
+    line.push(b'\n');
+    out.write_all(&line)
 }
 
 fn event(run: &RunTrace, id: EventId) -> EventRecord<'_> {
     let event = run.event(id);
-    let changed = |part: &sim_run::trace::run_trace::StateFieldChange| json!({ "path": &*part.path, "is": part.is.as_deref() });
+    let changed = event.changed.iter();
     EventRecord {
         kind: "event",
         id: id.0,
@@ -59,7 +109,9 @@ fn event(run: &RunTrace, id: EventId) -> EventRecord<'_> {
         before: event.before.map(|before| before.0),
         role: event.role,
         effects: event.effects.iter().map(effect).collect(),
-        changed: event.changed.iter().map(changed).collect(),
+        changed: changed
+            .map(|part| ChangeRecord { is: part.is.as_deref(), path: &part.path })
+            .collect(),
     }
 }
 
@@ -80,27 +132,31 @@ const fn word(what: &EventKind) -> &'static str {
     }
 }
 
-fn effect(effect: &Effect) -> Json {
+fn effect(effect: &Effect) -> EffectRecord<'_> {
+    let of = |what| EffectRecord { what, ..EffectRecord::default() };
+    let with_text = |what, text| EffectRecord { text: Some(text), ..of(what) };
     match effect {
-        Effect::Sent(message) => json!({ "what": "sent", "message": message.0 }),
+        Effect::Sent(message) => EffectRecord { message: Some(message.0), ..of("sent") },
         Effect::SetTimer { timer, delay } => {
-            json!({ "what": "set_timer", "timer": &**timer, "delay": delay })
+            EffectRecord { timer: Some(timer), delay: Some(delay), ..of("set_timer") }
         }
-        Effect::CancelTimer { timer } => json!({ "what": "cancel_timer", "timer": &**timer }),
-        Effect::Write { record } => json!({ "what": "write", "record": record }),
-        Effect::Checkpoint { text } => json!({ "what": "checkpoint", "text": text }),
-        Effect::Sync { text } => json!({ "what": "sync", "text": text }),
-        Effect::Loses { text } => json!({ "what": "loses", "text": text }),
-        Effect::Flush => json!({ "what": "flush" }),
-        Effect::Reached(point) => json!({ "what": "reached", "point": point }),
-        Effect::Becomes(role) => json!({ "what": "becomes", "role": role }),
-        Effect::Completed(id) => json!({ "what": "completed", "operation": id.to_string() }),
-        Effect::Note(note) => json!({ "what": "note", "text": note }),
-        Effect::Deviates(said) => json!({ "what": "lies", "text": said }),
+        Effect::CancelTimer { timer } => EffectRecord { timer: Some(timer), ..of("cancel_timer") },
+        Effect::Write { record } => EffectRecord { record: Some(record), ..of("write") },
+        Effect::Checkpoint { text } => with_text("checkpoint", text.as_str()),
+        Effect::Sync { text } => with_text("sync", text),
+        Effect::Loses { text } => with_text("loses", text),
+        Effect::Flush => of("flush"),
+        Effect::Reached(point) => EffectRecord { point: Some(point), ..of("reached") },
+        Effect::Becomes(role) => EffectRecord { role: Some(role), ..of("becomes") },
+        Effect::Completed(id) => {
+            EffectRecord { operation: Some(id.to_string()), ..of("completed") }
+        }
+        Effect::Note(note) => with_text("note", note),
+        Effect::Deviates(said) => with_text("lies", said),
     }
 }
 
-fn message(run: &RunTrace, id: usize) -> Json {
+fn message(run: &RunTrace, id: usize) -> MessageRecord<'_> {
     let message = &run.messages[id];
     let (end, at) = match message.end {
         DeliveryStatus::Received(event) => ("received", Some(run.event(event).time)),
@@ -111,21 +167,21 @@ fn message(run: &RunTrace, id: usize) -> Json {
         DeliveryStatus::Held(at) => ("held", Some(at)),
         DeliveryStatus::UnderWay => ("under_way", None),
     };
-    json!({
-        "type": "message",
-        "id": id,
-        "kind": message.kind,
-        "text": &*message.text,
-        "request": message.request.map(|request| request.to_string()),
-        "from": run.name(message.from),
-        "to": run.name(message.to),
-        "sent": message.sent.0,
-        "latency_ns": message.latency.map(|latency| exact(latency.as_nanos())),
-        "is_copy": message.is_copy,
-        "lie": message.lie.as_deref(),
-        "end": end,
-        "end_ns": at.map(|at| exact(at.as_nanos())),
-    })
+    MessageRecord {
+        end,
+        end_ns: at.map(|at| exact(at.as_nanos())),
+        from: run.name(message.from),
+        id,
+        is_copy: message.is_copy,
+        kind: message.kind,
+        latency_ns: message.latency.map(|latency| exact(latency.as_nanos())),
+        lie: message.lie.as_deref(),
+        request: message.request.map(|request| request.to_string()),
+        sent: message.sent.0,
+        text: &message.text,
+        to: run.name(message.to),
+        r#type: "message",
+    }
 }
 
 fn operation(run: &RunTrace, id: usize) -> Json {

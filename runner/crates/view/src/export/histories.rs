@@ -41,18 +41,13 @@ impl<'a> HistoryExporter<'a> {
         recording: Option<&Recording>,
         models: &'a [Model],
     ) -> Result<Self, String> {
-        let report = match recording {
-            Some(recording) => {
-                let retraced = scenario.retrace(seed, recording);
-                retraced.map_err(|why| format!("the file is corrupt: {why}"))?.outcome
-            }
-            None => scenario.worker().run(seed),
-        };
+        let retraced = recording.map(|recording| scenario.retrace(seed, recording)).transpose();
+        let retraced = retraced.map_err(|why| format!("the file is corrupt: {why}"))?;
+        let run = scenario.run(seed, RunOptions::capturing(capture::History).replaying(recording));
+        let report = retraced.map_or(run.report, |retraced| retraced.outcome);
         let expectations = scenario.expectations();
         Ok(Self {
-            operations: scenario
-                .run(seed, RunOptions::capturing(capture::History).replaying(recording))
-                .captured,
+            operations: run.captured,
             is_maelstrom: maelstrom::PROTOCOLS.contains(&scenario.metadata.name),
             report,
             properties: [expectations.always, expectations.violated].concat(),
@@ -72,11 +67,8 @@ impl<'a> HistoryExporter<'a> {
         let is_data = notation == ExportFormat::History;
         let format = notation.name();
         let refusal = |why: String| format!("cannot export this run as {format}: {why}");
-        let (known, unknown): (Vec<Operation>, Vec<Operation>) = self
-            .operations
-            .iter()
-            .cloned()
-            .partition(|operation| self.expresses(notation, operation));
+        let (known, unknown): (Vec<&Operation>, Vec<&Operation>) =
+            self.operations.iter().partition(|operation| self.expresses(notation, operation));
         // If a user-defined model applies to this history, export all of the operations. Such a model can parse an
         // operation from its printed text, even if the operation has no structured representation.
         if notation == ExportFormat::Jepsen && !self.is_maelstrom && !self.models.is_empty() {
@@ -98,7 +90,7 @@ impl<'a> HistoryExporter<'a> {
                 return Err(refusal(format!("{why}. Use --export events for the whole run")));
             }
             (_, Some(why)) => return Err(refusal(format!("{why}. {ALTERNATIVES}"))),
-            _ => self.edn(notation, known).map_err(refusal)?,
+            _ => self.edn(notation, known.into_iter().cloned().collect()).map_err(refusal)?,
         };
         if let (Some(first), None) = (unknown.first(), &nothing_to_check) {
             let (count, first) = (many(unknown.len() as u64, "operation"), quoted(first));

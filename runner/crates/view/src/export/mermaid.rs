@@ -6,7 +6,7 @@
 use std::fmt::Write as _;
 
 use sim_core::internal::plan::Endpoint;
-use sim_run::trace::run_trace::{Effect, EventId, EventKind, MessageId, RunTrace};
+use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, MessageId, RunTrace};
 use sim_text::words::clipped;
 
 /// The maximum number of arrows and notes for the end of a run.
@@ -30,8 +30,8 @@ pub(super) fn text(run: &RunTrace, extent: DiagramExtent, notes: &mut Vec<String
         DiagramExtent::End => (relevant_events(run), MAX_LINES),
         DiagramExtent::Whole => ((0..run.events.len()).map(EventId).collect(), usize::MAX),
     };
-    let steps: Vec<String> = events.into_iter().flat_map(|id| steps(run, id)).collect();
-    let hidden = steps.len().saturating_sub(most);
+    let all = || events.iter().flat_map(|id| steps(run, *id));
+    let hidden = all().count().saturating_sub(most);
     let mut text = String::from("sequenceDiagram\n");
     for (number, place) in run.places.iter().enumerate() {
         let (kind, name) = match place {
@@ -45,8 +45,8 @@ pub(super) fn text(run: &RunTrace, extent: DiagramExtent, notes: &mut Vec<String
         let note = format!("{hidden} earlier lines are left out");
         writeln!(text, "    Note over {}: {note}", all_lanes(run)).expect(INFALLIBLE);
     }
-    for step in &steps[hidden..] {
-        writeln!(text, "    {step}").expect(INFALLIBLE);
+    for step in all().skip(hidden) {
+        writeln!(text, "    {}", step.line(run)).expect(INFALLIBLE);
     }
     text
 }
@@ -71,41 +71,58 @@ fn is_of_clients(run: &RunTrace, id: EventId) -> bool {
     }
 }
 
+/// A line of the diagram, which is only formatted if it is shown.
+enum Step {
+    Arrival(EventId, MessageId),
+    Event(EventId),
+    /// A message that never arrived, with the reason.
+    Undelivered(EventId, MessageId, &'static str),
+    Role(EventId, &'static str),
+}
+
 /// Returns the diagram lines for an event, including arrows for any messages that were sent during the event but never
 /// arrived.
-fn steps(run: &RunTrace, id: EventId) -> Vec<String> {
+fn steps(run: &RunTrace, id: EventId) -> impl Iterator<Item = Step> {
     let event = run.event(id);
-    let time = event.time;
-    let over = event.place.map_or_else(|| all_lanes(run), |place| lane_of(run, place));
-    let mut steps = Vec::new();
-    match &event.what {
-        EventKind::Received(message) => steps.push(arrow(run, *message, "->>", &time.to_string())),
+    let own = match &event.what {
+        EventKind::Received(message) => Some(Step::Arrival(id, *message)),
         // These events get no note of their own. Only their effects are drawn, below.
         EventKind::Durable
         | EventKind::Disk { .. }
         | EventKind::Waited
-        | EventKind::Start { found: None } => {}
-        _ => {
-            let label = clipped(&format!("{time} {}", run.headline(id)), WIDTH);
-            steps.push(format!("Note over {over}: {}", plain(&label)));
+        | EventKind::Start { found: None } => None,
+        _ => Some(Step::Event(id)),
+    };
+    own.into_iter().chain(event.effects.iter().filter_map(move |effect| match *effect {
+        Effect::Sent(message) => {
+            let end = run.message(message).end;
+            let trouble = end.trouble().filter(|_| end != DeliveryStatus::UnderWay)?;
+            Some(Step::Undelivered(id, message, trouble))
+        }
+        Effect::Becomes(role) => Some(Step::Role(id, role)),
+        _ => None,
+    }))
+}
+
+impl Step {
+    fn line(self, run: &RunTrace) -> String {
+        let time = |id| run.event(id).time;
+        let note = |id, text: String| {
+            let place = run.event(id).place;
+            let over = place.map_or_else(|| all_lanes(run), |place| lane_of(run, place));
+            format!("Note over {over}: {}", plain(&text))
+        };
+        match self {
+            Self::Arrival(id, message) => arrow(run, message, "->>", &time(id).to_string()),
+            Self::Event(id) => {
+                note(id, clipped(&format!("{} {}", time(id), run.headline(id)), WIDTH))
+            }
+            Self::Undelivered(id, message, trouble) => {
+                arrow(run, message, "--x", &format!("{} {trouble}:", time(id)))
+            }
+            Self::Role(id, role) => note(id, format!("{} becomes {role}", time(id))),
         }
     }
-    for effect in &event.effects {
-        match effect {
-            Effect::Sent(message) => {
-                if let Some(delivery) = run.message(*message).end.trouble()
-                    && delivery != "in flight"
-                {
-                    steps.push(arrow(run, *message, "--x", &format!("{time} {delivery}:")));
-                }
-            }
-            Effect::Becomes(role) => {
-                steps.push(format!("Note over {over}: {time} becomes {}", plain(role)));
-            }
-            _ => {}
-        }
-    }
-    steps
 }
 
 fn arrow(run: &RunTrace, id: MessageId, arrow: &str, before: &str) -> String {

@@ -1,6 +1,6 @@
 //! Lays out a text trace: columns, line wrapping and colours.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 use std::io;
 
 use anstyle::{AnsiColor, Style};
@@ -9,7 +9,7 @@ use sim_core::{MachineId, Time};
 use sim_run::trace::line::{LineKind, LineStyle, NetworkFault, TraceLine};
 use sim_run::trace::named_environment::EnvironmentWithNames;
 use sim_run::trace::text_trace_options::LogLayout;
-use sim_run::trace::trace_buffer::EventLines;
+use sim_run::trace::trace_buffer::{EventLines, TraceBuffer};
 
 use super::labels::NameAbbreviations;
 
@@ -40,13 +40,12 @@ pub(super) struct ColumnLayout {
 impl ColumnLayout {
     /// Computes the column widths from the whole trace, so that the layout does not depend on which events are shown.
     pub(super) fn of(
-        blocks: &VecDeque<EventLines>,
+        buffer: &TraceBuffer,
         environment: &EnvironmentWithNames,
         width: usize,
     ) -> Self {
-        let actors: BTreeSet<_> = blocks.iter().map(|block| (block.actor, block.role)).collect();
         // For each node or client, collect its name and the extra width needed to show its role next to the name.
-        let actors = actors.into_iter().map(|(actor, role)| {
+        let actors = buffer.actors().map(|(actor, role)| {
             (name(environment, actor), usize::from(!role.is_empty()) + chars(role))
         });
         let actors: Vec<(String, usize)> = actors.collect();
@@ -68,13 +67,12 @@ impl ColumnLayout {
         };
         let who = actors.iter().map(|(name, role)| chars(labels.get(name)) + role);
         let who = who.max().unwrap_or(0).max(NARROWEST).min(widest_who);
-        let lines = blocks.iter().filter(|block| !block.is_banner()).flat_map(|block| &block.lines);
-        let op = lines.map(|line| chars(&labels.in_op(&line.op))).max().unwrap_or(0);
+        let op = buffer.ops().map(|op| chars(&labels.in_op(op))).max().unwrap_or(0);
         // Make the column wide enough for an arrow and the longest name. A list of several receivers may be abbreviated
         // to fit, but a single name must not be.
         let one = if longest > 0 { labels.longest().unwrap_or(longest) + ARROW_WIDTH } else { 0 };
         // The ending continues past the scheduled end.
-        let latest = blocks.back().map_or(Time::ZERO, |block| block.time);
+        let latest = buffer.blocks.back().map_or(Time::ZERO, |block| block.time);
         let last = latest.max(environment.plan.end);
         Self {
             time: chars(&last.to_string()).max("time".len()),

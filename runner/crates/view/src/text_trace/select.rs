@@ -7,11 +7,11 @@ use sim_core::internal::check::Violation;
 use sim_core::internal::plan::Endpoint;
 use sim_core::{RequestId, Time};
 use sim_run::trace::line::{LineKind, LineStyle, TraceLine};
-use sim_run::trace::trace_buffer::EventLines;
+use sim_run::trace::trace_buffer::{EventOutline, LineOutline};
 use sim_text::words::{grouped, many};
 
-use super::TextTrace;
 use super::layout::{ColumnLayout, TracePrinter};
+use super::{TextTrace, text_of};
 
 /// The number of events that `--state` shows before a violation.
 const LAST_BLOCKS: usize = 60;
@@ -91,7 +91,7 @@ pub(super) fn selection(
             .get(turn.saturating_sub(1))
             .map_or(violation.time, |b| b.time);
         let begins = Time::from_nanos(last.as_nanos().saturating_sub(window.as_nanos()));
-        let early = |block: &EventLines| block.time < begins;
+        let early = |block: &EventOutline| block.time < begins;
         let parts = parts.iter_mut().zip(&text_trace.trace_buffer.blocks);
         parts
             .filter(|(_, block)| early(block))
@@ -110,7 +110,11 @@ fn filtered(text_trace: &TextTrace<'_>) -> Vec<EventVisibility> {
     let nodes = options.nodes.iter();
     let nodes: Vec<Endpoint> =
         nodes.flat_map(|name| text_trace.environment.endpoints_named(name)).collect();
-    let part = |block: &EventLines| {
+    let part = |block: &EventOutline| {
+        if options.nodes.is_empty() && options.kinds.is_empty() {
+            return EventVisibility::All;
+        }
+        let block = text_of(block);
         let involves = |end| block.involved.contains(end);
         let by_node = options.nodes.is_empty() || block.is_banner() || nodes.iter().any(involves);
         if !by_node {
@@ -120,7 +124,7 @@ fn filtered(text_trace: &TextTrace<'_>) -> Vec<EventVisibility> {
             return EventVisibility::All;
         }
         let mut lines =
-            lines_of(block, |line| is_wanted(text_trace, line) || line.is_always_shown());
+            lines_of(&block.lines, |line| is_wanted(text_trace, line) || line.is_always_shown());
         if lines.is_empty() {
             return EventVisibility::Hidden;
         }
@@ -134,21 +138,21 @@ fn filtered(text_trace: &TextTrace<'_>) -> Vec<EventVisibility> {
 
 /// Hides everything except notable events, such as faults, role changes and scripted operations.
 fn keep_notable_events(text_trace: &TextTrace<'_>, parts: &mut [EventVisibility]) {
-    let mut times: BTreeMap<&str, u32> = BTreeMap::new();
-    let lines = text_trace.trace_buffer.blocks.iter().flat_map(|block| &block.lines);
+    let mut times: BTreeMap<Option<&str>, u32> = BTreeMap::new();
+    let lines = text_trace.trace_buffer.blocks.iter().flat_map(|block| block.lines.iter());
     for line in lines.filter(|line| line.sort == LineKind::Reached) {
-        *times.entry(&line.text).or_default() += 1;
+        *times.entry(line.name.as_deref()).or_default() += 1;
     }
     let mut known = BTreeSet::new();
-    let mut turns = |line: &TraceLine| match line.sort {
+    let mut turns = |block: &EventOutline, line: &LineOutline| match line.sort {
         LineKind::Fault => line.line_style != LineStyle::Dim,
         LineKind::Role | LineKind::Ending | LineKind::Violation => true,
         LineKind::Note => !line.is_detail,
         LineKind::Reached => {
-            known.insert(line.text.clone()) || times[line.text.as_str()] <= MAX_RARE_HITS
+            known.insert(line.name.clone()) || times[&line.name.as_deref()] <= MAX_RARE_HITS
         }
         LineKind::Operation => {
-            line.request.is_some_and(|id| text_trace.scripted.contains(&id.client.0))
+            block.request(line).is_some_and(|id| text_trace.scripted.contains(&id.client.0))
         }
         LineKind::Message(_)
         | LineKind::Client
@@ -158,7 +162,7 @@ fn keep_notable_events(text_trace: &TextTrace<'_>, parts: &mut [EventVisibility]
         | LineKind::State => false,
     };
     for (part, block) in parts.iter_mut().zip(&text_trace.trace_buffer.blocks) {
-        let lines = lines_of(block, &mut turns);
+        let lines = lines_of(&block.lines, |line| turns(block, line));
         *part = match part {
             EventVisibility::All if !lines.is_empty() => EventVisibility::Lines(lines),
             _ => EventVisibility::Hidden,
@@ -168,7 +172,7 @@ fn keep_notable_events(text_trace: &TextTrace<'_>, parts: &mut [EventVisibility]
 
 /// Reduces the ending to the banners for its start and its repairs. The rest is dropped instead of hidden, so that the
 /// counts of omitted events agree with the run's statistics, which exclude the ending.
-fn abridge_ending(blocks: &VecDeque<EventLines>, parts: &mut [EventVisibility]) {
+fn abridge_ending(blocks: &VecDeque<EventOutline>, parts: &mut [EventVisibility]) {
     let ending = parts.iter_mut().zip(blocks).skip_while(|(_, block)| !block.is_ending_phase());
     for (part, block) in ending {
         if !block.is_ending_phase() || block.lines[0].is_detail {
@@ -177,12 +181,22 @@ fn abridge_ending(blocks: &VecDeque<EventLines>, parts: &mut [EventVisibility]) 
     }
 }
 
-fn lines_of(block: &EventLines, mut wanted: impl FnMut(&TraceLine) -> bool) -> Vec<usize> {
-    let lines = block.lines.iter().enumerate();
+fn lines_of<L>(lines: &[L], mut wanted: impl FnMut(&L) -> bool) -> Vec<usize> {
+    let lines = lines.iter().enumerate();
     lines.filter(|(_, line)| wanted(line)).map(|(place, _)| place).collect()
 }
 
 impl EventSelection {
+    /// Returns the indices of the blocks whose text [`write`](Self::write) needs.
+    pub(super) fn needed(&self) -> impl Iterator<Item = usize> {
+        let is_shown = |part| matches!(part, &EventVisibility::Lines(_) | &EventVisibility::All);
+        self.parts
+            .iter()
+            .enumerate()
+            .filter(move |(_, part)| is_shown(*part))
+            .map(|(index, _)| index)
+    }
+
     /// Writes the selected events. Gaps between them may be marked with a placeholder that says how many events were
     /// omitted.
     pub(super) fn write(
@@ -215,6 +229,7 @@ impl EventSelection {
                 hidden = OmittedEvents::default();
             }
             shown |= !block.is_ending_phase() || self.gaps != OmissionMarkerPolicy::Never;
+            let block = text_of(block);
             printer.block(out, text_trace.environment, columns, block, wanted)?;
             if let Some(change) = &block.state {
                 // Show a node's full state the first time that the node appears. After that, show only what has
@@ -254,7 +269,7 @@ pub(super) struct OmittedEvents {
 }
 
 impl OmittedEvents {
-    pub(super) fn add(&mut self, block: &EventLines) {
+    pub(super) fn add(&mut self, block: &EventOutline) {
         self.events += u64::from(block.event != self.last);
         self.last = block.event;
         for line in block.lines.iter().filter(|line| line.sort == LineKind::Operation) {
@@ -303,10 +318,10 @@ fn is_wanted(text_trace: &TextTrace<'_>, line: &TraceLine) -> bool {
 /// found by checking the history after the run, it is considered to occur when the last of the offending
 /// operations completes.
 pub(super) fn violation_position(
-    blocks: &VecDeque<EventLines>,
+    blocks: &VecDeque<EventOutline>,
     offending: &BTreeSet<RequestId>,
 ) -> usize {
-    let seen = |line: &TraceLine| line.sort == LineKind::Violation;
+    let seen = |line: &LineOutline| line.sort == LineKind::Violation;
     if blocks.back().is_some_and(|block| block.lines.iter().any(seen)) {
         return blocks.len();
     }
@@ -317,9 +332,9 @@ pub(super) fn violation_position(
 }
 
 /// Whether any of these operations starts or completes in the block.
-fn involves_operation(block: &EventLines, operations: &BTreeSet<RequestId>) -> bool {
+fn involves_operation(block: &EventOutline, operations: &BTreeSet<RequestId>) -> bool {
     block.lines.iter().any(|line| {
-        let named = line.request.is_some_and(|request| operations.contains(&request));
+        let named = block.request(line).is_some_and(|request| operations.contains(&request));
         line.sort == LineKind::Operation && named
     })
 }
@@ -328,16 +343,17 @@ fn involves_operation(block: &EventLines, operations: &BTreeSet<RequestId>) -> b
 /// operations that show it, and the most recent of the earlier faults. Any disk writes that were
 /// lost because of those faults are shown too.
 fn last_events(
-    blocks: &VecDeque<EventLines>,
+    blocks: &VecDeque<EventOutline>,
     turn: usize,
     named: &BTreeSet<RequestId>,
 ) -> Vec<EventVisibility> {
     // If most of the recent events involve only timers, skip those events. A multithreaded program wakes up many times
     // between messages, and the wake-ups would otherwise crowd out the client operations.
-    let is_idle = |block: &EventLines| block.lines.iter().all(|line| line.sort == LineKind::Timer);
+    let is_idle =
+        |block: &EventOutline| block.lines.iter().all(|line| line.sort == LineKind::Timer);
     let idle = blocks.range(..turn).rev().take(LAST_BLOCKS).filter(|block| is_idle(block)).count();
     let skips_idle = !named.is_empty() && 2 * idle > LAST_BLOCKS;
-    let is_shown = |block: &EventLines| !(skips_idle && is_idle(block));
+    let is_shown = |block: &EventOutline| !(skips_idle && is_idle(block));
     let first =
         (0..turn).rev().filter(|place| is_shown(&blocks[*place])).nth(LAST_BLOCKS - 1).unwrap_or(0);
     let mut faults_left = LAST_FAULTS;
@@ -347,7 +363,9 @@ fn last_events(
             *part = EventVisibility::All;
             continue;
         }
-        let fault = (block.is_banner() || block.loses_writes()) && place < first && faults_left > 0;
+        let fault = (block.is_banner() || text_of(block).loses_writes())
+            && place < first
+            && faults_left > 0;
         faults_left -= usize::from(fault && block.is_banner());
         if ((first..turn).contains(&place) && is_shown(block))
             || fault

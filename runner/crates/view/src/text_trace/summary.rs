@@ -16,12 +16,12 @@ use sim_core::internal::plan::Endpoint;
 use sim_run::report::RunReport;
 use sim_run::trace::line::{LineKind, LineStyle, LineTopic, TraceLine};
 use sim_run::trace::saved_file;
-use sim_run::trace::trace_buffer::EventLines;
+use sim_run::trace::trace_buffer::{EventLines, EventOutline, LineOutline};
 use sim_text::words::clipped;
 
-use super::TextTrace;
 use super::layout::{ColumnLayout, TracePrinter};
 use super::select::violation_position;
+use super::{TextTrace, text_of};
 
 /// The note that tells the reader how to see what a summary omits.
 pub(super) const HOW_TO_SEE_MORE: &str =
@@ -29,13 +29,17 @@ pub(super) const HOW_TO_SEE_MORE: &str =
 
 /// A failing run with at most this many events, as most shrunk runs are, is shown in full.
 const MAX_SHORT_RUN: usize = 30;
+/// The number of events before the failure in which to look for recent steps.
+const RECENT_EVENTS: usize = 100;
+/// The number of earlier events with which such a step is compared.
+const COMPARED_EVENTS: usize = 1_000;
 /// A message that a step stores or forwards unchanged is cut to this length on the next line.
 const MAX_REPEATED_TEXT: usize = 30;
 
 /// The lines that summarise a run.
 pub(super) struct Summary<'a> {
     trace: &'a TextTrace<'a>,
-    blocks: &'a VecDeque<EventLines>,
+    blocks: &'a VecDeque<EventOutline>,
     /// For the index of each block that is shown, the indices of its visible lines.
     shown: BTreeMap<usize, BTreeSet<usize>>,
     /// The number of blocks up to the failure or, if there is none, up to the ending.
@@ -56,7 +60,7 @@ impl<'a> Summary<'a> {
         let end = if has_failed {
             violation_position(blocks, &trace.offending)
         } else {
-            blocks.iter().position(EventLines::is_ending_phase).unwrap_or(blocks.len())
+            blocks.iter().position(EventOutline::is_ending_phase).unwrap_or(blocks.len())
         };
         let suspect = violation.and_then(|violation| violation.machine).map(Endpoint::Machine);
         let shown = BTreeMap::new();
@@ -71,6 +75,13 @@ impl<'a> Summary<'a> {
             summary.add_steps_to_failure();
         }
         summary
+    }
+
+    /// Returns the indices of the blocks whose text is shown or compared. If one of them lacks it, the selection is
+    /// incomplete.
+    pub(super) fn needed(&self) -> impl Iterator<Item = usize> {
+        let compared = if self.has_failed { RECENT_EVENTS + COMPARED_EVENTS } else { 0 };
+        self.shown.keys().copied().chain(self.end.saturating_sub(compared)..self.end)
     }
 
     /// Adds the faults, the scripted and offending operations, the phases of the ending and the violation.
@@ -89,8 +100,8 @@ impl<'a> Summary<'a> {
                     LineTopic::Deviation => false,
                     _ => line.line_style != LineStyle::Dim,
                 },
-                LineKind::Operation => line
-                    .request
+                LineKind::Operation => block
+                    .request(line)
                     .is_some_and(|id| is_scripted(trace, id) || trace.offending.contains(&id)),
                 LineKind::Ending => has_failed || !line.is_detail,
                 LineKind::Violation => true,
@@ -111,7 +122,7 @@ impl<'a> Summary<'a> {
     }
 
     /// Shows those lines of a block for which `is_wanted` returns `true`.
-    fn show(&mut self, index: usize, is_wanted: impl Fn(&TraceLine) -> bool) {
+    fn show(&mut self, index: usize, is_wanted: impl Fn(&LineOutline) -> bool) {
         for (number, line) in self.blocks[index].lines.iter().enumerate() {
             if is_wanted(line) {
                 self.show_line(index, number);
@@ -146,7 +157,7 @@ impl<'a> Summary<'a> {
             if let Some((_, text)) = folds.next_if(|(start, _)| *start < index) {
                 printer.gap(out, columns, &text)?;
             }
-            let block = &self.blocks[index];
+            let block = text_of(&self.blocks[index]);
             let mut lines: Vec<_> =
                 numbers.iter().map(|number| block.lines[*number].clone()).collect();
             fold_saved_file(&mut lines);

@@ -2,6 +2,7 @@
 
 mod fixture;
 mod golden;
+mod long_runs;
 
 use fixture::*;
 
@@ -404,17 +405,25 @@ fn only_log_messages_are_kept_on_one_line() {
     use sim_run::trace::line::{LineKind, LineStyle, TraceLine};
     use sim_run::trace::named_environment::EnvironmentWithNames;
     use sim_run::trace::text_trace_options::LogLayout;
-    use sim_run::trace::trace_buffer::TraceBuffer;
+    use sim_run::trace::trace_buffer::{CausalLinks, EventLines, TraceBuffer};
 
     let rows = |kind, log_layout| {
         let environment = EnvironmentWithNames::new(NodeNames::letters(3), plan());
-        let mut buffer = TraceBuffer::new(&environment, &everything());
         let line = TraceLine::new("note", "word ".repeat(14), kind, LineStyle::Plain);
-        buffer.begin(ms(1), Some(machines(&[0])[0]), "", line);
-        let columns = ColumnLayout::of(&buffer.blocks, &environment, 80);
+        let block = EventLines {
+            time: ms(1),
+            event: 1,
+            actor: Some(machines(&[0])[0]),
+            role: "",
+            involved: [].into(),
+            lines: vec![line],
+            state: None,
+            links: CausalLinks::default(),
+        };
+        let columns = ColumnLayout::of(&TraceBuffer::default(), &environment, 80);
         let mut output = Vec::new();
         TracePrinter { color: false, width: 80, log_layout }
-            .block(&mut output, &environment, &columns, &buffer.blocks[0], |_| true)
+            .block(&mut output, &environment, &columns, &block, |_| true)
             .expect("writing to a vector cannot fail");
         String::from_utf8_lossy(&output).lines().count()
     };

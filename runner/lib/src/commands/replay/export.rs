@@ -23,8 +23,9 @@ pub(super) fn all(
     let notations = || exports.iter().map(|export| export.format);
     let has_states = notations().any(|notation| notation == ExportFormat::Events);
     let events = notations().any(ExportFormat::has_events);
-    let events = events.then(|| excerpt::record(run, &excerpt::excerpt(args, has_states)));
-    let events = events.transpose()?;
+    let mut options = excerpt::excerpt(args, has_states);
+    options.has_local_effects = notations().any(ExportFormat::has_local_effects);
+    let events = events.then(|| excerpt::record(run, &options)).transpose()?;
     // Generate all the exports before writing any, so that nothing is written if one of the formats cannot represent
     // the run.
     let (scenario, models) = (&run.scenario, catalogue.models());

@@ -36,8 +36,7 @@ use crate::report::RunReport;
 use crate::trace::line::{LineKind, LineStyle, TraceLine};
 use crate::trace::named_environment::EnvironmentWithNames;
 use crate::trace::state::StateHistory;
-use crate::trace::text_trace_options::TextTraceOptions;
-use crate::trace::trace_buffer::TraceBuffer;
+use crate::trace::trace_buffer::{TextCapture, TraceBuffer};
 
 /// Builds a trace from the engine's events.
 pub struct TraceRecorder {
@@ -62,7 +61,6 @@ pub struct TraceRecorder {
     /// The message that has just reached a process that is down. Its machine may still reply.
     unread: Option<PendingDelivery>,
     open: BTreeMap<RequestId, PendingOperation>,
-    lines: SourceLocationRecorder,
     excerpt: TraceCaptureOptions,
     /// The protocol's function that selects fields and log entries for display, if those are being recorded.
     highlight: Option<DisplayedStateFn>,
@@ -73,6 +71,8 @@ pub struct TraceRecorder {
     pub(crate) allowance: StateAllowance,
     /// The complete states, if the caller has asked for them by setting this field.
     pub(crate) states: Option<StateHistory>,
+    /// The source locations of the effects, if the caller has asked for them by setting this field.
+    pub(crate) lines: Option<SourceLocationRecorder>,
 }
 
 /// The recorder's state for one process.
@@ -110,9 +110,13 @@ impl TraceRecorder {
         Self { highlight, ..Self::new(environment, metadata.messages, excerpt.clone(), None) }
     }
 
-    /// Creates a recorder for a text trace.
-    pub fn for_text_trace(environment: EnvironmentWithNames, options: &TextTraceOptions) -> Self {
-        let trace_buffer = TraceBuffer::new(&environment, options);
+    /// Creates a recorder for a text trace. `messages` are the names of the protocol's message types.
+    pub fn for_text_trace(
+        environment: EnvironmentWithNames,
+        messages: &'static [&'static str],
+        capture: &TextCapture<'_>,
+    ) -> Self {
+        let trace_buffer = TraceBuffer::new(&environment, messages, capture);
         Self::new(
             environment,
             &[],
@@ -145,13 +149,13 @@ impl TraceRecorder {
             sent: None,
             unread: None,
             open: BTreeMap::new(),
-            lines: SourceLocationRecorder::default(),
             excerpt,
             highlight: None,
             blocks: RecordedBlocks::new(),
             is_full: Rc::default(),
             allowance: StateAllowance::complete(),
             states: None,
+            lines: None,
         }
     }
 
@@ -161,21 +165,14 @@ impl TraceRecorder {
     }
 
     /// Returns the recorded lines of the text trace, and the settings and node names that are needed to format them.
-    pub fn into_lines(self) -> (TraceBuffer, EnvironmentWithNames) {
+    pub fn into_lines(mut self) -> (TraceBuffer, EnvironmentWithNames) {
+        self.trace_buffer.complete(u64::MAX);
         (self.trace_buffer, self.environment)
     }
 
     /// Rewords the line at which the engine stopped the run, if the reason has turned out not to be a violation.
     pub(crate) fn mark_undecided(&mut self) {
-        let lines = self.trace_buffer.blocks.iter_mut().flat_map(|block| &mut block.lines);
-        for line in lines.filter(|line| matches!(line.sort, LineKind::Violation)) {
-            *line = TraceLine::new(
-                "STOPPED",
-                "the run is inconclusive",
-                LineKind::Violation,
-                LineStyle::Warning,
-            );
-        }
+        self.trace_buffer.mark_undecided();
     }
 
     /// Finishes the structured trace, and returns it with the source locations of its effects.
@@ -210,7 +207,7 @@ impl TraceRecorder {
             violation: self.violation,
             outcome: report,
         };
-        (trace, self.lines.finish())
+        (trace, self.lines.unwrap_or_default().finish())
     }
 
     /// Whether an event should be recorded.
@@ -278,6 +275,11 @@ impl TraceRecorder {
         cause: Option<EventId>,
     ) -> EventId {
         let id = EventId(self.events.next());
+        // The previous event is complete, and most events have fewer effects than a vector's first capacity.
+        if let Some(previous) = id.0.checked_sub(1).and_then(|index| self.events.get(index)) {
+            previous.effects.shrink_to_fit();
+            previous.changed.shrink_to_fit();
+        }
         self.is_full.set(id.0 >= self.excerpt.most_events);
         self.trace_buffer.link(id, cause);
         // Global events are independent of each other, so they have no predecessor.
@@ -300,12 +302,14 @@ impl TraceRecorder {
 
     /// Records an effect of the last event.
     fn add(&mut self, effect: Effect) {
-        let Some(now) = self.now else { return };
+        let is_local = !matches!(effect, Effect::Sent(_) | Effect::Becomes(_));
+        let is_wanted = self.excerpt.has_local_effects || !is_local;
+        let Some(now) = self.now.filter(|_| is_wanted) else { return };
         let Some(Event { effects, .. }) = self.events.get(now.0) else { return };
         // Do not assign a source location to a log message. The pending location belongs to the next effect that is not
         // a log message.
-        if !matches!(effect, Effect::Note(_)) {
-            self.lines.causes(now, effects.len());
+        if let Some(lines) = self.lines.as_mut().filter(|_| !matches!(effect, Effect::Note(_))) {
+            lines.causes(now, effects.len());
         }
         effects.push(effect);
     }
@@ -390,7 +394,9 @@ fn displayed_role(role: &'static str) -> &'static str {
 
 impl Observer for TraceRecorder {
     fn happened(&mut self, time: Time, what: &EngineEvent<'_>) {
-        self.lines.record_event(what);
+        if let Some(lines) = &mut self.lines {
+            lines.record_event(what);
+        }
         if !self.is_wanted(time, what) {
             if let EngineEvent::Input { machine, process, .. }
             | EngineEvent::Stepped { machine, process } = what
@@ -407,11 +413,15 @@ impl Observer for TraceRecorder {
     }
 
     fn caused_by(&mut self, place: Endpoint, lines: &[source_paths::SourceLocation]) {
-        self.lines.set_pending(place, lines);
+        if let Some(recorder) = &mut self.lines {
+            recorder.set_pending(place, lines);
+        }
     }
 
     fn read_by(&mut self, line: source_paths::SourceLocation) {
-        self.now.into_iter().for_each(|event| self.lines.reads(event, line));
+        if let Some((lines, event)) = self.lines.as_mut().zip(self.now) {
+            lines.reads(event, line);
+        }
     }
 
     fn event_over(&mut self, number: u64, time: Time, _: u64) {

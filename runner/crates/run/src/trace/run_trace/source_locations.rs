@@ -38,7 +38,7 @@ impl EffectSourceLocations {
 
 /// Matches effects with their source locations.
 #[derive(Default)]
-pub(super) struct SourceLocationRecorder {
+pub(crate) struct SourceLocationRecorder {
     /// For each endpoint, the source locations of the effects that it has recorded but the engine has not applied yet.
     due: BTreeMap<Endpoint, VecDeque<SourceLocation>>,
     /// The source location of the effect that the engine is currently applying, if it is known.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use sim_core::Time;
 use sim_core::internal::plan::Endpoint;
 
-use crate::trace::line::{LineKind, LineTopic, TraceLine};
+use crate::trace::line::{LineKind, TraceLine};
 use crate::trace::run_trace::EventId;
 use crate::trace::state::StateTransition;
 
@@ -38,28 +38,9 @@ pub struct CausalLinks {
 }
 
 impl EventLines {
-    /// The approximate memory used by a node's state and its changes, expressed as a number of trace lines.
-    pub(super) const STATE_LINES: usize = 8;
-
-    /// Returns the block's approximate memory use, expressed as a number of trace lines.
-    pub(super) const fn size(&self) -> usize {
-        let state = if self.state.is_some() { Self::STATE_LINES } else { 0 };
-        self.lines.len() + state
-    }
-
-    /// Whether any line has this topic.
-    pub fn has(&self, topic: LineTopic) -> bool {
-        self.lines.iter().any(|line| line.topic == topic)
-    }
-
     /// Whether the block reports lost disk writes.
     pub fn loses_writes(&self) -> bool {
         self.lines.iter().any(|line| line.sort == LineKind::Fault && line.op == "disk")
-    }
-
-    /// Whether the block announces a phase of the ending.
-    pub fn is_ending_phase(&self) -> bool {
-        self.lines[0].sort == LineKind::Ending
     }
 
     /// Whether this is a global event, which is shown as a full-width banner.

@@ -7,7 +7,7 @@ use std::ops::Range;
 use sim_run::trace::line::{LineKind, TraceLine};
 use sim_text::words::grouped;
 
-use super::Summary;
+use super::{COMPARED_EVENTS, Summary};
 use crate::text_trace::select::OmittedEvents;
 
 /// The number of stretches that get a line. Marking all of them would double the length of the summary.
@@ -18,8 +18,6 @@ const MIN_FOLDED_EVENTS: usize = 5;
 const MAX_MESSAGE_TYPES: usize = 3;
 /// A message type that makes up less of a stretch is not named, because it would pass for a description of the stretch.
 const MIN_PERCENT: u64 = 10;
-/// The number of earlier events with which a step is compared.
-const COMPARED_EVENTS: usize = 1_000;
 
 impl Summary<'_> {
     /// Whether a step neither writes, logs, serves a client nor changes a role, and the node has recently taken an identical step.
@@ -27,8 +25,9 @@ impl Summary<'_> {
         fn content(line: &TraceLine) -> (&str, &str) {
             (&line.op, &line.text)
         }
-        let step = &self.blocks[index];
-        let mut earlier = self.blocks.range(..index).rev().take(COMPARED_EVENTS);
+        let Some(step) = &self.blocks[index].text else { return false };
+        let earlier = self.blocks.range(..index).rev().take(COMPARED_EVENTS);
+        let mut earlier = earlier.filter_map(|block| block.text.as_ref());
         step.lines.iter().all(|line| {
             matches!(line.sort, LineKind::Message(_) | LineKind::Timer | LineKind::Reached)
         }) && earlier.any(|other| {
@@ -59,7 +58,8 @@ impl Summary<'_> {
         let mut messages: BTreeMap<&str, u64> = BTreeMap::new();
         for block in self.blocks.range(stretch) {
             omitted.add(block);
-            let name = block.lines[0].message_type(self.trace.messages);
+            let input = &block.lines[0];
+            let name = input.name.as_deref().filter(|_| matches!(input.sort, LineKind::Message(_)));
             if let Some(name) = name.filter(|name| !name.is_empty()) {
                 *messages.entry(name).or_default() += 1;
             }

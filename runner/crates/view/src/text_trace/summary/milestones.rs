@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use sim_run::trace::line::{LineKind, LineTopic, TraceLine};
-use sim_run::trace::trace_buffer::EventLines;
+use sim_run::trace::line::{LineKind, LineTopic};
+use sim_run::trace::trace_buffer::{EventOutline, LineOutline};
 
 use super::Summary;
 
@@ -90,7 +90,7 @@ impl<'a> Summary<'a> {
     /// Shows the last role changes before a failure. In a passing run, prefers the rare kinds, such as winning an election.
     fn add_role_changes(&mut self, limit: usize) {
         let groups = self.occurrences(self.end, |_, line| {
-            (line.sort == LineKind::Role).then_some(line.text.as_str())
+            line.name.as_deref().filter(|_| line.sort == LineKind::Role)
         });
         let mut changes = groups.concat();
         if self.has_failed {
@@ -104,7 +104,7 @@ impl<'a> Summary<'a> {
 
     /// Shows the first log messages of a passing run, or the last ones before a failure.
     fn add_logs(&mut self, limit: usize) {
-        let is_log = |line: &TraceLine| line.sort == LineKind::Note && !line.is_detail;
+        let is_log = |line: &LineOutline| line.sort == LineKind::Note && !line.is_detail;
         let mut steps: Vec<usize> =
             (0..self.end).filter(|index| self.blocks[*index].lines.iter().any(is_log)).collect();
         if self.has_failed {
@@ -120,7 +120,7 @@ impl<'a> Summary<'a> {
     fn occurrences(
         &self,
         end: usize,
-        name: impl Fn(&'a EventLines, &'a TraceLine) -> Option<&'a str>,
+        name: impl Fn(&'a EventOutline, &'a LineOutline) -> Option<&'a str>,
     ) -> Vec<Vec<Position>> {
         let mut groups: BTreeMap<&str, Vec<Position>> = BTreeMap::new();
         for (index, block) in self.blocks.range(..end).enumerate() {
@@ -136,7 +136,7 @@ impl<'a> Summary<'a> {
     }
 }
 
-const fn point(line: &TraceLine) -> Option<&'static str> {
+const fn point(line: &LineOutline) -> Option<&'static str> {
     match line.topic {
         LineTopic::Point(point) => Some(point),
         _ => None,

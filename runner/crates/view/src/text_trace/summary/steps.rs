@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::RequestId;
 use sim_core::internal::plan::Endpoint;
-use sim_run::trace::line::{LineKind, LineStyle, LineTopic, TraceLine};
-use sim_run::trace::trace_buffer::EventLines;
+use sim_run::trace::line::{LineKind, LineStyle, LineTopic};
+use sim_run::trace::trace_buffer::{EventOutline, LineOutline};
 
-use super::{Summary, is_scripted};
+use super::{RECENT_EVENTS, Summary, is_scripted};
 
 /// The maximum length of the chain of causes that ends at the violation.
 const MAX_CAUSES: usize = 6;
@@ -15,8 +15,6 @@ const MAX_CAUSES: usize = 6;
 const MAX_DETAILED_REQUESTS: usize = 4;
 /// Recent steps are added until the summary has this many lines, not counting the banners of faults.
 const TARGET_LINES: usize = 40;
-/// The number of events before the failure in which to look for recent steps.
-const RECENT_EVENTS: usize = 100;
 
 impl Summary<'_> {
     pub(super) fn add_steps_to_failure(&mut self) {
@@ -60,7 +58,7 @@ impl Summary<'_> {
                 steps.insert(id, vec![index]);
             }
             let replies = block.lines.iter().filter(|line| is_reply(line));
-            for id in replies.filter_map(|line| line.request).filter(is_wanted) {
+            for id in replies.filter_map(|line| block.request(line)).filter(is_wanted) {
                 if answered.insert(id) {
                     steps.entry(id).or_default().push(index);
                 }
@@ -97,21 +95,21 @@ impl Summary<'_> {
 }
 
 /// Returns the request that a node receives in this step.
-fn receives_request(block: &EventLines) -> Option<RequestId> {
-    block.lines[0].request.filter(|_| matches!(block.actor, Some(Endpoint::Machine(_))))
+fn receives_request(block: &EventOutline) -> Option<RequestId> {
+    block.request(&block.lines[0]).filter(|_| matches!(block.actor, Some(Endpoint::Machine(_))))
 }
 
-fn is_redirect(line: &TraceLine) -> bool {
+fn is_redirect(line: &LineOutline) -> bool {
     line.sort == LineKind::Client && line.line_style == LineStyle::Warning
 }
 
-fn is_reply(line: &TraceLine) -> bool {
+fn is_reply(line: &LineOutline) -> bool {
     line.sort == LineKind::Client && line.line_style == LineStyle::Good
 }
 
 /// Whether a node does more in this step than wake up or talk to a client.
-fn is_protocol_step(block: &EventLines) -> bool {
-    let matters = |line: &TraceLine| {
+fn is_protocol_step(block: &EventOutline) -> bool {
+    let matters = |line: &LineOutline| {
         line.line_style != LineStyle::Dim
             && line.topic != LineTopic::Crash
             && !matches!(line.sort, LineKind::Timer | LineKind::Client | LineKind::Start)

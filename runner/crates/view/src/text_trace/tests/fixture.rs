@@ -23,6 +23,7 @@ pub(super) use sim_run::trace::descriptions::headline;
 use sim_run::trace::named_environment::EnvironmentWithNames;
 use sim_run::trace::run_trace::TraceRecorder;
 pub(super) use sim_run::trace::text_trace_options::{StateFilter, TextTraceOptions};
+use sim_run::trace::trace_buffer::TextCapture;
 pub(super) use sim_text::names::NodeNames;
 
 #[derive(Debug)]
@@ -196,8 +197,9 @@ pub(super) fn render(
 ) -> String {
     let _listening = capture(tracing::Level::TRACE);
     let scripted = plan.clients.count..u32::MAX;
-    let recorder =
-        TraceRecorder::for_text_trace(EnvironmentWithNames::drawn(names, plan.clone()), &options);
+    let environment = EnvironmentWithNames::drawn(names, plan.clone());
+    let whole = TextCapture { options: &options, notable: None };
+    let recorder = TraceRecorder::for_text_trace(environment, &[], &whole);
     let recorder = Rc::new(RefCell::new(recorder));
     let cluster = Cluster::new(vec![(); plan.nodes as usize]);
     let mut setup = SimulationSetup::<PrimaryBackupRegister, RegisterClient>::new(7, plan, cluster);
@@ -235,7 +237,9 @@ pub(super) fn render(
             .map(sim_run::trace::named_operations::operations_in)
             .unwrap_or_default(),
     };
-    text_trace.render(&report, &mut output).expect("writing to a vector cannot fail");
+    text_trace
+        .render(&text_trace.select(&report), &report, &mut output)
+        .expect("writing to a vector cannot fail");
     String::from_utf8(output).expect("the trace is UTF-8")
 }
 
