@@ -3,10 +3,10 @@
 use serde_json::json;
 
 use super::HtmlPage;
-use super::chromium::Chromium;
+use super::driver::Browser;
 
-fn at(page: &HtmlPage, millis: u64) -> Chromium {
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+fn at(page: &HtmlPage, millis: u64) -> Browser {
+    let mut browser = Browser::open(&page.file, 1280, 800);
     browser.eval(&format!("page.open('cluster', {millis}e6)"));
     browser
 }
@@ -83,7 +83,7 @@ fn it_plays_pauses_and_steps_in_both_directions() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_protocol_without_highlights_is_shown_from_its_printed_state() {
     let page = HtmlPage::of(&["multi_paxos/partition", "--seed", "0", "--until", "1s"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     // Every built-in protocol has highlights, so they are removed from the run.
     browser.eval("page.run.changed = page.run.changed.map(all => all.filter((_, at) => !isHighlight(page.run.text(all[at & ~1]))))");
     browser.eval("page.open('cluster', 1e9)");

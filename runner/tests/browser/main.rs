@@ -1,19 +1,23 @@
 //! Tests the HTML views in a real browser. `cargo test` skips these tests. `.ci/run` installs Chromium if possible, and
-//! runs them with `cargo test --test browser -- --ignored`.
+//! runs them with `cargo test --test browser -- --ignored`. If `FIREFOX` names a program, the tests use that instead, which
+//! those of links and saving support.
 
-mod chromium;
 mod cluster;
+mod driver;
+mod figures;
+mod links;
 mod overview;
 mod pictures;
 mod play;
 mod report;
+mod saving;
 mod shapes;
 mod site;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use chromium::Chromium;
+use driver::Browser;
 
 /// A generated HTML file in a temporary folder.
 struct HtmlPage {
@@ -76,8 +80,8 @@ impl HtmlPage {
 }
 
 /// Opens the timeline of a failing run, and follows the overview's link to the sequence diagram.
-fn at_violation(page: &HtmlPage) -> Chromium {
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+fn at_violation(page: &HtmlPage) -> Browser {
+    let mut browser = Browser::open(&page.file, 1280, 800);
     browser.key("1");
     browser.click_on(".lead > p .link");
     browser.settle();
@@ -86,7 +90,7 @@ fn at_violation(page: &HtmlPage) -> Chromium {
 
 /// Returns the position in the browser window at which an event is drawn. `event` is a JavaScript expression that gives
 /// the event's index.
-fn position_of(browser: &mut Chromium, event: &str) -> (f64, f64) {
+fn position_of(browser: &mut Browser, event: &str) -> (f64, f64) {
     let at = browser.eval(&format!(
         "(() => {{ const box = page.canvas.getBoundingClientRect(), id = {event}; \
          return [box.x + page.painter.x.get(page.run.place[id]), box.y + page.view.y(id) - page.view.top]; }})()"
@@ -99,7 +103,7 @@ fn position_of(browser: &mut Chromium, event: &str) -> (f64, f64) {
 
 /// Returns the index of the first visible event for which the JavaScript expression `is` is true. The expression can
 /// refer to the event's index as `id`.
-fn first(browser: &mut Chromium, is: &str) -> String {
+fn first(browser: &mut Browser, is: &str) -> String {
     let found = browser.number(&format!(
         "[...page.run.what].findIndex((what, id) => page.view.isShown[id] && ({is}))"
     ));
@@ -269,7 +273,7 @@ fn a_click_highlights_the_causal_past_and_future() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn it_zooms_where_the_pointer_is_and_scrolls() {
     let page = HtmlPage::of(&["scenarios/raft/stale_leader_reads.yaml", "--seed", "0"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     browser.key("3");
     let under = "page.view.rowAt(page.view.top + 300 - page.canvas.getBoundingClientRect().y)";
     let (row, scale) = (browser.number(under), browser.number("page.view.perRow"));
@@ -307,7 +311,7 @@ fn the_history_marks_conflicting_operations() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn an_explanation_links_to_events_of_the_run() {
     let page = HtmlPage::explained();
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     let told = browser.text("document.getElementById('body').textContent");
     for part in [
         "Causal history of B",
@@ -385,7 +389,7 @@ fn on_a_phone_nothing_overflows_and_a_tap_selects() {
             ONE_AT_A_TIME[1],
         ]),
     ] {
-        let mut browser = Chromium::start();
+        let mut browser = Browser::start();
         browser.size(390, 844, true);
         browser.go(&page.file);
         let out = "[...document.querySelectorAll('body *')].filter(it => it.getBoundingClientRect().right > 391 \
@@ -420,7 +424,7 @@ fn a_hundred_thousand_events_are_not_too_many() {
         ONE_AT_A_TIME[1],
     ]);
     let size = page.file.metadata().expect("the file exists").len();
-    let mut browser = Chromium::start();
+    let mut browser = Browser::start();
     browser.size(1280, 800, false);
     browser.go(&page.file);
     let count = browser.number("page.run.count");
@@ -475,7 +479,7 @@ fn markup_in_a_scenario_is_escaped() {
         expect: { always: [one_leader_per_term] }\n";
     std::fs::write(&scenario, attack).expect("the file is accessible");
     let page = HtmlPage::of(&[scenario.to_str().expect("a name"), "--seed", "0"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     browser.key("2");
     browser.key("3");
     browser.click_on("#tab-why");

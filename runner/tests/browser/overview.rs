@@ -3,10 +3,10 @@
 use serde_json::json;
 
 use super::HtmlPage;
-use super::chromium::Chromium;
+use super::driver::Browser;
 
 /// Returns the window coordinates of the point that represents `seconds` on the overview's time axis.
-fn position_of(browser: &mut Chromium, seconds: f64) -> (f64, f64) {
+fn position_of(browser: &mut Browser, seconds: f64) -> (f64, f64) {
     let at = browser.eval(&format!(
         "(() => {{ const box = document.querySelector('.overlay').getBoundingClientRect(); \
          return [box.x + box.width * {seconds}e9 / page.run.until, box.y + 150]; }})()"
@@ -18,7 +18,7 @@ fn position_of(browser: &mut Chromium, seconds: f64) -> (f64, f64) {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn the_overview_explains_outages_and_links_to_them() {
     let page = HtmlPage::partition();
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     assert_eq!(browser.view(), "Overview");
     let outages = browser.text("document.querySelector('.outages').innerText");
     for part in ["No request succeeded for 3.", ", from 5", " to 8."] {
@@ -74,7 +74,7 @@ fn the_overview_explains_outages_and_links_to_them() {
 fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
     // This scenario runs for twelve seconds, but its clients stop sending requests after five.
     let page = HtmlPage::of(&["gossip/rumours", "--seed", "0"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     assert_eq!(browser.texts(".outages"), json!(["Requests kept succeeding."]));
     assert_eq!(browser.texts(".track-name"), json!(["J", "+99"]));
     // The ending writes new values, which have no time to spread.
@@ -95,7 +95,7 @@ fn a_rest_is_only_part_of_an_outage_that_surrounds_it() {
         let run = "--set=run={ for: 30s, seeds: 1, rests: [{ from: 10s, until: 20s }] }";
         let (script, expect) = ("--set=script=[]", "--set=expect={ always: all }");
         let page = HtmlPage::of(&["partition", "--seed=0", &faults, load, run, script, expect]);
-        let mut browser = Chromium::open(&page.file, 1280, 800);
+        let mut browser = Browser::open(&page.file, 1280, 800);
         browser.eval("Math.floor(lengthOf(page.views.overview.service.outages[0]) / 1e9)")
     };
     assert_eq!(seconds("9500ms", "20100ms"), json!(0));
@@ -106,7 +106,7 @@ fn a_rest_is_only_part_of_an_outage_that_surrounds_it() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn every_fault_of_a_swarm_run_is_in_a_track_and_no_labels_collide() {
     let page = HtmlPage::of(&["raft/swarm", "--seed", "0"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     assert!(browser.number("page.views.overview.service.faults.length") >= 80.0);
     assert!(browser.is(
         "page.views.overview.service.faults.every(({ kind, text }) => ['down', 'pause'].includes(kind) \
@@ -130,7 +130,7 @@ fn a_short_script_opens_in_the_sequence_diagram_with_a_lane_for_each_client() {
     let script = nodes.map(|node| format!("{{ at: 10ms, through: {node}, do: work }}")).join(", ");
     let changes = ["--set=nodes=4".to_owned(), format!("--set=script=[{script}]")];
     let page = HtmlPage::of(&["clocks/cause_and_effect", "--seed=0", &changes[0], &changes[1]]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     browser.settle();
     assert_eq!(browser.view(), "Sequence diagram");
     assert_eq!(browser.texts(".lane.client"), json!(["c1", "c2", "c3", "c4"]));
@@ -143,7 +143,7 @@ fn a_short_script_opens_in_the_sequence_diagram_with_a_lane_for_each_client() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_scripted_run_leads_with_its_violation_and_does_not_mention_outages() {
     let page = HtmlPage::of(&["double-spend", "--seed", "757"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     assert_eq!(browser.view(), "Overview");
     assert!(browser.is("document.querySelector('.lead h2').innerText.startsWith('shipped_goods_stay_paid was violated')"));
     assert!(browser.is("!document.getElementById('overview').innerText.includes('outage')"));
@@ -158,7 +158,7 @@ fn a_scripted_run_leads_with_its_violation_and_does_not_mention_outages() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn byzantine_nodes_are_named_and_coloured() {
     let page = HtmlPage::of(&["pbft/too_many_byzantine", "--seed", "0"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     browser.key("1");
     assert_eq!(browser.texts(".roles:has(.attacks) .track-name"), json!(["A", "D"]));
     assert!(
@@ -173,7 +173,7 @@ fn byzantine_nodes_are_named_and_coloured() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn the_idle_part_of_a_run_is_shown_on_request() {
     let page = HtmlPage::of(&["paxos/duelling_proposers", "--seed", "0"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     assert!(browser.is("page.views.overview.times[1] < 2e9"));
     browser.click_on(".range .link");
     assert!(browser.is("page.views.overview.times[1] >= 4e9"));
@@ -185,7 +185,7 @@ fn the_idle_part_of_a_run_is_shown_on_request() {
 fn the_pause_between_the_load_and_the_ending_is_not_an_outage() {
     // The clients stop at 4s, and the ending begins at 8s. The only outage is the first view change.
     let page = HtmlPage::of(&["pbft/equivocating_primary", "--seed", "0"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     let are_early = browser.eval("page.views.overview.service.outages.map(it => it.end < 1e9)");
     assert_eq!(are_early, json!([true]));
 }
@@ -193,7 +193,7 @@ fn the_pause_between_the_load_and_the_ending_is_not_an_outage() {
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn the_scenario_chooses_the_headline_and_the_moment() {
-    let mut browser = Chromium::start();
+    let mut browser = Browser::start();
     browser.size(1280, 800, false);
     for (scenario, expected) in [
         (

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use super::HtmlPage;
-use super::chromium::Chromium;
+use super::driver::Browser;
 
 /// Describes how to take one screenshot.
 struct ScreenshotSpec {
@@ -123,7 +123,7 @@ fn screenshots_can_be_regenerated() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../.github/pages");
     for ScreenshotSpec { name, page, height, then, verdict } in SCREENSHOTS {
         let page = HtmlPage::by(page[0], &page[1..]);
-        let mut browser = Chromium::start();
+        let mut browser = Browser::start();
         browser.screen((WIDTH, height), PIXELS, false);
         browser.hide_scrollbars();
         browser.go(&page.file);

@@ -6,12 +6,12 @@ use std::process::{Child, Command, Stdio};
 
 use serde_json::json;
 
-use super::chromium::Chromium;
+use super::driver::Browser;
 
 const PLAYGROUND: &str = include_str!("../../../scenarios/raft/playground.yaml");
 
 /// A three-node Raft cluster without faults, which quickly elects a leader.
-const FAULT_FREE: &str = "\
+pub(super) const FAULT_FREE: &str = "\
 protocol: raft
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
@@ -22,14 +22,14 @@ expect: { always: all, eventually: { reply: 2s } }
 ";
 
 /// A running `sim play` server in a temporary folder.
-struct PlayServer {
+pub(super) struct PlayServer {
     server: Child,
-    address: String,
-    folder: tempfile::TempDir,
+    pub(super) address: String,
+    pub(super) folder: tempfile::TempDir,
 }
 
 impl PlayServer {
-    fn of(scenario: &str, arguments: &[&str]) -> Self {
+    pub(super) fn of(scenario: &str, arguments: &[&str]) -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
         std::fs::write(folder.path().join("calm.yaml"), scenario).expect("the file is accessible");
         let mut server = Self::sim(folder.path(), &["play", "calm.yaml", "--no-browser"])
@@ -47,14 +47,14 @@ impl PlayServer {
         Self { server, address, folder }
     }
 
-    fn sim(folder: &Path, arguments: &[&str]) -> Command {
+    pub(super) fn sim(folder: &Path, arguments: &[&str]) -> Command {
         let mut sim = Command::new(env!("CARGO_BIN_EXE_sim"));
         sim.args(arguments).current_dir(folder);
         sim
     }
 
-    fn open(&self) -> Chromium {
-        let mut browser = Chromium::start();
+    pub(super) fn open(&self) -> Browser {
+        let mut browser = Browser::start();
         browser.size(1280, 900, false);
         browser.visit(&self.address);
         browser
@@ -69,7 +69,7 @@ impl Drop for PlayServer {
 }
 
 /// Finds the button with this text, tags it with a CSS class, and returns a selector for clicking it.
-pub(super) fn button(browser: &mut Chromium, text: &str) -> &'static str {
+pub(super) fn button(browser: &mut Browser, text: &str) -> &'static str {
     let mark = format!(
         "(() => {{ document.querySelector('.sought')?.classList.remove('sought'); \
          const found = [...document.querySelectorAll('#body button')].find(it => it.textContent === {text:?}); \
@@ -79,12 +79,12 @@ pub(super) fn button(browser: &mut Chromium, text: &str) -> &'static str {
     ".sought"
 }
 
-pub(super) fn body(browser: &mut Chromium) -> String {
+pub(super) fn body(browser: &mut Browser) -> String {
     browser.text("document.getElementById('body').innerText")
 }
 
 /// Selects the event in which the first leader is elected, and returns the leader's name.
-pub(super) fn choose_leader(browser: &mut Chromium) -> String {
+pub(super) fn choose_leader(browser: &mut Browser) -> String {
     browser.eval(
         "page.choose([...page.run.role].findIndex(role => page.run.text(role) === 'leader'), true)",
     );
@@ -225,10 +225,11 @@ fn a_permanent_fault_that_blocks_a_liveness_property_is_named() {
     assert_eq!((browser.view().as_str(), browser.number("page.now")), ("Cluster", 2_000_000_001.0));
     let cluster = browser.text("document.getElementById('cluster').innerText");
     assert!(cluster.contains("pause ") && !cluster.contains("No fault is in force"), "{cluster}");
-    assert_eq!(browser.texts(".badge"), json!(["blocked"]));
+    assert_eq!(browser.texts(".badge"), json!(["passed"]));
     let notice = browser.texts(".notice").to_string();
     assert!(
-        notice.contains(" cannot be met because of your permanent fault pause: B at 2s"),
+        notice.contains("same_log was dropped")
+            && notice.contains("permanent fault pause: B at 2.00s"),
         "{notice}"
     );
     assert_eq!(browser.errors(), [""; 0]);

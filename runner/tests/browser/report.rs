@@ -3,13 +3,13 @@
 use serde_json::json;
 
 use super::HtmlPage;
-use super::chromium::Chromium;
+use super::driver::Browser;
 
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn it_shows_when_the_service_was_unavailable_and_what_was_never_tried() {
     let page = HtmlPage::of_sweep(&["partition", "--seeds", "5", "--coverage"]);
-    let mut browser = Chromium::start();
+    let mut browser = Browser::start();
     browser.size(390, 844, true);
     browser.go(&page.file);
     assert_eq!(browser.texts(".badge"), json!(["passed"]));
@@ -30,7 +30,7 @@ fn of_several_scenarios_the_failure_comes_first_with_its_replay_command() {
     let attack = "about='</script><img src=x onerror=alert(1)>'";
     let flaw = ["--set", "config.flaw=vote_not_durable", "--set", attack, "--seeds", "3"];
     let page = HtmlPage::of_sweep(&[&["raft/playground", "raft/lost_vote"][..], &flaw].concat());
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     browser.wait_until("document.querySelector('.cause') !== null");
     assert_eq!(
         browser.texts(".scenario > summary b"),
@@ -53,7 +53,7 @@ fn of_several_scenarios_the_failure_comes_first_with_its_replay_command() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn the_offending_operations_are_drawn_and_lead_to_the_timeline() {
     let page = HtmlPage::of_sweep(&["raft/flaws/no_read_index"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     assert_eq!(
         browser.texts(".operation .what"),
         json!(["c1#1 put z 1 → done", "c2#1 get z → absent"])
@@ -63,6 +63,7 @@ fn the_offending_operations_are_drawn_and_lead_to_the_timeline() {
     // The test can only observe its own tab.
     browser.eval("document.querySelector('.operation').target = ''");
     browser.follow(".operation");
+    browser.wait_until("typeof page === 'object'");
     assert_eq!((browser.view().as_str(), browser.number("page.now")), ("Sequence diagram", 322e6));
     assert_eq!(browser.text("page.run.property"), "linearizable");
     assert_eq!(browser.errors(), [""; 0]);
@@ -75,7 +76,7 @@ fn a_grid_has_its_plots_its_table_and_its_failures() {
         "--set=matrix={ case: { '</text><u>&': {}, flawed: { config.flaw: vote_not_durable } } }";
     let page =
         HtmlPage::of_sweep(&["raft/lost_vote", "--seeds=3", "--set=measure=[latency]", matrix]);
-    let mut browser = Chromium::start();
+    let mut browser = Browser::start();
     browser.size(390, 844, true);
     browser.go(&page.file);
     browser
@@ -92,7 +93,7 @@ fn a_grid_has_its_plots_its_table_and_its_failures() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_table_of_faults_has_a_bar_for_each_outage() {
     let page = HtmlPage::of_sweep(&["partition", "--seeds=2", "--set=faults=each"]);
-    let browser = &mut Chromium::open(&page.file, 1280, 800);
+    let browser = &mut Browser::open(&page.file, 1280, 800);
     assert_eq!(browser.texts("h2"), json!(["One fault at a time"]));
     let mut width =
         |row| browser.number(&format!("document.querySelectorAll('.outage')[{row}].offsetWidth"));
@@ -103,7 +104,7 @@ fn a_table_of_faults_has_a_bar_for_each_outage() {
     );
     assert_eq!(browser.errors(), [""; 0]);
 
-    let phone = &mut Chromium::open(&page.file, 390, 800);
+    let phone = &mut Browser::open(&page.file, 390, 800);
     let edge =
         phone.number("document.querySelector('.fault-table table').getBoundingClientRect().right");
     assert!(edge <= 390.0, "the table ends at {edge}");
@@ -114,7 +115,7 @@ fn a_table_of_faults_has_a_bar_for_each_outage() {
 fn a_failing_row_links_to_its_timeline() {
     let flaw = "--set=config.flaw=needs_every_vote";
     let page = HtmlPage::of_sweep(&["partition", "--seeds=1", "--set=faults=each", flaw]);
-    let browser = &mut Chromium::open(&page.file, 1280, 400);
+    let browser = &mut Browser::open(&page.file, 1280, 400);
     let section = "[...document.querySelectorAll('section')].at(-1)";
     let top = format!("{section}.getBoundingClientRect().top");
     assert!(browser.number(&top) > 400.0);

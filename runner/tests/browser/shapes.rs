@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::json;
 
 use super::HtmlPage;
-use super::chromium::Chromium;
+use super::driver::Browser;
 
 const DOUBLE_SPEND: [&str; 3] = ["double-spend", "--seed", "757"];
 const CAP: [&str; 3] = ["dynamo/cap", "--seed", "0"];
@@ -13,7 +13,7 @@ const DUEL: [&str; 3] = ["paxos/duelling_proposers", "--seed", "0"];
 const RING: [&str; 3] = ["consistent_hashing/three_servers", "--seed", "0"];
 
 #[track_caller]
-fn assert_shows(browser: &mut Chromium, selector: &str, part: &str) {
+fn assert_shows(browser: &mut Browser, selector: &str, part: &str) {
     let texts = browser.texts(selector).to_string();
     assert!(texts.contains(part), "{selector} lacks {part}: {texts}");
 }
@@ -22,7 +22,7 @@ fn assert_shows(browser: &mut Chromium, selector: &str, part: &str) {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn the_tree_shows_a_secret_chain_and_the_payment_that_it_reverses() {
     let page = HtmlPage::of(&DOUBLE_SPEND);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     assert_shows(&mut browser, "#tree .branch", "3 blocks built in secret by POOL, published at");
     assert_shows(&mut browser, "#tree .conflict", "coin 1000 to POOL");
     assert_shows(&mut browser, "#tree .action", "EXCHANGE shipped the goods");
@@ -39,7 +39,7 @@ fn the_tree_shows_a_secret_chain_and_the_payment_that_it_reverses() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_long_fork_is_folded_and_shows_the_rejected_block() {
     let page = HtmlPage::of(&["nakamoto/march_2013_fork", "--seed", "0"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     assert_shows(&mut browser, "#tree .note", "SEVEN, OLD rejected this block");
     assert_shows(&mut browser, "#tree .fold", "more");
     assert_shows(&mut browser, "#tree .reversal", "coin 211 to MERCHANT");
@@ -51,7 +51,7 @@ fn a_long_fork_is_folded_and_shows_the_rejected_block() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_key_is_marked_only_while_the_nodes_disagree() {
     let page = HtmlPage::of(&CAP);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     // The nodes have different values for x, and each of the other keys is missing on one side.
     let differing = json!(["≠ x", "≠ k13", "≠ k14", "≠ k15"]);
     assert_eq!(browser.texts("#snapshot .differs th"), differing);
@@ -66,7 +66,7 @@ fn a_key_is_marked_only_while_the_nodes_disagree() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_number_has_a_line_for_each_node_and_is_also_a_field() {
     let page = HtmlPage::of(&DUEL);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     assert_eq!(browser.texts(".number h3"), json!(["Own ballot"]));
     assert!(browser.is(
         "(() => { const canvas = document.querySelector('.number + .chart canvas'); \
@@ -83,7 +83,7 @@ fn a_number_has_a_line_for_each_node_and_is_also_a_field() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn the_ring_shows_what_a_new_owner_takes_over() {
     let page = HtmlPage::of(&RING);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = Browser::open(&page.file, 1280, 800);
     browser.eval("page.open('cluster', 75e6)");
     assert_shows(&mut browser, "#shapes h3", "server4 joined the ring");
     // With consistent hashing, the only arcs that move are those of the new owner.
@@ -99,7 +99,7 @@ fn the_ring_shows_what_a_new_owner_takes_over() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn markup_in_names_and_keys_is_displayed_as_text() {
     let markup = "</script><img src=x onerror=alert(1)>";
-    let mut browser = Chromium::start();
+    let mut browser = Browser::start();
     browser.size(1280, 800, false);
     for (arguments, word, selector) in [
         (DOUBLE_SPEND, "POOL", "#tree .block"),

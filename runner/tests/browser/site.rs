@@ -11,13 +11,13 @@ use sim_runner::Catalogue;
 use sim_scenario::ScenarioSource;
 use tiny_http::{Header, Response, Server};
 
-use super::chromium::Chromium;
+use super::driver::Browser;
 use super::play::{LEADERS, body, button, choose_leader};
 
 /// A test fixture that consists of a local web server, which serves the static site, and a browser that visits it.
 struct SiteFixture {
     host: Arc<Server>,
-    browser: Chromium,
+    browser: Browser,
 }
 
 impl SiteFixture {
@@ -41,7 +41,7 @@ impl SiteFixture {
                 let _ = request.respond(Response::from_file(file).with_header(kind));
             }
         });
-        let mut browser = Chromium::start();
+        let mut browser = Browser::start();
         browser.size(1280, 900, false);
         Self { host, browser }
     }

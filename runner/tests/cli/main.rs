@@ -19,6 +19,7 @@ mod connections;
 mod containers;
 mod costs;
 mod defaults;
+mod edits;
 mod ending;
 mod ending_scenarios;
 mod evidence;

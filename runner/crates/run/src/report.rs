@@ -5,12 +5,14 @@ pub mod offenders;
 pub mod service;
 pub mod signature;
 
+use std::collections::BTreeMap;
+
 use sim_core::internal::check::Violation;
 use sim_core::internal::counters::RunCounters;
 use sim_core::internal::fault::FaultCategory;
 use sim_core::internal::report::Warning;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind};
-use sim_core::{MachineId, RequestId, Time};
+use sim_core::{ClientId, MachineId, NodeId, RequestId, Time};
 
 use crate::evidence::SweepEvidence;
 use crate::evidence::assertions::AssertionTally;
@@ -57,6 +59,8 @@ pub struct RunReport {
     pub met_faults: Vec<bool>,
     /// Whether each decision in the scenario's schedule was applied.
     pub taken: Vec<bool>,
+    /// The client that each node got for the lines of the script that have `late_client`.
+    pub late_clients: BTreeMap<NodeId, ClientId>,
     /// What happened after the scheduled end. The fingerprint, counters and measurements do not include that.
     pub ending: EndingReport,
     /// The requests that show the violation, if the nodes are programs.
@@ -97,6 +101,22 @@ impl RunReport {
         let (property, evidence) = self.violated()?;
         let DetectionPoint { time, event, machine } = self.detected;
         Some(Violation { property, time, event, machine, message: evidence.text.clone() })
+    }
+
+    /// The number of events and the time that reports give for the run. They include the ending only if the run has a
+    /// violation.
+    #[must_use]
+    pub fn size(&self) -> (u64, Time) {
+        match self.violated() {
+            Some(_) => (self.detected.event, self.detected.time),
+            None => (self.counters.events, self.ended),
+        }
+    }
+
+    /// Whether a client is one of the [`late_clients`](Self::late_clients).
+    #[must_use]
+    pub fn is_late_client(&self, client: ClientId) -> bool {
+        self.late_clients.values().any(|late| *late == client)
     }
 
     /// The assertions that the run's programs reported.
@@ -186,6 +206,7 @@ impl RunReport {
             met_faults: Vec::new(),
             readings: Vec::new(),
             taken: Vec::new(),
+            late_clients: BTreeMap::new(),
             offenders: Vec::new(),
             failed_control_run: None,
             ending: EndingReport::default(),

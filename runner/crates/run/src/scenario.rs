@@ -7,6 +7,7 @@ mod exploration;
 mod fault_watch;
 pub mod fault_windows;
 pub(crate) mod hidden;
+pub(crate) mod late_clients;
 pub(crate) mod machines;
 mod settings;
 mod slow_load;
@@ -23,8 +24,10 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::NodeId;
 use sim_core::internal::check::builtin;
+use sim_core::internal::client::ScriptedTask;
 use sim_core::internal::engine::{
-    PropertyKind, ProtocolMetadata, RequiredProperty, RunInputs, Simulator, TaskSource, ValueStore,
+    PropertyKind, ProtocolMetadata, RequiredProperty, ResultId, RunInputs, Simulator, TaskSource,
+    ValueStore,
 };
 use sim_core::internal::id::TaskId;
 use sim_core::internal::plan::RequestPacing;
@@ -154,7 +157,7 @@ impl RunnableScenario {
         let cluster = configs.cluster(plan.nodes).with_regions(&plan.network.regions.of);
         let mut inputs = RunInputs::new(seed, plan, cluster);
         inputs.upgrades = configs.upgrades().to_vec();
-        inputs.script.clone_from(&self.scenario.script);
+        inputs.script = self.script_lines(false).cloned().collect();
         inputs.script.extend(generated.into_iter().map(|(line, _)| line));
         inputs.script.sort_by_key(|line| line.at);
         inputs.client_expectations.clone_from(&self.scenario.client_expectations);
@@ -178,6 +181,13 @@ impl RunnableScenario {
         inputs.plan.reply_within = limit(builtin::REPLY).filter(|_| must_serve);
         inputs.restore_check.clone_from(&self.scenario.restore_check);
         inputs
+    }
+
+    /// Returns the lines of the script that have `late_client`, or those that do not.
+    fn script_lines(&self, is_late: bool) -> impl Iterator<Item = &ScriptedTask<TaskId, ResultId>> {
+        let CompiledScenario { script, late_lines, .. } = &self.scenario;
+        let lines = script.iter().enumerate();
+        lines.filter(move |(index, _)| late_lines.contains(index) == is_late).map(|(_, line)| line)
     }
 
     /// Returns the decisions that the scenario specifies rather than leaving to chance. These are the entries in its
@@ -315,14 +325,13 @@ impl RunnableScenario {
 
     /// The number of clients, including one for each node that the script submits requests to.
     pub(crate) fn clients(&self) -> u32 {
-        let beside = u32::try_from(self.nodes_with_local_client().len()).unwrap_or(u32::MAX);
-        self.settings().plan.clients.count.saturating_add(beside)
+        let late = BTreeSet::from_iter(self.script_lines(true).map(|line| line.through));
+        self.local_clients().end.saturating_add(u32::try_from(late.len()).unwrap_or(u32::MAX))
     }
 
-    /// The IDs of the clients whose requests come from the script.
+    /// The IDs of the clients whose requests come from the script, apart from [late ones](crate::report::RunReport::late_clients).
     pub fn scripted_clients(&self) -> Range<u32> {
-        let first = self.settings().plan.clients.count;
-        if self.scenario.asks.is_empty() { first..self.clients() } else { 0..u32::MAX }
+        if self.scenario.asks.is_empty() { self.local_clients() } else { 0..u32::MAX }
     }
 
     /// Returns the maximum number of clients in a run. This can be unbounded, because an open-loop workload adds a
@@ -336,12 +345,12 @@ impl RunnableScenario {
         }
     }
 
-    /// The nodes that have a co-located client for scripted requests.
+    /// The nodes that have a co-located client for scripted requests from the start.
     pub(crate) fn nodes_with_local_client(&self) -> BTreeSet<NodeId> {
         if self.scenario.generates_requests() {
             return (0..).map(NodeId).take(self.names().iter().count()).collect();
         }
-        self.scenario.script.iter().map(|line| line.through).collect()
+        self.script_lines(false).map(|line| line.through).collect()
     }
 
     /// Returns the quantities to measure. Their theoretical values are omitted if the scenario randomises its

@@ -17,6 +17,8 @@ pub(crate) struct HtmlDocument<'a> {
     pub(crate) body: &'a str,
     /// The scripts to include after the shared ones. They get the data from `readData()`.
     pub(crate) scripts: &'a [&'a str],
+    /// Whether the scripts have a scope of their own. Another document can then replace this one in its window.
+    pub(crate) is_module: bool,
 }
 
 const HEAD: &str = include_str!("document/head.html");
@@ -37,7 +39,8 @@ impl HtmlDocument<'_> {
         write!(out, "</style>\n</head>\n<body>\n{}", self.body)?;
         write!(out, r#"<script type="application/json" id="data">"#)?;
         serde_json::to_writer(ScriptEscaper(out), data)?;
-        writeln!(out, "</script>\n<script>")?;
+        let attribute = if self.is_module { r#" type="module""# } else { "" };
+        writeln!(out, "</script>\n<script{attribute}>")?;
         SCRIPTS.iter().chain(self.scripts).try_for_each(|script| writeln!(out, "{script}"))?;
         writeln!(out, "</script>\n</body>\n</html>")
     }

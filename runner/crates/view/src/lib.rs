@@ -12,6 +12,7 @@ pub mod check_report;
 pub mod debugger;
 mod document;
 #[cfg(not(target_family = "wasm"))]
+mod edited;
 pub mod explanation;
 #[cfg(not(target_family = "wasm"))]
 pub mod export;

@@ -63,23 +63,35 @@ pub(crate) struct InteractiveTimelineState {
     /// The changes that the user has made. Each is a pair: the name of a scenario section, such as `faults`, and the
     /// entry that was added to that section.
     pub(crate) changes: Vec<(&'static str, String)>,
-    /// An error message for each change that the URL requested but that was rejected.
-    pub(crate) refused: Vec<String>,
-    /// Whether the user's changes have made it impossible to check the liveness properties.
-    #[serde(rename = "has_lost_goals")]
-    pub(crate) has_lost_liveness_checks: bool,
-    /// Descriptions of the user's changes that prevent a liveness property from being satisfied or checked.
-    pub(crate) blocking: Vec<String>,
+    /// The changes that the URL requested but that were rejected.
+    pub(crate) refused: Vec<Refusal>,
+    /// The name of the verdict that `sim run` gives the saved scenario.
+    pub(crate) verdict: &'static str,
+    /// The reasons for that verdict.
+    pub(crate) reasons: Vec<String>,
+    /// A sentence for each liveness property that was dropped.
+    pub(crate) dropped_liveness: Vec<String>,
+    /// A sentence for each other expectation that was dropped or relaxed.
+    pub(crate) adjustments: Vec<String>,
     /// The duration, in nanoseconds, of a temporary fault that the user injects.
     pub(crate) fault_duration: u64,
-    /// The index of the event that is selected when the timeline opens.
-    pub(crate) event: Option<usize>,
+    /// The drift of each node's clock, by which the node measures the delays of its timers.
+    pub(crate) drift_ppm: Vec<i64>,
     /// The names of the operations that clients can request.
     pub(crate) operations: Vec<&'static str>,
     /// The shell command that runs the saved scenario on many seeds.
     pub(crate) sweep: Option<String>,
     /// The scenario to offer as a download, if there is no server to save it.
     pub(crate) download: Option<ScenarioDownload>,
+}
+
+/// A change that was rejected.
+#[derive(Serialize)]
+pub(crate) struct Refusal {
+    /// The change and the reason.
+    message: String,
+    /// What the user typed, if the change is a request.
+    request: Option<String>,
 }
 
 /// A scenario file offered for download.
@@ -102,7 +114,14 @@ pub fn write(
     let mut scripts = SCRIPTS.to_vec();
     scripts.extend(about.play.as_ref().map(|_| PLAY));
     scripts.push("const page = new Page(readData());");
-    let document = HtmlDocument { title: &title, styles: &STYLES, body: BODY, scripts: &scripts };
+    scripts.extend(about.play.as_ref().map(|_| "forgetRefusedChanges();"));
+    let document = HtmlDocument {
+        title: &title,
+        styles: &STYLES,
+        body: BODY,
+        scripts: &scripts,
+        is_module: false,
+    };
     document.write(&data::TimelineData::new(run, about, explanation), out)
 }
 
@@ -115,7 +134,7 @@ const STYLES: [&str; 4] = [
 ];
 /// The extra script for interactive timelines.
 const PLAY: &str = include_str!("page/play.js");
-const SCRIPTS: [&str; 26] = [
+const SCRIPTS: [&str; 27] = [
     include_str!("page/run.js"),
     include_str!("page/highlights.js"),
     include_str!("page/words.js"),
@@ -140,6 +159,7 @@ const SCRIPTS: [&str; 26] = [
     include_str!("page/block_tree.js"),
     include_str!("page/cluster.js"),
     include_str!("page/views.js"),
+    include_str!("page/address.js"),
     include_str!("page/main.js"),
     include_str!("page/touch.js"),
 ];

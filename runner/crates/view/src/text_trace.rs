@@ -53,7 +53,7 @@ pub fn check_options(
 /// Runs a seed, and writes its text trace. If `recording` is given, random decisions are replayed from it.
 ///
 /// # Errors
-/// Fails if the trace cannot be written.
+/// Fails if the run ends before the selected part, or if the trace cannot be written.
 pub fn write(
     scenario: &RunnableScenario,
     seed: u64,
@@ -95,6 +95,9 @@ fn try_to_write(
     let options = capture.options;
     let Run { report, captured: (trace_buffer, environment) } =
         scenario.run(seed, RunOptions::capturing(capture).replaying(recording));
+    if let Some(from) = options.from {
+        single_run::check_start(&report, from).map_err(io::Error::other)?;
+    }
     let offending = report.offending_requests().iter().copied().collect();
     let outcome = single_run::on_its_own(scenario, report);
     let (settings, constants) =
@@ -118,6 +121,7 @@ fn try_to_write(
         expected_violations: &settings.expect.violated,
         expected_points: expected_points.collect(),
         scripted: scenario.scripted_clients(),
+        late_clients: outcome.late_clients.values().copied().collect(),
         offending,
     };
     let selected = text_trace.select(&outcome);
@@ -168,6 +172,8 @@ pub(crate) struct TextTrace<'a> {
     pub(crate) expected_points: BTreeMap<&'static str, &'static str>,
     /// The IDs of the scripted clients, whose operations are included in summaries.
     pub(crate) scripted: Range<u32>,
+    /// The scripted clients that were added during the run.
+    pub(crate) late_clients: BTreeSet<ClientId>,
     /// The requests that show the violation, if there is one.
     pub(crate) offending: BTreeSet<RequestId>,
 }
@@ -181,6 +187,11 @@ impl TextTrace<'_> {
         let violation = report.violation();
         let has_passed_ending = violation.is_none() && !report.ending.has_failed;
         Selected::Events(select::selection(self, violation.as_ref(), has_passed_ending))
+    }
+
+    /// Whether a client's requests come from the script.
+    fn is_scripted(&self, client: ClientId) -> bool {
+        self.scripted.contains(&client.0) || self.late_clients.contains(&client)
     }
 
     /// Writes the header, the selected events and the verdict.
@@ -230,6 +241,7 @@ impl TextTrace<'_> {
     /// when all of the configured clients are busy.
     fn first_added_client(&self) -> Option<ClientId> {
         let known = self.environment.plan.clients.count.max(self.scripted.end);
-        (known > 0 && self.trace_buffer.clients > known).then_some(ClientId(known))
+        let mut added = (known..self.trace_buffer.clients).map(ClientId);
+        added.find(|client| known > 0 && !self.late_clients.contains(client))
     }
 }

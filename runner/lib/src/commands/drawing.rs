@@ -80,7 +80,7 @@ fn write(
         .with_context(|| format!("cannot write {}", file.display()))?;
     // A whole run has the same count as in its page and its text trace, which includes events that are not drawn.
     let is_whole = origin.excerpt.from == Time::ZERO && origin.excerpt.until >= run.end();
-    let events = if is_whole { run.outcome.counters.events } else { run.events.len() as u64 };
+    let events = if is_whole { run.outcome.size().0 } else { run.events.len() as u64 };
     Ok(format!("{}: {}", file.display(), many(events, "event")))
 }
 

@@ -36,13 +36,16 @@ fn is_line_of(line: &ScriptedTask<TaskId, ResultId>, action: &PlannedAction) -> 
 
 /// Leaves a run only the given faults, and no scripted action.
 pub(crate) fn replace_faults(
-    RunSetup { inputs, actions, schedule, .. }: &mut RunSetup,
+    RunSetup { inputs, late_script, actions, schedule, .. }: &mut RunSetup,
     faults: Vec<Fault>,
 ) {
     *schedule = None;
     let actions = std::mem::take(actions);
     if !actions.is_empty() {
         inputs.script.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
+    }
+    if let Some(script) = late_script {
+        script.lines.retain(|line| !actions.iter().any(|action| is_line_of(line, action)));
     }
     inputs.plan.faults = faults;
     inputs.plan.triggers.clear();

@@ -95,9 +95,11 @@ impl RunnableScenario {
         }
     }
 
-    /// The IDs of the clients that send the script's requests `through` a node.
+    /// The IDs of the clients that send the script's requests `through` a node, and exist from the start.
     pub fn local_clients(&self) -> Range<u32> {
-        self.settings().plan.clients.count..self.clients()
+        let first = self.settings().plan.clients.count;
+        let count = u32::try_from(self.nodes_with_local_client().len()).unwrap_or(u32::MAX);
+        first..first.saturating_add(count)
     }
 
     /// Whether any node runs a program directly on the host's processor.

@@ -14,6 +14,7 @@ use sim_scenario::ending::EndingRules;
 
 use super::RunnableScenario;
 use super::fault_watch::FaultWatch;
+use super::late_clients::{LateScript, RunWithLateClients};
 use super::slow_load::SlowClients;
 use crate::choices::chained::chained;
 use crate::choices::variation::RunVariation;
@@ -24,7 +25,9 @@ use crate::scenario::machines::Machines;
 /// A run that is about to begin.
 pub(crate) struct RunSetup {
     pub(crate) inputs: RunInputs,
-    /// The operators' actions among the requests of `inputs`.
+    /// The lines of the script that `inputs` lacks, if there are any.
+    pub(crate) late_script: Option<LateScript>,
+    /// The operators' actions among the requests.
     pub(crate) actions: Vec<PlannedAction>,
     /// The rules of this seed's ending, if it has one.
     pub(crate) ending: Option<EndingRules>,
@@ -91,6 +94,7 @@ impl RunnableScenario {
                 ending: self.scenario.ending_of(&drawn, &self.metadata),
                 actions: drawn.actions.clone(),
                 inputs: self.inputs(seed, drawn),
+                late_script: LateScript::new(self.script_lines(true).cloned()),
                 schedule: self.schedule_with(&[]),
                 decider: None,
                 observer: None,
@@ -106,6 +110,9 @@ impl RunnableScenario {
                 && script.is_empty();
             let schedule = setup.schedule.map(|schedule| schedule as SharedDecider);
             setup.inputs.decider = chained(chained(slow_clients, schedule), setup.decider);
+            if let Some(script) = &setup.late_script {
+                script.prepare(&mut setup.inputs);
+            }
             setup.inputs.plan.end = setup.inputs.plan.end.min(setup.cutoff);
             let timing = setup.inputs.plan.timing.clone();
             simulation.begin(setup.inputs);
@@ -129,7 +136,9 @@ impl RunnableScenario {
             if let Some(observer) = observer {
                 simulation.follow(observer);
             }
-            drive(&mut **simulation, attached)
+            let Some(script) = setup.late_script else { return drive(&mut **simulation, attached) };
+            let run = simulation.continuation().expect("a scenario's run can continue");
+            drive(&mut RunWithLateClients { run, script }, attached)
         };
         if self.metadata.runs_programs { sim_probe::endless::repeat(attempt) } else { attempt() }
     }

@@ -17,6 +17,7 @@ use crate::ending::programs::reports;
 use crate::ending::{EndingRule, RunResults};
 use crate::process::watch;
 use crate::report::{DetectionPoint, RunReport};
+use crate::scenario::late_clients::LateClients;
 use crate::scenario::machines::Machines;
 use crate::scenario::{RunSetup, RunnableScenario};
 use crate::seed::controls::FinishedRun;
@@ -46,6 +47,7 @@ pub(super) struct RunChecker<'a> {
 pub(super) struct BegunRun {
     seed: u64,
     schedule: Option<Rc<RefCell<DecisionSchedule>>>,
+    late_clients: Option<Rc<RefCell<LateClients>>>,
     ending: Option<Box<EndingRule>>,
     long_outage: Option<LongOutage>,
 }
@@ -56,6 +58,7 @@ impl BegunRun {
         Self {
             seed: inputs.seed,
             schedule: schedule.clone(),
+            late_clients: setup.late_script.as_ref().map(|script| Rc::clone(&script.clients)),
             ending: EndingRule::of(runs, setup, *cutoff),
             long_outage: LongOutage::of(&inputs.plan.faults),
         }
@@ -130,6 +133,9 @@ impl<'a> RunChecker<'a> {
         report.warnings = warnings;
         if let Some(schedule) = &begun.schedule {
             report.taken = schedule.borrow().taken().to_vec();
+        }
+        if let Some(clients) = &begun.late_clients {
+            report.late_clients.clone_from(&clients.borrow().0);
         }
         let simulation = &*simulation;
         report.detected = DetectionPoint {

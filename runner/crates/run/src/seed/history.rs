@@ -89,15 +89,17 @@ impl RunnableScenario {
         if self.scenario.script.is_empty() && self.scenario.asks.is_empty() {
             return Vec::new();
         }
-        let (mut history, scripted) =
-            (self.run(seed, RunOptions::capturing(History)).captured, self.scripted_clients());
-        history.retain(|operation| scripted.contains(&operation.client().0));
+        let run = self.run(seed, RunOptions::capturing(History));
+        let (mut history, report, scripted) = (run.captured, run.report, self.scripted_clients());
+        history
+            .retain(|it| scripted.contains(&it.client().0) || report.is_late_client(it.client()));
         // Each node that receives scripted requests has its own local client. Local clients get their IDs in node
         // order, starting after the workload's clients.
         let beside: Vec<_> = self.nodes_with_local_client().into_iter().collect();
         let sender = |operation: &Operation| {
             let place = operation.client().0.checked_sub(self.settings().plan.clients.count);
-            match place.and_then(|place| beside.get(place as usize)) {
+            let late = report.late_clients.iter().find(|(_, late)| **late == operation.client());
+            match late.map(|(node, _)| node).or_else(|| beside.get(place? as usize)) {
                 Some(node) => self.names().node(*node),
                 None => self.names().client(operation.client()),
             }

@@ -1,6 +1,7 @@
 //! Takes the fingerprint, counters and measurements of a run at its scheduled end, before the ending can change them.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use sim_core::Time;
@@ -111,6 +112,7 @@ impl<'a> Statistics<'a> {
             results: Vec::new(),
             warnings: Vec::new(),
             taken: Vec::new(),
+            late_clients: BTreeMap::new(),
             offenders: Vec::new(),
             failed_control_run: None,
             ending: EndingReport::default(),

@@ -336,6 +336,8 @@ fn as_weights(
 pub(super) struct CompiledScript {
     /// The requests that are submitted directly to nodes, in chronological order.
     pub(super) script: Vec<ScriptedTask<TaskId, ResultId>>,
+    /// The indexes in `script` of the lines that have `late_client`.
+    pub(super) late_lines: BTreeSet<usize>,
     /// The requests of each workload client, in chronological order.
     pub(super) asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
     /// The expected results of the requests in `asks`.
@@ -363,6 +365,7 @@ pub(super) fn script(
     let mut admin = super::admin::admin_requests(diagnostics, metadata.operations, document);
     let (mut client_expectations, mut actions) = (BTreeMap::new(), Vec::new());
     let (mut script, mut asks, mut required_actions) = (Vec::new(), Vec::new(), BTreeSet::new());
+    let mut late_lines = BTreeSet::new();
     if has_client_scripts(document) {
         asks.resize_with(topology.workload as usize, Vec::new);
     }
@@ -375,7 +378,7 @@ pub(super) fn script(
     let requests: Vec<&str> =
         lines.iter().filter_map(|(line, _)| line.task?.value.as_deref()).collect();
     let (mut has_client_operations, mut required_requests) = (false, BTreeSet::new());
-    for (UnparsedRequest { sender, at, task, expect }, is_required) in lines {
+    for (UnparsedRequest { sender, at, task, expect, is_late }, is_required) in lines {
         let text = task.and_then(|task| task.value.as_deref()).unwrap_or_default();
         let action = task.and_then(|task| action_name(task, values));
         let task =
@@ -406,6 +409,7 @@ pub(super) fn script(
         }
         match sender {
             RequestSender::AtNode(through) => {
+                late_lines.extend(is_late.then_some(script.len()));
                 script.push(ScriptedTask { at, through, task, expect: expected });
             }
             RequestSender::Client(client) => {
@@ -420,6 +424,7 @@ pub(super) fn script(
     }
     CompiledScript {
         script,
+        late_lines,
         asks,
         client_expectations,
         required_actions,
@@ -450,6 +455,7 @@ struct UnparsedRequest<'d> {
     at: Option<Time>,
     task: Option<&'d Spanned<String>>,
     expect: Option<&'d Spanned<String>>,
+    is_late: bool,
 }
 
 fn scripted<'d>(
@@ -490,7 +496,20 @@ fn scripted<'d>(
         );
     }
     let sender = sender(diagnostics, topology, spec);
-    Some(UnparsedRequest { sender, at, task: spec.task.as_ref(), expect: spec.expect.as_ref() })
+    let (task, expect) = (spec.task.as_ref(), spec.expect.as_ref());
+    Some(UnparsedRequest { sender, at, task, expect, is_late: has_late_client(diagnostics, spec) })
+}
+
+fn has_late_client(diagnostics: &mut Diagnostics<'_>, spec: &ScriptedRequestSpec) -> bool {
+    let Some(Spanned { span: at, value: Some(true) }) = &spec.late_client else { return false };
+    let others =
+        [("by", span(&spec.by)), ("expect", span(&spec.expect)), ("when", span(&spec.when))];
+    for (key, _) in others.iter().filter(|(_, span)| span.is_some()) {
+        let help =
+            remove("late_client").because("it only keeps the run before this request the same");
+        diagnostics.error(at, format!("cannot specify both `late_client` and `{key}`"), help);
+    }
+    true
 }
 
 fn parse_operation(

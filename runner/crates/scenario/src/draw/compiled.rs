@@ -37,6 +37,8 @@ pub struct CompiledScenario {
     pub(crate) varied_configs: Vec<NodeConfigs<ConfigId>>,
     /// The scripted requests submitted directly to nodes, in chronological order.
     pub script: Vec<ScriptedTask<TaskId, ResultId>>,
+    /// The indexes in `script` of the lines that have `late_client`.
+    pub late_lines: BTreeSet<usize>,
     /// The scripted requests of each workload client, in chronological order. Empty if there are none.
     pub asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
     /// What the requests in `asks` must return. The requests of each client are numbered from 1.

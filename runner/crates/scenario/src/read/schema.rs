@@ -221,6 +221,7 @@ pub(crate) struct ScriptedRequestSpec {
     pub(crate) task: OptionalField<String>,
     pub(crate) expect: OptionalField<String>,
     pub(crate) when: OptionalField<ActionTriggerSpec>,
+    pub(crate) late_client: OptionalField<bool>,
 }
 
 /// The `when` section of a line of the script, which runs an action before its time.

@@ -3,10 +3,11 @@
 use std::fmt;
 
 use sim_core::{Duration, Time};
-use sim_yaml::{Node, Value, document, in_brackets, list, map, scalar};
+use sim_yaml::{Node, document, in_brackets, list, map, scalar};
 
 use crate::error::{ScenarioDiagnostic, ScenarioErrors};
 use crate::model::ending::disabled_section;
+use crate::model::fault_types::FaultTypeDefinition;
 use crate::read::source::ScenarioSource;
 use crate::read::yaml;
 use crate::read::yaml::tree_of;
@@ -19,7 +20,8 @@ use crate::write::schedule_entry::{ScheduleEntryFields, as_node};
 pub struct AddedScenarioEntry {
     /// The name of the scenario list to which the entry is added. Must be one of [`LISTS`].
     pub to: &'static str,
-    /// The entry in YAML: `{ crash: A, at: 2s }`. Braces may be left out.
+    /// The entry in YAML: `{ crash: A, at: 2s }`. Braces may be left out. An entry for `schedule` may have an `at` too,
+    /// which says when the decision takes effect and is not written to the scenario.
     pub entry: String,
 }
 
@@ -32,18 +34,55 @@ impl AddedScenarioEntry {
         Self { to: "schedule", entry: in_brackets(&as_node(entry)) }
     }
 
-    /// Creates an entry from text that the user typed. A fault or request that specifies neither a time nor a trigger
-    /// takes effect just after `now`.
-    pub fn typed(to: &'static str, entry: &str, now: Time) -> Self {
-        let typed = Self { to, entry: entry.into() };
+    /// Lets the entry take effect at `time`, unless it specifies a time or a trigger.
+    #[must_use]
+    pub fn or_at(self, time: Time) -> Self {
         // Keep an invalid entry as it is. Its error is reported later, when it is added to the scenario.
-        let Ok(mut node) = typed.read() else { return typed };
-        let has_time = ["at", "when"].iter().any(|key| node.get(key).is_some());
-        if to != "schedule" && !has_time {
-            let after = now.since(Time::ZERO) + Duration::from_nanos(1);
-            node.set("at", Some(scalar(after.to_string())));
+        let Ok(mut node) = self.read() else { return self };
+        if ["at", "when"].iter().all(|key| node.get(key).is_none()) {
+            node.set("at", Some(scalar(time.since(Time::ZERO).to_string())));
         }
-        Self { to, entry: in_brackets(&node) }
+        Self { entry: in_brackets(&node), ..self }
+    }
+
+    /// Returns the value of a key, if the entry has one that is a scalar.
+    pub fn get(&self, key: &str) -> Option<String> {
+        self.read().ok()?.get(key)?.text().map(String::from)
+    }
+
+    /// Returns the first key and its value, such as `crash: A`.
+    pub fn subject(&self) -> String {
+        let first = self.read().ok().and_then(|node| {
+            let (key, value) = node.entries().first()?;
+            Some(format!("{}: {}", key.text()?, value.text()?))
+        });
+        first.unwrap_or_else(|| self.to_string())
+    }
+
+    /// Returns the time before which the entry has no effect. That is the start of the run, unless it has an `at`.
+    pub fn start(&self) -> Time {
+        Time::ZERO.saturating_add(self.length("at").unwrap_or_default())
+    }
+
+    /// Returns the time at which a fault ends or a delayed message arrives, or else the [start](Self::start).
+    pub fn end(&self) -> Time {
+        let arrival = || self.start().saturating_add(self.length("delay").unwrap_or_default());
+        self.length("until").map_or_else(arrival, |until| Time::ZERO.saturating_add(until))
+    }
+
+    /// If this is a permanent fault, returns a copy that ends after `length`.
+    pub fn ending_after(&self, length: Duration) -> Option<Self> {
+        let mut node = self.read().ok().filter(|_| self.to == "faults")?;
+        if node.get("until").is_some() || FaultTypeDefinition::is_instant_entry(&node) {
+            return None;
+        }
+        let until = length_of(&node, "at")?.saturating_add(length);
+        node.set("until", Some(scalar(until.to_string())));
+        Some(Self { to: self.to, entry: in_brackets(&node) })
+    }
+
+    fn length(&self, key: &str) -> Option<Duration> {
+        length_of(&self.read().ok()?, key)
     }
 
     /// Parses the entry as a YAML map.
@@ -76,8 +115,8 @@ impl ScenarioSource {
     /// Returns the scenario with these entries appended to their lists.
     ///
     /// A new `schedule` entry replaces any existing entry for the same message, timer or random choice. Faults that
-    /// take a node down are allowed to overlap. The expected replies in the script are removed, because the new entries
-    /// may change the replies. YAML comments are not preserved.
+    /// take a node down are allowed to overlap. A request through a node that has no client gets `late_client`, so that
+    /// the other clients keep their numbers. YAML comments are not preserved.
     ///
     /// # Errors
     ///
@@ -88,19 +127,21 @@ impl ScenarioSource {
     pub fn with_added(&self, added: &[AddedScenarioEntry]) -> Result<Self, ScenarioErrors> {
         let mut tree = tree_of(&self.text);
         for one in added {
-            let entry = one.read().map_err(|problem| ScenarioErrors::file(&one.entry, problem))?;
+            let mut entry =
+                one.read().map_err(|problem| ScenarioErrors::file(&one.entry, problem))?;
             let mut entries = tree.get(one.to).map_or(&[][..], Node::items).to_vec();
             if one.to == "schedule" {
+                entry.set("at", None);
                 entries.retain(|known| !decides_the_same(known, &entry));
+            }
+            if one.to == "script" && needs_late_client(&entry, &entries) {
+                entry.set("late_client", Some(scalar("true")));
             }
             entries.push(entry);
             if one.to == "faults" {
                 allow_overlapping_outages(&mut entries);
             }
             tree.set(one.to, Some(list(entries)));
-        }
-        if let Some(Node { value: Value::List(lines), .. }) = tree.get_mut("script") {
-            lines.iter_mut().for_each(|line| line.set("expect", None));
         }
         Ok(self.written(&tree))
     }
@@ -116,23 +157,27 @@ impl ScenarioSource {
         Self { text: document(tree.entries()), ..self.clone() }
     }
 
-    /// Returns the scenario without its liveness properties.
-    pub fn without_liveness(&self) -> Self {
-        let mut tree = tree_of(&self.text);
-        if let Some(expect) = tree.get_mut("expect") {
-            expect.set("eventually", None);
-            if expect.entries().is_empty() {
-                *expect = yaml::parse("{ always: all }").expect("valid YAML");
-            }
-        }
-        self.written(&tree)
-    }
-
-    fn written(&self, tree: &Node) -> Self {
+    pub(super) fn written(&self, tree: &Node) -> Self {
         let mut entries = tree.entries().to_vec();
         entries.sort_by_key(|(key, _)| key_order(key));
         Self { text: document(&entries), ..self.clone() }
     }
+}
+
+/// Parses the value of `key` as a duration.
+pub(super) fn length_of(entry: &Node, key: &str) -> Option<Duration> {
+    entry.get(key)?.text()?.parse().ok()
+}
+
+/// Returns whether `line` would give its node a first client, and has no key that rules out `late_client`.
+fn needs_late_client(line: &Node, script: &[Node]) -> bool {
+    let Some(node) = line.get("through") else { return false };
+    let creates_client = |other: &Node| {
+        other.get("through").is_some_and(|through| through.text() == node.text())
+            && other.get("late_client").and_then(Node::boolean) != Some(true)
+    };
+    ["by", "expect", "when"].iter().all(|key| line.get(key).is_none())
+        && !script.iter().any(creates_client)
 }
 
 /// Returns whether two schedule entries override the same decision. An entry's first key-value pair identifies the

@@ -391,7 +391,7 @@ pub(crate) fn lengthen_limits(tree: &mut Node, more: Duration, is_selected: impl
     {
         let length: Option<Duration> = within.text().and_then(|text| text.parse().ok());
         if let Some(length) = length {
-            *within = scalar((length + more).to_string());
+            *within = scalar(length.saturating_add(more).to_string());
         }
     }
 }
@@ -439,9 +439,11 @@ fn accept_unreached_assertions(node: &mut Node) {
     });
 }
 
-/// Whether a key of `expect` applies to the sweep as a whole rather than to each run.
+/// The keys of `expect` that apply to the sweep as a whole rather than to each run.
+pub(super) const SWEEP_EXPECTATIONS: [&str; 3] = ["sometimes", "often", "measured"];
+
 fn is_counted(key: Option<&str>) -> bool {
-    matches!(key, Some("sometimes" | "often" | "measured"))
+    key.is_some_and(|key| SWEEP_EXPECTATIONS.contains(&key))
 }
 
 /// Writes an entry of `run.rests` or `run.slow_load`.

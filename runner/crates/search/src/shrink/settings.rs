@@ -204,7 +204,7 @@ fn settings(draft: &CandidateScenario) -> Vec<YamlPath> {
     let of_entries: [(&str, &[&str]); 3] = [
         ("nodes", &["clock", "config", "region", "start"]),
         ("faults", &["mid_step", "allow_overlap", "until", "loss", "duplicate", "reorder"]),
-        ("script", &["expect"]),
+        ("script", &["expect", "late_client"]),
     ];
     for (list, names) in of_entries {
         for (number, item) in draft.list(list).iter().enumerate() {

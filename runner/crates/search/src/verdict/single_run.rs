@@ -1,5 +1,6 @@
 //! What a run shows if it is reported by itself, and not as part of a sweep.
 
+use sim_core::Time;
 use sim_core::report::{PropertyResult, ReasonKind};
 use sim_run::evidence::SweepEvidence;
 use sim_run::recording::Recording;
@@ -7,9 +8,10 @@ use sim_run::report::RunReport;
 use sim_run::scenario::RunnableScenario;
 use sim_run::seed::options::RunOptions;
 use sim_run::trace::run_trace::{RunTrace, TraceCaptureOptions};
+use sim_text::durations;
 
-use crate::verdict::VerdictKind;
 use crate::verdict::summary::SweepSummary;
+use crate::verdict::{Verdict, VerdictKind};
 
 /// Adjusts the outcome of a run that is reported by itself rather than as part of a sweep. If a property could not
 /// be checked in this run, the outcome becomes inconclusive, because there are no other runs to check it in.
@@ -27,6 +29,28 @@ pub fn on_its_own(scenario: &RunnableScenario, mut report: RunReport) -> RunRepo
         }
     }
     report
+}
+
+/// Returns the verdict of a sweep that consists of this run.
+pub fn verdict(scenario: &RunnableScenario, report: &RunReport) -> Verdict {
+    let mut summary = SweepSummary::of(scenario, scenario.seeds(), 1);
+    summary.add(report);
+    summary.verdict()
+}
+
+/// Checks that a run, including its ending, lasts until the time that `--from` gives.
+///
+/// # Errors
+/// Returns a message that says when the run ends.
+pub fn check_start(report: &RunReport, from: Time) -> Result<(), String> {
+    let [from, end] = [from, report.detected.time.max(report.ended)].map(|it| it.since(Time::ZERO));
+    if from <= end {
+        return Ok(());
+    }
+    let (seed, end) = (report.seed, durations::length(end));
+    Err(format!(
+        "--from {from} is after the end of the run: seed {seed} ends at {end}, so choose an earlier time"
+    ))
 }
 
 /// Returns the reasons why a sweep consisting of only this run would be inconclusive. The list is empty if it would

@@ -69,7 +69,8 @@ pub(super) fn write(session: &DebuggerSession<'_>, typed: &str) -> anyhow::Resul
     let source = &session.edited.source;
     outputs::check(path, &[&source.path])?;
     let mut message = format!("saved to {}", paths::shown(path));
-    let text = sim_scenario::paths::to_store(&source.text, path);
+    let text = crate::edited::saved_text(&session.original, &session.edited)?;
+    let text = sim_scenario::paths::to_store(&text, path);
     outputs::create_reporting(path, &text, |backup| message += &format!("; {backup}"))?;
     Ok(message)
 }

@@ -1,6 +1,7 @@
 //! The debugger's key bindings.
 
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
+use sim_core::Duration;
 use sim_run::trace::run_trace::EventId;
 use sim_scenario::AddedScenarioEntry;
 
@@ -154,7 +155,7 @@ fn submit_prompt(session: &mut DebuggerSession<'_>, prompt: Prompt) {
             let chosen = branch::parse(&decision, &typed);
             let changed = chosen.and_then(|chosen| {
                 let entry = session.edited.scenario.entry(&chosen);
-                session.change(AddedScenarioEntry::decision(&entry))
+                session.change(&AddedScenarioEntry::decision(&entry).or_at(session.now()))
             });
             if let Err(error) = changed {
                 session.status = error;
@@ -162,8 +163,9 @@ fn submit_prompt(session: &mut DebuggerSession<'_>, prompt: Prompt) {
             }
         }
         PromptKind::Entry(to) => {
-            if let Err(error) = session.change(AddedScenarioEntry::typed(to, &typed, session.now()))
-            {
+            let next = session.now().saturating_add(Duration::from_nanos(1));
+            let change = AddedScenarioEntry { to, entry: typed.clone() }.or_at(next);
+            if let Err(error) = session.change(&change) {
                 session.status = error;
                 open_prompt_with(session, PromptKind::Entry(to), typed);
             }

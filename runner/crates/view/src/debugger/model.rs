@@ -6,7 +6,7 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_core::internal::plan::Endpoint;
 use sim_run::choices::variation::{RandomDecision, RunVariation};
-use sim_run::editable::{EditableRun, EditedScenario};
+use sim_run::editable::{Adjustment, EditableRun, EditedScenario};
 use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 use sim_scenario::AddedScenarioEntry;
 use sim_search::verdict::single_run;
@@ -14,8 +14,6 @@ use sim_search::verdict::single_run;
 /// A debugger session.
 pub(super) struct DebuggerSession<'a> {
     pub(super) original: EditableRun<'a>,
-    /// The user's changes, oldest first.
-    changes: Vec<AddedScenarioEntry>,
     /// The scenario with the user's changes applied.
     pub(super) edited: EditedScenario,
     pub(super) run: RunTrace,
@@ -67,7 +65,6 @@ impl<'a> DebuggerSession<'a> {
         let run = single_run::trace(&edited.scenario, original.seed, None);
         Ok(Self {
             original,
-            changes: Vec::new(),
             edited,
             at: run.violation.unwrap_or(EventId(0)),
             run,
@@ -244,44 +241,42 @@ impl<'a> DebuggerSession<'a> {
     }
 
     pub(super) fn changes(&self) -> &[AddedScenarioEntry] {
-        &self.changes
+        &self.edited.changes
     }
 
     /// Applies a change and reruns the scenario.
     ///
     /// # Errors
     /// Returns a message that explains the failure.
-    pub(super) fn change(&mut self, change: AddedScenarioEntry) -> Result<(), String> {
-        let changes = [self.changes.as_slice(), std::slice::from_ref(&change)].concat();
-        self.run_with(changes)?;
-        let lost = if self.edited.has_lost_liveness_checks {
-            "; liveness is no longer checked"
-        } else {
-            ""
-        };
-        self.status = format!("changed: {change}{lost}");
+    pub(super) fn change(&mut self, change: &AddedScenarioEntry) -> Result<(), String> {
+        self.show(self.original.add(&self.edited, change).map_err(|why| why.to_string())?);
+        self.status = format!("changed: {change}");
+        for adjustment in &self.edited.adjustments {
+            if let Adjustment::Liveness { properties, .. } = adjustment {
+                self.status += &format!("; dropped {}", properties.join(", "));
+            }
+        }
         Ok(())
     }
 
     /// Undoes the last change.
     pub(super) fn undo(&mut self) {
-        self.status = match self.changes.split_last() {
-            Some((last, rest)) => {
-                let undone = format!("undone: {last}");
-                let rest = rest.to_vec();
-                self.run_with(rest).map_or_else(|why| why, |()| undone)
-            }
-            None => String::from("nothing to undo"),
+        let Some((last, rest)) = self.edited.changes.split_last() else {
+            self.status = String::from("nothing to undo");
+            return;
         };
+        self.status = format!("undone: {last}");
+        match self.original.with(rest) {
+            Ok(edited) => self.show(edited),
+            Err(errors) => self.status = errors.first(),
+        }
     }
 
-    /// Reruns the scenario with these changes, keeping the current position.
-    fn run_with(&mut self, changes: Vec<AddedScenarioEntry>) -> Result<(), String> {
-        self.edited = self.original.with(&changes).map_err(|errors| errors.first())?;
-        self.run = single_run::trace(&self.edited.scenario, self.original.seed, None);
-        self.changes = changes;
+    /// Runs another version of the scenario, keeping the current position.
+    fn show(&mut self, edited: EditedScenario) {
+        self.run = single_run::trace(&edited.scenario, self.original.seed, None);
+        self.edited = edited;
         self.selected = self.selected.min(self.run.places.len().saturating_sub(1));
         self.go(self.at);
-        Ok(())
     }
 }

@@ -78,6 +78,12 @@ function precise(nanos) {
   return nanos + "ns";
 }
 
+/** Parses a duration such as `1.5s`, or returns NaN. @param {string} text */
+function parseLength(text) {
+  const [, number, unit] = /^(\d+(?:\.\d+)?)(ns|us|µs|ms|s|min|h)$/.exec(text) ?? [];
+  return Math.round(Number(number) * ({ ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, min: 6e10, h: 36e11 }[unit] ?? NaN));
+}
+
 /** Formats a duration with three significant digits. @param {number} nanos */
 function rough(nanos) {
   return precise(nanos >= 6e11 ? nanos : +nanos.toPrecision(3));

@@ -233,13 +233,12 @@ function fieldList(fields) {
 }
 
 /**
- * A countdown bar for a timer. The actual delay is recorded only for timers that fire, so other timers use their maximum
- * delay.
+ * A countdown bar for a timer. The actual delay is recorded only for timers that fire. Any other timer uses the end of its
+ * range, or shows its distribution.
  * @param {string} name @param {RunningTimer} timer @param {number} now @param {number | null} firing
  */
 function timerBar(name, { since, delay }, now, firing) {
-  const [, number, unit] = /(\d+(?:\.\d+)?)(ns|us|µs|ms|s|min|h)$/.exec(delay) ?? [];
-  const longest = Number(number) * ({ ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, min: 6e10, h: 36e11 }[unit] ?? NaN);
+  const longest = parseLength(delay.replace(/.*\.\./, ""));
   const whole = firing === null ? longest : firing - since, left = Math.max(0, since + whole - now);
   const bound = firing === null && delay.includes("..") ? "≤" : "";
   return make("div", { className: "timer", title: `${name} was set to ${delay} at ${precise(since)}`, style: `--left: ${(100 * left) / whole || 0}%` },

@@ -21,7 +21,6 @@ class Painter {
     const names = ["ink", "soft", "faint", "line", "paper", "bad", "trouble", "good", "past", "future", "fault", "shade"];
     this.colour = Object.fromEntries(names.map((name) => [name, style.getPropertyValue("--" + name).trim()]));
     // A liveness failure caused by a fault that the user injected is not a bug, so it is not drawn in red.
-    this.colour.verdict = this.run.isBlocked ? this.colour.fault : this.colour.bad;
     this.isDark = style.getPropertyValue("--dark").trim() === "1";
   }
 
@@ -214,8 +213,8 @@ class Painter {
     if (run.violation === null) return;
     const y = view.y(run.violation);
     const height = view.toScale ? 22 : Math.max(8, view.perRow - 2);
-    context.fillStyle = `color-mix(in srgb, ${this.colour.verdict} 10%, transparent)`;
-    context.strokeStyle = this.colour.verdict;
+    context.fillStyle = `color-mix(in srgb, ${this.colour.bad} 10%, transparent)`;
+    context.strokeStyle = this.colour.bad;
     context.lineWidth = 2;
     context.beginPath();
     context.roundRect(4, y - height / 2, view.width - MAP - 8, height, 6);
@@ -226,7 +225,7 @@ class Painter {
   /** Draws the causal chains that led to the violation as a broad band behind everything else. */
   chains() {
     const { context, view, run } = this;
-    context.strokeStyle = this.colour.verdict;
+    context.strokeStyle = this.colour.bad;
     context.lineJoin = "round";
     context.lineWidth = 10;
     context.globalAlpha = 0.2;

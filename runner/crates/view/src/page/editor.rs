@@ -3,8 +3,10 @@
 use std::path::Path;
 
 use anyhow::bail;
+use sim_core::MachineId;
+use sim_core::internal::rng::RootRngKeys;
 use sim_run::catalogue::Catalogue;
-use sim_run::editable::{EditableRun, EditedScenario, FAULT_DURATION};
+use sim_run::editable::{Adjustment, EditableRun, EditedScenario, FAULT_DURATION};
 use sim_run::scenario::RunnableScenario;
 use sim_run::trace::run_trace::TraceCaptureOptions;
 use sim_scenario::{AddedScenarioEntry, ScenarioSource};
@@ -13,7 +15,8 @@ use sim_text::words::grouped;
 
 use super::origin::RunOrigin;
 use super::query::PageQuery;
-use super::{InteractiveTimelineState, ScenarioDownload};
+use super::{InteractiveTimelineState, Refusal, ScenarioDownload};
+use crate::edited;
 use crate::invocation::CommandPrefix;
 
 /// The maximum number of events in a timeline. A browser takes about a second to load this many.
@@ -44,27 +47,23 @@ pub enum SaveMethod {
     Browser,
 }
 
-/// The result of applying the user's changes, as listed in the URL, to a run. Some of the changes may have been
-/// rejected.
-pub struct EditResult {
-    seed: u64,
-    /// The scenario with the accepted changes applied.
-    pub played: EditedScenario,
-    changes: Vec<AddedScenarioEntry>,
-    /// One message for each rejected change, explaining why it was rejected.
-    refused: Vec<String>,
+/// An edited run, written as a scenario.
+pub struct SavedRun {
+    /// The name of its file, without an extension. It consists of the scenario's name and the seed, as in `partition-7`.
+    pub stem: String,
+    /// The scenario.
+    pub text: String,
 }
 
 impl TimelineEditor<'_> {
     /// Renders the timeline for a URL.
     pub fn page(&self, address: &PageQuery) -> anyhow::Result<Vec<u8>> {
-        let changed = self.change(address)?;
-        let download = (self.saver == SaveMethod::Browser).then(|| changed.download());
-        let EditResult { seed, played, changes, refused } = changed;
+        let editable = self.editable(address)?;
+        let (played, refused) = apply(&editable, address)?;
         let mut excerpt = TraceCaptureOptions::default();
         excerpt.most_events = MAX_EVENTS;
         excerpt.has_highlights = true;
-        let Some(run) = single_run::excerpt(&played.scenario, seed, None, &excerpt) else {
+        let Some(run) = single_run::excerpt(&played.scenario, editable.seed, None, &excerpt) else {
             bail!(
                 "this run has more than {} events, too many for the HTML timeline: shorten it, for example with --for 5s",
                 grouped(MAX_EVENTS as u64)
@@ -78,67 +77,95 @@ impl TimelineEditor<'_> {
             excerpt: &excerpt,
         };
         let mut about = origin.about(&run);
-        if !changes.is_empty() || self.path.is_none() {
+        if !played.changes.is_empty() || self.path.is_none() {
             // Hide the replay command, because this run cannot be reproduced from the command line until its scenario
             // has been saved to a file.
             about.replay.clear();
         }
         let entry = self.catalogue.entry_of(self.scenario);
-        let violated = run.outcome.violated().map(|(property, _)| property);
-        let blocking = self.playable(seed).blocking(&changes, &played, violated);
+        let verdict = single_run::verdict(&played.scenario, &run.outcome);
+        let sentences = |is_liveness| {
+            let is_wanted =
+                |it: &&Adjustment| matches!(it, Adjustment::Liveness { .. }) == is_liveness;
+            played.adjustments.iter().filter(is_wanted).map(edited::sentence).collect()
+        };
+        let keys = RootRngKeys::new(editable.seed);
+        let drift = |machine| i64::from(run.plan.clock(MachineId(machine), &keys).drift_ppm);
         about.play = Some(InteractiveTimelineState {
-            blocking: blocking.into_iter().map(AddedScenarioEntry::to_string).collect(),
-            fault_duration: FAULT_DURATION.as_nanos(),
-            changes: changes.into_iter().map(|change| (change.to, change.to_string())).collect(),
+            changes: played.changes.iter().map(|change| (change.to, change.to_string())).collect(),
             refused,
-            has_lost_liveness_checks: played.has_lost_liveness_checks,
-            event: address.event,
+            verdict: verdict.kind().name(),
+            reasons: verdict.why(),
+            dropped_liveness: sentences(true),
+            adjustments: sentences(false),
+            fault_duration: FAULT_DURATION.as_nanos(),
+            drift_ppm: (0..run.plan.machines()).map(drift).collect(),
             operations: entry.map_or_else(Vec::new, |entry| entry.metadata.operations.to_vec()),
             sweep: address
                 .saved
                 .as_ref()
                 .map(|file| sweep(&CommandPrefix::of_this_process(), file)),
-            download,
+            download: match self.saver {
+                SaveMethod::Browser => Some(SavedRun::of(&editable, &played)?.download()),
+                SaveMethod::Server => None,
+            },
         });
         let mut page = Vec::new();
         super::write(&run, &about, None, &mut page)?;
         Ok(page)
     }
 
-    /// Applies the changes listed in a URL. If they make the scenario invalid, they are dropped one at a time, newest
-    /// first, until it is valid.
-    pub fn change(&self, address: &PageQuery) -> anyhow::Result<EditResult> {
-        let seed = address.seed.unwrap_or(self.seed);
-        let playable = self.playable(seed);
-        let (mut changes, mut refused) = (address.changes.clone(), Vec::new());
-        loop {
-            match playable.with(&changes) {
-                Ok(played) => return Ok(EditResult { seed, played, changes, refused }),
-                Err(errors) => match changes.pop() {
-                    Some(last) => refused.push(format!("{last}: {}", errors.first())),
-                    None => return Err(errors.into()),
-                },
-            }
-        }
+    /// Writes the run that a URL describes as a scenario.
+    pub fn save(&self, address: &PageQuery) -> anyhow::Result<SavedRun> {
+        let editable = self.editable(address)?;
+        SavedRun::of(&editable, &apply(&editable, address)?.0)
     }
 
-    fn playable(&self, seed: u64) -> EditableRun<'_> {
-        EditableRun::new(self.catalogue, (self.source, self.scenario), seed)
+    fn editable(&self, address: &PageQuery) -> anyhow::Result<EditableRun<'_>> {
+        let seed = address.seed.unwrap_or(self.seed);
+        Ok(EditableRun::new(self.catalogue, (self.source, self.scenario), seed)?)
     }
 }
 
-impl EditResult {
-    /// Returns the file name under which to save the run, without an extension. It consists of the scenario name and
-    /// the seed, as in `partition-7`.
-    pub fn stem(&self) -> String {
-        let scenario = &self.played.source.name;
-        format!("{}-{}", scenario.rsplit(['/', '\\']).next().unwrap_or(scenario), self.seed)
+/// Applies the changes listed in a URL. If they make the scenario invalid, they are dropped one at a time, newest first,
+/// until it is valid.
+fn apply(
+    editable: &EditableRun<'_>,
+    address: &PageQuery,
+) -> anyhow::Result<(EditedScenario, Vec<Refusal>)> {
+    let (mut changes, mut refused) = (address.changes.clone(), Vec::new());
+    let mut refuse = |change: &AddedScenarioEntry, why: String| {
+        refused.push(Refusal { message: format!("{change}: {why}"), request: change.get("do") });
+    };
+    let new = changes.pop_if(|_| address.has_new_change);
+    let mut played = loop {
+        match editable.with(&changes) {
+            Ok(played) => break played,
+            Err(errors) => match changes.pop() {
+                Some(last) => refuse(&last, errors.first()),
+                None => return Err(errors.into()),
+            },
+        }
+    };
+    if let Some(new) = new {
+        match editable.add(&played, &new) {
+            Ok(next) => played = next,
+            Err(why) => refuse(&new, why.to_string()),
+        }
+    }
+    Ok((played, refused))
+}
+
+impl SavedRun {
+    fn of(editable: &EditableRun<'_>, played: &EditedScenario) -> anyhow::Result<Self> {
+        let name = &played.source.name;
+        let stem = format!("{}-{}", name.rsplit(['/', '\\']).next().unwrap_or(name), editable.seed);
+        Ok(Self { stem, text: edited::saved_text(editable, played)? })
     }
 
-    fn download(&self) -> ScenarioDownload {
-        let file = format!("{}.yaml", self.stem());
-        let sweep = sweep(&CommandPrefix::portable(), &file);
-        ScenarioDownload { file, text: self.played.source.text.clone(), sweep }
+    fn download(self) -> ScenarioDownload {
+        let file = format!("{}.yaml", self.stem);
+        ScenarioDownload { sweep: sweep(&CommandPrefix::portable(), &file), file, text: self.text }
     }
 }
 

@@ -20,6 +20,7 @@ class Page {
     this.ring = new RingHistory(this.run);
     this.panel = new Panel(this);
     this.views = new Views(this);
+    this.address = new Address(this);
     at("lanes").dataset.unit = this.run.isSlow ? "h" : this.run.isLong ? "s" : "ms";
     at("lanes").dataset.share = this.run.explanation?.futures ? "fails" : "";
     this.tools();
@@ -39,11 +40,10 @@ class Page {
 
   /** Selects the initial event without highlighting its causes and effects, so that the whole run stays visible. */
   begin() {
-    const first = Math.min(this.run.about.play?.event ?? this.run.opens, this.run.count - 1);
+    const first = this.run.opens;
     this.view.selected = this.panel.shown = this.event = first;
     this.now = this.run.time[first] ?? 0;
-    this.panel.draw();
-    this.views.begin();
+    this.address.follow();
   }
 
   /** Sets the current time, without the costly update of the selection and the panel. */
@@ -58,6 +58,7 @@ class Page {
     this.view.selected = this.event;
     if (!this.view.onlyCone) this.view.cone = null;
     this.panel.show(this.event);
+    this.address.update();
   }
 
   /** Opens a view at `time`. If `until` is given, the sequence diagram zooms to show that whole period.
@@ -158,6 +159,9 @@ class Page {
 
   refilter() {
     this.view.filter();
+    const { query, rows } = this.view;
+    const found = rows.filter((id) => id !== this.run.violation).length;
+    byId("found").textContent = !query.trim() ? "" : found ? counted(found, "event") : "No event matches.";
     this.filters();
     this.redraw();
   }
@@ -167,7 +171,6 @@ class Page {
     const at = (id) => document.getElementById(id);
     const on = (id, act) => (at(id).onclick = () => { act(); this.redraw(); });
     at("to-violation").hidden = this.run.violation === null;
-    if (this.run.isBlocked) Object.assign(at("to-violation"), { textContent: "not met", className: "" });
     on("to-violation", () => this.choose(this.run.opens, true));
     at("to-lost").hidden = !this.run.lostBetween();
     on("to-lost", () => this.toLost());
@@ -265,7 +268,8 @@ class Page {
     addEventListener("keydown", (event) => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
       if (event.target.matches("input[type=search], input[type=text]")) {
-        if (event.key === "Escape" || event.key === "Enter") event.target.blur();
+        // In a form, Enter submits.
+        if (event.key === "Escape" || (event.key === "Enter" && !event.target.form)) event.target.blur();
         return;
       }
       // Let a focused control handle its own keys.

@@ -121,7 +121,7 @@ Object.assign(Painter.prototype, {
   caption(id) {
     const { run, words } = this;
     let text = words.event(id) + this.follows(id);
-    if (run.what[id] === VIOLATION && !run.says.includes("\n")) text = (run.isBlocked ? "not met: " : "violated: ") + run.says;
+    if (run.what[id] === VIOLATION && !run.says.includes("\n")) text = "violated: " + run.says;
     const effects = run.effects[id];
     for (let i = 0; i < effects.length; i += 2) {
       if (effects[i] !== COMPLETED) continue;
@@ -224,7 +224,7 @@ Object.assign(Painter.prototype, {
   banner(id, y, labelled) {
     const { context, view, run } = this;
     const isViolation = run.what[id] === VIOLATION;
-    const hue = isViolation ? this.colour.verdict : run.what[id] === ENDING ? this.colour.soft : this.colour.fault;
+    const hue = isViolation ? this.colour.bad : run.what[id] === ENDING ? this.colour.soft : this.colour.fault;
     context.globalAlpha = this.isFar && !isViolation ? 0.3 : this.alphaOf(id);
     context.strokeStyle = hue;
     context.lineWidth = view.selected === id ? 2.5 : 1.2;

@@ -57,7 +57,8 @@ class NodeTracks {
   heading() {
     const { service, page } = this.overview;
     const title = service.faults.length ? "Roles and faults of each node" : "Role of each node (no faults)";
-    const heading = trackHeading(title, service.outages.length ? [["▨", "trouble", "outage: requests wait, and none succeeds"]] : []);
+    const outage = service.outages.some(({ isOpen }) => isOpen) ? "outage, which outlasts the load (┆)" : "outage: requests wait, and none succeeds";
+    const heading = trackHeading(title, service.outages.length ? [["▨", "trouble", outage]] : []);
     const interruptions = [["down", "down"], ["pause", "paused"]].filter(([kind]) => service.faults.some((fault) => fault.kind === kind));
     const roles = [...page.painter.hueOfRole.keys(), ...interruptions.map(([, role]) => role)];
     heading.append(...roles.map((role) => make("span", {}, make("i", this.roleStyle(role, "")), " " + role)));

@@ -38,7 +38,7 @@ class Overview {
     section.style.setProperty("--indent", Math.max(0, Math.min(80, 10 * longestName + 8 - AXIS_WIDTH)) + "px");
     section.append(new Summary(this).element(), this.tree, make("div", { className: "columns" }, make("div", {}, this.rangeNotice(), this.tracks), this.aside),
       make("p", { className: "hint" }, "Click or drag to open the sequence diagram there, or choose a time with ← and → and press Enter."));
-    if (this.run.ending < this.run.count) section.append(make("p", { className: "hint" }, `The load stops at ${precise(this.run.loadEnd)}. The ending then checks that the system still works.`));
+    if (this.run.ending < this.run.count) section.append(make("p", { className: "hint" }, `The ending begins at ${precise(this.run.loadEnd)}, and checks that the system still works.`));
     if (this.run.about.about) section.append(make("h3", {}, "The scenario"), make("p", { className: "about" }, this.run.about.about));
     this.listen();
     keepDrawn(this.tracks, () => this.draw());
@@ -93,7 +93,7 @@ class Overview {
 
   /** Marks the violation, or else the time of the snapshot. */
   snapshotMark() {
-    const { run } = this, isViolation = run.verdict === "violated" && !run.isBlocked;
+    const { run } = this, isViolation = run.verdict === "violated";
     const time = isViolation ? run.time[run.opens] : this.snapshot?.instant.time;
     if (time === undefined || time > this.times[1]) return [];
     return [make("div", { className: isViolation ? "moment bad" : "moment", style: `left: ${100 * this.share(time)}%` }, isViolation ? make("span", {}, "violation") : null)];
@@ -119,7 +119,12 @@ class Overview {
   }
 
   outageMarks() {
-    return this.service.outages.slice(0, MOST_OUTAGES_MARKED).map((outage) => make("div", { className: "outage", style: this.covering(outage) }));
+    return this.service.outages.slice(0, MOST_OUTAGES_MARKED).flatMap((outage) => {
+      const mark = make("div", { className: "outage", style: this.covering(outage) });
+      if (!outage.isOpen) return [mark];
+      const style = this.covering({ start: outage.end, end: outage.nextSuccess ?? this.run.until });
+      return [mark, make("div", { className: "outage open", style })];
+    });
   }
 
   /** Draws vertical lines through all charts at the start and end of each fault, unless there are too many. */

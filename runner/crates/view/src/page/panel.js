@@ -12,13 +12,15 @@ class Panel {
     this.tabs = { ...play, why: "Why", event: "Event", history: "History", key: "Legend" };
     this.open = run.about.play ? "play" : run.violation === null && !run.isShortScript ? "event" : "why";
     this.shown = -1;
+    /** The node that the user has selected for changes. @type {number | null} */
+    this.held = null;
     this.head();
   }
 
   head() {
     const { run } = this;
-    // With liveness properties left unchecked, a run without a violation has not passed.
-    const verdict = run.isBlocked ? "blocked" : run.verdict === "passed" && run.about.play?.has_lost_goals ? "inconclusive" : run.verdict;
+    // `sim run` asks more of a saved scenario than that its properties hold, such as that each fault takes effect.
+    const verdict = run.about.play && run.verdict !== "violated" ? run.about.play.verdict : run.verdict;
     const badge = verdict === "inconclusive" ? "undecided" : verdict;
     const copy = copyButton(run.about.replay);
     document.getElementById("head").append(
@@ -38,13 +40,12 @@ class Panel {
   /** The number of events in the run, and the time that the page covers: the whole run, or a part of it. */
   size() {
     const { run } = this;
-    const events = run.event_count.toLocaleString("en") + (run.event_count === 1 ? " event" : " events");
-    return events + (run.is_whole ? " in " : " in total · showing " + precise(run.from) + " to ") + precise(run.until);
+    const part = ` in total · showing ${precise(run.from)} to ${precise(run.until)}`;
+    return counted(run.facts.events, "event") + (run.is_whole ? " in " + precise(run.facts.length) : part);
   }
 
   show(id) {
     this.shown = id;
-    this.held = null;
     if (id >= 0 && !["history", "play"].includes(this.open)) this.open = "event";
     this.draw();
   }
@@ -82,11 +83,11 @@ class Panel {
     const parts = [];
     if (run.violation !== null) {
       const { promise, flaw } = run.about;
-      parts.push(make("h2", {}, run.property + (run.isBlocked ? " is blocked by a fault that you added" : " was violated")));
+      parts.push(make("h2", {}, run.property + " was violated"));
       if (promise) parts.push(make("p", {}, "The property: " + promise + "."));
       parts.push(this.verdict());
       if (flaw) parts.push(make("p", {}, "The flaw ", make("b", {}, flaw[0]), " is enabled: " + flaw[1] + "."));
-      parts.push(make("p", {}, this.link(run.opens, run.isBlocked ? "Go to that point" : "Go to the violation")));
+      parts.push(make("p", {}, this.link(run.opens, "Go to the violation")));
     } else {
       parts.push(make("h2", {}, run.verdict === "passed" ? "All checked properties held" : "The result is undecided"));
       if (run.says) parts.push(this.verdict());
@@ -107,7 +108,7 @@ class Panel {
   /** Renders the checker's message, which is either a sentence or a table. */
   verdict() {
     const { says } = this.run;
-    return make("pre", { className: "verdict" + (says.includes("\n") ? " table" : "") + (this.run.isBlocked ? " blocked" : "") }, says);
+    return make("pre", { className: "verdict" + (says.includes("\n") ? " table" : "") }, says);
   }
 
   event() {

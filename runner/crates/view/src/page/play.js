@@ -6,63 +6,75 @@
 /** The query parameters that identify the scenario when there is no server. */
 const SCENARIO_KEYS = ["scenario", "yaml", "set"];
 
-/** The suffix of a no-op fault that only marks the time of the next change. It resumes a node that is already running. */
-const MARKER = ", allow_overlap: true";
-const isMarker = ([, entry]) => entry.startsWith("resume: ") && entry.endsWith(MARKER);
-
-/** Opens the page of the run with these changes, at this event or a later time, and in the current view. */
-function visit(changes, seed, event, time = page.now) {
-  const scenario = [...new URLSearchParams(location.search)].filter(([key]) => SCENARIO_KEYS.includes(key));
-  const query = new URLSearchParams([...scenario, ...changes]);
-  if (seed !== null) query.set("seed", seed);
-  if (event >= 0) query.set("event", event);
-  // The Back button then returns to this view and time too.
-  history.replaceState(null, "", page.views.fragment());
-  location.href = "?" + query + (event >= 0 || time > page.now ? page.views.fragment(time) : "#" + page.views.current);
-}
+/** The kinds of faults that `heal` ends. */
+const LINK_FAULTS = ["partition", "cut", "clog", "link"];
 
 /** The seed in the URL, or null to use the one from the command line. */
 const seedHere = () => new URLSearchParams(location.search).get("seed");
 
-/** Formats a time in scenario syntax, with nanosecond precision. */
-const exactly = (nanos) => `${Math.floor(nanos / 1e9)}.${String(nanos % 1e9).padStart(9, "0")}`.replace(/\.?0*$/, "") + "s";
+/** The query string of the run with these changes. */
+function queryOf(changes, seed = seedHere()) {
+  const scenario = [...new URLSearchParams(location.search)].filter(([key]) => SCENARIO_KEYS.includes(key));
+  return "?" + new URLSearchParams([...scenario, ...changes, ...(seed === null ? [] : [["seed", seed]])]);
+}
+
+/** Makes the address name the run as it is shown, so that a reload or a link does not try a refused change again. */
+function forgetRefusedChanges() {
+  const query = queryOf(page.run.about.play.changes);
+  if (new URLSearchParams(query).size < new URLSearchParams(location.search).size) history.replaceState(null, "", query + location.hash);
+}
+
+/** Opens another run. The Back button then returns to the current view and time. */
+function visit(query, fragment) {
+  history.replaceState(null, "", page.address.fragment());
+  location.href = query + fragment;
+}
+
+/** Splits a sentence into its text and the code that it has in backticks. */
+const withCode = (sentence) => sentence.split("`").map((part, index) => (index % 2 ? make("code", {}, part) : part));
 
 Object.assign(Panel.prototype, {
   /** Shows the actions available for the selected node, or else for the node of the current event. */
   play() {
-    const { run, words } = this;
-    const { changes, refused, has_lost_goals: hasLostGoals, sweep } = run.about.play;
+    const { run, words, page } = this;
+    const { changes, refused, adjustments, sweep } = run.about.play;
     const id = this.shown;
     const parts = [];
-    if (refused.length) parts.push(make("ul", { className: "refused" }, ...refused.map((why) => make("li", {}, why))));
+    if (refused.length) parts.push(make("ul", { className: "refused" }, ...refused.map((it) => this.refusal(it))));
     if (sweep) parts.push(make("p", { className: "card" }, "Saved. To run it with 10,000 seeds: ", make("code", {}, sweep)));
-    parts.push(make("p", { className: "hint" }, "Changes apply at " + precise(this.page.now) + (id < 0 ? "." : ", after " + words.place(run.place[id]) + ": " + words.origin(id))));
-    parts.push(this.nodes(), ...this.timers(), ...this.links(), ...this.partition(), ...this.messages(id), ...this.request());
+    if (run.ending < run.count && page.now >= run.loadEnd) {
+      const back = button("Go to the time just before it", () => page.open(page.views.current, run.loadEnd - 1e6), { className: "link" });
+      parts.push(make("p", { className: "hint" }, `The ending, which begins at ${precise(run.loadEnd)}, cannot be changed. `, back));
+    } else {
+      parts.push(make("p", { className: "hint" }, "Changes apply at " + precise(page.now) + (id < 0 ? "." : ", after " + words.place(run.place[id]) + ": " + words.origin(id))));
+      parts.push(this.nodes(), ...this.timers(), ...this.links(), ...this.partition(), ...this.messages(id), ...this.request());
+    }
     parts.push(...this.following(id));
     parts.push(make("h3", {}, changes.length ? "Changes" : "No changes yet"),
-      make("ol", { className: "changes" }, ...changes.filter((change) => !isMarker(change)).map(([, entry]) => make("li", {}, make("code", {}, entry)))));
-    if (hasLostGoals) parts.push(make("p", { className: "fine" }, "After these changes, the liveness properties are not checked."));
+      make("ol", { className: "changes" }, ...changes.map(([, entry]) => make("li", {}, make("code", {}, entry)))),
+      make("ul", { className: "adjustments fine" }, ...adjustments.map((sentence) => make("li", {}, ...withCode(sentence)))));
     parts.push(this.ways());
     return parts;
   },
 
-  /** Explains how the user's changes relate to an unmet liveness property. */
+  refusal({ message, request }) {
+    const operations = request === null ? null : make("p", {}, "The operations are: " + this.run.about.play.operations.join(", "));
+    return make("li", {}, message, operations);
+  },
+
+  /** Says what the verdict does not show: which liveness properties were dropped, and what `sim run` concludes. */
   notice() {
     const { run } = this;
-    const { blocking, changes } = run.about.play;
-    const notice = (...why) => [make("p", { className: "notice", role: "status" }, ...why, " This is not a safety violation.")];
-    if (!run.isBlocked) {
-      if (!changes.length || !run.about.is_liveness) return [];
-      return notice(run.property + " was not met in time, and no permanent fault of yours explains that. Either the protocol has a liveness bug, or the scenario's time limit only suits the unchanged run.");
+    const { dropped_liveness: dropped, changes, verdict, reasons } = run.about.play;
+    const sentences = [...dropped];
+    if (run.verdict === "violated" && verdict === "passed") {
+      if (changes.length) sentences.push("The scenario expects this violation, so `sim run` passes it.");
+    } else if (verdict !== "passed" && verdict !== "failed") {
+      sentences.push(`For \`sim run\`, this run is ${verdict}: ${reasons.join("; ")}.`);
+    } else if (changes.length && run.about.is_liveness) {
+      sentences.push(`\`${run.property}\` was not met in time, and no permanent fault of yours explains that. Either the protocol has a liveness bug, or the scenario's time limit only suits the unchanged run. This is not a safety violation.`);
     }
-    const faults = blocking.flatMap((entry, index) => [index ? " and " : "", make("b", { className: "fault-name" }, entry.replace(/, at: ([\d.]+)s.*/, (_, at) => " at " + rough(at * 1e9)))]);
-    const [noun, ending] = blocking.length > 1 ? ["faults", "these faults end"] : ["fault", "that fault ends"];
-    const why = run.violation === null
-      ? ["The liveness properties cannot be checked, because no quorum remains after your permanent " + noun + " ", ...faults, "."]
-      : run.property === "answered_within"
-        ? ["Requests are not answered in time because of your " + noun + " ", ...faults, "."]
-        : [run.property + " cannot be met because of your permanent " + noun + " ", ...faults, ". It is met if " + ending + "."];
-    return notice(...why);
+    return sentences.map((sentence) => make("p", { className: "notice", role: "status" }, ...withCode(sentence)));
   },
 
   /** The time of the next change: right after the current time. */
@@ -88,14 +100,12 @@ Object.assign(Panel.prototype, {
     return this.run.bands.find(holds)?.kind ?? "";
   },
 
-  /** Adds an entry to a list of the scenario. The time limits of liveness properties count from the last fault, so any
-      other change comes with a fault that has no effect. Otherwise a late election would count against the protocol.
-      The changed run opens at `time`, which by default is the moment at which the change has taken effect. */
-  change(list, entry, time = this.page.now + 1) {
-    const { run } = this;
-    const running = run.nodes.find((node) => !this.stateOf(node));
-    const marker = list === "faults" || running === undefined ? [] : [["faults", "resume: " + run.places[running].name + this.moment() + MARKER]];
-    visit([...run.about.play.changes, ...marker, [list, entry]], seedHere(), this.shown, time);
+  /** Adds an entry to a list of the scenario. The changed run opens at the moment at which the change has taken effect,
+      unless that is a part of the current `event`. */
+  change(list, entry, event = null) {
+    const { page, run } = this;
+    const fragment = page.address.fragment({ time: event === null ? page.now + 1 : page.now, event, node: this.heldNode() });
+    visit(queryOf([...run.about.play.changes, [list, entry]]) + "&new", fragment);
   },
 
   /** Selects the node that the buttons act on. */
@@ -103,11 +113,12 @@ Object.assign(Panel.prototype, {
     this.held = place;
     this.open = "play";
     this.draw();
+    this.page.address.update();
   },
 
   heldNode() {
     const { run, shown } = this;
-    const isNode = (place) => place !== null && place !== undefined && place >= 0 && !run.places[place].client;
+    const isNode = (place) => place !== null && place >= 0 && !run.places[place].client;
     const here = shown < 0 ? -1 : run.place[shown];
     return [this.held, here].find(isNode) ?? run.places.findIndex((it) => !it.client);
   },
@@ -141,8 +152,20 @@ Object.assign(Panel.prototype, {
     const { name } = this.run.places[node];
     const { timers } = page.instant.seek(page.event, page.now).nodes[node];
     const fire = ([timer, { since, nth }]) =>
-      button(`fire ${timer} now`, () => this.change("schedule", `choice: ${JSON.stringify(`${name} ${timer}#${nth}`)}, is: ${exactly(page.now + 1 - since)}`));
+      button(`fire ${timer} now`, () => this.change("schedule", `choice: ${JSON.stringify(`${name} ${timer}#${nth}`)}, is: ${exactly(this.elapsed(node, since))}${this.moment()}`));
     return timers.size ? [make("h3", {}, "Timers of " + name), make("p", { className: "hand" }, ...[...timers].slice(0, 12).map(fire))] : [];
+  },
+
+  /** How far a node's clock advances from `since` to the time of the next change. */
+  elapsed(node, since) {
+    const { run } = this, until = this.page.now + 1;
+    let [running, from] = [0, since];
+    for (const band of run.bands.filter(({ kind, groups }) => kind === "clock_stops" && groups.flat().includes(node))) {
+      running += Math.max(0, Math.min(run.time[band.from], until) - from);
+      from = Math.max(from, band.until === null ? until : run.time[band.until]);
+    }
+    running += Math.max(0, until - from);
+    return Math.max(1, running + Math.ceil((running * run.about.play.drift_ppm[node]) / 1e6));
   },
 
   /** Builds the controls for a two-way partition. The user picks the nodes on one side. */
@@ -170,13 +193,13 @@ Object.assign(Panel.prototype, {
   },
 
   links() {
-    const { run } = this;
+    const { run, page } = this;
     const from = this.heldNode();
     const { name } = run.places[from];
     const others = run.places.filter((it, place) => !it.client && place !== from);
     const cuts = others.map((it) => this.fault(name + " → " + it.name, "cut: " + name + " -> " + it.name));
     if (others.length > 1) cuts.push(this.fault("isolate " + name, "partition: '" + name + " | " + others.map((it) => it.name).join() + "'"));
-    if (run.about.play.changes.some(([, entry]) => /^(cut|partition)/.test(entry))) cuts.push(this.repair("heal all links", "heal: all"));
+    if (page.instant.seek(page.event, page.now).bands().some(({ kind }) => LINK_FAULTS.includes(kind))) cuts.push(this.repair("heal all links", "heal: all"));
     return cuts.length ? [make("h3", {}, "Cut a link"), make("p", { className: "hand" }, ...cuts)] : [];
   },
 
@@ -184,10 +207,11 @@ Object.assign(Panel.prototype, {
   messages(id) {
     const { run, words } = this;
     if (id < 0) return [];
+    const decide = (message, outcome) => this.change("schedule", `${this.decide(message)}, ${outcome}, at: ${exactly(run.time[id])}`, id);
     const items = words.effects(id).filter(([, , message]) => message >= 0 && !run.message.copies.has(message)).map(([to, text, message]) => make("li", {},
       make("span", {}, to + " " + text), " ",
-      button("drop", () => this.change("schedule", this.decide(message) + ", drop: true", this.page.now)),
-      button("delay by 1s", () => this.change("schedule", this.decide(message) + ", delay: 1s", this.page.now))));
+      button("drop", () => decide(message, "drop: true")),
+      button("delay by 1s", () => decide(message, "delay: 1s"))));
     return items.length ? [make("h3", {}, "Messages sent by this event"), make("ul", { className: "effects" }, ...items)] : [];
   },
 
@@ -202,15 +226,17 @@ Object.assign(Panel.prototype, {
     return "message: " + this.words.place(from[message]) + " -> " + this.words.place(to[message]) + " " + kind(message) + "#" + nth;
   },
 
-  /** Builds a form that submits a request to the selected node. The latest client request serves as an example. */
+  /** Builds a form that submits a request to the selected node. It has the text of a refused request, or else of the latest one. */
   request() {
     const { run } = this;
-    const { operations } = run.about.play;
+    const { operations, refused } = run.about.play;
     if (!operations.length) return [];
     const now = this.shown < 0 ? 0 : this.shown;
     const asked = run.operations.filter((it) => it.from <= now).pop() ?? run.operations[0];
     const { name } = run.places[this.heldNode()];
-    const input = make("input", { type: "text", value: asked ? asked.asked : operations[0], "aria-label": "The request", title: "One of: " + operations.join(", ") });
+    this.typed ??= refused.at(-1)?.request;
+    const input = make("input", { type: "text", value: this.typed ?? asked?.asked ?? operations[0], "aria-label": "The request", title: "One of: " + operations.join(", ") });
+    input.oninput = () => (this.typed = input.value);
     const send = make("button", { type: "submit", className: "act" }, "send to " + name);
     const form = make("form", { className: "request" }, input, send);
     form.onsubmit = (event) => {
@@ -234,16 +260,18 @@ Object.assign(Panel.prototype, {
   ways() {
     const { changes } = this.run.about.play;
     const undo = make("button", { type: "button", className: "act", disabled: !changes.length }, "undo last change");
-    undo.onclick = () => visit(changes.slice(0, changes.length > 1 && isMarker(changes.at(-2)) ? -2 : -1), seedHere(), this.shown);
+    undo.onclick = () => visit(queryOf(changes.slice(0, -1)), this.page.address.fragment());
     const another = make("button", { type: "button", className: "act" }, "try another seed");
-    another.onclick = () => visit(changes, String(BigInt(this.run.seed) + 1n), -1);
+    another.onclick = () => visit(queryOf(changes, String(BigInt(this.run.seed) + 1n)), this.page.address.fragment({ time: null, event: null }));
     return make("div", { className: "hand" }, this.save(), undo, another);
   },
 
   /** Builds the save button. The server writes the scenario if there is one; otherwise the browser downloads it. */
   save() {
     const { play } = this.run.about;
-    const form = make("form", { method: "post", action: location.search || "?" }, make("button", { type: "submit", className: "act" }, "save as a scenario"));
+    const form = make("form", { method: "post" }, make("button", { type: "submit", className: "act" }, "save as a scenario"));
+    // The server's redirect inherits the fragment.
+    form.onsubmit = () => void (form.action = queryOf(play.changes) + this.page.address.fragment());
     if (!play.download) return form;
     const { file, text, sweep } = play.download;
     form.onsubmit = (event) => {

@@ -10,20 +10,20 @@ pub struct PageQuery {
     pub(crate) seed: Option<u64>,
     /// The user's changes, oldest first.
     pub(crate) changes: Vec<AddedScenarioEntry>,
-    /// The index of the event that is selected when the timeline opens.
-    pub(crate) event: Option<usize>,
+    /// Whether the user has just made the last change, which must then leave the run before it as it was.
+    pub(crate) has_new_change: bool,
     /// The file to which the run was just saved.
     pub(crate) saved: Option<String>,
 }
 
 impl PageQuery {
-    /// Parses a query string such as `faults=crash%3A+A&event=12`. Unknown keys are ignored.
+    /// Parses a query string such as `faults=crash%3A+A&seed=12`. Unknown keys are ignored.
     pub fn read(query: &str) -> Self {
         let mut address = Self::default();
         for (key, value) in form_urlencoded::parse(query.as_bytes()) {
             match key.as_ref() {
                 "seed" => address.seed = value.parse().ok(),
-                "event" => address.event = value.parse().ok(),
+                "new" => address.has_new_change = true,
                 "saved" => address.saved = Some(value.into_owned()),
                 key => {
                     let list = LISTS.into_iter().find(|list| *list == key);
@@ -42,9 +42,9 @@ mod tests {
 
     #[test]
     fn an_address_names_the_seed_and_the_changes_in_their_order() {
-        let read = PageQuery::read("seed=7&faults=crash%3A+A&other=1&schedule=x%26y&event=12");
+        let read = PageQuery::read("seed=7&faults=crash%3A+A&other=1&schedule=x%26y&new");
         let added = |to, entry: &str| AddedScenarioEntry { to, entry: entry.into() };
         let changes = vec![added("faults", "crash: A"), added("schedule", "x&y")];
-        assert_eq!(read, PageQuery { seed: Some(7), changes, event: Some(12), saved: None });
+        assert_eq!(read, PageQuery { seed: Some(7), changes, has_new_change: true, saved: None });
     }
 }

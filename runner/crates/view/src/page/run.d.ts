@@ -27,6 +27,7 @@ interface Run {
   twins: number[];
   places: { name: string; client: boolean }[];
   operations: { place: number; from: number; until: number | null; ok: boolean; succeeded: boolean; blamed: boolean; scripted: boolean; asked: string; told: string | null }[];
+  facts: { events: number; length: number; requests: number; succeeded: number; share: string | null; p50: number | null; p99: number | null };
   outages: { start_ns: number; length_ns: number }[];
   measured_until: number;
   texts: string[];

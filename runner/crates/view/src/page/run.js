@@ -72,8 +72,6 @@ class Run {
     };
     /** The participant indexes of the nodes, which precede those of the clients. @type {number[]} */
     this.nodes = [...this.places.keys()].filter((place) => !this.places[place].client);
-    /** Whether the user's own faults keep a liveness property from being met or checked. */
-    this.isBlocked = data.about.play?.blocking.length > 0;
     /** The period for which the page contains every event. */
     this.from = data.began;
     this.until = data.ended;

@@ -6,6 +6,7 @@
 /**
  * @typedef {{ start: number, end: number, reply: string, outcome: "answered" | "failed" | "refused" | "unknown" | "open" }} ClientRequest
  * @typedef {{ start: number, end: number }} Period
+ * @typedef {Period & { isOpen: boolean, nextSuccess: number | undefined }} Outage
  * @typedef {Period & { text: string, kind: string, event: number, nodes: number[] }} FaultPeriod
  */
 
@@ -32,6 +33,8 @@ class Service {
     this.load = this.requests.filter((_, index) => run.operations[index].from < run.ending);
     this.hasSteadyLoad = run.about.has_clients && this.load.length >= STEADY_LOAD;
     this.outages = this.hasSteadyLoad ? this.shownOutages() : [];
+    /** Those of them that had ended when the report counted them. */
+    this.counted = this.load.filter(({ outcome, end }) => outcome !== "open" && end <= run.measured_until);
     this.byReply = this.groupByReply();
   }
 
@@ -39,7 +42,7 @@ class Service {
   groupByReply() {
     /** @type {Map<string, ClientRequest[]>} */
     const groups = new Map();
-    for (const request of this.requests.filter(({ outcome }) => outcome === "answered" || outcome === "failed")) entryOf(groups, request.reply, () => []).push(request);
+    for (const request of this.counted.filter(({ outcome }) => outcome === "answered" || outcome === "failed")) entryOf(groups, request.reply, () => []).push(request);
     if (groups.size < 2 || groups.size > 3 || [...groups.keys()].some((reply) => reply.length > 24)) groups.clear();
     return groups;
   }
@@ -49,10 +52,17 @@ class Service {
     return this.latencies[Math.ceil(this.latencies.length * share) - 1];
   }
 
-  /** The parts of the run's outages that the page shows, the longest first. @returns {Period[]} */
+  /** The parts of the run's outages that the page shows, the longest first. @returns {Outage[]} */
   shownOutages() {
-    const { outages, from, until } = this.run;
-    const parts = outages.map(({ start_ns, length_ns }) => ({ start: Math.max(start_ns, from), end: Math.min(start_ns + length_ns, until) }));
+    const { outages, from, until, measured_until: measuredUntil } = this.run;
+    const successes = this.answered.map(({ end }) => end).sort((a, b) => a - b);
+    const parts = outages.map(({ start_ns: start, length_ns: length }) => {
+      // The report measures an outage up to the last request of the load, even if that one has failed too.
+      /** @type {number | undefined} */
+      const nextSuccess = successes[firstIndex(successes.length, (index) => successes[index] >= start + length)];
+      const isOpen = until >= measuredUntil && (nextSuccess ?? Infinity) > measuredUntil;
+      return { start: Math.max(start, from), end: Math.min(start + length, until), isOpen, nextSuccess };
+    });
     return parts.filter((part) => lengthOf(part) > 0).sort((a, b) => lengthOf(b) - lengthOf(a));
   }
 

@@ -9,7 +9,7 @@ const SNAPSHOT_ROWS = 8, SNAPSHOT_NODES = 7;
 function chooseSnapshot({ run, points, service }) {
   const at = (/** @type {number} */ event, /** @type {string} */ reason, time = run.time[event]) => ({ instant: new Instant(run).seek(event, time), reason });
   if (!run.changed.some((changes) => changes.length)) return null;
-  if (run.violation !== null && run.time[run.opens] <= run.until) return at(run.opens, run.isBlocked ? "when the time ran out" : "when the property was violated");
+  if (run.violation !== null && run.time[run.opens] <= run.until) return at(run.opens, "when the property was violated");
   const end = Math.min(run.loadEnd, run.until);
   const faults = service.faults.map((fault) => ({ ...fault, end: Math.min(fault.end, end) })).filter((fault) => lengthOf(fault) > 0);
   const counts = (/** @type {number} */ id) => id < run.ending && (!faults.length || faults.some((fault) => fault.event <= id && run.time[id] < fault.end));

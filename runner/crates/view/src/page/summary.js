@@ -31,17 +31,18 @@ class Summary {
       page.panel.draw();
       page.views.show("sequence");
     }, { className: "link" });
-    const outcome = run.isBlocked ? " is blocked by a fault that you added" : " was violated at " + rough(run.time[run.opens]);
-    return [make("h2", { className: run.isBlocked ? "" : "bad" }, run.property + outcome), says,
-      make("p", { className: "shorter" }, promise ? `The property: ${promise}. ` : "", flaw ? `The flaw ${flaw[0]} is enabled: ${flaw[1]}. ` : "", look)];
+    // A history or an ending is only checked some time after the events that violate it.
+    const detected = rough(run.facts.length) === rough(run.time[run.opens]) ? "" : `Detected at ${precise(run.facts.length)}. `;
+    return [make("h2", { className: "bad" }, run.property + " was violated at " + rough(run.time[run.opens])), says,
+      make("p", { className: "shorter" }, detected, promise ? `The property: ${promise}. ` : "", flaw ? `The flaw ${flaw[0]} is enabled: ${flaw[1]}. ` : "", look)];
   }
 
   /** Counts the requests that did not succeed, unless there is enough load for the figures to do so. */
   failures() {
-    const { load, hasSteadyLoad } = this.service;
-    const failed = load.filter(({ outcome }) => outcome !== "answered" && outcome !== "open");
+    const { hasSteadyLoad } = this.service, { requests, succeeded } = this.run.facts;
+    const failed = this.service.counted.filter(({ outcome }) => outcome !== "answered");
     const outcomes = [...new Set(failed.map(({ outcome }) => (outcome === "unknown" ? "got no reply" : outcome === "failed" ? "failed" : failed.length > 1 ? "were refused" : "was refused")))];
-    return failed.length && !hasSteadyLoad ? [make("p", { className: "shorter" }, `${failed.length} of ${counted(load.length, "request")} ${outcomes.join(" or ")}.`)] : [];
+    return failed.length && succeeded < requests && !hasSteadyLoad ? [make("p", { className: "shorter" }, `${requests - succeeded} of ${counted(requests, "request")} ${outcomes.join(" or ")}.`)] : [];
   }
 
   outages() {
@@ -53,14 +54,14 @@ class Summary {
     return [this.describe(outages[0], outages.length - 1)];
   }
 
-  /** @param {Period} outage @param {number} shorter The number of other outages. */
+  /** @param {Outage} outage @param {number} shorter The number of other outages. */
   describe(outage, shorter) {
-    const { start, end } = outage;
+    const { start, end, isOpen, nextSuccess } = outage;
     const { began, inForce, ended, repaired } = this.service.faultsAround(outage);
-    const isFinal = end >= Math.min(this.run.until, this.run.measured_until);
+    const isFinal = isOpen || end >= this.run.until;
     // Late in a long run, three digits would not tell the start from the end.
     const time = (/** @type {number} */ nanos) => precise(+nanos.toPrecision(Math.max(3, 2 + Math.floor(Math.log10(end / (end - start))))));
-    const until = !isFinal ? "to " + time(end) : end >= this.run.measured_until ? "until the end of the run" : "until the end of the part shown";
+    const until = !isFinal ? "to " + time(end) : !isOpen ? "until the end of the part shown" : end >= this.run.measured_until ? "until the end of the run" : "until the load ended";
     const when = `for ${rough(end - start)}, from ${start ? time(start) : "the start"} ${until}`;
     /** @type {(string | Node)[]} */
     const why = [];
@@ -69,6 +70,7 @@ class Summary {
     else if (inForce.length) why.push("It began during ", ...faultNames(inForce), ". ");
     else if (!this.service.answered.some((request) => request.end <= start)) why.push("No request had succeeded yet. ");
     else why.push(this.run.message.end.includes(END.lost) ? "No fault was in force, but this network loses messages. " : "No fault was in force. ");
+    if (isOpen) why.push(nextSuccess === undefined ? "The outage did not end. " : `The outage had not ended by then: the next success is at ${time(nextSuccess)}, in the ending. `);
     if (repaired.length && !isFinal) why.push(`Service resumed ${rough(end - repaired[0].end)} after `, ...(repaired.length > 1 ? ["these faults"] : faultNames(repaired)), " ended. ");
     if (shorter) why.push(`The run also has ${counted(shorter, "shorter outage")}. `);
     const look = button("See the cluster", () => this.page.open("cluster", (start + end) / 2), { className: "link" });
@@ -93,12 +95,11 @@ class Summary {
   figures() {
     const { service } = this;
     if (!service.hasSteadyLoad) return [];
-    const ended = service.requests.filter(({ outcome }) => outcome !== "open").length;
-    const [p50, p99] = [service.latency(0.5), service.latency(0.99)];
+    const { requests, share, p50, p99 } = this.run.facts;
     /** @type {[string, string][]} */
-    const figures = [...service.byReply].map(([reply, { length }]) => [percent(length, ended), `returned “${reply}”`]);
-    if (ended && !figures.length) figures.push([percent(service.answered.length, ended), `of ${counted(ended, "request")} succeeded`]);
-    if (p50 !== undefined && p99 !== undefined) figures.push([rough(p50), "p50"], [rough(p99), "p99"]);
+    const figures = [...service.byReply].map(([reply, { length }]) => [percent(length, service.counted.length), `returned “${reply}”`]);
+    if (share !== null && !figures.length) figures.push([share, `of ${counted(requests, "request")} succeeded`]);
+    if (p50 !== null && p99 !== null) figures.push([rough(p50), "p50"], [rough(p99), "p99"]);
     return figures;
   }
 }

@@ -10,6 +10,15 @@ const MOST_CLIENT_LANES = 3;
 /** The filter labels for the kinds of events other than received messages. */
 const OTHERS = { timers: [TIMER], disk: [DISK, DURABLE], clients: [INVOKED, WAITED] };
 
+/**
+ * Turns the text of a search into a pattern, or returns `null` if it is empty. Messages and states separate a name from its
+ * value in different ways, so `term: 1` also finds `term 1`. It does not find `term 12`.
+ */
+function searchPattern(text) {
+  const words = text.trim().split(/(?:\s*[:=])?\s+|[:=](?=\w)/).map((word) => word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+  return text.trim() ? new RegExp(words.join("[ :=]+") + (/\d\s*$/.test(text) ? "(?!\\d)" : ""), "i") : null;
+}
+
 class View {
   constructor(run, words) {
     this.run = run;
@@ -36,7 +45,7 @@ class View {
   filter() {
     const { run } = this;
     const middle = this.rows ? this.nearest(this.top + this.height / 2) : -1;
-    const query = this.query.trim().toLowerCase();
+    const query = searchPattern(this.query);
     const hidden = new Set(Object.entries(OTHERS).flatMap(([word, whats]) => (this.hiddenKinds.has(word) ? whats : [])));
     const rows = [];
     this.rowOf = new Int32Array(run.count);
@@ -57,11 +66,11 @@ class View {
     if (run.what[id] === VIOLATION) return true;
     if (this.onlyCone && this.cone && !this.cone[id]) return false;
     const place = run.place[id];
-    if (place < 0) return !query || this.words.event(id).toLowerCase().includes(query);
+    if (place < 0) return !query || query.test(this.words.event(id));
     if (this.hiddenPlaces.has(place) || hidden.has(run.what[id])) return false;
     const message = run.received(id);
     if (message >= 0 && this.hiddenKinds.has(run.kindOf(message))) return false;
-    return !query || this.words.whole(id).toLowerCase().includes(query);
+    return !query || query.test(this.words.whole(id));
   }
 
   showsMessage(message) {

@@ -1,8 +1,7 @@
 // @ts-check
 "use strict";
 
-// Switches between the three views. The fragment of the address, such as `#cluster@2500000000`, names a view and a time
-// in nanoseconds, so that a changed run opens where the user was.
+// Switches between the three views.
 
 const VIEWS = ["overview", "cluster", "sequence"];
 
@@ -18,24 +17,11 @@ class Views {
     for (const name of VIEWS) byId("show-" + name).onclick = () => this.show(name);
   }
 
-  /** Shows the view named in the URL, or else the one that suits the run. */
-  begin() {
-    const { page } = this;
-    const [name, time] = location.hash.slice(1).split("@");
-    if (Number(time) >= 0 && Math.round(Number(time)) !== page.now) page.seek(Number(time));
-    this.show(VIEWS.includes(name) ? name : this.opening());
-  }
-
   /** An explanation refers to the sequence diagram. So does a short script, unless the overview draws its blocks or ring. */
   opening() {
     const { run, blocks, ring } = this.page;
     const hasPicture = blocks.blocks.size > 0 || ring.versions.length > 0;
     return run.explanation || (run.isShortScript && !hasPicture && !run.about.play) ? "sequence" : "overview";
-  }
-
-  /** The URL fragment for the current view at a time. */
-  fragment(time = this.page.now) {
-    return `#${this.current}@${time}`;
   }
 
   /** @param {string} name */
@@ -62,5 +48,6 @@ class Views {
   /** Updates the view after the current time has changed. */
   refresh() {
     this.shown()?.refresh();
+    this.page.address.update();
   }
 }

@@ -45,7 +45,7 @@ class Words {
       case WAITED:
         return this.waited(id);
       case VIOLATION:
-        return (run.isBlocked ? "not met: " : "violated: ") + run.text(about);
+        return "violated: " + run.text(about);
       default:
         return run.text(about);
     }
@@ -168,11 +168,15 @@ class Words {
     return told;
   }
 
-  /** The searchable text of an event. */
+  /** The searchable text of an event, with its effects and its changes of state. */
   whole(id) {
     const effects = this.effects(id).map(([sign, text]) => sign + " " + text);
     const message = this.run.received(id);
     const kind = message < 0 ? "" : this.run.kindOf(message);
-    return [this.place(this.run.place[id]), kind, this.event(id), ...effects].join("\n");
+    const changed = this.run.changed[id], changes = [];
+    for (let i = 0; i < changed.length; i += 2) {
+      if (changed[i + 1] >= 0) changes.push(this.run.text(changed[i]).replace(/^@[a-z]+ /, "") + ": " + this.run.text(changed[i + 1]));
+    }
+    return [this.place(this.run.place[id]), kind, this.event(id), ...effects, ...changes].join("\n");
   }
 }

@@ -21,12 +21,13 @@ pub use details::{SweepStatistics, Violations};
 pub use grid::GridDetails;
 
 const STYLES: [&str; 1] = [include_str!("html/report.css")];
-const SCRIPTS: [&str; 5] = [
+const SCRIPTS: [&str; 6] = [
     include_str!("html/fault_table.js"),
     include_str!("html/over_time.js"),
     include_str!("html/operations.js"),
+    include_str!("html/timelines.js"),
     include_str!("html/report.js"),
-    "showReport(readData());",
+    "showAddress(readData());",
 ];
 
 /// The report's data. Keep this in sync with `html/report.d.ts`.
@@ -74,7 +75,13 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     let each = suite.reports.iter().map(|report| suite::of_one(report, suite));
     let plain = each.collect::<String>() + &suite::of_all(suite);
     let body = format!("<pre id=\"plain\">{}</pre>\n", escaped(&strip_str(&plain).to_string()));
-    let document = HtmlDocument { title: &title, styles: &STYLES, body: &body, scripts: &SCRIPTS };
+    let document = HtmlDocument {
+        title: &title,
+        styles: &STYLES,
+        body: &body,
+        scripts: &SCRIPTS,
+        is_module: true,
+    };
     let mut file = Vec::new();
     document.write(&data, &mut file).expect("writing to memory cannot fail");
     String::from_utf8(file).expect("all parts are UTF-8")

@@ -152,7 +152,7 @@ fn keep_notable_events(text_trace: &TextTrace<'_>, parts: &mut [EventVisibility]
             known.insert(line.name.clone()) || times[&line.name.as_deref()] <= MAX_RARE_HITS
         }
         LineKind::Operation => {
-            block.request(line).is_some_and(|id| text_trace.scripted.contains(&id.client.0))
+            block.request(line).is_some_and(|id| text_trace.is_scripted(id.client))
         }
         LineKind::Message(_)
         | LineKind::Client

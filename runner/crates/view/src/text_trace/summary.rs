@@ -187,7 +187,7 @@ impl<'a> Summary<'a> {
 
 /// Whether a request comes from the script, and not from the load or the ending.
 fn is_scripted(trace: &TextTrace<'_>, id: RequestId) -> bool {
-    trace.scripted.contains(&id.client.0) && id.client.0 < trace.trace_buffer.clients
+    trace.is_scripted(id.client) && id.client.0 < trace.trace_buffer.clients
 }
 
 /// Replaces the operations with which a step saves a file, and the sync after them, with one line.

@@ -42,10 +42,10 @@ fn route(stage: &TimelineEditor<'_>, method: &Method, query: &str) -> HttpRespon
 /// Saves the run described by `query` as a scenario file in the current folder. Returns the query string of the page
 /// that the browser should be redirected to.
 fn save(stage: &TimelineEditor<'_>, query: &str) -> anyhow::Result<String> {
-    let changed = stage.change(&PageQuery::read(query))?;
-    let file = unused_path(&changed.stem());
+    let saved = stage.save(&PageQuery::read(query))?;
+    let file = unused_path(&saved.stem);
     files::ensure_file_writable(&file)?;
-    outputs::create(&file, &sim_scenario::paths::to_store(&changed.played.source.text, &file))?;
+    outputs::create(&file, &sim_scenario::paths::to_store(&saved.text, &file))?;
     let known = form_urlencoded::parse(query.as_bytes()).filter(|(key, _)| key != "saved");
     let saved = file.to_string_lossy();
     Ok(Serializer::new(String::new()).extend_pairs(known).append_pair("saved", &saved).finish())

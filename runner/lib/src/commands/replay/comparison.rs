@@ -63,7 +63,9 @@ impl<'a> Comparison<'a> {
         {
             let until = divergence.time();
             let from = until.as_nanos().saturating_sub(CONTEXT_BEFORE_DIVERGENCE.as_nanos());
-            (options.from, options.until) = (Some(Time::from_nanos(from)), Some(until));
+            // The next event of the saved run may come long after the end of this one.
+            let from = Time::from_nanos(from).min(self.retraced.outcome.detected.time);
+            (options.from, options.until) = (Some(from), Some(until));
         }
         options
     }

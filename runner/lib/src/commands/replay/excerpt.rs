@@ -58,6 +58,7 @@ pub(super) fn record(
              the run, such as --from {from} --until {until}"
         );
     };
+    single_run::check_start(&recorded.outcome, excerpt.from).map_err(anyhow::Error::msg)?;
     Ok(recorded)
 }
 

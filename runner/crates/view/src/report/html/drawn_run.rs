@@ -9,6 +9,7 @@ use sim_run::trace::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOption
 use sim_scenario::ScenarioSource;
 use sim_search::verdict::summary::Failure;
 use sim_search::verdict::{VerdictKind, single_run};
+use sim_text::words::hex;
 
 use crate::page::{self, origin::RunOrigin};
 use crate::report::SweepReport;
@@ -24,6 +25,8 @@ const MAX_TIMELINE_BYTES: usize = 4 << 20;
 /// What the report shows of one failing run.
 #[derive(Clone, Serialize)]
 pub(super) struct DrawnRun {
+    /// The fingerprint, by which an address names the timeline.
+    name: String,
     /// The operations that the checker gave as evidence, in order of invocation.
     operations: Vec<OffendingOperation>,
     /// The crashes since the first of these operations, each with the name of its node.
@@ -106,6 +109,7 @@ impl DrawnRun {
             .collect();
         let timeline = has_timeline.then(|| timeline(report, catalogue, &excerpt, &run));
         Some(Self {
+            name: hex(failure.fingerprint),
             operations,
             crashes,
             timeline: timeline.filter(|html| html.len() <= MAX_TIMELINE_BYTES),

@@ -7,11 +7,11 @@ const MOST_OPERATIONS = 12, MOST_CRASHES = 6;
 
 /** @param {Cause} cause @returns {(Node | null)[]} */
 function drawnRun({ drawn, seed }) {
-  const address = drawn?.timeline ? URL.createObjectURL(new Blob([drawn.timeline], { type: "text/html" })) : null;
+  const address = drawn?.timeline ? "timeline=" + drawn.name : null;
   return [
     drawn?.operations.length ? operationChart(drawn, address) : null,
     address
-      ? make("a", { className: "act timeline", href: address, target: "_blank" }, "Open the timeline of seed " + seed)
+      ? make("a", { className: "act timeline", href: "#" + address, target: "_blank" }, "Open the timeline of seed " + seed)
       : make("p", { className: "hint" }, "For the timeline of this run, add --html run.html to the replay command."),
   ];
 }
@@ -20,7 +20,7 @@ function drawnRun({ drawn, seed }) {
  * Draws each operation as a bar from its invocation to its reply. Only the order of these events matters to a checker, and
  * a true scale would hide short operations that are far apart, so the events are evenly spaced.
  * @param {DrawnRun} run
- * @param {string | null} address The URL of the timeline.
+ * @param {string | null} address The key of a fragment that names the timeline.
  */
 function operationChart(run, address) {
   // An anomaly only becomes visible with its last operations.
@@ -36,7 +36,7 @@ function operationChart(run, address) {
   const row = (name, text, className, start, end) => {
     const when = end === start ? precise(start.time) : end ? `${precise(start.time)} to ${precise(end.time)}` : "from " + precise(start.time);
     const style = `left: ${position(start)}%; width: ${position(end) - position(start)}%`;
-    const link = address ? { href: `${address}#sequence@${(end ?? start).time}`, target: "_blank" } : {};
+    const link = address ? { href: `#sequence&event=${(end ?? start).event}&${address}`, target: "_blank" } : {};
     const element = make("a", { className, ...link },
       make("span", { className: "what", title: text }, make("b", {}, name), " " + text),
       make("span", { className: "span" }, make("i", { style })),

@@ -109,6 +109,7 @@ interface Cause {
 }
 
 interface DrawnRun {
+  name: string;
   operations: Offending[];
   crashes: [node: string, moment: Moment][];
   timeline: string | null;

@@ -233,6 +233,7 @@ pub(super) fn render(
         expected_violations: &[],
         expected_points: std::collections::BTreeMap::new(),
         scripted,
+        late_clients: std::collections::BTreeSet::new(),
         offending: complaint
             .map(sim_run::trace::named_operations::operations_in)
             .unwrap_or_default(),

@@ -1,5 +1,9 @@
-//! Drives headless Chromium through the DevTools protocol: sends keyboard, mouse and touch input, and inspects the
-//! page.
+//! Drives a headless browser: sends keyboard, mouse and touch input, and inspects the page.
+//!
+//! Chromium speaks the DevTools protocol. For Firefox, the module `bidi` translates the calls that the tests of links and
+//! saving need.
+
+mod bidi;
 
 use std::collections::VecDeque;
 use std::io::{BufRead as _, BufReader, Lines};
@@ -13,10 +17,13 @@ use serde_json::{Value, json};
 use tungstenite::{Message, WebSocket};
 
 /// A browser process with a single page.
-pub(super) struct Chromium {
+pub(super) struct Browser {
     process: Child,
     socket: WebSocket<TcpStream>,
+    /// The session of the page in Chromium.
     session: Option<String>,
+    /// The browsing context of the page in Firefox.
+    context: Option<Value>,
     calls: u64,
     /// The page's exceptions, console messages, and requests for external URLs.
     errors: VecDeque<String>,
@@ -30,7 +37,7 @@ pub(super) struct Chromium {
 /// How long to wait for the browser before assuming that it is stuck.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-impl Chromium {
+impl Browser {
     /// Starts a browser with a window of the given size, and opens `file`.
     pub(super) fn open(file: &Path, width: u32, height: u32) -> Self {
         let mut browser = Self::start();
@@ -41,12 +48,20 @@ impl Chromium {
 
     /// Starts a browser with an empty page.
     pub(super) fn start() -> Self {
-        let program = std::env::var_os("CHROMIUM").unwrap_or_else(|| "chromium".into());
+        let firefox = std::env::var_os("FIREFOX");
+        let is_firefox = firefox.is_some();
+        let program =
+            firefox.or_else(|| std::env::var_os("CHROMIUM")).unwrap_or_else(|| "chromium".into());
         let profile = tempfile::tempdir().expect("a temporary folder");
-        let mut process = Command::new(&program)
-            .args(["--headless=new", "--no-sandbox", "--disable-gpu", "--remote-debugging-port=0"])
-            .arg(format!("--user-data-dir={}", profile.path().display()))
-            .arg("about:blank")
+        let mut command = Command::new(&program);
+        if is_firefox {
+            command.args(["--headless", "--no-remote", "--profile"]).arg(profile.path());
+        } else {
+            command.args(["--headless=new", "--no-sandbox", "--disable-gpu"]);
+            command.arg(format!("--user-data-dir={}", profile.path().display()));
+        }
+        let mut process = command
+            .args(["--remote-debugging-port=0", "about:blank"])
             .stdout(Stdio::null())
             .stderr(Stdio::piped())
             .spawn()
@@ -56,9 +71,10 @@ impl Chromium {
         let mut output =
             BufReader::new(process.stderr.take().expect("the stream is piped")).lines();
         let address = output
-            .find_map(|line| line.ok()?.strip_prefix("DevTools listening on ").map(String::from))
+            .find_map(|line| Some(line.ok()?.split_once(" listening on ws://")?.1.to_owned()))
             .expect("the browser says where it listens");
-        let host = address.trim_start_matches("ws://").split('/').next().expect("a host");
+        let host = address.split('/').next().expect("a host");
+        let address = format!("ws://{address}{}", if is_firefox { "/session" } else { "" });
         let stream = TcpStream::connect(host).expect("the server accepts connections");
         stream.set_read_timeout(Some(TIMEOUT)).expect("the timeout can be set");
         let (socket, _) =
@@ -67,12 +83,17 @@ impl Chromium {
             process,
             socket,
             session: None,
+            context: None,
             calls: 0,
             errors: VecDeque::new(),
             site: String::new(),
             _stderr: output,
             _profile: profile,
         };
+        if is_firefox {
+            browser.open_bidi_session();
+            return browser;
+        }
         let target = browser.call("Target.createTarget", &json!({ "url": "about:blank" }));
         let attach = json!({ "targetId": target["targetId"], "flatten": true });
         let session = browser.call("Target.attachToTarget", &attach);
@@ -94,7 +115,8 @@ impl Chromium {
         self.navigate(url);
     }
 
-    fn navigate(&mut self, url: &str) {
+    /// Opens an address as if the user had pasted it. If only its fragment is new, the page stays loaded.
+    pub(super) fn navigate(&mut self, url: &str) {
         self.call("Page.navigate", &json!({ "url": url }));
         self.load();
     }
@@ -111,15 +133,21 @@ impl Chromium {
 
     /// Goes back to the previous page.
     pub(super) fn back(&mut self) {
-        self.leave(|browser| drop(browser.eval("history.back()")));
+        self.leave(|browser| drop(browser.eval("void setTimeout(() => history.back())")));
     }
 
-    fn leave(&mut self, go: impl FnOnce(&mut Self)) {
-        // Leave the URL fragment out of the comparison, because the page changes the fragment before it navigates away.
-        let address = "location.pathname + location.search";
-        let from = self.text(address);
+    /// Loads the current address again.
+    pub(super) fn reload(&mut self) {
+        self.leave(|browser| drop(browser.eval("void setTimeout(() => location.reload())")));
+    }
+
+    /// Calls `go`, and waits until another page has been rendered.
+    pub(super) fn leave(&mut self, go: impl FnOnce(&mut Self)) {
+        // The next page may have the same address, or come from the browser's cache with an earlier mark.
+        let mark = self.calls;
+        self.eval(&format!("window.mark = {mark}"));
         go(self);
-        self.wait_until(&format!("{address} !== {from:?}"));
+        self.wait_until(&format!("window.mark !== {mark}"));
         self.load();
     }
 
@@ -188,14 +216,21 @@ impl Chromium {
 
     /// Presses a key, such as `ArrowDown` or `v`.
     pub(super) fn key(&mut self, key: &str) {
+        self.press_key(key);
+        self.settle();
+    }
+
+    /// Presses a key, without waiting for the page.
+    pub(super) fn press_key(&mut self, key: &str) {
         for kind in ["keyDown", "keyUp"] {
             let mut event = json!({ "type": kind, "key": key });
-            if key.len() == 1 && kind == "keyDown" {
-                event["text"] = json!(key);
+            // Only a key that produces text submits a form.
+            let text = if key == "Enter" { "\r" } else { key };
+            if text.len() == 1 && kind == "keyDown" {
+                event["text"] = json!(text);
             }
             self.call("Input.dispatchKeyEvent", &event);
         }
-        self.settle();
     }
 
     /// Moves the mouse.
@@ -314,6 +349,14 @@ impl Chromium {
 
     /// Calls a DevTools method. Returns `None` if the browser reports an error.
     fn try_call(&mut self, method: &str, parameters: &Value) -> Option<Value> {
+        match self.context.clone() {
+            Some(context) => self.call_through_bidi(&context, method, parameters),
+            None => self.send(method, parameters),
+        }
+    }
+
+    /// Sends a command of the browser's own protocol, and waits for its result.
+    fn send(&mut self, method: &str, parameters: &Value) -> Option<Value> {
         self.calls += 1;
         let mut call = json!({ "id": self.calls, "method": method, "params": parameters });
         if let Some(session) = &self.session {
@@ -338,6 +381,7 @@ impl Chromium {
                 self.errors.push_back(about["exceptionDetails"].to_string());
             }
             Some("Runtime.consoleAPICalled") => self.errors.push_back(about["args"].to_string()),
+            Some("log.entryAdded") => self.errors.push_back(about["text"].to_string()),
             Some("Log.entryAdded") => self.errors.push_back(about["entry"].to_string()),
             Some("Page.javascriptDialogOpening") => self.errors.push_back(about.to_string()),
             Some("Network.requestWillBeSent") => {
@@ -354,7 +398,7 @@ impl Chromium {
     }
 }
 
-impl Drop for Chromium {
+impl Drop for Browser {
     fn drop(&mut self) {
         // Ignore errors, because the process may already have exited.
         let _ = self.process.kill();
