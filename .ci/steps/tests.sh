@@ -42,6 +42,8 @@ has_chromium() {
 step_browser() {
     has_chromium || { skip "the HTML timeline: Chromium cannot be installed"; return; }
     with_oldest_rust cargo test --workspace --test browser -- --ignored --skip site:: --test-threads 2
+    command -v firefox-esr >/dev/null || has_packages firefox-esr || { skip "links and saving in Firefox: it cannot be installed"; return; }
+    FIREFOX=firefox-esr with_oldest_rust cargo test --workspace --test browser -- --ignored --test-threads 2 links:: saving::
 }
 
 step_site() {
