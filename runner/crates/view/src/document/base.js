@@ -84,9 +84,15 @@ function parseLength(text) {
   return Math.round(Number(number) * ({ ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, min: 6e10, h: 36e11 }[unit] ?? NaN));
 }
 
+/** Keeps the first digits of a time. Like the terminal, a page never rounds up. @param {number} nanos @param {number} digits */
+function truncated(nanos, digits) {
+  const whole = Math.round(nanos);
+  return whole - (whole % 10 ** Math.max(0, String(Math.abs(whole)).length - digits));
+}
+
 /** Formats a duration with three significant digits. @param {number} nanos */
 function rough(nanos) {
-  return precise(nanos >= 6e11 ? nanos : +nanos.toPrecision(3));
+  return precise(nanos >= 6e11 ? nanos : truncated(nanos, 3));
 }
 
 /** @param {number} number */

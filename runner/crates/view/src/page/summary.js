@@ -60,7 +60,7 @@ class Summary {
     const { began, inForce, ended, repaired } = this.service.faultsAround(outage);
     const isFinal = isOpen || end >= this.run.until;
     // Late in a long run, three digits would not tell the start from the end.
-    const time = (/** @type {number} */ nanos) => precise(+nanos.toPrecision(Math.max(3, 2 + Math.floor(Math.log10(end / (end - start))))));
+    const time = (/** @type {number} */ nanos) => precise(truncated(nanos, Math.max(3, 2 + Math.floor(Math.log10(end / (end - start))))));
     const until = !isFinal ? "to " + time(end) : !isOpen ? "until the end of the part shown" : end >= this.run.measured_until ? "until the end of the run" : "until the load ended";
     const when = `for ${rough(end - start)}, from ${start ? time(start) : "the start"} ${until}`;
     /** @type {(string | Node)[]} */
