@@ -34,7 +34,7 @@ fn a_rows_timeline_has_the_figures_of_the_report_and_an_outage_without_an_end() 
     let text = browser.texts(".outages").to_string();
     let length = browser.text("rough(lengthOf(page.views.overview.service.outages[0]))");
     let seconds = |text: &str| text.trim_end_matches('s').parse::<f64>().expect("seconds");
-    assert!((seconds(&length) - seconds(&outage)).abs() < 0.11, "{length} and {outage}");
+    assert_eq!(seconds(&length), seconds(&outage));
     assert!(text.contains("had not ended") && text.contains("in the ending"), "{text}");
     assert_eq!(browser.number("document.querySelectorAll('.outage.open').length"), 1.0);
     assert_eq!(browser.errors(), [""; 0]);

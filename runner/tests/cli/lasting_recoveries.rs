@@ -61,8 +61,9 @@ fn a_row_says_that_the_passes_stay_slow_under_ptrace() {
         shop(&after_restart(": >/v/hurt"), IDLE, &format!("{REQUEST}; {delay}"))
     };
     let sandbox = &slow_while("1");
-    let text = table(sandbox, "kill", &[], 0);
+    let text = table(sandbox, "kill", &["--format=junit=junit.xml"], 0);
     assert!(text.contains("x slower"), "{text}");
+    assert!(sandbox.read("junit.xml").contains("times as long as before the fault"));
     let recovery = &sandbox.json("results/a/matrix.json")["cells"][1]["facts"]["recovery"];
     assert!(
         recovery["has_ended"] == false && recovery["slowdown"].as_u64() > Some(5),

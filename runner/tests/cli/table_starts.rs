@@ -149,3 +149,28 @@ fn the_figures_of_a_smoke_test_can_fail_a_row_under_ptrace() {
         expect(sandbox, &[&only, &bounds], code, part);
     }
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_range_for_a_node_skips_the_rows_that_stop_others_under_ptrace() {
+    let sandbox = &site(STARTED, SERVE);
+    let table = |rows| {
+        let bounds = format!("faults.expect={{ {rows}: {{ succeeded: 100% }} }}");
+        ["faults.only=[db kill, slow start]".to_owned(), bounds]
+    };
+    for (rows, code, part) in [("db", 0, "PASSED"), ("db slow start", 1, "slow start UNMET")] {
+        let [only, bounds] = table(rows);
+        expect(sandbox, &[&only, &bounds], code, part);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_smoke_test_that_hangs_throughout_a_fault_has_not_succeeded_under_ptrace() {
+    let sandbox = &site(STARTED, SERVE);
+    let table = ["faults.only=db pause", "faults.expect.db={ succeeded: 100% }"];
+    sandbox.write("images/tools/smoke.sh", "until [ $(peer db 80 0) = served ]; do :; done");
+    expect(sandbox, &table, 1, "db pause UNMET");
+    sandbox.write("images/tools/smoke.sh", "peer db 80 0");
+    expect(sandbox, &table, 0, "PASSED");
+}

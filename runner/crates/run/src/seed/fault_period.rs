@@ -34,6 +34,11 @@ impl FaultPeriod {
         self.times.as_ref().is_none_or(|times| time < times.start)
     }
 
+    /// Returns the time from the first fault to the end of the last one.
+    pub(super) fn times(&self) -> Option<Range<Time>> {
+        self.times.clone()
+    }
+
     /// Counts the requests that ended during the faults, if there were any. Each is given by its end and its class.
     pub(super) fn count(
         &self,

@@ -1,5 +1,7 @@
 //! Measures the runs of smoke tests as the requests of a scenario that has no clients.
 
+use std::ops::Range;
+
 use sim_core::Time;
 use sim_core::internal::engine::Simulator;
 use sim_probe::test_load::{LASTING_PASSES, SmokeOutcome, SmokeRun};
@@ -52,6 +54,11 @@ impl SmokeRequests {
     ) {
         self.measure_outage(service);
         service.during_fault = period.count(self.ended().map(|(_, ended, class)| (ended, class)));
+        if let Some(counts) = &mut service.during_fault
+            && period.times().is_some_and(|fault| self.has_hung_until_end(&fault))
+        {
+            counts.add(RequestClass::Unanswered);
+        }
         service.recovery = period.calm.map(|calm| {
             // A test that passes once and then fails again has not shown a recovery.
             let passes = self.ended().rev().take_while(|it| it.2 == RequestClass::Succeeded);
@@ -65,6 +72,21 @@ impl SmokeRequests {
                 None => recovery::of_times(calm, resumed, self.now),
             }
         });
+    }
+
+    /// Whether the run at the end of the fault had been waiting for much longer than any that passed during it. A script may
+    /// have no timeout, so a service that hangs throughout would otherwise have no failure.
+    fn has_hung_until_end(&self, fault: &Range<Time>) -> bool {
+        let is_in_progress = |run: &&SmokeRun| {
+            run.started < fault.end && run.end.is_none_or(|(ended, _)| ended >= fault.end)
+        };
+        let Some(run) = self.runs.iter().find(is_in_progress) else { return false };
+        let passes = self
+            .ended()
+            .filter(|(_, ended, class)| *class == RequestClass::Succeeded && fault.contains(ended));
+        let longest = passes.map(|(started, ended, _)| ended.since(started)).max();
+        let wait = fault.end.min(self.now).since(run.started);
+        is_slow(wait.as_nanos(), &[run.usual_length.max(longest.unwrap_or_default())])
     }
 
     /// Returns how many times as long as usual a test takes, if its last pass is slow, and so are most of its latest ones.
@@ -90,7 +112,8 @@ impl SmokeRequests {
         // A test is repeated until it passes, so all of those runs are one request.
         for attempts in self.runs.split_inclusive(has_passed) {
             let (first, last) = (&attempts[0], &attempts[attempts.len() - 1]);
-            meter.add(first.started, last.end.map_or(self.now, |(time, _)| time), has_passed(last));
+            let pass = last.end.filter(|_| has_passed(last));
+            meter.add(first.started, pass.map_or(self.now, |(time, _)| time), pass.is_some());
         }
         let passes = self.ended().filter(|(.., class)| *class == RequestClass::Succeeded);
         let lengths = Vec::from_iter(passes.map(|(started, ended, _)| ended.since(started)));

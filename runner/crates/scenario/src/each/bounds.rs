@@ -57,9 +57,14 @@ impl ColumnBound {
         Ok(Self { rows, range, span: key.span.clone() })
     }
 
+    /// A node alone stands for the faults of only that node, because the system cannot be expected to do without others.
+    pub(super) fn selects(&self, row @ (target, fault): &Row) -> bool {
+        self.rows.selects(row) && (self.rows.fault.is_some() || !target.stops_others(*fault))
+    }
+
     /// Whether the row is selected, and has this column.
     pub(super) fn applies_to(&self, row: &Row) -> bool {
-        self.rows.selects(row) && (self.range.name != RECOVERY || row.1.has_end())
+        self.selects(row) && (self.range.name != RECOVERY || row.1.has_end())
     }
 
     const fn names_node_and_fault(&self) -> bool {

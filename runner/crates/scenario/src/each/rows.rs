@@ -296,6 +296,9 @@ impl RowTemplate {
                 return Err(error("this table has no requests to measure").help(help));
             } else if !rows.iter().any(|row| bound.rows.selects(row)) {
                 return Err(bound.rows.unmatched(rows));
+            } else if !rows.iter().any(|row| bound.selects(row)) {
+                let what = "each row of this node also stops other services";
+                return Err(error(what).help("name the fault too"));
             } else if !rows.iter().any(|row| bound.applies_to(row)) {
                 let help = cut().because("its fault never ends");
                 return Err(error("this row has no recovery").help(help));

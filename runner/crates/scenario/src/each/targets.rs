@@ -58,6 +58,15 @@ impl Target {
         self.label == name || self.label.split(' ').any(|it| it == name)
     }
 
+    /// Whether the row with this target and `fault` also stops other services.
+    pub(super) const fn stops_others(&self, fault: SingleFault) -> bool {
+        match fault {
+            SingleFault::SlowStart => !self.traits.early_dependants.is_empty(),
+            SingleFault::RestartAlone => !self.traits.skipped_dependencies.is_empty(),
+            _ => false,
+        }
+    }
+
     /// Returns why the row with this target and `fault` is only run if the scenario adds it.
     pub(super) const fn why_optional(&self, fault: SingleFault) -> Option<&'static str> {
         match fault {

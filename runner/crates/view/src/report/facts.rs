@@ -49,6 +49,7 @@ pub(super) fn of_sweep(summary: &SweepSummary) -> Vec<Fact> {
     present([
         ("requests", service.and_then(requests)),
         ("fault", service.and_then(during_fault)),
+        ("recovery", service.and_then(slowdown)),
         ("nodes", service.and_then(nodes)),
         ("longest", extent.map(longest)),
         // A violation ends its run early, before timers that would have fired.
@@ -64,9 +65,13 @@ pub fn of_grid(rows: &[MatrixRow<'_>]) -> Vec<Fact> {
     let worst = cells.max_by_key(|(_, service)| {
         [service.notable_outage(), service.outage].map(|it| it.map(|(outage, _)| outage.length()))
     });
+    let slow = rows.iter().find_map(|row| {
+        Some(format!("in [{}], {}", row.cell.labels.join(", "), slowdown(row.facts.as_ref()?)?))
+    });
     let mut facts = present([
         ("cell", worst.map(|(row, _)| row.cell.labels.join(", "))),
         ("requests", worst.and_then(|(_, service)| requests(service))),
+        ("recovery", slow),
     ]);
     facts.extend(disabled_in_grid(rows));
     facts
@@ -113,6 +118,11 @@ fn requests(service: &SweepService) -> Option<String> {
 }
 
 /// Gives the figures of a table's row, when its scenario runs by itself.
+fn slowdown(service: &SweepService) -> Option<String> {
+    let Recovery::Slow { factor, .. } = service.recovery? else { return None };
+    Some(format!("a pass takes {} times as long as before the fault", grouped(factor)))
+}
+
 fn during_fault(service: &SweepService) -> Option<String> {
     let counts = service.during_fault.filter(|counts| counts.total() > 0).map(|counts| {
         format!(
