@@ -17,7 +17,8 @@ fn history(calls: impl IntoIterator<Item = (u32, &'static str, u32)>) -> String 
 /// Returns the report on the first of these files.
 fn first_report(sandbox: &Sandbox, files: &[&str]) -> Value {
     let output = sandbox.sim(&[&["check", "--json"], files].concat()).assert_code(1);
-    serde_json::from_str(output.out.lines().next().unwrap()).unwrap()
+    serde_json::from_str(output.out.lines().next().expect("there is a line"))
+        .expect("the line is JSON")
 }
 
 #[test]

@@ -24,12 +24,12 @@ expect: { always: all, eventually: { reply: 1s } }
 fn edit(source: &ScenarioSource, seed: u64, test: impl FnOnce(&EditableRun<'_>)) {
     let catalogue = Catalogue::standard();
     let scenario = catalogue.prepare(source).unwrap_or_else(|errors| panic!("{errors}"));
-    test(&EditableRun::new(&catalogue, (source, &scenario), seed).unwrap());
+    test(&EditableRun::new(&catalogue, (source, &scenario), seed).expect("the run can be edited"));
 }
 
 fn built_in(name: &str) -> ScenarioSource {
     let found = sim_scenarios::FILES.iter().find(|(known, _)| *known == name);
-    ScenarioSource::new(name, found.unwrap().1)
+    ScenarioSource::new(name, found.expect("the scenario is built in").1)
 }
 
 fn entry(to: &'static str, entry: &str) -> AddedScenarioEntry {
@@ -54,7 +54,8 @@ fn events_before(run: &RunTrace, time: Time) -> Vec<String> {
 /// Draws a change of any kind that the page offers, at the time of a message between nodes.
 fn random_change(run: &RunTrace, request: &str, key: RngKey) -> AddedScenarioEntry {
     let mut draw = key.draw();
-    let mut below = |count: usize| usize::try_from(draw.below(count as u64)).unwrap();
+    let mut below =
+        |count: usize| usize::try_from(draw.below(count as u64)).expect("it is below a `usize`");
     let is_early = |time: Time| Time::ZERO < time && time < run.outcome.ended;
     let mut sent = Vec::from_iter(&run.messages);
     sent.retain(|it| it.request.is_none() && !it.is_copy && is_early(run.event(it.sent).time));

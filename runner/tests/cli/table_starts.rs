@@ -168,7 +168,8 @@ fn a_range_for_a_node_skips_the_rows_that_stop_others_under_ptrace() {
 #[ignore = "needs ptrace and cc"]
 fn a_smoke_test_that_hangs_throughout_a_fault_has_not_succeeded_under_ptrace() {
     let sandbox = &site(STARTED, SERVE);
-    let table = ["faults.only=db pause", "faults.expect.db={ succeeded: 100% }"];
+    // The fault outlasts the 2 s after which `peer` gives up.
+    let table = ["faults.each=6s", "faults.only=db pause", "faults.expect.db={ succeeded: 100% }"];
     sandbox.write("images/tools/smoke.sh", "until [ $(peer db 80 0) = served ]; do :; done");
     expect(sandbox, &table, 1, "db pause UNMET");
     sandbox.write("images/tools/smoke.sh", "peer db 80 0");

@@ -89,7 +89,7 @@ fn unlist(tree: &mut Node, properties: &[&str]) {
     let mut expect = tree.get("expect").cloned().unwrap_or_else(|| map([]));
     for key in ["always", "violated"] {
         let Some(listed) = expect.get(key) else { continue };
-        let names = listed.text().map_or(listed.items(), |_| std::slice::from_ref(listed));
+        let names = listed.text().map_or_else(|| listed.items(), |_| std::slice::from_ref(listed));
         let is_kept = |name: &&Node| name.text().is_none_or(|name| !properties.contains(&name));
         let kept = Vec::from_iter(names.iter().filter(is_kept).cloned());
         if kept.len() < names.len() {

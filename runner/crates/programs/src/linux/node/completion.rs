@@ -146,7 +146,9 @@ impl Scenario<'_> {
     /// Keeps only what the review needs to refuse the project. Without its services, each mention of one would be an error too.
     fn leave_to_review(&mut self) {
         if let Value::Map(entries) = &mut self.tree.value {
-            entries.retain(|(key, _)| matches!(key.text(), Some("protocol" | "config" | "nodes" | "paths")));
+            entries.retain(|(key, _)| {
+                matches!(key.text(), Some("protocol" | "config" | "nodes" | "paths"))
+            });
         }
         self.fill(&["nodes"], list(vec![scalar("n0")]));
     }

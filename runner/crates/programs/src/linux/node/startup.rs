@@ -152,7 +152,7 @@ impl Startup<'_> {
         traits.only_tests = plan.only_tests();
         if let Some(service) = &plan.service {
             traits.has_dependants = service.has_dependants;
-            let graph = DependencyGraph(&self.plans);
+            let graph = DependencyGraph(self.plans);
             traits.early_dependants = graph.early_dependants(plan.node());
             traits.skipped_dependencies = graph.skipped_dependencies(plan.node());
             let may_move = !service.has_fixed_address;
