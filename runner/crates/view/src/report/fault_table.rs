@@ -61,8 +61,12 @@ fn is_test_fragile(table: &FaultTable, rows: &[MatrixRow<'_>]) -> bool {
 
 /// Says why no fault was tried, if the reason is the verdict of the first row.
 fn problem_without_faults(rows: &[MatrixRow<'_>]) -> Option<&'static str> {
-    match rows.first()?.verdict.kind() {
+    let first = rows.first()?;
+    match first.verdict.kind() {
         VerdictKind::Passed | VerdictKind::Interrupted => None,
+        VerdictKind::Inconclusive if first.seeds == 0 => {
+            Some("the first row did not finish, so no fault was tried")
+        }
         VerdictKind::Failed => Some("the test fails without faults, so no fault was tried"),
         VerdictKind::Unmet | VerdictKind::Inconclusive => {
             Some("the test does not pass without faults, so no fault was tried")
