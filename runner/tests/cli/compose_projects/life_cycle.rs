@@ -68,7 +68,9 @@ fn the_old_address_of_a_service_reaches_nothing_under_ptrace() {
     // Another service that starts later keeps its own address.
     let faults = format!("faults=[{moves}, {{ kill: web, at: 2s, until: 2100ms }}]");
     let own = r#"test "$(echo $(cat /etc/hosts; peer db 80 0; peer 10.0.0.1 80 0))" = "127.0.0.1 localhost 10.0.0.2 web served silent""#;
-    expect(sandbox, &[NEEDS_FAULTS, &faults, &script("web", "finally_a", own)], 0, "PASSED");
+    // The service's own request can occupy the server for 2 s, before the check spends as long on the old address.
+    let check = [NEEDS_FAULTS, "config.test_timeout=5s", &faults, &script("web", "finally_a", own)];
+    expect(sandbox, &check, 0, "PASSED");
 
     sandbox.write(
         "check",
