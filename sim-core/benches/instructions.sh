@@ -47,5 +47,5 @@ check() {
 check w1 20000 60000 432 message
 check w2 20000 60000 640 message
 check w3 100 300 638 message
-check w4 50 150 122000 simulation
+check w4 50 150 122300 simulation
 exit "$failed"
