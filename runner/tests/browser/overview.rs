@@ -219,7 +219,7 @@ fn the_scenario_chooses_the_headline_and_the_moment() {
             "circuit_breaker/failure_threshold",
             &[
                 (".phases .segment", r#"["closed","open","","closed"]"#),
-                (".outages", "No request succeeded for 61s"),
+                (".outages", "No request succeeded for 60.9s"),
             ],
         ),
     ] {
