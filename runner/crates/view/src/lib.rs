@@ -11,8 +11,8 @@ pub mod check_report;
 #[cfg(all(feature = "debugger", not(target_family = "wasm")))]
 pub mod debugger;
 mod document;
-#[cfg(not(target_family = "wasm"))]
 mod edited;
+#[cfg(not(target_family = "wasm"))]
 pub mod explanation;
 #[cfg(not(target_family = "wasm"))]
 pub mod export;
