@@ -12,7 +12,7 @@ use super::connection::ConnectionKey;
 use super::packet::PacketType;
 use super::{NetworkStack, Packet, name_server};
 
-/// How long each failure takes once [`BUSY_FAILURES`] of them have occurred within this same time.
+/// How long each failure takes once `BUSY_FAILURES` of them have occurred within this same time.
 pub const FAILURE_DELAY: Duration = Duration::from_millis(100);
 const BUSY_FAILURES: usize = 100;
 
