@@ -7,7 +7,7 @@ use sim_core::internal::events::{Event, Observer};
 use sim_core::{ClientId, Duration, Time};
 use sim_probe::test_load::SLOW_INTERVAL;
 
-/// Lengthens the pauses of the clients. A decider is not told the time, so this observes the run too.
+/// Lengthens the pauses of the clients. A decider does not receive the time, so this observes the run too.
 pub(super) struct SlowClients {
     periods: Vec<Range<Time>>,
     now: Time,

@@ -117,12 +117,13 @@ fn requests(service: &SweepService) -> Option<String> {
     ])
 }
 
-/// Gives the figures of a table's row, when its scenario runs by itself.
+/// Describes a smoke test that stayed slow after the fault.
 fn slowdown(service: &SweepService) -> Option<String> {
     let Recovery::Slow { factor, .. } = service.recovery? else { return None };
     Some(format!("a pass takes {} times as long as before the fault", grouped(factor)))
 }
 
+/// Gives the figures of a table's row, when its scenario runs by itself.
 fn during_fault(service: &SweepService) -> Option<String> {
     let counts = service.during_fault.filter(|counts| counts.total() > 0).map(|counts| {
         format!(
