@@ -59,6 +59,23 @@ pub(crate) const HIGH_ADDRESSES: Range<u64> = SCRATCH + PAGE..0x6f00_0000_0000;
 /// The machine code for `syscall; int3`, which executes an injected system call and then stops the process.
 const GADGET: [u8; 3] = [0x0f, 0x05, 0xcc];
 
+/// The machine code that opens, maps and closes a file, so that three calls need only one stop. The address and length of
+/// the mapping are in `rbx` and `rbp`. It leaves the results of `open` and `mmap` in `r8` and `rbx`.
+#[rustfmt::skip]
+const MAPPING_GADGET: &[u8] = &[
+    0x0f, 0x05,                   // syscall
+    0x49, 0x89, 0xc0,             // mov  r8, rax
+    0x48, 0x89, 0xdf,             // mov  rdi, rbx
+    0x48, 0x89, 0xee,             // mov  rsi, rbp
+    0xb8, 0x09, 0x00, 0x00, 0x00, // mov  eax, SYS_mmap
+    0x0f, 0x05,                   // syscall
+    0x48, 0x89, 0xc3,             // mov  rbx, rax
+    0x4c, 0x89, 0xc7,             // mov  rdi, r8
+    0xb8, 0x03, 0x00, 0x00, 0x00, // mov  eax, SYS_close
+    0x0f, 0x05,                   // syscall
+    0xcc,                         // int3
+];
+
 const ARCH_SET_CPUID: u64 = 0x1012;
 
 /// The resume flag (RF) in `eflags`, which the processor sets on a fault to suppress breakpoints. It is not part of the
@@ -186,7 +203,7 @@ impl Tracee {
         let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_FIXED_NOREPLACE;
         let (data, code) = (libc::PROT_READ | libc::PROT_WRITE, libc::PROT_READ | libc::PROT_EXEC);
         self.inject(Sysno::mmap, &[GUEST_END, 2 * PAGE, data as u64, flags as u64, u64::MAX])?;
-        self.write(GUEST_END, &GADGET)?;
+        self.write(GUEST_END, &[&GADGET, MAPPING_GADGET].concat())?;
         self.inject(Sysno::mprotect, &[GUEST_END, PAGE, code as u64])?;
         self.blank.rip = GUEST_END;
         self.inject(Sysno::prctl, &[libc::PR_SET_TSC as u64, libc::PR_TSC_SIGSEGV as u64])?;
@@ -271,21 +288,36 @@ impl Tracee {
             std::array::from_fn(|index| arguments.get(index).copied().unwrap_or(0));
         let (rax, orig_rax) = (call.id() as u64, u64::MAX);
         let registers = Registers { rax, orig_rax, rdi, rsi, rdx, r10, r8, r9, ..self.blank };
+        let result = self.run_gadget(call, registers, GADGET.len())?.rax;
+        self.decode(call, [rdi, rsi, rdx], result)
+    }
+
+    /// Runs the `length` bytes of our own code at which `registers` point, and returns the registers after that.
+    fn run_gadget(
+        &self,
+        call: Sysno,
+        registers: Registers,
+        length: usize,
+    ) -> Result<Registers, Termination> {
         ptrace::setregs(self.pid()?, registers).map_err(|error| self.lost(error))?;
-        let result = loop {
+        loop {
             ptrace::cont(self.pid()?, None).map_err(|error| self.lost(error))?;
             let status = self.wait()?;
             let now = ptrace::getregs(self.pid()?).map_err(|error| self.lost(error))?;
-            if now.rip == self.blank.rip + GADGET.len() as u64 {
-                break now.rax;
+            if now.rip == registers.rip + length as u64 {
+                return Ok(now);
             }
             if matches!(status, WaitStatus::Stopped(_, signal) if FAULTS.contains(&signal)) {
-                return Err(control_error(format!("{call} faulted")).into());
+                return Err(control_error(format!("{call} faulted")));
             }
-        };
+        }
+    }
+
+    /// Decodes the result of a real system call.
+    fn decode(&self, call: Sysno, arguments: [u64; 3], result: u64) -> SyscallResult {
         match result.cast_signed() {
             errno @ -4_095..0 => {
-                self.exit_if_exhausted(call, [rdi, rsi, rdx], Errno::from_raw(-errno as i32));
+                self.exit_if_exhausted(call, arguments, Errno::from_raw(-errno as i32));
                 fail(-errno as i32)
             }
             _ => Ok(result),
@@ -298,26 +330,29 @@ impl Tracee {
         &self,
         path: &Path,
         access: i32,
-        mut arguments: [u64; 6],
+        arguments: [u64; 6],
     ) -> SyscallResult {
         if let Some(request) = self.mapping(path, access, arguments) {
             return Ok(self.exchange(request)?.value);
         }
         self.write(SCRATCH, &[path.as_os_str().as_bytes(), b"\0"].concat())?;
-        arguments[4] =
-            self.inject(Sysno::open, &[SCRATCH, access as u64]).inspect_err(|error| {
-                if let SyscallError::Errno(errno) = *error {
-                    HostFailure::of(format_args!("read {}", path.display()), Errno::from_raw(errno))
-                        .exit()
-                }
-            })?;
-        let result = self.inject(Sysno::mmap, &arguments);
+        let [rbx, rbp, rdx, r10, _, r9] = arguments;
+        let (rip, rax, orig_rax) =
+            (GUEST_END + GADGET.len() as u64, Sysno::open.id() as u64, u64::MAX);
+        let (rdi, rsi) = (SCRATCH, access as u64);
+        let registers =
+            Registers { rip, rax, orig_rax, rdi, rsi, rbx, rbp, rdx, r10, r9, ..self.blank };
+        let after = self.run_gadget(Sysno::mmap, registers, MAPPING_GADGET.len())?;
+        if let Err(SyscallError::Errno(errno)) = self.decode(Sysno::open, [rdi, rsi, rdx], after.r8)
+        {
+            HostFailure::of(format_args!("read {}", path.display()), Errno::from_raw(errno)).exit()
+        }
+        let result = self.decode(Sysno::mmap, [rbx, rbp, rdx], after.rbx);
         if matches!(result, Err(SyscallError::Errno(libc::EPERM)))
             && arguments[2] & libc::PROT_EXEC as u64 != 0
         {
             host::noexec(path).exit()
         }
-        self.inject(Sysno::close, &[arguments[4]])?;
         result
     }
 
