@@ -32,7 +32,6 @@ use crate::scheduler::{EndlessSteps, Scheduler, ThreadTable};
 use crate::sdk::{self, RecordAssembler};
 use crate::shared_memory::SharedMemory;
 use crate::sockets::SocketTable;
-use crate::start::RepeatableStart;
 use crate::termination::{SyscallError, Termination};
 use crate::thread::{Thread, Tid};
 use crate::tracee::Tracee;
@@ -192,7 +191,6 @@ pub struct Guest {
     pub(crate) child_waits: BTreeMap<JobId, ChildWait>,
     /// The file of [`Self::watch_file`], until a program reads it.
     pub(crate) unread_file: Option<InodeId>,
-    pub(crate) start: Option<RepeatableStart>,
 }
 
 impl Guest {
@@ -285,7 +283,6 @@ impl Guest {
             child_waits: BTreeMap::new(),
             unread_file: None,
             last_tid: FIRST_PID - 1,
-            start: None,
         }
         .with_descriptor_links()
         .resume(disk))
@@ -302,11 +299,13 @@ impl Guest {
     pub fn spawn_main(&mut self, command: &Command) -> Result<JobId, Termination> {
         self.renew_process_ids();
         if !self.options.is_main_init {
-            return self.spawn(command).inspect(|job| self.main_job = Some(*job));
+            let pid = self.next_tid();
+            self.create_job(pid, command)?;
+            return self.load_main(command).inspect(|job| self.main_job = Some(*job));
         }
         self.create_job(INIT, command)?;
         self.process.signals.is_init = true;
-        self.load_job(command)
+        self.load_main(command)
     }
 
     /// Like [`spawn`](Self::spawn), but the input is empty, and all output goes to a [channel](sim_os::Device::Channel).

@@ -14,6 +14,7 @@ use crate::calls::memory::READ_WRITE;
 use crate::calls::time::TICKS_PER_SECOND;
 use crate::cpu::BASIC_FEATURES;
 use crate::guest::Guest;
+use crate::start::RepeatableStart;
 use crate::termination::{SyscallError, SyscallResult, Termination, fail};
 use crate::thread::Thread;
 use crate::tracee::GUEST_END;
@@ -182,6 +183,7 @@ impl Guest {
         self.remember_lock_cycle();
         self.release_robust_mutexes_of_process();
         self.stop_borrowing_memory()?;
+        let is_repeatable = interpreter.is_some() && self.begin_loading_libraries(texts);
         let pid = self.process.pid;
         let mut thread = Thread::new(pid, self.tracee.reset()?, name.into());
         thread.signals.mask = self.thread().signals.mask;
@@ -224,7 +226,7 @@ impl Guest {
             (libc::AT_BASE, interpreter_base),
             (libc::AT_ENTRY, entry),
         ];
-        thread.registers.rsp = self.build_stack(texts, &auxiliary)?;
+        thread.registers.rsp = self.build_stack(texts, &auxiliary, is_repeatable)?;
         thread.registers.rip =
             interpreter.map_or(entry, |it| interpreter_base.wrapping_add(it.entry));
         self.remove_threads(pid);
@@ -254,7 +256,13 @@ impl Guest {
     }
 
     /// Builds the initial stack with the arguments, environment and auxiliary vector, and returns the stack pointer.
-    fn build_stack(&mut self, texts: [&[String]; 3], of_program: &[(u64, u64)]) -> SyscallResult {
+    /// If the start is repeatable, what differs between starts is [withheld](RepeatableStart::Libraries).
+    fn build_stack(
+        &mut self,
+        texts: [&[String]; 3],
+        of_program: &[(u64, u64)],
+        is_repeatable: bool,
+    ) -> SyscallResult {
         const PLATFORM: &[u8] = b"x86_64\0";
         const RANDOM: usize = 16;
         self.map_zeros(STACK.start, STACK.end - STACK.start, READ_WRITE)?;
@@ -269,6 +277,15 @@ impl Guest {
             };
             texts.iter().map(append).collect::<Vec<u64>>()
         });
+        if is_repeatable {
+            let offset = |address: &u64| (address - start) as usize;
+            let end = offset(environment.first().unwrap_or(&path[0]));
+            let withheld = data[..end].to_vec();
+            self.process.start = Some(RepeatableStart::Libraries { address: start, withheld });
+            data[..RANDOM].fill(0);
+            // The loader names the program in its errors.
+            data[arguments.get(1).map_or(end, offset)..end].fill(0);
+        }
         let Credentials { users, groups, .. } = self.process.credentials;
         let of_machine = [
             (libc::AT_SYSINFO_EHDR, VDSO),

@@ -17,6 +17,7 @@ use crate::calls::timers::ProcessTimers;
 use crate::children::EndedProcess;
 use crate::guest::{Guest, JobExit, JobId, USER, USUAL_OWNER};
 use crate::notices::Notice;
+use crate::start::RepeatableStart;
 use crate::termination::Termination;
 use crate::thread::{Tid, WaitCondition};
 use crate::tracee::Tracee;
@@ -58,6 +59,7 @@ pub(crate) struct Process {
     pub(crate) aio: BTreeMap<u64, AioContext>,
     /// The resource limits that the process has changed, as `[soft, hard]`.
     pub(crate) limits: BTreeMap<u32, [u64; 2]>,
+    pub(crate) start: Option<RepeatableStart>,
 }
 
 /// A process that has exited but has not been reaped.
@@ -118,6 +120,7 @@ impl Process {
             aio: BTreeMap::new(),
             limits: BTreeMap::new(),
             cpu_time: 0,
+            start: None,
         }
     }
 
@@ -141,6 +144,7 @@ impl Process {
             limits: self.limits.clone(),
             credentials: self.credentials.clone(),
             cpu_time: 0,
+            start: None,
             ..*self
         }
     }

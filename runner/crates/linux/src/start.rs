@@ -2,6 +2,9 @@
 //!
 //! A start lasts until the first call that does more than load code. This file decides what the program sees until then,
 //! from the scenario and the seed alone. It never learns whether the tracee has a recording of the start.
+//!
+//! Only some programs may share a start that runs their own code among seeds. A machine's main program shares it among the
+//! runs of one seed. All others share the work of their dynamic loader, which is much of the cost of a command such as `curl`.
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng as _, SeedableRng as _};
@@ -12,7 +15,6 @@ use syscalls::Sysno;
 use crate::abi::{MILLISECOND, SECOND, int};
 use crate::guest::{Command, FIRST_PID, Guest, JobId};
 use crate::termination::{SyscallResult, Termination};
-use crate::thread::Tid;
 
 /// How many starts of a node's client are repeatable in one run. Few runs have more.
 const CLIENT_STARTS: u32 = 8;
@@ -38,9 +40,27 @@ pub enum StartKind {
     },
 }
 
+/// The request of `arch_prctl` that sets the thread pointer.
+const ARCH_SET_FS: u64 = 0x1002;
+
 /// A start that is in progress.
-pub(crate) struct RepeatableStart {
-    pid: Tid,
+pub(crate) enum RepeatableStart {
+    Program(Box<ProgramStart>),
+    /// The start of a machine's main program, which sees its true clocks and entropy. It is only the same in runs that
+    /// have the same seed and have not yet diverged, such as the rows of a table.
+    OfSeed,
+    /// The dynamic loader is mapping libraries. The code of the program and its libraries needs a thread pointer, so none
+    /// of it runs before the loader sets one. Until then, the clocks stand still, and the stack lacks the random bytes
+    /// and the arguments.
+    Libraries {
+        /// Where `withheld` belongs.
+        address: u64,
+        withheld: Vec<u8>,
+    },
+}
+
+/// A start that includes the program's own code; see [`StartKind`].
+pub(crate) struct ProgramStart {
     entropy: ChaCha8Rng,
     /// A request for more entropy than this ends the start.
     longest_seed: u64,
@@ -74,26 +94,47 @@ impl Guest {
         let entry = content(&(self.options.hostname(), number));
         let entropy = ChaCha8Rng::seed_from_u64(entry);
         self.create_job(pid, command)?;
-        self.start = Some(RepeatableStart { pid, entropy, longest_seed, date });
+        self.process.start =
+            Some(RepeatableStart::Program(ProgramStart { entropy, longest_seed, date }.into()));
+        self.tracee.begin_start(self.key_of_start(entry, command));
+        self.load_job(command)
+    }
+
+    /// Like [`load_job`](Self::load_job), for the machine's main program.
+    pub(crate) fn load_main(&mut self, command: &Command) -> Result<JobId, Termination> {
+        self.process.start = Some(RepeatableStart::OfSeed);
+        let entry = content(&(self.boot_id, self.process.pid, self.clock.now));
+        self.tracee.begin_start_if_repeated(self.key_of_start(entry, command));
+        self.load_job(command)
+    }
+
+    fn key_of_start(&self, entry: u64, command: &Command) -> u64 {
         let Command { executable, arguments, environment, .. } = command;
-        let buffering = self.options.is_line_buffered;
-        self.tracee.begin_start(content(&(
+        content(&(
             entry,
             executable.command(),
             arguments,
             environment,
-            buffering,
-        )));
-        self.load_job(command)
+            self.options.is_line_buffered,
+        ))
     }
 
-    fn current_start(&mut self) -> Option<&mut RepeatableStart> {
-        self.start.as_mut().filter(|start| start.pid == self.process.pid)
+    /// Lets the tracee record or skip the work of the dynamic loader, and returns `true`, unless a longer start is in progress.
+    pub(crate) fn begin_loading_libraries(
+        &self,
+        [arguments, environment, path]: [&[String]; 3],
+    ) -> bool {
+        if self.process.start.is_some() {
+            return false;
+        }
+        let lengths: Vec<usize> = arguments.iter().map(String::len).collect();
+        self.tracee.begin_start(content(&(self.options.hostname(), path, lengths, environment)));
+        true
     }
 
     /// Returns random bytes for the current process.
     pub(crate) fn entropy(&mut self, length: usize) -> SyscallResult<Vec<u8>> {
-        let Some(start) = self.current_start() else {
+        let Some(RepeatableStart::Program(start)) = &mut self.process.start else {
             return Ok(self.machine.random_bytes(length)?);
         };
         let mut bytes = vec![0; length];
@@ -103,10 +144,17 @@ impl Guest {
 
     /// Runs a step of the current process with the clocks that it is meant to see.
     pub(crate) fn with_own_clocks<T>(&mut self, step: impl FnOnce(&mut Self) -> T) -> T {
-        if let Some(date) = self.current_start().and_then(|start| start.date) {
+        match &self.process.start {
             // Unlike the time since the start, the processor time does not depend on other processes. It is never more
             // than the uptime, so the monotonic clock jumps forwards when the start ends.
-            self.clock.set_back(date, self.process.cpu_time);
+            Some(RepeatableStart::Program(start)) => {
+                if let Some(date) = start.date {
+                    self.clock.set_back(date, self.process.cpu_time);
+                }
+            }
+            // glibc's loader reads the time stamp counter, but only for the statistics of `LD_DEBUG`.
+            Some(RepeatableStart::Libraries { .. }) => self.clock.set_back(START_DATE, 0),
+            Some(RepeatableStart::OfSeed) | None => {}
         }
         let result = step(self);
         self.clock.catch_up();
@@ -118,37 +166,63 @@ impl Guest {
         &mut self,
         call: Sysno,
         arguments: [u64; 6],
-    ) -> Result<(), Termination> {
-        if self.current_start().is_none_or(|start| start.includes(call, arguments)) {
+    ) -> SyscallResult<()> {
+        let Some(start) = self.process.start.take_if(|start| !start.includes(call, arguments))
+        else {
             return Ok(());
-        }
-        self.start = None;
+        };
         self.clock.catch_up();
-        self.tracee.complete_start()
+        self.tracee.complete_start()?;
+        match start {
+            RepeatableStart::Program(_) | RepeatableStart::OfSeed => Ok(()),
+            RepeatableStart::Libraries { address, withheld } => {
+                self.tracee.write(address, &withheld)
+            }
+        }
     }
 }
 
 impl RepeatableStart {
-    /// No call in this list sets a timeout, which would be measured with a clock that was set back.
     #[rustfmt::skip]
-    fn includes(&self, call: Sysno, [first, second, third, ..]: [u64; 6]) -> bool {
-        match call {
-            Sysno::read => int(first) != libc::STDIN_FILENO,
-            Sysno::futex => int(second) == libc::FUTEX_WAKE | libc::FUTEX_PRIVATE_FLAG,
+    fn includes(&self, call: Sysno, arguments: [u64; 6]) -> bool {
+        match (self, call) {
             // Runtimes seed themselves without blocking. `os.urandom` and `uuid4` block, and so get fresh entropy.
-            Sysno::getrandom => third as u32 == libc::GRND_NONBLOCK && second <= self.longest_seed,
-            Sysno::execve | Sysno::brk | Sysno::mmap | Sysno::munmap | Sysno::mremap | Sysno::mprotect
-            | Sysno::open | Sysno::openat | Sysno::close | Sysno::pread64 | Sysno::lseek | Sysno::getdents64
-            | Sysno::stat | Sysno::lstat | Sysno::fstat | Sysno::newfstatat | Sysno::statx
-            | Sysno::access | Sysno::readlink | Sysno::getcwd | Sysno::ioctl | Sysno::fcntl | Sysno::dup
-            | Sysno::arch_prctl | Sysno::set_tid_address | Sysno::set_robust_list | Sysno::rseq
-            | Sysno::rt_sigaction | Sysno::rt_sigprocmask | Sysno::sigaltstack
-            | Sysno::getpid | Sysno::gettid | Sysno::getuid | Sysno::geteuid | Sysno::getgid | Sysno::getegid
-            | Sysno::prlimit64 | Sysno::uname | Sysno::sysinfo | Sysno::sched_getaffinity
-            | Sysno::clock_gettime | Sysno::clock_getres | Sysno::gettimeofday | Sysno::time
-            // Python tries to create `__pycache__`, and libraries test whether `epoll` and IPv6 work.
-            | Sysno::mkdir | Sysno::epoll_create1 | Sysno::socket => true,
-            _ => false,
+            (Self::Program(start), Sysno::getrandom) => {
+                arguments[2] as u32 == libc::GRND_NONBLOCK && arguments[1] <= start.longest_seed
+            }
+            (Self::OfSeed, Sysno::getrandom) => true,
+            (Self::Program(_) | Self::OfSeed, _) => loads_code(call, arguments),
+            (Self::Libraries { .. }, Sysno::arch_prctl) => arguments[0] != ARCH_SET_FS,
+            (Self::Libraries { .. }, _) => matches!(
+                call,
+                Sysno::brk | Sysno::mmap | Sysno::munmap | Sysno::mprotect
+                    | Sysno::open | Sysno::openat | Sysno::close | Sysno::read | Sysno::pread64
+                    | Sysno::stat | Sysno::fstat | Sysno::newfstatat
+                    | Sysno::access | Sysno::readlink | Sysno::readlinkat | Sysno::getcwd | Sysno::uname
+            ),
         }
+    }
+}
+
+/// Whether programs make this call while they load their modules.
+///
+/// No call in this list sets a timeout, which would be measured with a clock that was set back.
+#[rustfmt::skip]
+fn loads_code(call: Sysno, [first, second, ..]: [u64; 6]) -> bool {
+    match call {
+        Sysno::read => int(first) != libc::STDIN_FILENO,
+        Sysno::futex => int(second) == libc::FUTEX_WAKE | libc::FUTEX_PRIVATE_FLAG,
+        Sysno::execve | Sysno::brk | Sysno::mmap | Sysno::munmap | Sysno::mremap | Sysno::mprotect
+        | Sysno::open | Sysno::openat | Sysno::close | Sysno::pread64 | Sysno::lseek | Sysno::getdents64
+        | Sysno::stat | Sysno::lstat | Sysno::fstat | Sysno::newfstatat | Sysno::statx
+        | Sysno::access | Sysno::readlink | Sysno::getcwd | Sysno::ioctl | Sysno::fcntl | Sysno::dup
+        | Sysno::arch_prctl | Sysno::set_tid_address | Sysno::set_robust_list | Sysno::rseq
+        | Sysno::rt_sigaction | Sysno::rt_sigprocmask | Sysno::sigaltstack
+        | Sysno::getpid | Sysno::gettid | Sysno::getuid | Sysno::geteuid | Sysno::getgid | Sysno::getegid
+        | Sysno::prlimit64 | Sysno::uname | Sysno::sysinfo | Sysno::sched_getaffinity
+        | Sysno::clock_gettime | Sysno::clock_getres | Sysno::gettimeofday | Sysno::time
+        // Python tries to create `__pycache__`, and libraries test whether `epoll` and IPv6 work.
+        | Sysno::mkdir | Sysno::epoll_create1 | Sysno::socket => true,
+        _ => false,
     }
 }

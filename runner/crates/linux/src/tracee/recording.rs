@@ -104,13 +104,20 @@ pub(super) enum Start {
 }
 
 impl Tracee {
-    /// Begins to record or skip the start of a program, in a new fork of the empty template. `key` only selects the
-    /// recording to compare with, so a wrong key merely costs time.
+    /// Begins to record or skip the start of a program, just before its memory is [reset](Self::reset). `key` only selects
+    /// the recording to compare with, so a wrong key merely costs time.
     pub(crate) fn begin_start(&self, key: u64) {
         self.start.replace(Some(match Snapshot::find(key) {
             Some(snapshot) => Start::Skipping { snapshot, skipped: 0 },
             None => Start::Recording { key, exchanges: Vec::new(), size: 0 },
         }));
+    }
+
+    /// Like [`begin_start`](Self::begin_start), for a start that may never recur, and so is not recorded the first time.
+    pub(crate) fn begin_start_if_repeated(&self, key: u64) {
+        if Snapshot::is_repeated(key) {
+            self.begin_start(key);
+        }
     }
 
     /// Ends the start, and keeps a snapshot of it for later runs.

@@ -4,6 +4,7 @@
 //! when that thread ends, however it ends.
 
 use std::cell::RefCell;
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use nix::sched::{sched_getaffinity, sched_setaffinity};
@@ -17,10 +18,13 @@ use crate::abi::PAGE;
 /// The limits for each worker. The bytes include the recordings.
 const MAX_SNAPSHOTS: usize = 32;
 const MAX_BYTES: usize = 256 << 20;
+const MAX_SEEN_KEYS: usize = 256;
 
 thread_local! {
     /// The most recently used snapshot is first.
     static SNAPSHOTS: RefCell<Vec<Rc<Snapshot>>> = const { RefCell::new(Vec::new()) };
+    /// The most recently seen key is first.
+    static SEEN_KEYS: RefCell<VecDeque<u64>> = const { RefCell::new(VecDeque::new()) };
 }
 
 /// A process at the end of its start, and the exchanges that led there.
@@ -32,6 +36,16 @@ pub(super) struct Snapshot {
 }
 
 impl Snapshot {
+    /// Notes a key, and returns whether this worker has seen it lately.
+    pub(super) fn is_repeated(key: u64) -> bool {
+        SEEN_KEYS.with_borrow_mut(|keys| {
+            let is_repeated = keys.contains(&key);
+            keys.push_front(key);
+            keys.truncate(MAX_SEEN_KEYS);
+            is_repeated
+        })
+    }
+
     pub(super) fn find(key: u64) -> Option<Rc<Self>> {
         SNAPSHOTS.with_borrow_mut(|all| {
             let position = all.iter().position(|it| it.key == key)?;
@@ -69,6 +83,7 @@ impl Snapshot {
             .and_then(|cores| sched_setaffinity(fork.host_pid.get(), &cores));
         tracee.host_pid.swap(&fork.host_pid);
         tracee.watchdog.swap(&fork.watchdog);
+        tracee.known_registers.set(None);
         true
     }
 }

@@ -9,6 +9,7 @@
 
 mod conformance;
 mod isolation;
+mod starts;
 mod traps;
 
 use std::path::{Path, PathBuf};
