@@ -18,7 +18,7 @@ pub use sim_protocol_parts::{
     client, copies, dots, kv, machine, replica, request, ring, sessions, state, transactions,
 };
 
-/// Re-exports each protocol's crate under the protocol's name, and defines `engines`.
+/// Re-exports each protocol's crate under the protocol's name, and defines `READMES` and `engines`.
 macro_rules! catalogue {
     (always: $($first:ident as $always:ident),+; all: $($further:ident as $name:ident,)+) => {
         $(
@@ -30,6 +30,12 @@ macro_rules! catalogue {
             #[doc(inline)]
             pub use $further as $name;
         )+
+
+        /// The name and the `README.md` of each protocol.
+        pub const READMES: &[(&str, &str)] = &[
+            $((stringify!($always), $always::README),)+
+            $(#[cfg(feature = "all")] (stringify!($name), $name::README),)+
+        ];
 
         /// Returns an engine for each protocol, in catalogue order. Without the `all` feature, only Raft, reliable
         /// broadcast and Nakamoto consensus are included.

@@ -29,7 +29,8 @@ impl Catalogue {
     /// broadcast and Nakamoto consensus are included. Running external programs requires the `programs` feature.
     #[must_use]
     pub fn standard() -> Self {
-        let catalogue = library::Catalogue::from_iter(sim_protocols::engines());
+        let catalogue = library::Catalogue::from_iter(sim_protocols::engines())
+            .with_readmes(sim_protocols::READMES);
         #[cfg(feature = "programs")]
         let catalogue = catalogue
             .with_engine(sim_programs::engine())

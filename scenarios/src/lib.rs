@@ -7,8 +7,8 @@
 /// The name (such as `raft/swarm`) and source of every scenario, sorted by name.
 pub const FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
-/// A line for each of the manual's worked examples, with the arguments of its command, a colon, and its question. A line
-/// that starts with `#` is a comment.
+/// The worked examples. Each is a paragraph of three lines: its command, its question and its answer. A paragraph that
+/// starts with `#` names the topic of those that follow.
 pub const WORKED_EXAMPLES: &str = include_str!("../worked_examples.txt");
 
 #[cfg(test)]

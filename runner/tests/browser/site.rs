@@ -107,7 +107,9 @@ fn every_protocol_gives_the_fingerprints_of_a_sweep() {
 fn every_link_of_the_front_page_and_its_form_open_a_run() {
     let mut site = SiteFixture::new();
     site.visit("");
-    let links = site.browser.text("[...document.links].map(link => link.search).join(' ')");
+    let links = site
+        .browser
+        .text("[...document.querySelectorAll('ul a')].map(link => link.search).join(' ')");
     site.browser.follow("form button");
     assert_eq!(site.run().err(), None);
     assert_eq!(links.split(' ').count(), 13);
@@ -155,6 +157,19 @@ fn a_changed_run_is_a_link_and_can_be_saved() {
 
     site.browser.back();
     assert_eq!(site.run(), Ok(unchanged));
+    assert_eq!(site.browser.errors(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium and the built site: `.ci/run nightly site`"]
+fn the_protocols_and_the_worked_examples_can_be_read() {
+    let mut site = SiteFixture::new();
+    for (name, part) in [("raft", "Ongaro"), ("examples", "sim run paxos/majority_down")] {
+        site.visit(&format!("?list={name}"));
+        site.browser.wait_until("document.getElementById('list') !== null");
+        let text = site.browser.text("document.getElementById('list').textContent");
+        assert!(text.contains(part), "{name}: {text}");
+    }
     assert_eq!(site.browser.errors(), [""; 0]);
 }
 

@@ -79,3 +79,18 @@ fn the_list_of_lists_fits_on_a_screen_and_names_only_scenarios_that_can_run() {
     let unknown = sandbox.ring(&["list", "token_rong"]).assert_code(2).err;
     assert!(unknown.contains("did you mean `token_ring`?"), "{unknown}");
 }
+
+#[test]
+fn a_protocol_is_listed_with_its_readme_and_its_worked_examples() {
+    let sandbox = Sandbox::new();
+    let list =
+        |arguments: &[&str]| sandbox.sim(&[&["list"], arguments].concat()).assert_code(0).out;
+    let raft = list(&["raft"]);
+    for part in ["\nAssumptions\n", "\nLimits\n  - A node", "Ongaro", "\n  sim run partition\n"] {
+        assert!(raft.contains(part), "{part}: {raft}");
+    }
+    let attack = "Proof of work:\n  sim run double-spend\n";
+    let all = list(&["examples"]);
+    assert!(all.contains(attack) && all.contains("Answer: The payment is reversed."), "{all}");
+    assert!(!list(&["examples", "raft"]).contains(attack), "only those of Raft");
+}

@@ -37,11 +37,12 @@ fn read_example(path: &str) -> String {
     read(path).replace(".seeds(CI_SEEDS)", "")
 }
 
-/// The path and text of the README, of the reports on bugs, and of each page of the manual.
+/// The path and text of the README, of the reports on bugs, and of each page of the manual and of a protocol.
 fn pages() -> Vec<(String, String)> {
     let others = ["README.md", "results/new-bugs.md", "results/published-bugs.md"];
     let others = others.map(|path| root().join(path));
-    let paths = files(&root().join("docs"), &["md"]).into_iter().chain(others);
+    let folders = ["docs", "protocols/crates"].map(|folder| files(&root().join(folder), &["md"]));
+    let paths = folders.into_iter().flatten().chain(others);
     let page = |path: PathBuf| {
         let name =
             path.strip_prefix(root()).expect("the file is in the repository").display().to_string();

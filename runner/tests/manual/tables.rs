@@ -6,12 +6,19 @@ use sim_runner::Catalogue;
 use crate::{read, root};
 
 #[test]
-fn each_protocol_has_a_row_and_a_page() {
-    let index = read("docs/reference/protocols/README.md");
+fn each_protocol_has_a_row() {
+    let index = read("docs/reference/protocols.md");
     for name in Catalogue::standard().entries().map(|entry| entry.metadata.name) {
-        assert!(index.contains(&format!("\n| [`{name}`]({name}.md) |")), "{name} has no row");
-        let page = read(&format!("docs/reference/protocols/{name}.md"));
-        assert!(page.starts_with(&format!("# {name}\n")), "{name} has another title");
+        assert!(index.contains(&format!("\n| [`{name}`](")), "{name} has no row");
+    }
+}
+
+#[test]
+fn each_topic_of_the_worked_examples_has_a_row() {
+    let index = read("docs/course/worked-examples.md");
+    let topics = sim_scenarios::WORKED_EXAMPLES.lines().filter_map(|line| line.strip_prefix("# "));
+    for topic in topics.filter(|topic| !topic.starts_with("Common mistakes")) {
+        assert!(index.contains(&format!("\n| {topic} |")), "{topic} has no row");
     }
 }
 

@@ -50,10 +50,9 @@ fn controls(table: &str) -> Vec<NegativeControl<'_>> {
     controls
 }
 
-/// Returns the example commands from `worked-examples.md`, and a command for each scenario linked in the table of
+/// Returns the commands of the worked examples, and a command for each scenario linked in the table of
 /// `choosing-a-protocol.md`.
 fn examples() -> BTreeSet<String> {
-    let worked = read("docs/course/worked-examples.md");
     let choosing = read("docs/course/choosing-a-protocol.md");
     let linked = choosing.lines().filter_map(|row| {
         let (_, name) = row.strip_suffix(".yaml) |")?.rsplit_once("(../../scenarios/")?;
@@ -61,7 +60,11 @@ fn examples() -> BTreeSet<String> {
     });
     let linked: Vec<String> = linked.collect();
     assert_eq!(linked.len(), 16, "each requirement has an example");
-    index::commands(&worked).iter().map(|words| words.join(" ")).chain(linked).collect()
+    index::worked_examples()
+        .iter()
+        .map(|example| example.arguments.to_owned())
+        .chain(linked)
+        .collect()
 }
 
 /// Runs the example's command with the given overrides, and returns its exit code and output.

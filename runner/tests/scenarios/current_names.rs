@@ -63,7 +63,8 @@ fn the_manual_uses_current_names() {
         .filter(|name| name.contains('_') && !HOMONYMS.contains(name))
         .collect();
     let mut found = Vec::new();
-    for (path, text) in texts_below("docs", "md") {
+    let pages = [("docs", "md"), ("protocols/crates", "md"), ("scenarios", "txt")];
+    for (path, text) in pages.into_iter().flat_map(|(folder, ending)| texts_below(folder, ending)) {
         let blocks = text.split("```").filter_map(|block| block.strip_prefix("yaml\n"));
         let blocks = blocks.filter(|block| needs_migration(&catalogue, block));
         // A path counts as one name, because a scenario may be called like something else was.

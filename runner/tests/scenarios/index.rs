@@ -1,33 +1,37 @@
-//! Tests that the commands of the worked examples and the common mistakes in `docs/course` run as written. The `controls`
-//! module checks that each worked example can also fail.
+//! Tests that the commands of the worked examples and of the common mistakes run as written. The `controls` module
+//! checks that each worked example can also fail.
 
 use std::fs;
 
+use sim_scenario::{BuiltInScenarios, WorkedExample};
 use sim_search::verdict::VerdictKind;
 
 use crate::fingerprints::{prepare, run};
 use crate::root;
 
-/// Extracts the arguments of each `sim` command in the page's tables.
-pub(super) fn commands(page: &str) -> Vec<Vec<&str>> {
-    let rows = page.lines().filter(|line| line.starts_with("| "));
-    let commands = rows.filter_map(|row| row.rsplit("`sim ").next()?.strip_suffix("` |"));
-    commands.map(|command| command.split(' ').collect()).collect()
+fn all() -> impl Iterator<Item = WorkedExample> {
+    BuiltInScenarios::NONE.with_worked_examples(sim_scenarios::WORKED_EXAMPLES).worked_examples()
+}
+
+fn is_mistake(example: &WorkedExample) -> bool {
+    example.topic.starts_with("Common mistakes")
+}
+
+pub(super) fn worked_examples() -> Vec<WorkedExample> {
+    all().filter(|example| !is_mistake(example)).collect()
 }
 
 /// This test only checks for violations. Checking coverage points and measured values takes more seeds, so that is left
 /// to the release build.
 #[test]
 fn every_command_of_the_index_gives_its_answer() {
-    let page = fs::read_to_string(root().join("docs/course/worked-examples.md"))
-        .expect("the page is readable");
     let explored = root().join("runner/tests/explored.txt");
     let explored = fs::read_to_string(explored).expect("the results of the searches");
 
-    let commands = commands(&page);
-    assert!(commands.len() > 100, "only {} commands", commands.len());
-    for command in commands {
-        let command_line = command.join(" ");
+    let examples = worked_examples();
+    assert!(examples.len() > 100, "only {} commands", examples.len());
+    for WorkedExample { arguments: command_line, .. } in examples {
+        let command: Vec<&str> = command_line.split(' ').collect();
         let (verb, name) = (command[0], command[1]);
         let path = &root().join(format!("scenarios/{name}.yaml"));
         let overrides: Vec<&str> =
@@ -49,35 +53,21 @@ fn every_command_of_the_index_gives_its_answer() {
     }
 }
 
-/// `sim list WORD` searches a copy of the questions, because a package cannot include files from outside its folder.
 #[test]
-fn the_built_in_questions_are_those_of_the_page() {
-    let page = fs::read_to_string(root().join("docs/course/worked-examples.md"))
-        .expect("the page is readable");
-    let how = "BLESS=1 cargo test --workspace --test scenarios built_in_questions";
-    let mut table = format!("# Generated from docs/course/worked-examples.md by\n# {how}\n");
-    for row in page.lines() {
-        let (Some(command), Some(question)) = (commands(row).pop(), row.split(" | ").next()) else {
-            continue;
-        };
-        let question = question.trim_start_matches("| ").replace("**", "").replace("\\|", "|");
-        table.extend([&command.join(" "), ": ", &question, "\n"]);
-    }
-    if std::env::var_os("BLESS").is_some() {
-        fs::write(root().join("scenarios/worked_examples.txt"), table)
-            .expect("the file is writable");
-    } else {
-        assert!(table == sim_scenarios::WORKED_EXAMPLES, "the questions are outdated: run {how}");
-    }
+fn no_line_of_the_worked_examples_is_skipped() {
+    let lines = sim_scenarios::WORKED_EXAMPLES.lines();
+    let lines = lines.filter(|line| !line.is_empty() && !line.starts_with("# "));
+    let parsed = all()
+        .flat_map(|it| [format!("sim {}", it.arguments), it.question.into(), it.answer.into()]);
+    assert_eq!(parsed.collect::<Vec<String>>(), lines.collect::<Vec<_>>());
 }
 
 #[test]
 fn every_common_mistake_is_shown_by_its_command() {
-    let page = fs::read_to_string(root().join("docs/course/common-mistakes.md"))
-        .expect("the page is readable");
-    let commands = commands(&page);
-    assert!(commands.len() > 50, "only {} commands", commands.len());
-    for command in commands {
+    let mistakes: Vec<WorkedExample> = all().filter(is_mistake).collect();
+    assert!(mistakes.len() > 50, "only {} commands", mistakes.len());
+    for mistake in mistakes {
+        let command: Vec<&str> = mistake.arguments.split(' ').collect();
         let ["replay", name, "--seed", "0"] = command[..] else { panic!("{command:?}") };
         let summary =
             run(&prepare(&root().join(format!("scenarios/{name}.yaml")), &[]), 0..1, 1, false);

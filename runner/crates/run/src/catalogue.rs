@@ -17,13 +17,19 @@ pub struct Catalogue {
     entries: Vec<RegisteredProtocol>,
     models: Vec<Model>,
     scenarios: BuiltInScenarios,
+    readmes: &'static [(&'static str, &'static str)],
 }
 
 impl Catalogue {
     /// Creates a catalogue that contains no protocols.
     #[must_use]
     pub const fn empty() -> Self {
-        Self { entries: Vec::new(), models: Vec::new(), scenarios: BuiltInScenarios::NONE }
+        Self {
+            entries: Vec::new(),
+            models: Vec::new(),
+            scenarios: BuiltInScenarios::NONE,
+            readmes: &[],
+        }
     }
 
     /// Adds a protocol. The generic simulation engine is instantiated for this protocol, and compiled as part of the
@@ -78,6 +84,13 @@ impl Catalogue {
         Self { scenarios, ..self }
     }
 
+    /// Sets the READMEs that `sim list` prints, as pairs of a protocol's name and Markdown.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_readmes(self, readmes: &'static [(&'static str, &'static str)]) -> Self {
+        Self { readmes, ..self }
+    }
+
     /// The scenarios that can be run by name without a file.
     #[doc(hidden)]
     pub fn scenarios(&self) -> BuiltInScenarios {
@@ -117,6 +130,7 @@ impl Catalogue {
         let entry = self.entries.iter().find(|entry| entry.metadata.name == protocol)?;
         Some(crate::scenario::usage::ProtocolUsage {
             metadata: &entry.metadata,
+            readme: self.readmes.iter().find(|(name, _)| *name == protocol).map(|(_, text)| *text),
             values: entry.engine.values(),
         })
     }

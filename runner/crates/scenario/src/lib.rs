@@ -53,7 +53,7 @@ pub use self::model::settings::{
 pub use self::model::{ending, quantity, regression, rules, swarm, vocabulary};
 pub use self::read::added_names::warn_of_added_names;
 pub use self::read::bare_config::{config_keys, parse_config};
-pub use self::read::built_in::BuiltInScenarios;
+pub use self::read::built_in::{BuiltInScenarios, WorkedExample};
 pub use self::read::corrected::{corrected, messages};
 pub use self::read::matrix::{Matrix, MatrixCell};
 pub use self::read::parsed::{ParsedScenario, protocol_of};

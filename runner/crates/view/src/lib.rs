@@ -17,6 +17,7 @@ pub mod explanation;
 #[cfg(not(target_family = "wasm"))]
 pub mod export;
 pub mod invocation;
+pub mod listing;
 pub mod page;
 #[cfg(not(target_family = "wasm"))]
 pub mod report;

@@ -27,13 +27,16 @@ pub extern "C" fn room(bytes: usize) {
     BUFFER.set(vec![0; bytes]);
 }
 
-/// Runs the query in the buffer. On success, replaces the buffer's contents with the HTML timeline and returns `true`.
+/// Runs the query in the buffer. On success, replaces the buffer's contents with the HTML page and returns `true`.
 /// On failure, replaces them with an error message and returns `false`.
 #[unsafe(export_name = "sim_answer")]
 pub extern "C" fn answer() -> bool {
     let engines = sim_protocols::engines().into_iter().chain([sim_programs::engine()]);
-    let catalogue =
-        Catalogue::from_iter(engines).with_scenarios(BuiltInScenarios::new(sim_scenarios::FILES));
+    let scenarios = BuiltInScenarios::new(sim_scenarios::FILES)
+        .with_worked_examples(sim_scenarios::WORKED_EXAMPLES);
+    let catalogue = Catalogue::from_iter(engines)
+        .with_readmes(sim_protocols::READMES)
+        .with_scenarios(scenarios);
     let page = site::page(&catalogue, &String::from_utf8_lossy(&BUFFER.take()));
     let is_page = page.is_ok();
     BUFFER.set(page.unwrap_or_else(String::into_bytes));

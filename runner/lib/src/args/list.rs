@@ -81,6 +81,8 @@ pub(crate) enum ListTopic {
     Protocols,
     /// Built-in scenarios and those in the `scenarios` folder
     Scenarios,
+    /// Textbook questions, with commands that answer them
+    Examples,
     /// Properties that must hold: `always` and `eventually`
     Properties,
     /// Coverage points that runs must reach: `sometimes`
@@ -96,9 +98,10 @@ pub(crate) enum ListTopic {
 }
 
 impl ListTopic {
-    pub(crate) const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::Protocols,
         Self::Scenarios,
+        Self::Examples,
         Self::Properties,
         Self::Points,
         Self::Quantities,

@@ -3,7 +3,6 @@
 
 mod overview;
 mod search;
-mod usage;
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -16,16 +15,16 @@ use sim_core::internal::check::builtin;
 use sim_core::subject::{CoveragePoint, Flaw};
 use sim_run::catalogue::{Catalogue, RegisteredProtocol};
 use sim_scenario::vocabulary::{COMMON, FACTS};
-use sim_scenario::{ScenarioSource, files_below, protocol_of};
+use sim_scenario::{ScenarioSource, WorkedExample, files_below, protocol_of};
 use sim_text::paths::shown;
 use sim_text::suggest;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, first_sentence, wrapped};
+use sim_view::listing::{HEADING, examples, protocol};
 use sim_view::terminal::{BufferedStdout, ColorMode, columns};
 
 use crate::args::{ListArgs, ListTopic};
 
-const HEADING: Style = Style::new().bold();
 const BAD: Style = AnsiColor::Red.on_default();
 
 /// The folder that is searched for local scenario files.
@@ -84,11 +83,13 @@ impl ListFormatter<'_> {
 
     /// Formats the protocol's usage, and then all non-empty lists, each under its heading.
     fn all(&self) -> Vec<String> {
-        let protocol = self.of.and_then(|name| self.catalogue.usage_of(name));
-        let mut all = protocol.map_or_else(Vec::new, |protocol| usage::lines(protocol, self.width));
+        let usage = self.of.and_then(|name| self.catalogue.usage_of(name));
+        let mut all = usage.map_or_else(Vec::new, |usage| protocol::lines(usage, self.width));
         let mut topics = ListTopic::ALL;
         // These lists are long, and are not needed to write a scenario.
-        topics.sort_by_key(|topic| matches!(topic, ListTopic::Scenarios | ListTopic::Flaws));
+        topics.sort_by_key(|topic| {
+            matches!(topic, ListTopic::Scenarios | ListTopic::Examples | ListTopic::Flaws)
+        });
         for topic in topics.into_iter().filter(|topic| *topic != ListTopic::Protocols) {
             let lines = self.lines(topic);
             if !lines.is_empty() {
@@ -124,6 +125,7 @@ impl ListFormatter<'_> {
     fn lines(&self, topic: ListTopic) -> Vec<String> {
         match topic {
             ListTopic::Scenarios => self.scenario_lines(),
+            ListTopic::Examples => examples::lines(&self.worked_examples(), self.width),
             ListTopic::Protocols => {
                 let rows: Vec<_> = self
                     .entries()
@@ -267,6 +269,14 @@ impl ListFormatter<'_> {
         [files, built_in].map(|files| files.into_iter().filter(|file| folder(file)).collect())
     }
 
+    /// Returns the worked examples whose scenarios are listed.
+    fn worked_examples(&self) -> Vec<WorkedExample> {
+        let names: Vec<String> =
+            self.scenarios().iter().flatten().map(|file| name_of(file)).collect();
+        let examples = self.catalogue.scenarios().worked_examples();
+        examples.filter(|example| names.iter().any(|name| name == example.scenario())).collect()
+    }
+
     /// Formats the list of scenarios with their descriptions.
     fn scenario_lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
@@ -297,9 +307,15 @@ impl ListFormatter<'_> {
     }
 }
 
+/// Returns the name by which a scenario is run, such as `raft/swarm`.
+fn name_of(file: &Path) -> String {
+    shown(&file.strip_prefix(FOLDER).unwrap_or(file).with_extension(""))
+}
+
 const fn heading(topic: ListTopic) -> &'static str {
     match topic {
         ListTopic::Scenarios => "Scenarios (run one with `sim run SCENARIO`)",
+        ListTopic::Examples => "Worked examples (search them with `sim list WORD`)",
         ListTopic::Protocols => "Protocols (select one with `protocol: NAME`)",
         ListTopic::Properties => {
             "Properties (use `expect: { always: [NAME], eventually: { NAME: 3s } }`)"

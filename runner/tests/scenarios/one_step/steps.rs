@@ -1,6 +1,4 @@
-//! Generates the steps from a protocol's JSON schema, its page in the manual and its fault model.
-
-use std::fs;
+//! Generates the steps from a protocol's JSON schema, its declared settings and its fault model.
 
 use serde_json::Value;
 use sim_core::Duration;
@@ -15,17 +13,14 @@ pub(super) fn of(metadata: &ProtocolMetadata, schema: &Value) -> Vec<String> {
 
 fn settings(metadata: &ProtocolMetadata, schema: &Value) -> Vec<String> {
     let protocol = metadata.name;
-    let page = crate::root().join(format!("docs/reference/protocols/{protocol}.md"));
-    let page = fs::read_to_string(page).expect("every protocol has a page");
     let mut parts = schema["allOf"].as_array().into_iter().flatten();
     let part = parts.find(|part| part["if"]["properties"]["protocol"]["const"] == protocol);
     let config = &part.expect("every protocol has a schema")["then"]["properties"]["config"];
     let mut steps = Vec::new();
     for (key, shape) in config["properties"].as_object().into_iter().flatten() {
-        let row = page.lines().find_map(|line| line.strip_prefix(&format!("| `{key}` ")));
-        let default = row.and_then(|row| row.split('|').nth(1)).unwrap_or_default();
-        let default = default.trim_matches([' ', '`']);
-        let is_per_node = row.is_some_and(|row| row.starts_with("(per node)"));
+        let declared = metadata.usage.settings.iter().find(|setting| setting.name == key);
+        let (default, is_per_node) =
+            declared.map_or(("", false), |it| (it.default, it.is_per_node));
         for value in values(key, shape, default).iter().filter(|value| *value != default) {
             steps.push(match is_per_node {
                 true => format!("nodes=[A, B, C, {{ name: D, config: {{ {key}: {value} }} }}]"),

@@ -8,6 +8,8 @@ use sim_core::internal::engine::{ProtocolMetadata, ValueStore};
 pub struct ProtocolUsage<'a> {
     /// What the protocol declares.
     pub metadata: &'a ProtocolMetadata,
+    /// The `README.md` of a built-in protocol's crate.
+    pub readme: Option<&'static str>,
     pub(crate) values: Box<dyn ValueStore + Send + Sync>,
 }
 

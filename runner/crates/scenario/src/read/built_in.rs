@@ -4,6 +4,27 @@ use std::path::{Path, PathBuf};
 
 use sim_text::paths;
 
+/// A question from a textbook, with the command that answers it.
+#[derive(Clone, Copy, Debug)]
+pub struct WorkedExample {
+    /// The heading under which the example is listed.
+    pub topic: &'static str,
+    /// The arguments of `sim`, such as `run paxos/majority_down`.
+    pub arguments: &'static str,
+    /// The question or experiment.
+    pub question: &'static str,
+    /// What the command shows.
+    pub answer: &'static str,
+}
+
+impl WorkedExample {
+    /// The name of the scenario that the command runs.
+    #[must_use]
+    pub fn scenario(&self) -> &'static str {
+        self.arguments.split(' ').nth(1).unwrap_or_default()
+    }
+}
+
 /// Scenarios that can be run by name, without a file.
 ///
 /// The executable passes the scenarios to the runner's libraries at run time, so that editing a scenario does not cause
@@ -24,16 +45,21 @@ impl BuiltInScenarios {
         Self { files: scenarios, worked_examples: "" }
     }
 
-    /// Adds the worked examples. `table` has the format of `scenarios/worked_examples.txt`.
+    /// Adds the worked examples. `text` has the format of `scenarios/worked_examples.txt`.
     #[must_use]
-    pub const fn with_worked_examples(self, table: &'static str) -> Self {
-        Self { worked_examples: table, ..self }
+    pub const fn with_worked_examples(self, text: &'static str) -> Self {
+        Self { worked_examples: text, ..self }
     }
 
-    /// The arguments of the command and the question of each worked example.
-    pub fn worked_examples(self) -> impl Iterator<Item = (&'static str, &'static str)> {
-        let rows = self.worked_examples.lines().filter(|line| !line.starts_with('#'));
-        rows.filter_map(|row| row.split_once(": "))
+    /// The worked examples, topic by topic.
+    pub fn worked_examples(self) -> impl Iterator<Item = WorkedExample> {
+        let mut topic = "";
+        self.worked_examples.split("\n\n").filter_map(move |paragraph| {
+            topic = paragraph.strip_prefix("# ").unwrap_or(topic);
+            let mut lines = paragraph.lines();
+            let arguments = lines.next()?.strip_prefix("sim ")?;
+            Some(WorkedExample { topic, arguments, question: lines.next()?, answer: lines.next()? })
+        })
     }
 
     /// The name and text of each scenario.

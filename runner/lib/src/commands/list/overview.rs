@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use sim_text::paths::shown;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, in_rows};
 
-use super::{FOLDER, HEADING, ListFormatter};
+use super::{HEADING, ListFormatter, name_of};
 use crate::args::ListTopic;
 
 pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
@@ -41,7 +40,7 @@ pub(super) fn lines(lists: &ListFormatter<'_>) -> Vec<String> {
 fn scenarios(lists: &ListFormatter<'_>, protocols: &[String]) -> Vec<String> {
     let mut names = BTreeSet::new();
     for file in lists.scenarios().concat() {
-        let name = shown(&file.strip_prefix(FOLDER).unwrap_or(&file).with_extension(""));
+        let name = name_of(&file);
         match name.split_once('/') {
             None => names.insert(name),
             Some((folder, _)) if protocols.iter().any(|protocol| protocol == folder) => false,

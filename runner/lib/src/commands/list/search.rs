@@ -1,37 +1,28 @@
 //! Implements `sim list WORD`, which searches the worked examples and the names and descriptions of the scenarios.
 
-use std::path::Path;
-
 use sim_text::paths::shown;
 use sim_text::words::{WIDTH, wrapped};
+use sim_view::listing::examples;
 
-use super::{FOLDER, HEADING, ListFormatter, about};
+use super::{HEADING, ListFormatter, about, name_of};
 
 /// Returns the matches under their headings, or nothing if there are none.
 pub(super) fn lines(lists: &ListFormatter<'_>, phrase: &str) -> Vec<String> {
     let wanted = searchable(phrase);
     let matches = |text: &str| !wanted.is_empty() && searchable(text).contains(&wanted);
     let catalogue = lists.catalogue;
-    let files = ListFormatter { of: None, ..*lists }.scenarios().concat();
-    let name = |file: &Path| shown(&file.strip_prefix(FOLDER).unwrap_or(file).with_extension(""));
-    let names: Vec<String> = files.iter().map(|file| name(file)).collect();
-    let entry = |command: String, text: &str| {
-        let text = wrapped(text, lists.width.clamp(40, WIDTH) - 4);
-        [format!("  {command}")].into_iter().chain(text.into_iter().map(|row| format!("    {row}")))
-    };
+    let all = ListFormatter { of: None, ..*lists };
 
-    let (mut examples, mut listed) = (Vec::new(), Vec::new());
-    for (arguments, question) in catalogue.scenarios().worked_examples() {
-        let scenario = arguments.split(' ').nth(1).unwrap_or_default();
-        if names.iter().any(|name| name == scenario) && (matches(question) || matches(scenario)) {
-            examples.extend(entry(format!("sim {arguments}"), question));
-            listed.push(scenario);
-        }
-    }
+    let mut worked = all.worked_examples();
+    worked.retain(|it| [it.topic, it.question, it.scenario()].into_iter().any(matches));
+    let examples =
+        worked.iter().flat_map(|example| examples::entry(example, lists.width)).collect();
     let mut scenarios = Vec::new();
-    for (file, name) in
-        files.iter().zip(&names).filter(|(_, name)| !listed.contains(&name.as_str()))
-    {
+    for file in all.scenarios().iter().flatten() {
+        let name = name_of(file);
+        if worked.iter().any(|example| example.scenario() == name) {
+            continue;
+        }
         // Compiling every scenario would be slow, so only those that contain the phrase are compiled.
         let is_described = catalogue.read(file).is_ok_and(|source| {
             matches(&source.text)
@@ -39,8 +30,10 @@ pub(super) fn lines(lists: &ListFormatter<'_>, phrase: &str) -> Vec<String> {
                     .prepare(&source.without_warnings())
                     .is_ok_and(|it| matches(it.settings().about.as_str()))
         });
-        if is_described || matches(name) {
-            scenarios.extend(entry(format!("sim run {}", shown(file)), &about(catalogue, file).0));
+        if is_described || matches(&name) {
+            let text = format!("    {}", about(catalogue, file).0);
+            scenarios.push(format!("  sim run {}", shown(file)));
+            scenarios.extend(wrapped(&text, lists.width.clamp(40, WIDTH)));
         }
     }
 
