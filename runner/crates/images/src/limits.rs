@@ -1,4 +1,4 @@
-//! How large an image may be. `docs/reference/images.md` lists the same limits.
+//! How large an image may be. `docs/reference/compose.md#images` lists the same limits.
 
 use crate::ImageError;
 

@@ -2,7 +2,7 @@
 //!
 //! Limits count events or bytes rather than real time, so a run exceeds them at the same point on every host. Rate
 //! limits apply per second of simulated time, so they do not need to be raised for long scenarios. All limits are
-//! listed in `docs/reference/programs.md`.
+//! listed in `docs/guides/programs.md`.
 
 use std::fmt;
 

@@ -2,7 +2,7 @@
 //!
 //! The limits are measured in operations or bytes rather than real time, so a run exceeds a limit at the same point on
 //! every machine. The WebAssembly interpreter and compiler enforce the same limits, but count instructions and stack
-//! usage differently. All limits are listed in `docs/reference/programs.md`.
+//! usage differently. All limits are listed in `docs/guides/programs.md`.
 
 use std::fmt;
 

@@ -13,7 +13,7 @@ pub struct VerdictReason {
     pub text: String,
 }
 
-/// The kinds of [`VerdictReason`]. Reports and shards store these names, and `docs/reference/file-formats.md` lists
+/// The kinds of [`VerdictReason`]. Reports and shards store these names, and `docs/reference/reasons.md` lists
 /// them.
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
