@@ -72,6 +72,7 @@ mod server_regressions;
 mod servers;
 mod settings;
 mod shards;
+mod shared_conditions;
 mod shrinks;
 #[cfg(unix)]
 mod signals;

@@ -1,6 +1,7 @@
 //! Tests how many seeds a `Test` runs, the coverage that it requires, and nodes that generate their own load.
 
 mod default_limits;
+mod slow_replies;
 
 use sim_runner::prelude::*;
 use sim_runner::{Catalogue, TestErrorKind, serde};

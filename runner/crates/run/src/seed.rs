@@ -8,6 +8,7 @@ mod checker;
 mod controls;
 mod fault_period;
 pub mod history;
+mod longer_limits;
 pub(crate) mod meter;
 pub mod options;
 mod recovery;

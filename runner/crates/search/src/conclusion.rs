@@ -3,6 +3,7 @@
 
 mod control_runs;
 mod further_seeds;
+mod leads;
 mod log_patterns;
 mod open_ended;
 mod repetition;
@@ -239,12 +240,15 @@ impl<'a> Sweep<'a> {
         result: SweepResult,
         mut on_repetition: &mut dyn FnMut(&SweepSummary, SweepEvent<'_>),
     ) -> Conclusion {
-        let SweepResult { mut summary, unfinished, fingerprints, further_seeds, .. } = result;
+        let SweepResult { mut summary, unfinished, fingerprints, further_seeds, limits } = result;
         log_patterns::review(&mut summary, self.scenario, self.settings.notes.coverage);
         let repetition = match self.was_stopped(&summary) {
             true => Repetition::Interrupted { seeds: 0 },
             false => self.repeat(&summary, &fingerprints, &mut on_repetition),
         };
+        if matches!(repetition, Repetition::Identical { .. }) {
+            self.add_leads(&mut summary, limits.0);
+        }
         let (mut verdict, seeds, difference) = match repetition {
             Repetition::Interrupted { seeds } => (interrupted(&summary), seeds, None),
             Repetition::Different { seeds, difference } => {

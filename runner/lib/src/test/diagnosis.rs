@@ -31,6 +31,8 @@ use crate::input::failing::{FailingRun, NEVER_STOP};
 /// The percentages of the remaining budget that shrinking and explaining may take. The rest is for the files.
 const SHRINK_SHARE: u64 = 66;
 const EXPLAIN_SHARE: u64 = 80;
+/// The percentage that the runs with a longer limit may take beforehand.
+const LIMIT_SHARE: u64 = 33;
 /// The searches of an explanation add little to a test's report, so they get at most this part of the whole budget.
 const SEARCH_DIVISOR: u64 = 6;
 
@@ -46,6 +48,7 @@ impl TestSession<'_> {
         failure: FailingSeed,
     ) -> TestError {
         let (mut regression, deadline) = (None, self.report_deadline(failure.seed));
+        let advice = self.default_limit_advice(scenario, scenario, failure);
         let mut error = self.report(source, failure, |lines| {
             let (text, seed) =
                 self.regression_text(source, scenario, failure.seed, deadline, lines)?;
@@ -64,8 +67,21 @@ impl TestSession<'_> {
             regression = Some(path);
             Ok(())
         });
-        error.add_paragraph(&default_limit::advice(scenario, failure.property));
+        error.add_paragraph(&advice);
         TestError { regression, ..error }
+    }
+
+    /// Says how to raise a default limit of the test's `own` scenario, if that makes the run of `failing` pass.
+    pub(super) fn default_limit_advice(
+        &self,
+        own: &RunnableScenario,
+        failing: &RunnableScenario,
+        FailingSeed { seed, property }: FailingSeed,
+    ) -> Vec<String> {
+        let deadline = self.report_deadline(seed).with_overtime().share(LIMIT_SHARE);
+        let missed = own.compiled().default_limit(property);
+        let limit = missed.and_then(|it| deadline.run(|| failing.sufficient_limit(seed, it))?);
+        limit.as_ref().map(default_limit::advice).unwrap_or_default()
     }
 
     /// Reports a regression that still fails.

@@ -10,7 +10,6 @@ use sim_search::budget::TimeBudget;
 use sim_search::conclusion::{DerivedScenario, Sweep, VariationPolicy};
 use sim_text::outputs;
 use sim_text::words::{WIDTH, wrapped};
-use sim_view::report::default_limit;
 
 use super::session::{Configuration, FailingSeed, TestResult, TestSession, require_pass};
 use super::{TestError, TestErrorKind, orphans};
@@ -55,17 +54,24 @@ impl TestSession<'_> {
         let scenario = variations::prepare(catalogue, &source, true)?;
         let variations = VariationPolicy::WrittenOrSeeds(SEEDS_OF_OLDER_FILES);
         let run = |sweep: &Sweep<'_>| sweep.run_and_conclude(TimeBudget::new(None));
-        let (mut error, failure) =
+        // The advice comes first, because a diagnosis may use up the time.
+        let advice = |failing: &RunnableScenario, failure: FailingSeed| {
+            outdated_limit(&scenario, own, failure.property)
+                .or_else(|| Some(self.default_limit_advice(&own.first()?.1, failing, failure)))
+        };
+        let (advice, mut error) =
             match self.sweep((&source, &scenario), scenario.seeds(), variations, run)? {
-                TestResult::Violated(failure) => {
-                    (self.diagnose_regression(&source, &scenario, failure), failure)
-                }
-                TestResult::VariationViolated(variation, failure) => {
-                    (self.diagnose_variation(&variation, failure), failure)
-                }
+                TestResult::Violated(failure) => (
+                    advice(&scenario, failure),
+                    self.diagnose_regression(&source, &scenario, failure),
+                ),
+                TestResult::VariationViolated(variation, failure) => (
+                    advice(&variation.scenario, failure),
+                    self.diagnose_variation(&variation, failure),
+                ),
                 TestResult::Finished { verdict, .. } => return require_pass(&source, &verdict),
             };
-        error.add_paragraph(&limit_advice(&scenario, own, failure.property));
+        error.add_paragraph(&advice.unwrap_or_default());
         Err(error)
     }
 
@@ -107,30 +113,27 @@ impl TestSession<'_> {
     }
 }
 
-/// Says whether a regression may fail only because of its time limit for `property`.
+/// Says so if a regression has a shorter time limit for `property` than the test has now.
 ///
 /// A regression keeps the limit with which it was found. It counts from the last fault, which may precede the end of a
 /// swarm's chaos phase, so a limit that is longer than the test's own is no sign of a change.
-fn limit_advice(
+fn outdated_limit(
     regression: &RunnableScenario,
     own: &[Configuration],
     property: &str,
-) -> Vec<String> {
+) -> Option<Vec<String>> {
     let limit = |scenario: &RunnableScenario| {
         let mut limits = scenario.expectations().eventually.into_iter();
         limits.find(|(name, _)| *name == property).map(|(_, limit)| limit)
     };
     let declared = own.iter().filter_map(|(_, scenario)| limit(scenario)).min();
-    match limit(regression).zip(declared) {
-        Some((saved, declared)) if saved < declared => {
-            let sentence = format!(
-                "This regression gives {property} {saved}, but the test now allows {declared}, so delete its file \
-                 and let the test search again."
-            );
-            wrapped(&sentence, WIDTH)
-        }
-        _ => own.first().map(|(_, it)| default_limit::advice(it, property)).unwrap_or_default(),
-    }
+    let (saved, declared) =
+        limit(regression).zip(declared).filter(|(saved, declared)| saved < declared)?;
+    let sentence = format!(
+        "This regression gives {property} {saved}, but the test now allows {declared}, so delete its file \
+         and let the test search again."
+    );
+    Some(wrapped(&sentence, WIDTH))
 }
 
 fn in_regression(error: TestError, path: PathBuf) -> TestError {

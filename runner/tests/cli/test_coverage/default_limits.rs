@@ -18,6 +18,11 @@ struct Node {
 #[subject(fault_model = MODEL.settles_within(1, Duration::from_secs(44)))]
 struct Declared;
 
+/// The same protocol, with a property that no amount of time satisfies.
+#[derive(Subject)]
+#[subject(protocol = Node, eventually = [greets_quickly], fault_model = MODEL)]
+struct Hopeless;
+
 impl Protocol for Node {
     type Config = ();
     type Message = bool;
@@ -58,6 +63,13 @@ fn all_answered(nodes: &RunningNodes<'_, Node>) -> Result<(), String> {
     }
 }
 
+fn greets_quickly(nodes: &RunningNodes<'_, Node>) -> Result<(), String> {
+    match nodes.iter().find(|(_, node)| node.seconds > 1) {
+        Some((id, _)) => Err(format!("{id} is slow")),
+        None => Ok(()),
+    }
+}
+
 /// Returns the report of a test that must fail, on one line.
 fn report(test: Test, regressions: &tempfile::TempDir) -> String {
     let error = test.seeds(200).regressions(regressions).try_run().expect_err("the test must fail");
@@ -78,6 +90,16 @@ fn a_missed_default_limit_names_the_declaration_that_makes_the_test_pass() {
     assert!(report.contains("but the test now allows 44s, so delete its file"), "{report}");
     assert!(!report.contains("default limit"), "{report}");
     Test::of::<Declared>().seeds(200).run();
+}
+
+#[test]
+fn a_longer_limit_is_not_advised_if_the_run_misses_it_too() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let report = report(Test::of::<Hopeless>(), &folder);
+    assert!(
+        report.contains("VIOLATED: greets_quickly") && !report.contains("default limit"),
+        "{report}"
+    );
 }
 
 #[test]

@@ -125,9 +125,9 @@ impl CompiledScenario {
         }
     }
 
-    /// Returns the time limits that nobody has chosen. They only serve to explain a violation.
-    pub fn default_limits(&self) -> &[DefaultLimit] {
-        self.preset.as_ref().map_or(&[], |preset| &preset.default_limits)
+    /// Returns the time limit of `property`, if nobody has chosen it. It only serves to explain a violation.
+    pub fn default_limit(&self, property: &str) -> Option<&DefaultLimit> {
+        self.preset.as_ref()?.default_limits.iter().find(|limit| limit.property == property)
     }
 
     /// Returns the kinds of faults of which a sweep must inject at least one, if there are any.

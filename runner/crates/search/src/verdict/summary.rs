@@ -7,6 +7,7 @@ mod missing_coverage;
 mod repeated_failures;
 mod service;
 pub mod shard;
+mod shared_conditions;
 mod warning_keys;
 
 use std::cmp::Reverse;
@@ -34,8 +35,10 @@ use sim_run::report::signature::FailureGroupKey;
 use sim_run::scenario::RunnableScenario;
 use sim_run::scenario::expectations::{Expectations, VerdictContext};
 use sim_scenario::quantity::ExpectedRange;
+use sim_scenario::rules::DefaultLimit;
 use sim_text::words::hex;
 
+pub use self::shared_conditions::{Condition, SharedCondition};
 use crate::verdict::VerdictReasonKind;
 use crate::verdict::ending::EndingTally;
 use crate::verdict::unchecked::UncheckedTally;
@@ -133,6 +136,11 @@ pub struct FailingSeeds {
     pub lowest: Vec<Failure>,
     /// The failures, grouped by their probable cause.
     pub ways: BTreeMap<FailureGroupKey, FailureGroup>,
+    /// What the seeds have in common. This is only known once the sweep has been concluded.
+    pub shared: Vec<SharedCondition>,
+    /// The default limit that the reported failure missed, if that seed passes with the limit's settings. This is only
+    /// known once the sweep has been concluded.
+    pub sufficient_limit: Option<DefaultLimit>,
 }
 
 /// Failures of one property that happened in the same way, and so probably come from the same bug.

@@ -1,17 +1,13 @@
 //! Says that a missed time limit was only a default, and how to allow more time.
 
 use sim_core::Duration;
-use sim_run::scenario::RunnableScenario;
-use sim_scenario::rules::LimitSetting;
+use sim_scenario::rules::{DefaultLimit, LimitSetting};
 use sim_text::words::{WIDTH, wrapped};
 
-/// Returns one sentence and the declaration to paste, if `property` has a default limit in this scenario.
+/// Returns one sentence and the declaration to paste. The failing run must have passed with the settings of `limit`.
 #[must_use]
-pub fn advice(scenario: &RunnableScenario, property: &str) -> Vec<String> {
-    let mut limits = scenario.compiled().default_limits().iter();
-    let Some(limit) = limits.find(|it| it.property == property) else {
-        return Vec::new();
-    };
+pub fn advice(limit: &DefaultLimit) -> Vec<String> {
+    let property = limit.property;
     let code = limit.settings.iter().map(|setting| match *setting {
         LimitSetting::Settling(time) => format!("  .settles_within(1, {})", in_rust(time)),
         LimitSetting::Recovery(time) => format!("  .recovers_within({})", in_rust(time)),
@@ -27,7 +23,7 @@ pub fn advice(scenario: &RunnableScenario, property: &str) -> Vec<String> {
         }
     };
     let sentence = format!(
-        "{property} missed a default limit of {}, so if correct code may need longer, add this to {place}:",
+        "{property} missed a default limit of {}, but this seed passes with more time. If correct code may be that slow, add this to {place}:",
         limit.length
     );
     wrapped(&sentence, WIDTH).into_iter().chain(code).collect()

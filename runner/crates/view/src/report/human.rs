@@ -79,13 +79,11 @@ pub fn summary(
     joined(&render(layout, coverage(summary)))
 }
 
-/// Says how to raise each default limit that a run has missed.
+/// Says how to raise each default limit that has turned out to be too short for a run.
 fn default_limits(report: &SweepReport<'_>) -> Vec<String> {
-    let violated = report.summary.failures.keys();
-    let mut advice =
-        Vec::from_iter(violated.map(|it| super::default_limit::advice(report.prepared, it)));
+    let limits = report.summary.failures.values().filter_map(|it| it.sufficient_limit.as_ref());
+    let mut advice = Vec::from_iter(limits.map(super::default_limit::advice));
     // `reply` and `still_works` have the same limit, and so the same declaration.
-    advice.retain(|lines| !lines.is_empty());
     advice.dedup_by(|one, other| one.last() == other.last());
     advice.concat()
 }
