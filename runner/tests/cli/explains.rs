@@ -474,3 +474,12 @@ fn a_repeated_message_is_shown_with_its_own_effects_and_handler() {
         }
     }
 }
+
+#[test]
+fn a_step_with_too_many_effects_still_lists_its_forged_messages() {
+    let flaw = "--set=config.flaw=echo_by_majority";
+    let explain = ["explain", "bracha/equivocation", flaw, "--seed=0", "--no-shrink", ENOUGH_TIME];
+    let text = Sandbox::new().sim(&explain).assert_code(0).out;
+    let is_shortened = |line: &str| line.contains("(forged)") && line.ends_with(" more");
+    assert!(text.lines().any(is_shortened), "{text}");
+}

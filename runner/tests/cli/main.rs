@@ -24,6 +24,7 @@ mod ending;
 mod ending_scenarios;
 mod evidence;
 mod explains;
+mod explanation_sections;
 mod explores;
 mod exports;
 mod facts;

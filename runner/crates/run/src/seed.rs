@@ -17,5 +17,6 @@ mod replay;
 pub mod seed_runner;
 mod smoke_requests;
 mod statistics;
+pub mod tail;
 mod unchecked;
 pub(crate) mod weighing;

@@ -271,6 +271,14 @@ impl Spinner {
         }
     }
 
+    /// Hides the spinner while `print` writes to the terminal.
+    pub fn suspend<T>(&self, print: impl FnOnce() -> T) -> T {
+        match &self.bar {
+            Some(bar) => bar.suspend(print),
+            None => print(),
+        }
+    }
+
     /// Clears the spinner from the terminal.
     pub fn over(&self) {
         if let Some(bar) = &self.bar {

@@ -14,7 +14,8 @@ use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
 use sim_run::trace::run_trace::RunTrace;
 use sim_search::explain::{
-    CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureRateCurve, StepText,
+    AnalysisStage, CausalChain, Counterfactual, Divergence, EventSummary, Explanation,
+    FailureRateCurve, StepText,
 };
 use sim_text::durations::rough;
 use sim_text::words::WIDTH;
@@ -62,24 +63,43 @@ impl ExplanationContext<'_> {
     }
 }
 
+/// The text of an explanation whose analysis may still be running.
+pub struct ExplanationText {
+    /// The text to print if the analysis goes no further.
+    pub lines: Vec<String>,
+    /// The number of lines at the beginning that no later stage will change, and that can therefore be printed already.
+    pub ready: usize,
+}
+
 /// Formats the full explanation, as printed by `sim explain --all`.
-pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
+pub fn text(explanation: &Explanation, about: &ExplanationContext<'_>) -> ExplanationText {
     let mut lines = opening(explanation, about);
     if let Some(paused) = &explanation.pauses {
         lines.extend(heading("Where threads were paused"));
         lines.extend(pauses::lines(paused, Detail::Full));
     }
+    lines.extend(
+        explanation.stall.iter().flat_map(|it| stall::end_of_run(it, Detail::Full).concat()),
+    );
+    let mut ready = lines.len();
     if let Some(data) = &explanation.lost_data {
         lines.extend(heading("What the disks lost"));
         lines.extend(lost_data::complete(data));
     }
-    lines.extend(explanation.stall.iter().flat_map(|it| stall::lines(it, Detail::Full)));
+    lines.extend(explanation.stall.iter().flat_map(|it| stall::repetitions(it, Detail::Full)));
+    if explanation.has(AnalysisStage::Steps) {
+        ready = lines.len();
+    }
     if !explanation.steps.is_empty() {
         lines.extend(heading("The most relevant steps"));
         lines.extend(steps::all(explanation));
     }
     lines.extend(causal_history(explanation, about));
     lines.extend(prevention_section(explanation, about));
+    if explanation.has(AnalysisStage::Comparisons) && explanation.has(AnalysisStage::Counterfactual)
+    {
+        ready = lines.len();
+    }
     lines.extend(decisive_step_section(explanation, about));
     lines.push(String::new());
     lines.extend(left_out::lines(explanation));
@@ -89,7 +109,7 @@ pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<S
         let paragraph = "the results above are incomplete";
         lines.extend([String::new(), format!("{DOUBTFUL}INTERRUPTED{DOUBTFUL:#}: {paragraph}")]);
     }
-    lines
+    ExplanationText { lines, ready: if explanation.is_time_final { ready } else { 0 } }
 }
 
 fn heading(text: &str) -> Vec<String> {
@@ -150,7 +170,7 @@ fn time(nanos: u64) -> Time {
 
 fn causal_history(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = heading("How it happened");
-    if explanation.chains.is_empty() && !explanation.is_complete {
+    if !explanation.has(AnalysisStage::Steps) {
         lines.extend(paragraph(about.incomplete_reason()));
     }
     for CausalChain { target, links, .. } in &explanation.chains {
@@ -197,7 +217,7 @@ fn beside(head: &str, step: &StepText) -> Vec<String> {
 fn prevention_section(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = heading("A change that prevents it");
     let Some(sibling) = &explanation.sibling else {
-        let why = match explanation.is_complete {
+        let why = match explanation.has(AnalysisStage::Counterfactual) {
             true => "Changing any single random decision does not prevent it.",
             false => about.incomplete_reason(),
         };

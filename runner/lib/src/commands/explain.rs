@@ -1,7 +1,7 @@
 //! The `sim explain` command, which explains why the run with a given seed fails.
 
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::Context as _;
@@ -17,7 +17,7 @@ use sim_search::shrink::{
     ReferenceImplementation, ReferenceRunResult, SharedBestResult, ShrinkOptions, StopReason,
 };
 use sim_text::{outputs, paths};
-use sim_view::explanation;
+use sim_view::explanation::{self, ExplanationContext, ExplanationText};
 use sim_view::invocation::CommandPrefix;
 use sim_view::page::origin::{self, RunOrigin};
 use sim_view::terminal::{BufferedStdout, ColorMode};
@@ -90,46 +90,56 @@ pub(crate) fn explain(
     };
     let (source, excerpt) = (&run.source, &TraceCaptureOptions::default());
     let origin = RunOrigin { catalogue, path, source, scenario: &scenario, excerpt };
-    // The latest partial explanation, and the result of writing its HTML timeline.
+    let (named, path) = (paths::shown(named), paths::shown(path));
+    let about = ExplanationContext {
+        path: &named,
+        shrunk_from: shrunk.is_some().then_some(original.seed),
+        promise: origin::property_description(catalogue, &scenario, run.property),
+        flaw: run.flaw,
+        replay: &CommandPrefix::of_this_process().replay(&path, run.seed, &run.source.overrides),
+        drawn: None,
+        is_interrupted: false,
+    };
+    let text = if args.all { explanation::text } else { explanation::brief::text };
+    let printed = AtomicUsize::new(0);
+    let print_new = |lines: &[String]| {
+        let new = lines.iter().skip(printed.fetch_max(lines.len(), Ordering::Relaxed));
+        progress.suspend(|| BufferedStdout::new(color).print(new))
+    };
+    // The latest partial explanation, and the result of printing it and of writing its HTML timeline.
     let known: Mutex<Option<(Explanation, anyhow::Result<Option<String>>)>> = Mutex::default();
     let search = || {
         let mut timeline = args.html.as_ref().map(|file| Timeline::new(file, &origin, essential));
         explain::explain(&options, |explanation, events| {
             let drawn = timeline.as_mut().map(|it| it.update(events, explanation)).transpose();
-            *known.lock().unwrap_or_else(PoisonError::into_inner) =
-                Some((explanation.clone(), drawn));
+            // The lock keeps an interrupt from completing these lines with those of an earlier explanation.
+            let mut latest = known.lock().unwrap_or_else(PoisonError::into_inner);
+            let drawn = drawn.and_then(|drawn| {
+                if args.format == OutputFormat::Human {
+                    let ExplanationText { lines, ready } = text(explanation, &about);
+                    print_new(&lines[..ready])?;
+                }
+                Ok(drawn)
+            });
+            *latest = Some((explanation.clone(), drawn));
         });
     };
     let lacks_steps = AtomicBool::new(false);
     let show = || {
-        let known = known.lock().unwrap_or_else(PoisonError::into_inner).take();
-        let Some((explanation, drawn)) = known else { return Ok(false) };
-        let drawn = drawn?;
-        lacks_steps.store(explanation.left_out.contains(&AnalysisStage::Steps), Ordering::Relaxed);
-        let (named, path) = (paths::shown(named), paths::shown(path));
-        let about = explanation::ExplanationContext {
-            path: &named,
-            shrunk_from: shrunk.is_some().then_some(original.seed),
-            promise: origin::property_description(catalogue, &scenario, run.property),
-            flaw: run.flaw,
-            replay: &CommandPrefix::of_this_process().replay(
-                &path,
-                run.seed,
-                &run.source.overrides,
-            ),
-            drawn: drawn.as_deref(),
-            is_interrupted: stop.load(Ordering::Relaxed),
-        };
-        let lines = match args.format {
+        let mut latest = known.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some((explanation, drawn)) = latest.take() else { return Ok(false) };
+        let (drawn, is_interrupted) = (drawn?, stop.load(Ordering::Relaxed));
+        let has_steps = explanation.has(AnalysisStage::Steps) || explanation.has_last_steps();
+        lacks_steps.store(!has_steps, Ordering::Relaxed);
+        let about = ExplanationContext { drawn: drawn.as_deref(), is_interrupted, ..about };
+        print_new(&match args.format {
             OutputFormat::Json => vec![serde_json::to_string_pretty(&JsonReport {
                 explanation: &explanation,
                 evidence_shown: explanation::brief::steps_shown(&explanation, &about),
                 shrunk_scenario: shrunk.is_some().then_some(&path),
             })?],
-            OutputFormat::Human if args.all => explanation::lines(&explanation, &about),
-            OutputFormat::Human => explanation::brief::lines(&explanation, &about),
-        };
-        BufferedStdout::new(color).print(lines)?;
+            OutputFormat::Human => text(&explanation, &about).lines,
+        })?;
         anyhow::Ok(true)
     };
     signals::run_interruptibly(&format!("seed {}", run.seed), search, || {

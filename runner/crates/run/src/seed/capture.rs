@@ -5,6 +5,7 @@
 //! | `()` | nothing |
 //! | [`TraceCaptureOptions`] | a structured trace |
 //! | [`Details`] | that trace, with source locations and complete states |
+//! | [`Tail`](super::tail::Tail) | the last events, and the final states |
 //! | [`TextCapture`] | the lines of a text trace |
 //! | [`History`] | the clients' operations |
 //! | [`JsonLog`] | the log that a real implementation would have written |

@@ -43,7 +43,14 @@ impl RecordedRun {
         has_states: bool,
     ) -> Self {
         let options = RunOptions::capturing(Details { has_states }).varying(variation);
-        let DetailedTrace { trace: run, lines, states } = scenario.run(seed, options).captured;
+        Self::from_trace(scenario, scenario.run(seed, options).captured, has_states)
+    }
+
+    pub(super) fn from_trace(
+        scenario: &RunnableScenario,
+        DetailedTrace { trace: run, lines, states }: DetailedTrace,
+        has_states: bool,
+    ) -> Self {
         let has_packets = run.kinds == sim_core::internal::process::host::PACKET_KINDS;
         let is_linux = has_packets && scenario.runs_natively();
         Self { run, lines, states, has_states, is_linux, has_packets }

@@ -4,20 +4,30 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
-use sim_core::Time;
 use sim_core::history::Outcome;
 use sim_core::internal::plan::Endpoint;
 use sim_core::report::FailureKind;
+use sim_core::{MachineId, Time};
 use sim_run::report::RunReport;
+use sim_run::seed::capture::DetailedTrace;
+use sim_run::seed::options::RunOptions;
+use sim_run::seed::tail::{FinalProcess, RunTail, Tail};
 use sim_run::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
-use sim_run::trace::state::outline;
+use sim_run::trace::state::{StateHistory, outline};
 
 use super::abbreviation::Abbreviator;
-use super::evidence::{RankedText, StepDescriber, kind_of_input, kind_of_message};
+use super::evidence::{
+    EvidenceSelector, RankedText, StepDescriber, StepDetails, kind_of_input, kind_of_message,
+};
 use super::final_stacks::final_stacks;
 use super::handlers::{HandlerPositions, SourcePosition};
 use super::recorded::RecordedRun;
 use super::{ExplainOptions, StepText};
+
+/// The number of events at the end of a long run that are traced before the whole run is.
+const TAIL_EVENTS: usize = 2_000;
+/// The most steps to show from these events.
+const MAX_LAST_STEPS: usize = 8;
 
 /// What a cluster was doing when it missed a deadline.
 #[derive(Clone, Debug, Serialize)]
@@ -25,6 +35,9 @@ use super::{ExplainOptions, StepText};
 pub struct Stall {
     /// The final state of each node.
     pub nodes: Vec<FinalState>,
+    /// If the run is slow to record, its last step for each kind of input, in chronological order. The latest ranks best.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub last_steps: Vec<StepDetails>,
     /// The start of the period in which repetitions were counted.
     pub since_ns: u64,
     /// The messages and timers that repeated in this period. Those that achieve the least come first.
@@ -86,19 +99,41 @@ pub enum RepetitionResult {
 }
 
 impl Stall {
-    /// Returns `None` unless the violation is a lack of progress.
+    /// Describes the end of a run without recording the rest of it, and so without the changes that its steps make.
+    pub(super) fn of_tail(options: &ExplainOptions<'_>, detected: Time) -> Self {
+        options.progress.is_at(|| String::from("recording the end of the run"));
+        let capture = RunOptions::capturing(Tail { events: TAIL_EVENTS });
+        let RunTail { from, trace, lines, processes } =
+            options.scenario.run(options.seed, capture).captured;
+        let trace = DetailedTrace { trace, lines, states: StateHistory::default() };
+        let recorded = RecordedRun::from_trace(options.scenario, trace, false);
+        let abbreviator = Abbreviator::of(&recorded.run);
+        let since = settled_at(&recorded.run, detected).max(from);
+        Self {
+            nodes: final_states(&recorded.run, &processes, &abbreviator, BTreeMap::new()),
+            last_steps: last_steps(&recorded),
+            since_ns: since.as_nanos(),
+            repeated: repeated_inputs(&recorded, &abbreviator, since),
+        }
+    }
+
+    /// Describes a whole run. The final states and the last steps are those of its `tail`, if that is known.
     pub(super) fn of(
         recorded: &RecordedRun,
+        tail: Option<&Self>,
         options: &ExplainOptions<'_>,
         detected: Time,
-    ) -> Option<Self> {
-        is_stuck(&options.outcome).then(|| {
-            let since = settled_at(&recorded.run, detected);
-            let abbreviator = Abbreviator::of(&recorded.run);
-            let nodes = final_states(recorded, &abbreviator, final_stacks(options));
-            let repeated = repeated_inputs(recorded, &abbreviator, since);
-            Self { nodes, since_ns: since.as_nanos(), repeated }
-        })
+    ) -> Self {
+        let run = &recorded.run;
+        let (since, abbreviator) = (settled_at(run, detected), Abbreviator::of(run));
+        let recorded_states =
+            || final_states(run, &final_processes(recorded), &abbreviator, final_stacks(options));
+        Self {
+            nodes: tail.map_or_else(recorded_states, |tail| tail.nodes.clone()),
+            last_steps: tail.map(|tail| tail.last_steps.clone()).unwrap_or_default(),
+            since_ns: since.as_nanos(),
+            repeated: repeated_inputs(recorded, &abbreviator, since),
+        }
     }
 }
 
@@ -120,29 +155,60 @@ pub(super) fn settled_at(run: &RunTrace, end: Time) -> Time {
             && matches!(event.what, FaultBegins { .. } | FaultEnds { .. } | Start { .. })
     });
     let requests = run.operations.iter().filter(|it| it.is_blamed).map(|it| run.event(it.invoked));
+    // A tail lacks the invocations that precede it.
+    let requests = requests.filter(|event| matches!(event.what, EventKind::Invoked(_)));
     let last = disturbances.chain(requests).map(|event| event.time.as_nanos()).max();
     Time::from_nanos(last.unwrap_or(0).midpoint(end.as_nanos()))
 }
 
-fn final_states(
+fn last_steps(tail: &RecordedRun) -> Vec<StepDetails> {
+    let run = &tail.run;
+    let mut kinds = BTreeSet::new();
+    let latest = (0..run.events.len()).rev().map(EventId).filter(|step| {
+        let event = run.event(*step);
+        matches!(event.place, Some(Endpoint::Machine(_)))
+            && matches!(event.what, EventKind::Received(_) | EventKind::Timer(_))
+            && kinds.insert(kind_of_input(run, *step))
+    });
+    let describe =
+        |(rank, step)| StepDetails { rank, ..EvidenceSelector::describe(tail, step, "") };
+    let mut steps = Vec::from_iter(latest.take(MAX_LAST_STEPS).enumerate().map(describe));
+    steps.reverse();
+    steps
+}
+
+fn final_processes(
     RecordedRun { run, states, .. }: &RecordedRun,
+) -> BTreeMap<MachineId, FinalProcess> {
+    let roles = run.events.iter().filter_map(|event| match event.place? {
+        Endpoint::Machine(machine) => Some((machine, event.role)),
+        Endpoint::Client(_) => None,
+    });
+    let process = |(machine, role)| {
+        let states =
+            states.first_and_last(machine).map(|(first, last)| (first.into(), last.into()));
+        (machine, FinalProcess { role, states })
+    };
+    BTreeMap::from_iter(roles).into_iter().map(process).collect()
+}
+
+fn final_states(
+    run: &RunTrace,
+    processes: &BTreeMap<MachineId, FinalProcess>,
     abbreviator: &Abbreviator<'_>,
     mut stacks: BTreeMap<String, String>,
 ) -> Vec<FinalState> {
-    let roles: BTreeMap<Endpoint, &str> =
-        run.events.iter().filter_map(|event| Some((event.place?, event.role))).collect();
     let (mut nodes, mut changed) = (Vec::new(), BTreeSet::new());
     let mut holders: BTreeMap<(String, String), usize> = BTreeMap::new();
-    for (place, role) in roles {
-        let Endpoint::Machine(node) = place else { continue };
-        let known = states.first_and_last(node).filter(|_| role != "down");
-        let (first, last) = known.map(|it| (outline(it.0), outline(it.1))).unwrap_or_default();
+    for (&machine, &FinalProcess { role, ref states }) in processes {
+        let known = states.as_ref().filter(|_| role != "down");
+        let (first, last) = known.map(|it| (outline(&it.0), outline(&it.1))).unwrap_or_default();
         let first = BTreeSet::from_iter(first);
         for field in &last {
             changed.extend((!first.contains(field)).then(|| field.0.clone()));
             *holders.entry(field.clone()).or_default() += 1;
         }
-        nodes.push((run.name(place), role, last));
+        nodes.push((run.name(Endpoint::Machine(machine)), role, last));
     }
     let state = |(who, role, fields): (String, _, Vec<(String, String)>)| {
         let fields = fields.iter().filter(|(path, _)| changed.contains(path)).map(|field| {
@@ -151,6 +217,7 @@ fn final_states(
             RankedText {
                 rank: holders[field] * text.len(),
                 text: abbreviator.step_text(text.into()),
+                is_forged: false,
                 position: None,
             }
         });

@@ -6,14 +6,14 @@ use sim_run::trace::run_trace::RunTrace;
 
 use super::workers::{RerunOutcome, VariationRunner};
 
-/// Returns the time at which the violation happened. For an invariant, this is the time at which it was detected. A
-/// history, however, is only checked at the end of the run, so this function uses binary search to find the first reply
-/// that makes the history invalid.
+/// Whether the violation may have happened before it was detected, because it was only checked at the end of the run.
+pub(super) fn may_be_earlier(workers: &VariationRunner<'_>, run: &RunTrace) -> bool {
+    !workers.needs_ending && run.violation.is_some_and(|id| run.event(id).time == run.plan.end)
+}
+
+/// Returns the time of a violation that [may be earlier](may_be_earlier), by a binary search for the first reply that
+/// makes the history invalid.
 pub(super) fn violated_at(workers: &VariationRunner<'_>, run: &RunTrace, seen: Time) -> Time {
-    let is_at_the_end = run.violation.is_some_and(|id| run.event(id).time == run.plan.end);
-    if !is_at_the_end || workers.needs_ending {
-        return seen;
-    }
     workers.progress.is_at(|| String::from("finding when the violation happened"));
     let completed = run.operations.iter().filter_map(|operation| operation.completed);
     let mut times: Vec<Time> = completed.map(|id| run.event(id).time).collect();

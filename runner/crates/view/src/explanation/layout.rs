@@ -9,6 +9,8 @@ use sim_text::words::{self, WIDTH, many};
 
 /// A list with a limit on its lines considers only this many of its best items.
 const MAX_ITEMS: usize = 24;
+/// The length to which a list with a limit on its lines shortens a forged message.
+const MAX_FORGED_COLUMNS: usize = 3 * WIDTH / 2;
 /// The least number of columns for text, however far it is indented.
 const MIN_ROOM: usize = 20;
 
@@ -120,9 +122,13 @@ pub(super) fn with_position(mut lines: Vec<String>, at: Option<&SourcePosition>)
 }
 
 /// Lists the best items that fit in `most` lines after `head`, in their original order, and counts the other ones.
-/// Further lines are indented by `indent`.
+/// Forged messages are listed even if they do not fit. Further lines are indented by `indent`.
 pub(super) fn listed(head: &str, indent: usize, items: &[RankedText], most: usize) -> Vec<String> {
-    let texts: Vec<String> = items.iter().map(|it| with_short_durations(&it.text.prose)).collect();
+    let text = |item: &RankedText| match with_short_durations(&item.text.prose) {
+        text if item.is_forged && most != usize::MAX => elided(&text, MAX_FORGED_COLUMNS),
+        text => text,
+    };
+    let texts: Vec<String> = items.iter().map(text).collect();
     let layout = |shown: &[&str]| {
         let omitted =
             (shown.len() < items.len()).then(|| format!("… {} more", items.len() - shown.len()));
@@ -135,10 +141,11 @@ pub(super) fn listed(head: &str, indent: usize, items: &[RankedText], most: usiz
     }
     let mut order: Vec<usize> =
         (0..items.len()).filter(|it| items[*it].rank != RankedText::NOISE).collect();
-    order.sort_by_key(|index| items[*index].rank);
+    order.sort_by_key(|index| (!items[*index].is_forged, items[*index].rank));
     let Some(&best) = order.first() else { return Vec::new() };
-    let mut shown = BTreeSet::from([best]);
-    for &index in order.iter().take(MAX_ITEMS).skip(1) {
+    let required = order.iter().filter(|index| items[**index].is_forged).count().max(1);
+    let mut shown: BTreeSet<usize> = order[..required].iter().copied().collect();
+    for &index in order.iter().take(MAX_ITEMS).skip(required) {
         shown.insert(index);
         if layout(&select(&shown)).len() > most {
             shown.remove(&index);

@@ -5,7 +5,9 @@ use sim_text::words::{WIDTH, listed, wrapped};
 
 pub(super) fn lines(explanation: &Explanation) -> Vec<String> {
     let name = |stage: &AnalysisStage| match stage {
+        AnalysisStage::Steps if explanation.has_last_steps() => "the earlier steps",
         AnalysisStage::Steps => "the steps",
+        AnalysisStage::States if explanation.has_last_steps() => "the earlier states",
         AnalysisStage::States => "the nodes' states",
         AnalysisStage::Comparisons => "comparisons with other runs",
         AnalysisStage::Counterfactual => "the search for a change that prevents the violation",

@@ -3,20 +3,26 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::layout::{Detail, fitted, hanging, listed, more, with_position};
-use super::{INDENT, heading, time, with_short_durations};
+use super::{INDENT, heading, steps, time, with_short_durations};
 use sim_search::explain::{FinalState, RepeatedInput, RepetitionResult, Stall};
 
 /// The limits of the short explanation: the lines for all states together, the lines of stacks for each node and for all,
-/// and the number of repeated inputs.
+/// the lines for the last steps, and the number of repeated inputs.
 const MAX_STATE_LINES: usize = 6;
 const MAX_STACK_LINES: usize = 10;
 const MAX_ALL_STACK_LINES: usize = 20;
+const MAX_STEP_LINES: usize = 8;
 const MAX_REPEATED: usize = 3;
 
 const BODY: &str = "    ";
 
-pub(super) fn lines(stall: &Stall, detail: Detail) -> Vec<String> {
-    [final_states(&stall.nodes, detail), repetitions(stall, detail)].concat()
+/// Formats the sections that need no recording of the whole run: the final states, and the last steps if there are any.
+pub(super) fn end_of_run(stall: &Stall, detail: Detail) -> [Vec<String>; 2] {
+    let mut last_steps = steps::latest(&stall.last_steps, detail, MAX_STEP_LINES);
+    if !last_steps.is_empty() {
+        last_steps.splice(..0, heading("The last step of each kind"));
+    }
+    [final_states(&stall.nodes, detail), last_steps]
 }
 
 /// Formats a heading, which says so if its section is incomplete.
@@ -63,7 +69,7 @@ fn final_states(all: &[FinalState], detail: Detail) -> Vec<String> {
     lines
 }
 
-fn repetitions(stall: &Stall, detail: Detail) -> Vec<String> {
+pub(super) fn repetitions(stall: &Stall, detail: Detail) -> Vec<String> {
     let mut groups = grouped(&stall.repeated, detail);
     // Each kind of input gets one entry before any gets a second.
     let mut kinds = BTreeSet::new();

@@ -68,6 +68,20 @@ pub(super) fn within(explanation: &Explanation, room: usize) -> (Vec<String>, us
     (lines(explanation, &sizes, Detail::Brief), sizes.len())
 }
 
+/// Formats steps without the faults between them. The short explanation has the latest that fit in `room` lines, and at
+/// least one.
+pub(super) fn latest(steps: &[StepDetails], detail: Detail, room: usize) -> Vec<String> {
+    let size = if detail == Detail::Full { Size::Full } else { Size::Compact };
+    let mut lines = Vec::new();
+    for earlier in steps.iter().rev().map(|it| step(it, size)) {
+        if !lines.is_empty() && lines.len() + earlier.len() > detail.limit(room) {
+            break;
+        }
+        lines.splice(..0, earlier);
+    }
+    lines
+}
+
 /// Formats the steps whose rank is an index of `sizes`.
 fn lines(explanation: &Explanation, sizes: &[Size], detail: Detail) -> Vec<String> {
     let shown: Vec<&StepDetails> =

@@ -56,6 +56,9 @@ pub struct RankedText {
     /// Items with lower numbers are more worth showing.
     #[serde(skip)]
     pub rank: usize,
+    /// Whether the item sends a forged message, which a view must show whatever its rank.
+    #[serde(skip)]
+    pub is_forged: bool,
     /// The code that the item comes from.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub position: Option<SourcePosition>,
@@ -173,7 +176,9 @@ impl EvidenceSelector<'_> {
                     is_only_here: passing.lacks_line(line),
                     ..SourcePosition::of(line)
                 });
-            Some(RankedText { text: self.abbreviator.step_text(text), rank, position })
+            let is_forged =
+                matches!(effect, Effect::Sent(id) if self.run.message(*id).lie.is_some());
+            Some(RankedText { text: self.abbreviator.step_text(text), rank, is_forged, position })
         });
         effects.collect()
     }
@@ -201,6 +206,7 @@ impl EvidenceSelector<'_> {
             operation.is_blamed.then(|| RankedText {
                 text: text.into(),
                 rank: EVIDENCE,
+                is_forged: false,
                 position: None,
             })
         })
@@ -222,6 +228,7 @@ impl EvidenceSelector<'_> {
         let unranked = |it| RankedText {
             text: self.abbreviator.change(it),
             rank: RankedText::NOISE,
+            is_forged: false,
             position: None,
         };
         let mut ranked: Vec<RankedText> = changes.iter().map(unranked).collect();
