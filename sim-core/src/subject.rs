@@ -373,19 +373,11 @@ pub trait Subject: 'static {
     }
 
     /// Returns the number of nodes that must be up and connected to serve requests, or zero if this is unknown. The
-    /// runner rejects a scenario that expects a reply while fewer nodes are available.
+    /// runner rejects a scenario that expects a reply while fewer nodes are available. By default, it is only known for
+    /// [`FaultModel::BYZANTINE`].
     #[must_use]
     fn quorum(cluster: &Cluster<ConfigOf<Self>>) -> usize {
-        let _ = cluster;
-        0
-    }
-
-    /// Returns the number of Byzantine nodes that the protocol tolerates, which is zero unless it is Byzantine fault
-    /// tolerant. A scenario that exceeds this number must list the properties that it expects to be violated.
-    #[must_use]
-    fn tolerated_byzantine(cluster: &Cluster<ConfigOf<Self>>) -> usize {
-        let _ = cluster;
-        0
+        Self::fault_model_for(cluster).quorum(cluster.size()) as usize
     }
 }
 

@@ -95,7 +95,8 @@ pub fn roles(input: TokenStream) -> TokenStream {
 /// | `roles` | An enum that derives `Roles`. Also implement `Protocol::role`. | one role |
 /// | `points`, `sites` | An enum that derives `Points`. | none |
 /// | `flaws` | An enum that derives `Flaws`. | none |
-/// | `fault_model` | A `FaultModel`. | `FaultModel::CRASH_RECOVERY` |
+/// | `forgeries` | A list of functions of type `ForgeFn`, each a Byzantine behaviour of that name. | none |
+/// | `fault_model` | A `FaultModel`, such as `FaultModel::BYZANTINE`. | `FaultModel::CRASH_RECOVERY` |
 /// | `fault_model_for` | A function that returns the `FaultModel` of a configured `&Cluster`. | returns `fault_model` |
 /// | `usage` | The `Usage` that `sim list` shows. | the names of the operations and settings |
 /// | `is_failure` | A function that returns whether a `&Reply` reports a failure. | none does |

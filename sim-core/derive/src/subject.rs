@@ -13,7 +13,7 @@ use crate::ending::EndingMethod;
 
 const KEYS: &str = "`name`, `workload`, `guarantees`, `operations`, `always`, `eventually`, \
     `sometimes`, `invariants`, `liveness`, `properties`, `messages`, `timers`, `roles`, `points`, `sites`, \
-    `flaws`, `fault_model`, `fault_model_for`, `is_failure`, `readiness`, `data_accesses`, \
+    `flaws`, `forgeries`, `fault_model`, `fault_model_for`, `is_failure`, `readiness`, `data_accesses`, \
     `read_request`, `usage`, `protocol`, `client` or `explore`";
 
 pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
@@ -106,6 +106,7 @@ impl Options {
             "sometimes" => self.sometimes = list(key, Path::parse)?,
             "sites" => self.constants.push(rows(quote!(SITES), quote!(CoveragePoint))?),
             "flaws" => self.constants.push(rows(quote!(FLAWS), quote!(Flaw))?),
+            "forgeries" => self.constants.push(forgeries(&list(key, Path::parse)?)),
             "operations" => self.constants.push(operations(&expression(key.value()?)?)),
             "usage" => {
                 let usage = expression(key.value()?)?;
@@ -215,6 +216,17 @@ fn cluster_property(key: &Ident, function: &Path) -> TokenStream {
     }
 }
 
+/// Declares a Byzantine behaviour that is named after each function.
+fn forgeries(functions: &[Path]) -> TokenStream {
+    let forgery = quote!(sim_core::subject::MessageForgery);
+    let names = functions.iter().map(function_name);
+    let about = "replaces its messages with the results of this function";
+    quote! {
+        const FORGERIES: &'static [#forgery<Self>] =
+            &[#(#forgery { name: #names, about: #about, forge: #functions }),*];
+    }
+}
+
 fn messages(declared: &Type) -> TokenStream {
     let option = quote!(::core::option::Option);
     quote! {
@@ -260,7 +272,7 @@ mod tests {
     fn every_key_sets_its_constant() {
         let keys = "invariants = [A], workload = kv, guarantees = [linearizable], liveness = [B], \
                     properties = [f(1, 2)], messages = M, timers = T, roles = R, points = P, \
-                    sites = S, flaws = F, client = C<X, Y>, name = \"mine\"";
+                    sites = S, flaws = F, forgeries = [m::g], client = C<X, Y>, name = \"mine\"";
         let code = derived(keys).expect("valid keys");
         for part in [
             "&[kv::linearizable(),sim_core::subject::Property::invariant::<A>(),",
@@ -272,6 +284,8 @@ mod tests {
             "POINTS:&'static[sim_core::subject::CoveragePoint]=<P>::TABLE;",
             "SITES:&'static[sim_core::subject::CoveragePoint]=<S>::TABLE;",
             "FLAWS:&'static[sim_core::subject::Flaw]=<F>::TABLE;",
+            "MessageForgery{name:\"g\",",
+            "forge:m::g}]",
             "Client=C<X,Y>;",
             "NAME:&'staticstr=\"mine\";",
         ] {

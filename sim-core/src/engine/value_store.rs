@@ -113,7 +113,7 @@ pub trait ValueStore {
         let _ = (property, cluster);
         false
     }
-    /// The number of Byzantine nodes that the protocol tolerates: see [`Subject::tolerated_byzantine`].
+    /// The number of Byzantine nodes that the protocol tolerates: see [`FaultModel::tolerated_byzantine`].
     fn tolerated_byzantine(&self, cluster: &Cluster<ConfigId>) -> usize;
     /// Returns the value that theory predicts for the coverage point or quantity named `of` in the given environment,
     /// together with a citation for that prediction.
@@ -323,7 +323,7 @@ where
     }
 
     fn tolerated_byzantine(&self, cluster: &Cluster<ConfigId>) -> usize {
-        S::tolerated_byzantine(&self.cluster(cluster))
+        S::fault_model_for(&self.cluster(cluster)).tolerated_byzantine(cluster.size()) as usize
     }
 
     fn prediction(

@@ -34,6 +34,8 @@ pub enum RequiredNodes {
     All,
     /// Any set of more than half of the nodes.
     Majority,
+    /// Any n − f of the n nodes, where f is [the number that may be Byzantine](super::FaultModel::tolerated_byzantine).
+    AllButByzantine,
     /// Any set of this many nodes.
     AtLeast(u32),
     /// The nodes with these indexes.

@@ -33,6 +33,10 @@ pub struct FaultModel {
     pub deaths: PermanentCrashTolerance,
     /// The nodes that are enough to serve requests. Set by [`needs`](Self::needs).
     pub required: Option<RequiredNodes>,
+    /// The number of Byzantine nodes that are tolerated, if it is not the default.
+    byzantine_limit: Option<u32>,
+    /// Whether the protocol decides by quorums that overlap in an honest node.
+    has_byzantine_quorums: bool,
     /// The first node whose sole loss is survived, and the one after the last.
     expendable: (u32, u32),
     /// The operations that a sole loss may block. Set by [`needs_every_node_for`](Self::needs_every_node_for).
@@ -118,8 +122,7 @@ pub enum FaultClass {
     /// Clients stop sending requests before the faults end, so the cluster must recover without being prompted by new
     /// requests.
     SilentClients,
-    /// Nodes are Byzantine, up to the limit given by
-    /// [`Subject::tolerated_byzantine`](super::Subject::tolerated_byzantine).
+    /// Up to f = (n − 1) / 3 of the n nodes are Byzantine, unless [`FaultModel::byzantine_up_to`] sets another f.
     Byzantine,
     /// Wall clocks jump forwards and backwards, as when they are set by hand or by NTP. Monotonic clocks and timers are
     /// not affected.
@@ -153,6 +156,8 @@ impl FaultModel {
         sizes: &[],
         deaths: PermanentCrashTolerance::None,
         required: None,
+        byzantine_limit: None,
+        has_byzantine_quorums: false,
         expendable: (0, 0),
         needing_every_node: &[],
         declares_deaths: false,
@@ -178,6 +183,21 @@ impl FaultModel {
         substitutes: &[],
     };
 
+    /// The crash-recovery model, in which up to f = (n − 1) / 3 of the n nodes are also Byzantine. Clusters have four to
+    /// seven nodes. A request needs a quorum of (n + f) / 2 + 1 nodes, and n − f honest nodes must be enough to serve it.
+    ///
+    /// ```
+    /// use sim_core::subject::FaultModel;
+    ///
+    /// assert_eq!([3, 4, 6, 7].map(|nodes| FaultModel::BYZANTINE.tolerated_byzantine(nodes)), [0, 1, 1, 2]);
+    /// assert_eq!(FaultModel::BYZANTINE.byzantine_up_to(1).tolerated_byzantine(7), 1);
+    /// assert_eq!(FaultModel::CRASH_RECOVERY.tolerated_byzantine(7), 0);
+    /// ```
+    pub const BYZANTINE: Self = Self { has_byzantine_quorums: true, ..Self::CRASH_RECOVERY }
+        .with(&[FaultClass::Byzantine])
+        .cluster_sizes(&[4, 5, 6, 7])
+        .needs(RequiredNodes::AllButByzantine);
+
     /// Whether the protocol keeps its guarantees under this kind of fault.
     #[must_use]
     pub const fn tolerates(&self, hazard: FaultClass) -> bool {
@@ -194,6 +214,32 @@ impl FaultModel {
     #[must_use]
     pub const fn without(self, hazards: &[FaultClass]) -> Self {
         Self { hazards: self.hazards & !bits(hazards), ..self }
+    }
+
+    /// Declares that the protocol tolerates this many Byzantine nodes. If the number depends on the cluster, call this in
+    /// [`Subject::fault_model_for`](super::Subject::fault_model_for).
+    #[must_use]
+    pub const fn byzantine_up_to(self, nodes: u32) -> Self {
+        Self { byzantine_limit: Some(nodes), ..self }.with(&[FaultClass::Byzantine])
+    }
+
+    /// Returns f, the number of Byzantine nodes that a cluster of this size tolerates. A scenario with more of them must
+    /// list the properties that it expects to be violated.
+    #[must_use]
+    pub fn tolerated_byzantine(&self, nodes: u32) -> u32 {
+        let others = nodes.saturating_sub(1);
+        match self.tolerates(FaultClass::Byzantine) {
+            true => self.byzantine_limit.map_or(others / 3, |limit| limit.min(others)),
+            false => 0,
+        }
+    }
+
+    /// Returns the default of [`Subject::quorum`](super::Subject::quorum).
+    pub(super) fn quorum(&self, nodes: u32) -> u32 {
+        let byzantine = self.tolerated_byzantine(nodes);
+        // A protocol that tolerates a third or more, as with trusted hardware, must still work with the honest nodes.
+        let quorum = (nodes.midpoint(byzantine) + 1).min(nodes - byzantine);
+        if self.has_byzantine_quorums { quorum } else { 0 }
     }
 
     /// Sets the cluster sizes to test. The default is the scenario's size and the next two larger sizes.
@@ -488,4 +534,22 @@ const fn bits(mut hazards: &[FaultClass]) -> u32 {
         hazards = rest;
     }
     bits
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_quorum_follows_the_number_of_byzantine_nodes() {
+        assert_eq!([4, 5, 6, 7].map(|nodes| FaultModel::BYZANTINE.quorum(nodes)), [3, 4, 4, 5]);
+        assert_eq!(FaultModel::BYZANTINE.byzantine_up_to(1).quorum(8), 5);
+        assert_eq!(FaultModel::BYZANTINE.byzantine_up_to(2).quorum(5), 3);
+    }
+
+    #[test]
+    fn the_class_alone_sets_the_limit_but_no_quorum() {
+        let model = FaultModel::CRASH_RECOVERY.with(&[FaultClass::Byzantine]);
+        assert_eq!((model.tolerated_byzantine(7), model.quorum(7)), (2, 0));
+    }
 }

@@ -5,9 +5,7 @@ use sim_protocol_parts::prelude::*;
 use super::flaw::Flaw;
 use super::forge::FORGERIES;
 use super::wire::{Message, Request, Value};
-use super::{
-    Agreement, BrachaNode, Config, Integrity, ReadyValueAgreement, Totality, Validity, tolerated,
-};
+use super::{Agreement, BrachaNode, Integrity, ReadyValueAgreement, Totality, Validity};
 
 /// Registers Bracha's reliable broadcast with the simulator, as `protocol: bracha`.
 #[derive(Clone, Copy, Debug)]
@@ -27,25 +25,12 @@ impl Subject for BrachaSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;
-    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+    const FAULT_MODEL: FaultModel = FaultModel::BYZANTINE
         .without(&[FaultClass::MessageLoss, FaultClass::Partitions, FaultClass::Restarts])
-        .with(&[FaultClass::Byzantine, FaultClass::ClockJumps])
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[4, 5, 6, 7, 10]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
-
-    fn quorum(cluster: &Cluster<Config>) -> usize {
-        (cluster.len() + tolerated(cluster.len())) / 2 + 1
-    }
-
-    fn tolerated_byzantine(cluster: &Cluster<Config>) -> usize {
-        tolerated(cluster.len())
-    }
-
-    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        let faulty = u32::try_from(tolerated(cluster.len())).expect("fewer than the nodes");
-        Self::FAULT_MODEL.needs(RequiredNodes::AtLeast(cluster.size() - faulty))
-    }
 
     fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
         crate::highlight::highlight(node, highlights);

@@ -50,18 +50,6 @@ impl Subject for ByzantineGeneralsSubject {
         .does_not_guarantee(&["reply"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    /// Returns the number of traitors that the cluster tolerates, which is at most m = `config.traitors`. With oral
-    /// messages, a small cluster tolerates fewer: the algorithm needs more than 2k + m generals to tolerate k traitors
-    /// (Lamport, Shostak and Pease 1982, Lemma 1).
-    fn tolerated_byzantine(cluster: &Cluster<Config>) -> usize {
-        let config = cluster.config(COMMANDER);
-        let most = config.traitors as usize;
-        match config.messages {
-            MessageModel::Oral => most.min(cluster.len().saturating_sub(most + 1) / 2),
-            MessageModel::Signed => most,
-        }
-    }
-
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.shared("messages", |config| config.messages);
         review.shared("traitors", |config| config.traitors);
@@ -69,8 +57,8 @@ impl Subject for ByzantineGeneralsSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        let model = Self::FAULT_MODEL.byzantine_up_to(tolerated_traitors(cluster));
         // With m = 2, four generals would tolerate no traitor at all.
-        let model = Self::FAULT_MODEL;
         let model = if cluster.len() > 4 { model } else { model.configured(&[("traitors", "1")]) };
         cluster.configs().iter().fold(model, |model, config| {
             model
@@ -81,6 +69,19 @@ impl Subject for ByzantineGeneralsSubject {
 
     fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
         crate::highlight::highlight(node, highlights);
+    }
+}
+
+/// Returns the number of traitors that the cluster tolerates, which is at most m = `config.traitors`. With oral
+/// messages, a small cluster tolerates fewer: the algorithm needs more than 2k + m generals to tolerate k traitors
+/// (Lamport, Shostak and Pease 1982, Lemma 1).
+fn tolerated_traitors(cluster: &Cluster<Config>) -> u32 {
+    let Config { traitors, messages, .. } = *cluster.config(COMMANDER);
+    match messages {
+        MessageModel::Oral => {
+            traitors.min(cluster.size().saturating_sub(traitors.saturating_add(1)) / 2)
+        }
+        MessageModel::Signed => traitors,
     }
 }
 

@@ -13,7 +13,7 @@ use super::statements::View;
 use super::wire::{MESSAGES, Timer};
 use super::{
     Agreement, Config, InOrderExecution, NoEquivocation, Pbft, PbftClient, TimeoutResetCheck,
-    UniquePreparedBatch, VotesWithinWatermarks, quorum, tolerated,
+    UniquePreparedBatch, VotesWithinWatermarks, quorum,
 };
 
 /// A key-value store, replicated by practical Byzantine fault tolerance.
@@ -38,12 +38,11 @@ impl Subject for PbftSubject {
     const UNCHECKED_REQUESTS: &'static [CoveragePoint] = UNCHECKED_REQUESTS;
     const CLIENT_DISCARDS_WRONG_REPLIES: bool = true;
     const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;
-    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+    const FAULT_MODEL: FaultModel = FaultModel::BYZANTINE
         .with_substitutes(store::LIST_SUBSTITUTES)
         // Clients must keep sending requests after the faults end, because empty logs do not count as converged.
         .without(&[FaultClass::SilentClients])
-        .with(&[FaultClass::Byzantine, FaultClass::ClockJumps])
-        .cluster_sizes(&[4, 5, 6, 7])
+        .with(&[FaultClass::ClockJumps])
         .varies(&[
             ("view_change_timeout", &["200ms", "400ms"]),
             ("max_batch", &["1", "64"]),
@@ -55,28 +54,23 @@ impl Subject for PbftSubject {
         .answers_within(Duration::from_secs(2));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    fn quorum(cluster: &Cluster<Config>) -> usize {
-        quorum(cluster.len())
-    }
-
-    fn tolerated_byzantine(cluster: &Cluster<Config>) -> usize {
-        tolerated(cluster.len())
-    }
-
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.shared("checkpoint_after", |config| config.checkpoint_after);
         review.shared("auth", |config| config.auth);
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        // A quorum is enough, even where it is smaller than n − f.
         let quorum =
-            u32::try_from(Self::quorum(cluster)).expect("a quorum is a part of the cluster");
+            u32::try_from(quorum(cluster.len())).expect("a quorum is a part of the cluster");
         let model = Self::FAULT_MODEL.needs(RequiredNodes::AtLeast(quorum));
         cluster.configs().iter().fold(model, |model, config| {
             model.waits_for(config.view_change_timeout).waits_for(config.status_interval)
         })
     }
 
+    /// A replica that has asked for a view change on its own serves no client until the others join it, which they
+    /// need never do. If too many replicas are in that state, the ending's requests fail.
     fn readiness(node: &Pbft<Store>) -> Readiness {
         if node.entered { Readiness::Ready } else { Readiness::TakesNoRequests }
     }
@@ -90,8 +84,6 @@ impl Subject for PbftSubject {
     }
 }
 
-/// A replica that has asked for a view change on its own serves no client until the others join it, which they
-/// need never do. If too many replicas are in that state, the ending's requests fail.
 /// The operations whose replies are not checked by any property, each with an explanation of why.
 const UNCHECKED_REQUESTS: &[CoveragePoint] = &[
     point("get", OUTVOTED),

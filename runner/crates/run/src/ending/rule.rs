@@ -220,6 +220,9 @@ impl Needs {
             | (None, None, PermanentCrashTolerance::Minority) => any(majority),
             (Some(&NeededNodes::AtLeast(count)), ..)
             | (None, Some(RequiredNodes::AtLeast(count)), _) => any(count),
+            (None, Some(RequiredNodes::AllButByzantine), _) => {
+                any(nodes - model.tolerated_byzantine(nodes))
+            }
             (Some(NeededNodes::Nodes(nodes)), ..) => named(nodes.clone()),
             (None, Some(RequiredNodes::Nodes(nodes)), _) => {
                 named(nodes.iter().copied().map(NodeId).collect())

@@ -68,7 +68,7 @@ impl ConfiguredModel {
                     remarks.iter().any(|remark| Sources { tree, drawn }.is_refusal(remark))
                 })
         };
-        let usual = sizes_from(constant.sizes.first().copied().unwrap_or(USUAL_NODES), &constant);
+        let usual = sizes_from(smallest_size(&constant), &constant);
         let least = written.or_else(|| usual.iter().copied().find(|size| !is_refused(size)));
         let least = least.unwrap_or(usual[0]);
         let smallest = configs.first().map(|configs| configs.cluster(least));
@@ -173,6 +173,12 @@ fn endless_faults(document: &ScenarioDocument) -> Vec<FaultCategory> {
 const fn loses_node(kind: &FaultCategory) -> bool {
     use FaultCategory::{Crash, Cut, DiskCorruption, DiskWipe, Kill, Leave, Partition, Pause};
     matches!(kind, Crash | Cut | DiskWipe | DiskCorruption | Kill | Leave | Partition | Pause)
+}
+
+/// Returns the smallest cluster size that a model has by default. Three nodes tolerate no Byzantine one.
+fn smallest_size(model: &FaultModel) -> u32 {
+    let usual = USUAL_NODES + u32::from(model.tolerates(FaultClass::Byzantine));
+    model.sizes.first().copied().unwrap_or(usual)
 }
 
 /// Returns the model's cluster sizes. None is smaller than `least`, because the scenario may refer to any of its nodes.
