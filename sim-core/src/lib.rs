@@ -144,7 +144,7 @@ pub mod chance {
 pub mod client {
     pub use crate::contract::client::{
         Client, ClientContext, ClientSetup, ErrorReply, NoClient, NodeResponse, ReplyKind,
-        SingleReplyClient,
+        SingleReplyClient, VotingClient,
     };
 }
 

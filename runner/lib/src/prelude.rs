@@ -8,7 +8,10 @@ pub use sim_core;
 pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 pub use sim_core::check::{Invariant, LivenessChecker, RunningNodes, Step, Unhashed};
-pub use sim_core::protocol::{Cluster, MessageKindId, Never, RecoveredRecords, SyncOutcome, Tag};
+pub use sim_core::client::VotingClient;
+pub use sim_core::protocol::{
+    Cluster, MessageKindId, Never, RecoveredRecords, Signed, SyncOutcome, Tag,
+};
 pub use sim_core::subject::{
     Described, FaultClass, FaultModel, Flaws, Named, OperationTable, PermanentCrashTolerance,
     Points, Property, Readiness, RequiredNodes, Roles, Subject,

@@ -103,7 +103,7 @@ pub fn roles(input: TokenStream) -> TokenStream {
 /// | `readiness` | A function that returns the `Readiness` of a node. | always ready |
 /// | `data_accesses`, `read_request` | Functions for these methods of `Subject`, with which a run reads its data back. | the workload's |
 /// | `protocol` | The type that implements `Protocol`, such as `Process<Self>` for an async node. | `Self` |
-/// | `client` | A type that implements `Client`. | `SingleReplyClient<Self>` |
+/// | `client` | A type that implements `Client`, such as `VotingClient<Self>`. | `SingleReplyClient<Self>` |
 /// | `explore` | No value. Enables `sim explore`; the type must derive `Clone`, `PartialEq`, `Eq` and `Hash`. | off |
 #[proc_macro_derive(Subject, attributes(subject))]
 pub fn subject(input: TokenStream) -> TokenStream {

@@ -3,11 +3,14 @@
 use std::any::{Any, TypeId};
 
 use super::TraceCodec;
+use crate::contract::client::Client;
 use crate::contract::protocol::{Never, Protocol};
+use crate::environment::adversary::ByzantineBehaviour;
 use crate::subject::{
     CheckerFactory, CoveragePoint, FaultModel, Flaw, MeasurementFn, Renames, StateSummaryWriter,
     Subject, Usage,
 };
+use crate::values::time::Duration;
 
 /// Static metadata about a protocol, including all names that a scenario can use.
 #[non_exhaustive]
@@ -65,6 +68,8 @@ pub struct ProtocolMetadata {
     pub quantities: Vec<MetricMetadata>,
     /// The name and description of each way to forge a message.
     pub forgeries: Vec<[&'static str; 2]>,
+    /// Whether the client [trusts the node that it asks](Client::TRUSTS_NODES).
+    pub client_trusts_nodes: bool,
     /// The name and description of each adversarial scheduler.
     pub schedulers: Vec<[&'static str; 2]>,
     /// Creates a checker for the traces of other implementations, if the protocol supports that.
@@ -128,13 +133,23 @@ impl ProtocolMetadata {
             && !self.fault_model.is_substitute(name)
     }
 
+    /// Returns the Byzantine behaviours that forge this protocol's messages or replies.
+    #[must_use]
+    pub fn forging_behaviours(&self) -> Vec<ByzantineBehaviour> {
+        let messages = self.forgeries.iter().map(|[name, _]| ByzantineBehaviour::Forge(name));
+        let replies = (!self.client_trusts_nodes).then_some(ByzantineBehaviour::FalseReplies);
+        messages.chain(replies).collect()
+    }
+
     /// Collects the metadata that the protocol `S` declares.
     ///
     /// # Panics
     ///
-    /// Panics if one of the protocol's own flaws follows an embedded one.
+    /// Panics if one of the protocol's own flaws follows an embedded one, or if a forgery has the name of a generic
+    /// Byzantine behaviour.
     #[must_use]
     pub fn of<S: Subject>() -> Self {
+        S::FORGERIES.iter().for_each(|forgery| assert_is_own_behaviour(forgery.name));
         let mut properties = Vec::new();
         for property in S::PROPERTIES {
             let kind = match property.check {
@@ -187,6 +202,7 @@ impl ProtocolMetadata {
             properties,
             quantities,
             forgeries: S::FORGERIES.iter().map(|forgery| [forgery.name, forgery.about]).collect(),
+            client_trusts_nodes: S::Client::TRUSTS_NODES,
             schedulers: S::SCHEDULERS.iter().map(|it| [it.name, it.about]).collect(),
             tracer: S::TRACER,
             highlight: |state, highlights| {
@@ -196,6 +212,12 @@ impl ProtocolMetadata {
             },
         }
     }
+}
+
+fn assert_is_own_behaviour(name: &str) {
+    let others = [ByzantineBehaviour::Late(Duration::ZERO), ByzantineBehaviour::FalseReplies];
+    let is_free = ByzantineBehaviour::PLAIN.iter().chain(&others).all(|how| how.name() != name);
+    assert!(is_free, "rename the forgery `{name}`: a generic Byzantine behaviour has that name");
 }
 
 fn own_flaws(all: &[Flaw]) -> &[Flaw] {

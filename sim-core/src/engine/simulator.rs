@@ -248,7 +248,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         admin: Option<AdminWorkload>,
     ) -> SimulationSetup<S::Protocol, S::Client> {
         let safety_only = inputs.plan.safety_only;
-        let cluster = self.values.cluster(&inputs.cluster);
+        let cluster = self.values.cluster_to_run(&inputs.cluster);
         let admin_tasks = admin.as_ref().map(|admin| Rc::clone(&admin.tasks));
         let workload =
             self.workload(inputs.load, inputs.on_task, inputs.on_draw, &inputs.plan, admin);

@@ -231,6 +231,14 @@ impl<S: Subject> TypedValueStore<S> {
         }
         translated
     }
+
+    /// Translates the cluster of a run. Only such a cluster is known to be valid, as its fault model may assume.
+    pub(super) fn cluster_to_run(&self, cluster: &Cluster<ConfigId>) -> Cluster<ConfigOf<S>> {
+        let mut cluster = self.cluster(cluster);
+        cluster.tolerated_byzantine =
+            S::fault_model_for(&cluster).tolerated_byzantine(cluster.size());
+        cluster
+    }
 }
 
 impl<S: Subject> ValueStore for TypedValueStore<S>
@@ -346,7 +354,7 @@ where
         budget: &StateSpaceBounds,
     ) -> Option<Exploration> {
         let begin = S::EXPLORE?;
-        let mut model = ExplorationModel::new(self.cluster(cluster));
+        let mut model = ExplorationModel::new(self.cluster_to_run(cluster));
         model.script = script.iter().map(|line| self.scripted(line)).collect();
         model.budget = budget.clone();
         model.alike = S::alike;

@@ -6,14 +6,17 @@
 //! decision (rule 6 in the crate docs). Properties only apply to correct nodes, so checkers ignore a node once it has
 //! become Byzantine.
 
+mod false_replies;
+
 use std::collections::VecDeque;
 use std::fmt;
 
+pub(crate) use self::false_replies::{FalseReplies, ReplyForger};
 use crate::contract::choice::ChoiceGenerator;
 use crate::contract::context::{Context, Destination, Effect};
 use crate::contract::protocol::Protocol;
 use crate::values::chance::Probability;
-use crate::values::id::{NodeId, NodeSet, Peers};
+use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
 use crate::values::time::Duration;
 
 /// Makes a node Byzantine by rewriting the effects of its otherwise correct process.
@@ -56,6 +59,11 @@ pub trait Adversary<P: Protocol> {
     fn hears(&mut self, from: NodeId, message: &P::Message) {
         let _ = (from, message);
     }
+
+    /// Observes a client's request before the process handles it.
+    fn requested(&mut self, request: RequestId) {
+        let _ = request;
+    }
 }
 
 /// A function that forges a replacement for an outgoing message, or returns `None` to send the original. It may sign
@@ -68,8 +76,8 @@ pub type ForgeFn<P> =
 pub struct ByzantineAttack {
     /// How the node misbehaves.
     pub how: ByzantineBehaviour,
-    /// The nodes to attack, or `None` for all of them. [`ByzantineBehaviour::Twins`] and
-    /// [`ByzantineBehaviour::Amnesia`] always affect all nodes.
+    /// The nodes to attack, or `None` for all of them. Only some behaviours
+    /// [have targets](ByzantineBehaviour::has_targets).
     pub towards: Option<NodeSet>,
 }
 
@@ -91,12 +99,15 @@ pub enum ByzantineBehaviour {
     Twins,
     /// The node crashes and restarts with an empty disk. The disk is wiped again on every restart during the fault.
     Amnesia,
+    /// The node answers each request with the reply to an earlier one, at once and twice. All nodes with this behaviour
+    /// choose the same reply.
+    FalseReplies,
     /// The node forges messages. The string names one of the forgery functions that the protocol provides.
     Forge(&'static str),
 }
 
 impl ByzantineBehaviour {
-    /// The behaviours that a scenario can select by name alone, because they take no parameter.
+    /// The behaviours that every protocol has, and that take no parameter.
     pub const PLAIN: [Self; 6] =
         [Self::Mute, Self::Replay, Self::Equivocate, Self::Parrot, Self::Twins, Self::Amnesia];
 
@@ -111,6 +122,7 @@ impl ByzantineBehaviour {
             Self::Parrot => "parrot",
             Self::Twins => "twins",
             Self::Amnesia => "amnesia",
+            Self::FalseReplies => "false_replies",
             Self::Forge(name) => name,
         }
     }
@@ -126,6 +138,7 @@ impl ByzantineBehaviour {
             Self::Parrot => "sends other nodes' messages as its own",
             Self::Twins => "runs as two processes with one identity",
             Self::Amnesia => "crashes, and restarts with an empty disk",
+            Self::FalseReplies => "answers clients with earlier replies (not the default client)",
             Self::Forge(_) => "sends forged protocol messages",
         }
     }
@@ -134,6 +147,12 @@ impl ByzantineBehaviour {
     #[must_use]
     pub const fn is_omission(self) -> bool {
         matches!(self, Self::Mute | Self::Late(_))
+    }
+
+    /// Returns whether this behaviour can be restricted to some of the other nodes.
+    #[must_use]
+    pub const fn has_targets(self) -> bool {
+        !matches!(self, Self::Twins | Self::Amnesia | Self::FalseReplies)
     }
 
     /// Returns a number that identifies the behaviour when deriving random streams.
@@ -147,6 +166,7 @@ impl ByzantineBehaviour {
             Self::Twins => 6,
             Self::Amnesia => 7,
             Self::Forge(_) => 8,
+            Self::FalseReplies => 9,
         }
     }
 }
@@ -161,7 +181,7 @@ pub(crate) struct GenericAdversary<P: Protocol> {
     honest: Vec<Effect<P>>,
 }
 
-/// The number of recent messages that the adversary keeps.
+/// The number of recent messages or replies that an adversary keeps.
 const MEMORY: usize = 32;
 
 /// The probability of attacking at each opportunity.
@@ -243,7 +263,8 @@ impl<P: Protocol> GenericAdversary<P> {
             | ByzantineBehaviour::Late(_)
             | ByzantineBehaviour::Replay
             | ByzantineBehaviour::Twins
-            | ByzantineBehaviour::Amnesia => None,
+            | ByzantineBehaviour::Amnesia
+            | ByzantineBehaviour::FalseReplies => None,
         }
     }
 

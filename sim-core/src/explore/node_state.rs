@@ -160,9 +160,9 @@ enum NodeInput<P: Protocol> {
 
 impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
     /// Creates a node that has not started yet, with an optional colocated client.
-    pub(super) fn new(me: NodeId, nodes: u32, client: Option<ClientId>) -> Self {
+    pub(super) fn new(me: NodeId, cluster: &Cluster<P::Config>, client: Option<ClientId>) -> Self {
         let client = client.map(|client| {
-            let machine = C::new(&setup(client, me, nodes));
+            let machine = C::new(&setup(client, me, cluster));
             ClientState { me: client, machine, is_busy: false, begun: 0 }
         });
         let (disk, timers, syncs) = (Disk::new(), Vec::new(), Vec::new());
@@ -417,7 +417,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
     fn drive_client(&mut self, act: impl FnOnce(&mut ClientState<C>, &mut ClientContext<P, C>)) {
         let me = self.result.local.me;
         let Some(client) = &mut self.result.local.client else { return };
-        let setup = setup(client.me, me, self.cluster.size());
+        let setup = setup(client.me, me, self.cluster);
         let mut cx = ClientContext::new(setup, RngKey::new(0).draw());
         act(client, &mut cx);
         for act in cx.acts {
@@ -482,9 +482,17 @@ fn cancel<T: Ord>(timers: &mut Vec<T>, timer: T) {
 }
 
 /// Returns a client's settings. The timeouts are arbitrary, because the search does not model time.
-fn setup(me: ClientId, beside: NodeId, nodes: u32) -> ClientSetup {
+fn setup<C>(me: ClientId, beside: NodeId, cluster: &Cluster<C>) -> ClientSetup {
+    let (nodes, tolerated_byzantine) = (cluster.size(), cluster.tolerated_byzantine);
     let patience = Duration::from_secs(1);
-    ClientSetup { me, nodes, beside: Some(beside), timeout: patience, retry: patience }
+    ClientSetup {
+        me,
+        nodes,
+        tolerated_byzantine,
+        beside: Some(beside),
+        timeout: patience,
+        retry: patience,
+    }
 }
 
 /// Returns the node that a client is colocated with.

@@ -429,7 +429,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepExecutor for StepExecuto
             checker_states.push(self.observed(self.client_checks.initial(), memo));
         }
         let nodes = self.cluster.size();
-        let local = |node| NodeState::new(NodeId(node), nodes, self.clients[node as usize]);
+        let local = |node| NodeState::new(NodeId(node), &self.cluster, self.clients[node as usize]);
         let locals: Vec<NodeState<P, C>> = (0..nodes).map(local).collect();
         (checker_states, locals.into_iter().map(|local| self.local(local, memo)).collect())
     }

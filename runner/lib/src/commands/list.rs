@@ -147,7 +147,9 @@ impl ListFormatter<'_> {
             }
             ListTopic::Lies => {
                 let late = ByzantineBehaviour::Late(Duration::ZERO);
-                let plain = ByzantineBehaviour::PLAIN.into_iter().chain([late]);
+                let plain = ByzantineBehaviour::PLAIN
+                    .into_iter()
+                    .chain([late, ByzantineBehaviour::FalseReplies]);
                 let plain = plain.map(|how| [how.name(), how.about()]).collect::<Vec<_>>();
                 let own = self
                     .protocol_tables(|entry| vec![(BEHAVIOURS, entry.metadata.forgeries.clone())]);

@@ -1,12 +1,14 @@
 //! Starts and ends Byzantine faults, and lets adversaries rewrite the steps of the affected nodes.
 
+use std::rc::Rc;
+
 use super::Simulation;
 use crate::contract::choice::ChoiceStream;
 use crate::contract::client::Client;
 use crate::contract::context::{Context, Effect};
 use crate::contract::protocol::Protocol;
 use crate::environment::adversary::{
-    Adversary, ByzantineAttack, ByzantineBehaviour, GenericAdversary,
+    Adversary, ByzantineAttack, ByzantineBehaviour, GenericAdversary, ReplyForger,
 };
 use crate::environment::fault::FaultCategory;
 use crate::environment::plan::Plan;
@@ -67,6 +69,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.counters.fault(FaultCategory::Byzantine);
         let node = self.state.plan.identity(machine);
         self.mark_byzantine(node);
+        // Derive an adversary's random key from the behaviour and the current time rather than from the fault's index.
+        // That way, removing another fault from the schedule does not change the key.
+        let about = RngKey::new(attack.how.word()).about(self.state.now.as_nanos()).word();
         match attack.how {
             ByzantineBehaviour::Late(late) => {
                 let (from, to) = links(&self.state.plan, node, attack);
@@ -89,16 +94,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             | ByzantineBehaviour::Equivocate
             | ByzantineBehaviour::Parrot
             | ByzantineBehaviour::Forge(_) => {
-                let forge = self.forgery(attack.how);
-                // Derive the random key from the behaviour and the current time rather than from the fault's index.
-                // That way, removing another fault from the schedule does not change the key.
-                let about = RngKey::new(attack.how.word()).about(self.state.now.as_nanos()).word();
-                self.add_adversary(
-                    machine,
-                    Some(fault),
-                    Box::new(GenericAdversary::new(attack.clone(), forge)),
-                    about,
-                );
+                let adversary = GenericAdversary::new(attack.clone(), self.forgery(attack.how));
+                self.add_adversary(machine, Some(fault), Box::new(adversary), about);
+            }
+            ByzantineBehaviour::FalseReplies => {
+                let forger =
+                    ReplyForger::new(Rc::clone(self.false_replies.get_or_insert_default()));
+                self.add_adversary(machine, Some(fault), Box::new(forger), about);
             }
         }
     }
@@ -124,6 +126,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             | ByzantineBehaviour::Replay
             | ByzantineBehaviour::Equivocate
             | ByzantineBehaviour::Parrot
+            | ByzantineBehaviour::FalseReplies
             | ByzantineBehaviour::Forge(_) => {
                 let adversaries = &mut self.nodes[machine.index()].adversaries;
                 self.state.adversaries -= adversaries
@@ -149,12 +152,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         found.map(|(_, forge)| *forge)
     }
 
-    /// Shows an incoming message to a node's adversaries before the process receives it.
+    /// Shows an incoming message or request to a node's adversaries before the process receives it.
     pub(super) fn show_to_adversaries(&mut self, machine: MachineId, input: &Input<P>) {
-        if let Input::Message { from, message } = input {
-            let from = self.state.plan.identity(*from);
-            for corruption in &mut self.nodes[machine.index()].adversaries {
-                corruption.adversary.hears(from, message);
+        for ActiveAdversary { adversary, .. } in &mut self.nodes[machine.index()].adversaries {
+            match input {
+                Input::Message { from, message } => {
+                    adversary.hears(self.state.plan.identity(*from), message);
+                }
+                Input::Request { id, .. } => adversary.requested(*id),
+                Input::Start | Input::Timer { .. } | Input::Disk { .. } => {}
             }
         }
     }

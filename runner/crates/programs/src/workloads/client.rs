@@ -262,7 +262,14 @@ mod tests {
     #[test]
     fn a_drain_covers_further_logs_and_the_messages_of_a_failed_drain() {
         let (timeout, retry) = (Duration::ZERO, Duration::ZERO);
-        let setup = ClientSetup { me: ClientId(0), nodes: 1, beside: None, timeout, retry };
+        let setup = ClientSetup {
+            me: ClientId(0),
+            nodes: 1,
+            tolerated_byzantine: 0,
+            beside: None,
+            timeout,
+            retry,
+        };
         let mut client = WorkloadClient::at_start(&setup);
         let polled = OperationResult::Value(json!({ "0": [[4, 7], [5, 8]] }));
         client.update_offsets(&Operation::Drain(1), &polled);

@@ -247,6 +247,7 @@ fn behaviour(environment: &EnvironmentWithNames, attack: &ByzantineAttack) -> St
         ByzantineBehaviour::Parrot => format!("sends other nodes' messages as its own{}", to("to")),
         ByzantineBehaviour::Twins => "a second process runs with the same identity".into(),
         ByzantineBehaviour::Amnesia => "loses all its state, including its disk".into(),
+        ByzantineBehaviour::FalseReplies => "answers clients with earlier replies".into(),
         ByzantineBehaviour::Forge(name) => format!("{name}{}", to("towards")),
     }
 }

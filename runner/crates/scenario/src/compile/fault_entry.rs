@@ -443,9 +443,8 @@ impl FaultEntryCompiler<'_, '_> {
                 .because("the machine of a twin is added before the run begins");
             self.error("`twins` cannot target a role or a placeholder", help);
         }
-        let is_whole =
-            |how: &&_| matches!(how, ByzantineBehaviour::Twins | ByzantineBehaviour::Amnesia);
-        if let Some((span, how)) = span(&keys.towards).zip(all.iter().find(is_whole)) {
+        let untargeted = all.iter().find(|how| !how.has_targets());
+        if let Some((span, how)) = span(&keys.towards).zip(untargeted) {
             let what = format!("`{}` does not support `towards`", how.name());
             self.diagnostics.error(
                 &span,

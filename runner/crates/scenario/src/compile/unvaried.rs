@@ -1,8 +1,9 @@
 //! Finds the conditions that a randomised scenario never varies, so that the report can point out what was not tested.
 
 use sim_core::chance::Probability;
+use sim_core::internal::adversary::ByzantineBehaviour;
 use sim_core::internal::engine::ProtocolMetadata;
-use sim_core::internal::fault::{Fault, FaultCategory};
+use sim_core::internal::fault::{Fault, FaultCategory, FaultKind};
 use sim_text::words::many;
 use sim_yaml::Node;
 
@@ -86,6 +87,20 @@ pub(crate) fn unvaried(
     }
     if !metadata.runs_programs {
         fixed.extend(unsent);
+    }
+    let written = plan.faults.iter().filter_map(|fault| match &fault.kind {
+        FaultKind::Byzantine { attack, .. } => Some(&attack.how),
+        _ => None,
+    });
+    let mut behaviours = swarm.corrupt.iter().flat_map(|drawn| &drawn.how).chain(written);
+    if has_any(&[FaultCategory::Byzantine])
+        && (plan.clients.count > 0 || !lines.is_empty())
+        && !behaviours.any(|how| *how == ByzantineBehaviour::FalseReplies)
+    {
+        fixed.push(String::from(match metadata.client_trusts_nodes {
+            true => "no forged reply (the client trusts the node that it asks)",
+            false => "no forged reply",
+        }));
     }
 
     let has_disk_errors = has_any(&[FaultCategory::DiskFails, FaultCategory::DiskFull]);

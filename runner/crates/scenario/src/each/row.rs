@@ -231,7 +231,7 @@ impl RowTemplate {
 
     /// The behaviours that the seeds of a Byzantine row take in turn.
     pub(super) fn behaviours(&self) -> Vec<ByzantineBehaviour> {
-        let forged = self.system.forgeries.iter().map(|name| ByzantineBehaviour::Forge(name));
+        let forged = self.system.forgeries.iter().copied();
         let late = ByzantineBehaviour::Late(self.lateness());
         ByzantineBehaviour::PLAIN.into_iter().chain([late]).chain(forged).collect()
     }

@@ -10,6 +10,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use sim_core::internal::adversary::ByzantineBehaviour;
 use sim_core::internal::check::builtin;
 use sim_core::internal::engine::ProtocolMetadata;
 use sim_core::internal::plan::{ClientSettings, Endpoint, RequestPacing};
@@ -113,7 +114,7 @@ pub(super) struct System {
     /// Whether the protocol tolerates a Byzantine node in a cluster of this size.
     pub(super) tolerates_byzantine_node: bool,
     /// The protocol's own Byzantine behaviours.
-    pub(super) forgeries: Vec<&'static str>,
+    pub(super) forgeries: Vec<ByzantineBehaviour>,
 }
 
 /// The fault of a row, as it is written in a scenario.
@@ -431,7 +432,7 @@ impl System {
             special: (0..plan.nodes).map(NodeId).filter(is_special).collect(),
             roles: roles.filter(|role| has_roles && !is_shadowed(role)).collect(),
             tolerates_byzantine_node: scenario.tolerated_byzantine_nodes > 0,
-            forgeries: metadata.forgeries.iter().map(|[name, _]| *name).collect(),
+            forgeries: metadata.forging_behaviours(),
         }
     }
 }

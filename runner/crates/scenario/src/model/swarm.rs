@@ -280,7 +280,8 @@ pub struct ByzantineSettings {
     pub at_most: Vec<(u32, u32)>,
     /// The minimum number of Byzantine nodes, capped by `at_most`.
     pub at_least: u32,
-    /// The possible behaviours. Each Byzantine node is assigned one uniformly at random.
+    /// The possible behaviours. Each Byzantine node is assigned one uniformly at random, unless the first one sends false
+    /// replies, in which case all do.
     pub how: Vec<ByzantineBehaviour>,
     /// The range of delays for [`ByzantineBehaviour::Late`].
     pub late: Span<Duration>,

@@ -1,5 +1,6 @@
 //! The names that a protocol makes available to scenarios and reports.
 
+use sim_core::internal::adversary::ByzantineBehaviour;
 use sim_core::internal::check::builtin;
 use sim_core::internal::engine::{PropertyKind, ProtocolMetadata};
 use sim_core::subject::{CoveragePoint, Subject};
@@ -78,8 +79,8 @@ pub struct ProtocolVocabulary {
     pub quantities: Vec<&'static str>,
     /// The `buggify` sites, where the protocol can take a legal but unlikely path.
     pub sites: Vec<&'static str>,
-    /// The ways in which a Byzantine node can forge messages.
-    pub forgeries: Vec<&'static str>,
+    /// The ways in which a Byzantine node can forge messages or replies.
+    pub forgeries: Vec<ByzantineBehaviour>,
     /// The adversarial message schedulers.
     pub schedulers: Vec<&'static str>,
     /// The names of the known bugs that a scenario can switch on with `config.flaw`.
@@ -138,7 +139,6 @@ impl ProtocolVocabulary {
         always.extend(Some(builtin::STATE_IS_RESTORED).filter(is_free));
         eventually.push(builtin::REPLY);
         let names = |points: &[CoveragePoint]| points.iter().map(|point| point.name).collect();
-        let firsts = |words: &[[&'static str; 2]]| words.iter().map(|[name, _]| *name).collect();
         let own = metadata.quantities.iter().map(|quantity| quantity.name);
         let free_facts = FACTS.map(|[name, _]| name).into_iter().filter(|it| is_fact(it, metadata));
         Self {
@@ -152,8 +152,8 @@ impl ProtocolVocabulary {
             points: names(metadata.points),
             quantities: own.chain(COMMON.map(|[name, _]| name)).chain(free_facts).collect(),
             sites: names(metadata.sites),
-            forgeries: firsts(&metadata.forgeries),
-            schedulers: firsts(&metadata.schedulers),
+            forgeries: metadata.forging_behaviours(),
+            schedulers: metadata.schedulers.iter().map(|[name, _]| *name).collect(),
             flaws: metadata.flaws.iter().map(|flaw| flaw.name).collect(),
             always,
             eventually,

@@ -71,7 +71,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         retry: Duration,
     ) -> ClientState<P, C> {
         let (me, nodes) = (ClientId(self.client_count()), self.state.plan.nodes);
-        let setup = ClientSetup { me, nodes, beside: Some(node), timeout, retry };
+        let tolerated_byzantine = self.cluster.tolerated_byzantine;
+        let setup =
+            ClientSetup { me, nodes, tolerated_byzantine, beside: Some(node), timeout, retry };
         let location = ClientLocation::Beside(MachineId(node.0));
         ClientState::new(setup, location, EndpointIndex(node.0), key(self.state.keys.clients, me))
     }

@@ -157,7 +157,8 @@ impl DefaultFaults<'_> {
             return;
         }
         let plain = ByzantineBehaviour::PLAIN.map(ByzantineBehaviour::name).into_iter();
-        let forgeries = self.inputs.metadata.forgeries.iter().map(|[name, _]| *name);
+        let forgeries =
+            self.inputs.metadata.forging_behaviours().into_iter().map(ByzantineBehaviour::name);
         faults
             .section(key!(byzantine))
             .fill(key!(at_most), "f".into())

@@ -21,14 +21,18 @@ impl SwarmSettings {
         let (bound, least) = (bound.min(nodes), settings.at_least.min(bound));
         let count = least + u32_below(draw, bound - least + 1);
         let mut honest: Vec<u32> = (0..nodes).collect();
-        for _ in 0..count {
+        let mut is_collusion = false;
+        for number in 0..count {
             let node = honest.swap_remove(index_below(draw, honest.len()));
             let how = match pick(&settings.how, draw) {
+                _ if is_collusion => ByzantineBehaviour::FalseReplies,
                 ByzantineBehaviour::Late(_) => {
                     ByzantineBehaviour::Late(between(draw, settings.late))
                 }
                 how => how,
             };
+            // A false reply may only convince a client if every Byzantine node sends it.
+            is_collusion |= number == 0 && how == ByzantineBehaviour::FalseReplies;
             // With equal probability, the Byzantine node misbehaves either towards all nodes or only towards a random
             // subset.
             let (to_some, mut some) = (draw.below(2) == 0, NodeSet::new());
@@ -37,8 +41,7 @@ impl SwarmSettings {
                     some.insert(other);
                 }
             }
-            let whole = matches!(how, ByzantineBehaviour::Twins | ByzantineBehaviour::Amnesia);
-            let towards = (to_some && !whole && !some.is_empty()).then_some(some);
+            let towards = (to_some && how.has_targets() && !some.is_empty()).then_some(some);
             // An amnesia attack erases the node's data. Start it at a random time, because the node has no data to lose
             // at the start of the run.
             let at = match how {
