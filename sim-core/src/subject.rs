@@ -136,7 +136,10 @@ pub use self::quantity::{MeasurementFn, MetricDefinition, RunOf, TheoreticalValu
 pub use self::renames::{NameKind, Rename, Renames};
 pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics};
 pub use self::usage::{RequestUsage, SettingUsage, Usage};
-use crate::check::{ClusterPoint, ExplorableInvariant, HistoryChecker, Invariant, LivenessChecker};
+use crate::check::{
+    ClusterPoint, DurabilityChecker, DurableProtocol, ExplorableInvariant, HistoryChecker,
+    Invariant, LivenessChecker,
+};
 use crate::contract::client::{Client, ReplyKind};
 use crate::contract::protocol::{Cluster, MessageKindId, Protocol};
 pub use crate::environment::adversary::ForgeFn;
@@ -439,6 +442,11 @@ pub trait Described {
     const NAME: &'static str;
     /// A one-line description of the property.
     const ABOUT: &'static str;
+}
+
+impl<P: DurableProtocol> Described for DurabilityChecker<P> {
+    const NAME: &'static str = "state_is_durable";
+    const ABOUT: &'static str = "whenever a node sends a message or a reply, a restart would restore the state that must survive";
 }
 
 impl<S: Subject + ?Sized> Property<S> {

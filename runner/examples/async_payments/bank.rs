@@ -11,6 +11,8 @@ use serde::Deserialize;
 use sim_runner::prelude::*;
 use sim_runner::sim_core::process::{Either, Node, Process, Program, Task, race};
 
+use super::properties::{FAULT_MODEL, NoDuplicateCredits, NoLostPayments, OPERATIONS};
+
 pub(crate) const SENDER: NodeId = NodeId(0);
 pub(crate) const RECEIVER: NodeId = NodeId(1);
 
@@ -41,7 +43,13 @@ pub(crate) struct Accepted;
 /// The payments that a bank has recorded, in order.
 pub(crate) type Ledger = Vec<RequestId>;
 
-/// The async program that each bank node runs.
+/// Each accepted payment is credited exactly once.
+///
+/// This is the async program that each bank node runs.
+#[derive(Subject)]
+#[subject(name = "payments", protocol = Bank, operations = OPERATIONS, fault_model = FAULT_MODEL)]
+#[subject(invariants = [NoDuplicateCredits], liveness = [NoLostPayments])]
+#[subject(messages = Message, points = Point, flaws = Flaw)]
 pub(crate) struct BankProgram;
 
 /// A bank node, which runs [`BankProgram`]. A crash drops the running future, and a restart calls `run` again.

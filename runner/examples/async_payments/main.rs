@@ -9,8 +9,8 @@ use std::process::ExitCode;
 
 use sim_runner::Catalogue;
 
-use crate::properties::PaymentsSubject;
+use crate::bank::BankProgram;
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::empty().with::<PaymentsSubject>())
+    sim_runner::main(Catalogue::empty().with::<BankProgram>())
 }

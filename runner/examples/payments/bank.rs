@@ -7,18 +7,27 @@
 use serde::Deserialize;
 use sim_runner::prelude::*;
 
+use super::properties::{FAULT_MODEL, NoDuplicateCredits, NoLostPayments, OPERATIONS};
+
 pub(crate) const SENDER: NodeId = NodeId(0);
 pub(crate) const RECEIVER: NodeId = NodeId(1);
 
-/// The in-memory state of a bank node. A crash discards it, and after a restart the node rebuilds it from the records
-/// on its disk.
-#[derive(Debug)]
+/// Each accepted payment is credited exactly once.
+///
+/// This is the in-memory state of a bank node. A crash discards it, and after a restart the node rebuilds it from the
+/// records on its disk. `sim` checks that this would restore each `#[durable]` field, whenever the node sends something.
+#[derive(Debug, Subject)]
+#[subject(name = "payments", operations = OPERATIONS, fault_model = FAULT_MODEL)]
+#[subject(invariants = [NoDuplicateCredits], liveness = [NoLostPayments])]
+#[subject(messages = Message, points = Point, flaws = Flaw)]
 pub(crate) struct Bank {
     config: Config,
     /// The payments that this bank has accepted from clients or credited, in order.
+    #[durable]
     ledger: Vec<RequestId>,
+    #[durable]
     known: BTreeSet<RequestId>,
-    /// The payments that the receiver has not confirmed.
+    /// The payments that the receiver has not confirmed. A crash may bring one back, and the receiver ignores the copy.
     outbox: BTreeMap<RequestId, Payment>,
 }
 

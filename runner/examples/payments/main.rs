@@ -16,7 +16,7 @@ use std::process::ExitCode;
 
 use sim_runner::Catalogue;
 
-use crate::properties::PaymentsSubject;
+use crate::bank::Bank;
 
 fn main() -> ExitCode {
     sim_runner::main(catalogue())
@@ -24,7 +24,7 @@ fn main() -> ExitCode {
 
 /// The protocols that this program can run.
 fn catalogue() -> Catalogue {
-    Catalogue::empty().with::<PaymentsSubject>()
+    Catalogue::empty().with::<Bank>()
 }
 
 #[cfg(test)]
@@ -35,18 +35,18 @@ mod tests {
 
     #[test]
     fn payments_arrive_once_on_a_lossy_network() {
-        Test::of::<PaymentsSubject>().file("lossy").seeds(200).run();
+        Test::of::<Bank>().file("lossy").seeds(200).run();
     }
 
     #[test]
     fn payments_arrive_once_under_random_faults() {
-        Test::of::<PaymentsSubject>().file("swarm").seeds(200).run();
+        Test::of::<Bank>().file("swarm").seeds(200).run();
     }
 
     /// Enables a deliberate bug, to verify that the scenario is able to detect it.
     #[test]
     fn a_payment_that_is_confirmed_too_early_is_lost() {
-        let test = Test::of::<PaymentsSubject>().file("lossy").set("config.flaw=early_ack");
+        let test = Test::of::<Bank>().file("lossy").set("config.flaw=early_ack");
         test.assert_violates("all_credited");
     }
 }

@@ -1,17 +1,10 @@
-//! Defines the properties of the protocol, and declares the names that scenarios can use.
+//! Defines the protocol's requests, the faults that it tolerates, and its properties.
 
 use sim_runner::prelude::*;
 
-use super::bank::{Accepted, Bank, Flaw, Message, Point, RECEIVER, SENDER, ledger};
+use super::bank::{Accepted, Bank, RECEIVER, SENDER, ledger};
 
-/// Each accepted payment is credited exactly once.
-#[derive(Subject)]
-#[subject(name = "payments", protocol = Bank, operations = OPERATIONS, fault_model = FAULT_MODEL)]
-#[subject(invariants = [NoDuplicateCredits], liveness = [NoLostPayments])]
-#[subject(messages = Message, points = Point, flaws = Flaw)]
-pub(crate) struct PaymentsSubject;
-
-const OPERATIONS: OperationTable<u64, u64, Accepted> = OperationTable {
+pub(crate) const OPERATIONS: OperationTable<u64, u64, Accepted> = OperationTable {
     names: &["pay"],
     draw: |_, _, _, draw| 1 + draw.below(100),
     // Accept a bare amount (`7`) as well as `pay 7`, because `sim shrink` writes requests in their `Debug` form.
@@ -23,7 +16,7 @@ const OPERATIONS: OperationTable<u64, u64, Accepted> = OperationTable {
 };
 
 /// The faults that the protocol must tolerate. A scenario with `swarm: all` injects them at random.
-const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+pub(crate) const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
     .with(&[FaultClass::ClockJumps])
     .cluster_sizes(&[2])
     .varies(&[("retry", &["20ms", "500ms"])]);
@@ -32,7 +25,7 @@ const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
 ///
 /// This is an invariant, which is checked after every step.
 #[derive(Clone, Default, Hash, Described)]
-struct NoDuplicateCredits {
+pub(crate) struct NoDuplicateCredits {
     /// The receiver's restart count. `seen` is cleared when this changes, because a restarted receiver reloads its
     /// payments from disk.
     incarnation: u32,
@@ -56,7 +49,7 @@ impl Invariant<Bank> for NoDuplicateCredits {
 ///
 /// This is a liveness property, which must hold once the faults have ended.
 #[derive(Default, Described)]
-struct NoLostPayments {
+pub(crate) struct NoLostPayments {
     accepted: usize,
     credited: usize,
     since: Option<Time>,

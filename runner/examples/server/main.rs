@@ -15,9 +15,12 @@ const SERVER: NodeId = NodeId(0);
 #[subject(messages = Message, points = CoveragePoint, explore)]
 #[subject(fault_model = FaultModel::CRASH_RECOVERY.with(&[FaultClass::ClockJumps]))]
 struct Node {
+    /// `sim` checks that a restart would restore each `#[durable]` field, whenever the node sends something.
+    #[durable]
     state: StateMachine,
     /// The reply to each executed request, for deduplication. Client retries and duplicated messages can deliver a
     /// request more than once.
+    #[durable]
     replies: BTreeMap<RequestId, Reply>,
 }
 

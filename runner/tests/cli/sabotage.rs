@@ -81,7 +81,7 @@ impl Starter {
 #[ignore = "builds the simulator again: `.ci/run starters`"]
 fn a_broken_state_machine_does_not_pass() {
     let insertions = [
-        ("known: BTreeSet<RequestId>,", "has_restarted: bool,"),
+        ("config: Config,", "has_restarted: bool,"),
         ("ledger: Vec::new(),", "has_restarted: false,"),
         ("for record in found.records()", ON_RESTORE),
         (
@@ -91,9 +91,7 @@ fn a_broken_state_machine_does_not_pass() {
     ];
     let starter = Starter::build("broken_bank", &[], "bank.rs", &insertions);
     starter.passes_only_intact(&["lossy"], &SABOTAGES, 1);
-    // The inserted field differs after a restart on purpose.
-    let exemptions = "--set=expect.may_lose=[record Settled, field has_restarted]";
-    starter.passes_only_intact(&["swarm", exemptions], &SABOTAGES, 1);
+    starter.passes_only_intact(&["swarm"], &SABOTAGES, 1);
 }
 
 #[test]
@@ -118,7 +116,7 @@ fn a_broken_async_node_does_not_pass() {
 fn a_broken_register_does_not_pass_even_if_only_safety_is_checked() {
     let ignore = "if ignores(matches!(request, Request::Read), self.has_restarted, self.replies.len()) { return; }";
     let insertions = [
-        ("state: StateMachine,", "has_restarted: bool,"),
+        ("/// The reply to each executed request", "has_restarted: bool,"),
         ("state: StateMachine::default(),", "has_restarted: false,"),
         ("for (id, request) in disk.records()", ON_RESTORE),
         ("if cx.me() == SERVER", ignore),
@@ -127,8 +125,7 @@ fn a_broken_register_does_not_pass_even_if_only_safety_is_checked() {
     let starter =
         Starter::build("broken_register", &["--workload=register"], "main.rs", &insertions);
     let sabotages = [&SABOTAGES[..], &["reads_fail"]].concat();
-    let exemption = "--set=expect.may_lose=[field has_restarted]";
-    starter.passes_only_intact(&["swarm", exemption], &sabotages, 1);
+    starter.passes_only_intact(&["swarm"], &sabotages, 1);
     starter.sandbox.write(
         "broken_register/safety.yaml",
         "protocol: broken_register\nnodes: [A, B]\nnetwork: { latency: 5ms }\nclients: { count: 2, think: 100ms }\n\

@@ -15,13 +15,13 @@ use sim_scenario::{Matrix, ParsedScenario, ScenarioErrors, ScenarioSource, messa
 use sim_search::verdict::summary::SweepSummary;
 use sim_yaml::{Node, Value, in_brackets};
 
-use self::properties::PaymentsSubject;
+use self::bank::Bank;
 use self::uninstalled::Uninstalled;
 use crate::{files_below, root};
 
 fn catalogue() -> Catalogue {
     Catalogue::from_iter(sim_protocols::engines())
-        .with::<PaymentsSubject>()
+        .with::<Bank>()
         .with_engine(Box::new(Uninstalled(sim_programs::engine())))
         .with_engine(Box::new(Uninstalled(sim_programs::server_engine())))
         .with_completion(sim_programs::complete_server_scenario)

@@ -9,6 +9,7 @@
 mod attributes;
 mod crate_path;
 mod described;
+mod durable;
 mod ending;
 mod flaws;
 mod named;
@@ -105,7 +106,10 @@ pub fn roles(input: TokenStream) -> TokenStream {
 /// | `protocol` | The type that implements `Protocol`, such as `Process<Self>` for an async node. | `Self` |
 /// | `client` | A type that implements `Client`, such as `VotingClient<Self>`. | `SingleReplyClient<Self>` |
 /// | `explore` | No value. Enables `sim explore`; the type must derive `Clone`, `PartialEq`, `Eq` and `Hash`. | off |
-#[proc_macro_derive(Subject, attributes(subject))]
+///
+/// Mark each field that must survive a crash with `#[durable]`. That implements `DurableProtocol`, and adds the invariant
+/// `state_is_durable`. Such a field must implement `Hash` and `Debug`.
+#[proc_macro_derive(Subject, attributes(subject, durable))]
 pub fn subject(input: TokenStream) -> TokenStream {
     let input = parse_macro_input!(input as DeriveInput);
     tokens(subject::derive(&input))

@@ -9,6 +9,7 @@ use syn::parse::{Parse, ParseStream};
 use syn::{DeriveInput, Error, Ident, LitStr, Path, Result, Token, Type, bracketed};
 
 use crate::attributes::{first_paragraph, of_name, snake_case};
+use crate::durable;
 use crate::ending::EndingMethod;
 
 const KEYS: &str = "`name`, `workload`, `guarantees`, `operations`, `always`, `eventually`, \
@@ -24,6 +25,10 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     }
     keys.resolve_workload()?;
     keys.resolve_points();
+    let durable = durable::implementation(input)?;
+    if durable.is_some() {
+        keys.check_durable_fields()?;
+    }
     let Options { name, protocol, client, properties, constants, .. } = keys;
     let protocol = protocol.map_or_else(|| quote!(Self), |it| it.to_token_stream());
     let name = name.unwrap_or_else(|| snake_case(&ident.to_string()));
@@ -34,6 +39,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     );
     let (of, arguments, bounds) = generics.split_for_impl();
     Ok(quote! {
+        #durable
         #[automatically_derived]
         impl #of sim_core::subject::Subject for #ident #arguments #bounds {
             type Protocol = #protocol;
@@ -136,6 +142,18 @@ impl Options {
                 None => return Err(key.error(format!("unknown key `{word}`; expected {KEYS}"))),
             },
         }
+        Ok(())
+    }
+
+    /// Adds the invariant `state_is_durable`.
+    fn check_durable_fields(&mut self) -> Result<()> {
+        if let Some(protocol) = &self.protocol {
+            let message = "`#[durable]` only applies to a type that implements `Protocol`: \
+                           derive `Subject` for that type, and remove the key `protocol`";
+            return Err(Error::new_spanned(protocol, message));
+        }
+        let checker = quote!(sim_core::check::DurabilityChecker<Self>);
+        self.properties.push(quote!(sim_core::subject::Property::invariant::<#checker>()));
         Ok(())
     }
 

@@ -7,6 +7,8 @@
 
 #[cfg(feature = "serde")]
 mod audit;
+mod checker;
+mod durable_state;
 mod excerpts;
 mod exemption;
 #[cfg(feature = "serde")]
@@ -20,6 +22,8 @@ pub(crate) use self::value_kind::kind_of;
 
 #[cfg(feature = "serde")]
 pub use self::audit::RestoreAudit;
+pub use self::checker::DurabilityChecker;
+pub use self::durable_state::{DurableProtocol, DurableStateCollector};
 pub use self::excerpts::excerpts;
 pub use self::exemption::Exemption;
 pub use self::mirror::DiskMirror;

@@ -14,12 +14,12 @@
 //! `Property::invariant::<DurabilityChecker<MyNode>>()`. It is then checked in any scenario that lists it by name or
 //! sets `swarm: all`. Setting `always: all` does not enable it.
 
-mod durability;
 mod quorums;
 #[cfg(test)]
 mod tests;
 mod timers;
 
-pub use self::durability::{DurabilityChecker, DurableProtocol, DurableStateCollector};
+pub use sim_core::check::{DurabilityChecker, DurableProtocol, DurableStateCollector};
+
 pub use self::quorums::{NoStaleQuorumReplies, QuorumProtocol, ReplyTally, RoundMessageKind};
 pub use self::timers::{NoMissingTimers, TimerRequirements};

@@ -5,8 +5,3 @@ about: >-
 protocol: payments
 nodes: [sender, receiver]
 swarm: all
-expect:
-  # `state_is_restored` is a first check for a missing write or sync, without waiting for a crash.
-  always: [all, state_is_restored]
-  # If this record is lost, the sender only repeats a payment, and the receiver ignores the copy.
-  may_lose: [record Settled]

@@ -69,10 +69,7 @@ fn payments(assets: &Assets, is_async: bool, name: &str) -> Option<Files> {
     let adapted =
         |&file: &File| match if is_async && file.0 == in_async.0 { in_async } else { file } {
             (path @ "README.md", text) => (path, text.replacen(EXAMPLE, name, 1)),
-            // The last section only adds `state_is_restored`, which does not apply to async nodes.
-            (path @ "scenarios/swarm.yaml", text) if is_async => {
-                (path, text.split_once("expect:").map_or(text, |(before, _)| before).to_owned())
-            }
+            (path @ "src/main.rs", text) if is_async => (path, text.replace("Bank", "BankProgram")),
             (path, text) => (path, text.to_owned()),
         };
     Some(files.iter().map(adapted).collect())

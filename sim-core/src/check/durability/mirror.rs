@@ -160,6 +160,21 @@ impl<P: Protocol> DiskMirror<P> {
         twin.restore(RecoveredRecords::new(entries));
         restored
     }
+
+    /// Restores `twin` as after a crash that keeps the first `written` writes, which include the settled ones. Returns the
+    /// number of records.
+    pub(super) fn restore_until(&self, twin: &mut P, written: usize) -> usize {
+        let mut entries = self.durable.clone();
+        for write in self.buffered.range(..written - self.settled) {
+            match write {
+                Some(record) => entries.push(RecoveredEntry::Record(record.clone())),
+                None => entries.clear(),
+            }
+        }
+        let records = entries.len();
+        twin.restore(RecoveredRecords::new(entries));
+        records
+    }
 }
 
 /// Removes the oldest sync with the tag of `done`, and returns the number of writes that it covers.

@@ -16,6 +16,12 @@ enum Bug {
     None,
     NoWrite,
     NoSync,
+    AsksBeforeWriting,
+    AcksBeforeWriting,
+    /// Not a bug: the node sends something unrelated before a write.
+    GreetsFirst,
+    /// Not a bug: the node sends around a record that changes nothing, and never syncs it.
+    WritesNotes,
     BadRecovery,
     TrustsItsDisk,
     CountsAnyReply,
@@ -27,6 +33,7 @@ enum Bug {
 enum Message {
     Ask(u32),
     Ack(u32),
+    Hello,
 }
 
 /// A test node that starts a new round every 10 ms. A round trip takes 14 ms, so every reply arrives after its round
@@ -63,11 +70,20 @@ impl Protocol for PollingNode {
 
     fn on_timer(&mut self, cx: &mut Context<Self>, (): ()) {
         (self.round, self.acks) = (self.round + 1, 0);
+        match self.bug {
+            Bug::AsksBeforeWriting => cx.broadcast(Message::Ask(self.round)),
+            Bug::GreetsFirst => cx.broadcast(Message::Hello),
+            _ => {}
+        }
         if self.bug != Bug::NoWrite {
             cx.write(self.round);
         }
         match self.bug {
             Bug::NoSync => cx.broadcast(Message::Ask(self.round)),
+            Bug::GreetsFirst => {
+                cx.flush();
+                cx.broadcast(Message::Ask(self.round));
+            }
             Bug::TrustsItsDisk => self.synced = self.round,
             _ => cx.sync(Tag(self.round.into())),
         }
@@ -85,7 +101,16 @@ impl Protocol for PollingNode {
         match message {
             Message::Ask(round) => {
                 cx.send(from, Message::Ack(round + u32::from(self.bug == Bug::WrongLabel)));
+                if self.bug == Bug::AcksBeforeWriting {
+                    self.round += 1;
+                    cx.persist(self.round);
+                    cx.broadcast(Message::Hello);
+                } else if self.bug == Bug::WritesNotes {
+                    cx.write(self.round);
+                    cx.broadcast(Message::Hello);
+                }
             }
+            Message::Hello => {}
             Message::Ack(round) => {
                 self.acks += usize::from(round == self.round || self.bug == Bug::CountsAnyReply);
             }
@@ -94,12 +119,15 @@ impl Protocol for PollingNode {
 }
 
 impl DurableProtocol for PollingNode {
+    const WRITES_FIRST: bool = true;
+
     fn must_survive(&self, state: &mut DurableStateCollector) {
         state.part("round", &self.round);
     }
 
     fn considers_synced(&self, round: &u32) -> bool {
-        *round <= self.synced
+        // A note repeats a round that is already synced.
+        *round <= self.synced && self.bug != Bug::WritesNotes
     }
 }
 
@@ -107,10 +135,11 @@ impl QuorumProtocol for PollingNode {
     type Round = u32;
 
     fn exchange(message: &Message) -> Option<RoundMessageKind<u32>> {
-        Some(match *message {
-            Message::Ask(round) => RoundMessageKind::Request(round),
-            Message::Ack(_) => RoundMessageKind::Reply,
-        })
+        match *message {
+            Message::Ask(round) => Some(RoundMessageKind::Request(round)),
+            Message::Ack(_) => Some(RoundMessageKind::Reply),
+            Message::Hello => None,
+        }
     }
 
     fn tally(&self, _: NodeId, _: &Message) -> Option<ReplyTally<u32>> {
@@ -142,7 +171,9 @@ fn violation(bug: Bug) -> Option<String> {
 
 #[test]
 fn a_correct_protocol_passes() {
-    assert_eq!(violation(Bug::None), None);
+    for variant in [Bug::None, Bug::GreetsFirst, Bug::WritesNotes] {
+        assert_eq!(violation(variant), None, "{variant:?}");
+    }
 }
 
 #[test]
@@ -157,6 +188,14 @@ fn each_bug_is_reported_at_its_first_step() {
         (Bug::NoWrite, lost),
         (Bug::BadRecovery, lost),
         (Bug::NoSync, "state_is_durable: n0 sent `-> * Ask(1)` before 1 was synced"),
+        (
+            Bug::AsksBeforeWriting,
+            "state_is_durable: n0 sent `-> * Ask(1)` and only then wrote 1, which changes its round; write the record first",
+        ),
+        (
+            Bug::AcksBeforeWriting,
+            "state_is_durable: n1 sent `-> n0 Ack(1)` and only then wrote 2, which changes its round; write the record first",
+        ),
         (Bug::TrustsItsDisk, "state_is_durable: n0 takes 1 for synced, but it is not"),
         (Bug::NoTimer, "timers_are_set: n0 relies on the timer (), but that timer is not set"),
     ] {
