@@ -128,7 +128,7 @@ const ASYNC: (&str, &str) = ("src/bank.rs", include_str!("../examples/async_paym
 /// The template for `sim new --workload`.
 const WITH_WORKLOAD: &[(&str, &str)] = &[
     ("Cargo.toml", include_str!("../examples/payments/manifest.toml")),
-    (".github/workflows/ci.yml", include_str!("../examples/server/ci.yml")),
+    (".github/workflows/ci.yml", include_str!("../examples/payments/ci.yml")),
     (".gitignore", "/target/\n/results/\n"),
     ("README.md", include_str!("../examples/server/crate.md")),
     ("scenarios/swarm.yaml", include_str!("../examples/server/scenarios/swarm.yaml")),

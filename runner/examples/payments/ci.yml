@@ -14,7 +14,8 @@ jobs:
           cargo run --release -- run swarm --seeds 10000 --salt ${{ github.run_id }}
           --format html=results/report.html
       - name: Check that every known flaw is still found
-        run: cargo run --release -- zoo --fast
+        # The exit code is 3 as long as the protocol declares no flaw.
+        run: cargo run --release -- zoo --fast || test $? -eq 3
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with: { name: report, path: results/report.html }
