@@ -104,6 +104,12 @@ fn an_upgrade_with_a_role_is_the_only_one_of_its_nodes() {
 }
 
 #[test]
+fn the_default_client_gets_no_false_replies() {
+    let faults = "faults=[{ byzantine: A, how: false_replies, at: 0s }]";
+    assert_refused(&[faults], "trusts the node that it asks");
+}
+
+#[test]
 fn each_firing_counts_towards_the_tolerated_byzantine_nodes() {
     let faults = "faults=[{ byzantine: it, how: replay, when: { role: leader, times: 2 } }]";
     assert_refused(&[faults], "2 nodes can become Byzantine");

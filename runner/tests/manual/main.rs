@@ -1,5 +1,6 @@
 //! Tests that the documentation's commands, quotations, tables, links and examples are up to date.
 
+mod byzantine;
 #[cfg(unix)]
 mod commands;
 mod counter;

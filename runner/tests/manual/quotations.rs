@@ -32,7 +32,11 @@ fn the_short_scenario_passes() {
 /// A reader saves each of these blocks as a file, so an excerpt is not enough.
 #[test]
 fn the_tests_for_an_existing_crate_are_complete() {
-    for (page, file) in [("README.md", "gossip"), ("docs/guides/libraries.md", "counter")] {
+    for (page, file) in [
+        ("README.md", "gossip"),
+        ("docs/guides/libraries.md", "counter"),
+        ("docs/guides/byzantine.md", "byzantine"),
+    ] {
         let shown = block(page, "rust", "use ");
         let source = crate::read_example(&format!("runner/tests/manual/{file}.rs"));
         let code = source.lines().skip_while(|line| !line.starts_with("use "));

@@ -9,6 +9,7 @@ const SOURCES: &[&str] = &[
     "runner/examples/lock.rs",
     "runner/examples/server/main.rs",
     "runner/examples/service/first_test.rs",
+    "runner/tests/manual/byzantine.rs",
     "runner/tests/manual/counter.rs",
     "runner/tests/manual/gossip.rs",
     "runner/tests/manual/stack.rs",

@@ -155,6 +155,20 @@ fn services_may_stay_dead_but_the_registry_may_not() {
 }
 
 #[test]
+fn a_swarm_says_if_its_byzantine_nodes_forge_no_reply() {
+    let gap = |protocol, overrides: &[&str]| {
+        let prepared = Catalogue::standard().prepare(&source(protocol, overrides));
+        let prepared = prepared.unwrap_or_else(|errors| panic!("{errors}"));
+        prepared.compiled().unvaried.iter().find(|it| it.contains("forged")).cloned()
+    };
+    let trusting = "no forged reply (the client trusts the node that it asks)";
+    assert_eq!(gap("bracha", &[]).as_deref(), Some(trusting));
+    let only_mute = "swarm={ extends: all, faults: { byzantine: { how: [mute] } } }";
+    assert_eq!(gap("pbft", &[only_mute]).as_deref(), Some("no forged reply"));
+    assert_eq!((gap("pbft", &[]), gap("raft", &[])), (None, None));
+}
+
+#[test]
 fn what_a_swarm_never_varies_is_listed() {
     let unvaried = |overrides: &[&str]| {
         let prepared = Catalogue::standard().prepare(&source("registry", overrides));
