@@ -72,15 +72,17 @@ fn the_commands_print_the_lines_below_them() {
     let shown = ["$ sim run raft/lost_vote", "$ sim run double-spend"]
         .map(|begins| block("README.md", "console", begins))
         .concat();
-    let lines: Vec<&str> = shown.lines().collect();
-    for pair in lines.chunks(2) {
-        let arguments = pair[0].strip_prefix("$ sim ").expect("a command");
+    for example in shown.split("$ sim ").skip(1) {
+        let (arguments, lines) = example.split_once('\n').expect("a command");
         let ran = Command::new(env!("CARGO_BIN_EXE_sim"))
             .args(arguments.split_whitespace())
             .current_dir(folder.path())
             .output()
             .expect("sim runs");
         let output = String::from_utf8(ran.stdout).expect("the output is UTF-8");
-        assert!(output.contains(pair[1]), "{arguments}:\n{output}");
+        let mut printed = output.lines();
+        for line in lines.lines() {
+            assert!(printed.any(|it| it.contains(line)), "{arguments} lacks `{line}`:\n{output}");
+        }
     }
 }
