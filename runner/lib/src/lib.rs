@@ -8,9 +8,14 @@
 //! # The derives expect the name `sim-runner`. The only default feature is a terminal debugger.
 //! sim-runner = { package = "sim-runner-lib", git = "URL", default-features = false }
 //!
-//! # Without debug information for the dependencies, the first build is much quicker.
-//! [profile.dev.package."*"]
-//! debug = false
+//! # Optimises your crate and the engine, so that seeds run quickly, and little else, so that the first build is short.
+//! [profile.dev]
+//! opt-level = 1
+//! lto = "off"
+//! [profile.dev.package]
+//! "*" = { opt-level = 0, debug = false }
+//! sim-core = { opt-level = 1, codegen-units = 1, debug-assertions = false }
+//! rand_chacha = { opt-level = 1 }
 //! ```
 //!
 //! Then write a node, a property and a test:

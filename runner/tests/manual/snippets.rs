@@ -1,6 +1,7 @@
-//! Tests that every Rust block in the manual is an excerpt of code that CI compiles.
+//! Tests that every Rust block in the manual is an excerpt of code that CI compiles, and that all
+//! manifests for users have the same profile.
 
-use crate::{TUTORIAL, blocks, pages, read_example};
+use crate::{TUTORIAL, blocks, pages, read, read_example};
 
 const SOURCES: &[&str] = &[
     "protocols/crates/paxos/src/early.rs",
@@ -47,6 +48,25 @@ fn every_rust_block_is_part_of_a_compiled_file() {
         }
     }
     assert!(checked >= SOURCES.len(), "only {checked} blocks");
+}
+
+#[test]
+fn the_guides_and_the_starters_have_the_profile_of_the_readme() {
+    let readme = blocks(&read("README.md"));
+    let profile =
+        readme.iter().find_map(|(_, block)| block.find("[profile.").map(|at| &block[at..]));
+    let profile = profile.expect("the README has a profile");
+    for path in [
+        "docs/guides/libraries.md",
+        "docs/guides/tokio.md",
+        "runner/examples/payments/manifest.toml",
+        "runner/examples/service/manifest.toml",
+        "runner/lib/src/lib.rs",
+    ] {
+        // `sim new` can write dependencies by path, which Cargo would otherwise build incrementally.
+        let text = read(path).replace(", incremental = false", "");
+        assert!(is_excerpt(profile, &text), "{path} lacks this profile:\n{profile}");
+    }
 }
 
 #[test]
