@@ -3,15 +3,20 @@
 use std::sync::Arc;
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::{self, place};
+use sim_protocol_parts::ring::{self, RingPool, place};
 
 use super::{Config, DATABASE};
+
+thread_local! {
+    /// The rings by their salt, the size of the cluster and the number of virtual nodes per cache node.
+    static RINGS: RingPool<(NodeId, u32, u32)> = RingPool::default();
+}
 
 /// A hash ring with fixed membership. The result of each replica lookup is memoised.
 #[derive(Clone, Hash, CustomDebug)]
 #[debug("{places:?}")]
 pub(super) struct HashRing {
-    places: ring::HashRing,
+    places: Arc<ring::HashRing>,
     /// The number of replicas per key, which is limited by the number of cache nodes.
     pub(super) replica_count: usize,
     lookups: BTreeMap<u64, Arc<[NodeId]>>,
@@ -19,10 +24,14 @@ pub(super) struct HashRing {
 
 impl HashRing {
     pub(super) fn new(cluster: &Cluster<Config>, config: &Config, salt: NodeId) -> Self {
-        let positions =
-            |node| (0..config.virtual_nodes).map(move |at| (place(&(salt, node, at)), node));
-        let places: ring::HashRing =
-            cluster.peers(DATABASE).into_iter().flat_map(positions).collect();
+        let layout = (salt, cluster.size(), config.virtual_nodes);
+        let places = RINGS.with(|rings| {
+            rings.get(layout, |&(salt, size, virtual_nodes)| {
+                let caches = (0..size).map(NodeId).filter(|node| *node != DATABASE);
+                let of = |node| (0..virtual_nodes).map(move |at| (place(&(salt, node, at)), node));
+                caches.flat_map(of).collect()
+            })
+        });
         let replica_count = places.replicas(0, config.replicas as usize).len();
         Self { places, replica_count, lookups: BTreeMap::new() }
     }

@@ -99,7 +99,7 @@ impl Invariant<HashRingNode> for MinimalKeyMovement {
         });
         for change in changes {
             let [before, now] = [&change.before, &change.now];
-            let tables = [before, now].map(|ring| (ring, place.table_of(ring)));
+            let tables = [before, now].map(|ring| (ring, ring.table()));
             for key in (0..KEYS).map(Key) {
                 let [was, is] = tables.each_ref().map(|(ring, at)| place.owner_on(ring, at, key));
                 let (Some(was), Some(is)) = (was, is) else { continue };

@@ -34,7 +34,7 @@ pub(super) fn highlight(node: &HashRingNode, highlights: &mut dyn StateSummaryWr
             if !server.unacknowledged.is_empty() {
                 highlights.field("sends keys to", &server.unacknowledged);
             }
-            show_ring(highlights, view.table_of(&view.change.now).iter(), server.entries.keys());
+            show_ring(highlights, view.change.now.table().iter(), server.entries.keys());
         }
     }
 }

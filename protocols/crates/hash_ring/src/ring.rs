@@ -1,7 +1,13 @@
 //! The hash ring, which determines the owner of each key.
 
+use std::sync::Arc;
+
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::ring::{HashRing, place};
+use sim_protocol_parts::ring::{HashRing, RingPool, place};
+
+thread_local! {
+    static TABLES: RingPool<Ring> = RingPool::default();
+}
 
 /// One version of the consistent hash ring.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -58,8 +64,10 @@ impl Ring {
 
     /// Returns the ring positions of all members, in sorted order. A node's positions are the same no matter which
     /// other nodes are on the ring.
-    pub(super) fn table(&self) -> HashRing {
-        self.positions().collect()
+    pub(super) fn table(&self) -> Arc<HashRing> {
+        // The positions do not depend on the version number.
+        let layout = Self { number: 0, ..self.clone() };
+        TABLES.with(|tables| tables.get(layout, |ring| ring.positions().collect()))
     }
 
     fn positions(&self) -> impl Iterator<Item = (u64, NodeId)> {

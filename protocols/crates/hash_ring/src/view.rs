@@ -1,5 +1,7 @@
 //! Determines which keys a node serves, including during a ring change.
 
+use std::sync::Arc;
+
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::HashRing;
 
@@ -12,7 +14,7 @@ pub struct RingView {
     me: NodeId,
     pub(super) change: RingChange,
     /// The virtual node positions of the old ring and of the new ring.
-    tables: [Rc<HashRing>; 2],
+    tables: [Arc<HashRing>; 2],
     /// The nodes from which this node is still waiting to receive keys.
     pub(super) awaited: NodeSet,
     /// The nodes that have failed permanently, and so will never transfer their keys.
@@ -22,7 +24,7 @@ pub struct RingView {
 
 impl RingView {
     pub(super) fn new(me: NodeId, ring: Ring, flaw: Option<Flaw>) -> Self {
-        let table = Rc::new(ring.table());
+        let table = ring.table();
         let (tables, change) =
             ([table.clone(), table], RingChange { before: ring.clone(), now: ring });
         Self { me, change, tables, awaited: NodeSet::new(), lost: NodeSet::new(), flaw }
@@ -67,20 +69,10 @@ impl RingView {
         self.awaited = if is_in(&change.now) { others(&change.before) } else { NodeSet::new() };
         let unacknowledged =
             if is_in(&change.before) { others(&change.now) } else { NodeSet::new() };
-        self.tables = [&change.before, &change.now].map(|ring| self.table_of(ring));
+        self.tables = [&change.before, &change.now].map(Ring::table);
         self.lost.clear();
         self.change = change;
         unacknowledged
-    }
-
-    /// Returns the sorted positions of the virtual nodes on `ring`. If `ring` matches this node's previous or current
-    /// ring, the existing table is reused.
-    pub(super) fn table_of(&self, ring: &Ring) -> Rc<HashRing> {
-        let is_same = |known: &&Ring| known.members == ring.members && known.places == ring.places;
-        match [&self.change.before, &self.change.now].iter().position(is_same) {
-            Some(index) => self.tables[index].clone(),
-            None => Rc::new(ring.table()),
-        }
     }
 
     /// Marks nodes as permanently failed. Returns whether any of them was not already marked.

@@ -1,6 +1,9 @@
 //! *Consistent hashing* (Karger et al. 1997): nodes and keys are hashed to positions on a ring, and a key belongs to
 //! the nodes that follow it clockwise.
 
+use std::cell::RefCell;
+use std::sync::{Arc, Weak};
+
 use crate::prelude::*;
 
 /// The positions of nodes on a hash ring. Each node has several positions, called *virtual nodes*, so that when it
@@ -86,6 +89,33 @@ impl HashRing {
     }
 }
 
+/// The rings that are in use, each with the *layout* from which it was built.
+///
+/// Every node of a cluster builds the same ring, which would take quadratic time and memory. A protocol keeps one pool
+/// in a thread-local variable instead. No run can observe the pool, because rings are immutable.
+#[derive(Debug)]
+pub struct RingPool<Layout>(RefCell<Vec<(Layout, Weak<HashRing>)>>);
+
+impl<Layout> Default for RingPool<Layout> {
+    fn default() -> Self {
+        Self(RefCell::default())
+    }
+}
+
+impl<Layout: PartialEq> RingPool<Layout> {
+    /// Returns the ring with this layout, and builds it unless it is in use. `build` must depend only on the layout.
+    pub fn get(&self, layout: Layout, build: impl FnOnce(&Layout) -> HashRing) -> Arc<HashRing> {
+        let mut rings = self.0.borrow_mut();
+        rings.retain(|(_, ring)| ring.strong_count() > 0);
+        let known = rings.iter().find(|(known, _)| *known == layout);
+        known.and_then(|(_, ring)| ring.upgrade()).unwrap_or_else(|| {
+            let ring = Arc::new(build(&layout));
+            rings.push((layout, Arc::downgrade(&ring)));
+            ring
+        })
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -110,6 +140,18 @@ mod tests {
         // empty range at 5.
         let owned = [(NodeId(0), 5_u64.wrapping_sub(9)), (NodeId(1), 2), (NodeId(2), 2)];
         assert_eq!(ring.owned(), BTreeMap::from(owned));
+    }
+
+    #[test]
+    fn a_pool_shares_a_ring_while_it_is_in_use() {
+        let pool = RingPool::default();
+        let get = |nodes: u32| pool.get(nodes, |nodes| ring(0, 0..*nodes, 4));
+        let (three, four) = (get(3), get(4));
+        assert!(Arc::ptr_eq(&three, &get(3)));
+        assert_eq!((&*three, &*four), (&ring(0, 0..3, 4), &ring(0, 0..4, 4)));
+        drop((three, four));
+        assert_eq!(*get(3), ring(0, 0..3, 4));
+        assert_eq!(pool.0.borrow().len(), 1);
     }
 
     /// With `n` nodes and `N` replicas per key, a joining node becomes a replica for `N/n` of the keys, and no data
