@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyValidator;
 
-use super::ring::{HashRing, SharedServerName};
+use super::ring::{HashRing, SampleKey, SharedServerName};
 use super::wire::{Record, Reply, Request};
 use super::{KEEPER, RingManager};
 
@@ -12,6 +12,12 @@ use super::{KEEPER, RingManager};
 fn changed(step: &Step<'_, RingManager>, last: Option<&Rc<HashRing>>) -> Option<Rc<HashRing>> {
     let ring = &step.state.filter(|_| step.node == KEEPER)?.ring;
     last.is_none_or(|last| !Rc::ptr_eq(last, ring)).then(|| Rc::clone(ring))
+}
+
+/// Returns the lowest number of a key in any of the groups, together with what is known about its group.
+fn lowest_key<'a, T>(groups: impl Iterator<Item = (&'a [SampleKey], T)>) -> Option<(u32, T)> {
+    let lowest = |keys: &[SampleKey]| keys.iter().map(|key| key.number).min();
+    groups.filter_map(|(keys, fact)| Some((lowest(keys)?, fact))).min_by_key(|(key, _)| *key)
 }
 
 /// `replicas_on_distinct_servers`: the replicas of a key are on distinct servers, or on all servers if there are
@@ -23,17 +29,17 @@ impl Invariant<RingManager> for DistinctReplicas {
     fn observe(&mut self, step: &Step<'_, RingManager>) -> Result<(), String> {
         let Some(ring) = changed(step, self.0.as_ref()) else { return Ok(()) };
         let ring = self.0.insert(ring);
-        for (key, servers) in ring.placement.iter().enumerate() {
+        let replica_count = ring.replica_count();
+        let wrong = ring.placement().filter(|(_, servers)| {
             let different = (0..servers.len()).filter(|&at| !servers[..at].contains(&servers[at]));
-            if different.count() != ring.replica_count() {
-                let (servers, replica_count) = (servers.iter().join(", "), ring.replica_count());
-                return Err(format!(
-                    "the replicas of key_{key} are on [{servers}], but should be on {replica_count} \
-                     distinct servers"
-                ));
-            }
-        }
-        Ok(())
+            different.count() != replica_count
+        });
+        let Some((key, servers)) = lowest_key(wrong) else { return Ok(()) };
+        let servers = servers.iter().join(", ");
+        Err(format!(
+            "the replicas of key_{key} are on [{servers}], but should be on {replica_count} \
+             distinct servers"
+        ))
     }
 }
 
@@ -45,20 +51,16 @@ impl Invariant<RingManager> for MinimalKeyMovement {
     fn observe(&mut self, step: &Step<'_, RingManager>) -> Result<(), String> {
         let Some(now) = changed(step, self.0.as_ref()) else { return Ok(()) };
         let Some(before) = self.0.replace(Rc::clone(&now)) else { return Ok(()) };
-        for (key, (was, is)) in before.placement.iter().zip(&now.placement).enumerate() {
-            if was == is {
-                continue;
-            }
-            let from = was.iter().find(|server| !is.contains(server) && now.contains(server));
-            let to = is.iter().find(|server| !was.contains(server) && before.contains(server));
-            if let Some((from, to)) = from.zip(to) {
-                return Err(format!(
-                    "key_{key} moved from {from} to {to}, although neither server was \
-                     added or removed"
-                ));
-            }
-        }
-        Ok(())
+        let changes = before.placement_with(&now).filter(|(_, was, is)| was != is);
+        let needless = changes.filter_map(|(keys, was, is)| {
+            let from = was.iter().find(|server| !is.contains(server) && now.contains(server))?;
+            let to = is.iter().find(|server| !was.contains(server) && before.contains(server))?;
+            Some((keys, (from, to)))
+        });
+        let Some((key, (from, to))) = lowest_key(needless) else { return Ok(()) };
+        Err(format!(
+            "key_{key} moved from {from} to {to}, although neither server was added or removed"
+        ))
     }
 }
 
@@ -71,11 +73,13 @@ impl Invariant<RingManager> for AccurateMovedKeyCount {
         let Some(now) = changed(step, self.0.as_ref()) else { return Ok(()) };
         let Some(before) = self.0.replace(Rc::clone(&now)) else { return Ok(()) };
         let Some((id, Reply::Affects(reported))) = step.replies().next() else { return Ok(()) };
-        let keys = before.placement.iter().zip(&now.placement);
         let is_subset = |one: &[SharedServerName], other: &[SharedServerName]| {
             one.iter().all(|server| other.contains(server))
         };
-        let affected = keys.filter(|(was, is)| !is_subset(was, is) || !is_subset(is, was)).count();
+        let changes = before
+            .placement_with(&now)
+            .filter(|(_, was, is)| !is_subset(was, is) || !is_subset(is, was));
+        let affected: usize = changes.map(|(keys, ..)| keys.len()).sum();
         if affected == *reported {
             return Ok(());
         }

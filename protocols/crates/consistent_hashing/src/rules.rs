@@ -9,15 +9,16 @@ use super::ring::{HashRing, SharedServerName};
 use super::{Flaw, Record, RingManager};
 
 impl HashRing {
-    /// Returns the index of the first virtual node at or after `position` on the ring. Unlike with modulo hashing, the
-    /// choice does not depend on the number of virtual nodes. When a server is added, the only keys that move are the
-    /// keys that it takes over.
-    pub(super) fn first_virtual_node(&self, position: u128) -> usize {
+    /// Returns the index of the first virtual node at or after `position` on the ring, and the last position for which
+    /// that index stays the same. Unlike with modulo hashing, the choice does not depend on the number of virtual nodes.
+    /// When a server is added, the only keys that move are the keys that it takes over.
+    pub(super) fn first_virtual_node(&self, position: u128) -> (usize, u128) {
         if self.config.flaw != Some(Flaw::ModuloNHashing) {
-            return self.virtual_nodes.partition_point(|(other, _)| *other < position);
+            let index = self.virtual_nodes.partition_point(|(other, _)| *other < position);
+            return (index, self.virtual_nodes.get(index).map_or(u128::MAX, |(last, _)| *last));
         }
         let remainder = position.checked_rem(self.virtual_nodes.len() as u128).unwrap_or(0);
-        usize::try_from(remainder).expect("the remainder is less than a vector length")
+        (usize::try_from(remainder).expect("the remainder is less than a vector length"), position)
     }
 
     /// Returns whether `server` can be added to `replicas`. A server must not hold two replicas of the same key,
