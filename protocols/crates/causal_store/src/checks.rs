@@ -144,7 +144,7 @@ impl Invariant<CausalStore> for UniqueWriteIds {
 
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         for record in step.records() {
-            for (&dot, &value) in &record.siblings.values {
+            for (&dot, &value) in record.siblings.values() {
                 let key = record.key;
                 let first = *self.values.entry((key, dot)).or_insert(value);
                 if first != value {

@@ -151,10 +151,16 @@ impl Protocol for CausalStore {
     }
 
     fn restore(&mut self, found: RecoveredRecords<Record>) {
+        let mut latest = BTreeMap::new();
         for Record { key, siblings, write } in found.records() {
+            latest.insert(key, siblings);
+            if let Some(write) = write {
+                self.written.insert(write.id.client, (key, write));
+            }
+        }
+        for (key, siblings) in latest {
             self.copies.insert(key, siblings);
             self.update_tree(key);
-            self.written.extend(write.map(|write| (write.id.client, (key, write))));
         }
     }
 

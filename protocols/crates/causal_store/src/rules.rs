@@ -86,7 +86,7 @@ impl CausalStore {
         if theirs.values.keys().any(|&dot| is_gone(dot)) {
             cx.reached("obsolete_value_received");
             if self.config.flaw == Some(Flaw::ResurrectsOverwrittenValues) {
-                merged.values.extend(&theirs.values);
+                Rc::make_mut(&mut merged.values).extend(theirs.values());
             }
         }
         if merged.values.len() > ours.values.len().max(theirs.values.len()) {

@@ -21,7 +21,7 @@ impl Session<CausalStore, Command> for CausalContext {
 
     fn hear(&mut self, command: &Command, siblings: Siblings) -> OperationResult {
         self.0.entry(command.key()).or_default().merge(&siblings.seen);
-        let mut values: Vec<u64> = siblings.values.into_values().collect();
+        let mut values: Vec<u64> = siblings.values.values().copied().collect();
         values.sort_unstable();
         OperationResult { values, seen: siblings.seen }
     }

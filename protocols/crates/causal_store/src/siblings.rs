@@ -1,4 +1,9 @@
 //! Stores a key's values and their causal context using *dotted version vectors* (Preguiça et al. 2012).
+//!
+//! Clones share their maps until one changes, because every record, message and reply holds a clone, and a restart
+//! clones the whole log.
+
+use std::sync::Arc;
 
 use sim_protocol_parts::prelude::*;
 
@@ -15,7 +20,7 @@ pub struct Dot {
 /// A set of writes, represented by the highest sequence number seen from each node.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{:?}", self.iter().format(" "))]
-pub struct VersionVector(SortedMap<NodeId, u64>);
+pub struct VersionVector(Arc<SortedMap<NodeId, u64>>);
 
 impl VersionVector {
     /// Returns whether the set contains the write `dot`.
@@ -36,9 +41,10 @@ impl VersionVector {
     }
 
     /// Adds a write and, implicitly, all earlier writes from the same node.
-    pub fn insert(&mut self, Dot { number, by }: Dot) {
-        let known = self.0.entry(by).or_default();
-        *known = number.max(*known);
+    pub fn insert(&mut self, dot: Dot) {
+        if !self.contains(dot) {
+            Arc::make_mut(&mut self.0).insert(dot.by, dot.number);
+        }
     }
 
     /// Returns the number of writes in the set.
@@ -69,7 +75,7 @@ impl VersionVector {
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Siblings {
     pub(super) seen: VersionVector,
-    pub(super) values: BTreeMap<Dot, u64>,
+    pub(super) values: Rc<BTreeMap<Dot, u64>>,
 }
 
 impl Siblings {
@@ -82,27 +88,29 @@ impl Siblings {
 
     /// Returns the values, keyed by the ID of the write that produced each one.
     #[must_use]
-    pub const fn values(&self) -> &BTreeMap<Dot, u64> {
+    pub fn values(&self) -> &BTreeMap<Dot, u64> {
         &self.values
     }
 
     /// Removes the values produced by the writes in `over`, then adds `value` unless it is `None`. Returns the ID of
     /// the new write.
     pub(super) fn write(&mut self, by: NodeId, over: &VersionVector, value: Option<u64>) -> Dot {
-        self.values.retain(|dot, _| !over.contains(*dot));
+        let values = Rc::make_mut(&mut self.values);
+        values.retain(|dot, _| !over.contains(*dot));
         self.seen.merge(over);
         let dot = Dot { number: self.seen.latest(by) + 1, by };
         self.seen.insert(dot);
-        self.values.extend(value.map(|value| (dot, value)));
+        values.extend(value.map(|value| (dot, value)));
         dot
     }
 
     /// Merges `other` into this copy, dropping every value that either side knows to be overwritten.
     pub(super) fn merge(&mut self, other: &Self) {
         let survives = |dot: &Dot| other.values.contains_key(dot) || !other.seen.contains(*dot);
-        self.values.retain(|dot, _| survives(dot));
+        let values = Rc::make_mut(&mut self.values);
+        values.retain(|dot, _| survives(dot));
         let unseen = other.values.iter().filter(|(dot, _)| !self.seen.contains(**dot));
-        self.values.extend(unseen);
+        values.extend(unseen);
         self.seen.merge(&other.seen);
     }
 }
@@ -112,7 +120,7 @@ impl fmt::Debug for Siblings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.values.is_empty() {
             // Include the version vector, because all tombstones would otherwise look the same.
-            return match self.seen == VersionVector::default() {
+            return match self.seen.is_empty() {
                 true => f.write_str("nothing"),
                 false => write!(f, "nothing after {:?}", self.seen),
             };
