@@ -6,6 +6,7 @@
 use std::sync::OnceLock;
 
 use sim_protocol_parts::prelude::*;
+use smallvec::SmallVec;
 
 use super::edit_map::EditMap;
 use super::flaw::Flaw;
@@ -55,7 +56,8 @@ struct CharacterNode {
     /// The key by which this letter is sorted among its siblings. This is the letter's own ID, unless the letter took
     /// the place of a discarded tombstone and inherited its key.
     key: EditId,
-    children: [Vec<u32>; 2],
+    /// Most letters have one child. An allocation for each would slow down restarts, which rebuild the whole tree.
+    children: [SmallVec<[u32; 2]>; 2],
     /// The number of letters that had this letter as their left neighbour when they were typed.
     followers: u32,
     /// Whether this letter is a tombstone that can be garbage collected, because no future edit can refer to it.
@@ -240,7 +242,7 @@ impl Text {
             return *index;
         }
         let letter = Letter { name, letter: ' ', is_erased: true, after: EditId::BEGINNING };
-        let (parent, children) = ((BEGINNING, ChildSide::After), [Vec::new(), Vec::new()]);
+        let (parent, children) = ((BEGINNING, ChildSide::After), Default::default());
         let node = CharacterNode {
             letter,
             parent,
@@ -305,7 +307,7 @@ impl Text {
         self.tree[letter as usize].is_collectable = true;
         let (mut next, mut is_dropped) = (letter, false);
         while self.at(next).is_collectable
-            && self.at(next).children.iter().map(Vec::len).sum::<usize>() < 2
+            && self.at(next).children.iter().map(SmallVec::len).sum::<usize>() < 2
         {
             let CharacterNode { letter: Letter { name, .. }, parent: (parent, side), key, .. } =
                 *self.at(next);
@@ -314,7 +316,8 @@ impl Text {
             // The tombstone may be missing from `siblings`, because letters that are ordered by Logoot paths are never
             // attached to a parent.
             if let Some(nth) = siblings.iter().position(|sibling| *sibling == next) {
-                siblings.splice(nth..=nth, only_child);
+                siblings.remove(nth);
+                siblings.insert_many(nth, only_child);
             }
             if let Some(only_child) = only_child {
                 // Give the child the tombstone's sort key. Replicas that still have the tombstone sort by that key, and
