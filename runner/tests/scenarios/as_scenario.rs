@@ -53,7 +53,7 @@ fn every_scenario_of_the_repository_can_be_written_seed_by_seed() {
     let mut count = 0;
     for path in files_below(&root().join("scenarios"), "yaml") {
         let source = ScenarioSource::read(&path).unwrap_or_else(|errors| panic!("{errors}"));
-        if prepare(&source).metadata.name == "raft" {
+        if source.text.lines().any(|line| line == "protocol: raft") {
             (3..5).for_each(|seed| drop(check(&source, seed)));
             count += 1;
         }

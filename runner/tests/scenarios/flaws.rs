@@ -4,6 +4,7 @@
 //! `BLESS=1 cargo test --workspace --test scenarios flaws` regenerates the files that are missing or no longer fail as
 //! expected. `BLESS=NAME` regenerates the file of one flaw.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::ops::{ControlFlow, Range};
 use std::process::Command;
@@ -56,9 +57,27 @@ fn names_its_subject(message: &str, scenario: &str) -> bool {
     words(message).any(is_name)
 }
 
+/// The invariants of the scenarios that find flaws, by name. Most of these find many flaws.
+#[derive(Default)]
+struct Invariants(BTreeMap<&'static str, String>);
+
+impl Invariants {
+    fn of(&mut self, scenario: &'static str) -> Result<&str, String> {
+        if !self.0.contains_key(scenario) {
+            let finder = prepare(&format!("scenarios/{scenario}.yaml"), &[])?;
+            self.0.insert(scenario, finder.expectations().always.join(", "));
+        }
+        Ok(&self.0[scenario])
+    }
+}
+
 /// Checks that a flaw's scenario violates the declared property on every seed, and passes when the flaw is disabled.
 /// Also checks that the violation message mentions a node, key or operation.
-fn check(entry: &RegisteredProtocol, flaw: &Flaw) -> Result<(), String> {
+fn check(
+    entry: &RegisteredProtocol,
+    flaw: &Flaw,
+    invariants: &mut Invariants,
+) -> Result<(), String> {
     let path = file(entry, flaw);
     let flawed = prepare(&path, &[])?;
     let expected = flawed.expectations();
@@ -71,9 +90,9 @@ fn check(entry: &RegisteredProtocol, flaw: &Flaw) -> Result<(), String> {
     if !text.replace("\n# ", " ").starts_with(&heading) {
         return Err(format!("{path} does not begin with what it shows"));
     }
-    let seeds = flawed.seeds();
+    let seeds: BTreeSet<u64> = flawed.seeds().chain(SEEDS).collect();
     let mut worker = flawed.worker();
-    for seed in seeds.clone().chain(SEEDS) {
+    for &seed in &seeds {
         let report = worker.run(seed);
         match report.violated() {
             Some((property, evidence)) if property == flaw.breaks => {
@@ -85,11 +104,10 @@ fn check(entry: &RegisteredProtocol, flaw: &Flaw) -> Result<(), String> {
         }
     }
     // Without the flaw, the shrunk scenario must satisfy all invariants of the original scenario.
-    let finder = prepare(&format!("scenarios/{}.yaml", flaw.scenario), &[])?;
-    let always = format!("expect={{ always: [{}] }}", finder.expectations().always.join(", "));
+    let always = format!("expect={{ always: [{}] }}", invariants.of(flaw.scenario)?);
     let correct = prepare(&path, &["config.flaw=none".into(), always])?;
     let mut worker = correct.worker();
-    for seed in seeds.chain(SEEDS) {
+    for seed in seeds {
         let report = worker.run(seed);
         if !report.has_passed() {
             return Err(format!("{path} without the flaw, seed {seed}: {:?}", report.results));
@@ -144,11 +162,12 @@ fn blessed() -> Option<String> {
     // Other tests block here until the files have been written.
     static DONE: Once = Once::new();
     DONE.call_once(|| {
+        let mut invariants = Invariants::default();
         for entry in Catalogue::standard().entries() {
             for flaw in entry.metadata.flaws {
                 let is_named = wanted.as_deref() == Some(flaw.name);
-                let is_wrong = || wanted.as_deref() == Some("1") && check(entry, flaw).is_err();
-                if is_named || is_wrong() {
+                let is_selected = wanted.as_deref() == Some("1");
+                if is_named || is_selected && check(entry, flaw, &mut invariants).is_err() {
                     bless(entry, flaw);
                 }
             }
@@ -175,9 +194,11 @@ fn every_flaw_names_an_existing_property_and_trigger() {
 #[test]
 fn every_flaw_has_a_small_scenario_that_fails_as_it_says() {
     let _ = blessed();
-    let mut wrong = Vec::new();
+    let (mut wrong, mut invariants) = (Vec::new(), Invariants::default());
     for entry in Catalogue::standard().entries() {
-        wrong.extend(entry.metadata.flaws.iter().filter_map(|flaw| check(entry, flaw).err()));
+        for flaw in entry.metadata.flaws {
+            wrong.extend(check(entry, flaw, &mut invariants).err());
+        }
     }
     let how = "BLESS=1 cargo test --workspace --test scenarios flaws regenerates them";
     assert!(wrong.is_empty(), "{}\n{how}", wrong.join("\n"));

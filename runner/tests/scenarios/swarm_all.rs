@@ -44,6 +44,7 @@ pub(crate) fn error(source: &ScenarioSource) -> String {
     Catalogue::standard().prepare(source).err().expect("an error").to_string()
 }
 
+/// The ledger compiles and runs each model, which validates its settings.
 #[test]
 fn every_fault_model_names_what_its_protocol_has() {
     for metadata in sim_protocols::engines().iter().map(|engine| engine.metadata()) {
@@ -61,11 +62,6 @@ fn every_fault_model_names_what_its_protocol_has() {
                 .all(|it| ["reply", "durable"].contains(it) || is_property(it)),
             "{name}"
         );
-        // Run the scenario with one seed, because the fault model's settings are not validated until a scenario is
-        // compiled. Skip `maelstrom`, which needs an external program.
-        if name != "maelstrom" {
-            assert!(!sweep(&source(name, &[]), 1).has_failed(), "{name}");
-        }
     }
 }
 
