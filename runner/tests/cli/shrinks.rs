@@ -212,6 +212,20 @@ fn a_lesson_passes_when_the_expected_violation_occurs() {
 }
 
 #[test]
+fn a_lesson_with_too_many_byzantine_nodes_expects_only_its_violation() {
+    let sandbox = Sandbox::new();
+    let shrink = ["shrink", "bracha/two_byzantine_nodes", "--seed", "0", "--out", "lesson.yaml"];
+    // In the second case, another property than the expected one is violated first.
+    let other = ["--set", "expect.always=[one_ready_value]", "--lesson"];
+    for (more, property) in [(&[][..], "agreement"), (&other[..], "one_ready_value")] {
+        let _ = sandbox.sim(&[&shrink[..], &["--runs", "50"], more].concat()).assert_code(0);
+        let text = sandbox.read("lesson.yaml");
+        assert!(text.contains(&format!("expect: {{ violated: [{property}] }}")), "{text}");
+        let _ = sandbox.sim(&["run", "lesson.yaml"]).assert_code(0);
+    }
+}
+
+#[test]
 fn other_protocols_are_shrunk_too() {
     let sandbox = Sandbox::new();
     let flaw = ["--set", "config.flaw=keeps_a_copy", "--seed", "7", "--out", "ring.yaml"];

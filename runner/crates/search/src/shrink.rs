@@ -552,23 +552,20 @@ impl ShrinkResult {
     /// Otherwise, it expects the property to hold.
     pub fn text(&self, about: &str, is_lesson: bool) -> String {
         let mut draft = self.found.draft.with("about", Some(scalar(about)));
-        if is_lesson && let Some(mut expect) = draft.get("expect").cloned() {
+        if is_lesson && let Some((property, _)) = self.found.outcome.violated() {
+            let mut expect = draft.get("expect").cloned().unwrap_or_else(|| map([]));
             // A lesson only shows its own property, and needs no guard against a correction that crashes.
-            if self.found.outcome.violated().is_some_and(|(property, _)| property != STAYS_UP) {
-                let mut always = expect.get("always").map_or(&[][..], Node::items).to_vec();
-                if always.pop_if(|last| last.text() == Some(STAYS_UP)).is_some() {
-                    expect.set("always", (!always.is_empty()).then(|| list(always)));
-                }
+            let mut always = expect.get("always").map_or(&[][..], Node::items).to_vec();
+            if always.pop_if(|last| last.text() == Some(STAYS_UP)).is_some() {
+                expect.set("always", (!always.is_empty()).then(|| list(always)));
             }
             let ending = draft.at(&draft::path(&["run", "ending"]));
-            let has_ending = ending.is_some_and(|section| section.get("enabled").is_none());
-            draft = match self.found.outcome.violated().filter(|_| has_ending) {
-                Some((property, _)) => {
-                    draft.with("expect", Some(ending::expecting_violation(&expect, property)))
-                }
-                // With `violated`, there is no ending to disable.
-                None => draft.with_ending(None).with("expect", Some(expecting_violation(&expect))),
-            };
+            if ending.is_none_or(|section| section.get("enabled").is_some()) {
+                // With `violated`, there is no ending to disable. Only an ending relies on the other invariants.
+                draft = draft.with_ending(None);
+                expect.set("always", None);
+            }
+            draft = draft.with("expect", Some(ending::expecting_violation(&expect, property)));
         }
         let settings = self.regression.as_ref().map(|plan| plan.settings.clone());
         // The migration recognises the oldest regressions of programs by the lack of this section.
@@ -658,23 +655,12 @@ fn expecting_only_the_property(
         script.iter_mut().for_each(|line| line.set("expect", None));
         alone = alone.with_list("script", script);
     }
+    // A scenario that exceeds what the protocol tolerates is only valid while it expects its violation.
+    if ending::entries(&expect, "violated").contains(&property) && oracle.load(&alone).is_none() {
+        let lesson = alone.get("expect").map(|it| ending::expecting_violation(it, property));
+        alone = alone.with("expect", lesson);
+        alone =
+            alone.with_at(&draft::path(&["expect", "schedule"]), expect.get("schedule").cloned());
+    }
     alone
-}
-
-/// Rewrites an `expect` section to expect a violation of the property.
-fn expecting_violation(expect: &Node) -> Node {
-    let mut lesson = expect.clone();
-    let always = lesson.get("always").cloned();
-    let liveness = lesson
-        .get("eventually")
-        .and_then(|liveness_checks| liveness_checks.entries().first())
-        .cloned();
-    let timed = lesson.get(builtin::ANSWERED_WITHIN).map(|_| scalar(builtin::ANSWERED_WITHIN));
-    let property =
-        liveness.map(|(liveness, _)| liveness).or(timed).map(|property| list(vec![property]));
-    let property = always.or(property);
-    lesson.set("always", None);
-    lesson.set("schedule", None);
-    lesson.set("violated", property);
-    lesson
 }

@@ -78,7 +78,7 @@ pub(super) fn reduced_always(expect: &Node, property: &str) -> Node {
     list([property].into_iter().chain(kept).map(scalar).collect())
 }
 
-/// Rewrites an `expect` section to expect a violation of `property` in the ending.
+/// Rewrites an `expect` section to expect a violation of `property`, and of no other.
 pub(super) fn expecting_violation(expect: &Node, property: &str) -> Node {
     let others = entries(expect, "always").into_iter().filter(|entry| *entry != property);
     let others: Vec<Node> = others.map(scalar).collect();
@@ -90,7 +90,7 @@ pub(super) fn expecting_violation(expect: &Node, property: &str) -> Node {
 }
 
 /// Returns the entries under `key`, whose value is a list or a single name.
-fn entries<'a>(expect: &'a Node, key: &str) -> Vec<&'a str> {
+pub(super) fn entries<'a>(expect: &'a Node, key: &str) -> Vec<&'a str> {
     let nodes = expect.get(key).into_iter().flat_map(|value| value.items().iter().chain([value]));
     nodes.filter_map(Node::text).collect()
 }
