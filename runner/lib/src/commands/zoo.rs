@@ -92,6 +92,9 @@ fn show(
         INCONCLUSIVE
     } else if wrong.is_empty() {
         let passed = match results.len() {
+            0 if swapped.iter().any(|it| it.excuse.is_some()) => {
+                String::from("no kind of reply is left unchecked without a reason")
+            }
             0 => String::from("every kind of reply is checked by a property"),
             _ => format!("every search found its flaw ({flaws}), and nothing else failed"),
         };
