@@ -38,7 +38,8 @@ impl<M: StateMachine> Raft<M> {
             return self.answer_again(cx, id);
         }
         self.expect_answer(id);
-        if self.is_pending(id) {
+        // The request may already be in the log, where an earlier leader may have put it.
+        if self.pending.contains(&self.log, self.applied, id) {
             return;
         }
         self.accept(cx, id, command);
@@ -65,12 +66,6 @@ impl<M: StateMachine> Raft<M> {
     fn is_awaited(&self, id: RequestId) -> bool {
         let Role::Leader(leadership) = &self.role else { return false };
         leadership.awaited.is_awaited(id)
-    }
-
-    /// Returns whether the request is in the log but not yet applied. An earlier leader may have appended it.
-    fn is_pending(&self, id: RequestId) -> bool {
-        let mut unapplied = self.log.entries_after(self.applied).rev();
-        unapplied.any(|entry| entry.request() == Some(id))
     }
 
     /// Applies newly committed entries in order, and replies to the clients that are waiting for this leader.
