@@ -47,6 +47,11 @@ pub mod client {
     pub use crate::contract::client::{Expectation, RetryRound, ScriptPosition, ScriptedTask};
 }
 
+#[cfg(feature = "driver")]
+pub mod driver {
+    pub use crate::contract::driver::Driver;
+}
+
 #[cfg(feature = "serde")]
 pub mod engine {
     pub use crate::engine::*;

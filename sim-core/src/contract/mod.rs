@@ -9,6 +9,8 @@ pub(crate) mod aspect;
 pub(crate) mod choice;
 pub(crate) mod client;
 pub(crate) mod context;
+#[cfg(feature = "driver")]
+pub(crate) mod driver;
 pub(crate) mod protocol;
 pub(crate) mod signed;
 pub(crate) mod supervision;

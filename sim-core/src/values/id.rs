@@ -23,6 +23,7 @@ use crate::values::hash::{write_node, write_nodes};
 /// assert_eq!(NodeId(2).to_string(), "n2");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct NodeId(pub u32);
 
 impl NodeId {
@@ -85,6 +86,7 @@ impl Hash for MachineId {
 /// assert_eq!((ClientId(0).index(), ClientId(0).to_string()), (0, "c1".to_owned()));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ClientId(pub u32);
 
 impl ClientId {
@@ -121,6 +123,7 @@ impl fmt::Display for ClientId {
 /// assert_eq!(id.to_string(), "c1#7");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct RequestId {
     /// The client that sent the request.
     pub client: ClientId,

@@ -1,13 +1,15 @@
-//! Deserializes quantities from strings with units. A bare number is rejected with an error that shows the correct
-//! syntax.
+//! Serde for the values that cannot derive it. A quantity is a string with its unit in every format, and a bare number
+//! is rejected with an error that shows the correct syntax.
 
 use std::fmt;
 use std::marker::PhantomData;
 use std::str::FromStr;
 
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
+use serde::{Serialize, Serializer};
 
 use crate::values::chance::{DelayDistribution, Probability};
+use crate::values::id::{NodeId, NodeSet};
 use crate::values::time::Duration;
 use crate::values::units::{
     Bandwidth, ClockDrift, ClockJump, DelayParameters, InclusiveRange, ParseQuantityError,
@@ -20,7 +22,7 @@ macro_rules! deserialize_from_str {
     ($($of:ty: $expecting:literal,)*) => {$(
         impl<'de> Deserialize<'de> for $of {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                deserializer.deserialize_any(FromStrVisitor::new($expecting))
+                deserialize_quantity(deserializer, FromStrVisitor::new($expecting))
             }
         }
     )*};
@@ -41,7 +43,51 @@ deserialize_from_str! {
 
 impl<'de> Deserialize<'de> for DelayDistribution {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(DelayVisitor)
+        deserialize_quantity(deserializer, DelayVisitor)
+    }
+}
+
+/// A binary format may not record the types of its values, so it has to be asked for a string.
+fn deserialize_quantity<'de, D: Deserializer<'de>, V: Visitor<'de>>(
+    deserializer: D,
+    visitor: V,
+) -> Result<V::Value, D::Error> {
+    if deserializer.is_human_readable() {
+        deserializer.deserialize_any(visitor)
+    } else {
+        deserializer.deserialize_str(visitor)
+    }
+}
+
+/// Implements `Serialize` for each type using its `Display` implementation.
+macro_rules! serialize_as_str {
+    ($($of:ty),*) => {$(
+        impl Serialize for $of {
+            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                serializer.collect_str(self)
+            }
+        }
+    )*};
+}
+
+serialize_as_str!(Duration, Probability, DelayDistribution);
+
+impl Serialize for NodeSet {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        // A binary format needs the length first, which the iterator does not know.
+        Vec::from_iter(self.iter()).serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for NodeSet {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        /// A set has a bit for each ID up to its largest, so five bytes of input could otherwise allocate 512 MiB.
+        const LIMIT: u32 = 1 << 20;
+        let nodes = Vec::<NodeId>::deserialize(deserializer)?;
+        if nodes.iter().any(|node| node.0 >= LIMIT) {
+            return Err(D::Error::custom(format_args!("a node's ID must be less than {LIMIT}")));
+        }
+        Ok(nodes.into_iter().collect())
     }
 }
 

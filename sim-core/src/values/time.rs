@@ -18,6 +18,7 @@ use std::ops::{Add, AddAssign, Sub};
 /// assert_eq!(Time::ZERO.since(at), Duration::ZERO, "the result saturates at zero");
 /// ```
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Time(u64);
 
 /// A duration in nanoseconds. Parsed from a number with its unit, such as `50ms` or `1.5s`.
