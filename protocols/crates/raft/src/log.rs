@@ -56,6 +56,7 @@ pub struct Index(pub u64);
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Display, CustomDebug)]
 #[display("{term}/{index}")]
 #[debug("{self}")]
+#[cfg_attr(feature = "serialize", derive(Serialize, Deserialize))]
 pub struct EntryId {
     /// The term in which the entry was created.
     pub term: Term,
@@ -83,6 +84,7 @@ pub struct EntryContent<C> {
 
 /// The payload of a log entry.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[cfg_attr(feature = "serialize", derive(Serialize, Deserialize))]
 pub enum EntryPayload<C> {
     /// A no-op, which a new leader appends as its first entry. Committing it also commits all earlier entries (Raft
     /// §8).

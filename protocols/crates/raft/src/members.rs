@@ -6,6 +6,7 @@ use super::config::{Config, InitialRole};
 
 /// A membership configuration. Electing a leader or committing an entry requires a majority of its voters.
 #[derive(Clone, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub struct MembershipConfig {
     voters: NodeSet,
     /// The old voters if this is a joint configuration, and empty otherwise. In a joint configuration, a decision needs

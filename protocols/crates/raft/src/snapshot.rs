@@ -12,6 +12,8 @@ use super::wire::{Message, Record, Timer};
 /// The state that results from applying a prefix of the log. A node that has the snapshot can discard that prefix.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("snapshot up to {last}")]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
+#[cfg_attr(feature = "serialize", serde(bound = "M: crate::SerializableMachine"))]
 pub struct Snapshot<M: StateMachine> {
     /// The last entry included in the snapshot.
     last: EntryId,

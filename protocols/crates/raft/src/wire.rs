@@ -10,6 +10,8 @@ use super::snapshot::Snapshot;
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 // With a one-byte discriminant, a clone copies the padding after it in overlapping pieces, which stalls the processor.
 #[repr(isize)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
+#[cfg_attr(feature = "serialize", serde(bound = "M: crate::SerializableMachine"))]
 pub enum Message<M: StateMachine> {
     /// A candidate asks for a vote.
     #[debug(
@@ -119,6 +121,8 @@ pub enum Message<M: StateMachine> {
 
 /// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
+#[cfg_attr(feature = "serialize", serde(bound = "M: crate::SerializableMachine"))]
 pub enum Record<M: StateMachine> {
     /// The current term and vote.
     Vote {

@@ -11,6 +11,7 @@ use crate::prelude::*;
 
 /// A request from a client or an administrator.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub enum Request<C> {
     /// A command for the state machine.
     #[debug("{_0:?}")]
@@ -22,6 +23,7 @@ pub enum Request<C> {
 
 /// A command that changes the cluster's membership or leader.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub enum AdminCommand {
     /// Adds a node as a full (voting) member.
     #[debug("add {_0}")]
@@ -42,6 +44,7 @@ pub enum AdminCommand {
 
 /// The cluster's reply to a [`Request`].
 #[derive(Clone, CustomDebug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub enum Reply<O> {
     /// The output of a command that was applied at its position in the log.
     #[debug("{_0:?}")]

@@ -10,12 +10,14 @@ use crate::rows::grow_to;
 /// It is enough to remember one request per client, because a client runs one operation at a time and never retries a
 /// request after it has sent a newer one.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub struct Sessions<O> {
     clients: Vec<Option<Session<O>>>,
 }
 
 /// The number and output of a client's latest applied request.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 struct Session<O> {
     number: u32,
     output: O,
