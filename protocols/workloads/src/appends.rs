@@ -27,6 +27,7 @@ pub const fn linearizable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
 
 /// A sequential implementation of the lists, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub struct StateMachine(Lists);
 
 impl StateMachine {

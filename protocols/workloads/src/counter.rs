@@ -19,6 +19,7 @@ pub use crate::read_back::{counter_accesses as data_accesses, read_counter as re
 
 /// A request to the counter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub enum Request {
     /// `add 3`: increases the counter by the given amount. Randomly generated requests use an amount between 1 and 5.
     Add(u64),
@@ -28,6 +29,7 @@ pub enum Request {
 
 /// A reply from the counter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
     /// `added 3`: the reply to an `add` request. It echoes the amount that was added.
     Added(u64),
@@ -83,6 +85,7 @@ pub const fn converges<S: Subject<Protocol: Replica<Value = u64, Reply = Reply>>
 
 /// A sequential implementation of the counter, for use as a replicated state machine.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub struct StateMachine(u64);
 
 impl StateMachine {

@@ -24,6 +24,7 @@ pub const fn linearizable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
 
 /// A sequential implementation of the key-value store, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub struct StateMachine(Kv);
 
 impl StateMachine {

@@ -22,6 +22,7 @@ pub use crate::read_back::read_log as read_request;
 
 /// A request to the log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub enum Request {
     /// `append 7`: adds an entry to the end of the log. Each randomly generated request appends a different value.
     Append(u64),
@@ -31,6 +32,7 @@ pub enum Request {
 
 /// A reply from the log.
 #[derive(Clone, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
     /// `done`: the reply to an append.
     Done,
@@ -72,6 +74,7 @@ pub const fn consistent_prefix<S: WorkloadSubject<Request, Reply>>() -> Property
 
 /// A sequential implementation of the log, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub struct StateMachine(Vec<u64>);
 
 impl StateMachine {

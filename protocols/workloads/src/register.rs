@@ -15,6 +15,7 @@ pub use crate::read_back::read_register as read_request;
 
 /// A request to the register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub enum Request {
     /// Stores a value. Written as `write 7` in a script. Every randomly generated write uses a different value.
     Write(u64),
@@ -24,6 +25,7 @@ pub enum Request {
 
 /// A reply from the register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
     /// The reply to a write, shown as `done`.
     Done,
@@ -59,6 +61,7 @@ pub const fn linearizable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
 
 /// A sequential implementation of the register, for use as a replicated state machine.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub struct StateMachine(Option<u64>);
 
 impl StateMachine {

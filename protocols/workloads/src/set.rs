@@ -19,6 +19,7 @@ pub use crate::read_back::{read_set as read_request, set_accesses as data_access
 
 /// A request to the set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub enum Request {
     /// `add 7`: inserts an element. Randomly generated requests never add the same element twice.
     Add(u64),
@@ -28,6 +29,7 @@ pub enum Request {
 
 /// A reply from the set.
 #[derive(Clone, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
     /// `added 7`: confirms that the given element has been added.
     Added(u64),
@@ -80,6 +82,7 @@ where
 
 /// A sequential implementation of the set, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub struct StateMachine(BTreeSet<u64>);
 
 impl StateMachine {

@@ -63,6 +63,7 @@ pub const fn read_committed<S: WorkloadSubject<Request, Reply>>() -> Property<S>
 
 /// A sequential implementation of the database, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub struct StateMachine(BTreeMap<Key, List>);
 
 impl StateMachine {

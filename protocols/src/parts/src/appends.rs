@@ -21,6 +21,7 @@ use crate::prelude::*;
 /// A request for one list. It is written as `append x 7` or `read x`, and either way the reply is the whole list.
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub struct Command {
     /// The key of the list.
     pub key: Key,
@@ -51,6 +52,21 @@ struct Contents {
     /// A hash of `elements`. It is cached because every reply and every snapshot is hashed.
     digest: u64,
     elements: Vec<u64>,
+}
+
+/// Leaves out the digest, which is computed again.
+#[cfg(feature = "serialize")]
+impl serde::Serialize for List {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(&self.0.elements)
+    }
+}
+
+#[cfg(feature = "serialize")]
+impl<'de> Deserialize<'de> for List {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Ok(Vec::<u64>::deserialize(deserializer)?.into_iter().collect())
+    }
 }
 
 impl List {
@@ -89,6 +105,7 @@ impl Hash for List {
 /// A store with one list per key. Every list is initially empty.
 #[derive(Clone, Default, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("{_0:?}")]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub struct Lists(BTreeMap<Key, List>);
 
 impl Lists {

@@ -24,10 +24,12 @@ pub use self::values::StoredValue;
 /// A key in the store. The first three keys are displayed as `x`, `y` and `z`, and the rest as `k3`, `k4` and so on.
 /// A key that was [parsed](parse_key) from another word is displayed as that word.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub struct Key(pub u32);
 
 /// An operation on the store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub enum Command {
     /// Stores a value.
     #[debug("put {key:?} {}", StoredValue::of(*value))]
@@ -63,6 +65,7 @@ pub enum Command {
 
 /// The result of a command.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub enum Output {
     /// The command was executed.
     #[debug("done")]
@@ -80,6 +83,7 @@ pub enum Output {
 
 /// The store: one value per key.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, Deserialize))]
 pub struct Kv {
     values: BTreeMap<Key, u64>,
 }

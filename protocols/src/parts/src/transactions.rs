@@ -19,6 +19,7 @@ use crate::operations::below;
 
 /// An atomic transaction.
 #[derive(Clone, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub struct Transaction {
     /// The keys to read and then append to.
     pub appends: Vec<Key>,
@@ -30,10 +31,12 @@ pub struct Transaction {
 
 /// The value of a key, which lists the IDs of the transactions that have appended to it, in order.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub struct List(pub Arc<[RequestId]>);
 
 /// The keys that a transaction read, each paired with the list that the read returned.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
+#[cfg_attr(feature = "serialize", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReadResults(pub Vec<(Key, List)>);
 
 /// Parsers and random generators for transactions.
