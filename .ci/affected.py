@@ -17,7 +17,7 @@ PROTOCOLS["sim-programs"] = {"maelstrom", "linux"}
 ALL_PROTOCOLS = {protocol for names in PROTOCOLS.values() for protocol in names}
 # Views and commands treat all protocols alike, and the whole ledger takes about eight CPU minutes without optimisation.
 SAMPLE = {"bracha", "maelstrom", "raft"}
-OTHER_WORKSPACES = r"runner/tokio/(?!system/)|runner/fuzz/|protocols/libraries/|sim-core/benches/(peers|stateright)/"
+OTHER_WORKSPACES = r"runner/(tokio/(?!system/)|fuzz/)|protocols/libraries/|sim-core/(serve|benches/(peers|stateright))/"
 
 
 def users(packages: set[str], in_tests: bool = False) -> set[str]:

@@ -11,6 +11,7 @@ updates:
       - /runner/tokio
       - /runner/tokio/conformance/real
       - /runner/tokio/ecosystem
+      - /sim-core/serve
     schedule:
       interval: monthly
     groups:

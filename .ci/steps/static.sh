@@ -4,7 +4,7 @@
 # toolchain, or have large dependencies.
 workspaces=(
     . runner/tokio runner/tokio/conformance/real protocols/libraries runner/fuzz sim-core/benches/stateright .ci/mutants
-    sim-core/benches/peers
+    sim-core/benches/peers sim-core/serve
 )
 
 is_selected() { is_nightly || [ "$1" = . ] || has_changed "^$1/.*\.(rs|toml)$"; }

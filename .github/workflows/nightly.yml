@@ -29,6 +29,7 @@ jobs:
           - { step: kernel, container: "rust:bookworm" }
           - { step: clusters, container: "rust:bookworm" }
           - { step: servers }
+          - { step: serve }
           - { step: containers }
           - { step: bugs, container: "rust:bookworm" }
           - { step: outages, container: "rust:bookworm" }
@@ -61,6 +62,8 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes valgrind
       - if: matrix.step == 'tokio'
         run: rustup toolchain install nightly --profile minimal && rustup component add rustfmt
+      - if: matrix.step == 'serve'
+        run: rustup component add rustfmt
       - if: matrix.container
         run: apt-get update && apt-get install --yes python3-pip python3-venv
       - if: matrix.container
