@@ -14,6 +14,7 @@ const SOURCES: &[&str] = &[
     "runner/tests/manual/counter.rs",
     "runner/tests/manual/gossip.rs",
     "runner/tests/manual/stack.rs",
+    "sim-core/serve/examples/highest.rs",
     // The example in its documentation.
     "sim-core/src/contract/process.rs",
 ];
