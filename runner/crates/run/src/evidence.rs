@@ -20,7 +20,7 @@ use sim_core::check::Verified;
 
 use self::errors::ErrorCounts;
 pub use self::gap::EvidenceGap;
-pub(crate) use self::sweep::verified_by_data_flow;
+pub(crate) use self::sweep::{EvidenceMeter, verified_by_data_flow};
 pub use self::sweep::{EvidenceRule, MessageRule, SweepEvidence};
 
 /// How often a kind of request must fail, without ever being answered, to prevent a pass. In a short sweep, the few

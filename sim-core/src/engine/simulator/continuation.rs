@@ -97,10 +97,12 @@ impl<S: Subject> TypedSimulator<'_, S> {
         let (simulation, drawn) = (self.simulation(), self.drawn.borrow());
         let (DrawnTask { kind, random }, position) = match *request {
             ProbeRequest::Drawn(kind, random) => (DrawnTask { kind, random }, drawn.len()),
-            ProbeRequest::Repeat(operation) => match simulation.request_log().tasks[operation] {
-                Some(task) => (*drawn.get(task as usize)?, task as usize),
-                None => return simulation.scripted_task(operation),
-            },
+            ProbeRequest::Repeat(operation) => {
+                match simulation.request_log().operations[operation].task {
+                    Some(task) => (*drawn.get(task as usize)?, task as usize),
+                    None => return simulation.scripted_task(operation),
+                }
+            }
             ProbeRequest::Read(ref object) => return S::read_request(object),
             ProbeRequest::FinalRead(ref object) => return S::final_read_request(object),
             ProbeRequest::Closing => return simulation.closing_task(id.client),
@@ -157,23 +159,24 @@ impl<S: Subject> Continuation for TypedSimulator<'_, S> {
         self.simulation().history().operations().len()
     }
 
-    #[inline]
+    #[inline(always)]
     fn operation(&self, index: usize) -> OperationView<'_> {
         let (simulation, drawn) = (self.simulation(), self.drawn.borrow());
         let (operation, log) =
             (&simulation.history().operations()[index], simulation.request_log());
+        let record = &log.operations[index];
         OperationView {
             id: operation.id,
             request: &operation.request,
-            arrived: simulation.arrived(index),
+            arrived: record.arrived,
             invoked: operation.invoked,
             ended: operation.ended,
             outcome: operation.outcome.untyped(),
-            kind: log.tasks[index].and_then(|task| Some(drawn.get(task as usize)?.kind)),
-            node: log.nodes[index],
+            kind: record.task.and_then(|task| Some(drawn.get(task as usize)?.kind)),
+            node: record.node,
             error: log.errors.get(index).and_then(Option::as_ref),
-            has_expectation: log.expected.binary_search(&index).is_ok(),
-            script_line: log.line_of(index),
+            has_expectation: record.has_expectation,
+            script_line: record.line.map(|line| line as usize),
             reports_failure: operation.outcome.result().is_some_and(S::is_failure),
         }
     }

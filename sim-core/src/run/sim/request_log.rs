@@ -11,16 +11,24 @@ use crate::values::time::Time;
 pub(crate) struct RequestLog {
     /// The number of tasks that the workload has produced.
     generated: u32,
-    /// For each operation, the index of its task among those of the workload, or `None` if it came from the script.
-    pub(crate) tasks: Vec<Option<u32>>,
-    /// For each operation, the last node that has responded to it or that it was sent to.
-    pub(crate) nodes: Vec<Option<NodeId>>,
-    /// The index of each scripted operation, with its line of the script.
-    pub(super) lines: Vec<(usize, u32)>,
-    /// The indexes of the operations for which the script expects an outcome, in ascending order.
-    pub(crate) expected: Vec<usize>,
+    /// A record for each operation, in the order of the history.
+    pub(crate) operations: Vec<RequestRecord>,
     /// The error reply to each operation. This list ends at the last operation that has one.
     pub(crate) errors: Vec<Option<ErrorReply>>,
+}
+
+/// The details of one operation.
+pub(crate) struct RequestRecord {
+    /// When its task was handed to the client.
+    pub(crate) arrived: Time,
+    /// The index of its task among those of the workload, if it came from there.
+    pub(crate) task: Option<u32>,
+    /// Its line of the script, if it came from there.
+    pub(crate) line: Option<u32>,
+    /// The last node that has responded to it or that it was sent to.
+    pub(crate) node: Option<NodeId>,
+    /// Whether the script expects an outcome for it.
+    pub(crate) has_expectation: bool,
 }
 
 impl RequestLog {
@@ -28,12 +36,6 @@ impl RequestLog {
     pub(super) const fn next_task(&mut self) -> u32 {
         self.generated += 1;
         self.generated - 1
-    }
-
-    /// Returns the line of the script that an operation came from, if any.
-    pub(crate) fn line_of(&self, operation: usize) -> Option<usize> {
-        let index = self.lines.binary_search_by_key(&operation, |entry| entry.0).ok()?;
-        Some(self.lines[index].1 as usize)
     }
 
     #[cold]
@@ -44,10 +46,7 @@ impl RequestLog {
 
     pub(super) fn clear(&mut self) {
         self.generated = 0;
-        self.tasks.clear();
-        self.nodes.clear();
-        self.lines.clear();
-        self.expected.clear();
+        self.operations.clear();
         self.errors.clear();
     }
 }
@@ -61,7 +60,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline]
     pub(super) fn log_node(&mut self, client: ClientId, node: NodeId) {
         if let Some(operation) = self.history.open_index(client) {
-            self.state.requests.nodes[operation] = Some(node);
+            self.state.requests.operations[operation].node = Some(node);
         }
     }
 

@@ -46,8 +46,6 @@ pub(super) struct RunState {
     pub(super) at_this_instant: u32,
     pub(super) network: Network,
     pub(super) positions: LinkCounters,
-    /// The history index and arrival time of each operation that had to wait before it was invoked.
-    pub(super) late: Vec<(usize, Time)>,
     pub(super) requests: RequestLog,
     pub(super) ending: EndingState,
     /// How many more clients an open loop may add for [independent tasks](crate::Client::is_independent).
@@ -139,7 +137,6 @@ impl RunState {
             at_this_instant: 0,
             network,
             positions: LinkCounters::new(),
-            late: Vec::new(),
             requests: RequestLog::default(),
             ending: EndingState::new(plan.nodes),
             spare_clients: plan.spare_clients,
@@ -174,8 +171,6 @@ impl RunState {
 
     /// Clears the buffers of an earlier run and moves them into this run, to reuse their allocations.
     pub(super) fn reuse_buffers(&mut self, last: &mut Self) {
-        last.late.clear();
-        swap(&mut self.late, &mut last.late);
         last.requests.clear();
         swap(&mut self.requests, &mut last.requests);
         last.deadlines.liveness_checks.clear();
@@ -219,13 +214,6 @@ impl RunState {
     /// Creates a machine's clock, with its initial offset and drift.
     pub(super) fn clock(&self, machine: MachineId) -> Clock {
         Clock::off_by(self.plan.clock(machine, &self.keys))
-    }
-
-    /// Returns the arrival time of an operation that had to wait before it was invoked, or `None` if the operation did
-    /// not wait.
-    pub(super) fn arrived_early(&self, operation: usize) -> Option<Time> {
-        let index = self.late.binary_search_by_key(&operation, |late| late.0).ok()?;
-        Some(self.late[index].1)
     }
 
     /// Records that a coverage point was reached. This is not inlined, because it happens rarely and inlining it would

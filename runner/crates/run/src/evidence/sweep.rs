@@ -59,23 +59,35 @@ struct OverallEvidence {
     has_stopped: bool,
 }
 
-impl SweepEvidence {
-    /// Counts the requests in a run of a protocol whose operations have the given `names`.
-    ///
-    /// Scripted requests are not counted, because they may be meant to fail.
-    pub(crate) fn of_run(run: &dyn Simulator, names: &[&str]) -> Self {
-        let mut kinds = vec![RequestCounts::default(); names.len()];
-        run.operations(&mut |operation| {
-            if let Some(kind) = operation.kind.filter(|_| operation.ended.is_some()) {
-                kinds[kind].count(end_of(operation));
-            }
-        });
-        let sent =
-            names.iter().zip(kinds).filter(|(_, counts)| counts.answered + counts.failed > 0);
-        let kinds = sent.map(|(name, counts)| (String::from(*name), counts)).collect();
-        Self { runs: 1, requests: RequestEvidence { kinds }, ..Self::default() }
+/// Counts the requests of one run by their kind.
+pub(crate) struct EvidenceMeter<'a> {
+    names: &'a [&'a str],
+    kinds: Vec<RequestCounts>,
+}
+
+impl<'a> EvidenceMeter<'a> {
+    /// Creates a meter for a protocol whose operations have the given `names`.
+    pub(crate) fn new(names: &'a [&'a str]) -> Self {
+        Self { names, kinds: vec![RequestCounts::default(); names.len()] }
     }
 
+    /// Adds a request. Scripted requests are not counted, because they may be meant to fail.
+    #[inline]
+    pub(crate) fn add(&mut self, operation: &OperationView<'_>) {
+        if let Some(kind) = operation.kind.filter(|_| operation.ended.is_some()) {
+            self.kinds[kind].count(end_of(operation));
+        }
+    }
+
+    pub(crate) fn finish(self) -> SweepEvidence {
+        let kinds = self.names.iter().zip(self.kinds);
+        let sent = kinds.filter(|(_, counts)| counts.answered + counts.failed > 0);
+        let kinds = sent.map(|(name, counts)| (String::from(*name), counts)).collect();
+        SweepEvidence { runs: 1, requests: RequestEvidence { kinds }, ..SweepEvidence::default() }
+    }
+}
+
+impl SweepEvidence {
     /// Records what the checkers verified in a run, including its ending.
     pub(crate) fn set_verified(&mut self, verified: Vec<(&'static str, Verified)>) {
         self.verified = verified.into_iter().map(|(name, counts)| (name.into(), counts)).collect();

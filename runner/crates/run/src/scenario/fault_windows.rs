@@ -1,7 +1,6 @@
 //! Finds out which of the faults that a scenario lists were met by a request.
 
 use sim_core::Time;
-use sim_core::internal::engine::Simulator;
 use sim_core::internal::fault::Fault;
 
 use crate::measures::faults::{is_disruptive, is_ended_by};
@@ -49,23 +48,31 @@ pub(crate) fn of(scenario: &RunnableScenario) -> Vec<FaultWindow> {
     windows
 }
 
-/// Returns for each window whether a request of the run was in progress during it.
-pub(crate) fn met(windows: &[FaultWindow], run: &dyn Simulator) -> Vec<bool> {
-    let mut met = Vec::with_capacity(windows.len());
-    if windows.is_empty() {
-        return met;
+/// Finds out for each window whether a request of one run was in progress during it.
+pub(crate) struct WindowMeter<'a> {
+    windows: &'a [FaultWindow],
+    met: Vec<bool>,
+    busy_until: Option<Time>,
+}
+
+impl<'a> WindowMeter<'a> {
+    pub(crate) fn new(windows: &'a [FaultWindow]) -> Self {
+        Self { windows, met: Vec::with_capacity(windows.len()), busy_until: None }
     }
-    // Operations come in the order of their invocations, so the first one after a window settles it.
-    let (mut busy_until, end) = (None, run.now());
-    run.operations(&mut |operation| {
-        while let Some(window) =
-            windows.get(met.len()).filter(|it| it.until < operation.invoked.time)
-        {
-            met.push(busy_until >= Some(window.from));
+
+    /// Adds a request. Requests must be added in the order in which they were sent, so that the first one after a window
+    /// settles it.
+    #[inline]
+    pub(crate) fn add(&mut self, sent: Time, ended: Time) {
+        while let Some(window) = self.windows.get(self.met.len()).filter(|it| it.until < sent) {
+            self.met.push(self.busy_until >= Some(window.from));
         }
-        busy_until = busy_until.max(Some(operation.ended.map_or(end, |ended| ended.time)));
-    });
-    let open = &windows[met.len()..];
-    met.extend(open.iter().map(|window| busy_until >= Some(window.from)));
-    met
+        self.busy_until = self.busy_until.max(Some(ended));
+    }
+
+    pub(crate) fn finish(mut self) -> Vec<bool> {
+        let open = &self.windows[self.met.len()..];
+        self.met.extend(open.iter().map(|window| self.busy_until >= Some(window.from)));
+        self.met
+    }
 }

@@ -9,7 +9,7 @@ use sim_core::history::Outcome as OperationOutcome;
 use sim_core::internal::engine::{OperationView, Simulator};
 use sim_core::internal::events::Observer;
 
-use crate::evidence::SweepEvidence;
+use crate::evidence::EvidenceMeter;
 use crate::measures::availability::AvailabilityMeter;
 use crate::measures::extent::Extent;
 use crate::measures::operations::OperationStats;
@@ -21,7 +21,7 @@ use crate::measures::usage::MachineUsage;
 use crate::report::ending::EndingReport;
 use crate::report::{DetectionPoint, RunReport};
 use crate::scenario::RunnableScenario;
-use crate::scenario::fault_windows::{self, FaultWindow};
+use crate::scenario::fault_windows::{self, FaultWindow, WindowMeter};
 use crate::scenario::machines::Machines;
 use crate::seed::meter::{Fact, QuantitySource, RunMeasurements};
 use crate::seed::smoke_requests::SmokeRequests;
@@ -86,8 +86,10 @@ impl<'a> Statistics<'a> {
         machines: &Machines,
         seed: u64,
     ) -> RunReport {
+        let mut evidence = EvidenceMeter::new(self.scenario.metadata.operations);
+        let mut windows = WindowMeter::new(&self.fault_windows);
         let (operations, throughput, mut service) =
-            operations(simulation, self.scenario.rules().facts_from);
+            operations(simulation, self.scenario.rules().facts_from, &mut evidence, &mut windows);
         if let Some(smoke) = SmokeRequests::of(simulation, machines) {
             smoke.measure(&mut service);
         }
@@ -106,8 +108,8 @@ impl<'a> Statistics<'a> {
             operations,
             service,
             throughput,
-            met_faults: fault_windows::met(&self.fault_windows, simulation),
-            evidence: SweepEvidence::of_run(simulation, self.scenario.metadata.operations),
+            met_faults: windows.finish(),
+            evidence: evidence.finish(),
             detected: DetectionPoint { time, event, machine: None },
             results: Vec::new(),
             warnings: Vec::new(),
@@ -123,23 +125,27 @@ impl<'a> Statistics<'a> {
     }
 }
 
-/// Collects statistics about the clients' operations, visiting them in the order in which they were requested. The facts
+/// Collects all statistics about the clients' operations in one pass, in the order in which they were requested. The facts
 /// only cover the workload from `facts_from` on, if that is set.
 fn operations(
     simulation: &dyn Simulator,
     facts_from: Option<Time>,
+    evidence: &mut EvidenceMeter<'_>,
+    windows: &mut WindowMeter<'_>,
 ) -> (OperationStats, Throughput, RunService) {
     let (mut replies, mut service) = (Meters::new(simulation), RunService::default());
     let (mut outage, end) = (OutageMeter::of_run(simulation), simulation.now());
     simulation.operations(&mut |operation| {
         let has_reply = matches!(operation.outcome, OperationOutcome::Ok(_));
+        let ended = operation.ended.map_or(end, |it| it.time);
+        evidence.add(operation);
+        windows.add(operation.invoked.time, ended);
         replies.add(operation, operation.is_answered(), has_reply);
         if facts_from
             .is_some_and(|it| operation.invoked.time < it || operation.script_line.is_some())
         {
             return;
         }
-        let ended = operation.ended.map_or(end, |it| it.time);
         outage.add(operation.invoked.time, ended, operation.is_success());
         let Some(class) = RequestClass::of(operation) else {
             service.requests.pending += 1;

@@ -100,7 +100,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Returns the task of an operation that came from the script, unless the script expects an outcome for it.
     pub(crate) fn scripted_task(&self, operation: usize) -> Option<C::Task> {
-        let line = &self.script[self.state.requests.line_of(operation)?];
+        let line = &self.script[self.state.requests.operations[operation].line? as usize];
         line.expect.is_none().then(|| line.task.clone())
     }
 
